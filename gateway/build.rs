@@ -11,10 +11,10 @@ use flate2::write::GzEncoder;
 
 const PAGES: &str = "pages";
 /// Extensions of the asset files. Other files, such as editor backups, are ignored.
-const KINDS: [&str; 4] = ["css", "html", "js", "svg"];
-/// Entry scripts. Their imports are also served separately, because cached pages of earlier
-/// releases request them.
-const OF_PAGES: [&str; 3] = ["agent.js", "floor.js", "wall.js"];
+const ASSET_EXTENSIONS: [&str; 4] = ["css", "html", "js", "svg"];
+/// The entry scripts of the web pages. Their imports are also served separately, because cached
+/// pages of earlier releases request them.
+const ENTRY_SCRIPTS: [&str; 3] = ["agent.js", "floor.js", "wall.js"];
 /// The declarations that a script may export.
 const EXPORTED: [&str; 4] = ["const ", "function ", "async function ", "class "];
 
@@ -26,7 +26,7 @@ fn main() {
     let mut files = Files::new();
     for file in fs::read_dir(PAGES).expect("a folder") {
         let path = file.expect("a file").path();
-        if path.extension().is_some_and(|end| KINDS.iter().any(|kind| end == *kind)) {
+        if path.extension().is_some_and(|end| ASSET_EXTENSIONS.iter().any(|kind| end == *kind)) {
             let name = path
                 .file_name()
                 .expect("a directory entry has a file name")
@@ -42,7 +42,7 @@ fn main() {
     let into = PathBuf::from(env::var_os("OUT_DIR").expect("Cargo sets OUT_DIR"));
     let mut list = String::new();
     for (name, text) in &files {
-        let whole = OF_PAGES.contains(&name.as_str()).then(|| with_imports(name, &files));
+        let whole = ENTRY_SCRIPTS.contains(&name.as_str()).then(|| bundle_script(name, &files));
         let mut compressed = GzEncoder::new(Vec::new(), Compression::best());
         compressed
             .write_all(whole.as_ref().unwrap_or(text).as_bytes())
@@ -50,7 +50,7 @@ fn main() {
         let path = into.join(name);
         fs::write(&path, compressed.finish().expect("writing to memory cannot fail"))
             .expect("OUT_DIR is writable");
-        list += &format!("({:?}, include_bytes!({path:?})),\n", address(name));
+        list += &format!("({:?}, include_bytes!({path:?})),\n", url_path(name));
     }
     // Included by `src/http/pages.rs`.
     fs::write(into.join("files.rs"), format!("&[{list}]")).expect("OUT_DIR is writable");
@@ -62,7 +62,7 @@ fn read(path: &Path) -> String {
 }
 
 /// Returns the URL path at which a file is served.
-fn address(name: &str) -> String {
+fn url_path(name: &str) -> String {
     match name.rsplit_once('.') {
         Some(("index", "html")) => "/".to_owned(),
         Some((page, "html")) => format!("/{page}"),
@@ -74,27 +74,32 @@ fn address(name: &str) -> String {
 }
 
 /// Returns a script preceded by everything that it imports.
-fn with_imports(name: &str, files: &Files) -> String {
+fn bundle_script(name: &str, files: &Files) -> String {
     let mut whole = "const SCRIPTS = {}\n".to_owned();
-    add(name, files, &mut BTreeSet::new(), &mut whole);
+    append_script(name, files, &mut BTreeSet::new(), &mut whole);
     whole
 }
 
 /// Appends a script to the bundle unless already added. Each script is wrapped in a function to
 /// avoid name clashes.
-fn add<'a>(name: &'a str, files: &'a Files, added: &mut BTreeSet<&'a str>, whole: &mut String) {
+fn append_script<'a>(
+    name: &'a str,
+    files: &'a Files,
+    added: &mut BTreeSet<&'a str>,
+    bundle: &mut String,
+) {
     if !added.insert(name) {
         return;
     }
     let (mut body, mut exports) = (String::new(), Vec::new());
-    for line in code(&files[name]) {
+    for line in strip_comments(&files[name]) {
         match line.split_once(' ') {
             Some(("import", import)) => {
                 let (names, from) = import
                     .split_once(" from './")
                     .expect("an import names a file in the same directory");
                 let from = from.trim_end_matches('\'');
-                add(from, files, added, whole);
+                append_script(from, files, added, bundle);
                 body += &format!("const {names} = SCRIPTS['{from}'];\n");
             }
             Some(("export", what)) => {
@@ -108,12 +113,12 @@ fn add<'a>(name: &'a str, files: &'a Files, added: &mut BTreeSet<&'a str>, whole
         }
     }
     let exports = exports.join(", ");
-    *whole +=
+    *bundle +=
         &format!("SCRIPTS['{name}'] = await (async () => {{\n{body}return {{{exports}}}\n}})();\n");
 }
 
 /// Returns a script's lines without the comment lines, which make up a third of its size.
-fn code(script: &str) -> Vec<&str> {
+fn strip_comments(script: &str) -> Vec<&str> {
     let (mut code, mut lines) = (Vec::new(), script.lines());
     while let Some(line) = lines.next() {
         let mut text = line.trim_start();

@@ -15,21 +15,25 @@ use fluent_syntax::ast::{
 use fluent_syntax::unicode::unescape_unicode_to_string;
 
 const DIRECTORY: &str = "texts/en";
-/// Files whose messages arrive as formatted English, and are recognised by their templates.
-const RECEIVED: [&str; 4] = ["alarms", "received", "rejections", "system"];
-/// Further files whose messages are looked up by their English text.
-const LABELS: [&str; 2] = ["help", "labels"];
+/// The Fluent files whose messages arrive at run time as formatted English, and are identified by
+/// matching that text against their templates.
+const TEMPLATE_FILES: [&str; 4] = ["alarms", "received", "rejections", "system"];
+/// The Fluent files of labels and command-line help, whose messages are looked up by their English
+/// text rather than by id.
+const LABEL_FILES: [&str; 2] = ["help", "labels"];
 
 /// An English message, with placeholders written as `{name}`.
 struct Message {
-    /// Name of the file, without its extension.
+    /// The name of the Fluent file that defines the message, without its extension.
     file: String,
-    /// The text, or its plural form.
+    /// The English text. For a message that varies with a count, this is the plural form.
     text: String,
-    /// Name of the count, and the text for a count of 1.
+    /// For a message that varies with a count: the name of the count variable, and the text for a
+    /// count of 1.
     singular: Option<(String, String)>,
-    /// Wordings that releases stored or still send.
-    released: Vec<String>,
+    /// Alternative English wordings of the message, which released versions have stored or still
+    /// send.
+    released_wordings: Vec<String>,
 }
 
 fn main() {
@@ -48,13 +52,13 @@ fn main() {
         static TEMPLATES: &[(&str, usize)] = &{:?};",
         entries.join(",\n"),
         index_by_text(&messages),
-        templates(&messages),
+        sorted_templates(&messages),
     );
     let path = Path::new(&env::var("OUT_DIR").expect("set by Cargo")).join("english.rs");
     fs::write(path, tables).expect("OUT_DIR is writable");
 }
 
-/// Parses all files, and returns their messages by id.
+/// Parses all English Fluent files and returns their messages by id.
 fn read_messages() -> BTreeMap<String, Message> {
     let mut messages = BTreeMap::new();
     for entry in fs::read_dir(DIRECTORY).expect("the directory of English messages") {
@@ -71,34 +75,39 @@ fn read_messages() -> BTreeMap<String, Message> {
             let id = message.id.name;
             let value = message.value.unwrap_or_else(|| panic!("{id} has no text"));
             let (text, singular) = plural_forms(&value);
-            let released = message.attributes.iter().map(|old| flatten(&old.value)).collect();
-            let message = Message { file: file.to_string(), text, singular, released };
+            let released_wordings =
+                message.attributes.iter().map(|old| pattern_to_template(&old.value)).collect();
+            let message = Message { file: file.to_string(), text, singular, released_wordings };
             assert!(messages.insert(id.to_owned(), message).is_none(), "duplicate id {id}");
         }
     }
     messages
 }
 
-/// Returns the default text of a pattern and, if the pattern selects by a count, the count's name
-/// and the singular text.
+/// Returns the default text of a Fluent pattern. If the pattern varies with a count, also returns
+/// the count variable's name and the singular text.
 fn plural_forms(pattern: &Pattern<&str>) -> (String, Option<(String, String)>) {
     let [PatternElement::Placeable { expression: Expression::Select { selector, variants } }] =
         &pattern.elements[..]
     else {
-        return (flatten(pattern), None);
+        return (pattern_to_template(pattern), None);
     };
     match (selector, &variants[..]) {
         (InlineExpression::VariableReference { id }, [one, other])
             if one.key == (VariantKey::Identifier { name: "one" }) && other.default =>
         {
-            (flatten(&other.value), Some((id.name.to_owned(), flatten(&one.value))))
+            (
+                pattern_to_template(&other.value),
+                Some((id.name.to_owned(), pattern_to_template(&one.value))),
+            )
         }
         _ => panic!("English selects only between [one] and *[other]: {pattern:?}"),
     }
 }
 
-/// Converts a pattern of text, string literals and variables into a template.
-fn flatten(pattern: &Pattern<&str>) -> String {
+/// Converts a Fluent pattern of text, string literals and variables into a template with `{name}`
+/// placeholders.
+fn pattern_to_template(pattern: &Pattern<&str>) -> String {
     let part = |element: &PatternElement<&str>| match element {
         PatternElement::TextElement { value } => (*value).to_owned(),
         PatternElement::Placeable { expression } => match expression {
@@ -114,17 +123,19 @@ fn flatten(pattern: &Pattern<&str>) -> String {
     pattern.elements.iter().map(part).collect()
 }
 
-/// Returns the key, message index and `released` flag of each text without placeholders, sorted by
-/// key. Messages that are looked up by text take precedence over those that only `tr!` uses.
+/// Builds the sorted index for looking up messages without placeholders by their English text.
+///
+/// Each row holds the lookup key, the message's index, and whether the text is a legacy
+/// (`.released`) wording. If keys collide, messages that are looked up by text take precedence over
+/// those that only `tr!` uses.
 fn index_by_text(messages: &[Message]) -> Vec<(String, usize, bool)> {
-    let (by_text, by_id): (Vec<_>, Vec<_>) = messages
-        .iter()
-        .enumerate()
-        .filter(|(_, message)| !message.text.contains('{'))
-        .partition(|(_, message)| [&RECEIVED[..], &LABELS].concat().contains(&&*message.file));
+    let (by_text, by_id): (Vec<_>, Vec<_>) =
+        messages.iter().enumerate().filter(|(_, message)| !message.text.contains('{')).partition(
+            |(_, message)| [&TEMPLATE_FILES[..], &LABEL_FILES].concat().contains(&&*message.file),
+        );
     let mut index = BTreeMap::new();
     for (at, message) in by_text {
-        let released = message.released.iter().map(|text| (text, true));
+        let released = message.released_wordings.iter().map(|text| (text, true));
         for (text, is_released) in [(&message.text, false)].into_iter().chain(released) {
             let other = index.insert(key::text_key(text), (at, is_released));
             assert!(other.is_none_or(|(other, _)| other == at), "two messages read {text:?}");
@@ -136,15 +147,23 @@ fn index_by_text(messages: &[Message]) -> Vec<(String, usize, bool)> {
     index.into_iter().map(|(key, (at, is_released))| (key, at, is_released)).collect()
 }
 
-/// Returns the templates of received messages with their message indexes. Templates with more
-/// literal text come first, so that a shorter one cannot capture that text as a value.
-fn templates(messages: &[Message]) -> Vec<(&String, usize)> {
+/// Returns the templates against which formatted English text is matched, each with its message's
+/// index.
+///
+/// Templates with more literal text come first, so that a shorter template cannot capture that text
+/// as a value.
+fn sorted_templates(messages: &[Message]) -> Vec<(&String, usize)> {
     let mut templates: Vec<_> = messages
         .iter()
         .enumerate()
-        .filter(|(_, message)| RECEIVED.contains(&&*message.file) && message.text.contains('{'))
+        .filter(|(_, message)| {
+            TEMPLATE_FILES.contains(&&*message.file) && message.text.contains('{')
+        })
         .flat_map(|(at, message)| {
-            [&message.text].into_iter().chain(&message.released).map(move |text| (text, at))
+            [&message.text]
+                .into_iter()
+                .chain(&message.released_wordings)
+                .map(move |text| (text, at))
         })
         .collect();
     templates.sort_by_key(|(text, _)| {

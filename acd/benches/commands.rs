@@ -10,16 +10,19 @@ use load::{DESIGN, Load, Size, TENFOLD, UNIQUE_AGENTS};
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-/// Contacts per round in each half of the centre. Each takes three commands.
-const ROUND: usize = 500;
+/// Contacts per benchmark round in each half (busy and idle) of the simulated centre. Each contact
+/// takes three commands.
+const CONTACTS_PER_ROUND: usize = 500;
 
 fn bench_commands(c: &mut Criterion, name: &str, size: Size) {
     let mut load = Load::new(size);
     let mut group = c.benchmark_group("decode and apply a command");
-    group.throughput(Throughput::Elements(6 * ROUND as u64));
+    group.throughput(Throughput::Elements(6 * CONTACTS_PER_ROUND as u64));
     group.bench_function(name, |b| {
         b.iter_custom(|rounds| {
-            (0..rounds).map(|_| load.run_round(ROUND)).fold(Duration::ZERO, |sum, time| sum + time)
+            (0..rounds)
+                .map(|_| load.run_round(CONTACTS_PER_ROUND))
+                .fold(Duration::ZERO, |sum, time| sum + time)
         });
     });
     group.finish();

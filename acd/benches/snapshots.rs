@@ -21,7 +21,7 @@ use std::time::{Duration, Instant};
 
 use acd::Centre;
 use acd::snapshot::Snapshot;
-use load::{DESIGN, ENTRY, Load};
+use load::{COMMANDS_PER_ENTRY, DESIGN, Load};
 use prost::Message;
 use proto::stored::v1;
 
@@ -107,7 +107,7 @@ fn main() {
     say("take a roll for a census", taking);
     say("count the census", counting);
 
-    for entry in [1, ENTRY] {
+    for entry in [1, COMMANDS_PER_ENTRY] {
         load.commands_per_entry = entry;
         println!("entries of {entry} commands, no snapshot");
         measure_entries(&mut load, |_| None);

@@ -18,8 +18,8 @@ use load::{Load, Size};
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-/// Contacts per round in each half of the centre.
-const ROUND: usize = 500;
+/// Contacts per benchmark round in each half (busy and idle) of the simulated centre.
+const CONTACTS_PER_ROUND: usize = 500;
 
 fn main() {
     let numbers: Option<Vec<usize>> = std::env::args().skip(1).map(|a| a.parse().ok()).collect();
@@ -29,8 +29,8 @@ fn main() {
     };
     let mut load = Load::new(Size { agents, classes, waiting });
     let rss_kb = resident_kb();
-    let time = (0..rounds).fold(Duration::ZERO, |sum, _| sum + load.run_round(ROUND));
-    let commands = rounds * 6 * ROUND;
+    let time = (0..rounds).fold(Duration::ZERO, |sum, _| sum + load.run_round(CONTACTS_PER_ROUND));
+    let commands = rounds * 6 * CONTACTS_PER_ROUND;
     let ns = time.as_nanos().checked_div(commands as u128).unwrap_or(0);
     println!("{{\"rss_kb\": {rss_kb}, \"commands\": {commands}, \"ns_per_command\": {ns}}}");
 }

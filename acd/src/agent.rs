@@ -88,7 +88,7 @@ pub struct SessionPhone {
 /// The period that an agent has spent in the current state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StatePeriod {
-    /// The state.
+    /// The agent's state during the period.
     pub state: AgentState,
     /// The site the agent works at.
     pub site: SiteId,
@@ -101,7 +101,7 @@ pub struct StatePeriod {
     pub interrupted: Option<AgentState>,
     /// The principal that set the state, or `None` if the agent or the system set it.
     pub set_by: Option<PrincipalId>,
-    /// The principal that requested another state for when the agent is free.
+    /// The principal that requested a state change to take effect once the agent is free.
     pub asked_by: Option<PrincipalId>,
 }
 
@@ -137,7 +137,7 @@ pub type PassedOn = TransferWrapUp;
 /// An agent's roster entry, session and current work.
 #[derive(Clone, Debug)]
 pub struct Agent {
-    /// The roster entry.
+    /// The agent's configuration in the roster.
     pub config: RosterEntry,
     /// Cached hash of `config`, so that a state change does not rehash the whole entry.
     pub(crate) config_hash: u64,
@@ -170,7 +170,7 @@ pub struct Agent {
     pub passed_on: Vec<TransferWrapUp>,
     /// Counters for the current interval, the previous interval and the day.
     pub metrics: Block<AgentCounters>,
-    /// The phone on the roster.
+    /// The phone configured for the agent in the roster.
     pub phone: Option<Box<Phone>>,
     /// The phone selected since the agent was last offline.
     pub session_phone: Option<Box<SessionPhone>>,
@@ -368,7 +368,7 @@ impl Agent {
         let mut open = Media::NONE;
         for medium in Medium::ALL {
             let closed = self.closed_media.contains(medium);
-            if !closed && self.has_room(medium) {
+            if !closed && self.has_capacity(medium) {
                 open = open.with(medium);
             }
         }
@@ -377,7 +377,7 @@ impl Agent {
 
     /// Returns whether the agent has capacity for another contact in `medium` and, for voice, the
     /// phone is free.
-    pub(crate) fn has_room(&self, medium: Medium) -> bool {
+    pub(crate) fn has_capacity(&self, medium: Medium) -> bool {
         let is_taken = medium == Medium::Voice && self.phone_taken;
         !is_taken && self.capacity().allows(medium, &self.load)
     }
@@ -403,7 +403,8 @@ impl Agent {
         Medium::ALL.into_iter().filter(taken).fold(Media::NONE, Media::with)
     }
 
-    /// Returns the time since the last activity change as `(handling, available)`.
+    /// Returns the handling time and the available time, in that order, since the agent's activity
+    /// last changed.
     #[doc(alias = "elapsed")]
     pub fn spent(&self, now: LogTime) -> (Millis, Millis) {
         let spent = now.since(self.activity_since);
@@ -416,7 +417,7 @@ impl Agent {
 
     /// Returns the earliest time at which an unreachable agent goes offline or a transferred
     /// contact's wrap-up ends.
-    pub(crate) fn deadline(&self) -> Option<AttendedTime> {
+    pub(crate) fn next_deadline(&self) -> Option<AttendedTime> {
         let unreachable = match self.presence {
             Presence::Unreachable { deadline, .. } => Some(deadline),
             _ => None,
@@ -480,6 +481,8 @@ pub(crate) fn config_hash(config: &AgentConfig) -> u64 {
 impl Entity for Agent {
     type Names<'a> = &'a dyn KeyHashes<Site>;
     const KIND: u8 = 2;
+    /// Maximum number of changed agents whose hashing is deferred.
+    ///
     /// Available agents are used in rotation, so a smaller value would hash each agent before its
     /// next change. With up to this many agents, hashing happens only on demand.
     const UNHASHED_MAX: usize = 10_240;

@@ -82,7 +82,7 @@ impl Alarm {
 
 /// Declares alarm texts, each as a function of its placeholders.
 macro_rules! texts {
-    ($($(#[doc = $doc:tt])+ $name:ident($($value:ident),*) = $sentence:literal;)+) => {
+    ($($(#[doc = $doc:tt])+ $name:ident($($value:ident),*) = $sentence:parse_string_literal;)+) => {
         /// The templates of all alarm texts, with placeholders in braces.
         pub const SENTENCES: &[&str] = &[$($sentence),+];
 
@@ -96,7 +96,7 @@ macro_rules! texts {
 }
 
 texts! {
-    /// The condition has cleared, but the alarm is still shelved.
+    /// Alarm text for a condition that has cleared while its alarm is still shelved.
     over() = "it is over, and is listed until its shelving ends";
     /// A critical condition has ended, and its alarm is still shelved.
     critical_over() = "the critical condition has ended, and is listed until its shelving ends";
@@ -104,10 +104,10 @@ texts! {
     site_lost(site) = "site {site} is down: no contacts are routed there";
     /// A drained site was shut down as planned.
     site_off(site) = "site {site} is drained and its nodes are shut down";
-    /// A lost site may only be partitioned and running in island mode.
+    /// Alarm text for a lost site that may only be partitioned and running in island mode.
     may_be_island(site) = "site {site} may be in island mode: its callers keep their queue positions until it \
          reconnects";
-    /// This island's site is partitioned from the cluster.
+    /// Alarm text shown at a site that is partitioned from the cluster and in island mode.
     island(site) = "site {site} is partitioned and in island mode: it serves local callers only";
     /// A site is unreachable but not yet declared lost.
     site_silent(site) = "all nodes at {site} are unreachable: no contacts are routed there";
@@ -159,9 +159,10 @@ texts! {
     more_credentials_expire() = "further credentials expire soon but are not listed individually";
     /// The remedy for an expiring certificate while a node holds the CA key.
     issue_online(principal) = "run `quorumcall identity issue {principal} --out FILE`";
-    /// The remedy while the CA key is offline.
+    /// The remedy for an expiring certificate while the CA key is offline.
     issue_offline(principal) = "run `quorumcall node issue --authority ca.pem --principal {principal} --endpoint NODE --out FILE`";
-    /// The remedy while the CA key is offline, for a principal whose offline certificates are rejected.
+    /// The remedy for an expiring certificate while the CA key is offline, if the principal's
+    /// offline-issued certificates are rejected.
     install_ca_key() = "copy the CA key to a voter as authority.pem";
     /// A node is unreachable while other nodes of its site respond.
     node_silent(node, site) = "node {node} at {site} is unreachable";

@@ -29,13 +29,13 @@ use crate::time::LogTime;
 /// An IdP assertion for a person.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct IdpAssertion {
-    /// The person.
+    /// The person whose account the OpenID provider confirmed.
     pub principal: PrincipalId,
     /// The roles granted by the person's groups.
     pub roles: Roles,
-    /// Scopes of some of the roles. A role that appears in none is unrestricted.
+    /// Scopes that restrict some of the granted roles. A role without a scope is unrestricted.
     pub limits: Vec<RoleLimit>,
-    /// Expiry time.
+    /// Time at which the assertion expires.
     pub until: LogTime,
 }
 

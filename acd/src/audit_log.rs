@@ -28,25 +28,26 @@ pub const SINCE: u32 = level::AUDIT_CHAIN;
 /// The replicated state of the audit log.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct AuditTrail {
-    /// The last link, or `None` if there has been no entry since feature level 4.
+    /// The last link of the hash chain, or `None` if there has been no audit entry since feature
+    /// level 4.
     pub last: Option<AuditLink>,
     /// The last [`SHORTENED_TRAILS_MAX`] reductions of retention, oldest first.
     pub shortened: Vec<ShortenedTrail>,
 }
 
 impl AuditTrail {
-    /// Appends an entry to the chain. `before` and `now` are the retention periods before and after
-    /// the entry; `None` means unlimited.
+    /// Appends an audit entry to the hash chain. `retention_before` and `retention_after` are the
+    /// retention periods before and after the entry; `None` means unlimited.
     pub(crate) fn append(
         &mut self,
         entry: &mut AuditRecord,
-        before: Option<Millis>,
-        now: Option<Millis>,
+        retention_before: Option<Millis>,
+        retention_after: Option<Millis>,
     ) {
         entry.link = Some(AuditLink::after(self.last, entry));
         self.last = entry.link;
-        if let Some(retention) = now
-            && before.is_none_or(|before| retention < before)
+        if let Some(retention) = retention_after
+            && retention_before.is_none_or(|retention_before| retention < retention_before)
         {
             if self.shortened.len() >= SHORTENED_TRAILS_MAX {
                 self.shortened.remove(0);
@@ -56,7 +57,7 @@ impl AuditTrail {
                 at: entry.at,
                 principal,
                 kept: retention,
-                before,
+                before: retention_before,
             });
         }
     }
@@ -97,18 +98,19 @@ pub struct ShortenedTrail {
 /// An entry's link in the audit log's hash chain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct AuditLink {
-    /// Sequence number, starting at 1.
+    /// The audit entry's sequence number, starting at 1.
     pub number: u64,
     /// Hash of this entry and all its predecessors.
     pub hash: u128,
 }
 
 impl AuditLink {
-    /// Computes the link for `act`. `before` is the previous link, or `None` for the first entry.
-    pub fn after(before: Option<Self>, entry: &AuditRecord) -> Self {
-        let number = before.map_or(1, |before| before.number + 1);
-        let before = before.map_or(0, |before| before.hash);
-        Self { number, hash: proto::keyed_hash(before, &Self::covered_bytes(number, entry)) }
+    /// Computes the hash-chain link for `entry`. `previous` is the preceding link, or `None` for
+    /// the first entry.
+    pub fn after(previous: Option<Self>, entry: &AuditRecord) -> Self {
+        let number = previous.map_or(1, |previous| previous.number + 1);
+        let previous = previous.map_or(0, |previous| previous.hash);
+        Self { number, hash: proto::keyed_hash(previous, &Self::covered_bytes(number, entry)) }
     }
 
     /// Returns the bytes covered by the hash of entry `number`: the number and the time (8 bytes
@@ -134,9 +136,9 @@ impl AuditLink {
 /// An integrity violation in the audit log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AuditViolation {
-    /// The entries in this inclusive range of numbers are missing.
+    /// The audit entries in this inclusive range of sequence numbers are missing.
     Missing(u64, u64),
-    /// This entry, or an earlier one, was modified.
+    /// The audit entry with this sequence number, or an earlier one, was modified.
     Changed(u64),
     /// An entry reuses an earlier number, because the cluster lost its last entries when it was
     /// restored from a backup or recovered from one node.
@@ -145,7 +147,7 @@ pub enum AuditViolation {
 #[deprecated(since = "0.1.5", note = "renamed to `AuditViolation`")]
 pub use self::AuditViolation as Broken;
 
-/// Verifies the hash chain entry by entry, oldest first.
+/// Verifies the audit log's hash chain entry by entry, oldest first.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct AuditVerifier {
     last: Option<AuditLink>,
@@ -181,8 +183,8 @@ impl AuditVerifier {
         }
     }
 
-    /// Verifies the end of the chain against `last`, the state's last link as of before the final
-    /// entries were read.
+    /// Verifies the end of the chain against `last`, the state's last link, which must have been
+    /// obtained before the final audit entries were read.
     #[doc(alias = "verify_end")]
     pub fn end(&self, last: AuditLink) -> Option<AuditViolation> {
         let previous = self.last?;

@@ -53,7 +53,7 @@ impl<T: Copy + Ord> TieredBits<T> {
     }
 }
 
-/// The members of one tier.
+/// The numbers in one tier of a `TieredBits`.
 #[derive(Clone, Copy)]
 pub(crate) struct TierMembers<'a, T> {
     words: &'a [(T, u32, u64)],

@@ -10,7 +10,8 @@ use crate::digest::Digest;
 use crate::ids::ContactId;
 use crate::time::AttendedTime;
 
-/// The lease of one open call.
+/// The lease on a call whose customer has no waiting or connected contact, such as a call in an IVR
+/// menu or a survey.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct CallLease {
     /// The hash of the customer's number, as indexed by [`Calls`](crate::leases::Calls).

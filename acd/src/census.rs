@@ -23,12 +23,12 @@ use crate::site::Site;
 use crate::table::Fork;
 use crate::time::LogTime;
 
-/// An immutable fork of the tables needed for a census. It can be sent to and counted on another
-/// thread.
+/// An immutable snapshot of the tables needed to compute a `Census`. It can be sent to and counted
+/// on another thread.
 pub struct CensusSnapshot {
     now: LogTime,
     settings: Settings,
-    /// The feature level.
+    /// The cluster's feature level.
     rules: u32,
     contacts: Fork<Contact>,
     agents: Fork<Agent>,
@@ -40,7 +40,7 @@ pub struct CensusSnapshot {
 #[deprecated(since = "0.1.5", note = "renamed to `CensusSnapshot`")]
 pub type Roll = CensusSnapshot;
 
-/// Counts of the whole centre at one moment.
+/// Contact and agent counts of the whole centre at one moment, for monitoring.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Census {
     /// Live contacts in all queues, by stage.
@@ -51,7 +51,7 @@ pub struct Census {
     pub sites: Vec<SiteCensus>,
 }
 
-/// Counts of one queue.
+/// Contact and agent counts of one queue, for monitoring.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct QueueCensus {
     /// Id of the queue.
@@ -67,7 +67,7 @@ pub struct QueueCensus {
     pub today: QueueCounters,
 }
 
-/// Counts of one site.
+/// Contact and agent counts of one site, for monitoring.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SiteCensus {
     /// Id of the site.
@@ -138,7 +138,8 @@ impl StageCounts {
         ]
     }
 
-    /// Returns the number of contacts being offered or connected.
+    /// Returns the number of contacts that are offered to an agent, or accepted but not yet
+    /// connected.
     #[doc(alias = "offered_or_connecting")]
     pub fn before_agents(&self) -> u32 {
         self.offered + self.accepted
@@ -200,7 +201,8 @@ impl AgentCounts {
 }
 
 impl Centre {
-    /// Forks the tables for a census. Copies one pointer per 32 entities.
+    /// Takes a copy-on-write snapshot of the tables needed to count contacts and agents for
+    /// monitoring. Copies one pointer per 32 entities.
     #[doc(alias = "census_snapshot")]
     pub fn roll(&self) -> CensusSnapshot {
         CensusSnapshot {
@@ -216,14 +218,14 @@ impl Centre {
 }
 
 impl CensusSnapshot {
-    /// Returns the log time of the fork.
+    /// Returns the log time at which the snapshot was taken.
     pub fn now(&self) -> LogTime {
         self.now
     }
 
-    /// Takes the census.
+    /// Counts contacts by stage, and agents by queue and site.
     ///
-    /// `now` is the caller's estimate of log time, which may be later than the last entry. It
+    /// `now` is the current estimate of log time, which may be later than the last log entry. It
     /// determines whether daily counters have reset.
     pub fn count(&self, now: LogTime) -> Census {
         let now = now.max(self.now);

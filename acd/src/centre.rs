@@ -148,18 +148,19 @@ pub struct Centre {
     // -- Scratch state for the current entry ------------------------------------------------------
     pub(crate) entry: EntryProgress,
     pub(crate) events: Vec<Event>,
-    /// Interval statistics completed by this entry, for the records.
+    /// Interval statistics completed by the current log entry, to be written to the records.
     pub(crate) completed_stats: Option<Box<IntervalStats>>,
-    /// History chunks split off by this entry, for the records.
+    /// History chunks split off by the current log entry, to be written to the records.
     pub(crate) history_chunks: Vec<Amendment>,
     pub(crate) digest: Digest,
-    /// The most recent sender, if it has manually assigned roles.
+    /// The principal that sent the most recent command, if it has manually assigned roles. Cached
+    /// to avoid a lookup.
     pub(crate) last_sender: Option<Slot<Principal>>,
     /// The contact last found while decoding a command. It may since have been closed and its slot
     /// reused.
     pub(crate) last_contact: Option<Slot<Contact>>,
-    /// Agents whose availability or rank may have changed, each with whether its class may have
-    /// too.
+    /// Agents whose availability or rank may have changed, each with a flag that is set if the
+    /// supply class may also have changed.
     pub(crate) touched: Vec<(Slot<Agent>, bool)>,
     /// Agents who gained availability.
     pub(crate) gained: Vec<Slot<Agent>>,
@@ -175,7 +176,7 @@ pub struct Centre {
     pub(crate) mutation: Option<crate::Mutation>,
 }
 
-/// Progress of the entry being applied.
+/// Progress of the log entry being applied.
 #[derive(Clone, Default)]
 pub(crate) struct EntryProgress {
     pub(crate) index: u64,
@@ -189,7 +190,7 @@ pub(crate) struct EntryProgress {
     pub(crate) state_setter: Option<(AgentId, PrincipalId)>,
     /// Set while a command that reports an earlier event is applied.
     pub(crate) late: crate::apply::late_events::LateEvent,
-    /// The phone numbers that the receiving node completed for the current command.
+    /// The phone numbers that the receiving node expanded to E.164 for the current command.
     pub(crate) numbers: Vec<crate::command::CompletedNumber>,
 }
 
@@ -218,12 +219,12 @@ impl Centre {
         self.feature_level
     }
 
-    /// Returns whether the feature level is at least `version`.
-    pub(crate) fn supports_level(&self, version: u32) -> bool {
-        self.feature_level >= version
+    /// Returns whether the feature level is at least `level`.
+    pub(crate) fn supports_level(&self, level: u32) -> bool {
+        self.feature_level >= level
     }
 
-    /// Returns log time, which is the timestamp of the last entry.
+    /// Returns log time, which is the timestamp of the last log entry.
     pub fn now(&self) -> LogTime {
         self.clocks.now
     }
@@ -346,7 +347,7 @@ impl Centre {
         own.chain(self.settings_options.numbers.as_ref().map(|plan| (None, plan)))
     }
 
-    /// Returns whether any numbering plan expands `number` to its full form.
+    /// Returns whether any numbering plan expands `number` to E.164.
     #[doc(alias = "can_expand")]
     pub fn completes(&self, number: &str) -> bool {
         self.number_plans().any(|(_, plan)| plan.in_full(number).is_some())
@@ -482,7 +483,7 @@ impl Centre {
     }
 
     /// Returns the part of the state that matching reads.
-    pub(crate) fn view(&self) -> MatchView<'_> {
+    pub(crate) fn match_view(&self) -> MatchView<'_> {
         view!(self)
     }
 

@@ -30,7 +30,9 @@ use crate::event_history::ContactHistory;
 use crate::ids::{AgentId, ContactId, OfferToken, PrincipalId, Seq};
 use crate::level;
 use crate::queue::Queue;
-use crate::record::{canonical_identifiers, erasure_names, raw_identifiers, unique_identifiers};
+use crate::record::{
+    canonical_identifiers, erasure_identifiers, raw_identifiers, unique_identifiers,
+};
 use crate::site::Site;
 use crate::table::{Entity, KeyHashes, Slot};
 use crate::text::{Attributes, Notes};
@@ -67,7 +69,7 @@ impl Ord for QueuePosition {
     }
 }
 
-/// Compatibility alias for the name used in the first release.
+/// Former name of `QueuePosition`.
 pub use self::QueuePosition as Place;
 
 /// The offer under which an agent has a contact.
@@ -90,7 +92,7 @@ pub struct Engagement {
 pub enum Stage {
     /// A callback that is not due yet.
     Scheduled {
-        /// Time at which it starts waiting.
+        /// Time at which the callback enters its queue.
         until: LogTime,
     },
     /// Waiting in a queue.
@@ -127,7 +129,7 @@ pub enum Stage {
         with: Engagement,
         /// Start of the hold.
         since: LogTime,
-        /// The conversation's deadline, as in `Connected`.
+        /// The end of the maximum conversation length, or earlier for an orphan.
         deadline: AttendedTime,
     },
     /// The agent is in wrap-up.
@@ -168,7 +170,7 @@ impl Stage {
         }
     }
 
-    /// Mutable version of `engagement`.
+    /// Returns a mutable reference to the offer under which an agent has the contact, if any.
     pub(crate) fn engagement_mut(&mut self) -> Option<&mut Engagement> {
         match self {
             Self::Scheduled { .. } | Self::Queued | Self::Stranded { .. } => None,
@@ -342,37 +344,37 @@ impl Contact {
         self.details.as_ref()?.consult_of.as_ref()
     }
 
-    /// Returns the customer's [names](crate::record::customers), including
+    /// Returns the contact's canonical [customer ids](crate::record::customers), including
     /// [additional](Details::about) ones.
     pub fn customers(&self) -> Vec<String> {
-        canonical_identifiers(&self.names())
+        canonical_identifiers(&self.raw_customer_ids())
     }
 
-    /// Like `customers`, but also returns each name as written, which is what earlier releases used
-    /// for erasure.
+    /// Returns the contact's customer ids both in canonical form and as written, which is the form
+    /// that earlier releases used for erasure.
     pub fn customers_as_written(&self) -> Vec<String> {
-        self.erasure_names(crate::limits::CLUSTER_VERSION_MAX)
+        self.erasure_ids(crate::limits::CLUSTER_VERSION_MAX)
     }
 
-    /// Returns the names whose hashes an erasure matches at feature level `level`.
-    pub(crate) fn erasure_names(&self, level: u32) -> Vec<String> {
-        erasure_names(self.names(), level)
+    /// Returns the customer ids whose hashes an erasure matches at feature level `level`.
+    pub(crate) fn erasure_ids(&self, level: u32) -> Vec<String> {
+        erasure_identifiers(self.raw_customer_ids(), level)
     }
 
-    /// Returns the customer's names as written.
-    pub(crate) fn names(&self) -> Vec<String> {
+    /// Returns the contact's customer ids as written.
+    pub(crate) fn raw_customer_ids(&self) -> Vec<String> {
         let about = self.details.as_deref().map(|details| &details.about);
         raw_identifiers(self.channel, &self.attributes, about)
     }
 
-    /// Returns the names used to recognise another call as being from the same customer.
+    /// Returns the customer ids used to recognise another call as being from the same customer.
     pub(crate) fn customer_match_keys(&self) -> impl Iterator<Item = Cow<'_, str>> {
         let about = self.details.as_deref().map(|details| &details.about);
         let about = about.into_iter().flat_map(|about| unique_identifiers(Channel::Voice, about));
         unique_identifiers(self.channel, &self.attributes).chain(about)
     }
 
-    /// Returns the customer's names for a consultation's [`about`](Details::about) field. A nested
+    /// Returns the customer ids for a consultation's [`about`](Details::about) field. A nested
     /// consultation is about the same customer.
     pub(crate) fn consultation_subject(&self) -> Attributes {
         if let Some(details) = &self.details
@@ -380,14 +382,14 @@ impl Contact {
         {
             return details.about.clone();
         }
-        let names = self.names();
+        let names = self.raw_customer_ids();
         // Very long names may not all fit under the longer attribute name.
         names.iter().fold(Attributes::default(), |about, name| {
             about.with_prepended("customer", name).unwrap_or(about)
         })
     }
 
-    /// Returns whether this counts as an inbound customer contact at feature level `rules`. From
+    /// Returns whether this counts as an inbound customer contact at feature level `level`. From
     /// level 3, consultations and outbound calls do not.
     pub fn is_customer(&self, level: u32) -> bool {
         level < level::CALL_CONTROL || self.consult_of().is_none() && !self.is_outgoing()
@@ -437,7 +439,7 @@ impl Contact {
         self.details.as_ref().map_or(&[], |details| &details.consults)
     }
 
-    /// Returns whether the contact counts towards its queue's length at feature level `rules`.
+    /// Returns whether the contact counts towards its queue's length at feature level `level`.
     pub(crate) fn is_queued(&self, level: u32) -> bool {
         self.stage.is_in_line() && self.is_customer(level) && !self.is_kept()
     }
@@ -482,7 +484,8 @@ impl Contact {
         (earlier.disposition, earlier.resolved) = (disposition, resolved);
     }
 
-    /// Returns a transferring agent's part in the contact, creating it if needed.
+    /// Returns the contact segment of the transferring agent whose offer is `token`, creating it if
+    /// needed.
     pub(crate) fn segment_mut(&mut self, token: OfferToken) -> &mut ContactSegment {
         self.details_mut().segment_mut(token)
     }
@@ -508,7 +511,8 @@ fn digest_reason(out: &mut Digest, reason: &OfferReason) {
 impl Entity for Contact {
     type Names<'a> = ContactNames<'a>;
     const KIND: u8 = 1;
-    /// Most contacts close before they need to be hashed.
+    /// Maximum number of changed contacts whose hashing is deferred. Most contacts close before
+    /// they need to be hashed.
     const UNHASHED_MAX: usize = 1_024;
 
     fn key(&self) -> &str {

@@ -67,8 +67,9 @@ pub fn plain(written: &str) -> Cow<'_, str> {
     }
 }
 
-/// Returns the [plain] form, normalised so that names that look the same are equal. For example,
-/// `Анна@Приклад.укр` becomes `анна@приклад.укр`. Only addresses are case-folded.
+/// Returns the [plain] form of a customer id, Unicode-normalised so that ids that look the same are
+/// equal. For example, `Анна@Приклад.укр` becomes `анна@приклад.укр`. Only addresses are
+/// case-folded.
 ///
 /// Reads always use this form; replicated state does from feature level 5. The result never changes
 /// between releases.
@@ -101,9 +102,10 @@ fn number(text: &str) -> Option<Cow<'_, str>> {
     }
 }
 
-/// Returns whether `digits` consists of `least` to `DIGITS_MAX` ASCII digits.
-fn has_digits(digits: &str, least: usize) -> bool {
-    (least..=DIGITS_MAX).contains(&digits.len()) && digits.bytes().all(|byte| byte.is_ascii_digit())
+/// Returns whether `digits` consists of `min_len` to `DIGITS_MAX` ASCII digits.
+fn has_digits(digits: &str, min_len: usize) -> bool {
+    (min_len..=DIGITS_MAX).contains(&digits.len())
+        && digits.bytes().all(|byte| byte.is_ascii_digit())
 }
 
 /// The dialling rules of a location.
@@ -154,8 +156,8 @@ impl Dialling<'_> {
     }
 }
 
-/// Returns the digits after a dialling prefix. No country or area code starts with 0, so such
-/// digits are an id.
+/// Returns the digits after a dialling prefix, or `None` if the prefix is absent or followed by 0.
+/// No country or area code starts with 0, so such a string is an id rather than a telephone number.
 fn after_prefix<'a>(prefix: &str, digits: &'a str) -> Option<&'a str> {
     digits.strip_prefix(prefix).filter(|rest| !prefix.is_empty() && !rest.starts_with('0'))
 }

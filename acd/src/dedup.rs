@@ -41,7 +41,7 @@ pub struct ClosedContact {
     pub outcome: Outcome,
     /// The token of the offer in effect when the contact closed, if any.
     pub token: Option<OfferToken>,
-    /// The agent of that offer.
+    /// The agent who had the contact or its offer when it closed, if any.
     pub agent: Option<AgentId>,
 }
 
@@ -71,22 +71,23 @@ impl ClosedContact {
     }
 }
 
-/// A closed contact in the list.
+/// A recently closed contact with its cached hash.
 #[derive(Clone)]
 pub(crate) struct ClosedEntry {
     pub(crate) contact: ClosedContact,
-    /// The contact's contribution to the hash sum.
+    /// The contact's contribution to the state hash.
     hash: u128,
 }
 
-/// Number of hash buckets. Exceeds the number of contacts to keep collisions rare.
+/// Number of buckets in the index of closed contacts. Exceeds the number of remembered contacts to
+/// keep collisions rare.
 const BUCKETS: usize = 1 << 17;
 const _: () = assert!(
     BUCKETS >= limits::REMEMBERED_MAX,
     "there must be a bucket for every remembered contact"
 );
 
-/// Maps an id hash to its bucket, or a list position to its link.
+/// Maps an id hash to the index of its bucket, or a list position to the index of its chain link.
 fn bucket_index(number: u64) -> usize {
     number as usize % BUCKETS
 }
@@ -163,7 +164,7 @@ impl ClosedContacts {
         self.sum
     }
 
-    /// Computes the hash sum from scratch.
+    /// Recomputes the sum of the closed contacts' hashes from scratch.
     pub(crate) fn recompute_sum(&self, digest: &mut Digest) -> u128 {
         self.iter().fold(0, |sum: u128, contact| sum.wrapping_add(contact.hash(digest)))
     }
@@ -176,7 +177,7 @@ impl ClosedContacts {
         self.list.len()
     }
 
-    /// Returns an immutable fork of the list.
+    /// Returns a copy-on-write snapshot of the closed contacts.
     pub(crate) fn fork(&self) -> Chunks<ClosedEntry> {
         self.list.clone()
     }
@@ -195,13 +196,13 @@ pub struct FirstAnswer {
 
 /// An entry in the request deduplication table.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct AnsweredRequest {
+pub(crate) struct DedupEntry {
     pub(crate) first_answer: FirstAnswer,
-    /// The quota that it counts against. `None` before feature level 5.
+    /// The quota that the request counts against. `None` before feature level 5.
     pub(crate) charge: Option<RequestCharge>,
 }
 
-impl AnsweredRequest {
+impl DedupEntry {
     fn hash(&self, out: &mut Digest) -> u128 {
         let Self { first_answer: FirstAnswer { request, fingerprint, answer }, charge } = self;
         let Request { id, issued_at, elevation } = request;
@@ -249,7 +250,7 @@ impl AnsweredRequest {
 /// rejected.
 #[derive(Clone, Default)]
 pub(crate) struct RequestDedupTable {
-    by_id: BTreeMap<RequestId, Arc<AnsweredRequest>>,
+    by_id: BTreeMap<RequestId, Arc<DedupEntry>>,
     by_age: BTreeSet<(LogTime, RequestId)>,
     quotas: RequestQuotas,
     sum: u128,
@@ -282,7 +283,7 @@ impl RequestDedupTable {
             return Err(Rejection::RequestFromFuture);
         }
         let exhausted = match account {
-            Some(account) => self.quotas.exhausted(account, self.len()),
+            Some(account) => self.quotas.exhausted_quota(account, self.len()),
             None => (self.len() >= limits::REQUESTS_MAX).then_some(limits::REQUESTS_MAX),
         };
         if let Some(max) = exhausted {
@@ -294,24 +295,27 @@ impl RequestDedupTable {
         Ok(None)
     }
 
-    /// Stores the answer to a new request, evicting an older one of the same account if its quota requires that.
-    pub(crate) fn remember(&mut self, answered: AnsweredRequest, digest: &mut Digest) {
-        let charge = answered.charge.as_ref();
-        if let Some(victim) = charge.and_then(|charge| self.quotas.victim(charge, self.len())) {
+    /// Stores the reply to a new request, evicting an older one of the same account if its quota
+    /// requires that.
+    pub(crate) fn remember(&mut self, entry: DedupEntry, digest: &mut Digest) {
+        let charge = entry.charge.as_ref();
+        if let Some(victim) =
+            charge.and_then(|charge| self.quotas.eviction_candidate(charge, self.len()))
+        {
             self.remove(victim, digest);
         }
-        self.insert(answered, digest);
+        self.insert(entry, digest);
     }
 
-    /// Stores an answer without eviction, as restoring a snapshot must.
-    pub(crate) fn insert(&mut self, answered: AnsweredRequest, digest: &mut Digest) {
-        let request = answered.first_answer.request;
-        self.sum = self.sum.wrapping_add(answered.hash(digest));
-        if let Some(charge) = &answered.charge {
+    /// Stores a reply without evicting another, as required when restoring a snapshot.
+    pub(crate) fn insert(&mut self, entry: DedupEntry, digest: &mut Digest) {
+        let request = entry.first_answer.request;
+        self.sum = self.sum.wrapping_add(entry.hash(digest));
+        if let Some(charge) = &entry.charge {
             self.quotas.add(charge, &request);
         }
         self.by_age.insert((request.issued_at, request.id));
-        self.by_id.insert(request.id, Arc::new(answered));
+        self.by_id.insert(request.id, Arc::new(entry));
     }
 
     fn remove(&mut self, id: RequestId, digest: &mut Digest) {
@@ -324,8 +328,8 @@ impl RequestDedupTable {
         self.by_age.remove(&(request.issued_at, id));
     }
 
-    /// Removes requests older than the window. Such requests are rejected anyway, so they cannot be
-    /// applied twice.
+    /// Removes requests older than the deduplication window. Such requests are rejected anyway, so
+    /// they cannot be applied twice.
     pub(crate) fn expire(&mut self, now: LogTime, digest: &mut Digest) {
         while let Some((issued_at, id)) = self.by_age.first().copied() {
             if now.since(issued_at) <= limits::REQUEST_WINDOW {
@@ -345,7 +349,7 @@ impl RequestDedupTable {
         self.sum
     }
 
-    /// Computes the hash sum from scratch.
+    /// Recomputes the sum of the stored replies' hashes from scratch.
     pub(crate) fn recompute_sum(&self, digest: &mut Digest) -> u128 {
         self.by_id.values().fold(0, |sum: u128, answered| sum.wrapping_add(answered.hash(digest)))
     }
@@ -354,8 +358,8 @@ impl RequestDedupTable {
         self.by_id.len()
     }
 
-    /// Returns a fork of all replies, sorted by request id.
-    pub(crate) fn fork(&self) -> Vec<Arc<AnsweredRequest>> {
+    /// Returns a snapshot of all stored replies, sorted by request id.
+    pub(crate) fn fork(&self) -> Vec<Arc<DedupEntry>> {
         self.by_id.values().cloned().collect()
     }
 }
@@ -366,7 +370,8 @@ mod tests {
 
     use super::*;
 
-    /// Uses enough contacts to cause bucket collisions and reuse of links.
+    /// Checks that closed contacts are found until they are evicted, with enough contacts to cause
+    /// bucket collisions and reuse of chain links.
     #[test]
     fn closed_contacts_are_found_until_evicted() {
         let (mut closed, mut digest) = (ClosedContacts::default(), Digest::default());

@@ -25,13 +25,13 @@ pub struct Digest {
 const INITIAL_BUFFER_BYTES: usize = 128;
 
 impl Digest {
-    /// Starts an entity of the given kind.
+    /// Clears the buffer and begins encoding an entity of the given kind.
     pub fn start(&mut self, kind: u8) {
         self.clear();
         self.u8(kind);
     }
 
-    /// Starts a value that is not an entity.
+    /// Clears the buffer, to begin encoding a value that is not an entity.
     pub fn clear(&mut self) {
         self.length = 0;
     }
@@ -157,7 +157,8 @@ impl Digest {
 mod tests {
     use super::*;
 
-    /// Replicas of all versions must produce the same bytes.
+    /// Checks that batched writes produce the same bytes as individual ones, since replicas of all
+    /// versions must compute the same hash.
     #[test]
     fn batched_writes_match_individual_writes() {
         let (mut digest, mut plain) = (Digest::default(), Vec::new());

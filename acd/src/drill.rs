@@ -15,7 +15,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use crate::config::in_range;
-use crate::config::queue::check_deadline;
+use crate::config::queue::check_timeout;
 use crate::digest::Digest;
 use crate::ids::{ContactId, DrillId, NodeId, PrincipalId, QueueId, SiteId};
 use crate::island::{Island, IslandMerge};
@@ -51,7 +51,7 @@ pub struct StopRule {
 pub struct DrillPlan {
     /// The failure to rehearse.
     pub scenario: Scenario,
-    /// The duration, from [`limits::DRILL_MIN`] to [`limits::DRILL_MAX`].
+    /// The duration of the simulated failure, from [`limits::DRILL_MIN`] to [`limits::DRILL_MAX`].
     pub duration: Millis,
     /// The drill's objective, for the report.
     pub objective: Option<Label>,
@@ -76,7 +76,7 @@ impl DrillPlan {
             return Err(Rejection::OutOfRange { what: "ms of a drill", value, min, max });
         }
         let StopRule { longest_wait, service_level } = self.stop;
-        longest_wait.map(check_deadline).transpose()?;
+        longest_wait.map(check_timeout).transpose()?;
         let percent = service_level.map(u32::from);
         percent.map(|n| in_range("percent of a service level", n, 1, 100)).transpose()?;
         Ok(())
@@ -90,7 +90,7 @@ pub struct Aborted {
     pub at: LogTime,
     /// The user or leader node that aborted the drill.
     pub by: PrincipalId,
-    /// The reason given.
+    /// The reason given for aborting the drill.
     pub why: Label,
 }
 
@@ -101,7 +101,7 @@ pub struct NewLeader {
     pub node: NodeId,
     /// The leader's site.
     pub site: SiteId,
-    /// Start of its term.
+    /// Start of the leader's term.
     pub at: LogTime,
     /// Time without a leader before the term.
     pub gap: Millis,
@@ -110,12 +110,13 @@ pub struct NewLeader {
 /// A comparison of a drilled node's log, as of the failure, with the cluster's.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LogCheck {
-    /// The node.
+    /// The node whose log was compared.
     pub node: NodeId,
     /// Index of the node's last applied entry, which is the last operation that it can have
     /// acknowledged.
     pub index: u64,
-    /// Whether the cluster has the same entry at that index, or `None` if this is unknown.
+    /// Whether the cluster has the same log entry as the node at `index`, or `None` if this is
+    /// unknown.
     pub same: Option<bool>,
 }
 
@@ -152,7 +153,7 @@ pub struct DrillMeasurements {
     /// The longest gap between committed entries that began during the failure. The leader writes
     /// ten entries per second during a drill, so this is accurate to 100 ms regardless of traffic.
     pub stillness: Millis,
-    /// Start of that gap.
+    /// Start of the longest gap between committed entries during the failure.
     pub stillness_from: LogTime,
     /// In an island drill, the site's contacts that had not regained their agent or ingress when
     /// the drill ended. 0 in other drills.
@@ -208,7 +209,7 @@ pub struct Drill {
     pub aborted: Option<Aborted>,
     /// Time at which the report was finalised.
     pub ended: Option<LogTime>,
-    /// Measurements.
+    /// The measurements taken during the drill.
     pub facts: DrillMeasurements,
     /// Checks of the site's logs as of the failure, sorted by node.
     pub logs: Vec<LogCheck>,

@@ -20,9 +20,9 @@ pub use self::ELEVATION_LEVEL as RULES_OF_DUTY;
 /// One principal's temporary write access from a console.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Elevation {
-    /// The number by which requests name the elevation.
+    /// The number by which requests refer to the elevation.
     pub number: Seq,
-    /// The principal who may use it.
+    /// The principal who has the write access.
     pub principal: PrincipalId,
     /// The expiry time.
     pub until: LogTime,

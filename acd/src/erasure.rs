@@ -15,7 +15,7 @@ use crate::text::Label;
 /// The erasure of one customer.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Erasure {
-    /// The keyed hash of the customer's name.
+    /// The keyed hash of the customer's id.
     pub customer: u128,
     /// Log index of the erasure. Data that earlier entries recorded about the customer is deleted.
     pub index: u64,
@@ -29,7 +29,7 @@ pub struct Erasure {
 /// The set of erased customers.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Erasures {
-    /// The hash key, or `None` if none has been set yet.
+    /// The key for hashing customer ids, or `None` if none has been set yet.
     pub(crate) key: Option<u128>,
     customers: BTreeMap<u128, Erasure>,
     /// The contacts of all erasures, each with its customer.
@@ -58,7 +58,7 @@ impl Erasures {
         erasures
     }
 
-    /// Returns the hash key, or `None` if none has been set yet.
+    /// Returns the key for hashing customer ids, or `None` if none has been set yet.
     pub fn key(&self) -> Option<u128> {
         self.key
     }
@@ -84,7 +84,7 @@ impl Erasures {
         });
     }
 
-    /// Returns the erased customers that list `contact`.
+    /// Returns the hashes of the customers whose erasure lists `contact`.
     pub(crate) fn customers_of(&self, contact: &ContactId) -> Vec<u128> {
         let all = (contact.clone(), 0)..=(contact.clone(), u128::MAX);
         self.contacts.range(all).map(|(_, customer)| *customer).collect()
@@ -104,8 +104,8 @@ impl Erasures {
         self.of_contact(contact).is_some()
     }
 
-    /// Unlists a contact id that a new contact has reused, since later events refer to the new
-    /// contact.
+    /// Removes a contact id from all erasures because a new contact has reused it, and later events
+    /// refer to the new contact.
     pub(crate) fn unlist_contact(&mut self, contact: &ContactId) {
         for customer in self.customers_of(contact) {
             if let Some(mut erasure) = self.customers.get(&customer).cloned() {
@@ -123,8 +123,8 @@ impl Erasures {
         }
     }
 
-    /// Drops the lists of the oldest erasures beyond the limit. Connectors have had time to delete
-    /// those recordings.
+    /// Drops the recording and contact lists of the oldest erasures until the total is within the
+    /// limit. Connectors have had time to delete those recordings.
     pub(crate) fn prune_recordings(&mut self) {
         while self.item_count > limits::ERASED_RECORDINGS_KEPT
             && let Some((index, customer)) = self.with_items.first().copied()
@@ -199,9 +199,9 @@ impl Erasure {
     }
 }
 
-/// Returns `new` followed by the other items of `before`, truncated to `max`.
-fn merge_limited<T: PartialEq>(mut new: Vec<T>, before: Vec<T>, max: usize) -> Vec<T> {
-    for existing in before {
+/// Returns `new` followed by the items of `previous` that it lacks, truncated to `max`.
+fn merge_limited<T: PartialEq>(mut new: Vec<T>, previous: Vec<T>, max: usize) -> Vec<T> {
+    for existing in previous {
         if !new.contains(&existing) {
             new.push(existing);
         }

@@ -78,8 +78,8 @@ impl Centre {
     }
 }
 
-/// Computes the queue-length estimate from the waiting contacts, the ready agents and today's
-/// handle time.
+/// Estimates a new contact's wait from the numbers of waiting contacts and ready agents, and
+/// today's average handling time.
 pub(crate) fn estimate_by_queue_length(
     today: &QueueCounters,
     waiting: u64,

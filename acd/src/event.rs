@@ -173,7 +173,7 @@ pub enum Alarm {
         /// Time up to which the calendar lists opening hours.
         at: LogTime,
     },
-    /// A drain expired while its site was unhealthy, so the cordon stays.
+    /// A drain expired while its site was unhealthy, so the site remains out of service.
     DrainExpiredUnwell {
         /// The drained site.
         site: SiteId,
@@ -199,23 +199,23 @@ pub enum Alarm {
 pub enum Event {
     /// An event of a contact.
     Contact {
-        /// The contact.
+        /// The contact that the event concerns.
         contact: ContactId,
-        /// The event itself.
+        /// What happened to the contact.
         what: ContactEvent,
     },
     /// An event of an agent.
     Agent {
-        /// The agent.
+        /// The agent that the event concerns.
         agent: AgentId,
-        /// The event itself.
+        /// What happened to the agent.
         what: AgentEvent,
     },
     /// A site changed its state.
     Site {
         /// The site that changed.
         site: SiteId,
-        /// Its new state.
+        /// The site's new state.
         state: SiteState,
     },
     /// The deadline of a drain has passed.
@@ -264,7 +264,7 @@ pub enum Event {
     NodeRoleChanged {
         /// The member that changed.
         node: NodeId,
-        /// Its new role.
+        /// The node's new role.
         role: NodeRole,
     },
     /// A node is being retired.
@@ -279,7 +279,7 @@ pub enum Event {
     },
     /// A principal's credentials changed.
     Identity {
-        /// The principal.
+        /// The principal whose credentials changed.
         principal: PrincipalId,
         /// Whether a previously valid credential became invalid.
         revoked: bool,
@@ -319,7 +319,7 @@ pub enum Event {
     IngressStreams {
         /// The ingress that opened or lost a stream.
         ingress: PrincipalId,
-        /// Number of nodes to which it is now attached.
+        /// Number of nodes to which the ingress is now attached.
         nodes: u32,
     },
     /// A leader began its term.
@@ -331,25 +331,25 @@ pub enum Event {
     },
     /// Log time was corrected.
     TimeSet {
-        /// Log time before.
+        /// Log time before the correction.
         from: LogTime,
-        /// Log time after.
+        /// Log time after the correction.
         to: LogTime,
     },
     /// A checkpoint was taken.
     Checkpoint {
-        /// Index of the entry.
+        /// Log index of the checkpoint.
         index: u64,
-        /// The state hash at that entry.
+        /// The state hash at the checkpoint.
         hash: u128,
     },
     /// This replica's state differs from the quorum's, so it must stop serving.
     Diverged {
         /// Index of the checkpoint.
         index: u64,
-        /// This replica's hash.
+        /// This replica's state hash at the checkpoint.
         own: u128,
-        /// The hash on which a quorum agrees.
+        /// The state hash on which a quorum agrees.
         majority: u128,
     },
     /// The feature level was raised.

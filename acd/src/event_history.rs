@@ -33,7 +33,7 @@ use crate::time::Millis;
 pub struct HistoryEntry {
     /// Time since the contact arrived.
     pub after: Millis,
-    /// The event.
+    /// The event that occurred.
     pub what: HistoryEvent,
 }
 
@@ -50,30 +50,31 @@ pub enum HistoryEvent {
     Overflowed {
         /// The destination queue.
         to: QueueId,
-        /// Reason for the move.
+        /// Why the contact moved to another queue.
         cause: OverflowCause,
     },
-    /// The agent transferred the contact to this queue, or did not return to a written contact.
+    /// The contact was transferred to the given queue, by its agent or because the agent of a text
+    /// contact stayed away too long.
     Transferred(QueueId),
     /// The contact was offered to an agent.
     Offered {
-        /// The agent.
+        /// The agent who was offered the contact.
         agent: AgentId,
         /// The agent's site.
         site: SiteId,
     },
-    /// The offer, or the agent's part in it, failed.
+    /// The offer, or the agent's participation in the contact, ended for the given reason.
     OfferEnded(OfferEnd),
-    /// The agent started a consultation with this contact id.
+    /// The agent started a consultation. Contains the consultation's contact id.
     Consulted(ContactId),
     /// The consulted colleague joined a conference.
     Conferred(ContactId),
-    /// This agent finished wrap-up after a transfer.
+    /// The given agent finished wrap-up after transferring the contact.
     WrappedUp(AgentId),
     /// The contact became a callback. Carries the cause, unless the customer requested the
     /// callback.
     BecameCallback(Option<OverflowCause>),
-    /// This many events are missing here, because the node does not have their history chunks.
+    /// A placeholder for the given number of events, whose history chunks the node does not have.
     LeftOut(u32),
     /// Events elided from a history that predates history chunks. Reports need only their hold
     /// time.
@@ -83,13 +84,13 @@ pub enum HistoryEvent {
         /// Hold time within the elided events.
         hold: Millis,
     },
-    /// An event without further details.
+    /// A history event that carries no data.
     Plain(SimpleEvent),
 }
 #[deprecated(since = "0.1.5", note = "renamed to `HistoryEvent`")]
 pub use self::HistoryEvent as Happened;
 
-/// An event without further details.
+/// A contact history event that carries no data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[repr(u8)]
 pub enum SimpleEvent {
@@ -124,7 +125,8 @@ pub enum SimpleEvent {
 pub use self::SimpleEvent as Plain;
 
 impl HistoryEvent {
-    /// Returns the history event for `event`, if any.
+    /// Converts a contact event to a history event, or returns `None` if the history does not
+    /// record it.
     pub(crate) fn of(event: &ContactEvent) -> Option<Self> {
         use ContactEvent as E;
         Some(match event {
@@ -186,7 +188,8 @@ const TYPICAL_EVENT_COUNT: usize = 6;
 /// The history of a live contact. Empty while the contact has only waited in its first queue.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ContactHistory {
-    /// `None` if `moments` is the whole history.
+    /// A summary of the history chunks already recorded, or `None` if `events` is the whole
+    /// history.
     chunks: Option<Box<ChunkSummary>>,
     events: Vec<HistoryEntry>,
 }
@@ -196,7 +199,7 @@ pub struct ContactHistory {
 pub type Way = ContactHistory;
 
 impl ContactHistory {
-    /// Restores a history from its stored parts.
+    /// Restores a history from its stored chunk summary and remaining events.
     pub(crate) fn of(chunks: Option<ChunkSummary>, events: Vec<HistoryEntry>) -> Self {
         Self { chunks: chunks.map(Box::new), events }
     }
@@ -277,16 +280,17 @@ impl ContactHistory {
         self.events.drain(..count).collect()
     }
 
-    /// Updates the summary with a chunk that was [removed](Self::take_oldest).
+    /// Updates the chunk summary with a chunk of events that were [removed](Self::take_oldest) from
+    /// the history.
     pub(crate) fn summarise_chunk(&mut self, chunk: &HistoryChunk) {
         self.chunks = Some(Box::new(ChunkSummary::with(self.chunks.take(), chunk)));
     }
 
-    /// Clamps event times to at most `after`, so that the history stays ordered when a backdated
+    /// Clamps event times to at most `limit`, so that the history stays ordered when a backdated
     /// event follows.
-    pub(crate) fn clamp_to(&mut self, after: Millis) {
+    pub(crate) fn clamp_to(&mut self, limit: Millis) {
         for event in &mut self.events {
-            event.after = event.after.min(after);
+            event.after = event.after.min(limit);
         }
     }
 

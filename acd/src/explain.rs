@@ -23,11 +23,11 @@ use crate::time::{LogTime, Millis};
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[doc(alias = "ExclusionRule")]
 pub enum Rule {
-    /// Not logged in.
+    /// The agent is not logged in.
     Offline,
-    /// The session is lost.
+    /// The agent's session is lost.
     Unreachable,
-    /// Not ready, or due to become not ready once free.
+    /// The agent is not ready, or is due to become not ready once free.
     NotReady,
     /// The agent's site takes no offers.
     SiteOutOfService,
@@ -35,15 +35,15 @@ pub enum Rule {
     WaitsForAnother(AgentId),
     /// Phones at the agent's site were recently unreachable from the contact's site.
     SiteUnreachable(SiteId),
-    /// The agent's site is not eligible in this step, or not yet.
+    /// The agent's site is not eligible in the contact's routing step, or not yet.
     SiteNotAllowed,
-    /// The agent serves neither the queue nor one of its extra queues.
+    /// The agent serves neither the contact's queue nor one of the routing step's extra queues.
     QueueNotServed,
     /// The agent lacks this skill or the required level.
     SkillMissing(SkillId),
     /// The agent has no capacity configured for this medium.
     MediumNotTaken,
-    /// The medium is closed because the agent missed an offer.
+    /// The agent gets no more contacts of this medium after missing an offer (RONA).
     MediumClosed,
     /// The agent is at capacity.
     Busy,
@@ -54,7 +54,7 @@ pub enum Rule {
 }
 
 impl Rule {
-    /// Returns a stable, machine-readable name.
+    /// Returns the exclusion rule's stable, machine-readable name.
     pub fn code(&self) -> &'static str {
         match self {
             Self::Offline => "offline",
@@ -130,8 +130,8 @@ impl Centre {
         self.explain_within(&Scope::default(), id)
     }
 
-    /// Like `explain`, restricted to `scope`. Only agents within the scope are listed, but the
-    /// counts include all agents.
+    /// Explains a contact's state, listing only the agents within `scope`. The counts include all
+    /// agents.
     pub fn explain_within(&self, scope: &Scope, id: &ContactId) -> Option<Explanation> {
         let slot = self.contacts.find(id.as_str())?;
         let contact = self.contacts.get(slot);
@@ -148,7 +148,7 @@ impl Centre {
         let mut excluded = BTreeMap::new();
         let mut agents: BinaryHeap<(AgentId, Rule)> = BinaryHeap::new();
         if contact.stage == Stage::Queued {
-            let demand = Matcher::compile_demand(&self.demand_key(contact), self.view());
+            let demand = Matcher::compile_demand(&self.demand_key(contact), self.match_view());
             let waits_for = self.matcher.waits_for(slot);
             for agent in self.agents.slots() {
                 let rule = self.first_exclusion(contact, &demand, waits_for, agent);
@@ -217,7 +217,8 @@ impl Centre {
         Rule::WaitsForAnother(self.agents.get(other).id().clone())
     }
 
-    /// Returns the rule that excludes a supply class from `demand`, if any.
+    /// Returns the rule that excludes a class of interchangeable agents (`supply`) from the
+    /// contacts with `demand`, if any.
     fn class_exclusion(&self, demand: &Demand, supply: &SupplyKey) -> Option<Rule> {
         Some(match demand.ineligibility(supply)? {
             Ineligibility::Unreachable(site) => {
@@ -239,20 +240,23 @@ fn capacity_rule(agent: &Agent, medium: Medium) -> Option<Rule> {
     } else if agent.closed_media.contains(medium) {
         Some(Rule::MediumClosed)
     } else {
-        (!agent.has_room(medium)).then_some(Rule::Busy)
+        (!agent.has_capacity(medium)).then_some(Rule::Busy)
     }
 }
 
-/// Returns the rule for an otherwise eligible agent: a cool-down, or none.
+/// Returns `Rule::CoolingDown` if an otherwise eligible agent is in a cool-down for `contact`, or
+/// else `Rule::None`.
 fn cool_down_rule(contact: &Contact, agent: &AgentId, now: LogTime) -> Rule {
     if contact.excludes(agent, now) { Rule::CoolingDown } else { Rule::None }
 }
 
 // -- Bulk explanations ----------------------------------------------------------------------------
 
-/// The exclusion rules for waiting contacts, computed once per distinct demand for use in lists.
+/// The rules that exclude agents from waiting contacts, computed once per distinct demand (set of
+/// routing requirements) for use in contact lists.
 ///
-/// May be cached briefly. A newer contact then gets the result for others with the same demand.
+/// May be cached briefly. A newer contact then gets the result computed for earlier contacts with
+/// the same demand.
 #[derive(Clone, Default)]
 pub struct Exclusions {
     found: Vec<(ExclusionKey, KeyExclusions)>,
@@ -290,7 +294,8 @@ impl KeyExclusions {
         }
     }
 
-    /// Classifies a ready agent who matches the demand.
+    /// Records whether a ready agent who matches the routing requirements is available or is
+    /// excluded for lack of capacity.
     fn classify_agent(&mut self, agent: &Agent, medium: Medium) {
         match capacity_rule(agent, medium) {
             Some(rule) => self.add(rule, 1),
@@ -300,10 +305,10 @@ impl KeyExclusions {
 }
 
 impl Exclusions {
-    /// Returns one representative contact for each of the first `demands_max` demands not computed
-    /// yet.
+    /// Returns one representative contact for each of the first `demands_max` demands (sets of
+    /// routing requirements) whose exclusions are not computed yet.
     ///
-    /// Passing these to [`Centre::exclusions`] gives the same result as passing all contacts, and
+    /// Passing the result to [`Centre::exclusions`] is equivalent to passing all contacts, and
     /// holds the state for less time.
     #[doc(alias = "uncomputed")]
     pub fn lacking<'a>(
@@ -329,12 +334,12 @@ impl Exclusions {
         waiting.filter(is_new).take(demands_max).map(|contact| contact.id.clone()).collect()
     }
 
-    /// Adds the results for other demands.
+    /// Merges in the exclusions computed in `other`.
     pub fn extend(&mut self, other: Self) {
         self.found.extend(other.found);
     }
 
-    /// Returns whether no demand has been computed.
+    /// Returns whether no exclusions have been computed.
     pub fn is_empty(&self) -> bool {
         self.found.is_empty()
     }
@@ -363,9 +368,10 @@ impl Exclusions {
 }
 
 impl Centre {
-    /// Computes the exclusions for the first `demands_max` distinct demands among `contacts`.
+    /// Computes the rules that exclude agents from `contacts`, for the first `demands_max` distinct
+    /// demands (sets of routing requirements).
     ///
-    /// Scans all agents once, and then all supply classes and the matching agents for each demand.
+    /// Scans all agents once, and then, for each demand, all agent classes and the matching agents.
     pub fn exclusions(&self, contacts: &[ContactId], demands_max: usize) -> Exclusions {
         let mut found: Vec<(ExclusionKey, KeyExclusions)> = Vec::new();
         for contact in contacts.iter().filter_map(|id| self.contact(id)) {
@@ -401,31 +407,32 @@ impl Centre {
         Exclusions { found }
     }
 
-    /// Evaluates `wish` against the ready agents, grouped by supply class.
+    /// Evaluates `exclusion_key` against the ready agents, which are grouped by supply class, and
+    /// adds the results to `exclusions`.
     fn evaluate_agents(
         &self,
         exclusion_key: &ExclusionKey,
-        present: &[(&SupplyKey, Vec<Slot<Agent>>)],
-        found: &mut KeyExclusions,
+        ready_agents: &[(&SupplyKey, Vec<Slot<Agent>>)],
+        exclusions: &mut KeyExclusions,
     ) {
         let medium = exclusion_key.demand.channel.medium();
         if let Some(only) =
             exclusion_key.preferred.as_ref().and_then(|id| self.agents.find(id.as_str()))
         {
-            let mut others = present.iter().map(|(_, agents)| agents.len()).sum();
-            if present.iter().any(|(_, agents)| agents.contains(&only)) {
-                found.classify_agent(self.agents.get(only), medium);
+            let mut others = ready_agents.iter().map(|(_, agents)| agents.len()).sum();
+            if ready_agents.iter().any(|(_, agents)| agents.contains(&only)) {
+                exclusions.classify_agent(self.agents.get(only), medium);
                 others -= 1;
             }
-            return found.add(self.preferred_agent_rule(only), others);
+            return exclusions.add(self.preferred_agent_rule(only), others);
         }
-        let demand = Matcher::compile_demand(&exclusion_key.demand, self.view());
-        for (supply, agents) in present {
+        let demand = Matcher::compile_demand(&exclusion_key.demand, self.match_view());
+        for (supply, agents) in ready_agents {
             match self.class_exclusion(&demand, supply) {
-                Some(rule) => found.add(rule, agents.len()),
-                None => {
-                    agents.iter().for_each(|a| found.classify_agent(self.agents.get(*a), medium))
-                }
+                Some(rule) => exclusions.add(rule, agents.len()),
+                None => agents
+                    .iter()
+                    .for_each(|a| exclusions.classify_agent(self.agents.get(*a), medium)),
             }
         }
     }

@@ -20,14 +20,14 @@ use crate::ids::{PrincipalId, Revision};
 use crate::table::Entity;
 use crate::time::LogTime;
 
-/// A listed certificate.
+/// A user or machine certificate that is listed in the cluster's state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Certificate {
-    /// Its serial number.
+    /// The certificate's serial number.
     pub serial: u128,
-    /// Time at which it was listed.
+    /// Time at which the certificate was listed in the cluster's state.
     pub issued: LogTime,
-    /// Its expiry time.
+    /// The certificate's expiry time.
     pub expires: LogTime,
 }
 
@@ -41,8 +41,8 @@ pub(crate) const ANY_SIGNING_TIME: LogTime = LogTime(u64::MAX);
 pub struct Unlisted {
     /// The revoked serial numbers, in order of revocation.
     pub revoked: Vec<u128>,
-    /// Whether the removed holder had been revoked. If so, the name is barred until it is manually
-    /// assigned a role.
+    /// Whether the certificate subject had been revoked when it was removed. If so, its name is
+    /// barred until it is manually assigned a role.
     pub barred: bool,
 }
 
@@ -55,8 +55,8 @@ pub struct CertificateSubject {
     pub certificates: Vec<Certificate>,
     /// The policy for unlisted certificates, or `None` if all of them are revoked.
     pub unlisted: Option<Unlisted>,
-    /// Time at which a holder of this name was last removed or fully revoked, or 0 if never.
-    /// Unlisted certificates signed earlier are invalid.
+    /// Time at which a certificate subject with this name was last removed or fully revoked, or 0
+    /// if never. Unlisted certificates signed earlier are invalid.
     pub since: LogTime,
     /// Revision, incremented on each change.
     pub revision: Revision,
@@ -102,13 +102,14 @@ impl CertificateSubject {
         self.certificates.is_empty() && self.unlisted.is_none()
     }
 
-    /// Returns whether the name is barred until it is manually assigned a role.
+    /// Returns whether the subject's name is barred until it is manually assigned a role.
     pub(crate) fn is_barred(&self) -> bool {
         self.certificates.is_empty()
             && self.unlisted.as_ref().is_some_and(|unlisted| unlisted.barred)
     }
 
-    /// Returns when a holder of this name was removed, if that is all that this entry records.
+    /// Returns when a subject with this name was removed, or `None` unless the removal is all that
+    /// `self` records.
     pub fn removed(&self) -> Option<LogTime> {
         let unlisted = self.unlisted.as_ref().filter(|_| self.certificates.is_empty())?;
         let is_all = unlisted.revoked.is_empty() && !unlisted.barred;

@@ -10,7 +10,7 @@ use core::fmt;
 use crate::limits;
 use crate::rejection::Rejection;
 
-/// Checks a slug: `[a-z0-9][a-z0-9._-]{0,62}`.
+/// Returns whether `text` is a valid slug: `[a-z0-9][a-z0-9._-]{0,62}`.
 fn is_slug(text: &str) -> bool {
     let bytes = text.as_bytes();
     let Some((first, rest)) = bytes.split_first() else {
@@ -22,15 +22,15 @@ fn is_slug(text: &str) -> bool {
         && all_bytes(rest, |b| plain(b) | matches!(b, b'.' | b'_' | b'-'))
 }
 
-/// Returns whether all bytes satisfy `is`. Does not short-circuit, which takes fewer instructions
-/// when nearly all input is valid.
-fn all_bytes(bytes: &[u8], is: impl Fn(&u8) -> bool) -> bool {
-    bytes.iter().fold(true, |all, byte| all & is(byte))
+/// Returns whether all bytes satisfy `predicate`. Does not short-circuit, which takes fewer
+/// instructions when nearly all input is valid.
+fn all_bytes(bytes: &[u8], predicate: impl Fn(&u8) -> bool) -> bool {
+    bytes.iter().fold(true, |all, byte| all & predicate(byte))
 }
 
 /// Declares a validated string type that is cheap to clone.
 macro_rules! text_type {
-    ($(#[$doc:meta])* $name:ident, $kind:literal, $is_one:expr) => {
+    ($(#[$doc:meta])* $name:ident, $kind:parse_string_literal, $is_one:expr) => {
         $(#[$doc])*
         #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
         pub struct $name(ecow::EcoString);
@@ -68,7 +68,7 @@ macro_rules! text_type {
 pub(crate) use text_type;
 
 macro_rules! slug_type {
-    ($(#[$doc:meta])* $name:ident, $kind:literal) => {
+    ($(#[$doc:meta])* $name:ident, $kind:parse_string_literal) => {
         text_type!(
             $(#[$doc])*
             /// A slug: `[a-z0-9][a-z0-9._-]{0,62}`. Cloning is cheap.
@@ -127,7 +127,7 @@ pub(crate) fn excerpt(text: &str) -> String {
         .collect()
 }
 
-/// Checks for printable ASCII bytes without spaces.
+/// Returns whether `text` is 1 to `bytes_max` printable ASCII bytes without spaces.
 fn is_printable(text: &str, bytes_max: usize) -> bool {
     (1..=bytes_max).contains(&text.len()) && all_bytes(text.as_bytes(), u8::is_ascii_graphic)
 }

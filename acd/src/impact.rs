@@ -35,13 +35,14 @@ use crate::site::Site;
 /// The effect on the workload if a site were drained or lost.
 #[derive(Clone, Debug)]
 pub struct SiteImpact<'a> {
-    /// The site's state.
+    /// The state of the site that would be drained or lost.
     pub site: &'a Site,
     /// The site's nodes, sorted by id.
     pub nodes: Vec<NodeId>,
     /// Agents with sessions at the site, who would get no new work or become unreachable.
     pub agents: AgentStateCounts,
-    /// Contacts being offered or connected to the site's agents, which would be requeued.
+    /// Contacts being offered or in the process of connecting to the site's agents, which would be
+    /// requeued.
     pub offered: u32,
     /// Conversations of the site's agents, including those on hold.
     pub talking: u32,
@@ -62,26 +63,26 @@ pub struct SiteImpact<'a> {
     pub queues: Vec<QueueImpact<'a>>,
 }
 
-/// The effect on one queue.
+/// The effect on one queue if a site were drained or lost.
 #[derive(Clone, Debug)]
 pub struct QueueImpact<'a> {
     /// The queue's state.
     pub queue: &'a Queue,
-    /// Waiting contacts.
+    /// Number of contacts waiting in the queue.
     pub waiting: u32,
     /// Contacts with agents at any site, including offers and wrap-up.
     pub handled: u32,
-    /// Contacts with agents at the site.
+    /// Contacts with agents at the site that would be drained or lost.
     pub handled_there: u32,
-    /// The queue's agents with sessions at the site.
+    /// The queue's agents with sessions at the site that would be drained or lost.
     pub agents_there: AgentStateCounts,
     /// The queue's remaining agents, who have sessions at other sites in service.
     pub agents_elsewhere: AgentStateCounts,
-    /// Current load.
+    /// The queue's current load.
     pub load_now: Load,
-    /// Load without the site's agents.
+    /// The queue's load without the agents of the site that would be drained or lost.
     pub load_then: Load,
-    /// Load with the site's agents.
+    /// The queue's load with the affected site's agents, as after the site's return to service.
     pub load_back: Load,
 }
 
@@ -100,7 +101,7 @@ impl QueueImpact<'_> {
 /// Waiting and handled contacts divided by the concurrent capacity of ready agents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Load {
-    /// In thousandths, rounded half up.
+    /// The ratio of contacts to agent capacity, in thousandths, rounded half up.
     PerMille(u64),
     /// There is work in a medium that no agent could take.
     Nobody,
@@ -120,7 +121,8 @@ fn load(work: &ByMedium, room: &ByMedium) -> Load {
     Load::PerMille(sum)
 }
 
-/// Accumulator for one queue or for the whole centre.
+/// Accumulates the workload and agent capacity of one queue, or of the whole centre, for a site
+/// impact analysis.
 #[derive(Clone, Copy, Default)]
 struct ImpactAccumulator {
     waiting: u32,
@@ -130,13 +132,13 @@ struct ImpactAccumulator {
     elsewhere: AgentStateCounts,
     /// Waiting and handled contacts.
     work: ByMedium,
-    /// Concurrent capacity of the agents at the site and elsewhere.
+    /// Concurrent capacity of the agents at the site being analysed, per medium.
     capacity_at_site: ByMedium,
     capacity_elsewhere: ByMedium,
 }
 
 impl ImpactAccumulator {
-    /// Counts an agent with a session at the site or at another site in service.
+    /// Counts an agent with a session at the site being analysed or at another site in service.
     fn add(&mut self, agent: &Agent, is_at_site: bool, takes_offers: bool) {
         let (counts, room) = match is_at_site {
             true => (&mut self.there, &mut self.capacity_at_site),
@@ -179,7 +181,7 @@ impl Centre {
 impl Board {
     /// Returns the effect of draining or losing a site, or `None` if the site does not exist.
     ///
-    /// `cut_off` is the result of [`Centre::attached_only_at`] at the time of the snapshot.
+    /// `partitioned` is the result of [`Centre::attached_only_at`] at the time of the snapshot.
     pub fn site_impact(
         &self,
         id: &SiteId,

@@ -109,7 +109,7 @@ impl Centre {
             if self.matcher.availability_of(slot).media != open {
                 return Err(format!("{}: the matcher's agent state is out of date", agent.id()));
             }
-            if let Some(contact) = self.matcher.best_contact(slot, self.view()) {
+            if let Some(contact) = self.matcher.best_contact(slot, self.match_view()) {
                 let contact = &self.contacts.get(contact).id;
                 return Err(format!("{contact} is waiting although {} is available", agent.id()));
             }
@@ -141,7 +141,7 @@ impl Centre {
                 return Err(format!("{} is {} with no deadline", contact.id, contact.stage.word()));
             }
             if contact.stage == Stage::Queued {
-                if let Some(choice) = self.matcher.best_agent(slot, self.view()) {
+                if let Some(choice) = self.matcher.best_agent(slot, self.match_view()) {
                     let agent = self.agents.get(choice.agent).id();
                     return Err(format!("{} is waiting although {agent} is available", contact.id));
                 }

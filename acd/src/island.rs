@@ -38,18 +38,19 @@ pub struct Island {
     pub epoch: u64,
     /// The island's site.
     pub site: SiteId,
-    /// Start time.
+    /// Time at which the site entered island mode.
     pub began: LogTime,
     /// Index of the last entry that the island has from the cluster's log.
     pub index: u64,
-    /// The cluster's last sequence number at that entry.
+    /// The cluster's last sequence number as of the last log entry that the island has from the
+    /// cluster.
     pub after: Seq,
     /// The ingresses that have joined the island. Only their calls are merged, since other calls
     /// may be on another island of the site.
     pub front_ends: Vec<PrincipalId>,
 }
 
-/// The status of the island that a state belongs to.
+/// The status of an island, as recorded in that island's own state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OwnIsland {
     /// The island's identity.
@@ -67,13 +68,13 @@ pub struct OwnIsland {
 pub struct IslandMerge {
     /// The island's identity.
     pub island: Island,
-    /// Index of the next expected part.
+    /// Index of the next expected batch of merge data.
     pub next: u32,
     /// Whether the merge is complete.
     pub whole: bool,
-    /// Time at which the latest part was merged.
+    /// Time at which the latest batch of the island's data was merged.
     pub at: LogTime,
-    /// Log index of the latest part.
+    /// Log index of the latest merged batch.
     pub index: u64,
     /// Number of closed contacts merged.
     pub closed: u32,
@@ -91,8 +92,8 @@ impl Island {
         self.front_ends.iter().any(|listed| listed.as_str() == ingress)
     }
 
-    /// Returns whether an ingress would lose calls by using this island, because it has since
-    /// worked on another merged island that this one does not know of, or because this island was
+    /// Returns whether `ingress` would lose calls by using this island: either the ingress has
+    /// since worked on another merged island that is unknown to this one, or this island was
     /// abandoned.
     #[doc(alias = "is_stale")]
     pub fn is_out_of_date<'a>(
@@ -163,19 +164,20 @@ impl IslandMerge {
 
 /// Size of each node's range of island sequence numbers. Lasts a month at 100 per second.
 const SEQ_RANGE_SIZE: u64 = 1 << 28;
-/// Number of nodes whose islands can have disjoint ranges at the same time.
+/// Number of nodes whose islands can have disjoint sequence number ranges at the same time.
 const SEQ_RANGE_COUNT: u64 = 64;
 
-/// Returns the sequence number that precedes an island's first.
+/// Returns the start of an island's sequence number range, which is the number before its first.
 ///
-/// The range excludes those of the cluster, of ended islands and of other nodes' islands. After
-/// half a million islands, the numbers are still safe integers in JavaScript.
-pub(crate) fn island_seq_base(drawn: Seq, node: NodeId) -> Seq {
+/// The range is disjoint from those of the cluster, of ended islands and of other nodes' islands.
+/// After half a million islands, the numbers are still safe integers in JavaScript.
+pub(crate) fn island_seq_base(last_seq: Seq, node: NodeId) -> Seq {
     let round = SEQ_RANGE_SIZE * SEQ_RANGE_COUNT;
-    Seq((drawn.0 / round + 1) * round + node.0 % SEQ_RANGE_COUNT * SEQ_RANGE_SIZE)
+    Seq((last_seq.0 / round + 1) * round + node.0 % SEQ_RANGE_COUNT * SEQ_RANGE_SIZE)
 }
 
-/// A builder of an island's merge parts. The same records and state always produce the same parts.
+/// Splits an island's records and state into the batches (parts) in which they are merged into the
+/// cluster. The same records and state always produce the same batches.
 pub struct MergeBuilder<'a> {
     centre: &'a Centre,
     own: &'a OwnIsland,
@@ -193,13 +195,14 @@ impl<'a> MergeBuilder<'a> {
         Some(Self { centre, own, part: 0, items: Vec::new(), bytes: 0 })
     }
 
-    /// Like `new`, resuming at `part`. The caller must know the record with which that part starts.
+    /// Creates a builder that resumes at the merge batch with index `part`. The caller must know
+    /// the record with which that batch starts.
     pub fn from_part(centre: &'a Centre, part: u32) -> Option<Self> {
         Some(Self { part, ..Self::new(centre)? })
     }
 
-    /// Adds a record and returns a part if one is full. Records must be added in log order from the
-    /// start.
+    /// Adds a record and returns a merge command if a batch is full. Records must be added in log
+    /// order from the start.
     pub fn add(&mut self, record: &Record) -> Option<ClusterCommand> {
         match record {
             // The state keeps the agents' time until the end, and the cluster recounts the
@@ -209,7 +212,8 @@ impl<'a> MergeBuilder<'a> {
         }
     }
 
-    /// Returns the remaining parts, which include the live state. Empty until the island has ended.
+    /// Returns the remaining merge commands, which include the live state. Empty until the island
+    /// has ended.
     #[doc(alias = "finish")]
     pub fn rest(mut self) -> Vec<ClusterCommand> {
         let mut parts = Vec::new();
@@ -249,8 +253,8 @@ impl Centre {
         self.island.as_ref()
     }
 
-    /// Returns whether this side has an ingress's calls. An island has only those of ingresses that
-    /// joined it.
+    /// Returns whether this state contains the calls of `ingress`. A cluster's always does; an
+    /// island's does only if the ingress joined the island.
     pub(crate) fn has_calls_of(&self, ingress: &PrincipalId) -> bool {
         self.island.as_ref().is_none_or(|own| own.island.has(ingress.as_str()))
     }

@@ -77,12 +77,12 @@ pub const NODES_LEFT_OUT: u64 = 1_000;
 /// them. Covers eleven days at 100 per second.
 #[doc(alias = "SEQUENCE_NUMBERS_SKIPPED")]
 pub const NUMBERS_LEFT_OUT: u64 = 100_000_000;
-/// Maximum number of open join tokens.
+/// Maximum number of outstanding node join tokens.
 pub const TOKENS_OPEN_MAX: usize = 64;
-/// Number of ended join tokens kept to distinguish them from unknown ones.
+/// Number of ended join tokens kept to distinguish them from unknown tokens.
 ///
-/// With the open ones, 320 tokens of at most 170 bytes take 54 KB in one snapshot item
-/// ([`SNAPSHOT_ITEM_BYTES_MAX`]).
+/// Together with the outstanding tokens, 320 tokens of at most 170 bytes take 54 KB in one snapshot
+/// item ([`SNAPSHOT_ITEM_BYTES_MAX`]).
 pub const TOKENS_ENDED_KEPT: usize = 256;
 /// Maximum time for which an ended join token is kept.
 #[doc(alias = "TOKEN_RETENTION")]
@@ -95,7 +95,7 @@ pub const SKILLS_MAX: usize = 4_096;
 pub const CALENDARS_MAX: usize = 256;
 /// Maximum number of open intervals per calendar: 400 days with 8 each.
 pub const CALENDAR_INTERVALS_MAX: usize = 3_200;
-/// Maximum number of telephone numbers that a node completes for one command.
+/// Maximum number of telephone numbers that a node expands to their full form for one command.
 pub const COMPLETED_NUMBERS_MAX: usize = 16;
 /// Maximum size in bytes of a timetable's rules. Fits a weekly schedule, 400 holidays and 400
 /// special days.
@@ -150,7 +150,7 @@ pub const SESSIONS_PER_PERSON_MAX: usize = 20;
 pub const SESSIONS_MAX: usize = 50_000;
 /// Maximum session duration, which covers a shift.
 pub const SESSION_MAX: Millis = Millis::hours(12);
-/// The step by which a busy agent's expired session is extended, repeatedly for up to
+/// The increment by which a busy agent's expired session is extended, repeatedly for up to
 /// [`SESSION_MAX`].
 pub const SESSION_EXTENSION: Millis = Millis::minutes(1);
 /// Maximum validity of an IdP assertion. A user disabled at the provider loses access within this
@@ -163,12 +163,12 @@ pub const VOUCHER_MAX: Millis = Millis::minutes(1);
 pub const VOUCHERS_MAX: usize = HOLDERS_MAX;
 /// Maximum number of scopes requested from the OpenID provider.
 pub const SCOPES_MAX: usize = 16;
-/// Maximum number of provider groups with roles.
+/// Maximum number of identity provider groups that are mapped to roles.
 pub const GROUPS_MAX: usize = 64;
-/// Maximum total number of teams, queues and sites in the scopes of all groups.
+/// Maximum total number of teams, queues and sites in the scopes of all identity provider groups.
 ///
-/// They take 33 KB in a snapshot item ([`SNAPSHOT_ITEM_BYTES_MAX`]), and as much in the largest IdP
-/// assertion.
+/// These names take 33 KB in a snapshot item ([`SNAPSHOT_ITEM_BYTES_MAX`]), and as much in the
+/// largest IdP assertion.
 pub const GROUP_NAMES_MAX: usize = 500;
 /// Maximum number of passwords, one per principal: 50 MB at 350 B each.
 pub const PASSWORDS_MAX: usize = HOLDERS_MAX;
@@ -193,9 +193,9 @@ pub const QUEUES_PER_AGENT_MAX: usize = 64;
 pub const TEAMS_PER_AGENT_MAX: usize = 16;
 /// Maximum number of routing steps per queue.
 pub const STEPS_PER_QUEUE_MAX: usize = 8;
-/// Maximum number of skills required by one step or one contact.
+/// Maximum number of skills required by one routing step or one contact.
 pub const REQUIREMENTS_MAX: usize = 8;
-/// Maximum number of sites, and of extra queues, in one step.
+/// Maximum number of sites, and of extra queues, in one routing step.
 pub const STEP_LIST_MAX: usize = 16;
 /// Maximum number of concurrent contacts per agent and medium.
 pub const CAPACITY_PER_CHANNEL_MAX: u8 = 20;
@@ -208,8 +208,8 @@ pub const TRANSFERS_PER_CONTACT_MAX: u8 = 50;
 ///
 /// With 131,072 distinct agents, the eligibility bits take 64 MB in each direction.
 pub const DEMAND_CLASSES_MAX: usize = 4_096;
-/// Number of empty matching classes kept, so that quiet periods do not rebuild a class for every
-/// contact.
+/// Number of empty routing classes that the matcher keeps, so that quiet periods do not rebuild a
+/// class for every contact.
 pub const EMPTY_CLASSES_KEPT: usize = 1_024;
 /// Number of ended offers kept per live contact, for retried declines, cool-downs and `explain`.
 /// The oldest is evicted first.
@@ -218,10 +218,10 @@ pub const PAST_OFFERS_MAX: usize = 16;
 pub const CUSTOMER_BYTES_MAX: usize = 128;
 /// Maximum number of attributes that identify a customer, in addition to `customer` and `from`.
 ///
-/// That many names of [`CUSTOMER_BYTES_MAX`] take 1.2 KB, which fits in a separate attribute set
-/// ([`ATTRIBUTES_BYTES_MAX`]).
+/// That many identifiers of [`CUSTOMER_BYTES_MAX`] bytes take 1.2 KB, which fits in a separate
+/// attribute set ([`ATTRIBUTES_BYTES_MAX`]).
 pub const CUSTOMER_ATTRIBUTES_MAX: usize = 8;
-/// Number of reductions of audit log retention that the state records.
+/// Maximum number of past reductions of the audit log's retention period that the state remembers.
 #[doc(alias = "AUDIT_RETENTION_CUTS_MAX")]
 pub const SHORTENED_TRAILS_MAX: usize = 32;
 /// Maximum number of erased customers, 1 % of ten million: 5 MB at 50 B each.
@@ -231,14 +231,15 @@ pub const ERASURES_MAX: usize = 100_000;
 pub const ERASED_AT_ONCE_MAX: usize = 1_000;
 /// Maximum number of recordings listed in one erasure: 100 KB in a snapshot item.
 pub const ERASED_RECORDINGS_MAX: usize = 500;
-/// Maximum number of contacts listed in one erasure, which are those that are live or may still get
-/// a recording.
+/// Maximum number of contacts listed in one customer erasure. An erasure lists the contacts that
+/// are live or may still get a recording.
 pub const ERASED_CONTACTS_MAX: usize = 100;
 /// Maximum total number of recordings and contacts listed in all erasures: 6 MB.
 ///
 /// Connectors check every ten minutes. Beyond the limit, the oldest erasures lose their lists.
 pub const ERASED_RECORDINGS_KEPT: usize = 100_000;
-/// Number of rows and states at which interval statistics are written early: at most 6 MB.
+/// Number of accumulated statistics rows and agent states that triggers an early write of the
+/// interval statistics. They take at most 6 MB.
 #[doc(alias = "STATS_ROWS_MAX")]
 pub const TALLY_MAX: usize = 10_000;
 /// Maximum number of a queue's customers tracked to detect repeat contacts: about 100 MB while a
@@ -294,18 +295,19 @@ pub const ON_THE_LINE_FOR: Millis = Millis::minutes(10);
 /// for a post-call survey.
 #[doc(alias = "SURVEY_GRACE_PERIOD")]
 pub const SURVEY_FOR: Millis = Millis::minutes(1);
-/// Duration of the lease by which an ingress reports a customer as on the line. Connectors renew it
-/// every minute, and one renewal may be lost.
+/// Duration of the lease by which an ingress reports that a customer is on a call. Connectors renew
+/// it every minute, and one renewal may be lost.
 #[doc(alias = "OPEN_LINE_LEASE")]
 pub const OPEN_LINE_FOR: Millis = Millis(150_000);
-/// Maximum number of calls in which customers are neither waiting nor talking to an agent. Enough
-/// for a few hundred PBXs.
+/// Maximum number of tracked calls whose customers are connected but neither waiting nor talking to
+/// an agent. Enough for a few hundred PBXs.
 pub const OPEN_LINES_MAX: usize = 10_000;
 /// Time for the agent and then the customer to answer an outbound call. Telephone networks ring for
 /// one or two minutes.
 #[doc(alias = "OUTBOUND_ANSWER_TIMEOUT")]
 pub const CALLING_FOR: Millis = Millis::minutes(2);
-/// Maximum number of contacts per reattachment. 1,000 × (128 + 9) bytes fit in one message.
+/// Maximum number of contacts that an ingress lists in one reattach command. 1,000 × (128 + 9)
+/// bytes fit in one message.
 pub const REATTACH_CONTACTS_MAX: usize = 1_000;
 /// Maximum number of commands per log entry.
 pub const COMMANDS_PER_ENTRY_MAX: usize = 10_000;
@@ -315,9 +317,9 @@ pub const CHECKPOINT_VOTES_MAX: usize = 16;
 pub const REPORTING_DAYS_MAX: usize = 800;
 /// Maximum size in bytes of one snapshot item.
 ///
-/// The largest is the item with the singletons: 54 KB of join tokens, 6 KB of reporting days and 50
-/// KB of group permissions. A calendar takes up to 3,200 intervals × 18 bytes = 58 KB, and a queue
-/// up to 34 KB.
+/// The largest item holds the cluster-wide data: 54 KB of join tokens, 6 KB of reporting days and
+/// 50 KB of group permissions. A calendar takes up to 3,200 intervals × 18 bytes = 58 KB, and a
+/// queue up to 34 KB.
 pub const SNAPSHOT_ITEM_BYTES_MAX: usize = 128 * 1_024;
 
 // -- Drills -----------------------------------------------------------------------------------
@@ -338,10 +340,11 @@ pub const DRILL_JUDGED_MIN: u32 = 20;
 
 // -- Islands ------------------------------------------------------------------------------------
 
-/// Maximum size in bytes of the items in one merge part, unless a single item is larger.
+/// Maximum size in bytes of the items in one batch of an island merge, unless a single item is
+/// larger.
 ///
-/// Applying a part blocks other commands for about 0.2 ms. Changing this value needs a new feature
-/// level, because the state counts parts and a restarted node splits them again.
+/// Applying a batch blocks other commands for about 0.2 ms. Changing this value needs a new feature
+/// level, because the state counts batches and a restarted node splits the data again.
 pub const ISLAND_PART_BYTES: usize = 8 * 1_024;
 /// Time for which the cluster keeps the queue positions of callers at a lost site that may be an
 /// island. Longer than a link repair takes.
@@ -353,18 +356,19 @@ pub const EVENT_AGE_MAX: Millis = Millis::hours(1);
 /// takes less than a minute.
 #[doc(alias = "ISLAND_MERGE_TIMEOUT")]
 pub const ISLAND_BACK_WITHIN: Millis = Millis::minutes(10);
-/// Interval at which each call kept for an island is rechecked.
+/// Interval at which the cluster rechecks each call that it keeps for a site that may be in island
+/// mode.
 #[doc(alias = "KEPT_CALL_RECHECK_INTERVAL")]
 pub const KEPT_CALL_SEEN_AFTER: Millis = Millis::minutes(1);
 /// Time within which a drained site has either learned of the drain or been declared lost.
 /// Detection takes three seconds, or twice that if the leader is lost too.
 #[doc(alias = "DRAIN_PROPAGATION_TIMEOUT")]
 pub const DRAIN_HEARD_WITHIN: Millis = Millis::seconds(15);
-/// Time for which a merge is remembered, because a node that was down in the meantime may repeat
-/// it.
+/// Time for which an island merge is remembered, because a node that was down in the meantime may
+/// repeat it.
 #[doc(alias = "MERGE_RETENTION")]
 pub const GIVEN_BACK_KEPT: Millis = Millis::days(400);
-/// Maximum number of merges remembered: 100 KB at 100 B each.
+/// Maximum number of island merges remembered: 100 KB at 100 B each.
 #[doc(alias = "MERGES_MAX")]
 pub const GIVEN_BACK_MAX: usize = 1_000;
 
@@ -388,11 +392,11 @@ pub const SHELVED_MAX: Millis = Millis::days(7);
 
 // -- Deduplication --------------------------------------------------------------------------------
 
-/// Maximum number of closed contacts remembered: 5 minutes at 330 per second, or 20 MB at about 200
-/// B each.
+/// Maximum number of closed contacts remembered for deduplication: 5 minutes at 330 per second, or
+/// 20 MB at about 200 B each.
 #[doc(alias = "CLOSED_CONTACTS_MAX")]
 pub const REMEMBERED_MAX: usize = 100_000;
-/// Maximum time for which a closed contact is remembered.
+/// Maximum time for which a closed contact is remembered for deduplication.
 #[doc(alias = "CLOSED_CONTACT_RETENTION")]
 pub const REMEMBERED_FOR: Millis = Millis::minutes(5);
 /// Maximum number of stored replies to administrative requests.
@@ -403,10 +407,11 @@ pub const REQUESTS_MAX: usize = 10_000;
 /// Maximum number of stored replies to one principal's routine requests. Enough for one command per
 /// agent and principal.
 pub const ROUTINE_REQUESTS_MAX: usize = HOLDERS_MAX;
-/// Total number of stored replies beyond which each quota shrinks to [`REQUESTS_RESERVED`].
+/// Total number of stored replies to administrative requests beyond which each principal's quotas
+/// shrink to [`REQUESTS_RESERVED`].
 pub const REQUESTS_SHARED: usize = 300_000;
-/// Number of replies that a principal may still add to each of its quotas when the table is
-/// crowded.
+/// Number of stored replies that a principal may still add to each of its quotas once the total
+/// exceeds `REQUESTS_SHARED`.
 pub const REQUESTS_RESERVED: usize = 64;
 /// Total number of stored replies beyond which only urgent requests are admitted.
 pub const ROUTINE_REQUESTS_TOTAL_MAX: usize = 450_000;
@@ -429,7 +434,7 @@ pub const CLUSTER_VERSION_MAX: u32 = level::LATEST;
 #[doc(alias = "RECORD_RETENTION_MAX")]
 pub const RECORDS_KEPT_MAX: Millis = Millis::days(36_600);
 
-/// Maximum number of deadlines fired per entry. The rest fire at the start of the next.
+/// Maximum number of deadlines fired per log entry. The rest fire at the start of the next entry.
 pub const DEADLINES_PER_ENTRY_MAX: u32 = 1_000;
 /// Maximum configurable duration.
 pub const DURATION_MAX: Millis = Millis::days(400);

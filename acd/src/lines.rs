@@ -13,19 +13,21 @@ use crate::ids::SiteId;
 use crate::level;
 use crate::table::Slot;
 
-/// Live calls, indexed by hashes of their customers' names.
+/// Live calls, indexed by hashes of their customer identifiers.
 #[derive(Clone, Default)]
 pub(crate) struct LiveCalls {
-    /// Index by the plain form of each name.
+    /// Calls indexed by each customer identifier with its formatting removed.
     plain: CallIndex,
-    /// Index by the canonical form, where that differs.
+    /// Calls indexed by the canonical form of each customer identifier, where that differs from the
+    /// unformatted form.
     aliases: CallIndex,
 }
 
 type CallIndex = BTreeSet<(u64, Slot<Contact>)>;
 
-/// Returns the hashes under which a contact is indexed. Empty unless it is a customer's call.
-pub(crate) fn hashes(contact: &Contact) -> impl Iterator<Item = u64> {
+/// Returns the customer identifier hashes under which a contact is indexed. Empty unless the
+/// contact is a customer's call.
+pub(crate) fn customer_hashes(contact: &Contact) -> impl Iterator<Item = u64> {
     customer_index_keys(contact).map(|name| hash(&name))
 }
 
@@ -34,10 +36,11 @@ fn customer_index_keys(contact: &Contact) -> impl Iterator<Item = Cow<'_, str>> 
     is_call.then(|| contact.customer_match_keys()).into_iter().flatten()
 }
 
-/// Returns the hash of a plain name's canonical form, if the two differ.
-fn alias(name: &str) -> Option<u64> {
-    let canonical = (!name.is_ascii()).then(|| canonical(name))?;
-    (canonical != name).then(|| hash(&canonical))
+/// Returns the hash of an unformatted customer identifier's canonical form, if the two forms
+/// differ.
+fn canonical_alias_hash(identifier: &str) -> Option<u64> {
+    let canonical = (!identifier.is_ascii()).then(|| canonical(identifier))?;
+    (canonical != identifier).then(|| hash(&canonical))
 }
 
 fn indexed_contacts(index: &CallIndex, name: u64) -> impl Iterator<Item = Slot<Contact>> {
@@ -48,35 +51,35 @@ fn hash(name: &str) -> u64 {
     xxhash_rust::xxh3::xxh3_64(name.as_bytes())
 }
 
-/// Returns the index hash of a customer name, regardless of its formatting.
-pub(crate) fn customer_index_hash(name: &str) -> u64 {
-    hash(&plain(name))
+/// Returns the index hash of a customer identifier, regardless of its formatting.
+pub(crate) fn customer_index_hash(identifier: &str) -> u64 {
+    hash(&plain(identifier))
 }
 
 impl LiveCalls {
     pub(crate) fn add(&mut self, slot: Slot<Contact>, contact: &Contact) {
         for name in customer_index_keys(contact) {
             self.plain.insert((hash(&name), slot));
-            self.aliases.extend(alias(&name).map(|alias| (alias, slot)));
+            self.aliases.extend(canonical_alias_hash(&name).map(|alias| (alias, slot)));
         }
     }
 
     pub(crate) fn remove(&mut self, slot: Slot<Contact>, contact: &Contact) {
         for name in customer_index_keys(contact) {
             self.plain.remove(&(hash(&name), slot));
-            if let Some(alias) = alias(&name) {
+            if let Some(alias) = canonical_alias_hash(&name) {
                 self.aliases.remove(&(alias, slot));
             }
         }
     }
 
-    /// Iterates over the calls whose customer has a name with this hash.
-    pub(crate) fn with(&self, name: u64) -> impl Iterator<Item = Slot<Contact>> {
-        indexed_contacts(&self.plain, name)
+    /// Iterates over the calls whose customer has an identifier with this hash.
+    pub(crate) fn with(&self, identifier_hash: u64) -> impl Iterator<Item = Slot<Contact>> {
+        indexed_contacts(&self.plain, identifier_hash)
     }
 
     /// Returns the other calls of a contact's customer, without duplicates and in arbitrary order.
-    pub(crate) fn others(
+    pub(crate) fn other_calls_of_customer(
         &self,
         slot: Slot<Contact>,
         contact: &Contact,
@@ -84,7 +87,8 @@ impl LiveCalls {
     ) -> Vec<Slot<Contact>> {
         let is_canonical = level >= level::CANONICAL_CUSTOMERS;
         let same = customer_index_keys(contact).flat_map(|name| {
-            let name = alias(&name).filter(|_| is_canonical).unwrap_or_else(|| hash(&name));
+            let name =
+                canonical_alias_hash(&name).filter(|_| is_canonical).unwrap_or_else(|| hash(&name));
             let aliased = is_canonical.then(|| indexed_contacts(&self.aliases, name));
             self.with(name).chain(aliased.into_iter().flatten())
         });
@@ -105,23 +109,23 @@ pub(crate) struct PhoneIndex {
 
 /// Returns whether two values denote the same phone.
 pub(crate) fn is_same_phone(one: &Phone, other: &Phone) -> bool {
-    key(one) == key(other)
+    phone_key(one) == phone_key(other)
 }
 
 /// Returns a phone's index key. An external number is the same phone from every site.
-fn key(phone: &Phone) -> (PhoneName, Option<SiteId>) {
+fn phone_key(phone: &Phone) -> (PhoneName, Option<SiteId>) {
     (phone.name.clone(), (!phone.is_external()).then(|| phone.site.clone()))
 }
 
 impl PhoneIndex {
     pub(crate) fn add(&mut self, phone: &Phone, agent: Slot<Agent>) {
-        let agents = self.agents.entry(key(phone)).or_default();
+        let agents = self.agents.entry(phone_key(phone)).or_default();
         agents.push(agent);
         self.shared += usize::from(agents.len() == 2);
     }
 
     pub(crate) fn remove(&mut self, phone: &Phone, agent: Slot<Agent>) {
-        let key = key(phone);
+        let key = phone_key(phone);
         let Some(agents) = self.agents.get_mut(&key) else { return };
         agents.retain(|other| *other != agent);
         self.shared -= usize::from(agents.len() == 1);
@@ -135,13 +139,17 @@ impl PhoneIndex {
     }
 
     /// Returns the other agents on `phone`, in arbitrary order.
-    pub(crate) fn others(&self, phone: Option<&Phone>, agent: Slot<Agent>) -> Vec<Slot<Agent>> {
+    pub(crate) fn other_agents_on(
+        &self,
+        phone: Option<&Phone>,
+        agent: Slot<Agent>,
+    ) -> Vec<Slot<Agent>> {
         let Some(phone) = phone.filter(|_| self.shared > 0) else { return Vec::new() };
         self.at(phone).filter(|other| *other != agent).collect()
     }
 
     /// Iterates over the agents who may have calls on `phone`, in arbitrary order.
     pub(crate) fn at(&self, phone: &Phone) -> impl Iterator<Item = Slot<Agent>> {
-        self.agents.get(&key(phone)).into_iter().flatten().copied()
+        self.agents.get(&phone_key(phone)).into_iter().flatten().copied()
     }
 }

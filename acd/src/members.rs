@@ -20,7 +20,7 @@ use crate::time::LogTime;
 /// only a hash.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct JoinToken {
-    /// Number of the token.
+    /// The token's id, which is a sequence number.
     pub id: Seq,
     /// The first 16 bytes of the SHA-256 of the token's public key, which is derived from the
     /// secret.
@@ -44,11 +44,11 @@ pub enum TokenEnd {
     Used {
         /// The node that joined.
         node: NodeId,
-        /// The first 16 bytes of the SHA-256 of its public key.
+        /// The first 16 bytes of the SHA-256 of the joining node's public key.
         key: u128,
-        /// Random id of its disk, regenerated each time the disk is initialised.
+        /// Random id of the joining node's disk, regenerated each time the disk is initialised.
         incarnation: u128,
-        /// Time at which it joined.
+        /// Time at which the node joined.
         at: LogTime,
     },
     /// The token was revoked.
@@ -65,7 +65,7 @@ impl JoinToken {
     }
 
     /// Returns the time at which the token ended, or `now` if it is still open.
-    pub(crate) fn ended(&self, now: LogTime) -> LogTime {
+    pub(crate) fn ended_at(&self, now: LogTime) -> LogTime {
         match self.end {
             Some(TokenEnd::Used { at, .. } | TokenEnd::Revoked { at }) => at,
             None => self.expires.min(now),
@@ -141,7 +141,7 @@ pub struct Recovery {
     pub known: Seq,
 }
 
-/// A voter candidate.
+/// A node that may be chosen as a voter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct VoterCandidate<'a> {
     /// The node's id.
@@ -244,7 +244,8 @@ pub struct Survival {
     pub automatic: bool,
     /// The sites whose loss would break quorum, sorted by id.
     pub needed: Vec<SiteId>,
-    /// An explanation with a remedy. Empty if the cluster survives the loss of any site.
+    /// Why the cluster would not survive the loss of a site, with a remedy. Empty if it survives
+    /// the loss of any site.
     pub why: String,
 }
 

@@ -30,11 +30,11 @@ pub struct Block<C> {
     pub interval_start: LogTime,
     /// Start of the day that `today` counts.
     pub day_start: LogTime,
-    /// The current interval.
+    /// Counters for the current statistics interval.
     pub interval: C,
-    /// The previous interval.
+    /// Counters for the previous statistics interval.
     pub previous: C,
-    /// The reporting day.
+    /// Counters for the current reporting day.
     pub today: C,
 }
 
@@ -44,7 +44,7 @@ pub fn interval_start(now: LogTime) -> LogTime {
 }
 
 impl<C: Counters> Block<C> {
-    /// Returns the block rolled over to `now`.
+    /// Returns a copy of the counters, rolled over to the interval and day that contain `now`.
     pub fn at(&self, now: LogTime, settings: &Settings) -> Self {
         let mut block = *self;
         block.roll(now, settings);
@@ -74,7 +74,7 @@ impl<C: Counters> Block<C> {
         }
     }
 
-    /// Applies `add` to the current interval and the day.
+    /// Applies `add` to the counters of the current interval and of the day.
     pub(crate) fn count(&mut self, now: LogTime, settings: &Settings, add: impl Fn(&mut C)) {
         self.roll(now, settings);
         add(&mut self.interval);
@@ -94,8 +94,8 @@ impl<C: Counters> Block<C> {
 }
 
 /// Adds to a counter, saturating on overflow.
-fn add(counter: &mut u32, more: u32) {
-    *counter = counter.saturating_add(more);
+fn add(counter: &mut u32, amount: u32) {
+    *counter = counter.saturating_add(amount);
 }
 
 fn add_millis(counter: &mut u64, more: Millis) {
@@ -224,9 +224,9 @@ impl QueueCounters {
     }
 
     /// Counts a wait that ended in neither an answer nor an abandon.
-    fn count_other_wait_end(&mut self, waited: Millis, how: WaitEnd) {
+    fn count_other_wait_end(&mut self, waited: Millis, end: WaitEnd) {
         add(&mut self.offered, 1);
-        let counter = match how {
+        let counter = match end {
             WaitEnd::Overflowed => &mut self.overflowed,
             WaitEnd::Rejected => &mut self.rejected,
             WaitEnd::Lost => &mut self.lost,
@@ -258,7 +258,7 @@ impl QueueCounters {
         }
     }
 
-    /// Counts the contact in `closed` if `outcome` is due to a closed queue.
+    /// Increments the `closed` counter if `outcome` is due to a closed queue.
     pub(crate) fn count_if_queue_closed(&mut self, outcome: Outcome) {
         let is_closed = matches!(outcome, Outcome::TurnedAwayClosed | Outcome::Flushed);
         add(&mut self.closed, u32::from(is_closed));
@@ -272,7 +272,7 @@ impl QueueCounters {
         add_millis(&mut self.wrap_up_ms, wrap_up);
     }
 
-    /// Adds the wrap-up of a contact whose handling was already counted.
+    /// Adds the wrap-up time of a contact whose handling was already counted.
     pub(crate) fn add_wrap_up(&mut self, spent: Millis) {
         add_millis(&mut self.wrap_up_ms, spent);
     }
@@ -309,10 +309,10 @@ impl QueueCounters {
     /// Returns the counters for the current service level: those of the current interval, plus
     /// those of the previous one until the sample is large enough.
     #[doc(alias = "recent")]
-    pub fn lately(running: &Self, before: &Self) -> Self {
-        let mut lately = *running;
-        if !running.is_significant() {
-            lately.merge(before);
+    pub fn lately(current: &Self, previous: &Self) -> Self {
+        let mut lately = *current;
+        if !current.is_significant() {
+            lately.merge(previous);
         }
         lately
     }
@@ -439,7 +439,7 @@ impl AgentCounters {
         add_millis(&mut self.wrap_up_ms, wrap_up);
     }
 
-    /// Adds the wrap-up of a contact whose handling was already counted.
+    /// Adds the wrap-up time of a contact whose handling was already counted.
     pub(crate) fn add_wrap_up(&mut self, spent: Millis) {
         add_millis(&mut self.wrap_up_ms, spent);
     }
@@ -535,7 +535,7 @@ impl OutgoingCounters {
         }
     }
 
-    /// Adds the wrap-up of an agent who transferred the customer.
+    /// Adds the wrap-up time of an agent who transferred the customer.
     pub(crate) fn add_wrap_up(&mut self, spent: Millis) {
         add_millis(&mut self.handling_ms, spent);
     }
@@ -558,9 +558,9 @@ pub struct Ratio {
 }
 
 impl Ratio {
-    /// Creates the ratio `part / of`.
-    pub fn new(part: u64, of: u64) -> Self {
-        Self { part, of }
+    /// Creates the ratio `numerator / denominator`.
+    pub fn new(numerator: u64, denominator: u64) -> Self {
+        Self { part: numerator, of: denominator }
     }
 
     /// Returns the ratio times `scale`, rounded half up, or `None` if there is no data.

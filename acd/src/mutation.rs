@@ -3,7 +3,8 @@
 //! They exist in debug builds and in release builds with the `mutations` feature. In other builds,
 //! every [`mutated!`] is `false`.
 
-/// Evaluates to whether a centre has the given mutation. Constant `false` without mutation support.
+/// Evaluates to whether the given bug has been injected into a centre for mutation testing. Always
+/// `false` in builds without mutation support.
 #[cfg(any(debug_assertions, feature = "mutations"))]
 macro_rules! mutated {
     ($centre:expr, $which:ident) => {
@@ -27,7 +28,7 @@ pub enum Mutation {
     ArrivalResetOnRequeue,
     /// The deduplication tables are omitted from snapshots and the state hash.
     MemoryNotInSnapshot,
-    /// A leaderless gap is announced but still counts as attended time.
+    /// A period without a leader is announced but still counts as attended time.
     DeadlineInGap,
     /// Contacts that become matchable together are matched in a different order.
     OtherOrder,
@@ -37,7 +38,7 @@ pub enum Mutation {
     IslandTally,
     /// An island also serves other sites' contacts.
     OtherCalls,
-    /// Repeated merge parts are applied again.
+    /// Repeated batches of an island merge are applied again.
     AdoptRepeats,
 }
 

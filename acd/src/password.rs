@@ -48,7 +48,7 @@ impl fmt::Debug for PasswordHash {
 /// A user's password.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Password {
-    /// The user.
+    /// The user who owns the password.
     pub principal: PrincipalId,
     /// The password hash.
     pub hash: PasswordHash,
@@ -73,7 +73,7 @@ impl Entity for Password {
 /// A single-use invitation to choose a password.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Invitation {
-    /// The hash of its secret. See [`PublicKey::of_invitation`].
+    /// The hash of the invitation's secret. See [`PublicKey::of_invitation`].
     pub key: PublicKey,
     /// The invited user.
     pub principal: PrincipalId,

@@ -37,7 +37,7 @@ pub struct Preview {
     pub answers: Vec<Result<Reply, Rejection>>,
     /// The events that the commands would cause, in order.
     pub events: Vec<Event>,
-    /// A snapshot from before the commands.
+    /// A snapshot of the centre before the commands.
     pub before: Board,
     /// The centre after the commands.
     pub centre: Centre,
@@ -64,7 +64,7 @@ pub type Fate = ContactPrediction;
 pub enum PredictedState {
     /// Live, in the [stage](crate::contact::Stage::word) with this name.
     Live(&'static str),
-    /// Closed.
+    /// Closed with the given outcome.
     Over(Outcome),
 }
 #[deprecated(since = "0.1.5", note = "renamed to `PredictedState`")]
@@ -73,7 +73,7 @@ pub use self::PredictedState as FateState;
 /// The predicted outcome for an agent.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AgentPrediction {
-    /// The agent.
+    /// The agent to whom the prediction applies.
     pub agent: AgentId,
     /// The [name](crate::agent::Presence::word) of the agent's presence.
     pub presence: &'static str,
@@ -87,14 +87,14 @@ pub struct AgentPrediction {
 #[deprecated(since = "0.1.5", note = "renamed to `AgentPrediction`")]
 pub type AgentFate = AgentPrediction;
 
-/// A queue's agents before and after the commands.
+/// A queue's agent counts before and after the previewed commands.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Staffing {
-    /// The queue.
+    /// The queue whose agents are counted.
     pub queue: QueueId,
-    /// Agent counts before the commands.
+    /// Agent counts before the previewed commands.
     pub before: AgentStateCounts,
-    /// Agent counts after the commands.
+    /// Agent counts after the previewed commands.
     pub after: AgentStateCounts,
 }
 
@@ -163,7 +163,8 @@ impl Preview {
         queues.filter(|queue| queue.before.total() != queue.after.total()).collect()
     }
 
-    /// Returns the outcome for each agent in the events, sorted by id.
+    /// Returns the predicted outcome for each agent that the previewed events mention, sorted by
+    /// id.
     pub fn agents(&self) -> Vec<AgentPrediction> {
         let emitted = self.events.iter().filter_map(|event| match event {
             Event::Agent { agent, .. } => Some(agent),
@@ -186,8 +187,8 @@ impl Preview {
         outcomes.collect()
     }
 
-    /// Groups the contacts in the events by predicted outcome. A queue closure includes all
-    /// customers in that queue.
+    /// Groups the contacts that the previewed events mention by predicted outcome. A queue closure
+    /// includes all customers in that queue.
     #[doc(alias = "predictions")]
     pub fn fates(&self) -> BTreeMap<ContactPrediction, Vec<&ContactId>> {
         let mut contacts: BTreeMap<&ContactId, ContactPrediction> = BTreeMap::new();
@@ -217,9 +218,9 @@ impl Preview {
     fn contact_outcome(
         &self,
         contact: &ContactId,
-        what: &ContactEvent,
+        event: &ContactEvent,
     ) -> Option<ContactPrediction> {
-        if let ContactEvent::Closed(record) = what {
+        if let ContactEvent::Closed(record) = event {
             return record.consult_of.is_none().then(|| ContactPrediction {
                 queue: record.queue.clone(),
                 is_callback: record.channel == Channel::Callback,

@@ -25,13 +25,13 @@ impl Centre {
     #[doc(hidden)]
     pub fn probe_best_agent(&self, contact: Slot<Contact>) -> Option<Slot<Agent>> {
         let key = self.demand_key(self.contacts.get(contact));
-        self.matcher.probe_best_agent(&key, contact, self.view())
+        self.matcher.probe_best_agent(&key, contact, self.match_view())
     }
 
     /// Returns the contact that `agent` would be offered if capacity for `medium` were freed now.
     #[doc(hidden)]
     pub fn probe_best_contact(&self, agent: Slot<Agent>, medium: Medium) -> Option<Slot<Contact>> {
         let media = Media::of(&[medium]);
-        self.matcher.best_contact_in_media(agent, media, self.view())
+        self.matcher.best_contact_in_media(agent, media, self.match_view())
     }
 }

@@ -12,7 +12,7 @@ use crate::metrics::{Block, OutgoingCounters, QueueCounters};
 use crate::table::Entity;
 use crate::time::LogTime;
 
-/// A manual closure, which overrides the calendar.
+/// A manual closure of a queue, which overrides the queue's calendar.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Closure {
     /// Time at which the queue reopens automatically.
@@ -31,7 +31,7 @@ pub struct SiteCredit {
 /// A queue: its configuration, closure and counters.
 #[derive(Clone, Debug)]
 pub struct Queue {
-    /// The configuration.
+    /// The queue's configuration.
     pub config: Arc<QueueConfig>,
     /// Cached hash of `config`, so that updating a counter does not rehash the configuration.
     pub(crate) config_hash: u64,
@@ -45,13 +45,13 @@ pub struct Queue {
     pub credits: Vec<SiteCredit>,
     /// The site currently selected by `SitePolicy::FreeCapacity`.
     pub current_site: Option<SiteId>,
-    /// Callback rules.
+    /// How the queue handles callbacks.
     pub callbacks: CallbackRules,
     /// Recording rules, or `None` if conversations are not recorded.
     pub recording: Option<RecordingRules>,
     /// Screen pop rules: the CRM page and lookup for the queue's customers.
     pub card: ScreenPopRules,
-    /// Configuration fields added in later releases.
+    /// Configuration fields that were added after `config` was first released.
     pub options: QueueOptions,
     /// Counters for the current interval, the previous interval and the day.
     pub metrics: Block<QueueCounters>,
@@ -199,7 +199,8 @@ pub(crate) fn config_hash(config: &QueueConfig) -> u64 {
 impl Entity for Queue {
     type Names<'a> = ();
     const KIND: u8 = 3;
-    /// Each contact modifies its queue several times.
+    /// Maximum number of modified queues whose rehashing is deferred. Deferring pays off because
+    /// each contact modifies its queue several times.
     const UNHASHED_MAX: usize = 512;
 
     fn key(&self) -> &str {

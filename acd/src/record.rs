@@ -130,8 +130,8 @@ pub struct ContactRecord {
     /// Attributes as enqueued, with phone numbers completed by the [number
     /// plan](crate::config::NumberPlan).
     pub attributes: Attributes,
-    /// The history before `way`, which is stored in [history chunks](HistoryChunk). `None` if `way` is
-    /// the whole history.
+    /// A summary of the earlier history, which is stored in [history chunks](HistoryChunk). `None`
+    /// if the `way` field holds the whole history.
     pub passages: Option<Box<ChunkSummary>>,
     /// The contact's history, in order. Empty if the contact only waited in its queue until it was
     /// closed, or if the record predates feature level 3.
@@ -163,8 +163,8 @@ impl ContactRecord {
         }
     }
 
-    /// Returns the last part of the history.
-    fn last_history_part(&self) -> HistorySlice<'_> {
+    /// Returns the final slice of the contact's history, which follows any recorded chunks.
+    fn last_history_slice(&self) -> HistorySlice<'_> {
         HistorySlice::of(self.passages.as_deref(), &self.way)
     }
 
@@ -176,37 +176,37 @@ impl ContactRecord {
     /// Returns the distinct queues that the contact visited, in order.
     pub fn queues(&self) -> Vec<&QueueId> {
         let passed = self.passages.iter().flat_map(|chunks| &chunks.queues);
-        deduplicated(passed.chain(self.last_history_part().queues()).chain([&self.queue]))
+        deduplicated(passed.chain(self.last_history_slice().queues()).chain([&self.queue]))
     }
 
-    /// Returns the distinct sites that count the contact: those of its media and those of its
-    /// agents.
+    /// Returns the distinct sites whose statistics include the contact: those of its media and
+    /// those of its agents.
     pub fn sites(&self) -> Vec<&SiteId> {
         let came_to = self.origin.iter().map(|origin| &origin.site).chain([&self.site]);
         let passed = self.passages.iter().flat_map(|chunks| &chunks.sites);
         deduplicated(
-            came_to.chain(passed).chain(self.last_history_part().sites()).chain(&self.agent_site),
+            came_to.chain(passed).chain(self.last_history_slice().sites()).chain(&self.agent_site),
         )
     }
 
     /// Returns the customer's [identifiers](customers), including [additional](Self::about) ones.
     pub fn customers(&self) -> Vec<String> {
-        canonical_identifiers(&self.names())
+        canonical_identifiers(&self.raw_identifiers())
     }
 
     /// Returns the customer's identifiers in both canonical and original form. Earlier releases
     /// erased customers by the original form.
     pub fn customers_as_written(&self) -> Vec<String> {
-        self.erasure_names(limits::CLUSTER_VERSION_MAX)
+        self.erasure_identifiers(limits::CLUSTER_VERSION_MAX)
     }
 
     /// Returns the identifiers whose hashes an erasure matches at feature level `level`.
-    pub(crate) fn erasure_names(&self, level: u32) -> Vec<String> {
-        erasure_names(self.names(), level)
+    pub(crate) fn erasure_identifiers(&self, level: u32) -> Vec<String> {
+        erasure_identifiers(self.raw_identifiers(), level)
     }
 
     /// Returns the customer's identifiers in their original form.
-    fn names(&self) -> Vec<String> {
+    fn raw_identifiers(&self) -> Vec<String> {
         raw_identifiers(self.channel, &self.attributes, Some(&self.about))
     }
 
@@ -219,13 +219,13 @@ impl ContactRecord {
     /// in order.
     #[doc(alias = "failed_offer_agents")]
     pub fn offered_in_vain(&self) -> Vec<&AgentId> {
-        deduplicated(self.last_history_part().offered_in_vain())
+        deduplicated(self.last_history_slice().offered_in_vain())
     }
 
     /// Returns the distinct agents who answered the contact or had it last, in order.
     pub fn agents(&self) -> Vec<&AgentId> {
         let passed = self.passages.iter().flat_map(|chunks| &chunks.agents);
-        deduplicated(passed.chain(self.last_history_part().agents()).chain(&self.agent))
+        deduplicated(passed.chain(self.last_history_slice().agents()).chain(&self.agent))
     }
 }
 
@@ -263,23 +263,20 @@ pub fn customers(channel: Channel, attributes: &Attributes) -> Vec<String> {
     canonical_identifiers(&raw_identifiers(channel, attributes, None))
 }
 
-/// Returns the identifiers that are not withheld, in [canonical] form.
-pub(crate) fn canonical_identifiers(written: &[String]) -> Vec<String> {
-    let names = written.iter().filter(|name| !is_withheld(name));
+/// Returns the customer identifiers in [canonical] form, omitting withheld numbers.
+pub(crate) fn canonical_identifiers(raw: &[String]) -> Vec<String> {
+    let names = raw.iter().filter(|name| !is_withheld(name));
     deduplicated(names.map(|name| canonical(name).into_owned()))
 }
 
-/// Returns every form of the identifiers that an erasure may have hashed: plain, original and, from
-/// feature level 5, canonical.
-pub(crate) fn erasure_names(written: Vec<String>, level: u32) -> Vec<String> {
-    let canonical = if level >= level::CANONICAL_CUSTOMERS {
-        canonical_identifiers(&written)
-    } else {
-        Vec::new()
-    };
-    let names = written.iter().filter(|name| !is_withheld(name));
+/// Returns every form of the customer identifiers that an erasure may have hashed: unformatted,
+/// original and, from feature level 5, canonical.
+pub(crate) fn erasure_identifiers(raw: Vec<String>, level: u32) -> Vec<String> {
+    let canonical =
+        if level >= level::CANONICAL_CUSTOMERS { canonical_identifiers(&raw) } else { Vec::new() };
+    let names = raw.iter().filter(|name| !is_withheld(name));
     let plain: Vec<_> = names.map(|name| plain(name).into_owned()).collect();
-    deduplicated(plain.into_iter().chain(written).chain(canonical))
+    deduplicated(plain.into_iter().chain(raw).chain(canonical))
 }
 
 /// Returns the identifiers of a contact's customer in their original form, including
@@ -287,9 +284,9 @@ pub(crate) fn erasure_names(written: Vec<String>, level: u32) -> Vec<String> {
 pub(crate) fn raw_identifiers(
     channel: Channel,
     attributes: &Attributes,
-    about: Option<&Attributes>,
+    additional: Option<&Attributes>,
 ) -> Vec<String> {
-    let further = about.into_iter().flat_map(|about| names(Channel::Voice, about));
+    let further = additional.into_iter().flat_map(|additional| names(Channel::Voice, additional));
     deduplicated(names(channel, attributes).chain(further).map(String::from))
 }
 
@@ -473,7 +470,7 @@ pub struct AgentRecord {
     pub agent: AgentId,
     /// The agent's site.
     pub site: SiteId,
-    /// The state.
+    /// The agent's state during the period.
     pub state: AgentState,
     /// Start of the period.
     pub began: LogTime,
@@ -589,8 +586,8 @@ pub fn of_entry(centre: &Centre, events: &[Event]) -> Vec<Record> {
     records
 }
 
-/// Returns whether a contact was live before `events`, the tail of the entry that produced
-/// `centre`. The contact's id may have been reused since.
+/// Returns whether contact `id` was live before `events`, which are the last events of the log
+/// entry that produced `centre`. The id may have been reused since.
 fn was_live(id: &ContactId, events: &[Event], centre: &Centre) -> bool {
     let live = centre.contact(id);
     // Fast path: most contacts arrived before the entry, which may have thousands of events.

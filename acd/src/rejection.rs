@@ -159,7 +159,7 @@ refusals! {
         InUse {
             /// Id of the object.
             id: String,
-            /// Kind and id of the object that uses it.
+            /// Kind and id of the object that uses the requested object.
             by: String,
         } = "in-use",
         /// A limit on the number of objects has been reached.
@@ -197,7 +197,7 @@ refusals! {
         /// Neither the contact nor its ingress specifies a site.
         #[error("neither the contact nor its ingress names a site")]
         NoSite = "no-site",
-        /// The token does not match the contact's current offer.
+        /// The offer token does not match the contact's current offer.
         #[error("contact {contact}: the offer is over; the contact {state}", state = .now)]
         StaleToken {
             /// Id of the contact.
@@ -272,29 +272,29 @@ refusals! {
         /// Clients cannot set log time, because the cluster was not initialised for replay.
         #[error("this cluster was not initialised for replay; its leader owns log time")]
         NotAReplay = "not-a-replay",
-        /// A command that advances time is not the first in its entry. A deadline set in an entry
-        /// must not fire in the same entry.
+        /// A command that advances log time is not the first in its log entry. A deadline set in an
+        /// entry must not fire in the same entry.
         #[error("a command that moves time must lead its entry")]
         NotFirst = "not-first",
-        /// The token was never issued, or expired long ago.
+        /// The join token was never issued, or expired long ago.
         #[error("there is no such token; it may be of another cluster, or long over")]
         TokenUnknown = "token-unknown",
-        /// The token has expired.
+        /// The join token has expired.
         #[error("the token has expired")]
         TokenExpired {
-            /// Expiry time.
+            /// Time at which the join token expired.
             at: LogTime,
         } = "token-expired",
-        /// Another node has already joined with the token.
+        /// Another node has already used the join token.
         #[error("the token has been used: node {node} joined by it")]
         TokenUsed {
             /// The node that used the token.
             node: NodeId,
         } = "token-used",
-        /// The token was revoked.
+        /// The join token was revoked.
         #[error("the token has been revoked")]
         TokenRevoked = "token-revoked",
-        /// A token with this secret already exists.
+        /// A join token with this secret already exists.
         #[error("there is a token with this secret already")]
         TokenKnown = "token-known",
         /// Another node has this address.
@@ -312,7 +312,7 @@ refusals! {
         /// The node cannot be removed because it is not being retired.
         #[error("node {node} is not being retired")]
         NodeStays {
-            /// The node in question.
+            /// The node whose removal was requested.
             node: NodeId,
         } = "node-stays",
         /// No voter would remain.
@@ -324,9 +324,9 @@ refusals! {
             count = .then
         )]
         FewerVoters {
-            /// The intended number of voters.
+            /// The intended number of voters before the command.
             now: u64,
-            /// The resulting number of voters.
+            /// The number of voters that would remain after the command.
             then: u64,
         } = "fewer-voters",
         /// The node cannot admit new members.
@@ -334,7 +334,7 @@ refusals! {
         WrongNode {
             /// The specified node.
             node: NodeId,
-            /// The reason: the node's role, or that it is leaving.
+            /// Why the node cannot admit members: its role, or that it is being retired.
             why: &'static str,
         } = "wrong-node",
         /// The name belongs to a node, and node certificates are not listed in the state.
@@ -389,7 +389,7 @@ refusals! {
              console"
         )]
         NotElevated {
-            /// Human-readable reason.
+            /// Why the console has no write access, in human-readable form.
             why: &'static str,
         } = "not-elevated",
         /// The request is older than the deduplication window.
@@ -403,8 +403,8 @@ refusals! {
         /// The request id was already used for a different command.
         #[error("the request id belongs to another command")]
         RequestReused = "request-reused",
-        /// An agent command specifies no session. This and the following variants up to
-        /// `PhoneSilent` are produced by nodes.
+        /// An agent command specifies no session. Produced by nodes, like all variants from
+        /// `SessionMissing` to `PhoneSilent`.
         #[error("{why}")]
         SessionMissing {
             /// Explanation of what an agent command must specify.
@@ -413,10 +413,10 @@ refusals! {
         /// An administrative command has no request id, so retries could not be detected.
         #[error("{why}")]
         RequestMissing {
-            /// Explanation of the required request.
+            /// Explanation of the request id that the command needs.
             why: &'static str,
         } = "request-missing",
-        /// The command must be sent through another method, or may be written only by nodes.
+        /// The command must be sent through another RPC method, or may be written only by nodes.
         #[error("{why}")]
         WrongMethod {
             /// The correct method or sender.
@@ -442,10 +442,10 @@ refusals! {
             /// Id of the site.
             site: String,
         } = "island-over",
-        /// An island tried to merge a part out of order.
+        /// A batch of an island merge arrived out of order.
         #[error("part {next} is the next that the island hands back")]
         PartMissing {
-            /// The next expected part.
+            /// Index of the next expected merge batch.
             next: u32,
         } = "part-missing",
         /// No node can sign certificates.
@@ -472,9 +472,9 @@ refusals! {
         /// The phone cannot be used for monitoring because it cannot be rung.
         #[error("{phone} does not ring: {why}")]
         PhoneSilent {
-            /// The phone.
+            /// The phone that cannot be rung.
             phone: String,
-            /// Human-readable reason.
+            /// Why the phone cannot be rung, in human-readable form.
             why: &'static str,
         } = "phone-silent",
         /// The snapshot is at a feature level that this binary does not support.

@@ -10,9 +10,9 @@ use crate::time::{AttendedTime, LogTime};
 /// Stage of an agent's contact.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WorkState {
-    /// Offered to the agent, who must accept by this deadline.
+    /// The contact is offered to the agent, who must accept by this deadline.
     Offered(AttendedTime),
-    /// Accepted, and being connected.
+    /// The agent has accepted the contact, which is being connected.
     Accepted,
     /// In conversation with the agent.
     Connected,
@@ -74,12 +74,12 @@ pub enum Reply {
     LoggedIn {
         /// The session's fencing token.
         epoch: SessionEpoch,
-        /// Offers and contacts, in the order received.
+        /// The agent's offers and contacts, in the order received.
         work: Vec<WorkItem>,
     },
-    /// The object's new revision.
+    /// A configured object was changed. Carries its new revision.
     Revised {
-        /// The new revision.
+        /// The object's revision after the change.
         revision: Revision,
     },
     /// A node was added.
@@ -91,7 +91,7 @@ pub enum Reply {
     TokenIssued {
         /// Id of the token.
         token: Seq,
-        /// Expiry time.
+        /// Time at which the join token expires.
         expires: LogTime,
     },
     /// A drill has started.
@@ -103,16 +103,16 @@ pub enum Reply {
     },
     /// The console was granted write access.
     Elevated(Elevation),
-    /// One verdict per contact, in request order.
+    /// The status of each contact that the ingress still holds, in request order.
     Verdicts(Vec<Verdict>),
     /// The current log time.
     Time {
         /// Log time after the command.
         now: LogTime,
-        /// The next deadline.
+        /// Log time of the state machine's next deadline, if any.
         next_deadline: Option<LogTime>,
     },
-    /// The state hash at this index.
+    /// The state hash at the checkpoint's log index.
     Checkpoint {
         /// The hash, which is identical on every replica.
         hash: u128,

@@ -19,7 +19,7 @@ use crate::ids::{PrincipalId, RequestId};
 use crate::limits;
 use crate::time::LogTime;
 
-/// The quota that a request counts against.
+/// The account whose quota an administrative request's stored reply counts against.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct RequestAccount {
     pub(crate) principal: PrincipalId,
@@ -31,7 +31,8 @@ impl RequestAccount {
         Self { principal: principal.clone(), urgent: is_urgent(command) }
     }
 
-    /// Returns how many answers the account may hold while the whole table holds `total`.
+    /// Returns how many replies may be stored for this account while the deduplication table holds
+    /// `total` replies.
     fn quota(&self, total: usize) -> usize {
         let (usual, ceiling) = match self.urgent {
             true => (limits::REQUESTS_MAX, limits::REQUESTS_TOTAL_MAX),
@@ -45,15 +46,16 @@ impl RequestAccount {
     }
 }
 
-/// How a stored answer is accounted for.
+/// How a stored reply to an administrative request is charged to a quota.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct RequestCharge {
     pub(crate) account: RequestAccount,
-    /// Whether the answer may be dropped before the retry window ends.
+    /// Whether the stored reply may be evicted before the retry window ends.
     pub(crate) evictable: bool,
 }
 
-/// Whether operators need the command during an incident. The others are sent once per object by bulk work.
+/// Returns whether operators need the command during an incident. Non-urgent commands are those
+/// that bulk operations send once per object.
 fn is_urgent(command: &Command) -> bool {
     use IdentityCommand as I;
     match command {
@@ -73,7 +75,8 @@ fn is_urgent(command: &Command) -> bool {
     }
 }
 
-/// Whether the command puts or deletes a configured object and names the revision that it replaces.
+/// Returns whether the command puts or deletes a configured object and specifies the revision that
+/// it replaces.
 pub(crate) fn is_fenced(command: &Command) -> bool {
     use ConfigCommand as C;
     match command {
@@ -99,43 +102,50 @@ pub(crate) fn is_fenced(command: &Command) -> bool {
     }
 }
 
-/// The answers charged to one account.
+/// The stored replies charged to one quota account.
 #[derive(Clone, Default)]
 struct AccountUsage {
-    /// All of them, evictable or not.
-    answers: usize,
-    /// The evictable ones, oldest first.
+    /// Number of stored replies, evictable or not.
+    reply_count: usize,
+    /// The evictable stored replies, oldest first.
     evictable: BTreeSet<(LogTime, RequestId)>,
 }
 
-/// Usage by account. Derived from the stored answers, so it is neither hashed nor written to snapshots.
+/// Quota usage by account. Derived from the stored replies, so it is neither hashed nor written to
+/// snapshots.
 #[derive(Clone, Default)]
 pub(crate) struct RequestQuotas {
     accounts: BTreeMap<RequestAccount, AccountUsage>,
 }
 
 impl RequestQuotas {
-    /// Returns the account's quota if it is used up and nothing can be evicted. `total` is the size of the table.
-    pub(crate) fn exhausted(&self, account: &RequestAccount, total: usize) -> Option<usize> {
+    /// Returns the account's quota if it is used up and no stored reply can be evicted. `total` is
+    /// the number of replies in the deduplication table.
+    pub(crate) fn exhausted_quota(&self, account: &RequestAccount, total: usize) -> Option<usize> {
         let quota = account.quota(total);
         let is_exhausted = match self.accounts.get(account) {
-            Some(usage) => usage.answers >= quota && usage.evictable.is_empty(),
+            Some(usage) => usage.reply_count >= quota && usage.evictable.is_empty(),
             None => quota == 0,
         };
         is_exhausted.then_some(quota)
     }
 
-    /// Returns the answer to evict before another one is stored with `charge`, if any.
-    pub(crate) fn victim(&self, charge: &RequestCharge, total: usize) -> Option<RequestId> {
+    /// Returns the request whose stored reply must be evicted before another reply is stored with
+    /// `charge`, if any.
+    pub(crate) fn eviction_candidate(
+        &self,
+        charge: &RequestCharge,
+        total: usize,
+    ) -> Option<RequestId> {
         let usage = self.accounts.get(&charge.account)?;
-        let is_full = usage.answers >= charge.account.quota(total)
+        let is_full = usage.reply_count >= charge.account.quota(total)
             || (charge.evictable && usage.evictable.len() >= limits::REQUESTS_MAX);
         usage.evictable.first().filter(|_| is_full).map(|(_, id)| *id)
     }
 
     pub(crate) fn add(&mut self, charge: &RequestCharge, request: &Request) {
         let usage = self.accounts.entry(charge.account.clone()).or_default();
-        usage.answers += 1;
+        usage.reply_count += 1;
         if charge.evictable {
             usage.evictable.insert((request.issued_at, request.id));
         }
@@ -143,9 +153,9 @@ impl RequestQuotas {
 
     pub(crate) fn remove(&mut self, charge: &RequestCharge, request: &Request) {
         let Some(usage) = self.accounts.get_mut(&charge.account) else { return };
-        usage.answers -= 1;
+        usage.reply_count -= 1;
         usage.evictable.remove(&(request.issued_at, request.id));
-        if usage.answers == 0 {
+        if usage.reply_count == 0 {
             self.accounts.remove(&charge.account);
         }
     }
@@ -171,12 +181,12 @@ mod tests {
     fn exhausted_account_blocks_no_other_account() {
         let (mut quotas, bulk) = (RequestQuotas::default(), charge("script", false, false));
         fill(&mut quotas, &bulk, limits::AGENTS_MAX);
-        assert_eq!(quotas.exhausted(&bulk.account, limits::AGENTS_MAX), None);
+        assert_eq!(quotas.exhausted_quota(&bulk.account, limits::AGENTS_MAX), None);
         fill(&mut quotas, &bulk, limits::ROUTINE_REQUESTS_MAX - limits::AGENTS_MAX);
         let total = limits::ROUTINE_REQUESTS_MAX;
-        assert_eq!(quotas.exhausted(&bulk.account, total), Some(total));
+        assert_eq!(quotas.exhausted_quota(&bulk.account, total), Some(total));
         for other in [charge("script", true, false), charge("olena", false, false)] {
-            assert_eq!(quotas.exhausted(&other.account, total), None);
+            assert_eq!(quotas.exhausted_quota(&other.account, total), None);
         }
     }
 
@@ -185,19 +195,20 @@ mod tests {
         let total = limits::REQUESTS_SHARED;
         let mut quotas = RequestQuotas::default();
         let (pinned, fenced) = (charge("a", false, false), charge("b", false, true));
-        assert_eq!(quotas.exhausted(&pinned.account, total), None);
+        assert_eq!(quotas.exhausted_quota(&pinned.account, total), None);
         fill(&mut quotas, &pinned, limits::REQUESTS_RESERVED);
         fill(&mut quotas, &fenced, limits::REQUESTS_RESERVED);
-        assert_eq!(quotas.exhausted(&pinned.account, total), Some(limits::REQUESTS_RESERVED));
-        assert_eq!(quotas.exhausted(&fenced.account, total), None);
-        assert_eq!(quotas.victim(&fenced, total), Some(RequestId(0)));
+        assert_eq!(quotas.exhausted_quota(&pinned.account, total), Some(limits::REQUESTS_RESERVED));
+        assert_eq!(quotas.exhausted_quota(&fenced.account, total), None);
+        assert_eq!(quotas.eviction_candidate(&fenced, total), Some(RequestId(0)));
     }
 
     #[test]
     fn urgent_requests_outlast_routine_ones_and_are_bounded() {
         let quotas = RequestQuotas::default();
-        let is_admitted =
-            |urgent, total| quotas.exhausted(&charge("a", urgent, false).account, total).is_none();
+        let is_admitted = |urgent, total| {
+            quotas.exhausted_quota(&charge("a", urgent, false).account, total).is_none()
+        };
         assert!(!is_admitted(false, limits::ROUTINE_REQUESTS_TOTAL_MAX));
         assert!(is_admitted(true, limits::ROUTINE_REQUESTS_TOTAL_MAX));
         assert!(!is_admitted(true, limits::REQUESTS_TOTAL_MAX));

@@ -107,7 +107,7 @@ pub struct Principal {
     pub revision: Revision,
     /// The principal's scope, if restricted.
     pub scope: Option<Box<Scope>>,
-    /// Fields added in later releases.
+    /// Configuration fields that were added to principals after the first release.
     pub options: PrincipalOptions,
 }
 
@@ -133,8 +133,8 @@ pub fn needed(command: &Command) -> Roles {
     command.metadata().roles
 }
 
-/// Like [`needed`], at a given feature level. Below level 5, a wallboard's API key is not permitted
-/// to sign in.
+/// Returns the roles that permit `command` at feature level `level`; any one suffices. Below level
+/// 5, a wallboard's API key is not permitted to sign in.
 pub fn needed_at(command: &Command, level: u32) -> Roles {
     let needed = needed(command);
     match command {

@@ -13,7 +13,7 @@ use crate::config::{AgentConfig, Assignment, Capacity, SkillLevel};
 use crate::ids::{AgentId, SiteId, SkillId};
 use crate::text::Label;
 
-/// The fields shared by identically configured agents.
+/// The skills, queues and capacity shared by identically configured agents.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Profile {
     pub(crate) skills: Vec<(SkillId, SkillLevel)>,
@@ -21,16 +21,16 @@ pub(crate) struct Profile {
     pub(crate) capacity: Capacity,
 }
 
-/// Interned profiles, including some that are no longer in use. Local to each replica.
+/// Interned agent profiles, including some that are no longer in use. Local to each replica.
 #[derive(Clone, Default)]
 pub(crate) struct Profiles {
     known: BTreeSet<Arc<Profile>>,
-    /// Size at which unused profiles are pruned.
+    /// Number of interned profiles at which the unused ones are pruned.
     prune_at: usize,
 }
 
 impl Profiles {
-    /// Minimum size at which pruning is worthwhile.
+    /// Minimum number of interned profiles at which pruning is worthwhile.
     const PRUNE_SIZE_MIN: usize = 64;
 
     fn intern(&mut self, profile: Profile) -> Arc<Profile> {

@@ -29,7 +29,7 @@ use crate::ids::NodeId;
 pub struct SupportedLevel {
     /// Id of the member.
     pub node: NodeId,
-    /// The highest supported level, or `None` if the member has not reported recently.
+    /// The highest supported feature level, or `None` if the member has not reported recently.
     pub rules: Option<u32>,
 }
 
@@ -40,9 +40,9 @@ pub type Knows = SupportedLevel;
 /// Progress of an upgrade.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Upgrade {
-    /// No member supports a level above the cluster's.
+    /// No member supports a feature level above the cluster's.
     None,
-    /// Some members support the next level, while others do not or have not reported.
+    /// Some members support the next feature level, while others do not or have not reported.
     Waits {
         /// The next feature level.
         next: u32,

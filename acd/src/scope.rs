@@ -28,7 +28,8 @@ use crate::limits::SCOPE_NAMES_MAX;
 use crate::rejection::Rejection;
 use crate::roles::Roles;
 
-/// The scope of a principal. An empty scope is unrestricted.
+/// The teams, queues and sites that a principal may view and manage. An empty scope is
+/// unrestricted.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Scope {
     /// Team ids, sorted and unique.
@@ -44,9 +45,9 @@ pub struct Scope {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[doc(alias = "RoleScope")]
 pub struct RoleLimit {
-    /// The roles.
+    /// The roles to which the scope applies.
     pub roles: Roles,
-    /// The scope of those roles.
+    /// The scope to which `roles` are restricted.
     pub scope: Scope,
 }
 
@@ -57,7 +58,7 @@ impl Scope {
         self.teams.is_empty() && self.queues.is_empty() && self.sites.is_empty()
     }
 
-    /// Sorts the lists into canonical order.
+    /// Sorts the team, queue and site lists into canonical order.
     ///
     /// # Errors
     ///
@@ -75,15 +76,15 @@ impl Scope {
         Ok(self)
     }
 
-    /// Adds the entries of `other`.
+    /// Adds the teams, queues and sites of `other` to this scope.
     pub(crate) fn include(&mut self, other: &Self) {
         let Self { teams, queues, sites } = other;
-        include(&mut self.teams, teams);
-        include(&mut self.queues, queues);
-        include(&mut self.sites, sites);
+        merge_sorted(&mut self.teams, teams);
+        merge_sorted(&mut self.queues, queues);
+        merge_sorted(&mut self.sites, sites);
     }
 
-    /// Returns the total number of entries.
+    /// Returns the total number of teams, queues and sites in the scope.
     pub(crate) fn entry_count(&self) -> usize {
         self.teams.len() + self.queues.len() + self.sites.len()
     }
@@ -111,7 +112,8 @@ impl Scope {
         self.manages(agent)
     }
 
-    /// Like `leads`, but ignores temporary loans of the agent.
+    /// Returns whether `agent` is in scope through their team or permanent home site, ignoring
+    /// temporary loans.
     #[doc(alias = "manages_permanently")]
     pub fn leads_for_good(&self, agent: &Agent) -> bool {
         self.is_everything()
@@ -143,9 +145,9 @@ impl Scope {
     }
 }
 
-/// Merges `others` into `names`, keeping the list sorted and unique.
-fn include<T: Clone + Ord>(names: &mut Vec<T>, others: &[T]) {
-    names.extend_from_slice(others);
-    names.sort();
-    names.dedup();
+/// Merges `additional` into `ids`, keeping the list sorted and unique.
+fn merge_sorted<T: Clone + Ord>(ids: &mut Vec<T>, additional: &[T]) {
+    ids.extend_from_slice(additional);
+    ids.sort();
+    ids.dedup();
 }

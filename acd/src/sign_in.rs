@@ -15,7 +15,7 @@ use crate::time::LogTime;
 pub struct SignInSession {
     /// Hash of the session secret.
     pub key: PublicKey,
-    /// The person.
+    /// The user who signed in.
     pub principal: PrincipalId,
     /// The authentication method and source address of the sign-in.
     pub way: Label,

@@ -12,12 +12,13 @@ use crate::table::{Entity, KeyHashes, Slot};
 use crate::text::Address;
 use crate::time::LogTime;
 
-/// A drain that is in progress or whose cordon is still in place.
+/// A site drain that is in progress, or that has finished but still keeps the site out of service
+/// (cordoned).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Drain {
     /// Time at which the site's open offers are withdrawn.
     pub deadline: LogTime,
-    /// Time at which the cordon is lifted automatically, if the site is healthy.
+    /// Time at which the site automatically returns to service, if it is healthy.
     pub expiry: LogTime,
     /// Whether calls and chats waiting at this site become callbacks at the deadline.
     pub callback: bool,
@@ -43,14 +44,14 @@ impl Drain {
 pub struct CutOff {
     /// The site of the phones.
     pub site: SiteId,
-    /// Time of the next retry.
+    /// Time at which calls to the unreachable site's phones are retried.
     pub until: LogTime,
 }
 
 /// A site: its configuration, state and counters.
 #[derive(Clone, Debug)]
 pub struct Site {
-    /// The configuration.
+    /// The site's configuration.
     pub config: SiteConfig,
     /// Sequence number assigned at creation; defines the order of sites.
     pub seq: Seq,
@@ -61,7 +62,7 @@ pub struct Site {
     /// Whether the leader has lost contact with the site, independent of `state`. The site cannot
     /// be in service until it responds again.
     pub silent: bool,
-    /// The drain that is in progress or whose cordon is still in place.
+    /// The drain that is in progress or still keeps the site out of service, if any.
     pub drain: Option<Drain>,
     /// Sites whose phones are unreachable from this site, ordered by id. Their agents are not
     /// offered this site's callers.
@@ -76,7 +77,7 @@ pub struct Site {
     /// Counters of contacts answered by the site's agents, or ended unanswered with their media at
     /// the site.
     pub metrics: Block<QueueCounters>,
-    /// Fields added in later releases.
+    /// Configuration fields that were added to sites after the first release.
     pub options: SiteOptions,
 
     /// Number of contacts and offers held by agents at this site. Derived from the contacts, so
@@ -171,7 +172,7 @@ impl Site {
 
     /// Returns the site's next deadline: its return, its drain's deadline or expiry, a retry of an
     /// unreachable site, or `calls_over`.
-    pub(crate) fn next_review(&self) -> Option<LogTime> {
+    pub(crate) fn next_deadline(&self) -> Option<LogTime> {
         let returns = match self.state {
             SiteState::Returning { until } => until,
             _ => None,
@@ -188,8 +189,8 @@ impl Site {
 impl Entity for Site {
     type Names<'a> = ();
     const KIND: u8 = 4;
-    /// Each contact modifies its site several times. This value exceeds the maximum number of
-    /// sites.
+    /// Maximum number of modified sites whose rehashing is deferred. Exceeds the maximum number of
+    /// sites, because each contact modifies its site several times.
     const UNHASHED_MAX: usize = 512;
 
     fn key(&self) -> &str {

@@ -37,7 +37,7 @@ const API_KEY_TYPE: &str = "quorumcall-key";
 const SESSION_KEY_TYPE: &str = "quorumcall-session";
 /// The key type of an invitation. It is followed by the SHA-256 of the secret, in hex.
 const INVITATION_KEY_TYPE: &str = "quorumcall-invitation";
-/// Length of a SHA-256 hash.
+/// Length in bytes of a SHA-256 hash.
 const HASH_BYTES: usize = 32;
 
 /// An SSH public key, or the hash of an API key, session or invitation secret.
@@ -137,11 +137,11 @@ impl fmt::Debug for PublicKey {
 /// A registered key and its owner.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SshKey {
-    /// The key.
+    /// The SSH public key, or the hash of the API key's secret.
     pub key: PublicKey,
     /// The principal who logs in with the key.
     pub principal: PrincipalId,
-    /// The name chosen by the owner.
+    /// The key's name, chosen by its owner.
     pub name: Label,
     /// Time at which the key was added.
     pub added: LogTime,

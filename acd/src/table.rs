@@ -21,9 +21,9 @@ use crate::bits::DenseBits;
 use crate::digest::Digest;
 use crate::shared::make_mut;
 
-/// Entities per page. A page of contacts is about 10 KiB: copying one takes a microsecond or
-/// two, and 100,000 contacts are 3,125 pointers to fork.
-const PAGE: usize = 32;
+/// Number of entities per copy-on-write page of a table. A page of contacts is about 10 KiB:
+/// copying one takes a microsecond or two, and forking 100,000 contacts copies 3,125 pointers.
+const PAGE_LEN: usize = 32;
 
 /// The index of an entity in its table.
 pub struct Slot<T> {
@@ -109,15 +109,15 @@ pub trait Entity: Clone {
 
 /// A page of entities, with `None` for a free slot. This is an array rather than a `Vec` because a
 /// command reads about forty entities, and each read saves an indirection and a bounds check.
-type Page<T> = Arc<[Option<T>; PAGE]>;
+type Page<T> = Arc<[Option<T>; PAGE_LEN]>;
 
-/// Per-slot metadata, which forks do not need.
+/// Per-slot metadata of a table, which copy-on-write snapshots (forks) do not need.
 #[derive(Clone, Copy, Default)]
 struct SlotMeta {
-    /// Hash of the id, which other entities hash in place of the slot.
+    /// Hash of the entity's id, which other entities hash in place of the slot.
     key_hash: u64,
-    /// The entity's hash as included in the sum, low half first, or 0 if not included. Split in
-    /// halves to avoid padding.
+    /// The entity's hash as included in the table's hash sum, low half first, or 0 if not included.
+    /// Split in halves to avoid padding.
     summed_hash: [u64; 2],
 }
 
@@ -143,7 +143,7 @@ pub struct Table<T: Entity> {
     /// Slots awaiting rehashing, oldest first.
     unhashed: VecDeque<u32>,
     is_unhashed: DenseBits,
-    /// Indexed by slot.
+    /// Hash metadata for each entity, indexed by slot.
     meta: Vec<SlotMeta>,
     len: usize,
     /// Wrapping sum of the hashes of all entities.
@@ -188,7 +188,7 @@ impl<T: Entity> Table<T> {
         self.find_bytes(key.as_bytes())
     }
 
-    /// Like `find`, but accepts arbitrary bytes.
+    /// Returns the slot of the entity whose id equals `key`, which need not be valid UTF-8.
     pub(crate) fn find_bytes(&self, key: &[u8]) -> Option<Slot<T>> {
         let has_key = |value: &T| value.key().as_bytes() == key;
         let is_match = |number: &u32| self.value(*number).is_some_and(has_key);
@@ -202,12 +202,12 @@ impl<T: Entity> Table<T> {
 
     fn value(&self, number: u32) -> Option<&T> {
         let number = number as usize;
-        self.pages[number / PAGE][number % PAGE].as_ref()
+        self.pages[number / PAGE_LEN][number % PAGE_LEN].as_ref()
     }
 
     fn value_mut(&mut self, number: u32) -> &mut Option<T> {
         let number = number as usize;
-        &mut make_mut(&mut self.pages[number / PAGE])[number % PAGE]
+        &mut make_mut(&mut self.pages[number / PAGE_LEN])[number % PAGE_LEN]
     }
 
     /// Returns the entity in `slot`.
@@ -225,7 +225,7 @@ impl<T: Entity> Table<T> {
 
     /// Returns the entity in `slot`, or `None` if the slot is free. The slot may have been reused.
     pub(crate) fn try_get(&self, slot: Slot<T>) -> Option<&T> {
-        self.pages.get(slot.index() / PAGE)?[slot.index() % PAGE].as_ref()
+        self.pages.get(slot.index() / PAGE_LEN)?[slot.index() % PAGE_LEN].as_ref()
     }
 
     /// Returns the entity in `slot` mutably and marks it for rehashing.
@@ -255,8 +255,8 @@ impl<T: Entity> Table<T> {
         debug_assert!(self.find(value.key()).is_none(), "the id must not already exist");
         let number = self.free.pop().unwrap_or_else(|| {
             let number = self.meta.len();
-            if number.is_multiple_of(PAGE) {
-                self.pages.push(Arc::new([const { None }; PAGE]));
+            if number.is_multiple_of(PAGE_LEN) {
+                self.pages.push(Arc::new([const { None }; PAGE_LEN]));
             }
             self.meta.push(SlotMeta::default());
             number as u32
@@ -317,25 +317,27 @@ impl<T: Entity> Table<T> {
 
     /// Returns the wrapping sum of all entities' hashes, hashing pending entities as needed.
     pub(crate) fn sum(&self, names: T::Names<'_>, digest: &mut Digest) -> u128 {
-        self.unhashed().sum(names, digest)
+        self.capture_hash_sum().sum(names, digest)
     }
 
-    /// Captures the sum for later evaluation. Copies one pointer per pending entity.
-    pub(crate) fn unhashed(&self) -> PartialHashSum<T> {
+    /// Captures the table's hash sum so that it can be evaluated later. Copies one pointer per
+    /// entity that awaits rehashing.
+    pub(crate) fn capture_hash_sum(&self) -> PartialHashSum<T> {
         let is_new = |number: &&u32| !self.is_unhashed.contains(**number);
         let mut changed: Vec<u32> = self.changed.iter().filter(is_new).copied().collect();
         changed.sort_unstable();
         changed.dedup();
-        let (mut pending, mut others) = (Vec::new(), self.sum);
+        let (mut pending, mut hashed_sum) = (Vec::new(), self.sum);
         for number in self.unhashed.iter().chain(&changed) {
             let number = *number as usize;
-            others = others.wrapping_sub(self.meta[number].summed_hash());
-            pending.push((self.pages[number / PAGE].clone(), number % PAGE));
+            hashed_sum = hashed_sum.wrapping_sub(self.meta[number].summed_hash());
+            pending.push((self.pages[number / PAGE_LEN].clone(), number % PAGE_LEN));
         }
-        PartialHashSum { pending, others }
+        PartialHashSum { pending, hashed_sum }
     }
 
-    /// Recomputes the sum from scratch, which detects corruption in unmodified entities.
+    /// Recomputes the sum of all entities' hashes from scratch, which detects corruption in
+    /// unmodified entities.
     pub(crate) fn recompute_sum(&self, names: T::Names<'_>, digest: &mut Digest) -> u128 {
         self.iter().fold(0, |sum: u128, value| sum.wrapping_add(entity_hash(value, names, digest)))
     }
@@ -370,17 +372,19 @@ impl<T: Entity> Find<T> for Table<T> {
 
 /// A point-in-time sum of a table's hashes, with some entities still to be hashed.
 pub(crate) struct PartialHashSum<T: Entity> {
-    /// Page and offset of each pending entity. The slot is empty if the entity was removed.
+    /// Page and offset of each entity that is still to be hashed. The slot is empty if the entity
+    /// was removed.
     pending: Vec<(Page<T>, usize)>,
-    /// Wrapping sum of the hashes of all other entities.
-    others: u128,
+    /// Wrapping sum of the hashes of all entities that are not in `pending`.
+    hashed_sum: u128,
 }
 
 impl<T: Entity> PartialHashSum<T> {
     /// Returns the wrapping sum of all entities' hashes.
     pub(crate) fn sum(&self, names: T::Names<'_>, digest: &mut Digest) -> u128 {
         let waiting = self.pending.iter().filter_map(|(page, place)| page[*place].as_ref());
-        waiting.fold(self.others, |sum, value| sum.wrapping_add(entity_hash(value, names, digest)))
+        waiting
+            .fold(self.hashed_sum, |sum, value| sum.wrapping_add(entity_hash(value, names, digest)))
     }
 }
 
@@ -419,18 +423,19 @@ impl<T: Entity> Fork<T> {
 
     /// Returns an exclusive upper bound on slot numbers, for sizing parallel arrays.
     pub(crate) fn slots_max(&self) -> usize {
-        self.pages.len() * PAGE
+        self.pages.len() * PAGE_LEN
     }
 
     pub(crate) fn get(&self, slot: Slot<T>) -> &T {
-        match &self.pages[slot.index() / PAGE][slot.index() % PAGE] {
+        match &self.pages[slot.index() / PAGE_LEN][slot.index() % PAGE_LEN] {
             Some(value) => value,
             None => unreachable!("a referenced slot must be occupied"),
         }
     }
 }
 
-/// An index from id to slot for a fork. Built on demand, because most readers do not look up by id.
+/// An index from id to slot for a table snapshot. Built on demand, because most readers do not look
+/// up by id.
 pub(crate) struct Index<'a, T>(BTreeMap<&'a str, Slot<T>>);
 
 impl<'a, T: Entity> Index<'a, T> {

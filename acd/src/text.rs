@@ -86,15 +86,15 @@ impl Notes {
         Some(self).filter(|notes| !notes.0.is_empty())
     }
 
-    /// Merges in the [new](Self::beyond) lines of `others`, whose author may not have seen these
+    /// Merges in the [new](Self::beyond) lines of `other`, whose author may not have seen these
     /// notes.
     ///
     /// A line that extends an existing line replaces it, because agents send notes while still
-    /// typing. Other new lines are appended. The caller must check the length of the result before
-    /// storing it.
+    /// typing. All remaining new lines are appended. The caller must check the length of the result
+    /// before storing it.
     #[doc(alias = "merge")]
-    pub fn and(&self, others: &Self) -> Self {
-        let new: Vec<&str> = others.lines_not_in(self).collect();
+    pub fn and(&self, other: &Self) -> Self {
+        let new: Vec<&str> = other.lines_not_in(self).collect();
         if new.is_empty() {
             return self.clone();
         }
@@ -112,11 +112,11 @@ impl Notes {
         Self(EcoString::from(lines.join("\n")))
     }
 
-    /// Returns the lines missing from `others`. A line is present if a line in `others` starts with
-    /// it.
+    /// Returns the lines of these notes that are missing from `other`. A line is present if a line
+    /// in `other` starts with it.
     #[doc(alias = "difference")]
-    pub fn beyond(&self, others: &Self) -> Self {
-        let lines: Vec<&str> = self.lines_not_in(others).collect();
+    pub fn beyond(&self, other: &Self) -> Self {
+        let lines: Vec<&str> = self.lines_not_in(other).collect();
         Self(EcoString::from(lines.join("\n")))
     }
 
@@ -190,8 +190,8 @@ pub fn is_loopback(address: &str) -> bool {
 /// batch alive.
 #[derive(Clone, Default, PartialEq, Eq)]
 pub struct Attributes {
-    /// `None` if empty, because empty `Arc` slices share one reference count on which threads would
-    /// contend.
+    /// The encoded attributes message, or `None` if it is empty, because empty `Arc` slices share
+    /// one reference count on which threads would contend.
     bytes: Option<Arc<[u8]>>,
     /// Cached hash of the bytes, so that modifying the contact does not rehash them.
     hash: u64,

@@ -71,7 +71,7 @@ instant!(
     LogTime
 );
 instant!(
-    /// Log time minus all gaps so far.
+    /// Log time minus all periods without a quorum so far.
     AttendedTime
 );
 
@@ -80,13 +80,13 @@ instant!(
 pub struct Clocks {
     /// Log time of the entry that is being applied.
     pub now: LogTime,
-    /// Sum of all gaps so far.
+    /// Total duration of all periods without a quorum so far.
     pub gaps: Millis,
 }
 
 impl Clocks {
-    /// Returns the attended time. This is also monotonic, because a gap is only added when `now`
-    /// advances by at least as much.
+    /// Returns the attended time: log time minus all periods without a quorum. It is monotonic,
+    /// because such a period is only added when `now` advances by at least as much.
     pub fn attended(&self) -> AttendedTime {
         AttendedTime(self.now.0.saturating_sub(self.gaps.0))
     }

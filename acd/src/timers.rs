@@ -15,7 +15,8 @@ use alloc::vec::Vec;
 use crate::ids::Seq;
 use crate::time::{AttendedTime, Clocks, LogTime};
 
-/// Owner of a deadline. The order breaks ties between deadlines at the same instant.
+/// The kind of entity that owns a deadline. The variant order breaks ties between deadlines at the
+/// same instant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[repr(u8)]
 pub(crate) enum DeadlineOwner {
@@ -52,13 +53,13 @@ impl Entry {
     }
 }
 
-/// The current deadline of a slot.
+/// The current deadline of the entity in one table slot.
 #[derive(Clone, Copy)]
 struct Deadline {
-    /// `NEVER` if the slot has no deadline.
+    /// The due time in ms, or `NEVER` if the entity has no deadline.
     due: u64,
     seq: Seq,
-    /// Heap position of the slot's entry, which is never later than `due`.
+    /// Position of the entity's entry in the heap. That entry's time is never later than `due`.
     at: u32,
 }
 
@@ -67,7 +68,7 @@ const VACANT: Deadline = Deadline { due: NEVER, seq: Seq(0), at: NO_POSITION };
 #[derive(Clone, Default)]
 struct Heap {
     entries: Vec<Entry>,
-    /// Indexed by owner and slot.
+    /// Each entity's current deadline, indexed by entity kind and slot.
     deadlines: [Vec<Deadline>; OWNERS],
 }
 
@@ -87,7 +88,8 @@ impl Heap {
         }
     }
 
-    /// The slow path of [`Self::set`], kept separate so that the fast path is inlined.
+    /// Updates a deadline that has changed. This is the slow path of [`Self::set`], kept separate
+    /// so that the fast path is inlined.
     #[inline(never)]
     fn set_slow(&mut self, owner: DeadlineOwner, slot: u32, seq: Seq, due: u64) {
         let deadlines = &mut self.deadlines[owner as usize];
@@ -180,7 +182,7 @@ pub(crate) struct Due {
     pub(crate) attended: bool,
 }
 
-/// Deadlines of all entities, in two heaps.
+/// The deadlines of all entities, in one heap for log time and one for attended time.
 #[derive(Clone, Default)]
 pub(crate) struct Timers {
     log: Heap,
@@ -188,17 +190,17 @@ pub(crate) struct Timers {
 }
 
 impl Timers {
-    /// Updates an entity's deadlines on both clocks.
+    /// Updates an entity's deadlines in log time and in attended time.
     pub(crate) fn set(
         &mut self,
         owner: DeadlineOwner,
         slot: u32,
         seq: Seq,
-        review: Option<LogTime>,
-        deadline: Option<AttendedTime>,
+        log_deadline: Option<LogTime>,
+        attended_deadline: Option<AttendedTime>,
     ) {
-        self.log.set(owner, slot, seq, review.map(|t| t.0));
-        self.attended.set(owner, slot, seq, deadline.map(|t| t.0));
+        self.log.set(owner, slot, seq, log_deadline.map(|t| t.0));
+        self.attended.set(owner, slot, seq, attended_deadline.map(|t| t.0));
     }
 
     /// Removes and returns the earliest due deadline.
@@ -317,7 +319,7 @@ mod tests {
         assert_eq!(count, 133);
     }
 
-    /// Compares against an eagerly updated reference model.
+    /// Compares the lazily updated deadline heaps against an eagerly updated reference model.
     #[test]
     fn earliest_deadline_fires_first_under_random_updates() {
         let mut random = 1u64;

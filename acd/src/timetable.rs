@@ -15,12 +15,13 @@ use crate::ids::CalendarId;
 use crate::limits;
 use crate::rejection::Rejection;
 
-/// The text of the rules. Cloning is cheap.
+/// The source text of the rules that define opening hours or reporting days. Cloning is cheap.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Rules(Arc<str>);
 
 impl Rules {
-    /// Parses rules of 1 to [`limits::TIMETABLE_BYTES_MAX`] bytes without control characters.
+    /// Parses timetable rules of 1 to [`limits::TIMETABLE_BYTES_MAX`] bytes without control
+    /// characters.
     pub fn new(text: &str) -> Result<Self, Rejection> {
         let (value, max) = (text.len() as u64, limits::TIMETABLE_BYTES_MAX as u64);
         if value == 0 || value > max {
@@ -41,22 +42,22 @@ impl Rules {
 /// The rules by which the leader extends a calendar's opening hours, or the reporting days.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Timetable {
-    /// The calendar, or `None` for the reporting days.
+    /// The calendar that the timetable extends, or `None` if it extends the reporting days.
     pub of: Option<CalendarId>,
-    /// The rules.
+    /// The rules from which the opening hours or reporting days are generated.
     pub rules: Rules,
-    /// Whether conflicting hours or days have since been written without rules, which stops the
-    /// extension.
+    /// Whether conflicting opening hours or reporting days have since been set directly, which
+    /// stops the leader from extending them by these rules.
     pub outdated: bool,
 }
 
-/// Returns the rules that extend calendar `of`, or the reporting days if `of` is `None`. Returns
-/// `None` if the rules are missing or outdated.
+/// Returns the timetable rules that extend `calendar`, or the reporting days if `calendar` is
+/// `None`. Returns `None` if the rules are missing or outdated.
 pub(crate) fn rules_of(
     timetables: &BTreeMap<Option<CalendarId>, Timetable>,
-    of: Option<CalendarId>,
+    calendar: Option<CalendarId>,
 ) -> Option<Rules> {
-    let timetable = timetables.get(&of).filter(|timetable| !timetable.outdated)?;
+    let timetable = timetables.get(&calendar).filter(|timetable| !timetable.outdated)?;
     Some(timetable.rules.clone())
 }
 

@@ -61,7 +61,7 @@ impl fmt::Debug for WebhookSecret {
 pub struct WebhookConfig {
     /// Id of the webhook.
     pub id: WebhookId,
-    /// The receiver of events.
+    /// The URL to which events are delivered.
     pub url: WebUrl,
     /// Event types or their prefixes, such as `contact.closed` or `agent`. Empty means all events.
     pub events: Vec<EventName>,
@@ -73,7 +73,8 @@ pub struct WebhookConfig {
 }
 
 impl WebhookConfig {
-    /// Checks the lists against their limits, then sorts and deduplicates them.
+    /// Checks the event, queue and address lists against their limits, then sorts and deduplicates
+    /// them.
     pub fn normalise(mut self) -> Result<Self, Rejection> {
         limit("kinds of events of a webhook", self.events.len(), limits::WEBHOOK_EVENTS_MAX)?;
         limit("queues of a webhook", self.queues.len(), limits::WEBHOOK_QUEUES_MAX)?;
@@ -106,7 +107,7 @@ pub struct WebhookProgress {
     pub gone: bool,
     /// The last webhook revision for which a test event was sent.
     pub tested: Revision,
-    /// The error of that test event, if it failed.
+    /// The error from delivering the last test event, if it failed.
     pub test_failure: Option<Label>,
     /// Recently dropped events, if any.
     pub missed: Option<MissedEvents>,
@@ -119,14 +120,15 @@ pub struct MissedEvents {
     pub from: LogTime,
     /// Log time of the last dropped event.
     pub to: LogTime,
-    /// Time at which the receiver was notified, or `None` if it has not been yet.
+    /// Time at which the receiver was notified of the dropped events, or `None` if it has not been
+    /// yet.
     pub told: Option<LogTime>,
 }
 
-/// A webhook in the state.
+/// A registered webhook: its configuration, signing secret and delivery progress.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Webhook {
-    /// The configuration.
+    /// The webhook's configuration.
     pub config: WebhookConfig,
     /// The signing secret.
     pub secret: WebhookSecret,
@@ -137,7 +139,7 @@ pub struct Webhook {
     /// The sending gateway, with a number that distinguishes each of its starts. `None` if no
     /// gateway has started sending.
     pub sender: Option<Label>,
-    /// Expiry of the sender's lease.
+    /// Expiry of the sending gateway's lease on the webhook.
     pub reserved: LogTime,
 }
 

@@ -9,12 +9,12 @@ use proto::api::v1::answer::Refused;
 use tonic::Code;
 
 use crate::failure::{ErrorCode, Failure};
-use crate::output::plain;
+use crate::output::sanitise;
 
 /// Returns the failure for an unusable identity.
-pub fn no_identity(path: &Path, error: &IdentityError) -> Failure {
+pub fn unusable_identity(path: &Path, error: &IdentityError) -> Failure {
     let what = tr!("identity-unusable", path = path.display());
-    let why = received(&error.to_string()).into_owned();
+    let why = localise_received(&error.to_string()).into_owned();
     let (code, remedy) = match error {
         IdentityError::File { error } => match error.kind() {
             io::ErrorKind::NotFound => (ErrorCode::IdentityMissing, tr!("identity-missing-remedy")),
@@ -38,7 +38,7 @@ pub fn expired_identity(path: &Path, error: &CertificateExpired) -> Failure {
     Failure::new(
         ErrorCode::CertificateDate,
         tr!("identity-unusable", path = path.display()),
-        received(&error.to_string()).into_owned(),
+        localise_received(&error.to_string()).into_owned(),
         tr!("identity-expired-remedy"),
     )
 }
@@ -94,7 +94,7 @@ impl Failure {
                 return Self::new(
                     ErrorCode::InvalidArgument,
                     tr!("client-invalid-option"),
-                    received(&plain(message)).into_owned(),
+                    localise_received(&sanitise(message)).into_owned(),
                     tr!("client-invalid-option-remedy"),
                 );
             }
@@ -111,30 +111,30 @@ impl Failure {
 pub(crate) fn localised_message(error: &ClientError) -> String {
     match error.refusal() {
         Some(refused) => rejection_message(&refused),
-        None => received(&plain(&error.to_string())).into_owned(),
+        None => localise_received(&sanitise(&error.to_string())).into_owned(),
     }
 }
 
-/// Like `told`, for a rejection reported by a node.
+/// Returns the localised message of a node's rejection, with control characters removed.
 pub(crate) fn rejection_message(Refused { code, message, values, .. }: &Refused) -> String {
-    plain(&refusal(code, message, values)).into_owned()
+    sanitise(&refusal(code, message, values)).into_owned()
 }
 
 /// Converts a rejection into a failure that includes its code.
-fn refused(code: &str, why: &str) -> Failure {
-    let why = format!("{}: {why}", plain(code));
+fn refused(code: &str, message: &str) -> Failure {
+    let message = format!("{}: {message}", sanitise(code));
     if code == "stale-revision" {
         return Failure::new(
             ErrorCode::StalePlan,
             tr!("client-conflict"),
-            why,
+            message,
             tr!("client-conflict-remedy"),
         );
     }
     Failure::new(
         ErrorCode::Refused,
         tr!("client-rejected"),
-        why,
-        tr!("client-rejected-remedy", code = plain(code)),
+        message,
+        tr!("client-rejected-remedy", code = sanitise(code)),
     )
 }

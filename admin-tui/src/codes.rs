@@ -3,21 +3,21 @@
 
 use std::sync::OnceLock;
 
-/// The process-wide function that lists the codes.
+/// The process-wide function that lists the error codes known to `quorumcall explain`.
 static CODES: OnceLock<fn() -> Vec<&'static str>> = OnceLock::new();
 
-/// Registers the function that lists the codes.
+/// Registers the function that lists the error codes known to `quorumcall explain`.
 pub fn register_codes(codes: fn() -> Vec<&'static str>) {
     // Later calls register the same function, so they can be ignored.
     _ = CODES.set(codes);
 }
 
-/// Returns all codes, or none if no function is registered.
+/// Returns all error codes, or none if no function has been registered to list them.
 pub(crate) fn codes() -> Vec<&'static str> {
     CODES.get().map(|codes| codes()).unwrap_or_default()
 }
 
 /// Returns everything that `explain` knows: error codes and alarm kinds.
 pub(crate) fn explainable_codes() -> impl Iterator<Item = &'static str> {
-    codes().into_iter().chain(language::Advice::kinds())
+    codes().into_iter().chain(language::Advice::alarm_kinds())
 }

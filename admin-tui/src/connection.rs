@@ -15,7 +15,7 @@ use crate::access::{Access, addresses};
 use crate::failure::{ErrorCode, Failure};
 use crate::options::{IslandConnection, Options};
 
-/// How long node discovery may outlast the command.
+/// How long the CLI waits for background node discovery after a command has finished.
 const DISCOVERY_TIMEOUT: Duration = Duration::from_millis(300);
 
 /// A blocking connection to the cluster named by the options, for one request at a time.

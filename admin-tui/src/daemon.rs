@@ -22,9 +22,9 @@ impl Daemon {
         env::current_exe().map(Self)
     }
 
-    /// Uses the binary at `program`.
-    pub fn at(program: PathBuf) -> Self {
-        Self(program)
+    /// Creates a launcher for the node binary at `path`.
+    pub fn at(path: PathBuf) -> Self {
+        Self(path)
     }
 
     pub fn path(&self) -> &Path {

@@ -10,7 +10,7 @@ use language::tr;
 /// Declares the error codes, one row each: variant, name and exit code. Each is documented in
 /// `docs/errors/NAME.md`.
 macro_rules! error_codes {
-    ($($variant:ident = $name:literal, $exit_code:literal;)+) => {
+    ($($variant:ident = $name:parse_string_literal, $exit_code:parse_string_literal;)+) => {
         /// An error code. Names are stable.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub enum ErrorCode {
@@ -35,7 +35,7 @@ macro_rules! error_codes {
                 }
             }
 
-            /// Returns the explanation and remedy as Markdown.
+            /// Returns the error code's explanation and remedy as Markdown.
             pub fn text(self) -> &'static str {
                 match self {
                     $(Self::$variant => include_str!(concat!("../../docs/errors/", $name, ".md")),)+
@@ -165,7 +165,7 @@ impl Failure {
     }
 
     /// Creates the failure for a file that cannot be read.
-    pub fn unreadable(path: &Path, error: &io::Error) -> Self {
+    pub fn read_failed(path: &Path, error: &io::Error) -> Self {
         let (code, why, remedy) = match error.kind() {
             io::ErrorKind::NotFound => (
                 ErrorCode::FileMissing,
@@ -189,7 +189,7 @@ impl Failure {
     }
 
     /// Creates the failure for a file that cannot be written.
-    pub fn unwritable(path: &Path, error: &io::Error) -> Self {
+    pub fn write_failed(path: &Path, error: &io::Error) -> Self {
         Self::new(
             ErrorCode::Output,
             tr!("file-write-failed", file = path.display()),

@@ -15,11 +15,13 @@ use crate::connection::ClusterConnection;
 use crate::failure::Failure;
 use crate::options::{IslandConnection, Options};
 
-/// The head start of the first node. In a healthy cluster it answers in time, and no other node is contacted.
+/// How long to wait for the first node before querying the other nodes for an island. In a healthy
+/// cluster the first node responds in time, and no other node is contacted.
 const HEAD_START: Duration = Duration::from_millis(200);
 
-/// Whether a command concerns live work, of which only the island has a current view. Membership, configuration and history
-/// stay with the cluster's own node.
+/// Returns whether a command concerns live contacts and agents, of which only the island has a
+/// current view. Commands on membership, configuration and history still go to the cluster's own
+/// node.
 fn concerns_live_work(command: &Command) -> bool {
     match command {
         Command::Agent(verb) => !matches!(verb, AgentVerb::History(_)),
@@ -28,7 +30,7 @@ fn concerns_live_work(command: &Command) -> bool {
     }
 }
 
-/// Returns options that address an island, if the command should run there.
+/// Returns options that address a site in island mode, if `command` should run there.
 pub(crate) fn route(command: &Command, options: &Options) -> Option<Options> {
     // The console tracks islands itself.
     if !concerns_live_work(command) || options.knows_nodes || options.island.is_some() {
@@ -44,7 +46,8 @@ pub(crate) fn route(command: &Command, options: &Options) -> Option<Options> {
     Some(Options { island: Some(found.ok()??), ..options.clone() })
 }
 
-/// Finds a serving island. None: a node has a quorum, or no node that answers runs an island.
+/// Finds a site that is serving in island mode. Returns `None` if a node has a quorum, or if no
+/// responding node runs an island.
 async fn find_serving_island(client: &Client, within: Duration) -> Option<IslandConnection> {
     let ask = client.nodes().enumerate().map(|(position, (endpoint, channel))| async move {
         if position > 0 {

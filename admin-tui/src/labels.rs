@@ -1,7 +1,7 @@
 //! Labels for states, kinds and reasons.
 
 pub(crate) use client::labels::site_state;
-use language::{fixed, text, tr};
+use language::{localise_static, text, tr};
 use proto::stored::v1 as stored;
 use serde::Serialize;
 use stored::{Channel, Medium, NodeRole, OfferEnd, Outcome, Role, SiteChoice, Strategy};
@@ -10,8 +10,8 @@ use stored::{Channel, Medium, NodeRole, OfferEnd, Outcome, Role, SiteChoice, Str
 pub(crate) const UNKNOWN: &str = "unknown";
 
 /// Maps the `unspecified` label of [`client::record`] to `UNKNOWN`.
-pub(crate) fn or_unknown(word: String) -> String {
-    if word == "unspecified" { UNKNOWN.to_owned() } else { word }
+pub(crate) fn or_unknown(label: String) -> String {
+    if label == "unspecified" { UNKNOWN.to_owned() } else { label }
 }
 
 pub(crate) fn channel(channel: Channel) -> &'static str {
@@ -67,7 +67,7 @@ impl NotReady {
         Self { kind, said: detail.map(str::to_owned) }
     }
 
-    /// Returns the human-readable text.
+    /// Returns the human-readable reason why the agent is not ready.
     pub(crate) fn describe(&self) -> String {
         match (self.kind, &self.said) {
             ("logged-in", _) => tr!("not-ready-logged-in-detail").into(),
@@ -76,7 +76,7 @@ impl NotReady {
             ("other-call", _) => tr!("not-ready-other-call-detail").into(),
             ("supervisor", Some(detail)) => tr!("not-ready-by-supervisor", said = detail),
             (_, Some(detail)) => detail.clone(),
-            (kind, None) => fixed(kind).into(),
+            (kind, None) => localise_static(kind).into(),
         }
     }
 }
@@ -101,7 +101,7 @@ pub(crate) fn outcome(outcome: Outcome) -> (&'static str, &'static str) {
         Outcome::WrongNumber => ("wrong-number", tr!("outcome-wrong-number-detail")),
         Outcome::PassedOut => ("passed-out", tr!("contact-event-transferred-external")),
         Outcome::Withdrawn => ("withdrawn", tr!("outcome-withdrawn-detail")),
-        Outcome::Unspecified => (UNKNOWN, fixed(UNKNOWN)),
+        Outcome::Unspecified => (UNKNOWN, localise_static(UNKNOWN)),
     }
 }
 
@@ -117,7 +117,7 @@ pub(crate) fn offer_end(end: OfferEnd) -> (&'static str, &'static str) {
         OfferEnd::IngressLost => ("ingress-lost", tr!("offer-end-ingress-lost")),
         OfferEnd::Withdrawn => ("withdrawn", tr!("offer-end-withdrawn")),
         OfferEnd::Transferred => ("transferred", tr!("offer-end-transferred")),
-        OfferEnd::Unspecified => (UNKNOWN, fixed(UNKNOWN)),
+        OfferEnd::Unspecified => (UNKNOWN, localise_static(UNKNOWN)),
     }
 }
 
@@ -129,7 +129,7 @@ pub(crate) fn site_choice(choice: SiteChoice) -> (&'static str, &'static str) {
         SiteChoice::Spilled => ("spilled", tr!("site-choice-spilled")),
         SiteChoice::Share => ("share", tr!("site-choice-share")),
         SiteChoice::FreeCapacity => ("free-capacity", tr!("site-choice-free-capacity")),
-        SiteChoice::Unspecified => (UNKNOWN, fixed(UNKNOWN)),
+        SiteChoice::Unspecified => (UNKNOWN, localise_static(UNKNOWN)),
     }
 }
 
@@ -153,24 +153,27 @@ pub(crate) fn node_role(role: NodeRole) -> &'static str {
     }
 }
 
-/// Returns a short form of [`rule`], as in `4 without english`. `about` may also be the site whose
+/// Returns a short description of the agents that a routing rule excludes, as in
+/// `4 without english`. `subject` is what the rule concerns, such as a skill or the site whose
 /// agents are excluded.
-pub(crate) fn short_rule(rule: &str, about: &str) -> String {
+pub(crate) fn short_rule(rule: &str, subject: &str) -> String {
     match rule {
         "offline" => tr!("state-offline").into(),
-        "unreachable" if !about.is_empty() => tr!("exclusion-short-unreachable-at", site = about),
+        "unreachable" if !subject.is_empty() => {
+            tr!("exclusion-short-unreachable-at", site = subject)
+        }
         "unreachable" => tr!("state-unreachable").into(),
         "not-ready" => tr!("exclusion-short-not-ready").into(),
         "busy" => tr!("exclusion-short-busy").into(),
-        "site-out-of-service" if !about.is_empty() => {
-            tr!("exclusion-short-out-of-service-at", site = about)
+        "site-out-of-service" if !subject.is_empty() => {
+            tr!("exclusion-short-out-of-service-at", site = subject)
         }
         "site-out-of-service" => tr!("exclusion-short-out-of-service").into(),
-        "waits-for-another" => tr!("exclusion-short-other-agent", about),
-        "site-unreachable" => tr!("exclusion-short-site-unreachable", about),
+        "waits-for-another" => tr!("exclusion-short-other-agent", about = subject),
+        "site-unreachable" => tr!("exclusion-short-site-unreachable", about = subject),
         "site-not-allowed" => tr!("exclusion-short-other-site").into(),
         "queue-not-served" => tr!("exclusion-short-other-queue").into(),
-        "skill-missing" => tr!("exclusion-short-skill-missing", about),
+        "skill-missing" => tr!("exclusion-short-skill-missing", about = subject),
         "medium-not-taken" | "medium-closed" => tr!("exclusion-short-channel").into(),
         "cooling-down" => tr!("exclusion-short-cooling-down").into(),
         other => text(other).into_owned(),
@@ -179,26 +182,26 @@ pub(crate) fn short_rule(rule: &str, about: &str) -> String {
 
 /// Returns the description of the agents that a rule excludes, to follow their count, as in
 /// `21 are not logged in`.
-pub(crate) fn rule(rule: &str, about: &str) -> String {
+pub(crate) fn rule(rule: &str, subject: &str) -> String {
     match rule {
         "offline" => tr!("exclusion-offline").into(),
         "unreachable" => tr!("exclusion-session-lost").into(),
         "not-ready" => tr!("exclusion-short-not-ready").into(),
         "site-out-of-service" => tr!("exclusion-site-out-of-service").into(),
-        "waits-for-another" => tr!("exclusion-other-agent", about),
+        "waits-for-another" => tr!("exclusion-other-agent", about = subject),
         "site-unreachable" => {
-            tr!("exclusion-site-unreachable", about)
+            tr!("exclusion-site-unreachable", about = subject)
         }
         "site-not-allowed" => tr!("exclusion-site-not-allowed").into(),
         "queue-not-served" => tr!("exclusion-queue-not-served").into(),
-        "skill-missing" => tr!("exclusion-skill-missing", about),
+        "skill-missing" => tr!("exclusion-skill-missing", about = subject),
         "medium-not-taken" => tr!("exclusion-channel-not-taken").into(),
         "medium-closed" => tr!("exclusion-channel-closed").into(),
         "busy" => tr!("exclusion-at-capacity").into(),
         "cooling-down" => tr!("exclusion-cooling-down").into(),
         "none" => tr!("exclusion-none").into(),
         // A rule introduced by a later release.
-        other if about.is_empty() => other.into(),
-        other => format!("{other} ({about})"),
+        other if subject.is_empty() => other.into(),
+        other => format!("{other} ({subject})"),
     }
 }

@@ -57,7 +57,7 @@ use clap::error::ErrorKind;
 use language::tr;
 
 use cli::Cli;
-pub use client_failure::{expired_identity, no_identity};
+pub use client_failure::{expired_identity, unusable_identity};
 use dispatch::dispatch;
 pub use failure::{CommandOutput, ErrorCode, Failure};
 pub use options::{Options, Output, ReadArgs};
@@ -109,24 +109,24 @@ pub fn watch_offline_message() -> &'static str {
 /// Reports a usage error in a command line that parsed successfully.
 pub fn report_usage_error(
     kind: ErrorKind,
-    words: &str,
+    message: &str,
     out: &mut impl Write,
     err: &mut impl Write,
 ) -> ExitCode {
-    print_usage(&usage_error(Cli::command(), kind, words), out, err)
+    print_usage(&usage_error(Cli::command(), kind, message), out, err)
 }
 
 /// Prints a command's result and returns the exit code.
 pub fn finish(
-    done: Result<CommandOutput, Failure>,
+    result: Result<CommandOutput, Failure>,
     out: &mut impl Write,
     err: &mut impl Write,
 ) -> ExitCode {
-    let done = done.and_then(|answer| {
+    let result = result.and_then(|answer| {
         write(&answer.text, out)?;
         answer.failure.map_or(Ok(()), Err)
     });
-    match done {
+    match result {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => {
             // Fails only if stderr is closed. The exit code still reports the result.

@@ -22,7 +22,7 @@ const GATEWAY_TECHNOLOGIES: [&str; 2] = ["SIP", "IAX2"];
 /// `kind` is the id for a name without letters or digits.
 pub fn ids<'a>(kind: &str, names: impl Iterator<Item = &'a str>) -> Vec<String> {
     let mut named: Vec<_> =
-        names.enumerate().map(|(at, name)| (slug(kind, name), name, at)).collect();
+        names.enumerate().map(|(at, name)| (slugify(kind, name), name, at)).collect();
     named.sort_by(|a, b| (a.0 != *a.1, a.1).cmp(&(b.0 != *b.1, b.1)));
     let mut taken = HashSet::new();
     let mut ids = vec![String::new(); named.len()];
@@ -35,7 +35,7 @@ pub fn ids<'a>(kind: &str, names: impl Iterator<Item = &'a str>) -> Vec<String> 
 }
 
 /// Transliterates a name into a valid id.
-fn slug(kind: &str, name: &str) -> String {
+fn slugify(kind: &str, name: &str) -> String {
     let letters = match name.is_ascii() {
         true => name.to_ascii_lowercase(),
         // Soft signs are transliterated as apostrophes.

@@ -91,7 +91,7 @@ pub struct IslandConnection {
 
 impl Options {
     /// Returns the default options with the given identity.
-    pub fn of(identity: PathBuf) -> Self {
+    pub fn with_identity(identity: PathBuf) -> Self {
         Self {
             identity: Some(identity),
             context: None,
@@ -116,13 +116,13 @@ impl Options {
 
     /// Sets the process's output language. JSON is always English; Markdown is meant for documents
     /// and is English unless `--lang` is given.
-    pub fn choose_language(&self) {
+    pub fn set_process_language(&self) {
         let of_document = (self.output == Output::Markdown).then_some(Language::English);
-        language::choose(self.language.or(of_document), self.output == Output::Json);
+        language::select_language(self.language.or(of_document), self.output == Output::Json);
     }
 
     /// Sets the process's time zone for human-readable times.
-    pub fn choose_time_zone(&self) {
+    pub fn set_process_time_zone(&self) {
         choose_zone(self.time_zone.as_ref());
     }
 }
@@ -153,7 +153,8 @@ impl Output {
     }
 }
 
-/// Hides Markdown from the help only. Error messages still list all values.
+/// An `--output` parser that hides the Markdown format from the help. Error messages still list all
+/// formats.
 #[derive(Clone)]
 struct WithoutMarkdown;
 
@@ -188,7 +189,7 @@ fn parse_endpoint(text: &str) -> Result<String, String> {
 }
 
 fn parse_zone(text: &str) -> Result<Zone, String> {
-    text.parse().map_err(|error: InvalidZone| received(&error.to_string()).into_owned())
+    text.parse().map_err(|error: InvalidZone| localise_received(&error.to_string()).into_owned())
 }
 
 fn parse_timeout(text: &str) -> Result<Duration, String> {

@@ -31,12 +31,12 @@ impl StopSignals {
         Ok(Self(counted))
     }
 
-    /// Waits for the first signal.
+    /// Waits for the first termination signal, which requests a graceful stop.
     pub async fn requested(&self) {
         self.wait_for_signals(1).await;
     }
 
-    /// Waits for the second signal.
+    /// Waits for the second termination signal, which forces a stop.
     pub async fn forced(&self) {
         self.wait_for_signals(2).await;
     }

@@ -9,10 +9,10 @@ use language::tr;
 
 use self::hidden::{EchoGuard, read_hidden};
 
-/// Maximum answer length in bytes, ample for a reason.
+/// The maximum length in bytes of the user's answer to a prompt, ample for a reason.
 const ANSWER_BYTES_MAX: u64 = 1_024;
 
-/// Minimum number of steps for showing progress. Fewer finish almost instantly.
+/// The minimum number of steps for which a command shows progress. Fewer finish almost instantly.
 const PROGRESS_STEPS_MIN: usize = 100;
 
 /// Returns whether the terminal lacks escape code support, like an editor window or a log.
@@ -52,7 +52,7 @@ pub(crate) trait Terminal {
         self.prompt("", question)
     }
 
-    /// Shows `text` and asks a yes/no question. Returns `true` for yes.
+    /// Shows `text` and asks a yes/no `question`. Returns `true` for yes.
     fn confirm(&mut self, text: &str, question: &str) -> io::Result<bool> {
         Ok(is_yes(&self.prompt(text, &tr!("prompt-yes-no", question))?))
     }
@@ -84,7 +84,7 @@ impl Terminal for StandardTerminal {
     }
 
     fn prompt_if_typed(&mut self, question: &str) -> io::Result<String> {
-        language::ask_typist(question)
+        language::prompt_if_interactive(question)
     }
 
     fn prompt_secret(&mut self, question: &str) -> io::Result<String> {
@@ -138,6 +138,6 @@ mod tests {
             assert!(!is_yes(no), "{no:?}");
         }
         assert!(!is_yes("так"));
-        Language::Ukrainian.within(|| assert!(is_yes("Так\n") && is_yes("y\n") && !is_yes("т\n")));
+        Language::Ukrainian.scope(|| assert!(is_yes("Так\n") && is_yes("y\n") && !is_yes("т\n")));
     }
 }

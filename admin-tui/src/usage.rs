@@ -75,7 +75,7 @@ fn what(error: &clap::Error) -> Option<String> {
             }
         }
         ErrorKind::ValueValidation => {
-            let why = received(&error.source()?.to_string()).into_owned();
+            let why = localise_received(&error.source()?.to_string()).into_owned();
             let (argument, value) = (argument()?, value()?);
             tr!("usage-invalid-value-reason", value, argument, why)
         }
@@ -119,7 +119,7 @@ fn tips(error: &clap::Error) -> Vec<String> {
     let mut tips: Vec<_> = similar.map(|names| tr!("usage-did-you-mean", names)).collect();
     if let Some(ContextValue::StyledStrs(others)) = error.get(ContextKind::Suggested) {
         // clap provides these only as complete sentences.
-        tips.extend(others.iter().map(|tip| received(&tip.to_string()).into_owned()));
+        tips.extend(others.iter().map(|tip| localise_received(&tip.to_string()).into_owned()));
     }
     tips
 }
@@ -142,7 +142,7 @@ mod tests {
 
     /// Returns the usage error for `line` in `language`.
     fn rendered_error(language: Language, line: &str) -> String {
-        language.within(|| match Cli::try_parse_from(line.split(' ')) {
+        language.scope(|| match Cli::try_parse_from(line.split(' ')) {
             Ok(_) => panic!("{line} was parsed unexpectedly"),
             Err(error) => text(&error),
         })

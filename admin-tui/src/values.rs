@@ -6,14 +6,14 @@ use acd::site::NodeRole;
 use acd::text::{Address, Label};
 use acd::time::Millis;
 use client::labels::all;
-use language::{rejection, tr};
+use language::{format_rejection, tr};
 use proto::api::v1::CountedAs;
 use proto::stored::v1 as stored;
 
 use crate::labels;
 
 /// Parses a configurable duration, from 1 s to 400 days.
-pub(crate) fn parse_span(text: &str) -> Result<Millis, String> {
+pub(crate) fn parse_duration(text: &str) -> Result<Millis, String> {
     let crate::centre_file::Duration(span) = text.parse().map_err(|error| format!("{error}"))?;
     if (Millis::seconds(1)..=acd::limits::DURATION_MAX).contains(&span) {
         Ok(span)
@@ -23,7 +23,7 @@ pub(crate) fn parse_span(text: &str) -> Result<Millis, String> {
 }
 
 pub(crate) fn parse_reason(text: &str) -> Result<Label, String> {
-    Label::new(text).map_err(|why| rejection(&why))
+    Label::new(text).map_err(|why| format_rejection(&why))
 }
 
 /// Parses a node's peer address.
@@ -31,7 +31,7 @@ pub(crate) fn parse_node_address(text: &str) -> Result<Address, String> {
     if text.starts_with("0.0.0.0:") || text.starts_with("[::]:") {
         return Err(tr!("value-address-wildcard").into());
     }
-    Address::new(text).map_err(|why| rejection(&why))
+    Address::new(text).map_err(|why| format_rejection(&why))
 }
 
 /// Returns a description of the slug format, for error messages.
@@ -40,7 +40,7 @@ pub(crate) fn slug_format() -> &'static str {
 }
 
 pub(crate) fn parse_site(text: &str) -> Result<SiteId, String> {
-    SiteId::new(text).map_err(|why| format!("{}: {}", rejection(&why), slug_format()))
+    SiteId::new(text).map_err(|why| format!("{}: {}", format_rejection(&why), slug_format()))
 }
 
 /// Parses a context name, which is a slug.
@@ -69,14 +69,14 @@ pub(crate) fn parse_ttl(text: &str) -> Result<Millis, String> {
 /// Parses an enum value from its printed label.
 fn parse_enum<T: Copy + TryFrom<i32>>(
     text: &str,
-    word: impl Fn(T) -> &'static str,
+    label_of: impl Fn(T) -> &'static str,
 ) -> Result<T, String> {
     let mut labels = Vec::new();
     for one in all() {
-        if word(one) == text {
+        if label_of(one) == text {
             return Ok(one);
         }
-        labels.push(word(one));
+        labels.push(label_of(one));
     }
     Err(tr!("value-not-one-of", words = labels.join(", ")))
 }
@@ -102,23 +102,23 @@ pub(crate) fn parse_customer(text: &str) -> Result<String, String> {
 }
 
 pub(crate) fn parse_queue(text: &str) -> Result<QueueId, String> {
-    QueueId::new(text).map_err(|why| format!("{}: {}", rejection(&why), slug_format()))
+    QueueId::new(text).map_err(|why| format!("{}: {}", format_rejection(&why), slug_format()))
 }
 
 pub(crate) fn parse_skill(text: &str) -> Result<SkillId, String> {
-    SkillId::new(text).map_err(|why| format!("{}: {}", rejection(&why), slug_format()))
+    SkillId::new(text).map_err(|why| format!("{}: {}", format_rejection(&why), slug_format()))
 }
 
 pub(crate) fn parse_agent(text: &str) -> Result<AgentId, String> {
-    AgentId::new(text).map_err(|why| format!("{}: {}", rejection(&why), slug_format()))
+    AgentId::new(text).map_err(|why| format!("{}: {}", format_rejection(&why), slug_format()))
 }
 
 pub(crate) fn parse_phone(text: &str) -> Result<PhoneName, String> {
     let form = tr!("value-phone-name-invalid");
-    PhoneName::new(text).map_err(|why| format!("{}: {form}", rejection(&why)))
+    PhoneName::new(text).map_err(|why| format!("{}: {form}", format_rejection(&why)))
 }
 
 pub(crate) fn parse_contact(text: &str) -> Result<ContactId, String> {
     let form = tr!("value-printable-ascii-invalid");
-    ContactId::new(text).map_err(|why| format!("{}: {form}", rejection(&why)))
+    ContactId::new(text).map_err(|why| format!("{}: {form}", format_rejection(&why)))
 }

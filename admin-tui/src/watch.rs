@@ -27,7 +27,7 @@ use crate::terminal::StandardTerminal;
 /// Assumed height of a terminal that does not report its size.
 const DEFAULT_ROWS: u16 = 24;
 
-/// How results are displayed.
+/// How `--watch` displays successive results.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum DisplayMode {
     /// On a terminal, each result replaces the previous one.
@@ -43,8 +43,8 @@ pub(crate) enum DisplayMode {
 /// Fails if the first run ends in a usage error, which would recur every time.
 pub(crate) fn watch(
     cli: Cli,
-    pause: Duration,
-    screen: DisplayMode,
+    interval: Duration,
+    mode: DisplayMode,
     out: &mut impl Write,
     err: &mut impl Write,
 ) -> Result<(), Failure> {
@@ -58,7 +58,7 @@ pub(crate) fn watch(
     };
     let runtime =
         Builder::new_multi_thread().worker_threads(1).enable_all().build().map_err(system)?;
-    let mut view = WatchView::new(screen, cli.options.output);
+    let mut view = WatchView::new(mode, cli.options.output);
     let cli = std::sync::Arc::new(cli);
     let watched = runtime.block_on(async {
         let stop = StopSignals::listen().map_err(system)?;
@@ -94,7 +94,7 @@ pub(crate) fn watch(
             tokio::select! {
                 biased;
                 () = stop.requested() => break,
-                () = sleep(pause) => {}
+                () = sleep(interval) => {}
             }
         }
         Ok(())
@@ -118,7 +118,7 @@ fn rows() -> u16 {
         .unwrap_or(DEFAULT_ROWS)
 }
 
-/// The latest result and any error since.
+/// The latest result of a `--watch` command, and any error since.
 struct WatchView {
     mode: DisplayMode,
     output: Output,
@@ -142,8 +142,8 @@ impl WatchView {
     }
 
     /// Records a result. After a failure, the previous result stays on screen with the error.
-    fn record(&mut self, answer: Result<CommandOutput, Failure>, now_ms: u64) {
-        let failure = match answer {
+    fn record(&mut self, result: Result<CommandOutput, Failure>, now_ms: u64) {
+        let failure = match result {
             Ok(CommandOutput { text, failure }) => {
                 self.text = Some(text);
                 failure
@@ -239,7 +239,7 @@ mod tests {
     }
 
     /// Returns what the view writes to stdout and stderr.
-    fn shown(view: &mut WatchView, rows: u16) -> (String, String) {
+    fn capture_output(view: &mut WatchView, rows: u16) -> (String, String) {
         let (mut out, mut err) = (Vec::new(), Vec::new());
         view.show(rows, &mut out, &mut err).expect("memory");
         let text = |bytes| String::from_utf8(bytes).expect("UTF-8");
@@ -250,9 +250,9 @@ mod tests {
     fn redraw_overwrites_without_clearing_first() {
         let mut view = WatchView::new(DisplayMode::Redrawn, Output::Table);
         view.record(answer("a\nb\n"), 0);
-        shown(&mut view, 10);
+        capture_output(&mut view, 10);
         view.record(answer("c\n"), 0);
-        let (out, _) = shown(&mut view, 10);
+        let (out, _) = capture_output(&mut view, 10);
         assert_eq!(out, "\u{1b}[?7l\u{1b}[Hc\u{1b}[K\r\n\u{1b}[J\u{1b}[?7h");
     }
 
@@ -260,11 +260,11 @@ mod tests {
     fn hidden_lines_are_counted() {
         let mut view = WatchView::new(DisplayMode::Redrawn, Output::Table);
         view.record(answer(&"x\n".repeat(30)), 0);
-        shown(&mut view, 10);
-        let (out, _) = shown(&mut view, 10);
+        capture_output(&mut view, 10);
+        let (out, _) = capture_output(&mut view, 10);
         assert_eq!((out.matches('x').count(), out.matches("\r\n").count()), (8, 9));
         assert!(out.contains("… 22 more lines"), "{out}");
-        assert!(!shown(&mut view, 0).0.is_empty(), "a terminal without rows");
+        assert!(!capture_output(&mut view, 0).0.is_empty(), "a terminal without rows");
     }
 
     #[test]
@@ -272,21 +272,21 @@ mod tests {
         let mut view = WatchView::new(DisplayMode::Redrawn, Output::Table);
         view.record(answer("queues\n"), 0);
         view.record(failed_read(), 1_801_476_000_000);
-        let (out, _) = shown(&mut view, 24);
+        let (out, _) = capture_output(&mut view, 24);
         assert!(out.contains("queues"), "{out}");
         assert!(out.contains("2027-02-01 10:00:00Z: error E-UNAVAILABLE"), "{out}");
         view.record(answer("queues again\n"), 0);
-        assert!(!shown(&mut view, 24).0.contains("E-UNAVAILABLE"));
+        assert!(!capture_output(&mut view, 24).0.contains("E-UNAVAILABLE"));
     }
 
     #[test]
     fn piped_results_are_appended_with_one_json_per_line() {
         let mut view = WatchView::new(DisplayMode::Appended, Output::Table);
         view.record(answer("a\n"), 0);
-        assert_eq!(shown(&mut view, 0).0, "a\n");
-        assert_eq!(shown(&mut view, 0).0, "\na\n");
+        assert_eq!(capture_output(&mut view, 0).0, "a\n");
+        assert_eq!(capture_output(&mut view, 0).0, "\na\n");
         view.record(failed_read(), 0);
-        let (out, err) = shown(&mut view, 0);
+        let (out, err) = capture_output(&mut view, 0);
         assert!(out.is_empty() && err.starts_with("1970-01-01 00:00:00Z: error"), "{out}{err}");
 
         let mut view = WatchView::new(DisplayMode::Redrawn, Output::Json);
@@ -294,7 +294,7 @@ mod tests {
             serde_json::json!({ "name": " two  words\n next", "list": [1, { "a": null }] });
         let pretty = serde_json::to_string_pretty(&document).expect("JSON");
         view.record(answer(&format!("{pretty}\n")), 0);
-        let (out, _) = shown(&mut view, 0);
+        let (out, _) = capture_output(&mut view, 0);
         assert_eq!(out.lines().count(), 1);
         assert_eq!(serde_json::from_str::<serde_json::Value>(&out).expect("JSON"), document);
     }

@@ -36,13 +36,14 @@ use crate::sim::{
 };
 
 pub(crate) const PORT: u16 = 7400;
-/// Principal of the first operator.
+/// Principal ID of the operator created when the cluster is bootstrapped.
 pub const ADMIN: &str = "admin";
 /// Interval at which replicas compare state hashes.
 const CHECKPOINT_INTERVAL: Duration = Duration::from_secs(5);
 const YEAR_MS: u64 = 365 * 86_400_000;
 
-/// Returns limits so small that rare events, such as snapshots, occur every few seconds.
+/// Returns log settings and node limits so small that rare events, such as snapshots, occur every
+/// few seconds.
 fn small_limits() -> (LogSettings, node::config::Limits) {
     let log = LogSettings { snapshot_after_bytes: 24 << 10, kept_entries: 24 };
     let limits = node::config::Limits { watch_events: 400, ..Default::default() };
@@ -52,7 +53,7 @@ fn small_limits() -> (LogSettings, node::config::Limits) {
 /// Factory that creates an observer each time a node starts.
 pub type ObserverFactory = Arc<dyn Fn(u64) -> Arc<dyn Observer> + Send + Sync>;
 
-/// The configuration of a node.
+/// The configuration with which a simulated node starts.
 #[derive(Clone)]
 pub(crate) struct NodeSetup {
     pub(crate) config: NodeConfig,
@@ -68,7 +69,7 @@ pub struct Cluster {
     world: World,
     network: Network,
     new_cluster: Mutex<NewCluster>,
-    /// Machines by node ID, including spares for nodes that join later.
+    /// Simulated machines by node ID, including spares for nodes that join later.
     machines: BTreeMap<u64, Machine>,
     setups: Mutex<BTreeMap<u64, NodeSetup>>,
     running: Mutex<BTreeMap<u64, (HostLifetime, Node<NodeRuntime>)>>,
@@ -86,7 +87,8 @@ fn validity() -> Validity {
 }
 
 impl Cluster {
-    /// Bootstraps a cluster with nodes 1, 2, 3 … at `sites`, without starting them.
+    /// Bootstraps a cluster with one node per element of `sites`, numbered from 1, without starting
+    /// the nodes.
     pub fn found(
         world: &World,
         network: &Network,
@@ -97,13 +99,13 @@ impl Cluster {
         Self::bootstrap_with_spares(world, network, sites, 0, profile, observers)
     }
 
-    /// Like [`found`](Self::found), with `more` spare machines for joining nodes. If there are
-    /// spares, the first node holds the CA key.
+    /// Bootstraps a cluster with one node per element of `sites`, plus `spares` machines for nodes
+    /// that join later. If there are spares, the first node holds the CA key.
     pub fn bootstrap_with_spares(
         world: &World,
         network: &Network,
         sites: &[&str],
-        more: u64,
+        spares: u64,
         profile: Profile,
         observers: ObserverFactory,
     ) -> Self {
@@ -149,10 +151,10 @@ impl Cluster {
             setups.insert(node, setup);
         }
         let founders = machines.len() as u64;
-        for number in founders + 1..=founders + more {
+        for number in founders + 1..=founders + spares {
             machines.insert(number, Machine::new(world, Host::Node(number)));
         }
-        if more > 0 {
+        if spares > 0 {
             let stored = machines[&1].keeper.store_ca(&new_cluster.ca);
             stored.expect("an in-memory write succeeds");
         }
@@ -164,7 +166,7 @@ impl Cluster {
             setups: Mutex::new(setups),
             running: Mutex::default(),
             starting: Mutex::default(),
-            dynamic_membership: more > 0,
+            dynamic_membership: spares > 0,
             observers,
             mutation: Mutex::default(),
             log: small_limits().0,
@@ -180,14 +182,14 @@ impl Cluster {
         }
     }
 
-    /// Makes all logs retain every entry.
+    /// Makes every node's log retain all entries instead of purging them.
     pub fn retain_all_entries(&mut self) {
         self.log = LogSettings::default();
     }
 
     /// Injects a bug into the logs of all nodes, and into their record stores from their next
     /// start.
-    pub fn mutate(&self, mutation: Mutation) {
+    pub fn inject_mutation(&self, mutation: Mutation) {
         for Machine { log, .. } in self.machines.values() {
             log.set_mutations(mutation.log_mutations());
         }
@@ -235,9 +237,9 @@ impl Cluster {
     }
 
     /// Provisions a machine as a node, ready to be started.
-    pub(crate) fn install(&self, number: u64, setup: NodeSetup, incarnation: u128) {
-        self.write_marker(number, &setup, incarnation);
-        lock(&self.setups).insert(number, setup);
+    pub(crate) fn install(&self, node_id: u64, setup: NodeSetup, incarnation: u128) {
+        self.write_marker(node_id, &setup, incarnation);
+        lock(&self.setups).insert(node_id, setup);
     }
 
     fn write_marker(&self, number: u64, setup: &NodeSetup, incarnation: u128) {
@@ -253,21 +255,21 @@ impl Cluster {
     }
 
     /// Wipes a machine's disk and provisions it again with the same node ID.
-    pub(crate) fn wipe(&self, number: u64, incarnation: u128) {
-        self.world.crash(Host::Node(number));
-        let Machine { disk, log, keeper, .. } = &self.machines[&number];
+    pub(crate) fn wipe(&self, node_id: u64, incarnation: u128) {
+        self.world.crash(Host::Node(node_id));
+        let Machine { disk, log, keeper, .. } = &self.machines[&node_id];
         disk.wipe();
         log.wipe();
         keeper.delete_ca().expect("an in-memory delete succeeds");
-        let setup = lock(&self.setups)[&number].clone();
-        self.write_marker(number, &setup, incarnation);
+        let setup = lock(&self.setups)[&node_id].clone();
+        self.write_marker(node_id, &setup, incarnation);
     }
 
     /// Kills a node's process.
-    pub(crate) fn kill_process(&self, number: u64) {
-        self.world.kill(Host::Node(number));
-        let last = lock(&self.running).remove(&number);
-        self.world.run_on(Host::Node(number), || drop(last));
+    pub(crate) fn kill_process(&self, node_id: u64) {
+        self.world.kill(Host::Node(node_id));
+        let last = lock(&self.running).remove(&node_id);
+        self.world.run_on(Host::Node(node_id), || drop(last));
     }
 
     /// Returns the nodes whose process is running.
@@ -277,9 +279,10 @@ impl Cluster {
         alive.map(|(number, _)| *number).collect()
     }
 
-    /// Returns the running node, or `None` if it was never started or has crashed.
-    pub fn node(&self, number: u64) -> Option<Node<NodeRuntime>> {
-        lock(&self.running).get(&number).map(|(_, node)| node.clone())
+    /// Returns the running node with ID `node_id`, or `None` if it was never started or has
+    /// crashed.
+    pub fn node(&self, node_id: u64) -> Option<Node<NodeRuntime>> {
+        lock(&self.running).get(&node_id).map(|(_, node)| node.clone())
     }
 
     pub fn identity(&self, principal: &PrincipalId) -> Identity {
@@ -294,14 +297,21 @@ impl Cluster {
             .expect("a certificate is issued for any non-node subject")
     }
 
-    /// Returns peer connections that act as node `number` from the test host `from`, together with
-    /// the member `to`. Used to deliver messages that the node sent earlier.
-    pub fn peers_of(&self, number: u64, to: u64, from: Host) -> (Peers<NodeRuntime>, Member) {
-        let marker = DiskIdentity::open(&self.machines[&number].disk).expect("the data was synced");
-        let NodeSetup { credentials, seed_members, .. } = lock(&self.setups)[&number].clone();
+    /// Returns peer connections that impersonate node `node_id` from `test_host`, together with the
+    /// member entry of node `target_id`. Used to deliver messages that the impersonated node sent
+    /// earlier.
+    pub fn impersonate_peer(
+        &self,
+        node_id: u64,
+        target_id: u64,
+        test_host: Host,
+    ) -> (Peers<NodeRuntime>, Member) {
+        let marker =
+            DiskIdentity::open(&self.machines[&node_id].disk).expect("the data was synced");
+        let NodeSetup { credentials, seed_members, .. } = lock(&self.setups)[&node_id].clone();
         let (member, directory) =
-            (seed_members[&to].clone(), MemberDirectory::new(marker, seed_members));
-        let connector = Arc::new(self.network.connector(from));
+            (seed_members[&target_id].clone(), MemberDirectory::new(marker, seed_members));
+        let connector = Arc::new(self.network.connector(test_host));
         let second = Duration::from_secs(1);
         let timeouts = PeerTimeouts { connect: second, keep_alive: second, heartbeat: second };
         let (timer, fence) = (Timer::start(), Fence::new(stopwatch::<NodeRuntime>()));
@@ -336,13 +346,13 @@ impl Cluster {
     }
 
     /// Returns the leader that a node follows.
-    pub fn leader_of(&self, number: u64) -> Option<u64> {
-        self.node(number)?.raft().metrics().borrow_watched().current_leader
+    pub fn leader_of(&self, node_id: u64) -> Option<u64> {
+        self.node(node_id)?.raft().metrics().borrow_watched().current_leader
     }
 
-    /// Reads a node's state.
-    pub fn read<T>(&self, number: u64, read: impl FnOnce(&Centre) -> T) -> Option<T> {
-        let node = self.node(number)?;
+    /// Calls `read` with a node's replicated state. Returns `None` if the node is not running.
+    pub fn read<T>(&self, node_id: u64, read: impl FnOnce(&Centre) -> T) -> Option<T> {
+        let node = self.node(node_id)?;
         let view = node.state().view();
         Some(read(view.centre()))
     }
@@ -352,21 +362,21 @@ impl Cluster {
     /// # Panics
     ///
     /// Panics if the node fails to start: no fault may leave a disk that the node rejects.
-    pub async fn start_node(&self, number: u64) {
-        let deps = self.deps(number);
-        let host = Host::Node(number);
+    pub async fn start_node(&self, node_id: u64) {
+        let deps = self.deps(node_id);
+        let host = Host::Node(node_id);
         let lifetime = self.world.lifetime(host);
         let starting = self.world.spawn_on(host, Node::<NodeRuntime>::start(deps));
         match starting.await {
             Ok(Ok(node)) => {
                 // The node may have crashed right after starting.
                 if self.world.is_alive(lifetime) {
-                    lock(&self.running).insert(number, (lifetime, node));
+                    lock(&self.running).insert(node_id, (lifetime, node));
                 }
             }
-            Ok(Err(error)) => panic!("node {number} failed to start: {error}"),
+            Ok(Err(error)) => panic!("node {node_id} failed to start: {error}"),
             Err(_) => {
-                self.world.record_event(format_args!("node {number} crashed while it started"))
+                self.world.record_event(format_args!("node {node_id} crashed while it started"))
             }
         }
     }
@@ -374,7 +384,7 @@ impl Cluster {
     #[cfg(any(debug_assertions, feature = "mutations"))]
     fn mutated(&self, mut records: RecordStore) -> RecordStore {
         if *lock(&self.mutation) == Some(Mutation::RecordsNotWritten) {
-            records.write_nothing();
+            records.inject_lost_writes();
         }
         records
     }
@@ -385,8 +395,8 @@ impl Cluster {
     }
 
     /// Reopens the record store from a node's disk.
-    pub fn records(&self, number: u64) -> Result<RecordStore, StorageError> {
-        let disk = Arc::new(self.machines[&number].disk.clone());
+    pub fn records(&self, node_id: u64) -> Result<RecordStore, StorageError> {
+        let disk = Arc::new(self.machines[&node_id].disk.clone());
         RecordStore::open(disk, Box::new(MemoryIndex::default()))
     }
 

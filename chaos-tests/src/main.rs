@@ -124,7 +124,7 @@ fn range(text: &str) -> Result<Range<u64>, String> {
     Ok(number(from)?..number(to)?)
 }
 
-/// Uses the same allocator as the daemon.
+/// The global allocator, mimalloc, which is also the daemon's allocator.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
@@ -196,7 +196,7 @@ fn main() -> ExitCode {
     if is_as_it_should { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
-/// Runs layer 2 seeds sequentially, so that each has the machine to itself.
+/// Runs the multi-process test for each seed in turn, so that each run has the machine to itself.
 fn run_processes(arguments: &Arguments, seeds: Range<u64>) -> ExitCode {
     let mut totals = Totals::default();
     for seed in seeds {
@@ -292,7 +292,7 @@ fn measure_throughput(arguments: &Arguments, duration: Duration) -> ExitCode {
     ExitCode::SUCCESS
 }
 
-/// Totals over all seeds.
+/// Test results accumulated over all seeds.
 #[derive(Default)]
 struct Totals {
     /// Command-line option with which the seeds were run.
@@ -301,7 +301,7 @@ struct Totals {
     acknowledged: usize,
     faults: BTreeMap<String, u64>,
     failed: Vec<u64>,
-    /// Seeds that detected the injected bug, if any.
+    /// Seeds whose runs detected the injected bug.
     caught: Vec<u64>,
     /// Number of seeds that violated each invariant or ended early.
     violations: BTreeMap<String, u64>,
@@ -340,9 +340,9 @@ impl Totals {
         for (invariant, verdict) in &outcome.verdicts {
             match verdict {
                 Verdict::True => {}
-                Verdict::False { why, at } => {
+                Verdict::False { why, location } => {
                     *self.violations.entry(invariant.to_string()).or_default() += 1;
-                    eprintln!("  {invariant}: false at {at}: {why}");
+                    eprintln!("  {invariant}: false at {location}: {why}");
                 }
                 Verdict::Unknown { why } => eprintln!("  {invariant}: unknown: {why}"),
             }

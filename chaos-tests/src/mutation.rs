@@ -53,7 +53,8 @@ pub enum Mutation {
     ReturningSiteIdle,
 }
 
-/// The symptom that a bug must produce. Any other failure may have an unrelated cause.
+/// A symptom that an injected bug must produce to count as detected. Any other failure may have an
+/// unrelated cause.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Symptom {
     /// The invariant is violated.
@@ -113,7 +114,7 @@ impl Mutation {
         self.symptoms().iter().any(|catch| catch.appears_in(report))
     }
 
-    /// Returns whether the history of an unfinished run already shows this bug.
+    /// Returns whether the history of an unfinished run already shows a symptom of this bug.
     pub fn shows_in(self, history: &History, bounds: Bounds) -> bool {
         self.symptoms().iter().any(|catch| match catch {
             Symptom::Violation(invariant) => {
@@ -124,7 +125,7 @@ impl Mutation {
         })
     }
 
-    /// Returns the part of the bug that applies to the logs of all nodes.
+    /// Returns the bugs that this mutation injects into the Raft log of every node.
     pub fn log_mutations(self) -> Mutations {
         match self {
             Self::ReplyBeforeFsync => Mutations { reply_before_fsync: true, ..Default::default() },
@@ -134,25 +135,26 @@ impl Mutation {
     }
 
     /// Returns the bandwidth of the links to joining nodes in bytes per second, or `None` for
-    /// normal links. `VoteTooEarly` shows only if those nodes lag by many entries.
+    /// normal links. `VoteTooEarly` is detectable only if joining nodes lag by many log entries.
     pub fn joiner_bandwidth(self) -> Option<u64> {
         (self == Self::VoteTooEarly).then_some(32_000)
     }
 
-    /// Returns the duration of the fault phase, or `None` for the default. A bug that shows only at
-    /// the end needs just a short run, since logs are purged every few seconds.
+    /// Returns how long faults are injected when testing this bug, or `None` for the default. A bug
+    /// that is detectable only at the end needs just a short run, since logs are purged every few
+    /// seconds.
     pub fn fault_phase(self) -> Option<Duration> {
         (self == Self::RecordsNotWritten).then_some(Duration::from_secs(10))
     }
 
-    /// Returns whether the bug shows only when all nodes lose power at once. Otherwise a node's
-    /// peers report what its disk has lost.
+    /// Returns whether this bug is detectable only when all nodes lose power at once. Otherwise a
+    /// node's peers report what its disk has lost.
     pub fn needs_full_power_cut(self) -> bool {
         self == Self::ReplyBeforeFsync
     }
 
-    /// Returns the part of the bug that applies to the leader's voter selection. It shows only with
-    /// membership changes.
+    /// Returns the bug, if any, that this mutation injects into the leader's voter selection. Such
+    /// a bug is detectable only with membership changes.
     #[cfg(any(debug_assertions, feature = "mutations"))]
     pub fn voter_mutation(self) -> Option<VoterMutation> {
         match self {
@@ -162,10 +164,10 @@ impl Mutation {
         }
     }
 
-    /// Returns the part of the bug that applies to a node's state machine.
+    /// Returns the bug, if any, that this mutation injects into the state machine of `node`.
     #[cfg(any(debug_assertions, feature = "mutations"))]
     pub fn centre_mutation(self, node: u64) -> Option<acd::Mutation> {
-        /// The node that diverges from the others.
+        /// ID of the node whose state machine is made to diverge from the other replicas.
         const DIVERGENT_NODE: u64 = 2;
         match self {
             Self::ReplyBeforeFsync

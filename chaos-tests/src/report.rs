@@ -8,7 +8,7 @@ use serde::Serialize;
 use crate::checks::{Invariant, Verdict};
 use crate::history::History;
 
-/// The report of one seed.
+/// The report of the test run for one seed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Report {
     pub seed: u64,
@@ -25,9 +25,9 @@ pub struct Report {
     pub invariants: BTreeMap<String, &'static str>,
     /// The canonical hash of the history, in hexadecimal.
     pub history_hash: String,
-    /// The path of the history, if it is kept.
+    /// Path of the run's saved history, if it is kept.
     pub history: Option<PathBuf>,
-    /// The invariants that must have a verdict.
+    /// The invariants that must have a verdict for the run to pass.
     #[serde(skip)]
     pub judged_by: &'static [Invariant],
 }
@@ -45,7 +45,7 @@ impl Report {
         Self {
             seed,
             layer,
-            operations_acknowledged: history.acknowledged(),
+            operations_acknowledged: history.acknowledged_count(),
             faults,
             stopped: None,
             invariants: labels.collect(),

@@ -31,7 +31,7 @@ use crate::workload::{Transport, Watch, WatchUpdate};
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 const KEEP_ALIVE: Duration = Duration::from_secs(1);
 
-/// gRPC over the simulated network.
+/// A client transport that uses gRPC over the simulated network.
 pub struct SimTransport {
     world: World,
     network: Network,
@@ -56,7 +56,7 @@ impl SimTransport {
         }
     }
 
-    /// Returns a principal's host.
+    /// Returns the simulated host from which `principal` connects.
     pub fn host(&self, principal: &PrincipalId) -> Host {
         self.client(principal).0
     }
@@ -96,18 +96,18 @@ impl SimTransport {
 
     /// Submits a batch of one principal's commands to a node, or to one of its islands.
     ///
-    /// Returns the outcomes known after `within`. Commands with an unknown outcome may still be
-    /// executed.
+    /// Returns the outcomes that are known once `timeout` expires. Commands with an unknown outcome
+    /// may still be executed.
     pub async fn submit_all(
         &self,
         node: u64,
         island: Option<u64>,
-        all: &[Submission],
-        within: Duration,
+        submissions: &[Submission],
+        timeout: Duration,
     ) -> Vec<Outcome> {
-        let mut outcomes = vec![Outcome::Unknown; all.len()];
-        let asking = self.submit_batch(node, island, all, &mut outcomes);
-        let _ = NodeRuntime::timeout(within, asking).await;
+        let mut outcomes = vec![Outcome::Unknown; submissions.len()];
+        let asking = self.submit_batch(node, island, submissions, &mut outcomes);
+        let _ = NodeRuntime::timeout(timeout, asking).await;
         outcomes
     }
 
@@ -116,10 +116,10 @@ impl SimTransport {
         &self,
         node: u64,
         island: Option<u64>,
-        all: &[Submission],
+        submissions: &[Submission],
         outcomes: &mut [Outcome],
     ) {
-        let Some(Submission { principal, .. }) = all.first() else { return };
+        let Some(Submission { principal, .. }) = submissions.first() else { return };
         let origin = match island {
             Some(epoch) => format!("https://{}", proto::island_authority(epoch)),
             None => "https://quorumcall".to_owned(),
@@ -132,9 +132,9 @@ impl SimTransport {
             arrival: false,
             leads: false,
         };
-        let request = SubmitRequest { commands: (1..).zip(all).map(command).collect() };
+        let request = SubmitRequest { commands: (1..).zip(submissions).map(command).collect() };
         let Ok(responses) = client.submit(stream::iter([request])).await else { return };
-        let (mut responses, mut open) = (responses.into_inner(), all.len());
+        let (mut responses, mut open) = (responses.into_inner(), submissions.len());
         while open > 0
             && let Ok(Some(response)) = responses.message().await
         {
@@ -146,21 +146,21 @@ impl SimTransport {
     }
 
     /// Passes a command directly to a node, as if the node had authenticated the client.
-    async fn submit_directly(&self, number: u64, submission: Submission) -> Outcome {
+    async fn submit_directly(&self, node_id: u64, submission: Submission) -> Outcome {
         let running =
-            self.cluster.node(number).filter(|_| self.cluster.running().contains(&number));
+            self.cluster.node(node_id).filter(|_| self.cluster.running().contains(&node_id));
         let Some(node) = running else { return Outcome::Unavailable };
         let call = async move { node.call(&submission).await };
         // The node may crash meanwhile.
         self.world
-            .spawn_on(Host::Node(number), call)
+            .spawn_on(Host::Node(node_id), call)
             .await
             .map_or(Outcome::Unknown, Outcome::of_response)
     }
 }
 
-/// Returns whether a node must complete this command before proposing it, by adding an erased
-/// customer's hash or looking up a contact's recording.
+/// Returns whether a node must add data to `command` before proposing it: an erased customer's
+/// hash, or a contact's recording reference.
 fn needs_node_completion(command: &Command) -> bool {
     matches!(
         command,
@@ -204,7 +204,7 @@ fn resume_token(token: WatchToken) -> ResumeToken {
     ResumeToken { epoch: token.epoch, index: token.index }
 }
 
-/// A watch that ends with its node's life.
+/// An event watch on a simulated node, which ends when that node crashes.
 pub struct SimWatch {
     world: World,
     lifetime: HostLifetime,

@@ -21,7 +21,8 @@ use super::{Bearer, Client, ClientError, Committed, Outcome, outcome, reads};
 const NOT_ADMIN_COMMAND: &str = "not an administrative command";
 
 impl Client {
-    /// Like [`transfer_leader_as`](Self::transfer_leader_as), with a new request id.
+    /// Transfers leadership to another node, like [`transfer_leader_as`](Self::transfer_leader_as)
+    /// but with a new request id.
     pub async fn transfer_leader(
         &self,
         to: &LeaderChoice,
@@ -134,7 +135,8 @@ impl Client {
         self.look_up_outcome(id, sent.await).await
     }
 
-    /// Like [`administer_as`](Self::administer_as), with a new request id.
+    /// Executes an administrative command, like [`administer_as`](Self::administer_as) but with a
+    /// new request id.
     pub async fn administer(
         &self,
         command: &Command,
@@ -143,8 +145,9 @@ impl Client {
         self.administer_traced(command, reason).await.1
     }
 
-    /// Like [`administer`](Self::administer), but also returns the request id, which identifies the
-    /// command in the audit log and to [`outcome_of`](Self::outcome_of).
+    /// Executes an administrative command like [`administer`](Self::administer), and also returns
+    /// the request id, which identifies the command in the audit log and to
+    /// [`outcome_of`](Self::outcome_of).
     pub async fn administer_traced(
         &self,
         command: &Command,
@@ -181,13 +184,14 @@ impl Client {
         self.look_up_outcome(id, sent).await
     }
 
-    /// Looks up a request's outcome once, if it was still unknown at the deadline.
+    /// Looks up the outcome of request `id` once if `result` says that it was still unknown at the
+    /// deadline. Otherwise returns `result` unchanged.
     async fn look_up_outcome(
         &self,
         id: Bytes,
-        sent: Result<Committed, ClientError>,
+        result: Result<Committed, ClientError>,
     ) -> Result<Committed, ClientError> {
-        match sent {
+        match result {
             Err(ClientError::Unknown { last }) => match self.outcome_of(id).await {
                 Ok(Some(stored_outcome)) => stored_outcome,
                 Ok(None) => {
@@ -217,8 +221,9 @@ impl Client {
         Ok(stored_outcome(response.await?))
     }
 
-    /// Like [`outcome_of`](Self::outcome_of), on behalf of the request's owner. Also updates the
-    /// clock offset used by the next [new request](Self::new_request).
+    /// Looks up the outcome of an administrative command like [`outcome_of`](Self::outcome_of), on
+    /// behalf of the request's owner. Also updates the clock offset used by the next [new
+    /// request](Self::new_request).
     pub async fn outcome_for(
         &self,
         owner: &Bearer,

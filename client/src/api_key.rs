@@ -10,9 +10,10 @@ use ring::digest::{SHA256, digest};
 use tonic::Request;
 use tonic::metadata::{Ascii, MetadataValue};
 
-/// The prefix of all keys, so that people and secret scanners recognise one.
+/// The prefix of all API keys, so that people and secret scanners recognise them.
 const PREFIX: &str = "qc_";
-/// Random bytes per key. 160 bits cannot be guessed and encode as 32 base32 characters.
+/// Number of random bytes per API key. 160 bits cannot be guessed and encode as 32 base32
+/// characters.
 const SECRET_BYTES: usize = 20;
 const SECRET_DIGITS: usize = 32;
 
@@ -64,7 +65,8 @@ impl ApiKey {
         derive_hex(&self.secret, text)
     }
 
-    /// Attaches the integration's address, which calls then pass on for the audit log.
+    /// Attaches the integration's IP address, which requests made with this key then pass on for
+    /// the audit log.
     #[doc(alias = "with_source_address")]
     pub fn used_from(self, address: IpAddr) -> Self {
         Self { address: Some(address), ..self }

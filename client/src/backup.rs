@@ -10,15 +10,16 @@ use tonic::{Code, Streaming};
 
 use super::{Client, ClientError, can_retry_elsewhere, failed, format_status, is_retry_later};
 
-/// Timeout for the first chunk, which is long because the node first writes out its state.
+/// Timeout for a backup's first chunk, which is long because the node first writes out its state.
 const FIRST_CHUNK_TIMEOUT: Duration = Duration::from_secs(150);
-/// Timeout for each subsequent chunk.
+/// Timeout for each backup chunk after the first.
 const CHUNK_TIMEOUT: Duration = Duration::from_secs(60);
-/// Number of passes over all nodes before giving up. A lagging node may catch up between passes.
+/// Number of passes over all nodes before a backup request fails. A lagging node may catch up
+/// between passes.
 const ROUNDS_MAX: usize = 3;
 const ROUND_DELAY: Duration = Duration::from_secs(2);
-/// Identifies the error of a node without the CA key. Nodes of earlier releases signal this only in
-/// the message.
+/// The text that identifies the error from a node without the CA key. Nodes of earlier releases
+/// signal this condition only in the error message.
 const NO_CA_KEY: &str = "does not keep the authority's key";
 
 /// A backup being streamed from a node.
@@ -41,7 +42,8 @@ impl Client {
         self.request_backup(passphrase, reason, &mut false).await
     }
 
-    /// Like [`backup`](Self::backup), but leaves the CA key out if no reachable node has it, as when the key is kept offline.
+    /// Requests a backup like [`backup`](Self::backup), but leaves the CA key out if no reachable
+    /// node has it, as when the key is kept offline.
     pub async fn backup_with_ca_key_if_available(
         &self,
         passphrase: Option<&str>,
@@ -56,7 +58,8 @@ impl Client {
         }
     }
 
-    /// Sets `lacks_key` if a node declines because it has no CA key.
+    /// Requests a backup from each node in turn. Sets `lacks_key` if a node declines because it has
+    /// no CA key.
     async fn request_backup(
         &self,
         passphrase: Option<&str>,

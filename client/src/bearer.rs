@@ -44,7 +44,7 @@ impl SessionSecret {
     }
 }
 
-/// The credential of a principal on whose behalf a gateway makes a call.
+/// The credential of a principal on whose behalf a gateway makes an RPC.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Bearer {
     /// An integration's API key.
@@ -80,8 +80,8 @@ impl Bearer {
         derive_hex(self.secret(), text)
     }
 
-    /// Attaches the address from which the owner called the gateway. Has no effect on a session,
-    /// which already records its sign-in address.
+    /// Attaches the IP address from which the credential's owner connected to the gateway. Has no
+    /// effect on a session, which already records its sign-in address.
     #[doc(alias = "with_source_address")]
     pub fn used_from(self, address: IpAddr) -> Self {
         match self {

@@ -20,11 +20,13 @@ use super::{Client, ClientError, Fresh, is_current, new_request, reads};
 
 /// Timeout for one node to report the time before the next node is queried.
 const CLOCK_QUERY_TIMEOUT: Duration = Duration::from_secs(1);
-/// Overall time after which no more nodes are queried. Allows for a few unreachable nodes.
+/// Overall timeout for reading the cluster's clock, after which no more nodes are queried. Allows
+/// for a few unreachable nodes.
 const CLOCK_SYNC_TIMEOUT: Duration = Duration::from_secs(3);
-/// The smallest clock offset that could explain a rejection.
+/// The smallest offset in ms between the local and the cluster's clock that could explain the
+/// rejection of a request's timestamp.
 const CLOCK_OFFSET_MS_MIN: u64 = 60_000;
-/// Codes of the rejections caused by a request's timestamp.
+/// The rejection code for a request whose timestamp is too old.
 pub(super) const REQUEST_TOO_OLD: &str = "request-too-old";
 const REQUEST_FROM_FUTURE: &str = "request-from-future";
 
@@ -34,9 +36,9 @@ const REQUEST_FROM_FUTURE: &str = "request-from-future";
 pub(super) struct ClusterClock(Arc<Mutex<Option<i64>>>);
 
 impl ClusterClock {
-    /// Updates the offset from a response that has just arrived.
-    pub(super) fn observe(&self, answer: &impl Fresh) {
-        if let Some(freshness) = answer.freshness().filter(|_| is_current(answer)) {
+    /// Updates the clock offset from a response that has just arrived.
+    pub(super) fn observe(&self, response: &impl Fresh) {
+        if let Some(freshness) = response.freshness().filter(|_| is_current(response)) {
             let ahead = freshness.now_ms.cast_signed().wrapping_sub(wall_ms().cast_signed());
             *self.0.lock().unwrap_or_else(PoisonError::into_inner) = Some(ahead);
         }
@@ -51,8 +53,8 @@ impl ClusterClock {
     }
 }
 
-/// Returns the local time in ms since the Unix epoch. An earlier clock yields 0, which nodes
-/// reject.
+/// Returns the local time in ms since the Unix epoch. A clock set before the epoch yields 0, which
+/// nodes reject.
 pub(super) fn wall_ms() -> u64 {
     let now = SystemTime::now().duration_since(UNIX_EPOCH);
     now.map_or(0, |now| now.as_millis() as u64)

@@ -27,13 +27,13 @@ pub struct CommandStream {
     outcomes: Outcomes,
 }
 
-/// The sending half of a stream.
+/// The sending half of a command stream.
 #[derive(Debug)]
 pub struct CommandSink {
     requests: mpsc::Sender<api::SubmitRequest>,
 }
 
-/// The receiving half of a stream.
+/// The receiving half of a command stream, which yields the commands' outcomes.
 #[derive(Debug)]
 pub struct Outcomes {
     responses: Streaming<api::SubmitResponse>,
@@ -58,7 +58,8 @@ impl CommandStream {
         (self.sink, self.outcomes)
     }
 
-    /// See [`CommandSink::send`].
+    /// Sends encoded submissions, each with a tag that identifies its outcome. See
+    /// [`CommandSink::send`].
     pub async fn send(
         &self,
         commands: impl IntoIterator<Item = (u64, Bytes)>,
@@ -66,7 +67,7 @@ impl CommandStream {
         self.sink.send(commands).await
     }
 
-    /// See [`Outcomes::next`].
+    /// Waits for the next outcomes and returns them with their tags. See [`Outcomes::next`].
     pub async fn next(&mut self) -> Result<Vec<(u64, api::Answer)>, ClientError> {
         self.outcomes.next().await
     }

@@ -19,13 +19,17 @@ pub struct Boards {
 }
 
 impl Boards {
-    /// Subscribes at a node, starting with the rows selected by `first`.
+    /// Subscribes to a node's dashboard snapshots, starting with the rows selected by
+    /// `initial_request`.
     ///
     /// # Errors
     ///
     /// Returns the node's error. If the node is unavailable, another node may succeed.
-    pub async fn open(channel: Channel, first: api::FollowRequest) -> Result<Self, ClientError> {
-        let (request, mut request_rx) = watch::channel(first);
+    pub async fn open(
+        channel: Channel,
+        initial_request: api::FollowRequest,
+    ) -> Result<Self, ClientError> {
+        let (request, mut request_rx) = watch::channel(initial_request);
         // The first request must be sent, too.
         request_rx.mark_changed();
         let requests = stream::unfold(request_rx, |mut request_rx| async {
@@ -38,8 +42,8 @@ impl Boards {
         Ok(Self { request, responses: responses.into_inner() })
     }
 
-    /// Selects different rows. The latest request wins and is answered immediately, although a
-    /// response already in flight may arrive first.
+    /// Changes which dashboard rows the subscription receives. The latest request wins and is
+    /// answered immediately, although a response already in flight may arrive first.
     #[doc(alias = "select_rows")]
     pub fn look_at(&self, request: api::FollowRequest) {
         self.request.send_replace(request);
@@ -77,7 +81,7 @@ mod tests {
 
     use super::*;
 
-    /// The request that makes the mock node end the stream.
+    /// The number of skipped rows that, in a request, makes the mock node end the stream.
     const LAST: u64 = 99;
 
     fn rows_from(skip: u64) -> api::FollowRequest {

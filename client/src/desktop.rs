@@ -34,8 +34,8 @@ const IN_FLIGHT_MAX: usize = 64;
 const PENDING_MAX: usize = 1_024;
 /// Login timeout. Nodes rate-limit a burst of logins, but admit all of them within 30 s.
 const OPEN_TIMEOUT: Duration = Duration::from_secs(40);
-/// Minimum age of a session before it follows placement advice. Until then, the advice may predate
-/// the failure that caused the session to be opened.
+/// Minimum age of an agent session before it is moved to a node that the `Placement` prefers. Until
+/// then, that preference may predate the failure that caused the session to be opened.
 const SESSION_MOVE_DELAY: Duration = Duration::from_secs(3);
 
 /// An event from a `Desktop`.
@@ -54,14 +54,14 @@ pub enum DesktopUpdate {
     Changed {
         /// Log index of this change.
         index: u64,
-        /// The contact.
+        /// The new or changed contact.
         item: Item,
     },
     /// A contact is no longer assigned to the agent.
     Gone {
         /// Log index of this change.
         index: u64,
-        /// The contact.
+        /// The contact that is no longer assigned to the agent.
         gone: Gone,
     },
     /// The agent's presence has changed.
@@ -75,22 +75,22 @@ pub enum DesktopUpdate {
     Answered {
         /// The tag that [`Desktop::ask`] returned.
         tag: u64,
-        /// The request.
+        /// The request that completed.
         request: Request,
         /// The request's outcome.
         result: Result<Committed, ClientError>,
     },
     /// The session broke or could not be opened. The desktop reconnects automatically.
     Broken {
-        /// Address of the node.
+        /// Address of the node at which the session failed.
         endpoint: String,
-        /// The error.
+        /// Why the session broke or could not be opened.
         why: String,
     },
     /// The session ended by logout, takeover or forced logout. Call [`Desktop::reopen`] to open
     /// another.
     Over {
-        /// The reason.
+        /// Why the session ended.
         why: Why,
         /// The principal who forced the logout, if known.
         by: Option<String>,
@@ -101,7 +101,7 @@ struct Session {
     id: StreamId,
     endpoint: usize,
     opened_at: Instant,
-    /// Whether the node has been a relay since before the login.
+    /// Whether the node has been relaying a lost site's sessions since before the login.
     is_relayed: bool,
     requests: mpsc::Sender<api::DesktopRequest>,
     events: Streaming<api::DesktopEvent>,
@@ -118,10 +118,10 @@ struct OpenedSession {
 struct OpeningSession {
     endpoint: usize,
     since: Instant,
-    /// Whether this is a move prompted by placement advice, in which case a failure leaves the
-    /// current session in place.
+    /// Whether the session is being moved on the `Placement`'s advice, in which case a failure
+    /// leaves the current session in place.
     is_advised: bool,
-    /// Whether the node was a relay when the login was sent.
+    /// Whether the node was relaying a lost site's sessions when the login was sent.
     is_relayed: bool,
     future: BoxFuture<'static, Result<OpenedSession, String>>,
 }
@@ -142,9 +142,9 @@ pub struct Desktop {
 }
 
 impl Desktop {
-    /// Creates a desktop for `agent`. `patience` is the timeout of each request.
+    /// Creates a desktop for `agent`. `request_timeout` applies to each request.
     ///
-    /// [`next`](Self::next) opens the first session, at the first endpoint that works. After an
+    /// [`next_endpoint`](Self::next_endpoint) opens the first session, at the first endpoint that works. After an
     /// unresponsive endpoint, another site is tried.
     pub fn new(agent: &str, endpoints: Vec<Endpoint>, request_timeout: Duration) -> Self {
         Self {
@@ -173,14 +173,14 @@ impl Desktop {
         Self { placement: PlacementFeed::new(placement), ..self }
     }
 
-    /// Queues a request and returns the tag with which [`next`](Self::next) reports its outcome.
+    /// Queues a request and returns the tag with which [`next_endpoint`](Self::next_endpoint) reports its outcome.
     /// Returns `None` if 1,024 requests are already pending.
     pub fn ask(&mut self, request: Request) -> Option<u64> {
         self.outbox.ask(request)
     }
 
     /// Cancels a request before its timeout, so that it is not sent again, and returns its outcome.
-    /// Returns `None` if [`next`](Self::next) has reported or will report the outcome.
+    /// Returns `None` if [`next_endpoint`](Self::next_endpoint) has reported or will report the outcome.
     #[doc(alias = "cancel")]
     pub fn give_up(&mut self, tag: u64) -> Option<Result<Committed, ClientError>> {
         self.outbox.give_up(tag).map(|(_, _, result)| result)
@@ -286,7 +286,7 @@ impl Desktop {
         if self.session.is_some() || self.opening.is_some() || self.is_ended {
             return None;
         }
-        match endpoint::next(&self.endpoints, now) {
+        match endpoint::next_endpoint(&self.endpoints, now) {
             Some(endpoint) => {
                 self.open(endpoint, false);
                 None
@@ -418,12 +418,12 @@ impl Desktop {
     }
 
     /// Drops a broken session so that a new one is opened.
-    fn drop_broken_session(&mut self, why: String) {
+    fn drop_broken_session(&mut self, reason: String) {
         let Some(session) = self.session.take() else { return };
-        self.outbox.lost(session.id, &why);
+        self.outbox.lost(session.id, &reason);
         self.endpoints[session.endpoint].failed(Instant::now());
         let address = self.endpoints[session.endpoint].node.address.clone();
-        self.updates.push_back(DesktopUpdate::Broken { endpoint: address, why });
+        self.updates.push_back(DesktopUpdate::Broken { endpoint: address, why: reason });
     }
 
     fn on_ended(&mut self, why: Why, by: Option<String>) {

@@ -14,15 +14,15 @@ use crate::islands::{NodeAdvice, Placement};
 
 /// The reason given for leaving a stalled node.
 pub(super) const STALLED_REASON: &str = "the node is unreachable or has no quorum";
-/// Initial and maximum backoff after a failure.
+/// Initial backoff after a failure to connect to an endpoint.
 const BACKOFF_MIN: Duration = Duration::from_millis(100);
 const BACKOFF_MAX: Duration = Duration::from_secs(2);
 /// A failure that takes at least this long marks the node as unresponsive.
 const UNRESPONSIVE_THRESHOLD: Duration = Duration::from_secs(1);
 /// Timeout for a node's first response. Longer than the connect timeout.
 const FIRST_RESPONSE_TIMEOUT: Duration = Duration::from_secs(8);
-/// The shorter timeout used when a node at the same site has failed and another site has had no
-/// failures.
+/// The shortened timeout for a node's first response, used when a node at the same site has failed
+/// and another site has had no failures.
 const SAME_SITE_RESPONSE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// A node that streams can be opened to.
@@ -42,11 +42,11 @@ pub(super) struct EndpointState {
     pub node: Endpoint,
     /// Number of consecutive failures.
     pub failures: u32,
-    /// End of the backoff.
+    /// Time at which the endpoint's backoff ends.
     pub not_before: Instant,
     /// Time at which the node was last unresponsive. Cleared when any stream opens.
     unresponsive_at: Option<Instant>,
-    /// The latest placement advice for the node.
+    /// The latest advice from the `Placement` on whether to use the node.
     pub advice: NodeAdvice,
 }
 
@@ -75,11 +75,11 @@ impl EndpointState {
         self.not_before = now + rest;
     }
 
-    /// Records an attempt that failed after `took`.
-    pub fn not_opened(&mut self, took: Duration) {
+    /// Records that an attempt to open a stream failed after `elapsed`.
+    pub fn not_opened(&mut self, elapsed: Duration) {
         let now = Instant::now();
         self.failed(now);
-        if took >= UNRESPONSIVE_THRESHOLD {
+        if elapsed >= UNRESPONSIVE_THRESHOLD {
             self.unresponsive_at = Some(now);
         }
     }
@@ -99,15 +99,16 @@ impl PlacementFeed {
         Self(Some(placement))
     }
 
-    /// Makes the next [`apply`](Self::apply) copy the advice even if it has not changed.
+    /// Makes the next [`apply`](Self::apply) copy the placement advice even if it has not changed.
     pub fn invalidate(&mut self) {
         if let Some(placement) = &mut self.0 {
             placement.mark_changed();
         }
     }
 
-    /// Copies changed advice to the endpoints, and returns whether there was a change. Advice that prefers none of the
-    /// endpoints is ignored, so at least one endpoint always remains usable.
+    /// Copies changed placement advice to the endpoints, and returns whether there was a change.
+    /// Advice that prefers none of the endpoints is ignored, so at least one endpoint always
+    /// remains usable.
     pub fn apply(&mut self, endpoints: &mut [EndpointState]) -> bool {
         let changed = self.0.as_mut().filter(|feed| feed.has_changed().unwrap_or(false));
         let Some(feed) = changed else { return false };
@@ -122,7 +123,7 @@ impl PlacementFeed {
         true
     }
 
-    /// Waits until there is new advice to [`apply`](Self::apply). Cancel safe.
+    /// Waits until there is new placement advice to [`apply`](Self::apply). Cancel safe.
     pub async fn changed(&mut self) {
         if let Some(placement) = &mut self.0
             && placement.changed().await.is_ok()
@@ -137,7 +138,7 @@ impl PlacementFeed {
 ///
 /// Preferred endpoints come first. Ties go to the first endpoint at a responsive site, then to the
 /// site that was unresponsive least recently.
-pub(super) fn next(endpoints: &[EndpointState], now: Instant) -> Option<usize> {
+pub(super) fn next_endpoint(endpoints: &[EndpointState], now: Instant) -> Option<usize> {
     let site_silent_at = |site: &str| {
         endpoints
             .iter()
@@ -159,14 +160,14 @@ pub(super) fn next(endpoints: &[EndpointState], now: Instant) -> Option<usize> {
 }
 
 /// Returns the timeout for an endpoint's first response.
-pub(super) fn first_response_timeout(endpoints: &[EndpointState], at: usize) -> Duration {
+pub(super) fn first_response_timeout(endpoints: &[EndpointState], index: usize) -> Duration {
     let failed = |site: &str| {
         let mut same_site =
             endpoints.iter().filter(|endpoint_state| endpoint_state.node.site == site);
         same_site.any(|endpoint_state| endpoint_state.failures > 0)
     };
     let is_better = |endpoint_state: &EndpointState| !failed(&endpoint_state.node.site);
-    match failed(&endpoints[at].node.site) && endpoints.iter().any(is_better) {
+    match failed(&endpoints[index].node.site) && endpoints.iter().any(is_better) {
         true => SAME_SITE_RESPONSE_TIMEOUT,
         false => FIRST_RESPONSE_TIMEOUT,
     }

@@ -7,7 +7,7 @@ use tonic::{Code, Status};
 
 use super::ssh_login::SessionEnded;
 
-/// An error from a call to a cluster.
+/// An error from an RPC to a cluster.
 #[derive(Debug, thiserror::Error)]
 pub enum ClientError {
     /// Neither the caller nor the identity specifies an endpoint.
@@ -22,13 +22,13 @@ pub enum ClientError {
     /// The identity cannot be used for TLS.
     #[error("cannot use the identity: {why}")]
     BadIdentity {
-        /// The reason.
+        /// Why the identity cannot be used.
         why: String,
     },
     /// No node answered in time.
     #[error("no node responded within {within:?}: {last}")]
     Unavailable {
-        /// The timeout.
+        /// The timeout that expired.
         within: Duration,
         /// The last response from each node.
         last: String,
@@ -50,38 +50,38 @@ pub enum ClientError {
     Refused {
         /// The stable rejection code.
         code: String,
-        /// Human-readable message.
+        /// Human-readable description of the rejection.
         message: String,
     },
     /// The API key is invalid, or the session has ended.
     #[error("{message}")]
     KeyNotGood {
-        /// Human-readable message.
+        /// Human-readable description of the authentication failure.
         message: String,
     },
     /// The principal lacks permission.
     #[error("{message}")]
     NotPermitted {
-        /// Human-readable message.
+        /// Human-readable description of the missing permission.
         message: String,
     },
     /// The requested object does not exist.
     #[error("{message}")]
     NotFound {
-        /// Human-readable message.
+        /// Human-readable description of what was not found.
         message: String,
     },
-    /// The node did not understand the call, or failed to execute it.
+    /// The node did not understand the RPC, or failed to execute it.
     #[error("{code:?}: {message}")]
     Failed {
         /// The gRPC status code.
         code: Code,
-        /// Human-readable message.
+        /// Human-readable description of the failure.
         message: String,
     },
 }
 
-/// Returns whether the call can be retried on another node.
+/// Returns whether the failed RPC can be retried on another node.
 pub(super) fn can_retry_elsewhere(status: &Status) -> bool {
     let is_unavailable = matches!(
         status.code(),
@@ -91,7 +91,7 @@ pub(super) fn can_retry_elsewhere(status: &Status) -> bool {
             | Code::DeadlineExceeded
             | Code::ResourceExhausted
     );
-    is_unavailable && cause::<SessionEnded>(status).is_none()
+    is_unavailable && find_cause::<SessionEnded>(status).is_none()
 }
 
 /// Returns whether the response metadata asks the client to retry later.
@@ -99,18 +99,18 @@ pub(super) fn is_retry_later(metadata: &MetadataMap) -> bool {
     metadata.contains_key(proto::RETRY_AFTER)
 }
 
-/// Returns whether the node may have started executing a failed call.
+/// Returns whether the node may have started executing a failed RPC.
 pub(super) fn may_have_started(status: &Status) -> bool {
     !was_not_sent(status) && !status.metadata().contains_key(proto::NOT_DONE)
 }
 
-/// Returns whether the call failed to connect, as opposed to failing in transit.
+/// Returns whether the RPC failed to connect, as opposed to failing in transit.
 pub(super) fn was_not_sent(status: &Status) -> bool {
-    cause::<tonic::ConnectError>(status).is_some()
+    find_cause::<tonic::ConnectError>(status).is_some()
 }
 
 /// Returns the first error of type `E` in the status's source chain.
-fn cause<E: std::error::Error + 'static>(status: &Status) -> Option<&E> {
+fn find_cause<E: std::error::Error + 'static>(status: &Status) -> Option<&E> {
     let mut next = std::error::Error::source(status);
     while let Some(cause) = next {
         if let Some(found) = cause.downcast_ref() {
@@ -122,7 +122,7 @@ fn cause<E: std::error::Error + 'static>(status: &Status) -> Option<&E> {
 }
 
 pub(super) fn failed(status: &Status) -> ClientError {
-    if let Some(over) = cause::<SessionEnded>(status) {
+    if let Some(over) = find_cause::<SessionEnded>(status) {
         return ClientError::KeyNotGood { message: over.to_string() };
     }
     let message = format_status(status);

@@ -17,7 +17,7 @@ use super::{
     timeout_error,
 };
 
-/// Maximum number of additional nodes to try on referral from other nodes.
+/// Maximum number of additional nodes to try when nodes refer a certificate request elsewhere.
 const REFERRALS_MAX: usize = 16;
 
 impl Client {

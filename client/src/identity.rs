@@ -18,9 +18,10 @@ use crate::known_nodes;
 use crate::ssh_login::SshSession;
 use crate::tls::{Credential, SharedCredential};
 
-/// Maximum size of an identity file.
+/// Maximum size in bytes of an identity file.
 const FILE_BYTES_MAX: u64 = 64 * 1024;
-/// The URI in a certificate: `spiffe://CLUSTER.quorumcall.internal/principal/NAME`.
+/// The scheme of a certificate's identity URI,
+/// `spiffe://CLUSTER.quorumcall.internal/principal/NAME`.
 const SCHEME: &str = "spiffe://";
 const DOMAIN: &str = ".quorumcall.internal";
 
@@ -28,7 +29,7 @@ const DOMAIN: &str = ".quorumcall.internal";
 pub struct Identity {
     /// The cluster id, as 32 hex digits.
     pub cluster: String,
-    /// The principal.
+    /// The principal that this identity authenticates.
     pub principal: PrincipalId,
     /// The certificate's serial number, or `None` if it is too long to have been issued by a
     /// cluster.
@@ -55,19 +56,19 @@ pub struct Identity {
 /// An error from loading an identity.
 #[derive(Debug, thiserror::Error)]
 pub enum IdentityError {
-    /// The file cannot be read.
+    /// The identity file cannot be read.
     #[error("{error}")]
     File {
         /// The underlying I/O error.
         error: io::Error,
     },
-    /// The file is readable by other users.
+    /// The identity file is readable by other users.
     #[error("the file is readable by other users (mode {mode:o})")]
     Exposed {
         /// The file's permissions.
         mode: u32,
     },
-    /// The file is not an identity.
+    /// The file is not a valid identity file.
     #[error("{what}")]
     Malformed {
         /// Description of the error.

@@ -49,13 +49,13 @@ const IN_FLIGHT_MAX: usize = 4_096;
 const PENDING_MAX: usize = 65_536;
 /// Maximum number of contacts listed in one `attach` or `reattach` message.
 const ATTACH_CONTACTS_MAX: usize = 1_000;
-/// An event reported within this time counts as on time.
+/// The delay from which the report of an event counts as late and carries the event's age.
 const LATE_THRESHOLD: Duration = Duration::from_millis(500);
 
 /// Returns the age in milliseconds to send when reporting an event, or `None` if the report is on
 /// time.
-pub fn event_age_ms(happened: Instant) -> Option<u64> {
-    let age = happened.elapsed();
+pub fn event_age_ms(occurred_at: Instant) -> Option<u64> {
+    let age = occurred_at.elapsed();
     (age >= LATE_THRESHOLD).then(|| u64::try_from(age.as_millis()).unwrap_or(u64::MAX))
 }
 
@@ -77,7 +77,7 @@ pub enum IngressUpdate {
     Detached {
         /// Address of the node.
         endpoint: String,
-        /// The error.
+        /// Why the stream broke or could not be opened.
         why: String,
         /// Number of open streams.
         streams: usize,
@@ -86,7 +86,7 @@ pub enum IngressUpdate {
     Answered {
         /// The tag that [`Ingress::ask`] returned.
         tag: u64,
-        /// The command.
+        /// The command that completed.
         command: Command,
         /// The command's outcome.
         result: Result<Committed, ClientError>,
@@ -95,17 +95,17 @@ pub enum IngressUpdate {
     Happened {
         /// Index of the log entry.
         index: u64,
-        /// The event.
+        /// The contact event that occurred.
         event: stored::ContactEvent,
     },
-    /// The cluster's verdict on a contact that the ingress still holds. Earlier events of the
-    /// contact may have been missed.
+    /// The cluster reported the status of a contact that the ingress still holds. Earlier events of
+    /// the contact may have been missed.
     Verdict {
-        /// Log index of the verdict.
+        /// Log index at which the cluster determined the contact's status.
         index: u64,
-        /// The contact.
+        /// Id of the contact.
         contact: String,
-        /// The verdict.
+        /// The contact's status according to the cluster.
         verdict: Verdict,
     },
 }
@@ -117,7 +117,8 @@ struct TrackedContact {
     token: Option<u64>,
     /// Log index of the contact's latest update.
     as_of: u64,
-    /// Log index of the cluster's last verdict. All later events are delivered.
+    /// Log index at which the cluster last reported the contact's status. All later events are
+    /// delivered.
     verdict_index: u64,
 }
 
@@ -130,7 +131,7 @@ pub struct Ingress {
     /// Open streams, in the preference order of their endpoints.
     streams: Vec<IngressStream>,
     streams_opened: u64,
-    /// The cluster epoch to which all log indexes here refer, or `None` if not yet known.
+    /// The cluster epoch to which this client's log indexes refer, or `None` if not yet known.
     epoch: Option<u64>,
     /// Log index since which at least one stream has been open continuously.
     attached_since: u64,
@@ -140,19 +141,20 @@ pub struct Ingress {
     event_times: BTreeMap<u64, Instant>,
     held: BTreeMap<String, TrackedContact>,
     delivered: EventCursor,
-    /// Undelivered events from one message; at most one verdict per contact listed in it.
+    /// Updates from one stream message that are not yet delivered, with at most one status verdict
+    /// per contact listed in that message.
     pending_events: VecDeque<IngressUpdate>,
 }
 
 impl Ingress {
-    /// Creates the ingress `name`, which keeps streams to `sites` sites, preferred in endpoint
-    /// order. `patience` is the timeout of each command.
-    pub fn new(name: &str, endpoints: Vec<Endpoint>, sites: usize, timeout: Duration) -> Self {
+    /// Creates a client for the ingress `name`, which keeps streams open to `site_count` sites,
+    /// preferred in endpoint order. `timeout` applies to each command.
+    pub fn new(name: &str, endpoints: Vec<Endpoint>, site_count: usize, timeout: Duration) -> Self {
         Self {
             name: name.to_owned(),
             endpoints: endpoints.into_iter().map(EndpointState::new).collect(),
             placement: PlacementFeed::default(),
-            sites_wanted: sites,
+            sites_wanted: site_count,
             streams: Vec::new(),
             streams_opened: 0,
             epoch: None,
@@ -194,11 +196,12 @@ impl Ingress {
         Some(tag)
     }
 
-    /// Like [`ask`](Self::ask), for a command that reports an event. If the command is delayed, for example by a partition,
-    /// the contact's record still gets the time at which the event `happened`.
-    pub fn report(&mut self, command: Command, happened: Instant) -> Option<u64> {
+    /// Queues a command that reports an event, like [`ask`](Self::ask). If the command is delayed,
+    /// for example by a partition, the contact's record still gets `occurred_at` as the event's
+    /// time.
+    pub fn report(&mut self, command: Command, occurred_at: Instant) -> Option<u64> {
         let tag = self.ask(command)?;
-        self.event_times.insert(tag, happened);
+        self.event_times.insert(tag, occurred_at);
         Some(tag)
     }
 
@@ -502,12 +505,12 @@ impl Ingress {
         self.pending_events.push_back(IngressUpdate::Answered { tag, command, result });
     }
 
-    /// Applies the cluster's verdict on a contact as of log index `index`.
+    /// Applies the cluster's verdict on a contact's status as of log index `index`.
     ///
-    /// A claim can share its log entry with another claim, or with an event already delivered by
-    /// another stream, so the verdict may be the older of the two. In that case it applies only if
-    /// events may have been missed, that is, if the contact has had no verdict since
-    /// `attached_since`.
+    /// The reattach request that produced the verdict can share its log entry with another such
+    /// request, or with an event already delivered by another stream, so the verdict may be out of
+    /// date. In that case it applies only if events may have been missed, that is, if the contact
+    /// has had no verdict since `attached_since`.
     fn apply_verdict(&mut self, index: u64, contact: String, verdict: Verdict) {
         let since = self.attached_since;
         let is_new = |held: &&mut TrackedContact| {

@@ -84,7 +84,8 @@ impl Client {
             .await
     }
 
-    /// Returns the request and reason for an operator's call. An ingress sends neither.
+    /// Returns the administrative request and reason to send with an operator's island RPC. Both
+    /// are `None` if `why` is `None`, as it is for an ingress.
     async fn operator_request(
         &self,
         why: Option<&str>,

@@ -25,7 +25,8 @@ use super::Identity;
 /// Maximum number of cached nodes. No cluster has more voters, and the voters lead to the other
 /// nodes.
 const NODES_MAX: usize = 20;
-/// Maximum file size: enough for `NODES_MAX` addresses of 260 bytes, with headroom.
+/// Maximum size of the node cache file: enough for `NODES_MAX` addresses of 260 bytes, with
+/// headroom.
 const FILE_BYTES_MAX: u64 = 16 << 10;
 const HEADER: &str = "# Cluster nodes to try when those in the identity file are unreachable. `quorumcall` \
      updates this file; it is safe to delete.\n";
@@ -68,8 +69,8 @@ fn interleave_by_site(nodes: &[(String, String)]) -> Vec<String> {
     turns.into_iter().take(NODES_MAX).map(|(_, address)| address.to_owned()).collect()
 }
 
-/// Replaces the cache file atomically. The file gets the identity's owner, even when run as root. A
-/// service's own directory contains no identity.
+/// Atomically replaces the node cache file of `identity`. The file gets the identity file's owner,
+/// if that file exists, even when run as root.
 fn write(identity: &Path, text: &str) -> io::Result<()> {
     let path = node_cache_path(identity);
     let mut new = path.clone().into_os_string();
@@ -112,8 +113,8 @@ impl Identity {
         true
     }
 
-    /// Keeps the node cache in the directory `folder` instead of next to the identity file, for
-    /// services that cannot write elsewhere.
+    /// Keeps the node cache in `dir` instead of next to the identity file, for services that cannot
+    /// write elsewhere.
     #[doc(alias = "with_cache_dir")]
     pub fn remembering_in(mut self, dir: &Path) -> Self {
         if let Some(name) = self.path.as_deref().and_then(Path::file_name) {
@@ -130,7 +131,7 @@ impl Identity {
         self.endpoints.iter().cloned().chain(others).collect()
     }
 
-    /// Returns the cached nodes.
+    /// Returns the addresses of the cluster nodes cached for this identity.
     pub(super) fn cached_nodes(&self) -> Vec<String> {
         self.cached_nodes.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }

@@ -48,8 +48,8 @@ pub fn drilled_now(drill: &stored::Drill, now_ms: u64) -> Option<(&str, u64)> {
 
 /// Returns the kind of a not-ready reason and any text given by the agent or a supervisor. Returns
 /// `None` for a reason from a newer release.
-pub fn not_ready(why: &stored::NotReadyReason) -> Option<(&'static str, Option<&str>)> {
-    Some(match why.reason.as_ref()? {
+pub fn not_ready(reason: &stored::NotReadyReason) -> Option<(&'static str, Option<&str>)> {
+    Some(match reason.reason.as_ref()? {
         Reason::LoggedIn(_) => ("logged-in", None),
         Reason::Rona(_) => ("rona", None),
         Reason::PhoneOff(_) => ("phone-off", None),
@@ -61,8 +61,8 @@ pub fn not_ready(why: &stored::NotReadyReason) -> Option<(&'static str, Option<&
 
 /// Returns the label of a report figure that supports drill-down, or `unknown` for a figure from a
 /// newer release.
-pub fn counted_as(number: CountedAs) -> &'static str {
-    match number {
+pub fn counted_as(figure: CountedAs) -> &'static str {
+    match figure {
         CountedAs::Offered => "offered",
         CountedAs::Answered => "answered",
         CountedAs::AnsweredInTarget => "in-target",
@@ -88,10 +88,10 @@ pub fn counted_as(number: CountedAs) -> &'static str {
     }
 }
 
-/// Returns whether a figure depends on the repeat-contact window.
-pub fn depends_on_days(number: CountedAs) -> bool {
+/// Returns whether a report figure depends on the repeat-contact window.
+pub fn depends_on_days(figure: CountedAs) -> bool {
     matches!(
-        number,
+        figure,
         CountedAs::Repeat
             | CountedAs::FirstContact
             | CountedAs::Resolved

@@ -159,11 +159,12 @@ const KEEP_ALIVE_INTERVAL: Duration = Duration::from_secs(1);
 const KEEP_ALIVE_TIMEOUT: Duration = Duration::from_secs(5);
 /// Minimum time that a node gets to respond before another is tried, deadline permitting.
 const ATTEMPT_TIMEOUT_MIN: Duration = Duration::from_secs(1);
-/// Time for the other nodes to contradict a "not found" or "not permitted" response, or to improve
-/// on an incomplete one. Also the time after which a read fails if some nodes do not implement it
-/// and the rest are down.
+/// How long a read waits for a better response from another node after a "not found", "not
+/// permitted" or incomplete response.
+///
+/// Also limits how long a read is retried if some nodes do not implement it and the rest are down.
 const BETTER_RESPONSE_TIMEOUT: Duration = Duration::from_secs(1);
-/// How long to keep retrying while every node asks to retry later.
+/// How long to keep retrying a request while every node responds with "retry later".
 const RETRY_LATER_TIMEOUT: Duration = Duration::from_secs(1);
 /// Pause before all endpoints are tried again.
 const RETRY_DELAY: Duration = Duration::from_millis(50);
@@ -179,7 +180,7 @@ pub struct Client {
     /// respond.
     configured_count: usize,
     deadline: Duration,
-    /// The elevation attached to requests.
+    /// The id of the elevation (time-limited write access) attached to administrative requests.
     elevation: Option<u64>,
     /// A common prefix for request ids, or `None` for fully random ids.
     request_id_prefix: Option<[u8; ACT_BYTES]>,
@@ -327,8 +328,8 @@ impl Client {
     /// Records the duration and outcome of a call made directly over a node's channel. This affects
     /// the order in which later calls try nodes.
     #[doc(alias = "record_call")]
-    pub fn note_call(endpoint: &str, took: Duration, has_answered: bool) {
-        slow_nodes::record_call(endpoint, took, has_answered);
+    pub fn note_call(endpoint: &str, elapsed: Duration, has_responded: bool) {
+        slow_nodes::record_call(endpoint, elapsed, has_responded);
     }
 
     /// Returns whether `endpoint` was explicitly configured rather than cached.
@@ -336,7 +337,7 @@ impl Client {
         self.nodes[..self.configured_count].iter().any(|(named, _)| named == endpoint)
     }
 
-    /// Tries each node in turn until one responds.
+    /// Sends a read request to each node in turn until one responds.
     pub async fn read<T, F>(&self, call: impl Fn(Channel) -> F) -> Result<T, ClientError>
     where
         F: Future<Output = Result<Response<T>, Status>>,
@@ -366,14 +367,15 @@ impl Client {
         Ok(answer)
     }
 
-    /// Returns the first current and complete response, or the best other response after one round.
+    /// Sends a read request to each node in turn. Returns the first current and complete response,
+    /// or the best response after one round.
     ///
-    /// A lagging node may report "not found" or "not permitted". That error stands unless another
-    /// node has a current response.
+    /// A lagging node may report "not found" or "not permitted". That error is returned unless
+    /// another node has a current response.
     async fn read_preferring<T, F>(
         &self,
         call: impl Fn(Channel) -> F,
-        worth: impl Fn(&T) -> ResponseQuality,
+        quality: impl Fn(&T) -> ResponseQuality,
         is_better: impl Fn(&T, &T) -> bool,
     ) -> Result<T, ClientError>
     where
@@ -387,9 +389,9 @@ impl Client {
                     Some(Ok(answer)) => {
                         reading.note_heard();
                         let answer = answer.into_inner();
-                        match worth(&answer) {
+                        match quality(&answer) {
                             ResponseQuality::Complete => return Ok(answer),
-                            worth => reading.note_answer(&worth),
+                            quality => reading.note_answer(&quality),
                         }
                         if best.as_ref().is_none_or(|best| is_better(&answer, best)) {
                             best = Some(answer);

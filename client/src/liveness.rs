@@ -31,28 +31,29 @@ use super::slow_nodes;
 
 /// Time to wait for a call's response before probing the node.
 pub(super) const PROBE_DELAY: Duration = Duration::from_millis(200);
-/// Time to wait for the probe before probing the other nodes.
+/// How long a node has to respond to a liveness probe before alternative nodes are probed.
 const PROBE_TIMEOUT: Duration = Duration::from_millis(200);
 /// Interval between probes of a live node.
 const PROBE_INTERVAL: Duration = Duration::from_millis(500);
 
-/// Completes when the given node is unresponsive and one of `others` is alive, and returns that
-/// node's index in `others`.
+/// Completes when the given node is unresponsive and one of `alternatives` is alive, and returns
+/// the live node's index in `alternatives`.
 ///
-/// The first probe is sent after `patience`. Later calls try the unresponsive node last. Never
-/// completes while the node is alive, or if `others` is empty.
+/// The first probe is sent after `probe_delay`. Later calls try the unresponsive node last. Never
+/// completes while the node is alive, or if `alternatives` is empty.
 pub async fn until_silent(
     (endpoint, node): &(String, Channel),
-    others: &[&(String, Channel)],
+    alternatives: &[&(String, Channel)],
     probe_delay: Duration,
 ) -> usize {
     let node_at = |place: usize| match place.checked_sub(1) {
         None => node.clone(),
-        Some(other) => others[other].1.clone(),
+        Some(other) => alternatives[other].1.clone(),
     };
-    let other =
-        first_responsive_alternative(probe_delay, others.len(), |place| probe_node(node_at(place)))
-            .await;
+    let other = first_responsive_alternative(probe_delay, alternatives.len(), |place| {
+        probe_node(node_at(place))
+    })
+    .await;
     slow_nodes::mark_slow(endpoint);
     other
 }
@@ -67,14 +68,17 @@ async fn probe_node(node: Channel) {
     }
 }
 
-/// Implements `until_silent`. `probe_node` probes a node by index: 0 is the node that has the call,
-/// followed by the others.
+/// Waits until the node that is handling a call is unresponsive, and returns the index of the first
+/// alternative node that responds.
+///
+/// `probe` probes a node by index: 0 is the node with the call, followed by the `alternative_count`
+/// alternatives.
 async fn first_responsive_alternative<F: Future<Output = ()>>(
     probe_delay: Duration,
-    others: usize,
+    alternative_count: usize,
     probe: impl Fn(usize) -> F,
 ) -> usize {
-    if others == 0 {
+    if alternative_count == 0 {
         return pending().await;
     }
     let mut pause = probe_delay;
@@ -92,7 +96,7 @@ async fn first_responsive_alternative<F: Future<Output = ()>>(
                 place - 1
             }
         };
-        let mut first: FuturesUnordered<_> = (1..=others).map(place).collect();
+        let mut first: FuturesUnordered<_> = (1..=alternative_count).map(place).collect();
         tokio::select! {
             biased;
             () = own => {}

@@ -38,33 +38,33 @@ pub enum NewKeyError {
     /// A file cannot be written.
     #[error("cannot write {}: {error}", path.display())]
     File {
-        /// The file.
+        /// The path of the file that cannot be written.
         path: PathBuf,
         /// The underlying I/O error.
         error: io::Error,
     },
-    /// The file exists already.
+    /// The output file already exists.
     #[error("{} already exists", path.display())]
     Exists {
-        /// The file.
+        /// The path of the existing file.
         path: PathBuf,
     },
     /// A request for another certificate is pending.
     #[error("{} belongs to a different, unfinished certificate request", path.display())]
     OtherPending {
-        /// The pending key file.
+        /// The path of the key file that belongs to the pending request.
         path: PathBuf,
     },
     /// The key cannot be generated or used.
     #[error("{what}")]
     Crypto {
-        /// The reason.
+        /// Why the key cannot be generated or used.
         what: String,
     },
     /// The received certificate does not match the request.
     #[error("the received certificate {what}")]
     BadAnswer {
-        /// Description of the mismatch.
+        /// How the certificate differs from the request.
         what: &'static str,
     },
 }
@@ -78,7 +78,8 @@ pub struct NewKey {
     out_path: PathBuf,
     replace: bool,
     is_resumed: bool,
-    /// Whether `out` is a pipe or a device. The key then stays in memory, and an interrupted run cannot be resumed.
+    /// Whether the identity is written to a pipe or a device. The key then stays in memory, and an
+    /// interrupted run cannot be resumed.
     is_streamed: bool,
 }
 
@@ -176,12 +177,12 @@ impl NewKey {
         })
     }
 
-    /// Writes the identity durably, readable only by its owner. The certificate must come from the
-    /// same CA as that of `of`.
+    /// Writes the new identity durably, readable only by its owner. The certificate must come from
+    /// the same CA as that of `requester`.
     pub fn write(
         &self,
         issued: &api::IssuedCertificate,
-        of: &Identity,
+        requester: &Identity,
         endpoints: &[String],
     ) -> Result<Identity, NewKeyError> {
         let bad = |what| NewKeyError::BadAnswer { what };
@@ -190,7 +191,7 @@ impl NewKey {
         if parsed.subject_public_key_info().as_ref() != self.key_pair.subject_public_key_info() {
             return Err(bad("was issued for a different key"));
         }
-        if *issued.authority != *of.authority_der() {
+        if *issued.authority != *requester.authority_der() {
             return Err(bad("was issued by a different CA than your own certificate"));
         }
         let mut text: String =
@@ -199,7 +200,7 @@ impl NewKey {
         text += &encode_pem("CERTIFICATE", &issued.authority);
         text += &self.key_pem();
         let identity = Identity::parse(&text).map_err(|_| bad("has no subject name"))?;
-        if identity.cluster != of.cluster || identity.principal != self.principal {
+        if identity.cluster != requester.cluster || identity.principal != self.principal {
             return Err(bad("was issued to a different principal"));
         }
         write_private(
@@ -225,7 +226,7 @@ impl NewKey {
         with_suffix(&self.out_path, "pending")
     }
 
-    /// Checks that `out` can be written, before a certificate is requested.
+    /// Checks that the identity file can be written, before a certificate is requested.
     fn check_output_writable(&self) -> Result<(), NewKeyError> {
         let is_free = fs::symlink_metadata(&self.out_path)
             .is_err_and(|error| error.kind() == io::ErrorKind::NotFound);

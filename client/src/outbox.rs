@@ -42,13 +42,13 @@ struct PendingCommand<R> {
     last_error: String,
 }
 
-/// Commands without an outcome.
+/// Holds pending commands and resends them until their outcome is known.
 pub(super) struct Outbox<R> {
     /// Timeout of each command.
     timeout: Duration,
     /// Maximum number of commands in flight.
     in_flight_max: usize,
-    /// Maximum total number of commands.
+    /// Maximum number of pending commands, whether queued or in flight.
     pending_max: usize,
     next_tag: u64,
     pending: BTreeMap<u64, PendingCommand<R>>,
@@ -103,12 +103,13 @@ impl<R: Clone> Outbox<R> {
         self.pending.len()
     }
 
-    /// Returns whether any pending command satisfies `is`.
-    pub fn any(&self, is: impl Fn(&R) -> bool) -> bool {
-        self.pending.values().any(|pending| is(&pending.request))
+    /// Returns whether any pending command satisfies `predicate`.
+    pub fn any(&self, predicate: impl Fn(&R) -> bool) -> bool {
+        self.pending.values().any(|pending| predicate(&pending.request))
     }
 
-    /// Returns the next command to send. Call [`sent_on`](Self::sent_on) after sending it.
+    /// Returns the next command to send and its tag. The caller must mark the command as sent after
+    /// sending it.
     pub fn next(&mut self, now: Instant) -> Option<(u64, &R)> {
         while let Some((at, tag)) = self.delayed.front().copied()
             && at <= now
@@ -129,7 +130,7 @@ impl<R: Clone> Outbox<R> {
         self.pending.get(&tag).map(|pending| (tag, &pending.request))
     }
 
-    /// Marks the command that [`next`](Self::next) returned as sent over this stream.
+    /// Marks the command at the front of the queue as sent over `over`.
     pub fn sent(&mut self, over: StreamId) {
         let Some(tag) = self.waiting.pop_front() else { return };
         if let Some(pending) = self.pending.get_mut(&tag) {
@@ -142,13 +143,13 @@ impl<R: Clone> Outbox<R> {
     }
 
     /// Moves all commands sent over a lost stream back to the front of the queue.
-    pub fn lost(&mut self, stream: StreamId, why: &str) {
+    pub fn lost(&mut self, stream: StreamId, reason: &str) {
         let mut again = Vec::new();
         for (tag, pending) in &mut self.pending {
             if pending.sent_on == Some(stream) {
                 pending.sent_on = None;
                 pending.maybe_applied = true;
-                pending.last_error = why.to_owned();
+                pending.last_error = reason.to_owned();
                 again.push(*tag);
             }
         }
@@ -164,7 +165,7 @@ impl<R: Clone> Outbox<R> {
         &mut self,
         over: StreamId,
         tag: u64,
-        answer: api::Answer,
+        response: api::Answer,
         now: Instant,
     ) -> Option<Completion<R>> {
         let pending = self.pending.get_mut(&tag).filter(|p| p.sent_on == Some(over));
@@ -175,7 +176,7 @@ impl<R: Clone> Outbox<R> {
         }
         let pending = pending?;
         pending.sent_on = None;
-        match outcome(answer) {
+        match outcome(response) {
             Outcome::Final(result) => {
                 self.inconclusive_since =
                     self.inconclusive_since.filter(|(stream, _)| *stream != over);

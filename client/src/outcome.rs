@@ -14,7 +14,7 @@ use super::{ClientError, rejection_cache};
 pub struct Committed {
     /// Index of the command's log entry.
     pub index: u64,
-    /// The reply.
+    /// The state machine's reply to the command.
     pub reply: Reply,
 }
 
@@ -66,9 +66,13 @@ pub(super) fn outcome(answer: api::Answer) -> Outcome {
 }
 
 /// Returns the error for a command that timed out.
-pub(super) fn timeout_error(may_be_done: bool, within: Duration, last: String) -> ClientError {
-    match may_be_done {
-        true => ClientError::Unknown { last },
-        false => ClientError::Unavailable { within, last },
+pub(super) fn timeout_error(
+    maybe_applied: bool,
+    timeout: Duration,
+    last_error: String,
+) -> ClientError {
+    match maybe_applied {
+        true => ClientError::Unknown { last: last_error },
+        false => ClientError::Unavailable { within: timeout, last: last_error },
     }
 }

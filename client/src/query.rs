@@ -32,7 +32,8 @@ impl Client {
         query.put(self, None).await
     }
 
-    /// Like [`ask`](Self::ask), on behalf of the owner of a key or session.
+    /// Sends a query on behalf of `owner`, the holder of an API key or session. Otherwise like
+    /// [`query`](Self::ask).
     #[doc(alias = "query_as")]
     pub async fn ask_for<Q: Question>(
         &self,

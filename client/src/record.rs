@@ -87,7 +87,7 @@ pub struct ClosedContact {
 }
 
 impl ClosedContact {
-    /// Converts a stored record.
+    /// Converts a stored contact record to its JSON form.
     pub fn of(record: &stored::ContactRecord) -> Self {
         Self {
             channel: record.channel().into(),
@@ -134,8 +134,8 @@ pub struct Amendment {
 }
 
 impl Amendment {
-    /// Converts a stored amendment. Returns `None` for an amendment from a newer release, or for
-    /// part of the contact's history, which the record covers.
+    /// Converts a stored amendment to its JSON form. Returns `None` for an amendment from a newer
+    /// release, or for a chunk of the contact's history, which the record already includes.
     pub fn of(stored: &stored::Amendment) -> Option<Self> {
         use stored::amendment::What;
         let nothing = Self::default();

@@ -11,7 +11,7 @@ use proto::api::v1::answer::Refused;
 
 use super::ClientError;
 
-/// Number of cached rejections; more than a client formats at one time.
+/// Maximum number of cached rejections; more than a client formats at one time.
 const CACHED_REJECTIONS_MAX: usize = 256;
 
 /// The most recent distinct rejections, oldest first.
@@ -23,16 +23,16 @@ fn lock_cache() -> MutexGuard<'static, VecDeque<Refused>> {
 }
 
 /// Caches a rejection if it has template values.
-pub(super) fn cache_rejection(refused: &Refused) {
-    if refused.values.is_empty() {
+pub(super) fn cache_rejection(rejection: &Refused) {
+    if rejection.values.is_empty() {
         return;
     }
     let mut latest = lock_cache();
-    latest.retain(|cached| cached.message != refused.message);
+    latest.retain(|cached| cached.message != rejection.message);
     if latest.len() == CACHED_REJECTIONS_MAX {
         latest.pop_front();
     }
-    latest.push_back(refused.clone());
+    latest.push_back(rejection.clone());
 }
 
 impl ClientError {

@@ -40,7 +40,7 @@ pub enum RenewalError {
     /// The certificate that a node returned is unusable.
     #[error("the renewed certificate does not match this identity")]
     Mismatch,
-    /// Every node failed or rejected the request. Contains their answers.
+    /// Every node failed or rejected the renewal request. Contains the nodes' responses.
     #[error("no node renewed the certificate: {0}")]
     Rejected(String),
 }
@@ -92,7 +92,8 @@ impl Identity {
         self.as_renewal(current, stored.contents())
     }
 
-    /// Returns the credential for `certificate` if it has the subject, serial number and key of `current`, and outlasts it.
+    /// Returns the credential for `certificate` if it has the subject, serial number and key of
+    /// `current`, and expires later.
     fn as_renewal(&self, current: &Credential, certificate: &[u8]) -> Option<Credential> {
         let renewed = Credential::new(certificate, &current.key, &self.ca_der)?;
         let is_same = parse_subject(certificate) == parse_subject(&current.certificate)
@@ -102,12 +103,12 @@ impl Identity {
 }
 
 impl Client {
-    /// Renews this client's certificate if the cluster finds that due, stores it, and presents it on new connections.
-    /// Returns whether it was renewed. Requires the role gateway.
+    /// Renews this client's certificate if the cluster considers renewal due, stores it, and
+    /// presents it on new connections. Returns whether it was renewed. Requires the `gateway` role.
     ///
     /// # Errors
     ///
-    /// See [`RenewalError`]. The current certificate stays, and the call is safe to repeat.
+    /// See [`RenewalError`]. The current certificate stays in use, and the call is safe to repeat.
     pub async fn renew_certificate(&self, identity: &Identity) -> Result<bool, RenewalError> {
         let (Some(shared), Some(file)) = (&identity.credential, identity.renewal_file()) else {
             return Err(RenewalError::NoFile);
@@ -138,7 +139,8 @@ impl Client {
         Ok(true)
     }
 
-    /// Tries every node once, because only some hold the CA key.
+    /// Requests a renewed certificate from each node in turn, because only some nodes hold the CA
+    /// key.
     async fn request_renewal(
         &self,
         request: api::RenewCertificateRequest,
@@ -155,7 +157,8 @@ impl Client {
         Err(RenewalError::Rejected(failures.summary()))
     }
 
-    /// Reports to every node when this gateway's HTTPS certificate expires, in ms since 1970. `None`: it serves no HTTPS.
+    /// Reports the expiry time of this gateway's HTTPS certificate to every node, in ms since the
+    /// Unix epoch. `None` means that the gateway does not serve HTTPS.
     pub async fn report_https_expiry(&self, expires_ms: Option<u64>) {
         let reports = self.nodes.iter().map(|(_, channel)| async move {
             let mut node = GatewayCertificatesClient::new(channel.clone());
@@ -167,7 +170,8 @@ impl Client {
     }
 }
 
-/// Runs file I/O with an fsync off the runtime's threads, which carry calls.
+/// Runs `write` on a blocking thread, so that its fsync does not stall the runtime's worker
+/// threads.
 async fn write_blocking(
     path: &Path,
     write: impl FnOnce() -> Result<(), NewKeyError> + Send + 'static,

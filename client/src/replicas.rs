@@ -10,7 +10,7 @@ use tonic::transport::Channel;
 
 use super::{Client, ClientError, answer_bytes_max, failed};
 
-/// Timeout for one node's status.
+/// Timeout for a status request to one node.
 const STATUS_TIMEOUT: Duration = Duration::from_secs(5);
 /// Delay before polling the nodes again.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
@@ -22,7 +22,7 @@ pub struct Comparison {
     pub applied: u64,
     /// The first node's state hash at that index, as 32 hex digits.
     pub state_hash: String,
-    /// Whether all nodes have this hash.
+    /// Whether all nodes have the same state hash.
     pub equal: bool,
 }
 
@@ -70,9 +70,9 @@ impl Client {
         }
     }
 
-    /// Returns the channel to the node at index `at`.
-    pub fn node(&self, at: usize) -> Option<Channel> {
-        self.nodes.get(at).map(|(_, channel)| channel.clone())
+    /// Returns the channel to the node at `index`.
+    pub fn node(&self, index: usize) -> Option<Channel> {
+        self.nodes.get(index).map(|(_, channel)| channel.clone())
     }
 
     /// Waits, until the deadline, for all nodes to reach the same log index, then compares their
@@ -106,8 +106,8 @@ impl Client {
 /// Compares the nodes' state hashes. Returns `None` if the nodes are at different log indexes.
 ///
 /// A halted node counts as a mismatch, because a node that diverges halts and never catches up.
-fn compare_state_hashes(answers: &[api::GetClusterResponse]) -> Option<Comparison> {
-    let halted = answers.iter().find(|answer| {
+fn compare_state_hashes(responses: &[api::GetClusterResponse]) -> Option<Comparison> {
+    let halted = responses.iter().find(|answer| {
         answer.freshness.as_ref().is_some_and(|freshness| freshness.halted.is_some())
     });
     if let Some(api::GetClusterResponse { freshness, cluster }) = halted {
@@ -119,7 +119,7 @@ fn compare_state_hashes(answers: &[api::GetClusterResponse]) -> Option<Compariso
         let applied = answer.freshness.as_ref()?.applied;
         Some((applied, answer.cluster.as_ref()?.state_hash.clone()))
     };
-    let mut all = answers.iter().map(index_and_hash);
+    let mut all = responses.iter().map(index_and_hash);
     let (applied, state_hash) = all.next()??;
     let mut equal = true;
     for other in all {

@@ -15,7 +15,7 @@ const LAG_MAX: u64 = 32;
 
 /// A response that carries freshness information.
 pub trait Fresh {
-    /// Returns the freshness. A response without one is not current.
+    /// Returns the response's freshness information. A response that has none is not current.
     fn freshness(&self) -> Option<&api::Freshness>;
 
     /// Returns whether the responding node lacks records that another node may have.
@@ -79,8 +79,8 @@ pub(super) fn response_quality(answer: &impl Fresh) -> ResponseQuality {
 }
 
 /// Returns whether a response reflects the current state.
-pub fn is_current(answer: &impl Fresh) -> bool {
-    answer.freshness().is_some_and(|fresh| {
+pub fn is_current(response: &impl Fresh) -> bool {
+    response.freshness().is_some_and(|fresh| {
         fresh.halted.is_none()
             && fresh.leader.is_some()
             && fresh.lag <= LAG_MAX
@@ -88,16 +88,16 @@ pub fn is_current(answer: &impl Fresh) -> bool {
     })
 }
 
-/// Compares two imperfect responses. Prefers a current response, then a node that has not halted,
-/// then the node that has applied more of the log.
-pub(super) fn is_better<T: Fresh>(answer: &T, than: &T) -> bool {
-    let rank = |answer: &T| {
-        let is_current = is_current(answer);
-        answer
+/// Returns whether `response` is preferable to `best_so_far`. Prefers a current response, then a
+/// node that has not halted, then the node that has applied more of the log.
+pub(super) fn is_better<T: Fresh>(response: &T, best_so_far: &T) -> bool {
+    let rank = |response: &T| {
+        let is_current = is_current(response);
+        response
             .freshness()
             .map(|fresh| (is_current, fresh.halted.is_none(), fresh.term, fresh.applied))
     };
-    rank(answer) > rank(than)
+    rank(response) > rank(best_so_far)
 }
 
 #[cfg(test)]

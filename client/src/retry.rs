@@ -30,12 +30,12 @@ struct RetryRounds<'a> {
     configured_count: usize,
     /// Number of nodes tried in this round.
     tried_count: usize,
-    /// The node tried last, and when.
+    /// The endpoint of the node that was tried last.
     endpoint: &'a str,
     tried_at: Instant,
     /// The last node that responded in this round.
     last_responder: Option<&'a (String, Channel)>,
-    /// Number of nodes in this round that asked to retry later.
+    /// Number of nodes in this round that responded with "retry later".
     retry_later_count: usize,
     responses: LastResponses,
 }
@@ -60,9 +60,9 @@ impl<'a> RetryRounds<'a> {
 
     /// Returns the next node to try and the deadline for its response. `cached_deadline` is the
     /// deadline for cached nodes.
-    fn next_node(&mut self, others_until: Option<Instant>) -> Option<(Channel, Instant)> {
+    fn next_node(&mut self, cached_deadline: Option<Instant>) -> Option<(Channel, Instant)> {
         let now = Instant::now();
-        let is_too_late = others_until.is_some_and(|until| until <= now);
+        let is_too_late = cached_deadline.is_some_and(|until| until <= now);
         let (endpoint, channel, is_named) = loop {
             let (endpoint, channel) = self.nodes.get(self.tried_count).copied()?;
             self.tried_count += 1;
@@ -74,9 +74,10 @@ impl<'a> RetryRounds<'a> {
         (self.endpoint, self.tried_at) = (endpoint, now);
         let (sharers, latest) = match is_named {
             true => (self.configured_count, self.configured_nodes_deadline(now)),
-            false => {
-                (self.nodes.len(), others_until.map_or(self.deadline, |at| at.min(self.deadline)))
-            }
+            false => (
+                self.nodes.len(),
+                cached_deadline.map_or(self.deadline, |at| at.min(self.deadline)),
+            ),
         };
         let share = self.client.deadline / u32::try_from(sharers).unwrap_or(u32::MAX);
         Some((channel.clone(), latest.min(now + share.max(ATTEMPT_TIMEOUT_MIN))))
@@ -95,25 +96,25 @@ impl<'a> RetryRounds<'a> {
     /// unresponsive while another is alive.
     async fn await_response<T>(
         &mut self,
-        until: Instant,
+        deadline: Instant,
         call: impl Future<Output = T>,
     ) -> Option<T> {
         tokio::select! {
             biased;
             answer = call => Some(answer),
-            () = self.until_attempt_ends(until) => None,
+            () = self.until_attempt_ends(deadline) => None,
         }
     }
 
     /// Completes when the wait for the current node should end.
     ///
-    /// If the node is unresponsive, the node that proved alive is tried next. That may be a node
-    /// that has already given an imperfect response.
-    async fn until_attempt_ends(&mut self, until: Instant) {
+    /// If that node is unresponsive, a node that responded to a probe is tried next, even if it has
+    /// already returned a stale or incomplete response.
+    async fn until_attempt_ends(&mut self, deadline: Instant) {
         let (call, others) = self.nodes.split_at(self.tried_count);
-        let Some(node) = call.last() else { return sleep_until(until).await };
+        let Some(node) = call.last() else { return sleep_until(deadline).await };
         let others: Vec<_> = others.iter().copied().chain(self.last_responder).collect();
-        let unresponsive = timeout_at(until, until_silent(node, &others, PROBE_DELAY)).await;
+        let unresponsive = timeout_at(deadline, until_silent(node, &others, PROBE_DELAY)).await;
         if let Ok(other) = unresponsive
             && self.tried_count + other < self.nodes.len()
         {
@@ -182,7 +183,7 @@ pub(super) struct ReadRetry<'a> {
     rejection: Option<ClientError>,
     /// The error from a node that does not implement the call.
     unimplemented: Option<ClientError>,
-    /// Deadline for other nodes to improve on a response already received.
+    /// The deadline for other nodes to return a better response than the one already received.
     better_response_deadline: Option<Instant>,
     /// Deadline for cached nodes, set once a configured node has responded.
     cached_deadline: Option<Instant>,
@@ -222,8 +223,12 @@ impl<'a> ReadRetry<'a> {
     }
 
     /// Waits for the current node's response. Returns `None` if there is none.
-    pub async fn answer<T>(&mut self, until: Instant, call: impl Future<Output = T>) -> Option<T> {
-        self.rounds.await_response(until, call).await
+    pub async fn answer<T>(
+        &mut self,
+        deadline: Instant,
+        call: impl Future<Output = T>,
+    ) -> Option<T> {
+        self.rounds.await_response(deadline, call).await
     }
 
     /// Records that the current node responded.
@@ -231,16 +236,16 @@ impl<'a> ReadRetry<'a> {
         self.rounds.record_response();
     }
 
-    /// Records a response that another node may improve on.
-    pub fn note_answer(&mut self, worth: &ResponseQuality) {
+    /// Records a stale or incomplete response, after which another node may return a better one.
+    pub fn note_answer(&mut self, quality: &ResponseQuality) {
         self.has_response = true;
         // A stale response justifies a short wait for cached nodes; an incomplete one does not.
-        self.limit_cached_nodes(if matches!(worth, ResponseQuality::Stale) {
+        self.limit_cached_nodes(if matches!(quality, ResponseQuality::Stale) {
             BETTER_RESPONSE_TIMEOUT
         } else {
             Duration::ZERO
         });
-        if matches!(worth, ResponseQuality::Incomplete) {
+        if matches!(quality, ResponseQuality::Incomplete) {
             self.rejection = None;
             let grace_period = self.tried_at.elapsed().max(BETTER_RESPONSE_TIMEOUT);
             self.better_response_deadline =
@@ -249,9 +254,9 @@ impl<'a> ReadRetry<'a> {
     }
 
     /// Limits the time left for cached nodes, unless the current node is itself cached.
-    fn limit_cached_nodes(&mut self, left: Duration) {
+    fn limit_cached_nodes(&mut self, remaining: Duration) {
         if self.rounds.client.is_configured(self.rounds.endpoint) {
-            let until = Instant::now() + left;
+            let until = Instant::now() + remaining;
             self.cached_deadline =
                 Some(self.cached_deadline.map_or(until, |limit| limit.min(until)));
         }
@@ -335,22 +340,28 @@ impl<'a> CommandRetry<'a> {
     }
 
     /// Waits for the current node's response. Returns `None` if there is none.
-    pub async fn answer<T>(&mut self, until: Instant, sent: impl Future<Output = T>) -> Option<T> {
-        self.rounds.await_response(until, sent).await
+    pub async fn answer<T>(
+        &mut self,
+        deadline: Instant,
+        call: impl Future<Output = T>,
+    ) -> Option<T> {
+        self.rounds.await_response(deadline, call).await
     }
 
     /// Interprets the current node's response. Returns `None` if the outcome is not known yet.
     pub async fn outcome(
         &mut self,
-        answer: Option<Result<Response<api::Answer>, Status>>,
+        response: Option<Result<Response<api::Answer>, Status>>,
     ) -> Option<Result<Committed, ClientError>> {
-        let Some(answer) = answer else {
+        let Some(response) = response else {
             self.maybe_applied = true;
             self.rounds.record_failure(NO_RESPONSE.into());
             return None;
         };
-        let is_too_early = answer.as_ref().is_ok_and(|answer| is_retry_later(answer.metadata()));
-        let (maybe_applied, reason) = match answer.map(|answer| outcome(answer.into_inner())) {
+        let is_too_early =
+            response.as_ref().is_ok_and(|response| is_retry_later(response.metadata()));
+        let (maybe_applied, reason) = match response.map(|response| outcome(response.into_inner()))
+        {
             Ok(Outcome::Final(result)) => {
                 self.rounds.record_response();
                 return Some(match result {

@@ -25,10 +25,10 @@ fn lock_slow_nodes() -> MutexGuard<'static, BTreeMap<String, Instant>> {
 }
 
 /// Records the duration and outcome of a call to a node.
-pub(super) fn record_call(endpoint: &str, took: Duration, has_answered: bool) {
-    if has_answered {
+pub(super) fn record_call(endpoint: &str, elapsed: Duration, has_responded: bool) {
+    if has_responded {
         lock_slow_nodes().remove(endpoint);
-    } else if took >= SLOW_THRESHOLD {
+    } else if elapsed >= SLOW_THRESHOLD {
         mark_slow(endpoint);
     }
 }

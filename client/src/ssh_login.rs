@@ -25,7 +25,8 @@ use tonic::codegen::http::Uri;
 /// The pseudo-endpoint of the node at which the user logged in.
 #[doc(alias = "LOCAL_ENDPOINT")]
 pub const THIS_MACHINE: &str = "this machine";
-/// Response timeout, which allows the node to check with a quorum that a key is still valid.
+/// Timeout for the local node's response during an SSH login. Long enough for the node to check
+/// with a quorum that the key is still valid.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(10);
 /// Maximum length in bytes of the reply to a `session` line.
 const RESPONSE_BYTES_MAX: usize = 1_024;
@@ -43,7 +44,7 @@ pub(super) struct SessionEnded(String);
 pub struct SshSession {
     socket: PathBuf,
     secret: String,
-    /// The user.
+    /// The user who logged in.
     pub principal: PrincipalId,
     /// The cluster id, as 32 hex digits.
     pub cluster: String,
@@ -97,18 +98,23 @@ pub fn ticket_for_key(socket: &Path, uid: u32, key: &str) -> Result<String, Stri
     send_line(socket, &format!("key {uid} {key}")).map(|(ticket, _)| ticket)
 }
 
-/// Requests a ticket for the name in an OpenSSH certificate that is valid until `until`, in seconds
-/// since the Unix epoch.
+/// Requests a login ticket for the principal `name` in an OpenSSH certificate that expires at
+/// `valid_until`, in seconds since the Unix epoch.
 ///
 /// # Errors
 ///
 /// Returns the reason why no ticket was issued.
-pub fn ticket_for_name(socket: &Path, uid: u32, name: &str, until: u64) -> Result<String, String> {
-    send_line(socket, &format!("name {uid} {name} {until}")).map(|(ticket, _)| ticket)
+pub fn ticket_for_name(
+    socket: &Path,
+    uid: u32,
+    name: &str,
+    valid_until: u64,
+) -> Result<String, String> {
+    send_line(socket, &format!("name {uid} {name} {valid_until}")).map(|(ticket, _)| ticket)
 }
 
-/// Like `ticket_for_name`, but also passes the start of validity, so that a certificate issued
-/// before a principal of that name was removed is rejected.
+/// Requests a login ticket for the principal `name` in an OpenSSH certificate with the given
+/// validity period. A certificate issued before a principal of that name was removed is rejected.
 ///
 /// # Errors
 ///
@@ -117,19 +123,19 @@ pub fn ticket_for_certificate(
     socket: &Path,
     uid: u32,
     name: &str,
-    from: u64,
-    until: u64,
+    valid_from: u64,
+    valid_until: u64,
 ) -> Result<String, String> {
-    let exchange = send_line(socket, &format!("name {uid} {name} {until} {from}"));
+    let exchange = send_line(socket, &format!("name {uid} {name} {valid_until} {valid_from}"));
     // A node of the previous release does not accept the last argument.
-    exchange.map(|(ticket, _)| ticket).or_else(|_| ticket_for_name(socket, uid, name, until))
+    exchange.map(|(ticket, _)| ticket).or_else(|_| ticket_for_name(socket, uid, name, valid_until))
 }
 
 impl SshSession {
-    /// Opens a session with a ticket.
+    /// Opens a session with a login ticket.
     ///
     /// After its first use, a ticket is bound to `connection`, a single word that identifies the
-    /// SSH connection. `from` gives the login method and source address for the audit log.
+    /// SSH connection. `origin` gives the login method and source address for the audit log.
     ///
     /// # Errors
     ///
@@ -138,9 +144,9 @@ impl SshSession {
         socket: &Path,
         ticket: &str,
         connection: &str,
-        from: &str,
+        origin: &str,
     ) -> Result<Self, String> {
-        let (answer, held) = send_line(socket, &format!("enter {ticket} {connection} {from}"))?;
+        let (answer, held) = send_line(socket, &format!("enter {ticket} {connection} {origin}"))?;
         let bad = || "the local node sent an unrecognised response".to_owned();
         let [secret, principal, cluster, ca] = answer.split(' ').collect::<Vec<_>>()[..] else {
             return Err(bad());

@@ -61,8 +61,9 @@ fn live_channel() -> Channel {
     channel_with(MemoryConnector(Some(dialled)))
 }
 
-/// Returns a client of three nodes, of which the first `named` are explicitly configured.
-fn client_of(configured_count: usize) -> Client {
+/// Returns a client of three nodes, of which the first `configured_count` are explicitly
+/// configured.
+fn three_node_client(configured_count: usize) -> Client {
     // Use distinct names per test, because slow nodes are tracked process-wide.
     static CLIENTS: AtomicU64 = AtomicU64::new(0);
     let client = CLIENTS.fetch_add(1, Ordering::Relaxed);
@@ -75,7 +76,7 @@ fn client_of(configured_count: usize) -> Client {
 }
 
 fn client() -> Client {
-    client_of(3)
+    three_node_client(3)
 }
 
 #[tokio::test(start_paused = true)]
@@ -227,12 +228,12 @@ fn retry_later() -> Response<api::Answer> {
 
 /// Returns a mock call whose first attempt breaks and may have been applied.
 fn first_attempt_breaks<T>(
-    answer: impl Fn() -> Result<T, Status>,
+    respond: impl Fn() -> Result<T, Status>,
 ) -> impl Fn(Channel) -> Ready<Result<T, Status>> {
     let is_first = Cell::new(true);
     move |_| match is_first.replace(false) {
         true => ready(Err(Status::unavailable("the connection broke"))),
-        false => ready(answer()),
+        false => ready(respond()),
     }
 }
 
@@ -402,15 +403,16 @@ async fn cached_nodes_are_tried_when_configured_nodes_fail() {
         }
     };
     let gone = || Err(Status::unavailable("no connection"));
-    assert_eq!(client_of(1).read(first(gone)).await.expect("an answer"), "found");
+    assert_eq!(three_node_client(1).read(first(gone)).await.expect("an answer"), "found");
 
     let missing = || Err(Status::not_found("there is no such queue"));
-    let refused = client_of(1).read(first(missing)).await.expect_err("the rejection is returned");
+    let refused =
+        three_node_client(1).read(first(missing)).await.expect_err("the rejection is returned");
     assert!(matches!(refused, ClientError::NotFound { .. }), "{refused}");
     assert_eq!(attempts.get(), 1, "no other node is queried");
 
     // A hung configured node leaves some time for the cached nodes.
     attempts.set(0);
     let hangs = every_third_hangs(&attempts);
-    assert_eq!(client_of(1).read(hangs).await.expect("an answer"), 1);
+    assert_eq!(three_node_client(1).read(hangs).await.expect("an answer"), 1);
 }

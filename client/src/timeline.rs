@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use tokio::time::{Instant, sleep_until};
 
-/// Scheduled actions. Those with equal times keep their order.
+/// A queue of actions ordered by due time. Actions with equal times keep their insertion order.
 #[derive(Debug)]
 pub struct Timeline<A> {
     actions: BTreeMap<(Instant, u64), A>,
@@ -44,9 +44,9 @@ impl<A> Timeline<A> {
         }
     }
 
-    /// Returns whether any scheduled action satisfies `is`.
-    pub fn any(&self, is: impl Fn(&A) -> bool) -> bool {
-        self.actions.values().any(is)
+    /// Returns whether any scheduled action satisfies `predicate`.
+    pub fn any(&self, predicate: impl Fn(&A) -> bool) -> bool {
+        self.actions.values().any(predicate)
     }
 
     /// Cancels all actions.

@@ -30,11 +30,12 @@ type BoxError = Box<dyn std::error::Error + Send + Sync>;
 pub struct CertificateExpired {
     /// The certificate's subject.
     pub principal: String,
-    /// The day of the expiry in UTC, as `2027-03-01`.
+    /// The expiry date in UTC, such as `2027-03-01`.
     pub date: String,
 }
 
-/// Returns when a DER certificate expires, in ms since 1970, or `None` if it cannot be parsed.
+/// Returns the expiry time of a DER certificate in ms since the Unix epoch, or `None` if it cannot
+/// be parsed.
 pub fn certificate_expiry_ms(certificate: &[u8]) -> Option<u64> {
     let (_, parsed) = X509Certificate::from_der(certificate).ok()?;
     let seconds = u64::try_from(parsed.validity().not_after.timestamp()).unwrap_or(0);
@@ -43,18 +44,19 @@ pub fn certificate_expiry_ms(certificate: &[u8]) -> Option<u64> {
 
 /// A client certificate with its private key.
 pub(crate) struct Credential {
-    /// DER.
+    /// The client certificate, DER-encoded.
     pub certificate: Vec<u8>,
-    /// PKCS #8, DER.
+    /// The private key in PKCS #8 format, DER-encoded.
     pub key: Vec<u8>,
-    /// In ms since 1970.
+    /// The certificate's expiry time, in ms since the Unix epoch.
     pub expires_ms: u64,
-    /// An error if TLS cannot use the certificate with this key.
+    /// The TLS client configuration, or an error if the certificate cannot be used with its key.
     pub config: Result<Arc<ClientConfig>, rustls::Error>,
 }
 
 impl Credential {
-    /// Returns `None` if the certificate cannot be parsed.
+    /// Creates a credential from a DER certificate, its private key and the CA certificate. Returns
+    /// `None` if the certificate cannot be parsed.
     pub fn new(certificate: &[u8], key: &[u8], ca: &[u8]) -> Option<Self> {
         Some(Self {
             expires_ms: certificate_expiry_ms(certificate)?,
@@ -114,7 +116,8 @@ impl SharedCredential {
 }
 
 impl Identity {
-    /// Returns when the current certificate expires, in ms since 1970. An SSH session has no certificate.
+    /// Returns the current certificate's expiry time in ms since the Unix epoch, or `None` for an
+    /// SSH session, which has no certificate.
     pub fn expires_ms(&self) -> Option<u64> {
         Some(self.credential.as_ref()?.get().expires_ms)
     }
@@ -130,7 +133,7 @@ impl Identity {
     }
 }
 
-/// Opens the connections of a gRPC channel.
+/// Opens mutual-TLS connections for a gRPC channel.
 #[derive(Clone)]
 pub(crate) struct Connector {
     tcp: HttpConnector,

@@ -11,11 +11,11 @@ use ring::signature::{Ed25519KeyPair, KeyPair};
 
 use super::Identity;
 
-/// Prefix of a token: its kind and version.
+/// The prefix of a join token, which identifies its kind and version.
 const PREFIX: &str = "qcj2.";
-/// Length of the trailing checksum.
+/// Length in bytes of the checksum at the end of a join token.
 const CHECKSUM_BYTES: usize = 4;
-/// Maximum number of addresses in a token.
+/// Maximum number of node addresses in a join token.
 pub const ADDRESSES_MAX: usize = 5;
 
 /// The secret in a join token.
@@ -42,7 +42,7 @@ impl Secret {
         u128::from_be_bytes(half)
     }
 
-    /// Encodes the token as text for the joining node.
+    /// Builds the text of the join token that contains this secret, for the joining node.
     pub fn token(
         &self,
         identity: &Identity,

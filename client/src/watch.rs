@@ -10,21 +10,21 @@ use tonic::{Request, Streaming};
 
 use super::{Bearer, ClientError, answer_bytes_max, failed, format_status};
 
-/// A watch at one node.
+/// A stream of cluster events from one node.
 #[derive(Debug)]
 pub struct Watch {
     responses: Streaming<api::WatchResponse>,
     /// Cursor of the last entry received in full.
     token: api::Token,
-    /// Events received so far for the next entry. A large entry arrives in parts, and the token
-    /// advances only with the last.
+    /// Events received so far for the next log entry. A large entry arrives in several messages,
+    /// and the resume token advances only with the last.
     partial_entry: Vec<stored::Event>,
 }
 
 /// The events of one log entry.
 #[derive(Clone, Debug)]
 pub struct WatchEntry {
-    /// Index of the entry.
+    /// The index of the log entry.
     pub index: u64,
     /// Log time of the entry, in ms since the Unix epoch.
     pub stamp_ms: u64,
@@ -39,10 +39,11 @@ pub type Happened = WatchEntry;
 /// The reason why a watch ended.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum WatchError {
-    /// The node no longer retains the events after the token.
+    /// The node no longer retains the events after the resume token.
     #[error("the node no longer retains the missed events")]
     Compacted,
-    /// The node is behind the token, shutting down or unreachable. Retry later or on another node.
+    /// The node is behind the resume token, shutting down or unreachable. Retry later or on another
+    /// node.
     #[error("{0}")]
     Elsewhere(String),
 }
@@ -57,7 +58,8 @@ impl Watch {
         Self::open_on(channel, Request::new(build_watch_request(after, kinds))).await
     }
 
-    /// Like [`open`](Self::open), on behalf of the owner of an API key or session.
+    /// Opens a watch on behalf of `owner`, the holder of an API key or session. Otherwise like
+    /// [`open`](Self::open).
     pub async fn open_for(
         owner: impl Into<Bearer>,
         channel: Channel,

@@ -7,7 +7,7 @@ use rand::Rng;
 
 use super::{Client, ClientError};
 
-/// Random bytes per secret, equal to the output size of the signing hash.
+/// Number of random bytes in a webhook secret, equal to the output size of the signing hash.
 const SECRET_BYTES: usize = 32;
 
 /// The event types delivered to integrations, without the `quorumcall.` prefix.
@@ -36,11 +36,11 @@ pub const EVENTS: [&str; 22] = [
     "contact.wrap-up-started",
 ];
 
-/// Returns whether the filter `name` matches the event type `event`. For example, `contact` matches
-/// all contact events.
+/// Returns whether `filter` matches the event type `event`. For example, `contact` matches all
+/// contact events.
 #[doc(alias = "matches_filter")]
-pub fn names(name: &str, event: &str) -> bool {
-    event.strip_prefix(name).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+pub fn names(filter: &str, event: &str) -> bool {
+    event.strip_prefix(filter).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
 }
 
 /// Parses an event type or type prefix, with or without `quorumcall.`. Returns `None` if it matches
@@ -50,7 +50,7 @@ pub fn event_name(text: &str) -> Option<&str> {
     EVENTS.iter().any(|event| names(name, event)).then_some(name)
 }
 
-/// Generates a random secret from the system's entropy source.
+/// Generates a random webhook signing secret from the system's entropy source.
 pub fn new_secret() -> WebhookSecret {
     let mut bytes = [0; SECRET_BYTES];
     rand::rng().fill_bytes(&mut bytes);

@@ -11,8 +11,8 @@ use tonic::Code;
 use super::{Client, ClientError};
 
 impl Client {
-    /// Requests write access for this principal, for between 1 minute and 8 hours. Pass the result
-    /// to [`under`](Self::under) to get a client that uses it.
+    /// Requests write access for this principal, for between 1 minute and 8 hours. Pass the
+    /// elevation's id to `with_elevation` to get a client that uses it.
     pub async fn elevate(
         &self,
         duration: Millis,
@@ -32,14 +32,14 @@ impl Client {
     }
 
     /// Drops write access early. An elevation that has already ended is rejected as `unknown`.
-    pub async fn drop_elevation(&self, number: u64) -> Result<(), ClientError> {
-        let step_down = OperationsCommand::StepDown { elevation: Seq(number) }.into();
+    pub async fn drop_elevation(&self, elevation_id: u64) -> Result<(), ClientError> {
+        let step_down = OperationsCommand::StepDown { elevation: Seq(elevation_id) }.into();
         self.administer(&step_down, None).await.map(drop)
     }
 
     /// Former name of [`Self::drop_elevation`].
     #[deprecated(since = "0.1.5", note = "renamed to `drop_elevation`")]
-    pub async fn step_down(&self, number: u64) -> Result<(), ClientError> {
-        self.drop_elevation(number).await
+    pub async fn step_down(&self, elevation_id: u64) -> Result<(), ClientError> {
+        self.drop_elevation(elevation_id).await
     }
 }

@@ -17,7 +17,7 @@ use proto::stored::v1::{ContactEvent, Enqueue};
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-/// Longer than any step here takes on a busy machine.
+/// Timeout for one test step; longer than any step takes on a busy machine.
 const STEP_TIMEOUT: Duration = Duration::from_secs(30);
 
 fn endpoint(node: &FakeNode, site: &str) -> Endpoint {
@@ -92,11 +92,11 @@ fn as_contact_event(news: IngressUpdate) -> Option<u64> {
 
 /// Revives the second node and asserts that its verdict is ignored, so that the next event comes
 /// from the first node.
-async fn assert_verdict_ignored(nodes: &[FakeNode; 2], edge: &mut Ingress) {
+async fn assert_verdict_ignored(nodes: &[FakeNode; 2], ingress: &mut Ingress) {
     nodes[1].restart();
-    wait_for_streams(edge, 2).await;
+    wait_for_streams(ingress, 2).await;
     nodes[0].emit(21, ContactEvent { contact: "a".to_owned(), event: None });
-    let next = next_ingress_event(edge, |news| match news {
+    let next = next_ingress_event(ingress, |news| match news {
         IngressUpdate::Verdict { .. } => Some(None),
         news => as_contact_event(news).map(Some),
     });
@@ -318,7 +318,7 @@ async fn clients_leave_node_that_accepts_no_commands() {
 }
 
 /// Starts one node for each entry of `sites`.
-fn nodes_in<const N: usize>(sites: [&str; N]) -> ([FreezingNode; N], Vec<Endpoint>) {
+fn start_nodes<const N: usize>(sites: [&str; N]) -> ([FreezingNode; N], Vec<Endpoint>) {
     let nodes: [FreezingNode; N] = std::array::from_fn(|at| FreezingNode::start(at as u64 + 1));
     let endpoints = sites.iter().zip(&nodes).enumerate().map(|(at, (site, node))| Endpoint {
         site: (*site).to_owned(),
@@ -330,14 +330,14 @@ fn nodes_in<const N: usize>(sites: [&str; N]) -> ([FreezingNode; N], Vec<Endpoin
 }
 
 /// Starts two nodes in Kyiv and one in Lviv.
-fn two_sites() -> ([FreezingNode; 3], Vec<Endpoint>) {
-    nodes_in(["kyiv", "kyiv", "lviv"])
+fn start_two_sites() -> ([FreezingNode; 3], Vec<Endpoint>) {
+    start_nodes(["kyiv", "kyiv", "lviv"])
 }
 
 #[tokio::test(start_paused = true)]
 async fn agent_leaves_unresponsive_site_within_9_s() {
     let soon = Duration::from_secs(9);
-    let (nodes, endpoints) = two_sites();
+    let (nodes, endpoints) = start_two_sites();
     let mut desktop = Desktop::new("anna", endpoints.clone(), STEP_TIMEOUT);
     assert_eq!(next_desktop_event(&mut desktop, as_opened).await, 0);
     let frozen_at = Instant::now();
@@ -355,7 +355,7 @@ async fn agent_leaves_unresponsive_site_within_9_s() {
 
 #[tokio::test(start_paused = true)]
 async fn agent_stays_at_site_when_one_node_hangs() {
-    let (nodes, endpoints) = two_sites();
+    let (nodes, endpoints) = start_two_sites();
     let mut desktop = Desktop::new("anna", endpoints, STEP_TIMEOUT);
     assert_eq!(next_desktop_event(&mut desktop, as_opened).await, 0);
     nodes[0].freeze(true);
@@ -368,7 +368,7 @@ async fn agent_stays_at_site_when_one_node_hangs() {
 
 #[tokio::test(start_paused = true)]
 async fn unresponsive_node_regains_priority_after_next_session() {
-    let (nodes, endpoints) = two_sites();
+    let (nodes, endpoints) = start_two_sites();
     nodes[0].freeze(true);
     let mut desktop = Desktop::new("anna", endpoints, STEP_TIMEOUT);
     assert_eq!(next_desktop_event(&mut desktop, as_opened).await, 2);
@@ -379,7 +379,7 @@ async fn unresponsive_node_regains_priority_after_next_session() {
 
 #[tokio::test(start_paused = true)]
 async fn cancelled_request_is_fenced_when_node_resumes() {
-    let (nodes, endpoints) = two_sites();
+    let (nodes, endpoints) = start_two_sites();
     let mut desktop = Desktop::new("anna", endpoints, STEP_TIMEOUT);
     assert_eq!(next_desktop_event(&mut desktop, as_opened).await, 0);
     nodes[0].freeze(true);
@@ -393,7 +393,7 @@ async fn cancelled_request_is_fenced_when_node_resumes() {
 
 #[tokio::test(start_paused = true)]
 async fn unanswered_command_fails_over_to_another_site() {
-    let (nodes, endpoints) = two_sites();
+    let (nodes, endpoints) = start_two_sites();
     let mut edge = Ingress::new("edge-kyiv", endpoints, 2, STEP_TIMEOUT);
     wait_for_streams(&mut edge, 2).await;
     nodes[0].freeze(true);
@@ -406,7 +406,7 @@ async fn unanswered_command_fails_over_to_another_site() {
 
 #[tokio::test(start_paused = true)]
 async fn ingress_fails_over_to_third_site_within_7_s() {
-    let (nodes, endpoints) = nodes_in(["kyiv", "kyiv", "lviv", "lviv", "dnipro"]);
+    let (nodes, endpoints) = start_nodes(["kyiv", "kyiv", "lviv", "lviv", "dnipro"]);
     let mut edge = Ingress::new("edge-kyiv", endpoints, 2, STEP_TIMEOUT);
     wait_for_streams(&mut edge, 2).await;
     nodes[..4].iter().for_each(|node| node.freeze(true));
@@ -542,7 +542,7 @@ async fn desktop_carries_pending_requests_to_island() {
 }
 
 /// Returns one endpoint per node, each at its own site.
-fn three_sites(nodes: &[FakeNode; 3]) -> Vec<Endpoint> {
+fn three_site_endpoints(nodes: &[FakeNode; 3]) -> Vec<Endpoint> {
     nodes.iter().zip(["kyiv", "lviv", "dnipro"]).map(|(node, site)| endpoint(node, site)).collect()
 }
 
@@ -555,7 +555,8 @@ async fn idle_session_leaves_stalled_node_and_returns_seamlessly() {
     use NodeAdvice::{Neutral, Preferred, Stalled, Vacate};
     let nodes = [1, 2, 3].map(FakeNode::start);
     let (advice, feed) = watch::channel(Placement::default());
-    let mut desktop = Desktop::new("anna", three_sites(&nodes), STEP_TIMEOUT).with_placement(feed);
+    let mut desktop =
+        Desktop::new("anna", three_site_endpoints(&nodes), STEP_TIMEOUT).with_placement(feed);
     assert_eq!(next_desktop_event(&mut desktop, as_opened).await, 0);
 
     advice.send_replace(placement(&nodes, [Stalled, Neutral, Preferred]));
@@ -570,7 +571,8 @@ async fn session_is_reopened_when_its_node_becomes_a_relay() {
     use NodeAdvice::{Relay, Stalled};
     let nodes = [1, 2, 3].map(FakeNode::start);
     let (advice, feed) = watch::channel(Placement::default());
-    let mut desktop = Desktop::new("anna", three_sites(&nodes), STEP_TIMEOUT).with_placement(feed);
+    let mut desktop =
+        Desktop::new("anna", three_site_endpoints(&nodes), STEP_TIMEOUT).with_placement(feed);
     assert_eq!(next_desktop_event(&mut desktop, as_opened).await, 0);
 
     advice.send_replace(placement(&nodes, [Relay, Stalled, Stalled]));
@@ -583,7 +585,7 @@ async fn idle_ingress_replaces_its_streams_to_stalled_nodes() {
     let nodes = [1, 2, 3].map(FakeNode::start);
     let (advice, feed) = watch::channel(Placement::default());
     let mut ingress =
-        Ingress::new("edge", three_sites(&nodes), 2, STEP_TIMEOUT).with_placement(feed);
+        Ingress::new("edge", three_site_endpoints(&nodes), 2, STEP_TIMEOUT).with_placement(feed);
     let attached = |news| match news {
         IngressUpdate::Attached { endpoint, streams } => Some((endpoint, streams)),
         _ => None,

@@ -12,11 +12,13 @@ use tokio::time::{Instant, sleep};
 
 use crate::http::TlsFiles;
 
-/// The first pause after a start, a reload or a failed renewal. Each further pause doubles.
+/// The initial delay before the next certificate expiry report or renewal retry. It doubles each
+/// time, and a reload resets it.
 const INITIAL_DELAY: Duration = Duration::from_secs(1);
-/// The interval between HTTPS reports.
+/// The interval between reports of the HTTPS certificate's expiry.
 const REPORT_INTERVAL: Duration = Duration::from_secs(60);
-/// The interval between renewal requests. The cluster decides whether a renewal is due.
+/// The interval between requests to renew the client certificate. The cluster decides whether a
+/// renewal is due.
 const RENEWAL_INTERVAL: Duration = Duration::from_secs(3_600);
 
 pub(crate) struct CertificateUpkeep {
@@ -27,7 +29,7 @@ pub(crate) struct CertificateUpkeep {
 }
 
 impl CertificateUpkeep {
-    /// Runs until it is dropped.
+    /// Renews and reloads the certificates until the future is dropped.
     pub async fn run(mut self, mut hangup: Signal) {
         let (mut pause, mut retry, mut renew_at) = (INITIAL_DELAY, INITIAL_DELAY, Instant::now());
         let mut https_expires_ms = None;
@@ -54,7 +56,8 @@ impl CertificateUpkeep {
         }
     }
 
-    /// Requests a renewal, and logs the outcome. Returns false if the request failed.
+    /// Requests renewal of the client certificate and logs the outcome. Returns `false` if the
+    /// request failed.
     async fn renew(&self) -> bool {
         let result = self.client.renew_certificate(&self.identity).await;
         let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
@@ -75,7 +78,8 @@ impl CertificateUpkeep {
         result.is_ok()
     }
 
-    /// The HTTPS server needs no reload: it checks its files at each connection.
+    /// Reloads the client identity and the outbound trust store. The HTTPS server needs no reload:
+    /// it checks its files at each connection.
     fn reload(&self) {
         crate::outbound::reload_trust_store();
         match self.identity.reload(&self.identity_file) {

@@ -26,7 +26,8 @@ pub struct ConnectorConfig {
     pub site: SiteId,
     /// Asterisk's address and credentials.
     pub asterisk: AriLogin,
-    /// Whether Asterisk has the transfer fix, regardless of its reported version.
+    /// Whether to assume that Asterisk has the fix for its transfer bug (asterisk/asterisk#2021),
+    /// regardless of its reported version.
     pub has_transfer_fix: bool,
     /// The local numbering plan.
     pub numbers: NumberPlan,
@@ -346,7 +347,7 @@ fn format_parse_error(text: &str, error: &toml::de::Error) -> String {
     let line = text.get(..span.start).unwrap_or(text).matches('\n').count();
     let is_secret = |line: &str| line.contains("password") || line.contains("secret");
     let is_secret = text.lines().nth(line).is_some_and(is_secret);
-    let message = language::parser_message(error.message());
+    let message = language::reword_parser_error(error.message());
     let what = if is_secret { "expected a quoted string" } else { &message };
     format!("line {}: {what}", line + 1)
 }
@@ -486,14 +487,14 @@ impl AsteriskToml {
 }
 
 impl PhoneRoutes {
-    /// Returns the dial string for a phone at `site`, as seen from the site `own`.
-    pub fn endpoint(&self, own: &str, phone: &str, site: &str) -> Option<String> {
+    /// Returns the dial string for a phone at `site`, as dialled from `own_site`.
+    pub fn endpoint(&self, own_site: &str, phone: &str, site: &str) -> Option<String> {
         if phone.starts_with('+') {
             return self.external_endpoint(phone);
         }
         Some(match self.sites.get(site) {
             Some(template) => template.replace("{phone}", phone),
-            None if site == own => format!("PJSIP/{phone}"),
+            None if site == own_site => format!("PJSIP/{phone}"),
             None => format!("PJSIP/{phone}@{site}"),
         })
     }

@@ -60,8 +60,8 @@ use transfers::Transfers;
 
 /// Interval at which the connector reconciles its calls with Asterisk's channels.
 const RECONCILE_INTERVAL: Duration = Duration::from_secs(60);
-/// Time allowed for Asterisk to finish writing a recording. The next review replaces a truncated
-/// copy.
+/// Time allowed for Asterisk to finish writing a recording before it is copied. The next periodic
+/// review of recordings replaces a truncated copy.
 const RECORDING_WRITE_DELAY: Duration = Duration::from_secs(2);
 
 /// A scheduled action.
@@ -70,12 +70,13 @@ enum Scheduled {
     CallTimer(String, CallTimer),
     /// Reconcile the calls with Asterisk's channels.
     Reconciliation,
-    /// Hang up a channel after its phone has heard a key's confirmation tone or a transfer's
-    /// outcome, or after Asterisk has performed its transfer.
+    /// Hang up a channel after its phone has heard a feature code's confirmation tone or a
+    /// transfer's outcome, or after Asterisk has performed its transfer.
     HangUp(String),
     /// Close the cluster streams, so that callers who cannot be bridged are not offered.
     CloseStreams,
-    /// Check a phone's call outside the connector once it has lasted a moment.
+    /// Check a phone's call that the connector does not control, once that call has lasted a
+    /// moment.
     CheckOtherCall(String),
     /// Check a customer's channel shortly after its call handed it off.
     CheckHandOff(String),
@@ -83,7 +84,8 @@ enum Scheduled {
     AllowTransferRetry(String),
     /// Stop waiting for a phone's second call to end.
     SecondCallTimeout(String),
-    /// Deliver the end of an agent's channel that was not part of a transfer to its call.
+    /// Deliver the withheld end of an agent's channel to its call, since the end was not caused by
+    /// a transfer.
     DeliverChannelEnd(String),
     /// Check a conversation hosted by another site, whose channel to a local phone has ended.
     CheckRemoteCall(EndedConversation),
@@ -201,8 +203,8 @@ impl Connector {
     }
 
     /// Returns the call that owns a channel.
-    fn call_for_channel(&self, line: &str) -> Option<&Call> {
-        self.owners.get(line).and_then(|contact| self.calls.get(contact))
+    fn call_for_channel(&self, channel_id: &str) -> Option<&Call> {
+        self.owners.get(channel_id).and_then(|contact| self.calls.get(contact))
     }
 
     fn with_owner(&mut self, id: &str, update: impl FnOnce(&mut Call, &str)) {
@@ -211,7 +213,7 @@ impl Connector {
         }
     }
 
-    /// Applies `tell` to a call, then executes the call's actions.
+    /// Applies `update` to a call, then executes the call's actions.
     fn with_call(&mut self, contact: &str, update: impl FnOnce(&mut Call)) {
         let Some(call) = self.calls.get_mut(contact) else { return };
         update(call);

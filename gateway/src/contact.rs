@@ -11,7 +11,7 @@ use proto::stored::v1 as stored;
 pub(crate) const CALLBACK_ATTRIBUTE: &str = "callback";
 
 /// Decodes the attributes that the ingress set on a contact.
-pub(crate) fn attributes(encoded: &[u8]) -> BTreeMap<String, String> {
+pub(crate) fn decode_attributes(encoded: &[u8]) -> BTreeMap<String, String> {
     // Nodes accept only attributes that can be decoded.
     let attributes = stored::Attributes::decode(encoded).unwrap_or_default();
     // For duplicate names, the first wins.
@@ -33,7 +33,7 @@ mod tests {
             stored::Attribute { name, value }
         };
         let items = vec![item("0671234567"), item("112")];
-        let shown = attributes(&stored::Attributes { items }.encode_to_vec());
+        let shown = decode_attributes(&stored::Attributes { items }.encode_to_vec());
         assert_eq!(shown.get(CALLBACK_ATTRIBUTE).map(String::as_str), Some("0671234567"));
     }
 }

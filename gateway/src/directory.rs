@@ -21,8 +21,8 @@ const CACHE_TTL: Duration = Duration::from_secs(10);
 const KNOWN_QUEUE_TTL: Duration = Duration::from_secs(60);
 /// Cache lifetime of the list of logged-in agents, which includes their phones and may be large.
 const LOGGED_IN_TTL: Duration = Duration::from_secs(1);
-/// How long a conversation goes unrecorded while the cluster does not respond. The last known rules
-/// then apply.
+/// How long a conversation goes unrecorded while the cluster does not respond. The last known
+/// recording settings then apply.
 const RECORDING_RULES_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Agents, each with their current phone.
@@ -30,7 +30,7 @@ pub type AgentPhones = Vec<(String, stored::Phone)>;
 
 /// Where an agent who dials a break code is logged in.
 pub enum LoginKind {
-    /// On a phone alone; a connector holds the session.
+    /// The agent is phone-only; a connector holds the session.
     Phone,
     /// On a desktop, with the session's epoch.
     Desktop(u64),
@@ -40,9 +40,9 @@ pub enum LoginKind {
 pub enum DialDecision {
     /// Dial the customer at this number, or `None` if it is unknown.
     CallBack(Option<String>),
-    /// Nothing: the customer hung up without requesting a callback.
+    /// Do not dial: the customer hung up without requesting a callback.
     HungUp,
-    /// Nothing: this offer has ended, and another agent may call the customer.
+    /// Do not dial: this offer has ended, and another agent may call the customer.
     OfferEnded,
 }
 
@@ -64,9 +64,10 @@ impl Directory {
         Self { client, rules: Arc::default(), queues: Arc::default(), logged_in: Arc::default() }
     }
 
-    /// Returns the centre's rules, from the cache if newer than `fresh_for`.
-    async fn rules(&self, fresh_for: Duration) -> Result<CachedRules, ClientError> {
-        if let Some((_, rules)) = self.cached_rules().filter(|(at, _)| at.elapsed() < fresh_for) {
+    /// Returns the centre's configuration for gateways, such as phones and recording settings, from
+    /// the cache if it is newer than `max_age`.
+    async fn rules(&self, max_age: Duration) -> Result<CachedRules, ClientError> {
+        if let Some((_, rules)) = self.cached_rules().filter(|(at, _)| at.elapsed() < max_age) {
             return Ok(rules);
         }
         let rules = Arc::new(self.client.ask(api::GetRulesRequest {}).await?);
@@ -194,17 +195,17 @@ impl Directory {
         }
     }
 
-    /// Returns the hot-desking agent who identifies by the name of their own phone, which may be at
-    /// another site.
+    /// Returns the hot-desking agent who identifies by `own_phone`, the name of their own phone,
+    /// which may be at another site.
     pub async fn hot_desking_agent(
         &self,
-        own: &str,
+        own_phone: &str,
         site: &str,
     ) -> Result<Option<String>, ClientError> {
-        if let Some(owner) = self.owner_of(own, site).await? {
+        if let Some(owner) = self.owner_of(own_phone, site).await? {
             return Ok(Some(owner));
         }
-        Ok(owner(&self.rules(CACHE_TTL).await?.phones, own, None))
+        Ok(owner(&self.rules(CACHE_TTL).await?.phones, own_phone, None))
     }
 
     /// Returns the agent at another site's phone, provided that only one such site has a phone of
@@ -212,10 +213,10 @@ impl Directory {
     pub async fn remote_agent_at(
         &self,
         phone: &str,
-        own: &str,
+        own_site: &str,
     ) -> Result<Option<String>, ClientError> {
         let rules = self.rules(CACHE_TTL).await?;
-        match other_site(&rules.phones, phone, own) {
+        match other_site(&rules.phones, phone, own_site) {
             Some(site) => self.agent_of(phone, site).await,
             None => Ok(None),
         }
@@ -270,7 +271,7 @@ impl Directory {
     }
 
     /// Returns the agents at a site who are not ready because their phones were in another call.
-    pub async fn on_other_calls(&self, site: &str) -> Result<AgentPhones, ClientError> {
+    pub async fn agents_on_other_calls(&self, site: &str) -> Result<AgentPhones, ClientError> {
         use stored::presence::Presence as P;
         let is_on_call = |agent: &api::AgentStatus| {
             let presence = agent.presence.as_ref().and_then(|presence| presence.presence.as_ref());
@@ -289,7 +290,7 @@ impl Directory {
     }
 
     /// Returns the agents who can receive offers on a phone at `site`.
-    pub async fn ready_at(&self, site: &str) -> Result<AgentPhones, ClientError> {
+    pub async fn ready_agents_at(&self, site: &str) -> Result<AgentPhones, ClientError> {
         self.phones_of("ready", Some(site), |agent| agent.pending.is_none()).await
     }
 
@@ -473,14 +474,14 @@ fn owner(
     (site.is_some() || found.next().is_none()).then(|| first.agent.clone())
 }
 
-/// Returns the other site that has a phone of this name, if there is exactly one.
+/// Returns the site other than `own_site` that has a phone of this name, if there is exactly one.
 fn other_site<'a>(
     phones: &'a [api::get_rules_response::AgentPhone],
     name: &str,
-    own: &str,
+    own_site: &str,
 ) -> Option<&'a str> {
     let phones = phones.iter().filter_map(|of| of.phone.as_ref());
-    let at_phone = phones.filter(|phone| phone.name == name && phone.site != own);
+    let at_phone = phones.filter(|phone| phone.name == name && phone.site != own_site);
     let mut sites = at_phone.map(|phone| phone.site.as_str());
     let first = sites.next()?;
     sites.all(|site| site == first).then_some(first)

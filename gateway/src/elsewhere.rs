@@ -5,7 +5,7 @@ use std::collections::HashMap;
 /// The phone channels that are not part of a contact hosted by this connector.
 #[derive(Debug, Default)]
 pub struct OtherCalls {
-    /// By channel id.
+    /// The tracked phone channels, by channel id.
     channels: HashMap<String, PhoneChannel>,
 }
 
@@ -41,9 +41,9 @@ impl OtherCalls {
     }
 
     /// Records whether a channel is only ringing.
-    pub fn set_ringing(&mut self, channel: &str, rings: bool) {
+    pub fn set_ringing(&mut self, channel: &str, is_ringing: bool) {
         if let Some(line) = self.channels.get_mut(channel) {
-            line.is_ringing = rings;
+            line.is_ringing = is_ringing;
         }
     }
 
@@ -73,8 +73,8 @@ impl OtherCalls {
         (lines.count() == 1).then_some(agent)
     }
 
-    /// Records that a channel has lasted long enough to count. Returns the phone if this makes it
-    /// busy.
+    /// Records that a channel has lasted long enough to count as another call. Returns the phone if
+    /// this makes it busy.
     pub fn confirm(&mut self, channel: &str) -> Option<String> {
         let phone = self.channels.get(channel)?.phone.clone();
         let was_busy = self.is_busy(&phone);
@@ -101,12 +101,13 @@ impl OtherCalls {
         self.channels.keys().cloned().collect()
     }
 
-    /// Returns whether the phone is in a call that has lasted long enough to count.
+    /// Returns whether the phone is in a call that has lasted long enough to make its agent
+    /// unavailable.
     pub fn is_busy(&self, phone: &str) -> bool {
         self.calls_at(phone).next().is_some()
     }
 
-    /// Returns the phone's channels that have lasted long enough to count.
+    /// Returns the phone's channels that have lasted long enough to make its agent unavailable.
     pub fn calls_at(&self, phone: &str) -> impl Iterator<Item = &str> {
         let calls =
             self.channels.iter().filter(move |(_, line)| line.is_reported && line.phone == phone);

@@ -5,7 +5,7 @@ use client::{CertificateExpired, ClientError, IdentityError};
 /// An error that stops the gateway.
 #[derive(Debug, thiserror::Error)]
 pub enum GatewayError {
-    /// The identity cannot be used.
+    /// The gateway's identity file cannot be used.
     #[error("{error}")]
     Identity {
         /// The underlying error.
@@ -38,13 +38,13 @@ pub enum GatewayError {
     /// The HTTP API cannot be served.
     #[error("{why}")]
     Http {
-        /// The reason.
+        /// The reason why the HTTP API cannot be served.
         why: String,
     },
     /// The cluster has no site with the id in `gateway.toml`.
     #[error("site {site} does not exist")]
     UnknownSite {
-        /// The configured id.
+        /// The site id in `gateway.toml`.
         site: String,
         /// The cluster's sites.
         known: Vec<String>,

@@ -16,30 +16,31 @@ use tokio::time::{Instant, MissedTickBehavior, interval, sleep, timeout};
 use crate::error::GatewayError;
 use crate::nodes::{CALL_TIMEOUT, ClusterView, NodeAddress, query_cluster};
 
-/// The polling interval, which is also the timeout of each poll.
+/// The interval at which nodes are polled for island mode, which is also the timeout of each poll.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
-/// The delay between polls during startup.
+/// The interval at which nodes are polled for island mode during startup.
 const STARTUP_POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The side (cluster or island) shared by all services of this gateway.
 #[derive(Clone, Debug)]
 pub(crate) struct SharedSide {
     pub current: watch::Receiver<Side>,
-    /// The nodes that should carry sessions and streams. It gives no advice in island mode.
+    /// The nodes that should carry sessions and streams. No nodes are recommended in island mode.
     pub placement: watch::Receiver<Placement>,
-    /// When the cluster last executed a command from one of these services.
+    /// When the cluster last executed a command from any of this gateway's services.
     last_executed: Arc<Mutex<Option<Instant>>>,
     is_switching: Arc<AtomicBool>,
 }
 
 impl SharedSide {
-    /// Returns whether the gateway is switching sides, and so cannot serve callers for the moment.
+    /// Returns whether the gateway is switching between the cluster and an island, and so cannot
+    /// serve callers for the moment.
     pub fn is_switching(&self) -> bool {
         self.is_switching.load(Ordering::Relaxed)
     }
 
-    /// Records that a command was executed.
-    pub fn note_executed(&self) {
+    /// Records that the cluster has just executed a command. Does nothing in island mode.
+    pub fn record_executed(&self) {
         if *self.current.borrow() == Side::Cluster {
             // Poisoning is harmless: the value is replaced as a whole.
             *self.last_executed.lock().unwrap_or_else(PoisonError::into_inner) =
@@ -69,14 +70,14 @@ pub(crate) struct IslandMonitor {
 }
 
 impl IslandMonitor {
-    /// Creates the poller and waits a limited time for the site's nodes to respond.
+    /// Creates the monitor and waits a limited time for the site's nodes to respond.
     ///
     /// A node may also be starting, and may host an island with the calls of a previous connector.
-    /// `has_callers` is whether the gateway has an Asterisk.
+    /// `has_asterisk` is whether the gateway is connected to an Asterisk PBX.
     pub async fn start(
         identity: Arc<Identity>,
         site: &str,
-        has_callers: bool,
+        has_asterisk: bool,
     ) -> Result<(Self, SharedSide), GatewayError> {
         let client = Client::new(&identity, &[], CALL_TIMEOUT);
         let client = client.map_err(|error| GatewayError::Cluster { error })?;
@@ -85,7 +86,7 @@ impl IslandMonitor {
         let (last_executed, is_switching) = (Arc::default(), Arc::default());
         let sides =
             SharedSide { current, placement: placement.subscribe(), last_executed, is_switching };
-        let polls = PollHistory::new(identity.principal.as_str(), site, has_callers);
+        let polls = PollHistory::new(identity.principal.as_str(), site, has_asterisk);
         let since = Instant::now();
         let (site, has_site_nodes, shared) = (site.to_owned(), false, sides.clone());
         let mut lookout = Self {
@@ -111,7 +112,8 @@ impl IslandMonitor {
         Ok((lookout, sides))
     }
 
-    /// Polls once per second, forever.
+    /// Polls the nodes once per second, and switches between the cluster and an island as needed.
+    /// Never returns.
     pub async fn run(mut self) {
         let mut seconds = interval(POLL_INTERVAL);
         seconds.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -164,7 +166,7 @@ impl IslandMonitor {
         Ok(())
     }
 
-    /// Polls the nodes and returns the side to use next.
+    /// Polls the nodes and returns whether to use the cluster or an island next.
     async fn next_side(&mut self) -> Result<Side, ClientError> {
         self.client = self.client.with_known(&self.identity)?;
         let answers = self.client.islands(POLL_INTERVAL).await;
@@ -203,7 +205,8 @@ impl IslandMonitor {
     }
 }
 
-/// Returns the identity and nodes to use for `side`. `nodes` are the cluster's nodes.
+/// Returns the identity and node addresses for connecting to `side` (the cluster or an island).
+/// `nodes` are the cluster's nodes.
 pub(crate) fn connection_params(
     side: &Side,
     identity: &Arc<Identity>,

@@ -10,12 +10,12 @@ use serde::Serialize;
 
 use crate::error::GatewayError;
 
-/// The discovery timeout, after which the gateway uses the nodes it already knows. Short because
-/// calls may be in progress.
+/// Timeout for node discovery, after which the gateway uses the nodes it already knows. Short
+/// because phone calls may be in progress.
 const DISCOVERY_TIMEOUT: Duration = Duration::from_secs(3);
 /// The timeout of a read, or of a command sent on an agent's behalf.
 pub(crate) const CALL_TIMEOUT: Duration = Duration::from_secs(10);
-/// A node is considered down after being unreachable from its peers for this long.
+/// How long a node must be unreachable from its peers to be considered down.
 const DOWN_THRESHOLD_MS: u64 = 60_000;
 
 /// A node's site and address.

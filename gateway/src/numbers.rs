@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use acd::config::{self as centre, NumberSource};
 use acd::customer_id::{is_withheld, without_fillers};
-use language::numbers::{check_plan, complete_dialled, is_country_code, preload};
+use language::numbers::{check_plan, dialled_to_e164, is_country_code, preload_metadata};
 use serde::Deserialize;
 
 /// The minimum number of digits in a callback number. Shorter numbers are extensions, emergency
@@ -47,13 +47,14 @@ fn national() -> String {
 }
 
 impl NumberPlan {
-    /// Validates `[numbers]` by the rules of `centre.toml`. The error names the table.
+    /// Validates the `[numbers]` section as `centre.toml` validates numbering plans. The error
+    /// names the invalid table.
     pub(crate) fn validate_plan(&self) -> Result<(), String> {
         let check = |table: &str, plan: &Self| match plan.centre_plan() {
             Some(plan) => {
                 let plan = check_plan(plan).map_err(|why| format!("`{table}`: {why}"))?;
                 // Preload in the background to delay neither startup nor the first caller.
-                std::thread::spawn(move || preload(&plan));
+                std::thread::spawn(move || preload_metadata(&plan));
                 Ok(())
             }
             None => Err(format!("`{table}` requires `country`")),
@@ -77,7 +78,8 @@ impl NumberPlan {
         Ok(())
     }
 
-    /// Logs a warning for each table whose `country` is no country's calling code. Blocks until libphonenumber's data is loaded.
+    /// Logs a warning for each numbering plan whose `country` is not an assigned calling code.
+    /// Blocks until libphonenumber's data is loaded.
     pub(crate) fn warn_of_unknown_countries(&self) {
         let sites = self.sites.iter().map(|(site, plan)| (format!("numbers.sites.{site}"), plan));
         for (table, plan) in [("numbers".to_owned(), self)].into_iter().chain(sites) {
@@ -101,18 +103,18 @@ impl NumberPlan {
         })
     }
 
-    /// Returns the number in E.164. Extensions and non-numbers are returned unchanged.
-    pub fn normalise_caller_id(&self, shown: &str) -> String {
-        self.normalise(shown, NumberSource::Telephone).unwrap_or_else(|| shown.to_owned())
+    /// Normalises a caller id to E.164. Extensions and non-numeric ids are returned unchanged.
+    pub fn normalise_caller_id(&self, caller_id: &str) -> String {
+        self.normalise(caller_id, NumberSource::Telephone).unwrap_or_else(|| caller_id.to_owned())
     }
 
     fn normalise(&self, written: &str, source: NumberSource) -> Option<String> {
-        complete_dialled(&self.centre_plan()?, written, source)
+        dialled_to_e164(&self.centre_plan()?, written, source)
     }
 
     /// Returns the plan of `site`. A site without an entry is assumed to be in the same country,
     /// with an unknown area code.
-    fn at(&self, site: &str) -> Cow<'_, Self> {
+    fn for_site(&self, site: &str) -> Cow<'_, Self> {
         self.sites.get(site).map_or_else(
             || {
                 let local_digits = if self.area.is_empty() { self.local_digits } else { 0 };
@@ -124,16 +126,16 @@ impl NumberPlan {
 
     /// Normalises a customer's number entered by a person or an integration, so that it is the same
     /// at every site.
-    pub fn normalise_entered(&self, written: &str) -> String {
-        self.normalise_caller_id(&without_fillers(written))
+    pub fn normalise_entered(&self, number: &str) -> String {
+        self.normalise_caller_id(&without_fillers(number))
     }
 
-    /// Like `written`, but uses the plan of the agent's site: `elsewhere`, or this site if `None`.
-    /// The number is left as is if the required codes are unknown.
-    pub fn normalise_for_site(&self, written: &str, other_site: Option<&str>) -> String {
+    /// Normalises an entered number using the plan of the agent's site: `other_site`, or this site
+    /// if `None`. The number is left unchanged if the required codes are unknown.
+    pub fn normalise_for_site(&self, number: &str, other_site: Option<&str>) -> String {
         match other_site {
-            None => self.normalise_entered(written),
-            Some(site) => self.at(site).normalise_entered(written),
+            None => self.normalise_entered(number),
+            Some(site) => self.for_site(site).normalise_entered(number),
         }
     }
 
@@ -142,7 +144,7 @@ impl NumberPlan {
     /// Returns `None` if a missing code cannot be determined, or if the text is not a number (an
     /// address, for example).
     pub fn customer_number(&self, written: &str, site: &str) -> Option<String> {
-        let number = self.at(site).normalise(written, NumberSource::Text);
+        let number = self.for_site(site).normalise(written, NumberSource::Text);
         let number = number.unwrap_or_else(|| without_fillers(written));
         let is_whole = number.starts_with('+') && is_callback_number(&number);
         (is_whole && !is_withheld(written)).then_some(number)
@@ -153,10 +155,11 @@ impl NumberPlan {
         Some(self.normalise_entered(written)).filter(|number| is_callback_number(number))
     }
 
-    /// Normalises the number of a callback scheduled by an agent at this site or `elsewhere`.
+    /// Normalises the number of a callback scheduled by an agent at `other_site`, or at this site
+    /// if `None`.
     ///
-    /// Also returns `None` if a missing code cannot be determined: any site may place the callback,
-    /// and would add its own code.
+    /// Returns `None` if the number is not eligible for callbacks, or if a missing country or area
+    /// code cannot be determined: any site may place the callback, and would add its own code.
     pub fn scheduled_callback_number(
         &self,
         written: &str,

@@ -16,11 +16,11 @@ use proto::stored::v1::work_command as work;
 use serde::Deserialize;
 use tokio::sync::{mpsc, watch};
 
-/// The request timeout, long enough to cover an election. The agent waits on the phone for the
-/// result.
+/// The timeout for a phone-only agent's keypad request, long enough to cover a leader election. The
+/// agent waits on the phone for the result.
 pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// An agent's request.
+/// A request that a phone-only agent makes from the keypad.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum KeypadRequest {
     /// Receive calls on this phone.
@@ -53,7 +53,7 @@ impl Disposition {
 pub enum PhoneAgentEvent {
     /// The result of a request made from the keypad.
     Outcome {
-        /// The channel that is waiting for a confirmation tone.
+        /// The Asterisk channel that is waiting for a confirmation tone.
         line: String,
         /// Whether the cluster executed the request.
         succeeded: bool,
@@ -61,16 +61,16 @@ pub enum PhoneAgentEvent {
     /// The agent's availability for calls.
     Availability {
         agent: String,
-        /// The phone whose lamp shows the availability.
+        /// The phone whose busy lamp (BLF) shows the agent's availability.
         phone: String,
-        /// Whether the lamp is lit.
+        /// Whether the agent is ready for calls, which lights the phone's busy lamp.
         ready: bool,
     },
     /// The session has ended.
     SessionEnded { agent: String },
 }
 
-/// A lamp's device state, as reported by Asterisk.
+/// The device state of a phone's busy lamp (BLF), as reported by Asterisk.
 #[derive(Debug, Deserialize)]
 pub struct Lamp {
     name: String,
@@ -81,7 +81,7 @@ pub struct Lamp {
 struct PhoneRequest {
     request: KeypadRequest,
     phone: stored::Phone,
-    /// The channel on which the agent made the request.
+    /// The Asterisk channel on which the agent made the request.
     line: Option<String>,
 }
 
@@ -99,13 +99,13 @@ pub struct PhoneAgents {
     placement: watch::Receiver<Placement>,
     sessions: BTreeMap<String, SessionHandle>,
     events: mpsc::UnboundedSender<PhoneAgentEvent>,
-    /// Whether each phone's agent is ready for calls. Only phones that agents log in from have a
-    /// lamp.
+    /// Whether each phone's agent is ready for calls, as shown on its busy lamp (BLF). Only phones
+    /// that agents log in from have a lamp.
     lamps: BTreeMap<String, bool>,
 }
 
 impl PhoneAgents {
-    /// Creates an empty set of sessions, whose events will be sent to `news`.
+    /// Creates an empty set of sessions, whose events will be sent to `events`.
     pub fn new(endpoints: Vec<Endpoint>, events: mpsc::UnboundedSender<PhoneAgentEvent>) -> Self {
         let (endpoints, failover) = (watch::Sender::new(endpoints), watch::Sender::new(()));
         let placement = watch::Sender::default().subscribe();
@@ -113,7 +113,7 @@ impl PhoneAgents {
         Self { endpoints, failover, placement, sessions, events, lamps }
     }
 
-    /// Makes all sessions follow this placement.
+    /// Makes all sessions use the nodes that `placement` recommends.
     pub fn with_placement(self, placement: watch::Receiver<Placement>) -> Self {
         Self { placement, ..self }
     }
@@ -131,7 +131,7 @@ impl PhoneAgents {
     }
 
     /// Sends a request to the agent's session, starting a session if necessary. The result for
-    /// `line` is reported as [`Outcome`](PhoneAgentEvent::Outcome).
+    /// `channel` is reported as [`Outcome`](PhoneAgentEvent::Outcome).
     ///
     /// Returns `false` if the agent has no session and the request does not start one.
     pub fn submit(
@@ -139,12 +139,12 @@ impl PhoneAgents {
         agent: &str,
         phone: stored::Phone,
         request: KeypadRequest,
-        line: Option<String>,
+        channel: Option<String>,
     ) -> bool {
         if request == KeypadRequest::Ready {
             self.evict_other_agent(agent, &phone);
         }
-        let phone_request = PhoneRequest { request, phone: phone.clone(), line };
+        let phone_request = PhoneRequest { request, phone: phone.clone(), line: channel };
         let phone_request = match self.sessions.get_mut(agent) {
             None => phone_request,
             Some(handle) => {
@@ -172,9 +172,9 @@ impl PhoneAgents {
         true
     }
 
-    /// Logs out any other agent who is still logged in on `phone`.
-    fn evict_other_agent(&self, to: &str, phone: &stored::Phone) {
-        let others = self.sessions.iter().filter(|(agent, _)| *agent != to);
+    /// Logs out any agent other than `new_agent` who is still logged in on `phone`.
+    fn evict_other_agent(&self, new_agent: &str, phone: &stored::Phone) {
+        let others = self.sessions.iter().filter(|(agent, _)| *agent != new_agent);
         for (_, handle) in others.filter(|(_, handle)| handle.phone == phone.name) {
             let phone_request =
                 PhoneRequest { request: KeypadRequest::LogOut, phone: phone.clone(), line: None };
@@ -192,12 +192,13 @@ impl PhoneAgents {
         self.lamps.insert(phone.to_owned(), is_lit);
     }
 
-    /// Returns the state of all lamps, to restore them after an Asterisk restart.
+    /// Returns each phone and whether its busy lamp is lit, to restore the lamps after an Asterisk
+    /// restart.
     pub fn lamps(&self) -> impl Iterator<Item = (&str, bool)> {
         self.lamps.iter().map(|(phone, is_lit)| (phone.as_str(), *is_lit))
     }
 
-    /// Returns the phones whose lamp is lit although no agent is logged in.
+    /// Returns the phones whose busy lamp is lit although no agent is logged in.
     ///
     /// Asterisk keeps lamp states even if the previous connector stopped long ago. A resumed
     /// session lights its lamp again.
@@ -325,14 +326,14 @@ impl PhoneSession {
         tag
     }
 
-    /// Sends `requests`; `line` gets its result once they complete.
-    fn submit_for_channel(&mut self, line: Option<String>, requests: Vec<Request>) {
+    /// Sends `requests`, and reports the result to the Asterisk `channel` once they complete.
+    fn submit_for_channel(&mut self, channel: Option<String>, requests: Vec<Request>) {
         let tags: Option<Vec<u64>> =
             requests.into_iter().map(|request| self.submit(request)).collect();
-        let Some(line) = line else { return };
+        let Some(channel) = channel else { return };
         match tags.filter(|tags| !tags.is_empty()) {
-            Some(tags) => self.pending_channels.push((line, tags.into_iter().collect())),
-            None => self.report_outcome(line, false),
+            Some(tags) => self.pending_channels.push((channel, tags.into_iter().collect())),
+            None => self.report_outcome(channel, false),
         }
     }
 
@@ -362,8 +363,8 @@ impl PhoneSession {
     }
 
     /// Makes the agent ready, first registering the phone so that offers ring it.
-    fn make_ready(&mut self, phone: stored::Phone, line: Option<String>) {
-        self.deferred_ready.push(line);
+    fn make_ready(&mut self, phone: stored::Phone, channel: Option<String>) {
+        self.deferred_ready.push(channel);
         if phone != self.phone {
             self.set_lamp(false);
             self.phone = phone;
@@ -436,18 +437,18 @@ impl PhoneSession {
         true
     }
 
-    /// Records a reply. The channel gets its result after its last request completes, or on the
-    /// first failure.
-    fn on_reply(&mut self, tag: u64, is_done: bool) {
+    /// Records the reply to the request `tag`. The waiting Asterisk channel gets its result after
+    /// its last request completes, or on the first failure.
+    fn on_reply(&mut self, tag: u64, succeeded: bool) {
         let Some(at) = self.pending_channels.iter().position(|(_, tags)| tags.contains(&tag))
         else {
             return;
         };
         let tags = &mut self.pending_channels[at].1;
         tags.remove(&tag);
-        if !is_done || tags.is_empty() {
+        if !succeeded || tags.is_empty() {
             let (line, _) = self.pending_channels.swap_remove(at);
-            self.report_outcome(line, is_done);
+            self.report_outcome(line, succeeded);
         }
     }
 

@@ -18,12 +18,12 @@ use tokio::sync::mpsc;
 
 use crate::config::RecordingsConfig;
 
-/// A file that has not grown for this long is considered finished, and is copied if it has no copy
-/// yet.
+/// How long a recording file must stop growing to be considered finished. It is then copied if it
+/// has no copy yet.
 const FINISHED_IDLE_TIME: Duration = Duration::from_secs(120);
-/// How long an empty directory is kept, since its day may not be over.
+/// How long an empty per-day recordings directory is kept, since its day may not be over.
 const EMPTY_DIR_RETENTION: Duration = Duration::from_secs(2 * 86_400);
-/// The extension of an incomplete copy.
+/// The file extension of a recording's incomplete copy.
 const PARTIAL_EXTENSION: &str = "part";
 
 /// The retention period of recordings, by queue.
@@ -38,13 +38,13 @@ pub fn name_prefix(contact: &str) -> String {
     format!("{}/{contact}", jiff::Timestamp::now().strftime("%Y-%m-%d"))
 }
 
-/// Returns whether a contact is in the `share` percent sampled for recording. The result is the
-/// same for all its parts.
-pub fn is_sampled(contact: &str, share: u32) -> bool {
+/// Returns whether a contact is among the `percent` of contacts sampled for recording. The result
+/// depends only on the id, so it is the same for every segment of the call.
+pub fn is_sampled(contact: &str, percent: u32) -> bool {
     // FNV-1a is stable across restarts.
     let mix = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
     let hash = contact.bytes().fold(0xcbf2_9ce4_8422_2325, mix);
-    (hash >> 32) % 100 < u64::from(share)
+    (hash >> 32) % 100 < u64::from(percent)
 }
 
 enum ArchiveJob {
@@ -53,15 +53,19 @@ enum ArchiveJob {
     Delete(Vec<String>),
 }
 
-/// Runs file operations sequentially in the background, because a network mount may hang.
+/// Copies and deletes recording files sequentially in the background, because a network mount may
+/// hang.
 pub struct Archive {
     jobs: mpsc::UnboundedSender<ArchiveJob>,
 }
 
 impl Archive {
-    /// Starts the background task. After each review, `over` receives the names of the original
-    /// files to delete; only Asterisk may delete those.
-    pub fn open(recordings: RecordingsConfig, over: impl Fn(Vec<String>) + Send + 'static) -> Self {
+    /// Starts the background task. After each retention sweep, `delete_originals` receives the
+    /// names of the original recordings to delete; only Asterisk may delete those.
+    pub fn open(
+        recordings: RecordingsConfig,
+        delete_originals: impl Fn(Vec<String>) + Send + 'static,
+    ) -> Self {
         let (jobs, mut given) = mpsc::unbounded_channel();
         tokio::spawn(async move {
             while let Some(job) = given.recv().await {
@@ -71,11 +75,11 @@ impl Archive {
                         recordings.copy(&name);
                         None
                     }
-                    ArchiveJob::Review(keep) => Some(recordings.review(&keep)),
+                    ArchiveJob::Review(keep) => Some(recordings.sweep(&keep)),
                     ArchiveJob::Delete(places) => Some(recordings.delete_copies(&places)),
                 });
                 if let Ok(Some(names)) = done.await {
-                    over(names);
+                    delete_originals(names);
                 }
             }
         });
@@ -89,34 +93,34 @@ impl Archive {
     }
 
     /// Deletes recordings, identified by the names stored in the cluster.
-    pub fn delete(&self, places: Vec<String>) {
-        let _ = self.jobs.send(ArchiveJob::Delete(places));
+    pub fn delete(&self, names: Vec<String>) {
+        let _ = self.jobs.send(ArchiveJob::Delete(names));
     }
 
-    /// Creates missing copies and deletes expired recordings.
-    pub fn review(&self, keep: RetentionPeriods) {
-        let _ = self.jobs.send(ArchiveJob::Review(keep));
+    /// Queues a retention sweep, which creates missing copies and deletes expired recordings.
+    pub fn sweep(&self, retention: RetentionPeriods) {
+        let _ = self.jobs.send(ArchiveJob::Review(retention));
     }
 }
 
 impl RecordingsConfig {
-    /// Returns the names of all parts of a recording, in order. `place` is the name stored in the
-    /// cluster, such as `2026-12-21/pbx1-…-*`.
-    pub fn parts(&self, place: &str) -> Vec<String> {
-        parts(&self.folder, [place])
+    /// Returns the file names of all segments of a recording, in order. `stored_name` is the name
+    /// stored in the cluster, such as `2026-12-21/pbx1-…-*`.
+    pub fn segment_names(&self, stored_name: &str) -> Vec<String> {
+        find_segments(&self.folder, [stored_name])
     }
 
-    /// Deletes the copies and returns the names of the originals.
-    fn delete_copies(&self, places: &[String]) -> Vec<String> {
+    /// Deletes the copies of the given recordings and returns the file names of the originals.
+    fn delete_copies(&self, stored_names: &[String]) -> Vec<String> {
         if let Some(copies) = &self.copy_to {
-            for name in parts(copies, places.iter().map(String::as_str)) {
+            for name in find_segments(copies, stored_names.iter().map(String::as_str)) {
                 let path = copies.join(format!("{name}.wav"));
                 if let Err(error) = fs::remove_file(&path) {
                     tracing::error!(path = %path.display(), %error, "failed to delete recording copy");
                 }
             }
         }
-        parts(&self.folder, places.iter().map(String::as_str))
+        find_segments(&self.folder, stored_names.iter().map(String::as_str))
     }
 
     /// Copies a recording, if copies are configured.
@@ -129,12 +133,13 @@ impl RecordingsConfig {
         }
     }
 
-    /// Creates missing copies, deletes expired copies, and returns the names of expired originals.
-    fn review(&self, keep: &RetentionPeriods) -> Vec<String> {
+    /// Creates missing copies of recordings, deletes expired copies, and returns the names of
+    /// expired originals.
+    fn sweep(&self, retention: &RetentionPeriods) -> Vec<String> {
         let now = SystemTime::now();
         let mut over = Vec::new();
         for file in scan_recordings(&self.folder) {
-            if file.is_expired(keep, now) {
+            if file.is_expired(retention, now) {
                 over.push(file.name);
             } else if let Some(copies) = &self.copy_to
                 && file.age(now) > FINISHED_IDLE_TIME
@@ -146,7 +151,7 @@ impl RecordingsConfig {
             }
         }
         for file in self.copy_to.iter().flat_map(|copies| scan_recordings(copies)) {
-            if file.is_expired(keep, now)
+            if file.is_expired(retention, now)
                 && let Err(error) = fs::remove_file(&file.path)
             {
                 tracing::error!(path = %file.path.display(), %error, "failed to delete recording copy");
@@ -156,10 +161,10 @@ impl RecordingsConfig {
     }
 }
 
-/// Returns the names of all parts of the given recordings in `folder`, in order.
-fn parts<'a>(dir: &Path, places: impl IntoIterator<Item = &'a str>) -> Vec<String> {
+/// Returns the file names of all segments of the given recordings in `dir`, in order.
+fn find_segments<'a>(dir: &Path, stored_names: impl IntoIterator<Item = &'a str>) -> Vec<String> {
     let mut days: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
-    for place in places {
+    for place in stored_names {
         let place = place.strip_suffix('*').and_then(|all| all.split_once('/'));
         if let Some((day, start)) = place.filter(|(day, _)| is_day_dir(day)) {
             days.entry(day).or_default().insert(start);
@@ -214,13 +219,15 @@ impl RecordingFile {
 
     /// Returns whether the recording has expired. Without a retention period for its queue, it
     /// never does.
-    fn is_expired(&self, keep: &RetentionPeriods, now: SystemTime) -> bool {
+    fn is_expired(&self, retention: &RetentionPeriods, now: SystemTime) -> bool {
         let queue = self.name.rsplit_once('@').map(|(_, queue)| queue);
-        queue.and_then(|queue| keep.get(queue)).is_some_and(|keep| self.age(now) > *keep)
+        queue
+            .and_then(|queue| retention.get(queue))
+            .is_some_and(|retention| self.age(now) > *retention)
     }
 }
 
-/// Lists the recordings in `folder` and removes old, empty day directories.
+/// Lists the recordings in `folder` and removes old, empty per-day directories.
 fn scan_recordings(folder: &Path) -> Vec<RecordingFile> {
     let days = match fs::read_dir(folder) {
         Ok(days) => days,
@@ -304,7 +311,7 @@ mod tests {
         write(&own, "2026-12-21/something else", 900 * day);
         write(&copies, "2026-12-20/a-1@support", 2 * day);
         let keep = RetentionPeriods::from([("support".to_owned(), day)]);
-        assert_eq!(recordings.review(&keep), ["2026-12-20/a-1@support"]);
+        assert_eq!(recordings.sweep(&keep), ["2026-12-20/a-1@support"]);
         let mut copied: Vec<_> =
             scan_recordings(&copies).into_iter().map(|file| file.name).collect();
         copied.sort();
@@ -313,7 +320,7 @@ mod tests {
             .expect("the file is deleted, as Asterisk would do");
         // A copy has the same age as its original, so both expire together.
         let keep = RetentionPeriods::from([("sales".to_owned(), day)]);
-        assert!(recordings.review(&keep).contains(&"2026-12-20/a-2@sales".to_owned()));
+        assert!(recordings.sweep(&keep).contains(&"2026-12-20/a-2@sales".to_owned()));
         assert_eq!(scan_recordings(&copies).len(), 1);
         recordings.copy("2026-12-21/goes-on-1@support");
         assert_eq!(scan_recordings(&copies).len(), 2);
@@ -330,9 +337,9 @@ mod tests {
         }
         let names = ["a.1-9@support", "a.1-10@support", "a.1-11@sales"];
         let names = names.map(|name| format!("2026-12-21/{name}"));
-        assert_eq!(recordings.parts("2026-12-21/a.1-*"), names);
+        assert_eq!(recordings.segment_names("2026-12-21/a.1-*"), names);
         for invalid in ["2026-12-21/a.1-", "../2026-12-21/a.1-*", "/etc/*", "*", ""] {
-            assert!(recordings.parts(invalid).is_empty(), "{invalid}");
+            assert!(recordings.segment_names(invalid).is_empty(), "{invalid}");
         }
     }
 

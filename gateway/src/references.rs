@@ -11,25 +11,29 @@ use tokio::time::sleep;
 use crate::GatewayError;
 use crate::nodes::CALL_TIMEOUT;
 
-/// The pause between attempts while the cluster is unreachable or has no quorum.
+/// The delay between attempts to check `gateway.toml` against the cluster, while the cluster is
+/// unreachable or has no quorum.
 const RETRY_DELAY: Duration = Duration::from_secs(5);
 
-/// The parts of `gateway.toml` that are reported once the gateway runs.
+/// The site ids, queue ids and unused tables in `gateway.toml`, which are checked and reported once
+/// the gateway is running.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct References {
-    /// The keys of `[numbers.sites]` and `[phones.sites]`.
+    /// The site ids used as keys in `[numbers.sites]` and `[phones.sites]`.
     pub sites: BTreeSet<String>,
-    /// The values of `[queues]`.
+    /// The queue ids used as values in `[queues]`.
     pub queues: BTreeSet<String>,
     /// Tables that have settings, but no effect without `[asterisk]`.
     pub unused_tables: Vec<&'static str>,
 }
 
 impl References {
-    /// Warns of settings that have no effect, and returns only if the gateway's own site does not exist.
+    /// Checks the configured sites and queues against the cluster, and warns of settings that have
+    /// no effect. Returns only if the gateway's own site does not exist.
     ///
-    /// The check runs beside the services, because a gateway must also start in a partitioned site. Other unknown names are
-    /// only warnings: deleting a remote site must not take this one's telephones down at the next restart.
+    /// The check runs concurrently with the services, because a gateway must also start in a
+    /// partitioned site. Other unknown names are only warnings: deleting a remote site must not
+    /// take this site's phones down at the next restart.
     pub(crate) async fn verify(&self, identity: &Identity, site: &str) -> GatewayError {
         for table in &self.unused_tables {
             tracing::warn!(table, "gateway.toml: this table has no effect without [asterisk]");

@@ -34,7 +34,7 @@ const STATE_DIR_VARIABLE: &str = "STATE_DIRECTORY";
 /// Asterisk.
 pub async fn serve(
     served: ServicesConfig,
-    explain: HelpPageFn,
+    help_page: HelpPageFn,
     stop: impl Future<Output = ()>,
 ) -> Result<(), GatewayError> {
     let ServicesConfig { identity: identity_file, source, site, connector, http, references } =
@@ -72,7 +72,7 @@ pub async fn serve(
         };
         tasks.spawn(upkeep.run(hangup));
         let connect = |config| run_connector(config, &identity, &sides);
-        let answer = |http| run_http(http, &identity, site, &sides, explain);
+        let answer = |http| run_http(http, &identity, site, &sides, help_page);
         let services = async {
             match (connector, http) {
                 (Some(connector), Some(http)) => {
@@ -100,17 +100,17 @@ pub async fn serve(
 ///
 /// # Errors
 ///
-/// Fails if another connector has taken over this Asterisk. If both kept restarting, they would
-/// take the calls from each other.
-async fn supervise_service<F>(what: &str, begin: impl Fn() -> F) -> Result<(), GatewayError>
+/// Fails if another connector has taken over this Asterisk. If both connectors kept restarting,
+/// they would take the calls from each other.
+async fn supervise_service<F>(service_name: &str, start: impl Fn() -> F) -> Result<(), GatewayError>
 where
     F: Future<Output = Result<(), GatewayError>>,
 {
-    while let Err(error) = begin().await {
+    while let Err(error) = start().await {
         if matches!(error, GatewayError::Replaced) {
             return Err(error);
         }
-        tracing::error!(what, %error, "service failed; retrying in 10 s");
+        tracing::error!(service_name, %error, "service failed; retrying in 10 s");
         sleep(RESTART_DELAY).await;
     }
     Ok(())

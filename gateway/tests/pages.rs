@@ -11,7 +11,7 @@ use std::{fs, str};
 const NODE_VERSION_MIN: u32 = 20;
 
 /// Returns the installed major version of Node.js, if any.
-fn node() -> Option<u32> {
+fn node_major_version() -> Option<u32> {
     let stdout = Command::new("node").arg("--version").output().ok()?.stdout;
     let (major, _) = str::from_utf8(&stdout).ok()?.strip_prefix('v')?.split_once('.')?;
     major.parse().ok()
@@ -19,7 +19,7 @@ fn node() -> Option<u32> {
 
 /// Returns whether a suitable Node.js is installed, and reports the test as skipped if not.
 fn has_node() -> bool {
-    let is_installed = node().is_some_and(|version| version >= NODE_VERSION_MIN);
+    let is_installed = node_major_version().is_some_and(|version| version >= NODE_VERSION_MIN);
     if !is_installed {
         test_support::skip(format_args!("there is no Node.js {NODE_VERSION_MIN} (`node`)"));
     }
@@ -27,7 +27,7 @@ fn has_node() -> bool {
 }
 
 /// Returns the directory of the test scripts.
-fn dir() -> PathBuf {
+fn scripts_dir() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/pages")
 }
 
@@ -36,7 +36,8 @@ fn web_app_scripts_pass_their_tests() {
     if !has_node() {
         return;
     }
-    let files = fs::read_dir(dir()).expect("a folder").map(|file| file.expect("a file").path());
+    let files =
+        fs::read_dir(scripts_dir()).expect("a folder").map(|file| file.expect("a file").path());
     let tests: Vec<PathBuf> =
         files.filter(|file| file.to_string_lossy().ends_with(".test.js")).collect();
     assert!(!tests.is_empty(), "there are tests");

@@ -20,23 +20,26 @@ use crate::day::{COMPILED_DAYS, DAY_MINUTES, Opening};
 use crate::local::LocalHours;
 use crate::zone::{TimeOutOfRange, Zone};
 
-/// Compiled hours start this long before the day of compilation. The leader's clock decides what is
-/// open, and may lag that of a client compiling just after midnight.
+/// How long before the day of compilation the compiled opening hours start.
+///
+/// The leader's clock decides whether a queue is open, and it may lag the clock of a client that
+/// compiles just after midnight.
 const CLOCK_MARGIN: Millis = Millis::hours(1);
 
-/// Opening hours as instants.
+/// Opening hours compiled from local times to absolute time intervals.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CompiledHours {
     /// Open intervals, sorted and non-overlapping.
     pub open: Vec<Interval>,
-    /// The time up to which `open` is complete.
+    /// The end of the compiled period. `open` lists every open interval before this time.
     pub covers_until: LogTime,
 }
 
-/// Compiles opening hours for [`COMPILED_DAYS`] local days, starting with the day of `from`.
+/// Compiles opening hours to absolute intervals for [`COMPILED_DAYS`] local days, starting with the
+/// day of `from`.
 ///
-/// Openings that touch or overlap, for example across midnight, are merged into one interval. At a
-/// clock change, a time in a gap maps to the end of the gap. A repeated time opens at its first
+/// Opening periods that touch or overlap, for example across midnight, are merged. A local time
+/// skipped by a clock change maps to the end of the gap. A repeated local time opens at its first
 /// occurrence and closes at its second.
 ///
 /// # Errors
@@ -57,7 +60,7 @@ fn compile_hours(hours: &LocalHours, from: LogTime) -> Result<CompiledHours, Tim
     for day in -2..i32::from(COMPILED_DAYS) {
         let date = day_after(today, day)?;
         for opening in hours.of(date).openings() {
-            let Interval { start, end } = interval(hours, date, *opening)?;
+            let Interval { start, end } = opening_interval(hours, date, *opening)?;
             let (start, end) = (start.max(begin), end.min(covers_until));
             if start >= end {
                 continue;
@@ -71,17 +74,22 @@ fn compile_hours(hours: &LocalHours, from: LogTime) -> Result<CompiledHours, Tim
     Ok(CompiledHours { open, covers_until })
 }
 
-/// Returns the interval of an opening on `date`. It may be empty if it falls in a clock gap.
-fn interval(hours: &LocalHours, date: Date, opening: Opening) -> Result<Interval, TimeOutOfRange> {
+/// Converts an opening period on `date` to an absolute interval. The interval may be empty if a
+/// clock change skips the period.
+fn opening_interval(
+    hours: &LocalHours,
+    date: Date,
+    opening: Opening,
+) -> Result<Interval, TimeOutOfRange> {
     let zone = &hours.time_zone;
     let clock = |date: Date, minutes: u16| {
         date.to_datetime(jiff::civil::Time::midnight()).checked_add(i64::from(minutes).minutes())
     };
-    let start = zone.opening_at(clock(date, opening.from())?)?;
+    let start = zone.opening_instant(clock(date, opening.from())?)?;
     let tomorrow = day_after(date, 1)?;
-    let end = match opening.until() {
+    let end = match opening.end_minute() {
         DAY_MINUTES => zone.day_start(tomorrow)?,
-        until => zone.closing_at(clock(date, until)?)?,
+        until => zone.closing_instant(clock(date, until)?)?,
     };
     let end = if hours.is_holiday(tomorrow) { end.min(zone.day_start(tomorrow)?) } else { end };
     Ok(Interval { start, end })
@@ -98,38 +106,37 @@ pub fn day_starts(zone: &Zone, from: LogTime) -> Result<Vec<LogTime>, TimeOutOfR
     Ok(starts)
 }
 
-/// Returns the Monday week boundaries that cover `time`, from the week containing its start to the
-/// first boundary at or after its end.
-pub fn week_starts(zone: &Zone, time: &Range<LogTime>) -> Result<Vec<LogTime>, TimeOutOfRange> {
-    let date = date_of(zone, time.start)?;
+/// Returns the week boundaries (Monday, local midnight) that cover `range`, from the start of its
+/// first week to the first boundary at or after its end.
+pub fn week_starts(zone: &Zone, range: &Range<LogTime>) -> Result<Vec<LogTime>, TimeOutOfRange> {
+    let date = date_of(zone, range.start)?;
     let mut monday = day_after(date, -i32::from(date.weekday().to_monday_zero_offset()))?;
     let mut starts = vec![zone.day_start(monday)?];
-    while starts.last().is_some_and(|last| *last < time.end) {
+    while starts.last().is_some_and(|last| *last < range.end) {
         monday = day_after(monday, 7)?;
         starts.push(zone.day_start(monday)?);
     }
     Ok(starts)
 }
 
-/// Returns the boundaries of parts of the day with the given local `length`, such as 00:00, 06:00,
-/// 12:00 and 18:00.
+/// Returns the boundaries of the dayparts of the given local `length` that cover `range`, such as
+/// 00:00, 06:00, 12:00 and 18:00.
 ///
-/// The boundaries run from the day containing the start of `time` to at least its end. A part that
-/// spans a clock change is shorter or longer. If an hour repeats, parts of up to one hour repeat
-/// too.
+/// The boundaries start on the day on which `range` starts. A daypart that spans a clock change is
+/// shorter or longer. If an hour repeats, dayparts of up to one hour repeat too.
 ///
-/// Costs one time zone lookup per day, plus lookups for each part on a day with a clock change.
-pub fn part_starts(
+/// Costs one time zone lookup per day, plus lookups for each daypart on a day with a clock change.
+pub fn daypart_starts(
     zone: &Zone,
-    time: &Range<LogTime>,
+    range: &Range<LogTime>,
     length: Millis,
 ) -> Result<Vec<LogTime>, TimeOutOfRange> {
     let step = usize::try_from(length.0 / Millis::minutes(1).0).unwrap_or(usize::MAX).max(1);
     let minutes = || (0..DAY_MINUTES).step_by(step);
-    let mut date = date_of(zone, time.start)?;
+    let mut date = date_of(zone, range.start)?;
     let mut day = zone.day_start(date)?;
     let mut starts: Vec<LogTime> = Vec::new();
-    while starts.last().is_none_or(|last| *last < time.end) {
+    while starts.last().is_none_or(|last| *last < range.end) {
         let tomorrow = day_after(date, 1)?;
         let next_day = zone.day_start(tomorrow)?;
         if next_day.since(day) == Millis::days(1) {
@@ -138,9 +145,9 @@ pub fn part_starts(
             let midnight = date.to_datetime(jiff::civil::Time::midnight());
             for minute in minutes() {
                 let local = midnight.checked_add(i64::from(minute).minutes())?;
-                starts.push(zone.opening_at(local)?);
+                starts.push(zone.opening_instant(local)?);
                 if length <= Millis::hours(1) {
-                    starts.push(zone.closing_at(local)?);
+                    starts.push(zone.closing_instant(local)?);
                 }
             }
             // Order the whole first occurrence of the repeated hour before the second.
@@ -194,7 +201,7 @@ mod tests {
         ] {
             let zone: Zone = zone.parse().expect("a time zone");
             let after = |minutes| LogTime(midnight).plus(Millis::minutes(minutes));
-            let starts = part_starts(&zone, &(after(0)..after(1_860)), Millis::minutes(length));
+            let starts = daypart_starts(&zone, &(after(0)..after(1_860)), Millis::minutes(length));
             assert_eq!(
                 starts.expect("the dates are in range")[..6],
                 minutes.map(after),
@@ -210,7 +217,7 @@ mod tests {
         let three = LogTime(1_792_886_400_000);
         let time = three..three.plus(Millis::hours(3));
         let starts =
-            part_starts(&kyiv, &time, Millis::minutes(45)).expect("the dates are in range");
+            daypart_starts(&kyiv, &time, Millis::minutes(45)).expect("the dates are in range");
         let minutes = starts.iter().filter(|start| time.contains(*start));
         let minutes: Vec<_> = minutes.map(|start| start.since(three).0 / 60_000).collect();
         assert_eq!(minutes, [0, 45, 60, 105, 150]);

@@ -7,78 +7,82 @@ use acd::limits;
 use serde::de::{Deserialize, Deserializer, Error as _};
 use serde::ser::{Serialize, Serializer};
 
-/// Number of local days that are compiled, including the day of compilation.
+/// Number of local days for which opening hours are compiled in advance, including the day of
+/// compilation.
 pub const COMPILED_DAYS: u16 = 400;
 
 /// Minutes in a 24-hour day.
 pub(crate) const DAY_MINUTES: u16 = 24 * 60;
 
-/// Maximum number of openings per day, chosen so that all compiled days fit in a calendar.
+/// Maximum number of opening periods per day, chosen so that `COMPILED_DAYS` days stay within a
+/// calendar's limit on intervals.
 const OPENINGS_PER_DAY_MAX: usize = limits::CALENDAR_INTERVALS_MAX / COMPILED_DAYS as usize;
 
-/// A half-open range of local time, such as `"09:00-13:00"`.
+/// An opening period: a half-open range of local time, such as `"09:00-13:00"`.
 ///
-/// An end before the start is on the next day, as in `"22:00-02:00"`. A day ends at `24:00`.
+/// An end time earlier than the start time is on the next day, as in `"22:00-02:00"`. The end of
+/// the day is written `24:00`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Opening {
-    /// Minutes since midnight, below [`DAY_MINUTES`].
+    /// The opening time in minutes since local midnight; less than [`DAY_MINUTES`].
     from: u16,
-    /// Minutes since midnight, at most [`DAY_MINUTES`] and different from `from`.
+    /// The closing time in minutes since local midnight; at most [`DAY_MINUTES`], and different
+    /// from the opening time.
     to: u16,
 }
 
 /// An error from parsing opening hours.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidHours {
-    /// The format is wrong or a time is out of range.
+    /// The text is not of the form `HH:MM-HH:MM`, or a time is out of range.
     #[error(
         "{text:?} are no opening hours: write HH:MM-HH:MM, from 00:00 to 24:00, such as \
          \"09:00-18:00\" or, over midnight, \"22:00-02:00\""
     )]
     Malformed {
-        /// The beginning of the invalid text.
+        /// The text that could not be parsed, truncated if it is long.
         text: String,
     },
-    /// The opening ends when it starts.
+    /// An opening period has equal start and end times.
     #[error("{opening} ends when it begins: leave it out, or write 00:00-24:00 for a whole day")]
     Empty {
-        /// The opening.
+        /// The opening period whose start and end times are equal.
         opening: Opening,
     },
-    /// Two openings of a day overlap or are out of order.
+    /// Two opening periods of a day overlap or are out of order.
     #[error(
         "{second} begins before {first} is over: write the openings of a day in order, without \
          overlap"
     )]
     Overlap {
-        /// The opening listed first.
+        /// Of the two conflicting opening periods, the one listed first.
         first: Opening,
-        /// The opening listed second.
+        /// Of the two conflicting opening periods, the one listed second.
         second: Opening,
     },
-    /// The day has too many openings.
+    /// A day has more than the maximum number of opening periods.
     #[error("{count} openings in a day: write at most {OPENINGS_PER_DAY_MAX}")]
     TooMany {
-        /// Number of openings.
+        /// Number of opening periods listed for the day.
         count: usize,
     },
 }
 
 impl Opening {
-    /// Returns the start, in minutes since midnight.
+    /// Returns the opening time, in minutes since local midnight.
     pub fn from(self) -> u16 {
         self.from
     }
 
-    /// Returns the end, in minutes since the midnight before the start. Exceeds 24 hours if the
-    /// opening spans midnight.
-    pub fn until(self) -> u16 {
+    /// Returns the closing time, in minutes since the start of the day on which the period opens.
+    /// Exceeds 24 hours if the period spans midnight.
+    pub fn end_minute(self) -> u16 {
         if self.to < self.from { self.to + DAY_MINUTES } else { self.to }
     }
 }
 
-/// Parses `HH:MM`, at most 24:00, into minutes since midnight.
-fn parse_clock(text: &str) -> Option<u16> {
+/// Parses a time of day in `HH:MM` format, at most 24:00, into minutes since midnight.
+fn parse_time_of_day(text: &str) -> Option<u16> {
     let (hours, minutes) = text.split_once(':')?;
     let number = |text: &str| {
         let proper = text.len() == 2 && text.bytes().all(|byte| byte.is_ascii_digit());
@@ -95,8 +99,9 @@ impl FromStr for Opening {
     fn from_str(text: &str) -> Result<Self, InvalidHours> {
         let invalid = || InvalidHours::Malformed { text: text.chars().take(64).collect() };
         let (from, to) = text.split_once('-').ok_or_else(invalid)?;
-        let from = parse_clock(from).filter(|from| *from < DAY_MINUTES).ok_or_else(invalid)?;
-        let to = parse_clock(to).ok_or_else(invalid)?;
+        let from =
+            parse_time_of_day(from).filter(|from| *from < DAY_MINUTES).ok_or_else(invalid)?;
+        let to = parse_time_of_day(to).ok_or_else(invalid)?;
         let opening = Self { from, to };
         if from == to { Err(InvalidHours::Empty { opening }) } else { Ok(opening) }
     }
@@ -121,31 +126,32 @@ impl<'de> Deserialize<'de> for Opening {
     }
 }
 
-/// The openings that start on one day, sorted and non-overlapping. Empty if the day is closed.
+/// The opening periods that start on one day, sorted and non-overlapping. Empty on a closed day.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DayHours(Vec<Opening>);
 
 impl DayHours {
-    /// A day without openings.
+    /// The hours of a day that is closed throughout.
     pub const CLOSED: Self = Self(Vec::new());
 
-    /// Creates a day's hours, checking the order and number of openings.
+    /// Creates a day's opening hours. Fails if the periods overlap, are out of order or are too
+    /// many.
     pub fn new(openings: Vec<Opening>) -> Result<Self, InvalidHours> {
         if openings.len() > OPENINGS_PER_DAY_MAX {
             return Err(InvalidHours::TooMany { count: openings.len() });
         }
-        match openings.windows(2).find(|pair| pair[1].from < pair[0].until()) {
+        match openings.windows(2).find(|pair| pair[1].from < pair[0].end_minute()) {
             Some(pair) => Err(InvalidHours::Overlap { first: pair[0], second: pair[1] }),
             None => Ok(Self(openings)),
         }
     }
 
-    /// Returns the openings, in order.
+    /// Returns the day's opening periods in chronological order.
     pub fn openings(&self) -> &[Opening] {
         &self.0
     }
 
-    /// Returns `true` if the day has no openings.
+    /// Returns `true` if no opening period starts on this day.
     pub fn is_closed(&self) -> bool {
         self.0.is_empty()
     }
@@ -181,7 +187,7 @@ mod tests {
             ("23:59-23:58", 1_439, 2_878),
         ] {
             let opening: Opening = text.parse().expect(text);
-            assert_eq!((opening.from(), opening.until()), (from, until), "{text}");
+            assert_eq!((opening.from(), opening.end_minute()), (from, until), "{text}");
             assert_eq!(opening.to_string(), text);
         }
     }

@@ -9,7 +9,7 @@ mod day;
 mod local;
 mod zone;
 
-pub use compile::{CompiledHours, compile, day_starts, part_starts, week_starts};
+pub use compile::{CompiledHours, compile, day_starts, daypart_starts, week_starts};
 pub use day::{COMPILED_DAYS, DayHours, InvalidHours, Opening};
 pub use local::{Day, InvalidDay, LocalHours, WeeklyHours};
 pub use zone::{InvalidZone, TimeOutOfRange, Zone};

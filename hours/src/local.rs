@@ -19,21 +19,22 @@ use crate::zone::Zone;
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct LocalHours {
-    /// The time zone of the hours.
+    /// The time zone in which the local times and dates are interpreted.
     pub time_zone: Zone,
-    /// The openings of each day of the week.
+    /// The regular opening periods for each day of the week.
     pub weekly: WeeklyHours,
-    /// Days that are closed entirely. An opening from the previous night ends at midnight.
+    /// Dates that are closed all day. An overnight opening period from the previous day ends at
+    /// midnight.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub holidays: BTreeSet<Day>,
-    /// Days whose hours replace the weekly hours. An opening from the previous evening runs to its
-    /// end. Must not include a holiday.
+    /// Dates with special hours, which replace the weekly hours. An overnight opening period from
+    /// the previous day keeps its usual closing time. Must not include a holiday.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub special: BTreeMap<Day, DayHours>,
 }
 
 impl LocalHours {
-    /// Returns the openings on `date`.
+    /// Returns the opening periods on `date`, taking holidays and special days into account.
     pub fn of(&self, date: Date) -> &DayHours {
         const CLOSED: &DayHours = &DayHours::CLOSED;
         if self.is_holiday(date) {
@@ -53,7 +54,7 @@ impl LocalHours {
     }
 }
 
-/// The openings of each day of the week. An omitted day is closed.
+/// The opening periods for each day of the week. An omitted day is closed.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct WeeklyHours {
@@ -74,7 +75,7 @@ pub struct WeeklyHours {
 }
 
 impl WeeklyHours {
-    /// Returns the openings on `weekday`.
+    /// Returns the opening periods on `weekday`.
     pub fn of(&self, weekday: Weekday) -> &DayHours {
         match weekday {
             Weekday::Monday => &self.mon,
@@ -141,22 +142,22 @@ impl<'de> Deserialize<'de> for Day {
 }
 
 impl LocalHours {
-    /// Serialises the hours to the form that the cluster stores.
+    /// Serialises the opening hours to the JSON that the cluster stores.
     ///
     /// # Errors
     ///
     /// Returns `Rejection::OutOfRange` if there are too many holidays and special days.
-    pub fn to_rules(&self) -> Result<Rules, Rejection> {
+    pub fn to_stored(&self) -> Result<Rules, Rejection> {
         // Cannot fail: the value has only strings, lists and maps with string keys.
         Rules::new(&serde_json::to_string(self).expect("JSON"))
     }
 
-    /// Parses the form that the cluster stores.
+    /// Parses opening hours from the JSON that the cluster stores.
     ///
     /// # Errors
     ///
-    /// Fails if a newer release wrote the rules in a different format.
-    pub fn from_rules(rules: &Rules) -> Result<Self, serde_json::Error> {
-        serde_json::from_str(rules.as_str())
+    /// Fails if a newer release wrote the JSON in a different format.
+    pub fn from_stored(stored: &Rules) -> Result<Self, serde_json::Error> {
+        serde_json::from_str(stored.as_str())
     }
 }

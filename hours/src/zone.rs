@@ -71,8 +71,8 @@ impl<'de> Deserialize<'de> for Zone {
     }
 }
 
-/// An instant or date is outside the supported range. Does not occur between 1970 and the end of
-/// log time.
+/// The error returned when an instant or date is outside the supported range. It does not occur
+/// between 1970 and the maximum log time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the time is not between 1970 and 2999")]
 pub struct TimeOutOfRange;
@@ -100,56 +100,60 @@ impl Zone {
         &self.0
     }
 
-    /// Returns the local date at an instant.
-    pub fn date_at(&self, at: LogTime) -> Result<Date, TimeOutOfRange> {
-        let ms = i64::try_from(at.0).map_err(|_| TimeOutOfRange)?;
+    /// Returns the local date at `instant`.
+    pub fn date_at(&self, instant: LogTime) -> Result<Date, TimeOutOfRange> {
+        let ms = i64::try_from(instant.0).map_err(|_| TimeOutOfRange)?;
         Ok(self.0.to_datetime(Timestamp::from_millisecond(ms)?).date())
     }
 
-    /// Returns the same local time `days` days later, or earlier if negative. Returns `None` if out
-    /// of range.
-    pub fn days_later(&self, at: LogTime, days: i32) -> Option<LogTime> {
-        let at = Timestamp::from_millisecond(i64::try_from(at.0).ok()?).ok()?;
-        let shifted = self.0.to_datetime(at).checked_add(days.days()).ok()?;
-        self.opening_at(shifted).ok()
+    /// Returns the instant with the same local time as `instant`, `days` days later, or earlier if
+    /// `days` is negative. Returns `None` if out of range.
+    pub fn add_days(&self, instant: LogTime, days: i32) -> Option<LogTime> {
+        let instant = Timestamp::from_millisecond(i64::try_from(instant.0).ok()?).ok()?;
+        let shifted = self.0.to_datetime(instant).checked_add(days.days()).ok()?;
+        self.opening_instant(shifted).ok()
     }
 
-    /// Returns the next instant after `now` with the local time `time`, or `None` if out of range.
-    /// A time in a gap maps to the first instant after the gap.
-    pub fn next(&self, now: LogTime, time: Time) -> Option<LogTime> {
+    /// Returns the next instant after `now` at which the local time is `time`, or `None` if out of
+    /// range. A time skipped by a clock change maps to the end of the gap.
+    pub fn next_occurrence(&self, now: LogTime, time: Time) -> Option<LogTime> {
         let today = self.date_at(now).ok()?;
         (0_i32..=2).find_map(|days| {
             let shifted = today.checked_add(days.days()).ok()?.to_datetime(time);
-            let both = [self.opening_at(shifted), self.closing_at(shifted)];
+            let both = [self.opening_instant(shifted), self.closing_instant(shifted)];
             both.into_iter().flatten().find(|at| *at > now)
         })
     }
 
-    /// Returns the first instant of a day: midnight, or the end of the gap if midnight is skipped.
+    /// Returns the first instant of `date`: local midnight or, if a clock change skips midnight,
+    /// the end of the gap.
     pub(crate) fn day_start(&self, date: Date) -> Result<LogTime, TimeOutOfRange> {
-        self.opening_at(date.at(0, 0, 0, 0))
+        self.opening_instant(date.at(0, 0, 0, 0))
     }
 
-    /// Converts the local start time of an opening to an instant.
-    pub fn opening_at(&self, local: DateTime) -> Result<LogTime, TimeOutOfRange> {
+    /// Converts a local opening time to an instant. If a clock change repeats that time, uses its
+    /// first occurrence.
+    pub fn opening_instant(&self, local: DateTime) -> Result<LogTime, TimeOutOfRange> {
         self.instant(local, |first, _| first)
     }
 
-    /// Converts the local end time of an opening to an instant.
-    pub(crate) fn closing_at(&self, local: DateTime) -> Result<LogTime, TimeOutOfRange> {
+    /// Converts a local closing time to an instant. If a clock change repeats that time, uses its
+    /// second occurrence.
+    pub(crate) fn closing_instant(&self, local: DateTime) -> Result<LogTime, TimeOutOfRange> {
         self.instant(local, |_, second| second)
     }
 
-    /// Converts a local time to an instant, calling `choose` to resolve a fold.
+    /// Converts a local time to an instant. If a clock change repeats that time, `disambiguate`
+    /// selects one of its two occurrences.
     fn instant(
         &self,
         local: DateTime,
-        choose: impl FnOnce(Timestamp, Timestamp) -> Timestamp,
+        disambiguate: impl FnOnce(Timestamp, Timestamp) -> Timestamp,
     ) -> Result<LogTime, TimeOutOfRange> {
         let at = match self.0.to_ambiguous_timestamp(local).offset() {
             AmbiguousOffset::Unambiguous { offset } => offset.to_timestamp(local)?,
             AmbiguousOffset::Fold { before, after } => {
-                choose(before.to_timestamp(local)?, after.to_timestamp(local)?)
+                disambiguate(before.to_timestamp(local)?, after.to_timestamp(local)?)
             }
             AmbiguousOffset::Gap { after, .. } => {
                 // Interpreted with the new offset, a skipped time falls before the transition.
@@ -198,12 +202,12 @@ mod tests {
         let after = at("2026-03-29T01:00:00Z");
         for minute in [0, 30, 59] {
             let missing = date(2026, 3, 29).at(3, minute, 0, 0);
-            assert_eq!(kyiv.opening_at(missing), Ok(after));
-            assert_eq!(kyiv.closing_at(missing), Ok(after));
+            assert_eq!(kyiv.opening_instant(missing), Ok(after));
+            assert_eq!(kyiv.closing_instant(missing), Ok(after));
         }
-        assert_eq!(kyiv.opening_at(date(2026, 3, 29).at(4, 0, 0, 0)), Ok(after));
+        assert_eq!(kyiv.opening_instant(date(2026, 3, 29).at(4, 0, 0, 0)), Ok(after));
         let before = at("2026-03-29T00:59:00Z");
-        assert_eq!(kyiv.closing_at(date(2026, 3, 29).at(2, 59, 0, 0)), Ok(before));
+        assert_eq!(kyiv.closing_instant(date(2026, 3, 29).at(2, 59, 0, 0)), Ok(before));
     }
 
     #[test]
@@ -211,8 +215,8 @@ mod tests {
         let kyiv = zone("Europe/Kyiv");
         // The clock goes from 04:00 back to 03:00.
         let twice = date(2026, 10, 25).at(3, 30, 0, 0);
-        assert_eq!(kyiv.opening_at(twice), Ok(at("2026-10-25T00:30:00Z")));
-        assert_eq!(kyiv.closing_at(twice), Ok(at("2026-10-25T01:30:00Z")));
+        assert_eq!(kyiv.opening_instant(twice), Ok(at("2026-10-25T00:30:00Z")));
+        assert_eq!(kyiv.closing_instant(twice), Ok(at("2026-10-25T01:30:00Z")));
     }
 
     #[test]
@@ -234,12 +238,12 @@ mod tests {
     fn days_later_preserves_local_time() {
         let kyiv = zone("Europe/Kyiv");
         let (winter, summer) = (at("2026-03-25T10:00:00+02:00"), at("2026-04-01T10:00:00+03:00"));
-        assert_eq!(kyiv.days_later(winter, 7), Some(summer));
-        assert_eq!(kyiv.days_later(summer, -7), Some(winter));
+        assert_eq!(kyiv.add_days(winter, 7), Some(summer));
+        assert_eq!(kyiv.add_days(summer, -7), Some(winter));
         // The target time is in a gap.
-        let missing = kyiv.days_later(at("2026-03-22T03:30:00+02:00"), 7);
+        let missing = kyiv.add_days(at("2026-03-22T03:30:00+02:00"), 7);
         assert_eq!(missing, Some(at("2026-03-29T04:00:00+03:00")));
-        assert_eq!(kyiv.days_later(LogTime(u64::MAX), 7), None);
+        assert_eq!(kyiv.add_days(LogTime(u64::MAX), 7), None);
     }
 
     #[test]
@@ -247,7 +251,7 @@ mod tests {
         let kyiv = zone("Europe/Kyiv");
         let next = |now: &str, hour, minute| {
             let time = Time::new(hour, minute, 0, 0).expect("a time");
-            kyiv.next(at(now), time).expect("the instant is representable as log time")
+            kyiv.next_occurrence(at(now), time).expect("the instant is representable as log time")
         };
         assert_eq!(next("2026-12-24T10:42:00+02:00", 18, 0), at("2026-12-24T18:00:00+02:00"));
         assert_eq!(next("2026-12-24T18:00:00+02:00", 18, 0), at("2026-12-25T18:00:00+02:00"));

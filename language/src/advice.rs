@@ -5,35 +5,36 @@
 
 use crate::tr;
 
-/// The placeholders for an alarm's object in a command.
+/// The placeholders in a suggested command that are replaced by the id of the alarm's site, node,
+/// queue or webhook.
 const OBJECT_PLACEHOLDERS: [&str; 4] = ["SITE", "NODE", "QUEUE", "WEBHOOK"];
 
-/// The meaning of an alarm and the suggested response.
+/// An explanation of an alarm, with a suggested command for the operator.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Advice {
-    /// What happened, and what clears the alarm.
-    pub meaning: &'static str,
-    /// The suggested first command, without `quorumcall`. A trailing ` _` marks an argument for the
-    /// user to fill in.
+    /// An explanation of what caused the alarm and what clears it.
+    pub explanation: &'static str,
+    /// The first command that the operator should run, without the leading `quorumcall`. A trailing
+    /// ` _` stands for an argument that the operator must fill in.
     pub line: String,
-    /// For queue alarms, the alternative command if no agent is on a break.
-    pub otherwise: Option<String>,
+    /// For queue alarms, the command to suggest instead if no agent is on a break.
+    pub fallback_command: Option<String>,
 }
 
 impl Advice {
     /// Returns the kinds of alarm that have advice.
-    pub fn kinds() -> impl Iterator<Item = &'static str> {
+    pub fn alarm_kinds() -> impl Iterator<Item = &'static str> {
         ALARM_EXPLANATIONS.iter().flat_map(|(kinds, _)| kinds.iter().copied())
     }
 
     /// Returns the advice for an alarm id such as `site-lost:lviv`, or for an alarm kind. Returns
     /// `None` if this release does not know the kind.
-    pub fn on(alarm: &str) -> Option<Self> {
+    pub fn for_alarm(alarm: &str) -> Option<Self> {
         let (kind, object) = match alarm.split_once(':') {
             Some((kind, object)) => (kind, Some(object)),
             None => (alarm, None),
         };
-        let meaning = ALARM_EXPLANATIONS.iter().find(|(kinds, _)| kinds.contains(&kind))?.1();
+        let explanation = ALARM_EXPLANATIONS.iter().find(|(kinds, _)| kinds.contains(&kind))?.1();
         let (line, otherwise) = suggested_commands(kind);
         let about = |line: &str| match object {
             Some(object) => OBJECT_PLACEHOLDERS
@@ -41,37 +42,39 @@ impl Advice {
                 .fold(line.to_owned(), |line, any| line.replace(any, object)),
             None => line.to_owned(),
         };
-        Some(Self { meaning, line: about(line), otherwise: otherwise.map(about) })
+        Some(Self { explanation, line: about(line), fallback_command: otherwise.map(about) })
     }
 
-    /// Like `on`, but accounts for a drill. `drilled` is the deliberately partitioned site and the
-    /// drill's id.
-    pub fn during(drilled: Option<(&str, u64)>, alarm: &str) -> Option<Self> {
+    /// Returns the advice for `alarm`, pointing to the running drill if that drill caused the
+    /// alarm.
+    ///
+    /// `drilled` holds the deliberately partitioned site and the drill's id.
+    pub fn for_alarm_in_drill(drilled: Option<(&str, u64)>, alarm: &str) -> Option<Self> {
         let (kind, object) = alarm.split_once(':').unwrap_or_default();
         let is_out = matches!(kind, "site-lost" | "site-silent");
         let drilled = drilled.filter(|(site, _)| is_out && *site == object);
-        let Some((_, drill)) = drilled else { return Self::on(alarm) };
+        let Some((_, drill)) = drilled else { return Self::for_alarm(alarm) };
         Some(Self {
-            meaning: tr!("advice-drill"),
+            explanation: tr!("advice-drill"),
             line: format!("drill show {drill}"),
-            otherwise: None,
+            fallback_command: None,
         })
     }
 
     /// Formats the advice as plain text.
     pub fn text(&self) -> String {
-        let lines = [Some(&self.line), self.otherwise.as_ref()].into_iter().flatten();
+        let lines = [Some(&self.line), self.fallback_command.as_ref()].into_iter().flatten();
         let lines: String = lines.map(|line| format!("  quorumcall {line}\n")).collect();
         format!(
             "{}\n\n{}\n{}",
-            self.meaning,
+            self.explanation,
             tr!("advice-first-steps"),
             lines.replace(" _\n", " …\n")
         )
     }
 }
 
-/// Returns an alarm's explanation in the current language.
+/// A function that returns an alarm's explanation in the current language.
 type AlarmExplanation = fn() -> &'static str;
 
 /// The explanations of all alarm kinds.
@@ -109,7 +112,8 @@ const ALARM_EXPLANATIONS: &[(&[&str], AlarmExplanation)] = &[
     (&["queue-waiting"], || tr!("advice-queue-long-wait")),
 ];
 
-/// Returns the suggested first command, and the alternative for a queue with no agent on a break.
+/// Returns the command suggested for an alarm of this `kind`. For a queue alarm, also returns the
+/// command to suggest if no agent is on a break.
 fn suggested_commands(kind: &str) -> (&'static str, Option<&'static str>) {
     const END_BREAKS_COMMAND: &str = "agent ready --queue QUEUE --presence not-ready";
     match kind {
@@ -146,17 +150,21 @@ mod tests {
 
     #[test]
     fn alarm_kind_without_object_has_advice() {
-        let lost = Advice::on("site-lost").expect("a kind");
+        let lost = Advice::for_alarm("site-lost").expect("a kind");
         assert!(lost.text().ends_with("\n  quorumcall site show SITE\n"), "{}", lost.text());
-        assert_eq!(Advice::on("site-lots"), None);
+        assert_eq!(Advice::for_alarm("site-lots"), None);
     }
 
     #[test]
     fn advice_during_drill_points_to_drill() {
-        let line = |alarm| Advice::during(Some(("lviv", 3)), alarm).expect("advice").line;
+        let line =
+            |alarm| Advice::for_alarm_in_drill(Some(("lviv", 3)), alarm).expect("advice").line;
         assert_eq!(line("site-lost:lviv"), "drill show 3");
         assert_eq!(line("site-lost:kyiv"), "site show kyiv");
         assert_eq!(line("node-silent:3"), "node show 3");
-        assert_eq!(Advice::during(None, "site-lost:lviv"), Advice::on("site-lost:lviv"));
+        assert_eq!(
+            Advice::for_alarm_in_drill(None, "site-lost:lviv"),
+            Advice::for_alarm("site-lost:lviv")
+        );
     }
 }

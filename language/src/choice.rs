@@ -5,39 +5,39 @@ use std::io::{self, IsTerminal};
 
 use crate::{Language, tr};
 
-/// Sets the language of this process.
+/// Selects and sets the output language of this process.
 ///
-/// Uses `asked` if given, otherwise the locale on a terminal and English for files and pipes. JSON
-/// output and its errors are always in English.
-pub fn choose(asked: Option<Language>, is_json: bool) {
+/// Uses `requested` if given. Otherwise uses the locale's language on a terminal, and English for
+/// files and pipes. JSON output and its errors are always in English.
+pub fn select_language(requested: Option<Language>, is_json: bool) {
     // Errors may be redirected to a file while output goes to the terminal.
     let is_read_here = || io::stdout().is_terminal() && io::stderr().is_terminal();
     let chosen = match is_json {
         true => None,
-        false => asked.or_else(|| is_read_here().then(of_locale).flatten()),
+        false => requested.or_else(|| is_read_here().then(language_from_env).flatten()),
     };
-    chosen.unwrap_or(Language::English).choose();
+    chosen.unwrap_or(Language::English).set_global();
 }
 
 /// Sets the language from the raw command line before it is parsed, so that parse errors are
 /// translated too.
-pub fn set_language_from_args(line: &[OsString]) {
-    let (language, is_json) = scan_language_args(line);
-    choose(language, is_json);
+pub fn set_language_from_args(args: &[OsString]) {
+    let (language, is_json) = scan_language_args(args);
+    select_language(language, is_json);
 }
 
-/// Parses the value of `--lang`.
+/// Parses the language code passed to `--lang`.
 ///
 /// # Errors
 ///
-/// Returns a message that lists the valid values.
+/// Returns a message that lists the valid codes.
 pub fn parse_language(text: &str) -> Result<Language, String> {
     Language::parse(text).ok_or_else(|| tr!("language-invalid-choice").into())
 }
 
 /// Returns the language specified anywhere on a command line, and whether JSON output is requested.
-fn scan_language_args(line: &[OsString]) -> (Option<Language>, bool) {
-    let words = line.iter().map(|word| word.to_str().unwrap_or_default());
+fn scan_language_args(args: &[OsString]) -> (Option<Language>, bool) {
+    let words = args.iter().map(|word| word.to_str().unwrap_or_default());
     let words: Vec<_> = words.take_while(|word| *word != "--").collect();
     let value = |option: &str| {
         words.iter().enumerate().find_map(|(at, word)| match word.strip_prefix(option)? {
@@ -50,8 +50,9 @@ fn scan_language_args(line: &[OsString]) -> (Option<Language>, bool) {
     (value("--lang").and_then(Language::parse), is_json)
 }
 
-/// Returns the locale's language if the terminal uses UTF-8.
-fn of_locale() -> Option<Language> {
+/// Returns the language selected by the locale environment variables, or `None` if it is
+/// unsupported or the locale does not use UTF-8.
+fn language_from_env() -> Option<Language> {
     let first = |names: [&str; 3]| {
         names.into_iter().filter_map(std::env::var_os).find(|value| !value.is_empty())
     };

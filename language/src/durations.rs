@@ -2,11 +2,14 @@
 
 use acd::time::Millis;
 
-/// Units, longest first, with their milliseconds.
+/// The suffixes of the duration units, largest unit first, each with its length in milliseconds.
 const UNITS: [(&str, u64); 5] =
     [("d", 86_400_000), ("h", 3_600_000), ("m", 60_000), ("s", 1_000), ("ms", 1)];
 
-/// Parses whole numbers with a unit each, longest unit first, each unit once, without spaces.
+/// Parses a duration such as `20s` or `1h30m`. Returns `None` if `text` is invalid.
+///
+/// Each component is an integer followed by a unit. Units must be in descending order, without
+/// repeats or spaces.
 pub fn parse(text: &str) -> Option<Millis> {
     let mut rest = text;
     let mut units = UNITS.iter();
@@ -26,7 +29,7 @@ pub fn parse(text: &str) -> Option<Millis> {
     }
 }
 
-/// Formats a duration in the longest unit that needs no fraction: `90s`, `2m`.
+/// Formats a duration in the largest unit that divides it exactly, such as `90s` or `2m`.
 pub fn format(Millis(ms): Millis) -> String {
     if ms == 0 {
         return "0s".to_owned();

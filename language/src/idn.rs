@@ -7,22 +7,29 @@ use acd::customer_id::canonical;
 use idna::punycode;
 
 const PREFIX: &str = "xn--";
-/// The DNS limit on a label.
+/// Maximum length of a DNS label (one dot-separated component of a domain name).
 const LABEL_LENGTH_MAX: usize = 63;
 
-/// Returns the [canonical] form of a customer's name, with its domain, if any, in Unicode.
-pub(crate) fn with_unicode_domain(name: &str) -> String {
-    let decoded = map_labels(&canonical(name), |label| decode(label.strip_prefix(PREFIX)?));
+/// Returns the [canonical] form of a customer id. If the id is an e-mail or SIP address, its domain
+/// is converted to Unicode.
+pub(crate) fn with_unicode_domain(customer_id: &str) -> String {
+    let decoded = map_domain_labels(&canonical(customer_id), |label| {
+        decode_punycode(label.strip_prefix(PREFIX)?)
+    });
     canonical(&decoded).into_owned()
 }
 
-/// Returns the [canonical] form of a customer's name, with its domain, if any, in Punycode.
-pub(crate) fn with_ascii_domain(name: &str) -> String {
-    map_labels(&canonical(name), |label| Some(format!("{PREFIX}{}", encode(label)?)))
+/// Returns the [canonical] form of a customer id. If the id is an e-mail or SIP address, its domain
+/// is converted to Punycode.
+pub(crate) fn with_ascii_domain(customer_id: &str) -> String {
+    map_domain_labels(&canonical(customer_id), |label| {
+        Some(format!("{PREFIX}{}", encode_punycode(label)?))
+    })
 }
 
-/// Replaces the labels of an address's domain for which `convert` returns a value.
-fn map_labels(address: &str, convert: impl Fn(&str) -> Option<String>) -> String {
+/// Applies `convert` to each DNS label in the domain of an e-mail or SIP address. Labels for which
+/// it returns `None` are unchanged.
+fn map_domain_labels(address: &str, convert: impl Fn(&str) -> Option<String>) -> String {
     let Some((user, host)) = address.rsplit_once('@') else { return address.to_owned() };
     // A SIP address may continue with a port or parameters.
     let (domain, rest) = host.split_at(host.find([':', ';']).unwrap_or(host.len()));
@@ -30,20 +37,23 @@ fn map_labels(address: &str, convert: impl Fn(&str) -> Option<String>) -> String
     format!("{user}@{}{rest}", labels.collect::<Vec<_>>().join("."))
 }
 
-/// Encodes a label. Returns `None` if it is ASCII or too long.
-fn encode(label: &str) -> Option<String> {
+/// Encodes a DNS label as Punycode, without the `xn--` prefix. Returns `None` if the label is ASCII
+/// or too long.
+fn encode_punycode(label: &str) -> Option<String> {
     if label.is_ascii() || label.chars().count() > LABEL_LENGTH_MAX {
         return None;
     }
     punycode::encode_str(label)
 }
 
-/// Decodes a label without its prefix. Returns `None` unless it encodes a non-ASCII label.
-fn decode(encoded: &str) -> Option<String> {
+/// Decodes a Punycode DNS label whose `xn--` prefix has been removed. Returns `None` unless it is a
+/// valid encoding of a non-ASCII label.
+fn decode_punycode(encoded: &str) -> Option<String> {
     if encoded.len() > LABEL_LENGTH_MAX {
         return None;
     }
-    punycode::decode_to_string(encoded).filter(|label| encode(label).as_deref() == Some(encoded))
+    punycode::decode_to_string(encoded)
+        .filter(|label| encode_punycode(label).as_deref() == Some(encoded))
 }
 
 #[cfg(test)]

@@ -15,9 +15,9 @@
 //!
 //! | Text | Function | Files |
 //! |---|---|---|
-//! | Column headers, states, command-line help | [`fixed`], [`text`] | `labels`, `help` |
+//! | Column headers, states, command-line help | [`localise_static`], [`text`] | `labels`, `help` |
 //! | Rejections | [`refusal()`] | `rejections` |
-//! | Alarms; errors of nodes and libraries | [`received()`], [`quoted`] | `alarms`, `received`, `system` |
+//! | Alarms; errors of nodes and libraries | [`localise_received()`], [`localise_or_quote`] | `alarms`, `received`, `system` |
 //!
 //! In those files, a `.released` attribute holds a wording that a release stored or still sends,
 //! or that is part of the replicated state. It is displayed in the current wording, in English too.
@@ -52,26 +52,26 @@ use std::cell::Cell;
 use std::sync::atomic::{AtomicU8, Ordering};
 
 pub use advice::Advice;
-pub use choice::{choose, parse_language, set_language_from_args};
-pub use date::date;
+pub use choice::{parse_language, select_language, set_language_from_args};
+pub use date::format_date;
 pub use key::text_key;
 pub use message::Message;
-pub use received::{quoted, received};
-pub use refusal::{refusal, rejection, rejection_message, rejection_values};
+pub use received::{localise_or_quote, localise_received};
+pub use refusal::{format_rejection, refusal, rejection_message, rejection_values};
 pub use sought::SearchTerm;
-pub use texts::errors;
-pub use type_errors::parser_message;
-pub use typist::ask_typist;
+pub use texts::error_explanations;
+pub use type_errors::reword_parser_error;
+pub use typist::prompt_if_interactive;
 pub use unicode::{CollationKey, fold};
 
-/// A language.
+/// A language in which user-facing text can be displayed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Language {
-    /// `en`
+    /// English (`en`), the default language.
     English,
-    /// `uk`
+    /// Ukrainian (ISO 639 code `uk`).
     Ukrainian,
-    /// `ru`
+    /// Russian (ISO 639 code `ru`).
     Russian,
 }
 
@@ -79,15 +79,15 @@ pub enum Language {
 static CURRENT_LANGUAGE: AtomicU8 = AtomicU8::new(0);
 
 thread_local! {
-    /// A thread-local override of the language.
-    static HERE: Cell<Option<Language>> = const { Cell::new(None) };
+    /// The current thread's override of the process-wide language, if any.
+    static THREAD_LANGUAGE: Cell<Option<Language>> = const { Cell::new(None) };
 }
 
 impl Language {
-    /// All languages.
+    /// All supported languages, in declaration order.
     pub const ALL: [Self; 3] = [Self::English, Self::Ukrainian, Self::Russian];
 
-    /// Returns the ISO 639 code.
+    /// Returns the language's two-letter ISO 639 code.
     pub const fn code(self) -> &'static str {
         match self {
             Self::English => "en",
@@ -106,46 +106,50 @@ impl Language {
         Self::parse(locale.split(['_', '.', '@', '-']).next()?)
     }
 
-    /// Returns the current thread's language.
+    /// Returns the language in effect: the current thread's override if set, otherwise the
+    /// process-wide language.
     pub fn current() -> Self {
-        HERE.get()
+        THREAD_LANGUAGE
+            .get()
             .unwrap_or_else(|| Self::ALL[usize::from(CURRENT_LANGUAGE.load(Ordering::Relaxed))])
     }
 
-    /// Sets the process-wide language.
-    pub fn choose(self) {
+    /// Makes this language the process-wide default.
+    pub fn set_global(self) {
         CURRENT_LANGUAGE.store(self as u8, Ordering::Relaxed);
     }
 
-    /// Calls `run` with this as the current thread's language.
-    pub fn within<T>(self, run: impl FnOnce() -> T) -> T {
-        /// Restores the previous language on drop, even after a panic.
-        struct Restore(Option<Language>);
-        impl Drop for Restore {
+    /// Runs `f` with the current thread's language set to `self`, then restores the previous
+    /// language.
+    pub fn scope<T>(self, f: impl FnOnce() -> T) -> T {
+        /// A guard that restores the thread's previous language on drop, even after a panic.
+        struct LanguageGuard(Option<Language>);
+        impl Drop for LanguageGuard {
             fn drop(&mut self) {
-                HERE.set(self.0);
+                THREAD_LANGUAGE.set(self.0);
             }
         }
-        let _restore = Restore(HERE.replace(Some(self)));
-        run()
+        let _restore = LanguageGuard(THREAD_LANGUAGE.replace(Some(self)));
+        f()
     }
 }
 
-/// Translates a static English label into the current language. An unknown label is unchanged.
-pub fn fixed(english: &'static str) -> &'static str {
-    replacement(english).map_or(english, Message::text)
+/// Translates a static English label into the current language. A label without a translation is
+/// returned unchanged.
+pub fn localise_static(english: &'static str) -> &'static str {
+    find_replacement(english).map_or(english, Message::text)
 }
 
-/// Translates an English text known only at run time, such as a description from the command-line
-/// parser. An unknown text is unchanged.
+/// Translates an English text known only at run time, such as command-line help, into the current
+/// language. A text without a translation is returned unchanged.
 pub fn text(english: &str) -> Cow<'_, str> {
-    replacement(english).map_or(Cow::Borrowed(english), |message| message.localised())
+    find_replacement(english).map_or(Cow::Borrowed(english), |message| message.localise())
 }
 
-/// Returns the message to display instead of an English text, or `None` if the text is unknown or
-/// is already the current wording in the current language.
-fn replacement(english: &str) -> Option<Message> {
-    let (message, is_released) = Message::find(english)?;
+/// Looks up the message to display in place of `english`. Returns `None` if there is no such
+/// message, or if the text needs neither translating nor rewording.
+fn find_replacement(english: &str) -> Option<Message> {
+    let (message, is_released) = Message::find_by_english(english)?;
     (is_released || Language::current() != Language::English).then_some(message)
 }
 
@@ -158,8 +162,8 @@ fn replacement(english: &str) -> Option<Message> {
 macro_rules! tr {
     (@ $name:ident) => { $name };
     (@ $name:ident = $value:expr) => { $value };
-    ($id:literal $(,)?) => { $crate::Message::text(const { $crate::Message::checked($id, &[]) }) };
-    ($id:literal, $($name:ident $(= $value:expr)?),+ $(,)?) => {{
+    ($id:parse_string_literal $(,)?) => { $crate::Message::text(const { $crate::Message::checked($id, &[]) }) };
+    ($id:parse_string_literal, $($name:ident $(= $value:expr)?),+ $(,)?) => {{
         let message = const { $crate::Message::checked($id, &[$(::core::stringify!($name)),+]) };
         message.format(&[$((
             ::core::stringify!($name),
@@ -184,19 +188,19 @@ mod tests {
     fn plurals_follow_language_rules() {
         let agents = |count: u64| tr!("agent-count", count);
         assert_eq!(
-            Language::English.within(|| (agents(1), agents(2))),
+            Language::English.scope(|| (agents(1), agents(2))),
             ("1 agent".into(), "2 agents".into())
         );
-        let ukrainian = Language::Ukrainian.within(|| [1, 2, 5, 21].map(agents));
+        let ukrainian = Language::Ukrainian.scope(|| [1, 2, 5, 21].map(agents));
         assert_eq!(ukrainian, ["1 оператор", "2 оператори", "5 операторів", "21 оператор"]);
-        let russian = Language::Russian.within(|| [1, 2, 5, 21].map(agents));
+        let russian = Language::Russian.scope(|| [1, 2, 5, 21].map(agents));
         assert_eq!(russian, ["1 оператор", "2 оператора", "5 операторов", "21 оператор"]);
     }
 
     #[test]
     fn unknown_label_stays_english() {
         let label = "this label has no translation";
-        assert_eq!(Language::Russian.within(|| fixed(label)), label);
+        assert_eq!(Language::Russian.scope(|| localise_static(label)), label);
         assert_eq!(Language::current(), Language::English);
     }
 }

@@ -8,13 +8,15 @@ use crate::bundle::translate;
 use crate::key::text_key;
 use crate::placeholders::has_exact_placeholders;
 
-/// An English message, compiled from `texts/en` by the build script.
+/// The English source of a message, compiled from `texts/en` by the build script.
 #[derive(Debug, PartialEq, Eq)]
-struct Entry {
+struct CatalogueEntry {
     id: &'static str,
-    /// The text or its plural form, with placeholders written as `{name}`.
+    /// The English text, with placeholders written as `{name}`. For a message that varies with a
+    /// count, this is the plural form.
     text: &'static str,
-    /// Name of the count, and the text for a count of 1.
+    /// For a message that varies with a count: the name of the count variable, and the text for a
+    /// count of 1.
     singular: Option<(&'static str, &'static str)>,
 }
 
@@ -23,7 +25,7 @@ include!(concat!(env!("OUT_DIR"), "/english.rs"));
 
 /// A user-facing message, available in every language.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Message(&'static Entry);
+pub struct Message(&'static CatalogueEntry);
 
 impl Message {
     /// Looks up a message by its Fluent id.
@@ -31,7 +33,7 @@ impl Message {
         let (mut low, mut high) = (0, ENTRIES.len());
         while low < high {
             let middle = low.midpoint(high);
-            match compare(ENTRIES[middle].id.as_bytes(), id.as_bytes()) {
+            match compare_bytes(ENTRIES[middle].id.as_bytes(), id.as_bytes()) {
                 Ordering::Less => low = middle + 1,
                 Ordering::Equal => return Some(Self(&ENTRIES[middle])),
                 Ordering::Greater => high = middle,
@@ -56,14 +58,15 @@ impl Message {
         message
     }
 
-    /// Looks up a message without variables by its current or released English text, ignoring
-    /// punctuation.
+    /// Looks up a message without variables by its English text, ignoring punctuation. Wordings
+    /// used by earlier releases also match.
     pub fn with_text(english: &str) -> Option<Self> {
-        Self::find(english).map(|(message, _)| message)
+        Self::find_by_english(english).map(|(message, _)| message)
     }
 
-    /// Like [`Self::with_text`], but also returns whether `english` is a released wording.
-    pub(crate) fn find(english: &str) -> Option<(Self, bool)> {
+    /// Looks up a message without variables by its English text. Also returns whether `english` is
+    /// a legacy wording from a released version rather than the current one.
+    pub(crate) fn find_by_english(english: &str) -> Option<(Self, bool)> {
         // A translated text that contains an English name would get that name's key.
         if english.chars().any(|c| !c.is_ascii() && c.is_alphabetic()) {
             return None;
@@ -74,12 +77,15 @@ impl Message {
         Some((Self(&ENTRIES[at]), is_released))
     }
 
-    /// Returns the current and released templates of received messages, most specific first.
+    /// Returns the English templates used to identify already formatted text, such as errors from
+    /// nodes, each with its message.
+    ///
+    /// Includes the wordings of earlier releases. The most specific templates come first.
     pub(crate) fn templates() -> impl Iterator<Item = (&'static str, Self)> {
         TEMPLATES.iter().map(|(template, at)| (*template, Self(&ENTRIES[*at])))
     }
 
-    /// Returns the Fluent id.
+    /// Returns the message's id in the Fluent files.
     pub const fn id(self) -> &'static str {
         self.0.id
     }
@@ -91,18 +97,19 @@ impl Message {
 
     /// Returns the text of a message without variables, in the current language.
     pub fn text(self) -> &'static str {
-        match self.localised() {
+        match self.localise() {
             Cow::Borrowed(text) => text,
             Cow::Owned(_) => self.0.text,
         }
     }
 
-    /// Like [`Self::text`], but also supports translations that span several lines.
-    pub(crate) fn localised(self) -> Cow<'static, str> {
+    /// Returns the text of a message without variables, in the current language. Unlike
+    /// [`Self::text`], supports translations that span several lines.
+    pub(crate) fn localise(self) -> Cow<'static, str> {
         translate(self.0.id, &[], "").unwrap_or(Cow::Borrowed(self.0.text))
     }
 
-    /// Formats the message in the current language.
+    /// Formats the message in the current language, substituting `arguments` for its variables.
     pub fn format(self, arguments: &[(&'static str, &dyn Display)]) -> String {
         let count_name = self.0.singular.map_or("count", |(name, _)| name);
         if let Some(translated) = translate(self.0.id, arguments, count_name) {
@@ -111,14 +118,14 @@ impl Message {
         let count = arguments.iter().find(|(name, _)| *name == count_name);
         let is_one = || count.is_some_and(|(_, count)| count.to_string() == "1");
         match self.0.singular {
-            Some((_, singular)) if is_one() => fill(singular, arguments),
-            _ => fill(self.0.text, arguments),
+            Some((_, singular)) if is_one() => fill_template(singular, arguments),
+            _ => fill_template(self.0.text, arguments),
         }
     }
 }
 
 /// Compares byte strings like `Ord::cmp`, which is not `const`.
-const fn compare(left: &[u8], right: &[u8]) -> Ordering {
+const fn compare_bytes(left: &[u8], right: &[u8]) -> Ordering {
     let mut at = 0;
     while at < left.len() && at < right.len() && left[at] == right[at] {
         at += 1;
@@ -131,8 +138,9 @@ const fn compare(left: &[u8], right: &[u8]) -> Ordering {
     }
 }
 
-/// Replaces the placeholders in an English template.
-fn fill(template: &str, arguments: &[(&'static str, &dyn Display)]) -> String {
+/// Replaces each `{name}` placeholder in an English template with the value of the argument of that
+/// name.
+fn fill_template(template: &str, arguments: &[(&'static str, &dyn Display)]) -> String {
     let mut filled = String::with_capacity(2 * template.len());
     for (at, part) in template.split(['{', '}']).enumerate() {
         match arguments.iter().find(|(name, _)| at % 2 == 1 && *name == part) {
@@ -161,7 +169,7 @@ mod tests {
     #[test]
     fn argument_values_are_not_interpreted_as_placeholders() {
         let arguments: [(&str, &dyn Display); 2] = [("site", &"{count}"), ("count", &7)];
-        assert_eq!(fill("{site} has {count} agents", &arguments), "{count} has 7 agents");
+        assert_eq!(fill_template("{site} has {count} agents", &arguments), "{count} has 7 agents");
     }
 
     #[test]

@@ -16,23 +16,29 @@ use phonenumber::{Metadata, Mode, PhoneNumber};
 use crate::fold;
 use crate::idn::{with_ascii_domain, with_unicode_domain};
 
-/// Digits of a number with its country code (ITU-T E.164, 6.1). Shorter ones are extensions and service numbers.
-const FULL_DIGITS: std::ops::RangeInclusive<usize> = 8..=15;
-/// The longest text that is read as a number, in bytes.
+/// The valid digit counts of a telephone number, including its country code (ITU-T E.164, 6.1).
+/// Shorter numbers are extensions or service numbers.
+const E164_DIGITS: std::ops::RangeInclusive<usize> = 8..=15;
+/// Maximum length in bytes of a text that is parsed as a telephone number.
 const TEXT_BYTES_MAX: usize = 200;
-/// Digits of a number together with a prefix and a carrier code.
+/// Maximum number of digits in a dialled telephone number, including any dialling prefix and
+/// carrier code.
 const DIALLED_DIGITS_MAX: usize = 22;
-/// Messengers' user ids have up to this many digits.
-const ID_DIGITS_MAX: usize = 10;
-/// The prefixes of [`NumberPlan::new`]. A plan does not record whether they were chosen, so the country's own take precedence.
-const DEFAULT_INTERNATIONAL: &str = "00";
+/// Maximum number of digits in a messaging app's user id. A longer digit string is treated as a
+/// telephone number.
+const MESSENGER_ID_DIGITS_MAX: usize = 10;
+/// The default international dialling prefix of a `NumberPlan`.
+///
+/// A plan does not record whether this value was configured explicitly, so the country's actual
+/// prefix is tried first.
+const DEFAULT_INTERNATIONAL_PREFIX: &str = "00";
 const DEFAULT_NATIONAL: &str = "0";
 
-/// Validates a plan from a settings file.
+/// Validates and normalises a telephone numbering plan from a settings file.
 ///
 /// # Errors
 ///
-/// Those of [`NumberPlan::normalise`], and an area code that includes the national prefix.
+/// Fails if [`NumberPlan::normalise`] fails, or if the area code includes the national prefix.
 pub fn check_plan(plan: NumberPlan) -> Result<NumberPlan, Rejection> {
     let plan = plan.normalise()?;
     // Where there is no national prefix, as in Italy, the 0 belongs to the area code.
@@ -43,39 +49,43 @@ pub fn check_plan(plan: NumberPlan) -> Result<NumberPlan, Rejection> {
     Ok(plan)
 }
 
-/// Whether a country has this calling code. Settings with any other code, such as `38` for `380`, are valid but get a warning:
-/// their numbers are completed by the prefixes alone.
-pub fn is_country_code(code: &str) -> bool {
-    region(&NumberPlan::new(code)).is_some()
-}
-
-/// Loads libphonenumber's data now, so that the first call does not wait for it.
-pub fn preload(plan: &NumberPlan) {
-    region(plan);
-}
-
-/// Completes a customer's number or address, such as `tel:(044) 123-45-67`.
+/// Returns whether `code` is an assigned country calling code.
 ///
-/// Returns `None` if the text is complete already, is withheld, or is not a telephone number.
-pub fn complete(plan: &NumberPlan, written: &str, source: NumberSource) -> Option<String> {
+/// Settings with an unassigned code, such as `38` instead of `380`, are accepted with a warning.
+/// Their numbers are converted to E.164 using only the configured prefixes.
+pub fn is_country_code(code: &str) -> bool {
+    region_metadata(&NumberPlan::new(code)).is_some()
+}
+
+/// Loads libphonenumber's metadata in advance, so that the first telephone call is not delayed by
+/// it.
+pub fn preload_metadata(plan: &NumberPlan) {
+    region_metadata(plan);
+}
+
+/// Converts a customer's telephone number or URI, such as `tel:(044) 123-45-67`, to E.164.
+///
+/// Returns `None` if `input` is already in E.164, is a withheld caller ID, or is not a telephone
+/// number.
+pub fn to_e164(plan: &NumberPlan, input: &str, source: NumberSource) -> Option<String> {
     // A chat visitor's IP address could be read as a North American number.
-    if written.len() > TEXT_BYTES_MAX || written.parse::<Ipv4Addr>().is_ok() || is_withheld(written)
-    {
+    if input.len() > TEXT_BYTES_MAX || input.parse::<Ipv4Addr>().is_ok() || is_withheld(input) {
         return None;
     }
-    let folded = fold(written);
+    let folded = fold(input);
     let name = plain(&folded);
     let full = match name.strip_prefix('+') {
         // `plain` took 00 for the international prefix, which may be longer here.
-        Some(rest) if !folded.contains('+') => complete_dialled(plan, &format!("00{rest}"), source),
-        _ if has_separators(&folded) => complete_dialled(plan, &name, NumberSource::Telephone),
-        _ => complete_dialled(plan, &name, source),
+        Some(rest) if !folded.contains('+') => dialled_to_e164(plan, &format!("00{rest}"), source),
+        _ if has_separators(&folded) => dialled_to_e164(plan, &name, NumberSource::Telephone),
+        _ => dialled_to_e164(plan, &name, source),
     };
-    full.filter(|full| full != written)
+    full.filter(|full| full != input)
 }
 
-/// Returns the E.164 form of digits with or without separators, or `None` for an extension or any other text.
-pub fn complete_dialled(plan: &NumberPlan, dialled: &str, source: NumberSource) -> Option<String> {
+/// Converts dialled digits, with or without separators, to an E.164 telephone number. Returns
+/// `None` for an extension or for text that is not a number.
+pub fn dialled_to_e164(plan: &NumberPlan, dialled: &str, source: NumberSource) -> Option<String> {
     let digits = without_fillers(dialled);
     if let Some(rest) = digits.strip_prefix('+') {
         let full = e164(&[rest])?;
@@ -84,14 +94,14 @@ pub fn complete_dialled(plan: &NumberPlan, dialled: &str, source: NumberSource) 
             Some(national) => national.starts_with('0'),
             None => rest[1..=3].contains('0'),
         };
-        return Some(has_zero.then(|| validated(&full)).flatten().unwrap_or(full));
+        return Some(has_zero.then(|| validate_international(&full)).flatten().unwrap_or(full));
     }
     if digits.len() > DIALLED_DIGITS_MAX || !is_digits(&digits) {
         return None;
     }
     let NumberPlan { country, area, international, national, local_digits } = plan;
-    let is_number = source == NumberSource::Telephone || cannot_be_id(dialled);
-    let region = region(plan).filter(|_| is_number);
+    let is_number = source == NumberSource::Telephone || cannot_be_messenger_id(dialled);
+    let region = region_metadata(plan).filter(|_| is_number);
     let behind = |prefix: &str| {
         digits.strip_prefix(prefix).filter(|rest| !prefix.is_empty() && !rest.starts_with('0'))
     };
@@ -103,56 +113,62 @@ pub fn complete_dialled(plan: &NumberPlan, dialled: &str, source: NumberSource) 
         digits.starts_with('0') && (!area.is_empty() || national_prefix(plan).is_some());
     let is_local = digits.len() == usize::from(*local_digits) && !has_prefix;
     let lacks_plus =
-        digits.starts_with(country) && digits.len() >= country.len() + FULL_DIGITS.start();
+        digits.starts_with(country) && digits.len() >= country.len() + E164_DIGITS.start();
     let readings = [
-        abroad(international).filter(|_| international != DEFAULT_INTERNATIONAL),
+        abroad(international).filter(|_| international != DEFAULT_INTERNATIONAL_PREFIX),
         exit_code.and_then(|code| abroad(code.as_str())),
-        abroad(DEFAULT_INTERNATIONAL),
+        abroad(DEFAULT_INTERNATIONAL_PREFIX),
         is_local.then(|| format!("+{country}{area}{digits}")),
         e164(&[&digits]).filter(|_| lacks_plus),
         inland(national).filter(|_| national != DEFAULT_NATIONAL),
     ];
     let last = [region.and_then(|region| inland(region.national_prefix()?)), inland(national)];
-    let first_valid =
-        |readings: &[Option<String>]| readings.iter().flatten().find_map(|it| validated(it));
+    let first_valid = |readings: &[Option<String>]| {
+        readings.iter().flatten().find_map(|it| validate_international(it))
+    };
     first_valid(&readings)
         .or_else(|| parse_national(region?, &digits))
         .or_else(|| first_valid(&last))
-        .or_else(|| without_prefix(region?, &digits))
+        .or_else(|| parse_without_prefix(region?, &digits))
         .or_else(|| readings.into_iter().chain(last).flatten().next())
 }
 
-/// Completes a telephone number by the plan of the settings, or else by those of the sites if they agree.
-fn complete_in_centre(board: &Board, written: &str) -> Option<String> {
+/// Converts a telephone number to E.164 using the contact centre's numbering plan. Falls back to
+/// the sites' plans, provided that their results agree.
+fn to_e164_with_centre_plans(board: &Board, input: &str) -> Option<String> {
     let (general, sites) = board.number_plans();
-    let by = |plan: &NumberPlan| complete(plan, written, NumberSource::Telephone);
+    let by = |plan: &NumberPlan| to_e164(plan, input, NumberSource::Telephone);
     general.and_then(by).or_else(|| {
         let mut all = sites.iter().copied().filter_map(by);
         all.next().filter(|first| all.all(|other| other == *first))
     })
 }
 
-/// Returns the name under which a customer is recorded today: the number in E.164, or else the
+/// Normalises a customer id to the form used in new records.
+///
+/// A telephone number is converted to E.164. Any other id is converted to its
 /// [canonical](acd::customer_id::canonical) form, with the domain of an address in Unicode.
-pub fn primary_name(board: &Board, customer: &str) -> String {
+pub fn normalise_customer_id(board: &Board, customer: &str) -> String {
     let (general, sites) = board.number_plans();
     let mut plans = general.into_iter().chain(sites.iter().copied());
     // Digits that may be an id are not completed, unless level 4 stored that number as these digits.
-    let is_number = cannot_be_id(customer) || plans.all(|plan| plan.in_full(customer).is_none());
-    let full = is_number.then(|| complete_in_centre(board, customer)).flatten();
+    let is_number =
+        cannot_be_messenger_id(customer) || plans.all(|plan| plan.in_full(customer).is_none());
+    let full = is_number.then(|| to_e164_with_centre_plans(board, customer)).flatten();
     full.unwrap_or_else(|| with_unicode_domain(customer))
 }
 
-/// Returns every name under which records may have the customer who is looked up as `customer`, each in its
-/// [canonical](acd::customer_id::canonical) form.
+/// Returns every [canonical](acd::customer_id::canonical) id under which existing records may refer
+/// to `customer`.
 ///
-/// That includes both forms of an internationalised domain, and the wrong numbers that feature level 4 made of the same digits.
-pub fn recorded_names(board: &Board, customer: &str) -> Vec<String> {
+/// This includes the Unicode and Punycode forms of an internationalised domain, and the incorrect
+/// E.164 numbers that feature level 4 derived from the same digits.
+pub fn customer_id_variants(board: &Board, customer: &str) -> Vec<String> {
     let mut names = board.names_of(customer);
     let (general, sites) = board.number_plans();
     let plans = || general.into_iter().chain(sites.iter().copied());
-    let resolve = |written: &str| complete_in_centre(board, written);
-    let full = primary_name(board, customer);
+    let resolve = |written: &str| to_e164_with_centre_plans(board, written);
+    let full = normalise_customer_id(board, customer);
     if full.contains('@') {
         add_missing(&mut names, [with_ascii_domain(&full), full]);
         return names;
@@ -164,7 +180,7 @@ pub fn recorded_names(board: &Board, customer: &str) -> Vec<String> {
     for plan in plans() {
         for dialled in dialled_forms(plan, &full) {
             let means_it =
-                || complete(plan, &dialled, NumberSource::Telephone).as_ref() == Some(&full);
+                || to_e164(plan, &dialled, NumberSource::Telephone).as_ref() == Some(&full);
             match plan.in_full(&dialled) {
                 Some(old) if old != full && means_it() && is_unassigned(plan, &old) => {
                     more.push(old)
@@ -188,10 +204,10 @@ fn add_missing(names: &mut Vec<String>, more: impl IntoIterator<Item = String>) 
     }
 }
 
-/// The digits that may be dialled for a number in E.164 under a plan.
-fn dialled_forms(plan: &NumberPlan, full: &str) -> Vec<String> {
-    let digits = &full[1..];
-    let preferred = region(plan).and_then(|region| {
+/// Returns the digit strings with which the E.164 number `number` can be dialled under `plan`.
+fn dialled_forms(plan: &NumberPlan, number: &str) -> Vec<String> {
+    let digits = &number[1..];
+    let preferred = region_metadata(plan).and_then(|region| {
         let only = region.international_prefix().map(|pattern| pattern.as_str());
         region.preferred_international_prefix().or(only).filter(|prefix| is_digits(prefix))
     });
@@ -199,20 +215,22 @@ fn dialled_forms(plan: &NumberPlan, full: &str) -> Vec<String> {
     let mut forms: Vec<_> = exit_codes.map(|code| format!("{code}{digits}")).collect();
     if let Some(national) = digits.strip_prefix(&plan.country) {
         forms.push(format!("{}{national}", plan.national));
-        forms.extend(phonenumber::parse(None, full).ok().as_ref().map(national_digits));
+        forms.extend(phonenumber::parse(None, number).ok().as_ref().map(national_digits));
     }
     forms.dedup();
     forms
 }
 
-/// Whether a wrongly completed number cannot belong to another customer.
-fn is_unassigned(plan: &NumberPlan, full: &str) -> bool {
-    let local = full.strip_prefix(&format!("+{}{}", plan.country, plan.area));
+/// Returns whether `number`, the result of an incorrect conversion to E.164, is unassigned and
+/// therefore cannot belong to another customer.
+fn is_unassigned(plan: &NumberPlan, number: &str) -> bool {
+    let local = number.strip_prefix(&format!("+{}{}", plan.country, plan.area));
     local.is_some_and(|local| !plan.area.is_empty() && local.starts_with('0'))
-        || validated(full).is_none_or(|valid| valid != full)
+        || validate_international(number).is_none_or(|valid| valid != number)
 }
 
-/// Reads digits by the national rules of a region, which include carrier codes and mobile prefixes.
+/// Parses `digits` as a national telephone number of `region`, allowing for carrier codes and
+/// mobile prefixes, and returns it in E.164.
 fn parse_national(region: &Metadata, digits: &str) -> Option<String> {
     let number = phonenumber::parse(region.id().parse().ok(), digits).ok()?;
     // libphonenumber also accepts a number that lacks a required prefix, and in Germany nearly any digits are one.
@@ -222,37 +240,40 @@ fn parse_national(region: &Metadata, digits: &str) -> Option<String> {
         .filter(|_| number.is_valid() && is_dialable())
 }
 
-/// Reads digits that are dialled without a prefix. [`parse_national`] misses those that begin like the country code.
-fn without_prefix(region: &Metadata, digits: &str) -> Option<String> {
+/// Parses a telephone number dialled without any prefix, and returns it in E.164. Handles numbers
+/// that begin with the digits of the country code, which [`parse_national`] misses.
+fn parse_without_prefix(region: &Metadata, digits: &str) -> Option<String> {
     let full = e164(&[&region.country_code().to_string(), digits])?;
     let number = phonenumber::parse(None, &full).ok()?;
     let is_whole = number.is_valid() && number.national().to_string() == digits;
     (is_whole && national_digits(&number) == digits).then_some(full)
 }
 
-/// The digits of a number as it is written within its country.
+/// Returns the digits of a telephone number in its national format.
 fn national_digits(number: &PhoneNumber) -> String {
     number.format().mode(Mode::National).to_string().replace(|c: char| !c.is_ascii_digit(), "")
 }
 
-/// Returns a `+` number without a stray national prefix, if it is in an assigned range.
-fn validated(full: &str) -> Option<String> {
-    let number = phonenumber::parse(None, full).ok().filter(PhoneNumber::is_valid)?;
+/// Validates an international (`+`) telephone number and returns it in E.164, without any stray
+/// national prefix. Returns `None` if it is not in an assigned range.
+fn validate_international(international: &str) -> Option<String> {
+    let number = phonenumber::parse(None, international).ok().filter(PhoneNumber::is_valid)?;
     Some(number.format().mode(Mode::E164).to_string())
 }
 
 fn e164(parts: &[&str]) -> Option<String> {
     let digits = parts.concat();
-    (FULL_DIGITS.contains(&digits.len()) && is_digits(&digits)).then(|| format!("+{digits}"))
+    (E164_DIGITS.contains(&digits.len()) && is_digits(&digits)).then(|| format!("+{digits}"))
 }
 
-/// The main region of a plan's country code. Regions that share a code also share their prefixes.
-fn region(plan: &NumberPlan) -> Option<&'static Metadata> {
+/// Returns libphonenumber's metadata for the main region with the country code of `plan`. Regions
+/// that share a code also share their dialling prefixes.
+fn region_metadata(plan: &NumberPlan) -> Option<&'static Metadata> {
     DATABASE.by_code(&plan.country.parse::<u16>().ok()?)?.first().copied()
 }
 
 fn national_prefix(plan: &NumberPlan) -> Option<&'static str> {
-    region(plan)?.national_prefix()
+    region_metadata(plan)?.national_prefix()
 }
 
 fn is_digits(text: &str) -> bool {
@@ -263,9 +284,10 @@ fn has_separators(text: &str) -> bool {
     without_fillers(text.trim()) != text.trim()
 }
 
-/// Whether a text cannot be the user id of a messenger.
-fn cannot_be_id(text: &str) -> bool {
-    !is_digits(text) || text.starts_with('0') || text.len() > ID_DIGITS_MAX
+/// Returns whether `text` cannot be a messaging app's numeric user id, so that it is safe to parse
+/// as a telephone number.
+fn cannot_be_messenger_id(text: &str) -> bool {
+    !is_digits(text) || text.starts_with('0') || text.len() > MESSENGER_ID_DIGITS_MAX
 }
 
 #[cfg(test)]

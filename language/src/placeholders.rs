@@ -21,14 +21,15 @@ pub(crate) const fn has_exact_placeholders(text: &str, names: &[&str]) -> bool {
     found == (1 << names.len()) - 1
 }
 
-/// Returns whether the placeholder starting at `begin` is `name`.
-const fn is_placeholder_named(text: &[u8], begin: usize, name: &[u8]) -> bool {
-    let end = begin + name.len();
+/// Returns whether the placeholder whose name starts at byte offset `start` of `text` is called
+/// `name`.
+const fn is_placeholder_named(text: &[u8], start: usize, name: &[u8]) -> bool {
+    let end = start + name.len();
     if end >= text.len() || text[end] != b'}' {
         return false;
     }
     let mut at = 0;
-    while at < name.len() && text[begin + at] == name[at] {
+    while at < name.len() && text[start + at] == name[at] {
         at += 1;
     }
     at == name.len()

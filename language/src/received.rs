@@ -21,42 +21,49 @@ use std::fmt::Display;
 
 use crate::{Language, Message, text_key};
 
-/// Longer texts stay English, because no node produces them and matching would be slow.
-pub(super) const BYTES_MAX: usize = 4_096;
-/// Maximum depth: the text itself and three levels of nested texts.
+/// Maximum length in bytes of a text that is translated by template matching. Longer texts stay in
+/// English: no node produces them, and matching would be slow.
+pub(super) const TEXT_BYTES_MAX: usize = 4_096;
+/// Maximum recursion depth when translating messages nested in placeholder values: the outer
+/// message plus three levels.
 const NESTING_DEPTH_MAX: usize = 4;
-/// Maximum number of semicolon-separated parts in one message.
-const PARTS_MAX: usize = 3;
+/// Maximum number of semicolon-separated clauses that are matched together as one message.
+const CLAUSES_MAX: usize = 3;
 /// Placeholders whose values are themselves translatable texts.
 const NESTED_PLACEHOLDERS: [&str; 6] = ["error", "own", "roles", "state", "what", "why"];
-/// Other placeholders whose values may contain spaces. All remaining values are single words.
-const NAMES: [&str; 3] = ["file", "kind", "text"];
+/// Placeholders whose values may contain spaces but are not nested messages. Any placeholder that
+/// is neither listed here nor in `NESTED_PLACEHOLDERS` matches a single word.
+const MULTI_WORD_PLACEHOLDERS: [&str; 3] = ["file", "kind", "text"];
 
-/// Returns a text from a node in the current language and wording. Unrecognised parts are unchanged.
-pub fn received(text: &str) -> Cow<'_, str> {
-    if text.len() > BYTES_MAX {
+/// Translates English text received from a node, such as an error or alarm, into the current
+/// language.
+///
+/// Wordings from earlier releases are updated, even in English. Unrecognised fragments are left
+/// unchanged.
+pub fn localise_received(text: &str) -> Cow<'_, str> {
+    if text.len() > TEXT_BYTES_MAX {
         return Cow::Borrowed(text);
     }
-    Cow::Owned(list(text, NESTING_DEPTH_MAX))
+    Cow::Owned(translate_list(text, NESTING_DEPTH_MAX))
 }
 
-/// Translates a text that may come from a third party such as a parser, optionally prefixed as in
-/// `line 3: missing field …`.
+/// Translates an error message that may come from a third-party library such as a parser,
+/// optionally prefixed as in `line 3: missing field …`.
 ///
-/// In other languages, unrecognised English is put in quotation marks.
-pub fn quoted(text: &str) -> Cow<'_, str> {
+/// If the current language is not English, unrecognised English text is put in quotation marks.
+pub fn localise_or_quote(text: &str) -> Cow<'_, str> {
     if Language::current() == Language::English {
-        return received(text);
+        return localise_received(text);
     }
     let about =
         text.split_once(": ").filter(|(line, _)| match_template("line {line}", line).is_some());
     let words = about.map_or(text, |(_, words)| words);
-    let said = match received(words) {
+    let said = match localise_received(words) {
         same if same == words && is_english(words) => Cow::Owned(format!("«{words}»")),
         translated => translated,
     };
     match about {
-        Some((line, _)) => Cow::Owned(format!("{}: {said}", received(line))),
+        Some((line, _)) => Cow::Owned(format!("{}: {said}", localise_received(line))),
         None => said,
     }
 }
@@ -67,16 +74,21 @@ fn is_english(text: &str) -> bool {
     text.contains(' ') && own.all(|c| c.is_ascii() || !c.is_alphabetic())
 }
 
-/// Translates a semicolon-separated list of texts.
-fn list(text: &str, levels: usize) -> String {
+/// Translates a semicolon-separated list of English messages, recursing at most `max_depth` levels
+/// into nested messages.
+fn translate_list(text: &str, max_depth: usize) -> String {
     let mut translated = String::new();
     let mut rest = text;
     loop {
         // A message may itself contain a semicolon, so prefer the longest match.
         let ends = rest.match_indices("; ").map(|(at, _)| at).chain([rest.len()]);
-        let ends: Vec<usize> = ends.take(PARTS_MAX).collect();
-        let known = ends.iter().rev().find_map(|end| Some((*end, known(&rest[..*end], levels)?)));
-        let (end, part) = known.unwrap_or_else(|| (ends[0], pieces(&rest[..ends[0]], levels)));
+        let ends: Vec<usize> = ends.take(CLAUSES_MAX).collect();
+        let known = ends
+            .iter()
+            .rev()
+            .find_map(|end| Some((*end, try_translate(&rest[..*end], max_depth)?)));
+        let (end, part) =
+            known.unwrap_or_else(|| (ends[0], translate_segments(&rest[..ends[0]], max_depth)));
         translated.push_str(&part);
         let Some(after) = rest.get(end + 2..) else { return translated };
         translated.push_str("; ");
@@ -84,57 +96,65 @@ fn list(text: &str, levels: usize) -> String {
     }
 }
 
-/// Translates a message, a message after colon-separated prefixes, or a comma-separated list.
-/// Returns `None` if the text is not recognised.
-fn known(text: &str, levels: usize) -> Option<String> {
+/// Translates `text` if it is a known message, a known message after colon-separated prefixes, or a
+/// comma-separated list of known messages. Otherwise returns `None`.
+fn try_translate(text: &str, max_depth: usize) -> Option<String> {
     let behind = |(at, _): (usize, &str)| {
-        let end = sentence(&text[at + 2..], levels)?;
-        Some(format!("{}: {end}", pieces(&text[..at], levels)))
+        let end = translate_message(&text[at + 2..], max_depth)?;
+        Some(format!("{}: {end}", translate_segments(&text[..at], max_depth)))
     };
     let words = || {
-        let words: Option<Vec<_>> = text.split(", ").map(|word| sentence(word, levels)).collect();
+        let words: Option<Vec<_>> =
+            text.split(", ").map(|word| translate_message(word, max_depth)).collect();
         Some(words?.join(", "))
     };
     // A colon after a semicolon belongs to the next part.
     let first = text.split_once("; ").map_or(text, |(first, _)| first);
-    sentence(text, levels).or_else(|| first.match_indices(": ").find_map(behind)).or_else(words)
+    translate_message(text, max_depth)
+        .or_else(|| first.match_indices(": ").find_map(behind))
+        .or_else(words)
 }
 
-/// Translates each recognised piece of a colon-separated text.
-fn pieces(text: &str, levels: usize) -> String {
-    let piece = |piece: &str| sentence(piece, levels).unwrap_or_else(|| piece.to_owned());
+/// Splits `text` at colons and translates each segment that is a known message, leaving the other
+/// segments unchanged.
+fn translate_segments(text: &str, max_depth: usize) -> String {
+    let piece =
+        |piece: &str| translate_message(piece, max_depth).unwrap_or_else(|| piece.to_owned());
     text.split(": ").map(piece).collect::<Vec<_>>().join(": ")
 }
 
-/// Translates a text that is either a literal message or an instance of one template.
-fn sentence(text: &str, levels: usize) -> Option<String> {
-    let levels = levels.checked_sub(1)?;
+/// Translates a single English message that matches a known text or template. Returns `None` if
+/// nothing matches or `max_depth` is zero.
+fn translate_message(text: &str, max_depth: usize) -> Option<String> {
+    let max_depth = max_depth.checked_sub(1)?;
     // A single word may be a name.
     if text.contains(' ') && Message::with_text(text).is_some() {
         return Some(crate::text(text).into_owned());
     }
     let (message, values) = Message::templates()
         .find_map(|(template, message)| Some((message, match_template(template, text)?)))?;
-    Some(format_nested(message, &values, levels))
+    Some(format_nested(message, &values, max_depth))
 }
 
-/// Formats a rejection's message, translating the texts nested in its values.
-pub(super) fn filled(message: Message, values: &[(&'static str, &str)]) -> String {
+/// Formats a rejection's message in the current language, also translating any messages nested in
+/// `values`.
+pub(super) fn format_with_values(message: Message, values: &[(&'static str, &str)]) -> String {
     format_nested(message, values, NESTING_DEPTH_MAX - 1)
 }
 
-/// Formats a message, translating up to `levels` levels of texts nested in its values.
-fn format_nested(message: Message, values: &[(&'static str, &str)], levels: usize) -> String {
+/// Formats a message in the current language, also translating messages nested in `values`, up to
+/// `max_depth` levels deep.
+fn format_nested(message: Message, values: &[(&'static str, &str)], max_depth: usize) -> String {
     let is_english = Language::current() == Language::English;
     let translate = |name: &str, value: &str| match name {
         // Translations use this as a selector: `[SSH-key]`.
         "kind" if !is_english => text_key(value),
-        "within" if !is_english => duration(value),
+        "within" if !is_english => localise_duration(value),
         // Single words are translated only where they denote a role, state or limit.
         "own" | "roles" | "state" | "what" if value.split(", ").all(|one| !one.contains(' ')) => {
             value.split(", ").map(crate::text).collect::<Vec<_>>().join(", ")
         }
-        _ if NESTED_PLACEHOLDERS.contains(&name) => list(value, levels),
+        _ if NESTED_PLACEHOLDERS.contains(&name) => translate_list(value, max_depth),
         _ => value.to_owned(),
     };
     let values: Vec<_> =
@@ -144,7 +164,8 @@ fn format_nested(message: Message, values: &[(&'static str, &str)], levels: usiz
     message.format(&arguments)
 }
 
-/// Matches `text` against `template` and returns the values, or `None` if it does not match.
+/// Matches `text` against a template with `{name}` placeholders. Returns each placeholder's name
+/// and value, or `None` if the text does not match.
 pub(super) fn match_template<'a>(
     template: &'static str,
     text: &'a str,
@@ -156,7 +177,7 @@ pub(super) fn match_template<'a>(
     };
     // `{text:?}` is enclosed in quotation marks.
     let (name, mark) = name.strip_suffix(":?").map_or((name, ""), |name| (name, "\""));
-    let is_long = NESTED_PLACEHOLDERS.contains(&name) || NAMES.contains(&name);
+    let is_long = NESTED_PLACEHOLDERS.contains(&name) || MULTI_WORD_PLACEHOLDERS.contains(&name);
     let fits = |end: &usize| match name {
         // Otherwise the file name would include the node prefix, as in `kyiv:7400: records/1.seg`.
         "file" => !rest[..*end].contains(": "),
@@ -178,7 +199,7 @@ pub(super) fn match_template<'a>(
 }
 
 /// Localises a duration in Rust's `Debug` format, such as `1.5s`.
-fn duration(text: &str) -> String {
+fn localise_duration(text: &str) -> String {
     let unit = text.trim_start_matches(|c: char| !c.is_alphabetic());
     let number = text[..text.len() - unit.len()].replace('.', ",");
     format!("{number} {}", crate::text(unit))
@@ -224,11 +245,11 @@ mod tests {
         let released = "lviv is lost: nobody is offered anything there";
         let current = acd::alarm::site_lost("lviv");
         assert_ne!(released, current);
-        assert_eq!(Language::English.within(|| received(released)), current);
+        assert_eq!(Language::English.scope(|| localise_received(released)), current);
         for language in [Language::Ukrainian, Language::Russian] {
-            let translated = language.within(|| received(released));
+            let translated = language.scope(|| localise_received(released));
             assert!(!translated.is_ascii() && translated.contains("lviv"), "{translated}");
-            assert_eq!(translated, language.within(|| received(&current)));
+            assert_eq!(translated, language.scope(|| localise_received(&current)));
         }
     }
 
@@ -236,13 +257,13 @@ mod tests {
     fn unknown_text_is_unchanged() {
         let text = "something new: a, b; c";
         for language in Language::ALL {
-            assert_eq!(language.within(|| received(text)), text);
+            assert_eq!(language.scope(|| localise_received(text)), text);
         }
     }
 
     #[test]
     fn single_word_is_translated_only_in_known_positions() {
-        let ukrainian = |text| Language::Ukrainian.within(|| received(text).into_owned());
+        let ukrainian = |text| Language::Ukrainian.scope(|| localise_received(text).into_owned());
         assert!(ukrainian("aborted by olena: stop").ends_with("olena: stop"));
         assert_eq!(ukrainian("no more than 40 queues"), "перевищено ліміт (черги): не більше 40");
         assert_eq!(ukrainian("queues"), "queues");
@@ -254,7 +275,7 @@ mod tests {
                     error: something new; lviv:7400: this node does not lead, or has just begun to; \
                     try again in a moment; odesa:7400: no answer in time";
         assert_eq!(
-            Language::Ukrainian.within(|| received(text)),
+            Language::Ukrainian.scope(|| localise_received(text)),
             "за 1,5 с не відповів жоден вузол: kyiv:7400: зв’язок із лідером обірвався: помилка \
              зв’язку: something new; lviv:7400: цей вузол не лідер або щойно ним став; спробуйте ще \
              раз за мить; odesa:7400: немає відповіді: час очікування минув"
@@ -266,7 +287,7 @@ mod tests {
         let text = "kyiv:7400: the records of this node cannot be read: records/1.seg is damaged: \
                     it is cut short; ask another node, or this one again in a minute";
         assert_eq!(
-            Language::Ukrainian.within(|| received(text)),
+            Language::Ukrainian.scope(|| localise_received(text)),
             "kyiv:7400: не вдається прочитати записи цього вузла: records/1.seg пошкоджено: файл \
              обрізано; запитайте інший вузол або цей за хвилину"
         );
@@ -282,14 +303,14 @@ mod tests {
             ("/srv/node", "/srv/node"),
         ];
         for (text, translated) in all {
-            assert_eq!(Language::Ukrainian.within(|| quoted(text)), translated);
-            assert_eq!(Language::English.within(|| quoted(text)), text);
+            assert_eq!(Language::Ukrainian.scope(|| localise_or_quote(text)), translated);
+            assert_eq!(Language::English.scope(|| localise_or_quote(text)), text);
         }
     }
 
     #[test]
     fn kind_and_count_select_grammatical_form() {
-        let russian = |text| Language::Russian.within(|| received(text).into_owned());
+        let russian = |text| Language::Russian.scope(|| localise_received(text).into_owned());
         assert_eq!(russian("there is no queue lost"), "очередь lost не найдена");
         assert_eq!(russian("there is no SSH key 5f2b"), "ключ SSH 5f2b не найден");
         assert_eq!(russian("node 3 is 21 entries behind"), "узел 3 отстаёт на 21 запись");

@@ -7,19 +7,23 @@ use std::collections::BTreeMap;
 use acd::rejection::Rejection;
 use acd::time::Millis;
 
-use crate::received::{BYTES_MAX, filled, match_template, received};
+use crate::received::{TEXT_BYTES_MAX, format_with_values, localise_received, match_template};
 use crate::{Message, durations, tr};
 
-/// Formats a rejection in the current language.
+/// Translates a rejection, given as its code and English message, into the current language.
 ///
-/// `words` is the English message and `values` holds the template values. If `values` is empty,
-/// they are parsed from the message, as by [`rejection_values`].
-pub fn refusal<'a>(code: &str, words: &'a str, values: &BTreeMap<String, String>) -> Cow<'a, str> {
-    if let Some(with_units) = duration_out_of_range(code, words) {
+/// `values` holds the values of the message's placeholders. If it is empty, they are parsed from
+/// `english`, as by [`rejection_values`].
+pub fn refusal<'a>(
+    code: &str,
+    english: &'a str,
+    values: &BTreeMap<String, String>,
+) -> Cow<'a, str> {
+    if let Some(with_units) = format_duration_range_error(code, english) {
         return Cow::Owned(with_units);
     }
-    if words.len() > BYTES_MAX {
-        return Cow::Borrowed(words);
+    if english.len() > TEXT_BYTES_MAX {
+        return Cow::Borrowed(english);
     }
     let translated = Rejection::sentence(code).and_then(|sentence| {
         let named = || {
@@ -27,24 +31,25 @@ pub fn refusal<'a>(code: &str, words: &'a str, values: &BTreeMap<String, String>
                 sentence.split('{').skip(1).filter_map(|part| part.split([':', '}']).next());
             names.map(|name| Some((name, values.get(name)?.as_str()))).collect::<Option<Vec<_>>>()
         };
-        let found = if values.is_empty() { match_template(sentence, words) } else { named() };
-        Some(filled(rejection_message(code)?, &found?))
+        let found = if values.is_empty() { match_template(sentence, english) } else { named() };
+        Some(format_with_values(rejection_message(code)?, &found?))
     });
-    translated.map_or_else(|| received(words), Cow::Owned)
+    translated.map_or_else(|| localise_received(english), Cow::Owned)
 }
 
-/// Returns the message of the rejection with this code, or `None` if its text is free-form.
+/// Returns the user-facing message for a rejection code, or `None` if that rejection's text is
+/// free-form.
 ///
-/// The wording in [`Rejection`] is part of the replicated state and never changes. This message is
-/// the one that users read.
+/// Users see this message instead of the wording in [`Rejection`], which is part of the replicated
+/// state and can never change.
 pub fn rejection_message(code: &str) -> Option<Message> {
     Message::with_id(&format!("rejection-{code}"))
 }
 
-/// Formats a duration's range error with units. The state machine's own message is replicated and
-/// uses milliseconds.
-fn duration_out_of_range(code: &str, words: &str) -> Option<String> {
-    let values = (code == "out-of-range").then(|| rejection_values(code, words))?;
+/// Rewrites an `out-of-range` rejection of a duration with readable units, because the state
+/// machine's replicated message uses milliseconds. Returns `None` for any other rejection.
+fn format_duration_range_error(code: &str, english: &str) -> Option<String> {
+    let values = (code == "out-of-range").then(|| rejection_values(code, english))?;
     let [(_, subject), (_, value), (_, min), (_, max)] = values[..] else { return None };
     let with_unit = |ms: &str| ms.parse().ok().map(|ms| durations::format(Millis(ms)));
     let (value, min, max) = (with_unit(value)?, with_unit(min)?, with_unit(max)?);
@@ -57,19 +62,19 @@ fn duration_out_of_range(code: &str, words: &str) -> Option<String> {
     }
 }
 
-/// Formats a local `Rejection` in the current language.
-pub fn rejection(why: &Rejection) -> String {
-    let values = why.values().into_iter().map(|(name, value)| (name.to_owned(), value));
-    refusal(why.code(), &why.to_string(), &values.collect()).into_owned()
+/// Formats a locally created `Rejection` in the current language.
+pub fn format_rejection(error: &Rejection) -> String {
+    let values = error.values().into_iter().map(|(name, value)| (name.to_owned(), value));
+    refusal(error.code(), &error.to_string(), &values.collect()).into_owned()
 }
 
-/// Parses the template values out of a rejection's English message.
+/// Extracts the placeholder names and values from a rejection's English message.
 ///
-/// Cached replies and audit entries store only the code and message, and nodes of the previous
-/// release send nothing more. Returns an empty list if the template has no values or does not
+/// This is needed because cached replies, audit entries and nodes of the previous release provide
+/// only the code and message. Returns an empty list if the template has no placeholders or does not
 /// match.
-pub fn rejection_values<'a>(code: &str, words: &'a str) -> Vec<(&'static str, &'a str)> {
-    let found = Rejection::sentence(code).and_then(|sentence| match_template(sentence, words));
+pub fn rejection_values<'a>(code: &str, english: &'a str) -> Vec<(&'static str, &'a str)> {
+    let found = Rejection::sentence(code).and_then(|sentence| match_template(sentence, english));
     found.unwrap_or_default()
 }
 
@@ -88,15 +93,15 @@ mod tests {
         // The message alone would parse with a different name: `c1 is named twice`.
         let (code, words) = ("named-twice", "attribute c1 is named twice is named twice");
         let values = [("kind", "attribute"), ("text", "c1 is named twice")];
-        let ukrainian = Language::Ukrainian.within(|| told(code, words, &values));
+        let ukrainian = Language::Ukrainian.scope(|| told(code, words, &values));
         assert!(ukrainian.contains("c1 is named twice"), "{ukrainian}");
         assert!(!ukrainian.contains("attribute"), "{ukrainian}");
         assert_eq!(
-            Language::English.within(|| told(code, words, &values)),
+            Language::English.scope(|| told(code, words, &values)),
             "attribute c1 is named twice is listed more than once"
         );
         let why = Rejection::Unknown { kind: "queue", id: "here".into() };
-        assert_eq!(Language::Russian.within(|| rejection(&why)), "очередь here не найдена");
+        assert_eq!(Language::Russian.scope(|| format_rejection(&why)), "очередь here не найдена");
     }
 
     #[test]
@@ -104,7 +109,7 @@ mod tests {
         // Without the code, this would match `there is no {path} here`.
         let (code, words) = ("unknown", "there is no queue here");
         assert_eq!(rejection_values(code, words), [("kind", "queue"), ("id", "here")]);
-        assert_eq!(Language::Russian.within(|| told(code, words, &[])), "очередь here не найдена");
+        assert_eq!(Language::Russian.scope(|| told(code, words, &[])), "очередь here не найдена");
         let (code, words) = ("named-twice", "attribute account number is named twice");
         assert_eq!(
             rejection_values(code, words),
@@ -116,13 +121,13 @@ mod tests {
         );
         let nested = "the leader stays: node 3 is 21 entries behind";
         assert_eq!(
-            Language::Ukrainian.within(|| told("leader-stays", nested, &[])),
+            Language::Ukrainian.scope(|| told("leader-stays", nested, &[])),
             "лідерство не передано: вузол 3 відстає на 21 запис"
         );
         let other = "no answer in time";
         assert!(rejection_values(code, other).is_empty());
         assert_eq!(
-            Language::Ukrainian.within(|| told(code, other, &[])),
+            Language::Ukrainian.scope(|| told(code, other, &[])),
             "немає відповіді: час очікування минув"
         );
     }
@@ -131,7 +136,7 @@ mod tests {
     fn durations_out_of_range_have_units() {
         let (value, max) = (Millis::days(401).0, Millis::days(400).0);
         let why = Rejection::OutOfRange { what: "duration in ms", value, min: 0, max };
-        assert_eq!(rejection(&why), "a duration of 401d is outside the range 0s to 400d");
+        assert_eq!(format_rejection(&why), "a duration of 401d is outside the range 0s to 400d");
     }
 
     #[test]

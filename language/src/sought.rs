@@ -1,30 +1,31 @@
 //! Search terms that match regardless of case and across Cyrillic and Latin script.
 
-/// A search term: a word or part of a word.
+/// A word or word fragment to search for, matched regardless of case and across Cyrillic and Latin
+/// script.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SearchTerm {
-    /// The [folded](crate::fold) term.
-    written: String,
-    /// The term's phonetic form in Latin letters.
-    sound: String,
+    /// The search term, normalised and case-folded by [`fold`](crate::fold).
+    folded: String,
+    /// The search term's phonetic key in Latin letters, for matching across scripts.
+    phonetic_key: String,
 }
 
 impl SearchTerm {
     /// Creates a search term from user input.
     pub fn new(word: &str) -> Self {
-        let written = crate::fold(word);
-        Self { sound: sound(&written), written }
+        let folded = crate::fold(word);
+        Self { phonetic_key: phonetic_key(&folded), folded }
     }
 
-    /// Returns whether the term occurs in `text`, which must be [folded](crate::fold).
+    /// Returns whether the term occurs in `text`, which must already be [case-folded](crate::fold).
     ///
-    /// If either is in Cyrillic, they are also compared phonetically, because Сергій may be spelled
-    /// Serhii, Sergiy or Serhij.
-    pub fn is_in(&self, text: &str) -> bool {
-        text.contains(&self.written)
-            || !self.sound.is_empty()
-                && (is_cyrillic(text) || is_cyrillic(&self.written))
-                && sound(text).contains(&self.sound)
+    /// If the term or the text is in Cyrillic, the two are also compared phonetically, because
+    /// Сергій may be spelled Serhii, Sergiy or Serhij.
+    pub fn occurs_in(&self, text: &str) -> bool {
+        text.contains(&self.folded)
+            || !self.phonetic_key.is_empty()
+                && (is_cyrillic(text) || is_cyrillic(&self.folded))
+                && phonetic_key(text).contains(&self.phonetic_key)
     }
 }
 
@@ -32,9 +33,11 @@ fn is_cyrillic(text: &str) -> bool {
     text.contains(|c: char| ('\u{400}'..='\u{4ff}').contains(&c))
 }
 
-/// Transliterates `text` letter by letter, so that substrings map to substrings. Letters that
-/// alternate in spellings of Ukrainian and Russian names, such as `g` and `h`, are merged.
-fn sound(text: &str) -> String {
+/// Returns the phonetic key of `text` in Latin letters.
+///
+/// Transliterates letter by letter, so that substrings map to substrings. Letters that alternate in
+/// spellings of Ukrainian and Russian names, such as `g` and `h`, are merged.
+fn phonetic_key(text: &str) -> String {
     let mut all = String::with_capacity(text.len());
     for letter in text.chars() {
         match letter {
@@ -90,17 +93,17 @@ mod tests {
             ("Oksana (VIP)", &["vip)", "оксана"]),
         ] {
             for word in words {
-                assert!(SearchTerm::new(word).is_in(&crate::fold(name)), "{word} in {name}");
+                assert!(SearchTerm::new(word).occurs_in(&crate::fold(name)), "{word} in {name}");
             }
         }
     }
 
     #[test]
     fn latin_terms_match_latin_text_literally() {
-        assert!(!SearchTerm::new("gold").is_in("on hold"));
-        assert!(!SearchTerm::new("yes").is_in("ies"));
-        assert!(!SearchTerm::new("ь").is_in("anna"));
-        assert!(SearchTerm::new("").is_in("anna"));
-        assert!(SearchTerm::new("0138").is_in("+380441230138"));
+        assert!(!SearchTerm::new("gold").occurs_in("on hold"));
+        assert!(!SearchTerm::new("yes").occurs_in("ies"));
+        assert!(!SearchTerm::new("ь").occurs_in("anna"));
+        assert!(SearchTerm::new("").occurs_in("anna"));
+        assert!(SearchTerm::new("0138").occurs_in("+380441230138"));
     }
 }

@@ -2,21 +2,23 @@
 
 use crate::Language;
 
-/// Lists the message files of a language. Excludes `pages.ftl`, which only the web app uses.
+/// Embeds the Fluent files of a language in the binary, except `pages.ftl`, which only the web app
+/// uses.
 macro_rules! messages {
-    ($language:literal) => {
+    ($language:parse_string_literal) => {
         messages! { $language:
             "advice" "agents" "alarms" "audit" "backups" "bench" "centre-file" "cluster" "commands"
             "common" "console" "contacts" "daemon" "demo" "drills" "help" "identities" "labels"
             "queues" "received" "rejections" "replay" "reports" "sites" "system"
         }
     };
-    ($language:literal: $($file:literal)+) => {
+    ($language:parse_string_literal: $($file:parse_string_literal)+) => {
         &[$(include_str!(concat!("../texts/", $language, "/", $file, ".ftl"))),+]
     };
 }
 
-/// Returns the Fluent sources of a language. English is compiled by the build script instead.
+/// Returns the contents of a language's Fluent files. The list is empty for English, which the
+/// build script compiles instead.
 pub fn messages(language: Language) -> &'static [&'static str] {
     match language {
         Language::English => &[],
@@ -27,7 +29,7 @@ pub fn messages(language: Language) -> &'static [&'static str] {
 
 /// Returns the translated explanations of error codes, with one section per code. Returns `None`
 /// for English, whose texts are in `docs/errors/`.
-pub fn errors(language: Language) -> Option<&'static str> {
+pub fn error_explanations(language: Language) -> Option<&'static str> {
     match language {
         Language::English => None,
         Language::Ukrainian => Some(include_str!("../texts/uk/errors.md")),
@@ -42,8 +44,9 @@ mod tests {
 
     use super::*;
 
-    /// Returns the commands, settings and values quoted in a text, including duplicates.
-    fn quoted(text: &str) -> Vec<String> {
+    /// Returns the commands, settings and values enclosed in backticks in `text`, including
+    /// duplicates.
+    fn code_spans(text: &str) -> Vec<String> {
         let quotes = text.split('`').skip(1).step_by(2);
         let in_a_line = |quote: &str| quote.split_whitespace().collect::<Vec<_>>().join(" ");
         let mut quotes: Vec<_> = quotes.map(in_a_line).collect();
@@ -54,8 +57,8 @@ mod tests {
     #[test]
     fn every_message_file_is_embedded() {
         for language in [Language::Ukrainian, Language::Russian] {
-            let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("texts").join(language.code());
-            let files = fs::read_dir(folder).expect("a folder").count();
+            let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("texts").join(language.code());
+            let files = fs::read_dir(dir).expect("a folder").count();
             let others = ["pages.ftl", "errors.md"].len();
             assert_eq!(messages(language).len() + others, files, "{language:?}");
         }
@@ -63,20 +66,19 @@ mod tests {
 
     #[test]
     fn translated_error_explanations_keep_all_quoted_terms() {
-        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/errors");
-        let files =
-            fs::read_dir(folder).expect("a folder").map(|file| file.expect("a file").path());
+        let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/errors");
+        let files = fs::read_dir(dir).expect("a folder").map(|file| file.expect("a file").path());
         let files: Vec<_> = files.filter(|path| path.is_file()).collect();
         assert!(!files.is_empty());
         for language in [Language::Ukrainian, Language::Russian] {
-            let all = errors(language).expect("a translation");
+            let all = error_explanations(language).expect("a translation");
             for path in &files {
                 let code = path.file_stem().and_then(|name| name.to_str()).expect("a code");
                 let heading = format!("\n# {code}\n");
                 let (_, told) = all.split_once(&heading).unwrap_or_else(|| panic!("{code}"));
                 let told = told.split("\n# ").next().unwrap_or_default();
                 let english = fs::read_to_string(path).expect("a text");
-                assert_eq!(quoted(told), quoted(&english), "{code} in {language:?}");
+                assert_eq!(code_spans(told), code_spans(&english), "{code} in {language:?}");
             }
         }
     }

@@ -2,8 +2,9 @@
 
 use crate::tr;
 
-/// Returns a TOML parser's message, with a type error such as `invalid type: string "5", expected u32` reworded.
-pub fn parser_message(message: &str) -> String {
+/// Rewords a TOML parser's type error, such as `invalid type: string "5", expected u32`, so that it
+/// does not mention Rust types. Other messages are only trimmed.
+pub fn reword_parser_error(message: &str) -> String {
     reword(message.trim_end()).unwrap_or_else(|| message.trim_end().to_owned())
 }
 
@@ -53,7 +54,7 @@ mod tests {
             ("invalid type: sequence, expected struct Written", "expected a TOML table, found […]"),
             ("unknown field `a`, expected `b`", "unknown field `a`, expected `b`"),
         ] {
-            assert_eq!(parser_message(message), reworded);
+            assert_eq!(reword_parser_error(message), reworded);
         }
     }
 }

@@ -13,28 +13,28 @@ use rustix::termios::tcgetpgrp;
 
 use crate::tr;
 
-/// Prompt timeout, in seconds.
+/// How long an interactive prompt waits for input, in seconds.
 const PROMPT_TIMEOUT_S: i64 = 60;
-/// Maximum length of an answer, in bytes.
-const ANSWER_BYTES_MAX: u64 = 4_096;
+/// Maximum length in bytes of the user's input at an interactive prompt.
+const INPUT_BYTES_MAX: u64 = 4_096;
 
-/// Prompts an interactive user and waits up to a minute. Returns an empty string if the command is
-/// not interactive or there is no answer.
+/// Prompts the user and waits up to a minute for a line of input. Returns an empty string if the
+/// command is not interactive or nothing is entered.
 ///
 /// # Errors
 ///
 /// Fails if standard input cannot be read.
-pub fn ask_typist(question: &str) -> io::Result<String> {
+pub fn prompt_if_interactive(prompt: &str) -> io::Result<String> {
     let input = io::stdin();
     let mut answer = String::new();
     // Input that is already pending is not an answer but the next command of a pasted text.
-    if !io::stderr().is_terminal() || !is_interactive(&input) || has_input(&input, 0) {
+    if !io::stderr().is_terminal() || !is_interactive(&input) || wait_for_input(&input, 0) {
         return Ok(answer);
     }
     eprintln!("{}", tr!("prompt-continues-after-timeout"));
-    eprint!("{question} ");
-    if has_input(&input, PROMPT_TIMEOUT_S) {
-        input.lock().take(ANSWER_BYTES_MAX).read_line(&mut answer)?;
+    eprint!("{prompt} ");
+    if wait_for_input(&input, PROMPT_TIMEOUT_S) {
+        input.lock().take(INPUT_BYTES_MAX).read_line(&mut answer)?;
     }
     if !answer.ends_with('\n') {
         // Terminate the prompt's line, since the user did not.
@@ -55,9 +55,10 @@ fn is_interactive(terminal: impl AsFd) -> bool {
         && tcgetpgrp(terminal).is_ok_and(|foreground| foreground == group)
 }
 
-/// Returns whether input or end-of-file arrives within `seconds`.
-fn has_input(input: impl AsFd, seconds: i64) -> bool {
-    let limit = Timespec { tv_sec: seconds, tv_nsec: 0 };
+/// Waits up to `timeout_secs` seconds for data or end-of-file on `input`, and returns whether
+/// either arrived.
+fn wait_for_input(input: impl AsFd, timeout_secs: i64) -> bool {
+    let limit = Timespec { tv_sec: timeout_secs, tv_nsec: 0 };
     poll(&mut [PollFd::new(&input, PollFlags::IN)], Some(&limit)).is_ok_and(|ready| ready > 0)
 }
 
@@ -70,11 +71,11 @@ mod tests {
     #[test]
     fn input_polling_detects_data_and_eof() {
         let (reader, mut writer) = io::pipe().expect("a pipe");
-        assert!(!has_input(&reader, 0));
+        assert!(!wait_for_input(&reader, 0));
         writer.write_all(b"none\n").expect("a reader");
-        assert!(has_input(&reader, PROMPT_TIMEOUT_S));
+        assert!(wait_for_input(&reader, PROMPT_TIMEOUT_S));
         let (reader, writer) = io::pipe().expect("a pipe");
         drop(writer);
-        assert!(has_input(&reader, PROMPT_TIMEOUT_S), "end of input counts as input");
+        assert!(wait_for_input(&reader, PROMPT_TIMEOUT_S), "end of input counts as input");
     }
 }

@@ -11,8 +11,11 @@ use icu_collator::preferences::CollationNumericOrdering;
 use icu_collator::{Collator, CollatorBorrowed, CollatorPreferences};
 use icu_normalizer::ComposingNormalizerBorrowed;
 
-/// One order for all users, because nodes sort the pages of long lists. The Ukrainian tailoring also suits Russian, and leaves
-/// the order within other scripts as it is; the root order would mix Ґ with Г, and Ї with І.
+/// The collator that defines alphabetical order. It is the same for all users, because nodes sort
+/// paginated lists.
+///
+/// It uses the Ukrainian tailoring, which also suits Russian and does not affect other scripts. The
+/// root collation would mix Ґ with Г, and Ї with І.
 static COLLATOR: LazyLock<CollatorBorrowed<'static>> = LazyLock::new(|| {
     let locale = "uk".parse().expect("a valid language tag");
     let (Ok(mut preferences) | Err(mut preferences)) =
@@ -22,8 +25,8 @@ static COLLATOR: LazyLock<CollatorBorrowed<'static>> = LazyLock::new(|| {
         .expect("collation data is compiled in")
 });
 
-/// Returns the form in which texts that look the same are equal: NFKC and case-folded, without invisible characters, and with
-/// one kind of apostrophe and dash.
+/// Normalises `text` so that strings that look alike compare equal. Applies NFKC and case folding,
+/// removes invisible characters, and unifies apostrophes and dashes.
 pub fn fold(text: &str) -> String {
     if text.is_ascii() && !text.contains('`') {
         return text.to_ascii_lowercase();
@@ -50,12 +53,13 @@ fn unify(c: char) -> Option<char> {
     }
 }
 
-/// Orders texts alphabetically, and numbers in them by value. Letter case only breaks ties.
+/// A sort key that orders strings alphabetically, and embedded numbers by value. Letter case only
+/// breaks ties.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct CollationKey(Vec<u8>);
 
 impl CollationKey {
-    /// Computes the key of a text.
+    /// Computes the sort key of `text`.
     pub fn new(text: &str) -> Self {
         let unified: String = text.chars().filter_map(unify).collect();
         let mut key = Vec::new();
@@ -101,9 +105,10 @@ mod tests {
         }
     }
 
-    /// Unicode never changes the normalisation or folding of an assigned character, so ICU remains a valid reference.
+    /// Checks the Unicode tables built into `acd` against ICU. Unicode never changes the
+    /// normalisation or case folding of an assigned character, so ICU remains a valid reference.
     #[test]
-    fn the_frozen_tables_of_acd_agree_with_icu() {
+    fn acd_unicode_tables_match_icu() {
         let (nfc, nfd) =
             (ComposingNormalizerBorrowed::new_nfc(), DecomposingNormalizerBorrowed::new_nfd());
         let scripts = ['\u{c0}'..='\u{2af}', '\u{370}'..='\u{58f}', '\u{900}'..='\u{bff}'];

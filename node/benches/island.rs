@@ -38,7 +38,8 @@ use acd::roles::{Role, Roles};
 use acd::time::Millis;
 use bed::client::{Client, channel, origin};
 use bed::load::{
-    CentreSize, CommandFactory, Timings, attributes, populate, ready, run, with_steady_load,
+    CentreSize, CommandFactory, Timings, attributes, populate, ready_command, run_commands,
+    with_steady_load,
 };
 use bed::{ADMIN, RunningNode, SITES, TestBed, Tokio, machine};
 use node::rpc::Channel;
@@ -52,14 +53,16 @@ use tonic::{Response, Status};
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 const NODES: usize = 3;
-/// The remaining agents and contacts. Half of these agents are in conversation.
+/// The numbers of agents and waiting contacts outside the partitioned site. Half of these agents
+/// are in conversation.
 const OTHER_SITES: CentreSize = CentreSize { agents: 9_500, waiting: 10_250 };
 /// Number of calls at the partitioned site. `ANSWERED` of them end before the link returns.
 const CALLS: usize = 5_000;
 const ANSWERED: usize = 2_500;
-/// Number of agents who answer those calls. They are offline until the partition.
+/// Number of agents who answer calls at the partitioned site. They are offline until the partition.
 const AGENTS: usize = 500;
-/// Default command rate per second at the other sites: three times what 10,000 agents generate.
+/// Default number of commands per second at the sites that are not partitioned: three times what
+/// 10,000 agents generate.
 const RATE: u64 = 500;
 /// Baseline period before the partition.
 const BASELINE_PERIOD: Duration = Duration::from_secs(10);
@@ -137,10 +140,10 @@ fn by_connector(command: impl Into<Command>) -> Submission {
     Submission::new(principal(CONNECTOR), command.into())
 }
 
-/// Waits until a node's state satisfies `is_so`.
-async fn wait_until(what: &str, at: &RunningNode, condition: impl Fn(&Centre) -> bool) {
+/// Waits until the state of `node` satisfies `condition`.
+async fn wait_until(what: &str, node: &RunningNode, condition: impl Fn(&Centre) -> bool) {
     let begin = Instant::now();
-    while !condition(at.node.state().view().centre()) {
+    while !condition(node.node.state().view().centre()) {
         assert!(begin.elapsed() < STEP_TIMEOUT, "timed out: {what}");
         tokio::time::sleep(POLL_INTERVAL).await;
     }
@@ -203,7 +206,7 @@ impl PartitionedSite<'_> {
             by_admin(connector),
             by_admin(ConfigCommand::PutQueue { config: calls_wait, expected: None }),
         ];
-        run(self.leader, configuration.into_iter().chain(agents().map(agent))).await;
+        run_commands(self.leader, configuration.into_iter().chain(agents().map(agent))).await;
 
         let attributes = attributes();
         let call = |id| {
@@ -211,7 +214,7 @@ impl PartitionedSite<'_> {
             let enqueue = Enqueue { attributes, ..Enqueue::new(id, queue(), Kind::Voice) };
             by_connector(ContactCommand::Enqueue(enqueue))
         };
-        run(self.leader, once(self.attach()).chain(calls().map(call))).await;
+        run_commands(self.leader, once(self.attach()).chain(calls().map(call))).await;
         wait_until("all cities are well", self.leader, |centre| {
             let mut sites = centre.tables().sites();
             sites.all(|site| site.state == SiteState::Active && !site.silent)
@@ -232,7 +235,7 @@ impl PartitionedSite<'_> {
             stop: StopRule::default(),
             overload: true,
         };
-        run(self.leader, [by_admin(DrillCommand::Isolate { plan, expected: None })]).await;
+        run_commands(self.leader, [by_admin(DrillCommand::Isolate { plan, expected: None })]).await;
         let islands = IslandsClient::with_origin(self.connect(), origin());
         let begin = async || islands.clone().begin(api::BeginIslandRequest::default()).await;
         let (status, island_start_time) = retry_until_ok(begin).await;
@@ -245,7 +248,7 @@ impl PartitionedSite<'_> {
 
         let healed = Instant::now();
         let (drill, why) = (DrillId(1), label("enough seen"));
-        run(self.leader, [by_admin(DrillCommand::Abort { drill, why })]).await;
+        run_commands(self.leader, [by_admin(DrillCommand::Abort { drill, why })]).await;
         let end = api::EndIslandRequest { epoch, ..Default::default() };
         retry_until_ok(async || islands.clone().end(end.clone()).await).await;
         let merged = Instant::now();
@@ -271,7 +274,7 @@ impl PartitionedSite<'_> {
         let node = NodeId(self.node.node.number());
         let log_in = |agent| by_connector(AgentCommand::LogIn { agent, node });
         let sessions = connector.run_all(agents().map(log_in)).await;
-        let ready = agents().zip(sessions).map(|(agent, session)| ready(agent, session));
+        let ready = agents().zip(sessions).map(|(agent, session)| ready_command(agent, session));
         connector.run_all(ready.map(by_connector)).await;
 
         for _ in 0..ANSWERED / AGENTS {
@@ -305,7 +308,7 @@ impl RunTimeline {
             let within = times.iter().filter(|(end, _)| (from..to).contains(end));
             let mut took: Vec<_> = within.map(|(_, took)| *took).collect();
             took.sort();
-            machine::at(&took, 990).as_secs_f64() * 1e3
+            machine::quantile(&took, 990).as_secs_f64() * 1e3
         };
         let (before, meanwhile) = (p99(started, partitioned), p99(healed, merged));
         let rows = [

@@ -30,7 +30,7 @@ use acd::text::Attributes;
 use acd::time::{LogTime, Millis};
 use node::environment::RealDisk;
 use node::storage::records::{
-    By, LoggedRecord, RECORD_DIR, RecordQuery, RecordStore, SORTED_INDEX_DIR, SortedIndex,
+    LoggedRecord, RECORD_DIR, RecordQuery, RecordStore, SORTED_INDEX_DIR, SearchKey, SortedIndex,
 };
 use rustix::fs::{Advice, fadvise};
 
@@ -38,7 +38,7 @@ use rustix::fs::{Advice, fadvise};
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 const RECORDS: u64 = 1_000_000;
-/// The same segment size as in a node.
+/// Number of records per segment, the same as in a production node.
 const RECORDS_PER_SEGMENT: u64 = 10_000;
 const AGENTS: u64 = 10_000;
 const QUEUES: u64 = 100;
@@ -46,37 +46,37 @@ const QUEUES: u64 = 100;
 const ARRIVAL_INTERVAL_MS: u64 = 172;
 /// Rows per page.
 const PAGE_ROWS: usize = 50;
-/// Number of starts per scenario.
+/// Number of times that startup is measured per scenario.
 const STARTS: u64 = 5;
 
 /// Hashes `n`, so that consecutive inputs are far apart.
-fn scattered(n: u64) -> u64 {
+fn scatter(n: u64) -> u64 {
     n.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 16
 }
 
 fn contact_id(n: u64) -> ContactId {
-    let (a, b) = (scattered(n), scattered(n + (1 << 40)));
+    let (a, b) = (scatter(n), scatter(n + (1 << 40)));
     let id = format!("{:08x}-{:04x}-4{:03x}-9c1d-{b:012x}", a >> 16, a & 0xffff, n & 0xfff);
     ContactId::new(&id).expect("a valid ID")
 }
 
 fn agent_id(n: u64) -> AgentId {
-    AgentId::new(&format!("agent{}", scattered(n) % AGENTS)).expect("a valid ID")
+    AgentId::new(&format!("agent{}", scatter(n) % AGENTS)).expect("a valid ID")
 }
 
 fn queue_id(n: u64) -> QueueId {
-    QueueId::new(&format!("queue{}", scattered(n) % QUEUES)).expect("a valid ID")
+    QueueId::new(&format!("queue{}", scatter(n) % QUEUES)).expect("a valid ID")
 }
 
 fn customer(n: u64) -> String {
-    format!("+38044{:07}", scattered(n) % 5_000_000)
+    format!("+38044{:07}", scatter(n) % 5_000_000)
 }
 
 /// Returns 256 bytes of attributes that differ per contact: a telephone number and a note.
 fn attributes(n: u64) -> Attributes {
     let mut note = String::new();
     for part in 0..17 {
-        note += &format!("{:012x} ", scattered(32 * n + part));
+        note += &format!("{:012x} ", scatter(32 * n + part));
     }
     let attributes = Attributes::default().with_prepended("note", &note).expect("a short text");
     let attributes = attributes.with_prepended("from", &customer(n)).expect("a short text");
@@ -208,13 +208,13 @@ fn main() {
         "start", "contact", "customer", "queue", "agent", "time"
     );
     for start in 0..STARTS {
-        let n = scattered(start) % records;
+        let n = scatter(start) % records;
         let by = [
-            By::Contact(contact_id(n)),
-            By::Customer(customer(n)),
-            By::Queue(queue_id(n)),
-            By::Agent(agent_id(n)),
-            By::Time,
+            SearchKey::Contact(contact_id(n)),
+            SearchKey::Customer(customer(n)),
+            SearchKey::Queue(queue_id(n)),
+            SearchKey::Agent(agent_id(n)),
+            SearchKey::Time,
         ];
         let mut times = Vec::new();
         for by in by {
@@ -224,7 +224,7 @@ fn main() {
             let opened = begin.elapsed();
             // Give the search a start time, since there are more matches than a user would read.
             let from = match by {
-                By::Contact(_) | By::Customer(_) => LogTime(0),
+                SearchKey::Contact(_) | SearchKey::Customer(_) => LogTime(0),
                 _ => record(n / 2).timestamp,
             };
             let query =

@@ -48,7 +48,7 @@ const DAYS: u64 = 30;
 const RUNS: usize = 5;
 /// Default number of contacts shown by `quorumcall report contacts`.
 const DEFAULT_CONTACT_LIMIT: usize = 1_000;
-/// Larger than the largest report.
+/// Maximum response size in bytes; larger than the largest report.
 const RESPONSE_BYTES_MAX: usize = 64 << 20;
 
 fn main() {
@@ -66,7 +66,7 @@ fn main() {
     let admin = PrincipalId::new(ADMIN).expect("a valid principal");
     let played =
         runtime.block_on(simulate(&data, &SimulationPlan { admin, contacts, days: DAYS, seed: 1 }));
-    let each = |dir: &str| machine::bytes_under(&data.join(dir)) as f64 / contacts as f64;
+    let each = |dir: &str| machine::dir_size(&data.join(dir)) as f64 / contacts as f64;
     println!(
         "{contacts} contacts in {DAYS} days, played in {:.0} s: records {:.0} B each, \
          their index {:.0} B each",
@@ -97,8 +97,8 @@ fn main() {
                 "{:>8} {:>10} {rows:>8} {:>10.0} {:>10.0}",
                 format!("{:?}", request.subject()).to_lowercase(),
                 request.interval_ms.map_or("month", |_| "half hour"),
-                ms(machine::at(&times, 500)),
-                ms(machine::at(&times, 1_000)),
+                ms(machine::quantile(&times, 500)),
+                ms(machine::quantile(&times, 1_000)),
             );
         }
 
@@ -201,6 +201,6 @@ fn print_stats_size(data: &Path) {
         rows[1].len(),
         each(0),
         rows[0].len(),
-        machine::bytes_under(&data.join(RECORD_DIR)) as f64 / 1e3 / DAYS as f64,
+        machine::dir_size(&data.join(RECORD_DIR)) as f64 / 1e3 / DAYS as f64,
     );
 }

@@ -16,7 +16,7 @@ mod bed;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-use bed::load::{CommandFactory, DESIGN_CAPACITY, Half, churn_contacts, populate, run};
+use bed::load::{CommandFactory, DESIGN_CAPACITY, Half, churn_contacts, populate, run_commands};
 use bed::{RunningNode, TestBed, machine};
 use node::config::LogSettings;
 use node::raft::LogId;
@@ -29,7 +29,7 @@ use node::storage::snapshots::SNAPSHOT_DIR;
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-/// Number of starts per scenario.
+/// Number of times that the node is restarted per scenario.
 const STARTS: usize = 3;
 
 /// Records when a node finished loading its snapshot, and the entries that it applied.
@@ -144,7 +144,7 @@ fn log_tail_sizes() -> Vec<u64> {
 }
 
 fn log_bytes(test_bed: &TestBed) -> u64 {
-    machine::bytes_under(&test_bed.data_dir(1).root().join(LOG_DIR))
+    machine::dir_size(&test_bed.data_dir(1).root().join(LOG_DIR))
 }
 
 /// Starts a node with automatic snapshots disabled.
@@ -159,8 +159,8 @@ fn report_restarts(
     what: &str,
 ) {
     let root = test_bed.data_dir(1).root().to_owned();
-    let snapshot = machine::bytes_under(&root.join(SNAPSHOT_DIR));
-    let index = machine::bytes_under(&root.join(SORTED_INDEX_DIR));
+    let snapshot = machine::dir_size(&root.join(SNAPSHOT_DIR));
+    let index = machine::dir_size(&root.join(SORTED_INDEX_DIR));
     let mb = |bytes: u64| bytes / 1_000_000;
     println!(
         "log {} MB, snapshot {} MB, index {} MB",
@@ -195,7 +195,7 @@ fn measure_restart(
         }
     });
     let (total, election) = (begin.elapsed(), started.elapsed());
-    runtime.block_on(run(&running, [maker.hang_up(contact)]));
+    runtime.block_on(run_commands(&running, [maker.hang_up(contact)]));
     let took = running.startup_times;
     let replay = match (seen.restored, seen.applied) {
         (Some(restored), Some(applied)) => applied - restored,

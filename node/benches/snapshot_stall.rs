@@ -29,7 +29,7 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 const RATE: u64 = 10_000;
 /// Baseline period without a snapshot.
 const BASELINE_PERIOD: Duration = Duration::from_secs(10);
-/// Number of snapshots. `SNAPSHOT_PAUSE` is the pause between them.
+/// Number of snapshots taken during the benchmark.
 const SNAPSHOTS: usize = 10;
 const SNAPSHOT_PAUSE: Duration = Duration::from_secs(1);
 
@@ -138,15 +138,16 @@ impl SnapshotPhase {
     }
 }
 
-/// Prints the durations of the events that ended in phase `when`.
-fn say(what: &str, times: &Timings, writing: &[(Instant, Instant)], when: SnapshotPhase) {
-    let chosen = times.iter().filter(|(end, _)| SnapshotPhase::of(*end, writing) == when);
+/// Prints the durations of the events that ended in `phase`. `snapshots` holds the start and end
+/// time of each snapshot.
+fn say(label: &str, times: &Timings, snapshots: &[(Instant, Instant)], phase: SnapshotPhase) {
+    let chosen = times.iter().filter(|(end, _)| SnapshotPhase::of(*end, snapshots) == phase);
     let mut chosen: Vec<_> = chosen.map(|(_, took)| *took).collect();
     chosen.sort();
-    let at = |per_mille| machine::at(&chosen, per_mille);
+    let at = |per_mille| machine::quantile(&chosen, per_mille);
     println!(
         "{:<44} {:>10.1?} {:>10.1?} {:>10.1?} {:>10.1?}  ({})",
-        format!("{what}, {}", when.label()),
+        format!("{label}, {}", phase.label()),
         at(500),
         at(990),
         at(999),

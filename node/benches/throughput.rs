@@ -96,7 +96,7 @@ async fn measure_row(
     let written = machine::bytes_written() - written;
     let after = machine::cpu_seconds_by_thread();
     let commands = outcome.latencies.len();
-    let ms = |per_mille| machine::at(&outcome.latencies, per_mille).as_secs_f64() * 1e3;
+    let ms = |per_mille| machine::quantile(&outcome.latencies, per_mille).as_secs_f64() * 1e3;
     let spent = |name: &String| after[name] - before.get(name).unwrap_or(&0.0);
     let micros = |seconds: f64| seconds * 1e6 / commands as f64;
     println!(
@@ -118,6 +118,6 @@ async fn measure_row(
 /// Prints the sizes of the leader's files.
 fn print_file_sizes(test_bed: &TestBed, leader: &RunningNode) {
     let dir = test_bed.data_dir(leader.node.number()).root().to_owned();
-    let of = |name: &str| machine::bytes_under(&dir.join(name)) / 1_000_000;
+    let of = |name: &str| machine::dir_size(&dir.join(name)) / 1_000_000;
     println!("log {} MB, records {} MB", of(LOG_DIR), of(RECORD_DIR));
 }

@@ -7,9 +7,11 @@ use std::path::Path;
 
 use rustix::fs::Mode;
 
-/// A directory that exists on newly created file systems.
+/// The name of the directory that exists on newly created file systems, and is ignored when
+/// checking that a directory is empty.
 const LOST_AND_FOUND: &str = "lost+found";
-/// The directory that holds island data. A replacement node on the same disk merges it.
+/// The name of the subdirectory that holds island data. A replacement node on the same disk merges
+/// that data.
 pub const ISLANDS: &str = "island";
 
 /// Creates a directory accessible only to its owner, unless it already exists.
@@ -36,7 +38,7 @@ pub fn restrict_permissions(path: &Path) -> io::Result<()> {
     }
 }
 
-/// Returns whether a directory is empty, ignoring `lost+found` and the names in `but`.
+/// Returns whether a directory is empty, apart from `lost+found` and the names in `ignored`.
 pub fn is_empty(path: &Path, ignored: &[&str]) -> io::Result<bool> {
     for entry in fs::read_dir(path)? {
         let name = entry?.file_name();

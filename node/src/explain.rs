@@ -45,8 +45,7 @@ pub trait Explain: std::error::Error {
     ///
     /// A sentence that was formatted before the error was created stays in the process's language.
     fn line(&self) -> String {
-        let Explanation { code, problem, why, remedy } =
-            Language::English.within(|| self.explain());
+        let Explanation { code, problem, why, remedy } = Language::English.scope(|| self.explain());
         format!("{problem}: {why} ({code}; {remedy})")
     }
 }

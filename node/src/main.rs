@@ -2,8 +2,8 @@
 
 use std::process::ExitCode;
 
-/// mimalloc releases freed memory incrementally. The system allocator pauses for up to 16 ms after
-/// a large deallocation, such as that of a snapshot.
+/// The global allocator: mimalloc, which releases freed memory incrementally. The system allocator
+/// pauses for up to 16 ms after a large deallocation, such as that of a snapshot.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 

@@ -22,7 +22,7 @@ impl Counter {
     }
 }
 
-/// A gauge.
+/// An atomic metric whose value can rise and fall.
 #[derive(Debug, Default)]
 pub struct Gauge(AtomicU64);
 
@@ -31,7 +31,7 @@ impl Gauge {
         self.0.fetch_add(1, Ordering::Relaxed);
     }
 
-    /// Decrements the gauge. Must be paired with an earlier `rise`.
+    /// Decrements the gauge. Must be paired with an earlier increment.
     pub fn decrement(&self) {
         self.0.fetch_sub(1, Ordering::Relaxed);
     }

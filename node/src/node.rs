@@ -32,7 +32,7 @@ use crate::submit::{Answer, CommandRouter, Inbox, SubmitStats, Submitted};
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
 /// How long a stopping node waits for a leadership transfer, and for pending commands.
 const SHUTDOWN_STEP_TIMEOUT: Duration = Duration::from_secs(1);
-/// How long a stopping node waits for its island, which shuts down the same way.
+/// How long a stopping node waits for its island's node to shut down gracefully.
 const ISLAND_STOP_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Maximum lag of an up-to-date replica: the number of entries that can be in flight.
@@ -63,7 +63,7 @@ pub struct Freshness {
     /// The time since this node last confirmed that the leader has a quorum, or `None` if it has
     /// not done so since startup.
     pub age: Option<Duration>,
-    /// The estimated log time of that confirmation.
+    /// The estimated log time at which this node last confirmed that the leader has a quorum.
     pub confirmed_at: Option<LogTime>,
 }
 
@@ -81,7 +81,7 @@ pub struct Node<RT: AsyncRuntime> {
     inner: Arc<NodeInner<RT>>,
 }
 
-/// The components behind the handle.
+/// The components of a running node, shared by all `Node` handles.
 pub(crate) struct NodeInner<RT: AsyncRuntime> {
     pub(crate) raft: Raft<RT>,
     pub(crate) node: NodeId,
@@ -119,12 +119,12 @@ impl<RT: AsyncRuntime> Node<RT> {
     }
 
     /// Submits an authenticated principal's command and waits up to
-    /// [`COMMAND_DEADLINE`](crate::submit::COMMAND_DEADLINE) for the answer.
+    /// [`COMMAND_DEADLINE`](crate::submit::COMMAND_DEADLINE) for the response.
     pub async fn call(&self, submission: &Submission) -> Answer {
         self.inner.router.call(submission).await
     }
 
-    /// Submits a command without waiting. The answer is sent to its reply channel.
+    /// Submits a command without waiting. The response is sent to its reply channel.
     pub fn submit(&self, submitted: Submitted) {
         self.inner.router.submit(submitted);
     }
@@ -166,11 +166,13 @@ impl<RT: AsyncRuntime> Node<RT> {
         self.is_quorum_recent(self.freshness().age)
     }
 
-    /// Returns the log time up to which a view is known to be current, for computing waiting times.
+    /// Returns the log time up to which `centre` is known to be current, for computing waiting
+    /// times.
     ///
     /// Entries can be half a minute apart when the centre is idle, so this advances with each
     /// quorum confirmation. It stops on a partitioned, lagging or halted node, which cannot know
-    /// which contacts are still waiting. `known` must be read before the view is taken.
+    /// which contacts are still waiting. `freshness` must be read before the view of `centre` is
+    /// taken.
     pub fn current_as_of(&self, freshness: Freshness, centre: &Centre) -> LogTime {
         let entry = centre.now();
         let keeps_up = freshness.lag <= NORMAL_LAG_MAX && self.inner.state.halt_reason().is_none();
@@ -239,7 +241,7 @@ impl<RT: AsyncRuntime> Node<RT> {
         &self.inner.streams
     }
 
-    /// Returns the sources of this node's vitals, including its credentials.
+    /// Returns the sources of this node's health report, including its credentials.
     pub(crate) fn own_vitals(&self) -> &OwnVitals {
         &self.inner.vitals
     }

@@ -16,8 +16,8 @@ use std::time::Duration;
 /// The exit code reserved for panics. A supervisor restarts the node after a panic, but not after a
 /// refusal to run, which needs an operator.
 pub const EXIT_CODE: i32 = 4;
-/// Time allowed for flushing the log (up to half of it) and printing the final messages. The output
-/// may have no reader, and a backtrace takes seconds.
+/// Time allowed before a forced exit for flushing the diagnostic log (up to half of this time) and
+/// printing the final messages. The output may have no reader, and a backtrace takes seconds.
 const EXIT_TIMEOUT: Duration = Duration::from_secs(10);
 /// Name prefixes of `sled`'s threads.
 const SLED_THREADS: [&str; 2] = ["sled", "log flusher"];
@@ -41,10 +41,10 @@ pub fn contain_panic<T>(work: impl FnOnce() -> T) -> thread::Result<T> {
 
 /// Installs a panic hook that exits the process on any uncontained panic.
 ///
-/// The hook calls `end_log`, then prints the panic message and `last_words` to standard error. If
-/// the output blocks, the process exits after a timeout.
+/// The hook calls `flush_log`, then prints the panic message and `final_message` to standard error.
+/// If the output blocks, the process exits after a timeout.
 pub fn install_panic_hook(
-    end_log: fn(),
+    flush_log: fn(),
     final_message: impl Fn() -> String + Send + Sync + 'static,
 ) {
     let previous_hook = panic::take_hook();
@@ -53,7 +53,7 @@ pub fn install_panic_hook(
             return previous_hook(panic);
         }
         exit_after_timeout(EXIT_CODE);
-        end_log();
+        flush_log();
         previous_hook(panic);
         eprintln!("{}", final_message());
         std::process::exit(EXIT_CODE);

@@ -10,7 +10,7 @@ use std::time::Duration;
 use openraft_rt::AsyncRuntime;
 use tokio::sync::Notify;
 
-/// The pause between two read-index requests.
+/// Interval between a follower's read-index requests that check its leader's quorum.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// The timeout of a read-index request: one round trip to the leader, and one from the leader to its quorum.
 const CHECK_TIMEOUT: Duration = Duration::from_secs(2);
@@ -18,7 +18,7 @@ const CHECK_TIMEOUT: Duration = Duration::from_secs(2);
 /// A follower's check of its leader's quorum.
 #[derive(Default)]
 pub struct QuorumCheck {
-    /// Notified by appends without the quorum flag.
+    /// Notified when an append request does not say whether the leader has a quorum.
     needed: Notify,
     /// Whether the last read-index request failed.
     has_failed: AtomicBool,
@@ -33,7 +33,8 @@ impl QuorumCheck {
         })
     }
 
-    /// Polls the leader while its appends lack the flag. `read_index` resolves to whether the leader granted a read index.
+    /// Polls the leader while its append requests do not say whether it has a quorum. `read_index`
+    /// resolves to whether the leader granted a read index.
     pub async fn run<RT, F>(&self, read_index: impl Fn() -> F)
     where
         RT: AsyncRuntime,

@@ -66,7 +66,7 @@ impl<RT: AsyncRuntime> ReadIndex<RT> {
         }
         let leader = self.raft.current_leader().await.ok_or(ReadError::NoLeader)?;
         let member = self.directory.get(leader).ok_or(ReadError::NoLeader)?;
-        let mut peer = self.peers.urgent(leader, &member);
+        let mut peer = self.peers.urgent_client(leader, &member);
         let call = peer.read_index(proto::peer::v1::ReadIndexRequest {});
         let answer = RT::timeout(COMMAND_DEADLINE, call).await;
         let answer = answer.map_err(|_| ReadError::NoLeader)?.map_err(|_| ReadError::NoLeader)?;

@@ -21,8 +21,8 @@ use crate::identity::sha256;
 use crate::node::Node;
 use crate::rpc::{Caller, CallerCredential, not_started};
 
-/// The prefix of per-call session secrets, which makes them recognisable to people and secret
-/// scanners.
+/// The prefix of session secrets that are sent with each RPC, which makes them recognisable to
+/// people and secret scanners.
 const PREFIX: &str = "qs_";
 /// The prefix of SSH login secrets. Only these can open a connection without a certificate, because
 /// they never leave the nodes' machines, whereas web sessions live in browsers.
@@ -53,7 +53,7 @@ pub fn is_ssh_login_secret(secret: &str) -> bool {
 }
 
 /// Returns whether `secret` is a session secret rather than an API key.
-pub fn is_secret(secret: &[u8]) -> bool {
+pub fn is_session_secret(secret: &[u8]) -> bool {
     secret.starts_with(PREFIX.as_bytes())
 }
 
@@ -121,7 +121,7 @@ impl<RT: AsyncRuntime> Sessions<RT> {
     }
 }
 
-/// Returns the status for a call whose session has not been confirmed by a quorum.
+/// Returns the status for an RPC whose session has not been confirmed by a quorum.
 pub fn unconfirmed_session_status() -> Status {
     not_started("cannot validate the session without a quorum; try again")
 }

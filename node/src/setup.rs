@@ -20,7 +20,7 @@ pub struct NodeSetup {
     pub identity: Identity,
     /// The bootstrap configuration, if this node has yet to bootstrap the cluster.
     pub bootstrap: Option<BootstrapConfig>,
-    /// The members learnt when joining, if this is not a bootstrap node.
+    /// The membership recorded when this node joined, or `None` if it is a bootstrap node.
     pub joined: Option<JoinedRecord>,
 }
 

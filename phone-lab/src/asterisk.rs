@@ -19,18 +19,19 @@ use tempfile::TempDir;
 use crate::audio;
 use crate::phone::Phone;
 
-/// Startup timeout. Asterisk normally starts in a second, but a busy machine may need longer.
+/// Timeout for Asterisk's startup. It normally takes a second, but a busy machine may need longer.
 const BOOT_TIMEOUT: Duration = Duration::from_secs(120);
 /// Polling interval for the Asterisk CLI.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
-/// Host number of the first PSTN phone in an Asterisk's subnet.
+/// The last octet of the IP address of the first simulated PSTN phone in an Asterisk's subnet.
 const FIRST_CALLER_HOST: u8 = 128;
-/// Host number of the first agent phone.
+/// The last octet of the IP address of the first agent phone in an Asterisk's subnet.
 const FIRST_PHONE_HOST: u8 = 31;
-/// Number of log lines printed when a test fails.
+/// Number of Asterisk log lines printed when a test fails.
 const LOG_LINES: usize = 150;
 
-/// The sample files that users install. Tests run with the same files.
+/// The names and contents of the sample Asterisk configuration files that users install. Tests use
+/// the same files.
 const SAMPLE_FILES: [(&str, &str); 3] = [
     ("ari.conf", include_str!("../../deploy/asterisk/ari-quorumcall.conf")),
     ("extensions.conf", include_str!("../../deploy/asterisk/extensions-quorumcall.conf")),
@@ -39,7 +40,7 @@ const SAMPLE_FILES: [(&str, &str); 3] = [
 /// PJSIP templates, which must precede the sections that use them.
 const SAMPLE_PHONES: &str = include_str!("../../deploy/asterisk/pjsip-quorumcall.conf");
 
-/// Files that are created empty, because Asterisk complains if they are missing.
+/// Asterisk configuration files that are created empty, because Asterisk warns if they are missing.
 const EMPTY_FILES: [&str; 9] = [
     "acl.conf",
     "ccss.conf",
@@ -67,9 +68,9 @@ fn root() -> PathBuf {
     test_support::cache_dir().join("asterisk")
 }
 
-/// Extracts the configuration documentation, without which modules do not load. Parsing the rest
-/// would take 80% of the CPU time at startup.
-fn documentation() -> io::Result<String> {
+/// Extracts the configuration sections of Asterisk's XML documentation, without which modules do
+/// not load. Parsing the remaining sections would take 80% of the CPU time at startup.
+fn extract_config_docs() -> io::Result<String> {
     let whole = root().join("usr/share/asterisk/documentation/core-en_US.xml");
     let whole = fs::read_to_string(whole)?;
     let settings = whole.split_inclusive("</configInfo>");
@@ -79,9 +80,9 @@ fn documentation() -> io::Result<String> {
 }
 
 /// Removes old directories left behind by killed tests.
-fn remove_stale_dirs(dirs: &Path) {
+fn remove_stale_dirs(parent: &Path) {
     const STALE_DIR_AGE: Duration = Duration::from_secs(24 * 3600);
-    for dir in fs::read_dir(dirs).into_iter().flatten().flatten() {
+    for dir in fs::read_dir(parent).into_iter().flatten().flatten() {
         let changed = dir.metadata().and_then(|found| found.modified());
         if changed.is_ok_and(|at| at.elapsed().is_ok_and(|age| age > STALE_DIR_AGE)) {
             let _ = fs::remove_dir_all(dir.path()); // Another test may be removing it too.
@@ -106,10 +107,10 @@ pub struct Config {
 
 impl Config {
     /// Creates the configuration of an Asterisk called `name`, which also prefixes its channel IDs.
-    pub fn new(name: &str, network: u8) -> Self {
+    pub fn new(name: &str, subnet: u8) -> Self {
         let mut config = Self {
             name: name.to_owned(),
-            network,
+            network: subnet,
             music: "music".into(),
             prompts: Vec::new(),
             phones: Vec::new(),
@@ -134,7 +135,7 @@ impl Config {
         }
         for (file, text) in lab.into_iter().chain(SAMPLE_FILES) {
             let text = text.replace("NAME", name).replace("ADDRESS", &address);
-            let text = text.replace("NETWORK", &format!("127.0.{network}"));
+            let text = text.replace("NETWORK", &format!("127.0.{subnet}"));
             // Fill in the placeholders, as a user would.
             let text =
                 text.replace("from-internal", "from-agents").replace("CHANGE-ME", "lab-only");
@@ -147,14 +148,14 @@ impl Config {
         Ipv4Addr::new(127, 0, self.network, host).into()
     }
 
-    /// Adds an agent phone with the extension `number`. `*45` followed by that number is a BLF hint
-    /// for the device state `Stasis:ready-NAME`.
+    /// Adds an agent phone with the extension `number`. The extension `*45` followed by `number` is
+    /// a busy lamp field (BLF) hint for the device state `Stasis:ready-NAME`.
     pub fn phone(self, name: &str, number: &str) -> Self {
         let address = self.next_phone();
         self.phone_with_contact(name, number, &format!("contact = sip:{name}@{address}:5060"))
     }
 
-    /// Like [`phone`](Self::phone), but the phone is reachable only while registered
+    /// Adds an agent phone with the extension `number` that is reachable only while registered
     /// ([`Phone::register`]).
     pub fn registering_phone(self, name: &str, number: &str) -> Self {
         self.phone_with_contact(name, number, "max_contacts = 1\nremove_existing = yes")
@@ -199,25 +200,27 @@ impl Config {
 
     /// Adds a trunk to another site's Asterisk, whose phones are then reachable as
     /// `PJSIP/PHONE@CITY`.
-    pub fn trunk_to_site(self, name: &str, network: u8) -> Self {
+    pub fn trunk_to_site(self, name: &str, subnet: u8) -> Self {
         self.append(
             "pjsip.conf",
             &format!(
                 "[{name}](city)\naors = {name}\n\
-                 [{name}]\ntype = aor\ncontact = sip:127.0.{network}.10:5060\n\
+                 [{name}]\ntype = aor\ncontact = sip:127.0.{subnet}.10:5060\n\
                  qualify_frequency = 2\nqualify_timeout = 1.6\n\
-                 [{name}]\ntype = identify\nendpoint = {name}\nmatch = 127.0.{network}.10\n"
+                 [{name}]\ntype = identify\nendpoint = {name}\nmatch = 127.0.{subnet}.10\n"
             ),
         )
     }
 
-    /// Sets the voice of the music on hold. Defaults to `music`.
+    /// Sets the name of the synthetic voice (an identifiable tone) played as music on hold.
+    /// Defaults to `music`.
     pub fn music(mut self, voice: &str) -> Self {
         self.music = voice.into();
         self
     }
 
-    /// Adds a prompt, such as `queue-thankyou` or `digits/1`. Its name is also its voice.
+    /// Adds an audio prompt, such as `queue-thankyou` or `digits/1`. It plays a synthetic voice (an
+    /// identifiable tone) of the same name.
     pub fn prompt(mut self, name: &str, length: Duration) -> Self {
         self.prompts.push((name.into(), length));
         self
@@ -265,7 +268,7 @@ impl Asterisk {
     ///
     /// Panics if Asterisk fails to boot.
     pub fn start(config: Config) -> Self {
-        let mut asterisk = Self::set_up(config);
+        let mut asterisk = Self::prepare(config);
         asterisk.boot();
         asterisk
     }
@@ -275,7 +278,7 @@ impl Asterisk {
     /// # Panics
     ///
     /// Panics if the cache is not writable.
-    pub fn set_up(config: Config) -> Self {
+    pub fn prepare(config: Config) -> Self {
         let dirs = root().join("tmp");
         remove_stale_dirs(&dirs);
         let dir = TempDir::with_prefix_in("lab-", dirs).expect("the cache is writable");
@@ -294,7 +297,7 @@ impl Asterisk {
         for name in ["documentation/appdocsxml.xslt", "rest-api"] {
             symlink(Path::new("/usr/share/asterisk").join(name), dir.join("data").join(name))?;
         }
-        fs::write(dir.join("data/documentation/core-en_US.xml"), documentation()?)?;
+        fs::write(dir.join("data/documentation/core-en_US.xml"), extract_config_docs()?)?;
         for (file, text) in &self.config.files {
             fs::write(dir.join("etc").join(file), text.replace("FOLDER", &self.chroot_path("")))?;
         }
@@ -310,7 +313,8 @@ impl Asterisk {
         Ok(())
     }
 
-    /// Returns a path as seen inside the chroot.
+    /// Converts `path`, relative to this instance's directory, to the path that Asterisk sees
+    /// inside its chroot.
     fn chroot_path(&self, path: &str) -> String {
         let dir = self.dir.path().file_name().unwrap_or_default().to_string_lossy();
         format!("/tmp/{dir}{path}")
@@ -327,8 +331,8 @@ impl Asterisk {
         program
     }
 
-    /// Starts Asterisk after [`Self::set_up`], [`Self::kill`] or [`Self::stop`], and waits until it
-    /// has booted.
+    /// Starts the process of an Asterisk that is not running, whether new, killed or stopped, and
+    /// waits until it has booted.
     ///
     /// # Panics
     ///
@@ -344,7 +348,7 @@ impl Asterisk {
         self.process = Some(start.spawn().expect("chroot"));
         let started = Instant::now();
         // The first command that reaches Asterisk blocks until startup is complete.
-        while !socket.exists() || !self.cli("core waitfullybooted").contains("fully booted") {
+        while !socket.exists() || !self.run_cli("core waitfullybooted").contains("fully booted") {
             let ended = self.process.as_mut().and_then(|process| process.try_wait().ok().flatten());
             assert!(
                 ended.is_none() && started.elapsed() < BOOT_TIMEOUT,
@@ -356,7 +360,7 @@ impl Asterisk {
     }
 
     /// Runs an Asterisk CLI command, such as `core show channels`, and returns its output.
-    pub fn cli(&self, command: &str) -> String {
+    pub fn run_cli(&self, command: &str) -> String {
         let output = self.command().args(["-rx", command]).output().expect("chroot");
         String::from_utf8_lossy(&output.stdout).into_owned()
     }
@@ -381,7 +385,8 @@ impl Asterisk {
         dir
     }
 
-    /// Edits a configuration file of the running Asterisk and reloads `module`.
+    /// Replaces `from` with `to` in a configuration file of the running Asterisk, and reloads
+    /// `module`.
     ///
     /// # Panics
     ///
@@ -391,23 +396,24 @@ impl Asterisk {
         let text = fs::read_to_string(&path).expect("a configuration file");
         assert!(text.contains(from), "{file} has no {from}");
         fs::write(&path, text.replace(from, to)).expect("writable");
-        self.cli(&format!("module reload {module}"));
+        self.run_cli(&format!("module reload {module}"));
     }
 
-    /// Waits until another site's Asterisk, or a qualified phone, is reachable.
+    /// Waits until this Asterisk reports the trunk or phone `name` as reachable, based on its
+    /// qualify (SIP OPTIONS) probes.
     ///
     /// # Panics
     ///
     /// Panics on timeout.
-    pub fn until_reachable(&self, name: &str) {
-        /// Required number of consecutive successes. A qualify sent before the peer was up may
-        /// still fail shortly afterwards.
+    pub fn wait_until_reachable(&self, name: &str) {
+        /// Number of consecutive checks that must show a peer as reachable. A qualify probe (SIP
+        /// OPTIONS) sent before the peer was up may still fail shortly afterwards.
         const SUCCESSES_MIN: usize = 10;
 
         let started = Instant::now();
         let mut answers = 0;
         while answers < SUCCESSES_MIN {
-            let contacts = self.cli("pjsip show contacts");
+            let contacts = self.run_cli("pjsip show contacts");
             if has_status(&contacts, name, "Avail") {
                 answers += 1;
                 continue;
@@ -418,19 +424,20 @@ impl Asterisk {
                 "{} cannot reach {name}:\n{contacts}",
                 self.config.name
             );
-            self.cli(&format!("pjsip qualify {name}"));
+            self.run_cli(&format!("pjsip qualify {name}"));
             thread::sleep(POLL_INTERVAL);
         }
     }
 
-    /// Waits until another site's Asterisk, or a qualified phone, is marked unreachable.
+    /// Waits until this Asterisk reports the trunk or phone `name` as unreachable, based on its
+    /// qualify (SIP OPTIONS) probes.
     ///
     /// # Panics
     ///
     /// Panics on timeout.
-    pub fn until_unreachable(&self, name: &str) {
+    pub fn wait_until_unreachable(&self, name: &str) {
         let started = Instant::now();
-        while !has_status(&self.cli("pjsip show contacts"), name, "Unavail") {
+        while !has_status(&self.run_cli("pjsip show contacts"), name, "Unavail") {
             assert!(started.elapsed() < BOOT_TIMEOUT, "{} still reaches {name}", self.config.name);
             thread::sleep(POLL_INTERVAL);
         }
@@ -487,7 +494,8 @@ impl Asterisk {
         Phone::new(name, self.config.address(FIRST_PHONE_HOST + number as u8), self.sip_address())
     }
 
-    /// Switches on a PSTN phone. The first one also receives the calls to all external numbers.
+    /// Switches on a simulated PSTN phone. The first such phone also receives the calls to all
+    /// external numbers.
     pub fn caller(&self, name: &str) -> Phone {
         Phone::new(
             name,
@@ -496,7 +504,7 @@ impl Asterisk {
         )
     }
 
-    /// Returns the SIP address.
+    /// Returns the address on which this Asterisk listens for SIP.
     pub fn sip_address(&self) -> SocketAddr {
         SocketAddr::new(self.config.address(10), 5060)
     }
@@ -506,18 +514,18 @@ impl Asterisk {
         SocketAddr::new(self.config.address(10), 8088)
     }
 
-    /// Returns the configuration directory.
+    /// Returns the directory that holds this Asterisk's configuration files.
     pub fn config_dir(&self) -> PathBuf {
         self.dir.path().join("etc")
     }
 
-    /// Returns the recordings directory.
+    /// Returns the directory in which this Asterisk stores call recordings.
     pub fn recordings_dir(&self) -> PathBuf {
         self.dir.path().join("spool/recording")
     }
 
     /// Returns the last lines of the Asterisk logs.
-    pub fn log(&self) -> String {
+    pub fn log_tail(&self) -> String {
         let mut text = String::new();
         for file in ["console", "full"] {
             let log = fs::read(self.dir.path().join("log").join(file)).unwrap_or_default();
@@ -532,7 +540,8 @@ impl Asterisk {
     }
 }
 
-/// Returns whether a phone or trunk has `status` in the CLI's contact list.
+/// Returns whether the phone or trunk `name` has `status` in `contacts`, the output of
+/// `pjsip show contacts`.
 fn has_status(contacts: &str, name: &str, status: &str) -> bool {
     let (name, status) = (format!(" {name}/"), format!(" {status} "));
     contacts.lines().any(|line| line.contains(&name) && line.contains(&status))
@@ -541,7 +550,7 @@ fn has_status(contacts: &str, name: &str, status: &str) -> bool {
 impl Drop for Asterisk {
     fn drop(&mut self) {
         if thread::panicking() {
-            println!("{}", self.log());
+            println!("{}", self.log_tail());
         }
         self.kill();
     }

@@ -15,37 +15,40 @@ use tokio::sync::Notify;
 
 /// Samples per packet: 20 ms at 8 kHz.
 pub(crate) const SAMPLES_PER_PACKET: usize = 160;
-/// Spacing between tones: one period per packet.
+/// The frequency spacing between test tones, in Hz. Equals one cycle per 20 ms packet.
 const STEP_HZ: usize = 50;
-/// Tones used by single-tone voices: 300 to 1,750 Hz.
+/// The tones that identify a synthetic voice on their own, as multiples of `STEP_HZ`: 300 to 1,750
+/// Hz.
 const SINGLE_TONES: std::ops::Range<usize> = 6..36;
-/// Tones that the remaining voices use in pairs: 1,800 to 3,350 Hz, giving 496 pairs.
+/// The tones that identify synthetic voices in pairs once the single tones are used up, as
+/// multiples of `STEP_HZ`: 1,800 to 3,350 Hz, giving 496 pairs.
 const PAIRED_TONES: std::ops::Range<usize> = 36..68;
 /// Amplitude of a tone, out of 32,767. Six simultaneous voices do not clip.
 const AMPLITUDE: f32 = 5000.0;
-/// Detection threshold for a tone, well above G.711 quantisation noise.
+/// The minimum amplitude at which a tone is detected, well above G.711 quantisation noise.
 const DETECTION_THRESHOLD: f32 = 1000.0;
 /// Number of consecutive packets that must agree before a voice counts as heard, since a packet at
 /// a transition contains parts of both sounds.
 const AGREEING_PACKETS_MIN: usize = 3;
-/// A packet of silence.
+/// The payload of one silent G.711 µ-law packet.
 const SILENT_PACKET: [u8; SAMPLES_PER_PACKET] = [0xff; SAMPLES_PER_PACKET];
 /// Time without packets after which a stream counts as silent.
 const SILENCE_TIMEOUT: Duration = Duration::from_millis(300);
 
-/// RTP payload types.
+/// The RTP payload type of G.711 µ-law audio.
 const PCMU: u8 = 0;
 const TELEPHONE_EVENT: u8 = 101;
 const DTMF_DIGITS: &[u8] = b"0123456789*#";
 
-/// A set of tones, as a bit mask indexed by periods per packet.
+/// A set of tones as a bit mask, in which bit `n` stands for the frequency `n * STEP_HZ`.
 type Tones = u128;
 
-/// All voices in this process and their tones, in order of first use.
+/// The names of all synthetic voices in this process with their identifying tones, in order of
+/// first use.
 static VOICES: Mutex<Vec<(String, Tones)>> = Mutex::new(Vec::new());
 
-/// Returns the tones of the voice with index `voice`.
-fn tones(voice: usize) -> Tones {
+/// Returns the tones that identify the synthetic voice with index `voice`.
+fn voice_tones(voice: usize) -> Tones {
     if voice < SINGLE_TONES.len() {
         return 1 << (SINGLE_TONES.start + voice);
     }
@@ -60,12 +63,12 @@ fn tones(voice: usize) -> Tones {
     panic!("out of distinct voices: share voices between calls");
 }
 
-/// Returns one packet of the voice `name`.
+/// Returns one packet of µ-law audio with the tones that identify the synthetic voice `name`.
 pub(crate) fn voice_packet(name: &str) -> [u8; SAMPLES_PER_PACKET] {
     let mut voices = VOICES.lock().unwrap_or_else(PoisonError::into_inner);
     let candidate = voices.iter().find(|(candidate, _)| candidate == name).map(|(_, tones)| *tones);
     let tones = candidate.unwrap_or_else(|| {
-        let tones = tones(voices.len());
+        let tones = voice_tones(voices.len());
         voices.push((name.to_owned(), tones));
         tones
     });
@@ -88,7 +91,8 @@ fn audible_tones(samples: &[i16; SAMPLES_PER_PACKET]) -> Tones {
     tones.fold(0, |tones, tone| tones | 1 << tone)
 }
 
-/// Returns the names of the voices contained in `audible`, in alphabetical order.
+/// Returns the names of the synthetic voices whose tones are all in `audible`, in alphabetical
+/// order.
 fn voice_names(audible: Tones) -> Vec<String> {
     let voices = VOICES.lock().unwrap_or_else(PoisonError::into_inner);
     let detected = voices.iter().filter(|(_, tones)| audible & tones == *tones);
@@ -108,7 +112,7 @@ fn tone_amplitude(samples: &[f32; SAMPLES_PER_PACKET], tone: usize) -> f32 {
         / SAMPLES_PER_PACKET as f32
 }
 
-/// Bias added before taking the logarithm (ITU-T G.711, µ-law).
+/// The bias that G.711 µ-law encoding adds to a sample before taking its logarithm.
 const BIAS: i32 = 0x84;
 
 fn encode(sample: i16) -> u8 {
@@ -137,10 +141,10 @@ pub(crate) struct RtpStream {
     /// keeps sending.
     pub is_receiving: bool,
     /// Whether the microphone is muted, so that silence is sent.
-    pub mute: bool,
+    pub is_muted: bool,
     /// Number of packets received.
-    pub packets: u64,
-    /// DTMF digits received.
+    pub packets_received: u64,
+    /// The DTMF digits received so far, in order.
     pub dtmf_digits: String,
     voice: [u8; SAMPLES_PER_PACKET],
     /// The most recent packets, with their lazily computed tones.
@@ -167,8 +171,8 @@ impl RtpStream {
             notify,
             is_sending: true,
             is_receiving: true,
-            mute: false,
-            packets: 0,
+            is_muted: false,
+            packets_received: 0,
             dtmf_digits: String::new(),
             voice,
             recent_packets: VecDeque::with_capacity(AGREEING_PACKETS_MIN),
@@ -182,19 +186,19 @@ impl RtpStream {
         }
     }
 
-    /// Queues DTMF digits, each lasting `down` packets.
-    pub fn queue_dtmf(&mut self, keys: &str, down: u16) {
+    /// Queues DTMF digits for sending, each lasting `duration_packets` packets.
+    pub fn queue_dtmf(&mut self, digits: &str, duration_packets: u16) {
         let code = |key| {
             DTMF_DIGITS.iter().position(|&candidate| candidate == key).expect("a valid DTMF digit")
         };
-        self.pending_dtmf.extend(keys.bytes().map(|key| (code(key) as u8, down)));
+        self.pending_dtmf.extend(digits.bytes().map(|key| (code(key) as u8, duration_packets)));
     }
 
     /// Returns the packet to send in this 20 ms interval, if any.
-    pub fn next(&mut self) -> Option<Vec<u8>> {
-        /// Number of end-of-event packets per digit.
+    pub fn next_packet(&mut self) -> Option<Vec<u8>> {
+        /// Number of RTP end-of-event packets sent for each DTMF digit.
         const DTMF_END_PACKETS: u16 = 3;
-        /// Gap between digits, in packets.
+        /// The gap between DTMF digits, in packets.
         const DTMF_GAP_PACKETS: u16 = 4;
 
         if let Some(&(key, down)) = self.pending_dtmf.front() {
@@ -220,7 +224,7 @@ impl RtpStream {
         self.timestamp = self.timestamp.wrapping_add(SAMPLES_PER_PACKET as u32);
         self.is_sending.then(|| {
             let mut packet = self.header(PCMU);
-            packet.extend(if self.mute { SILENT_PACKET } else { self.voice });
+            packet.extend(if self.is_muted { SILENT_PACKET } else { self.voice });
             packet
         })
     }
@@ -250,7 +254,7 @@ impl RtpStream {
                 self.recent_packets.truncate(AGREEING_PACKETS_MIN - 1);
                 self.recent_packets.push_front((sound, tones));
                 self.last_received_at = Instant::now();
-                self.packets += 1;
+                self.packets_received += 1;
             }
             TELEPHONE_EVENT if payload.len() >= 4 && payload[1] & 0x80 != 0 => {
                 // The end of a digit is sent several times, always with the digit's start
@@ -284,7 +288,8 @@ impl RtpStream {
     }
 }
 
-/// Returns the contents of an Asterisk `.ulaw` file with the voice `name` and the given length.
+/// Returns the contents of an Asterisk `.ulaw` audio file that plays the synthetic voice `name` for
+/// `length`.
 pub(crate) fn ulaw_file(name: &str, length: Duration) -> Vec<u8> {
     voice_packet(name).repeat((length.as_millis() as usize * STEP_HZ).div_ceil(1000))
 }

@@ -24,7 +24,7 @@ use crate::sip::{self, Direction, Message};
 
 /// Duration of one audio packet.
 pub(crate) const PACKET_DURATION: Duration = Duration::from_millis(20);
-/// Timeout for a test's wait, far longer than any machine needs.
+/// How long a test waits for a phone event before failing; far longer than any machine needs.
 const WAIT_TIMEOUT: Duration = Duration::from_secs(60);
 /// Polling interval for conditions that have no event, such as silence.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
@@ -34,7 +34,7 @@ const RETRANSMIT_INTERVAL_MIN: Duration = Duration::from_millis(500);
 const RETRANSMIT_INTERVAL_MAX: Duration = Duration::from_secs(4);
 /// Transaction timeout, after which the peer is presumed dead (64 × T1).
 const TRANSACTION_TIMEOUT: Duration = Duration::from_secs(32);
-/// Number of recent messages printed when a wait fails.
+/// Number of recent SIP messages printed when a test times out waiting for a phone.
 const RECENT_MESSAGES_MAX: usize = 40;
 
 /// Returns a process-unique number for call IDs, tags and branches.
@@ -43,7 +43,7 @@ pub(crate) fn unique_id() -> u32 {
     NEXT.fetch_add(1, Relaxed)
 }
 
-/// A message that is retransmitted until it is answered.
+/// A SIP message that is retransmitted until its response or acknowledgement arrives.
 struct Retransmission {
     call_id: Arc<str>,
     text: String,
@@ -57,9 +57,9 @@ pub(crate) struct DeviceState {
     pub off: bool,
     pub auto_response: AutoResponse,
     pub dialogs: HashMap<Arc<str>, Dialog>,
-    /// Incoming calls that the test has not taken yet.
+    /// The IDs of incoming calls that have not yet been returned to the test.
     pub incoming_calls: VecDeque<Arc<str>>,
-    /// Number of incoming calls.
+    /// Total number of incoming calls received so far.
     pub incoming_count: usize,
     /// The most recent call, incoming or outgoing.
     pub last_call: Option<Arc<str>>,
@@ -78,10 +78,10 @@ impl DeviceState {
             .expect("the call is known (a restarted phone forgets earlier calls)")
     }
 
-    /// Returns a call's stream, if it has one.
-    pub fn stream(&mut self, id: &str) -> Option<&mut RtpStream> {
-        let address = self.dialogs.get(id)?.remote_rtp?;
-        self.streams.get_mut(&address).filter(|stream| *stream.call_id == *id)
+    /// Returns the RTP stream of the call with this ID, if it has one.
+    pub fn stream(&mut self, call_id: &str) -> Option<&mut RtpStream> {
+        let address = self.dialogs.get(call_id)?.remote_rtp?;
+        self.streams.get_mut(&address).filter(|stream| *stream.call_id == *call_id)
     }
 
     pub fn end_call(&mut self, id: &str, ending: CallEnd) {
@@ -176,25 +176,25 @@ impl Device {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Calls `ask` on every notification until it returns a value. Fails the test after
-    /// [`WAIT_TIMEOUT`].
+    /// Calls `check` on every notification from `notify` until it returns a value. Fails the test
+    /// after [`WAIT_TIMEOUT`].
     pub async fn wait<T>(
         &self,
-        news: &Notify,
-        what: &str,
-        at: &'static Location<'static>,
+        notify: &Notify,
+        expected: &str,
+        location: &'static Location<'static>,
         mut check: impl FnMut(&mut DeviceState) -> Option<T>,
     ) -> T {
         let started = Instant::now();
         loop {
-            let woken = news.notified(); // Register first, so that no notification is missed.
+            let woken = notify.notified(); // Register first, so that no notification is missed.
             {
                 let mut state = self.state();
                 if let Some(answer) = check(&mut state) {
                     return answer;
                 }
                 if started.elapsed() > WAIT_TIMEOUT {
-                    self.fail(&mut state, what, at);
+                    self.fail(&mut state, expected, location);
                 }
             }
             let _ = timeout(POLL_INTERVAL, woken).await; // Check again whether notified or timed out.
@@ -202,12 +202,17 @@ impl Device {
     }
 
     /// Fails the test, printing the phone's state and recent messages.
-    pub fn fail(&self, state: &mut DeviceState, what: &str, at: &'static Location<'static>) -> ! {
+    pub fn fail(
+        &self,
+        state: &mut DeviceState,
+        expected: &str,
+        location: &'static Location<'static>,
+    ) -> ! {
         let voices: Vec<_> = state.streams.values_mut().map(RtpStream::audible_voices).collect();
         let log: Vec<_> = state.log.iter().rev().cloned().collect();
         let (name, log) = (&self.name, log.join("\n"));
         panic!(
-            "{at}: timed out waiting until {name}'s phone {what}. Audio received: {voices:?}. \
+            "{location}: timed out waiting until {name}'s phone {expected}. Audio received: {voices:?}. \
              Last messages:\n\
              {log}"
         );
@@ -258,7 +263,7 @@ impl Device {
             tick.tick().await;
             let mut state = self.state();
             for (to, stream) in &mut state.streams {
-                if let Some(packet) = stream.next() {
+                if let Some(packet) = stream.next_packet() {
                     let _ = self.rtp_socket.try_send_to(&packet, *to); // Lost audio is not retransmitted.
                 }
             }
@@ -323,12 +328,12 @@ impl Device {
         format!("<sip:{}@{}:5060>", self.name, self.address)
     }
 
-    /// Sends a request.
+    /// Sends a SIP request from this phone.
     pub fn request(
         &self,
         state: &mut DeviceState,
-        call: &str,
-        start: &str,
+        call_id: &str,
+        start_line: &str,
         branch: &str,
         headers: &[(&str, &str)],
         body: &str,
@@ -336,27 +341,33 @@ impl Device {
         let via = format!("SIP/2.0/UDP {}:5060;branch={branch}", self.address);
         let contact = self.contact();
         let mut all = vec![("Via", via.as_str()), ("Max-Forwards", "70")];
-        all.extend([("Call-ID", call), ("Contact", &contact)]);
+        all.extend([("Call-ID", call_id), ("Contact", &contact)]);
         all.extend(headers);
-        let text = sip::serialise(&format!("{start} SIP/2.0"), &all, body);
-        match start.split_once(' ') {
+        let text = sip::serialise(&format!("{start_line} SIP/2.0"), &all, body);
+        match start_line.split_once(' ') {
             Some(("ACK", _)) | None => self.send(state, &text),
             Some((method, _)) => {
-                self.send_reliably(state, call, format!("{branch} {method}"), text);
+                self.send_reliably(state, call_id, format!("{branch} {method}"), text);
             }
         }
     }
 
     pub fn sdp(&self, direction: Direction) -> String {
-        sip::sdp(self.address, self.rtp_port, unique_id(), direction)
+        sip::build_sdp(self.address, self.rtp_port, unique_id(), direction)
     }
 
-    /// Builds a response, copying the required headers from the request.
-    pub fn response(&self, request: &Message, to: &str, code: u16, body: &str) -> String {
+    /// Builds a SIP response with status `code`, copying the required headers from `request`.
+    pub fn build_response(
+        &self,
+        request: &Message,
+        to_header: &str,
+        code: u16,
+        body: &str,
+    ) -> String {
         let contact = self.contact();
         let mut headers: Vec<_> = request.header_values("Via").map(|via| ("Via", via)).collect();
         headers.extend(["From", "Call-ID", "CSeq"].map(|name| (name, request.header(name))));
-        headers.extend([("To", to), ("Contact", &contact)]);
+        headers.extend([("To", to_header), ("Contact", &contact)]);
         let meaning = match code {
             180 => "Ringing",
             200 => "OK",

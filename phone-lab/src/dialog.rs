@@ -15,7 +15,7 @@ use crate::sip::{self, Direction, Message};
 /// Number of responses cached per call, for retransmitted requests.
 const CACHED_RESPONSES_MAX: usize = 4;
 
-/// The stage of a call.
+/// The signalling state of a SIP call.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum CallStage {
     /// No response other than `100 Trying` has been received.
@@ -25,9 +25,10 @@ pub(crate) enum CallStage {
     Ended(CallEnd),
 }
 
-/// The last INVITE sent.
+/// The last INVITE that the phone sent in a dialog.
 struct SentInvite {
-    /// Reused in a CANCEL, and in the ACK of an error response.
+    /// The INVITE's `Via` branch parameter, which is reused in a CANCEL and in the ACK of an error
+    /// response.
     branch: String,
     uri: String,
     to: String,
@@ -43,12 +44,12 @@ pub(crate) struct Dialog {
     pub incoming: bool,
     /// Whether this phone has put the call on hold.
     pub on_hold: bool,
-    /// The `From` header of outgoing requests. `there` is their `To` header.
+    /// The `From` header of outgoing requests, which identifies this phone's side of the dialog.
     pub local: String,
     pub remote: String,
     /// Request-URI for in-dialog requests.
     pub target: String,
-    /// The received INVITE.
+    /// The INVITE that started an incoming call.
     pub invite: Message,
     /// Status codes of the responses to outgoing requests, by `CSeq`.
     pub response_codes: HashMap<String, u16>,
@@ -56,7 +57,7 @@ pub(crate) struct Dialog {
     pub transfer_status: Option<u16>,
     /// The consultation call of an attended transfer.
     pub consultation: Option<Arc<str>>,
-    /// Dialog state of the watched number, as defined by RFC 4235.
+    /// The dialog state (RFC 4235) of the number that this subscription monitors.
     pub watched_state: String,
     pub notify: Arc<Notify>,
     pub started: Instant,
@@ -99,15 +100,15 @@ impl Dialog {
         }
     }
 
-    /// Creates an outgoing call.
+    /// Creates the dialog of an outgoing call from `local` to the URI `target`.
     pub fn outgoing(local: String, target: String) -> Self {
         Self::new(false, local, format!("<{target}>"), target)
     }
 
-    /// Creates an incoming call.
+    /// Creates the dialog of an incoming call from its INVITE.
     fn incoming(invite: Message) -> Self {
         let local = format!("{};tag={}", invite.header("To"), unique_id());
-        let target = sip::uri(invite.header("Contact")).to_owned();
+        let target = sip::header_uri(invite.header("Contact")).to_owned();
         let remote = invite.header("From").to_owned();
         Self { invite, ..Self::new(true, local, remote, target) }
     }
@@ -118,11 +119,11 @@ impl Device {
     pub fn send_in_dialog(
         &self,
         state: &mut DeviceState,
-        id: &str,
+        call_id: &str,
         method: &str,
-        extra: &[(&str, &str)],
+        extra_headers: &[(&str, &str)],
     ) -> String {
-        let line = state.line(id);
+        let line = state.line(call_id);
         line.sequence += 1;
         let sequence = format!("{} {method}", line.sequence);
         let branch = format!("z9hG4bK{}", unique_id());
@@ -141,29 +142,29 @@ impl Device {
             });
         }
         let mut headers = vec![("From", local.as_str()), ("To", &remote), ("CSeq", &sequence)];
-        headers.extend(extra);
-        self.request(state, id, &start, &branch, &headers, &body);
+        headers.extend(extra_headers);
+        self.request(state, call_id, &start, &branch, &headers, &body);
         sequence
     }
 
     /// Sends an ACK or CANCEL, reusing the headers of the INVITE.
-    fn send_ack_or_cancel(&self, state: &mut DeviceState, id: &str, method: &str) {
-        let line = state.line(id);
+    fn send_ack_or_cancel(&self, state: &mut DeviceState, call_id: &str, method: &str) {
+        let line = state.line(call_id);
         let Some(sent) = &line.sent_invite else { return };
         let (start, branch) = (format!("{method} {}", sent.uri), sent.branch.clone());
         let (local, to) = (line.local.clone(), sent.to.clone());
         let sequence = format!("{} {method}", sent.cseq);
         let headers = [("From", local.as_str()), ("To", &to), ("CSeq", &sequence)];
-        self.request(state, id, &start, &branch, &headers, "");
+        self.request(state, call_id, &start, &branch, &headers, "");
     }
 
     /// Cancels an outgoing call that has not been answered.
-    pub fn cancel(&self, state: &mut DeviceState, id: &str) {
-        let line = state.line(id);
+    pub fn cancel(&self, state: &mut DeviceState, call_id: &str) {
+        let line = state.line(call_id);
         if !line.cancelled {
             line.cancelled = true;
             if line.sent_invite.as_ref().is_some_and(|sent| sent.is_proceeding) {
-                self.send_ack_or_cancel(state, id, "CANCEL");
+                self.send_ack_or_cancel(state, call_id, "CANCEL");
             }
         }
     }
@@ -194,8 +195,8 @@ impl Device {
     }
 
     /// Responds to an in-dialog request.
-    fn respond(&self, state: &mut DeviceState, id: &str, request: &Message, code: u16) {
-        let line = state.line(id);
+    fn respond(&self, state: &mut DeviceState, call_id: &str, request: &Message, code: u16) {
+        let line = state.line(call_id);
         let mut body = String::new();
         let describes = request.method == "INVITE" || !request.body.is_empty();
         if code == 200 && describes && request.method != "NOTIFY" {
@@ -204,34 +205,34 @@ impl Device {
             body = self.sdp(Direction { sends: other.receives, receives });
         }
         let to = line.local.clone();
-        let text = self.response(request, &to, code, &body);
+        let text = self.build_response(request, &to, code, &body);
         let sequence = request.header("CSeq").to_owned();
-        let line = state.line(id);
+        let line = state.line(call_id);
         line.responses.retain(|(cached_sequence, _)| *cached_sequence != sequence);
         line.responses.truncate(CACHED_RESPONSES_MAX - 1);
         line.responses.push_front((sequence, text.clone()));
         if request.method == "INVITE" && code >= 200 {
-            self.send_reliably(state, id, ack_key(request), text);
+            self.send_reliably(state, call_id, ack_key(request), text);
         } else {
             self.send(state, &text);
         }
     }
 
     /// Applies an SDP offer or answer: the RTP address and media direction.
-    fn apply_sdp(&self, state: &mut DeviceState, id: &str, body: &str) {
+    fn apply_sdp(&self, state: &mut DeviceState, call_id: &str, body: &str) {
         let Some((address, other)) = sip::parse_sdp(body) else { return };
-        let line = state.line(id);
+        let line = state.line(call_id);
         line.remote_direction = Some(other);
         let (before, news) = (line.remote_rtp.replace(address), line.notify.clone());
         let voice = line.voice.unwrap_or(self.voice);
         let (sends, receives) = (other.receives && !line.on_hold, !line.on_hold);
         let cached_sequence = before.and_then(|before| {
             let is_its_own =
-                state.streams.get(&before).is_some_and(|stream| *stream.call_id == *id);
+                state.streams.get(&before).is_some_and(|stream| *stream.call_id == *call_id);
             if is_its_own { state.streams.remove(&before) } else { None }
         });
-        let mut stream =
-            cached_sequence.unwrap_or_else(|| RtpStream::new(id.into(), news, voice, unique_id()));
+        let mut stream = cached_sequence
+            .unwrap_or_else(|| RtpStream::new(call_id.into(), news, voice, unique_id()));
         (stream.is_sending, stream.is_receiving) = (sends, receives);
         // A restarted Asterisk may reuse the port of a call that this phone still has.
         state.streams.insert(address, stream);
@@ -243,7 +244,8 @@ impl Device {
         let method = sequence.split(' ').nth(1).unwrap_or_default();
         let code = response.code;
         if code >= 200 || method == "INVITE" {
-            let branch = sip::parameter(response.header("Via"), "branch").unwrap_or_default();
+            let branch =
+                sip::header_parameter(response.header("Via"), "branch").unwrap_or_default();
             state.stop_retransmitting(&format!("{branch} {method}"));
         }
         if method == "REGISTER" && code >= 200 {
@@ -268,10 +270,10 @@ impl Device {
     }
 
     /// Handles a response to an INVITE from this phone.
-    fn on_invite_response(&self, state: &mut DeviceState, id: &str, response: &Message) {
+    fn on_invite_response(&self, state: &mut DeviceState, call_id: &str, response: &Message) {
         let code = response.code;
         let number = response.header("CSeq").split(' ').next().unwrap_or_default();
-        let line = state.line(id);
+        let line = state.line(call_id);
         let Some(sent) = &mut line.sent_invite else { return };
         let is_last = number == sent.cseq.to_string();
         let first = is_last && !std::mem::replace(&mut sent.is_proceeding, true);
@@ -282,15 +284,15 @@ impl Device {
             ..200 => {
                 if is_new && code > 100 {
                     line.stage = CallStage::Ringing;
-                    self.apply_sdp(state, id, &response.body);
+                    self.apply_sdp(state, call_id, &response.body);
                 }
                 if gave_up && first {
-                    self.send_ack_or_cancel(state, id, "CANCEL");
+                    self.send_ack_or_cancel(state, call_id, "CANCEL");
                 }
             }
             200..300 => {
                 line.remote = response.header("To").to_owned();
-                line.target = sip::uri(response.header("Contact")).to_owned();
+                line.target = sip::header_uri(response.header("Contact")).to_owned();
                 let (local, remote) = (line.local.clone(), line.remote.clone());
                 let start = format!("ACK {}", line.target);
                 let sequence = format!("{number} ACK");
@@ -300,19 +302,19 @@ impl Device {
                     line.stage = CallStage::Up;
                 }
                 if is_last && !matches!(line.stage, CallStage::Ended(_)) {
-                    self.apply_sdp(state, id, &response.body);
+                    self.apply_sdp(state, call_id, &response.body);
                 }
-                self.request(state, id, &start, &branch, &headers, "");
+                self.request(state, call_id, &start, &branch, &headers, "");
                 if is_new && gave_up {
-                    self.send_bye(state, id); // The answer crossed with the cancellation.
+                    self.send_bye(state, call_id); // The answer crossed with the cancellation.
                 }
             }
             _ if !is_last => {}
             _ => {
-                self.send_ack_or_cancel(state, id, "ACK");
+                self.send_ack_or_cancel(state, call_id, "ACK");
                 if is_new || code == 408 || code == 481 {
                     let reason = response.header("Reason").to_owned();
-                    state.end_call(id, CallEnd { is_local: gave_up, code, reason });
+                    state.end_call(call_id, CallEnd { is_local: gave_up, code, reason });
                 }
             }
         }
@@ -328,7 +330,7 @@ impl Device {
                 method => {
                     let code = if method == "OPTIONS" || method == "NOTIFY" { 200 } else { 481 };
                     let to = format!("{};tag={}", request.header("To"), unique_id());
-                    let text = self.response(&request, &to, code, "");
+                    let text = self.build_response(&request, &to, code, "");
                     self.send(state, &text);
                 }
             };
@@ -378,50 +380,50 @@ impl Device {
     }
 
     /// Handles a new incoming call.
-    fn on_incoming_call(&self, state: &mut DeviceState, id: &str, invite: Message) {
+    fn on_incoming_call(&self, state: &mut DeviceState, call_id: &str, invite: Message) {
         let answers_itself =
             invite.header_values("Call-Info").any(|info| info.contains("answer-after=0"));
-        let id: Arc<str> = id.into();
-        state.dialogs.insert(id.clone(), Dialog::incoming(invite.clone()));
-        state.last_call = Some(id.clone());
-        state.incoming_calls.push_back(id.clone());
+        let call_id: Arc<str> = call_id.into();
+        state.dialogs.insert(call_id.clone(), Dialog::incoming(invite.clone()));
+        state.last_call = Some(call_id.clone());
+        state.incoming_calls.push_back(call_id.clone());
         state.incoming_count += 1;
         match state.auto_response {
             AutoResponse::Ignore => {}
-            AutoResponse::Reject(code) => self.refuse(state, &id, code),
-            AutoResponse::Ring if answers_itself => self.answer(state, &id),
+            AutoResponse::Reject(code) => self.refuse(state, &call_id, code),
+            AutoResponse::Ring if answers_itself => self.answer(state, &call_id),
             AutoResponse::Ring | AutoResponse::KeepRinging => {
-                state.line(&id).stage = CallStage::Ringing;
-                self.respond(state, &id, &invite, 180);
+                state.line(&call_id).stage = CallStage::Ringing;
+                self.respond(state, &call_id, &invite, 180);
             }
-            AutoResponse::Answer => self.answer(state, &id),
+            AutoResponse::Answer => self.answer(state, &call_id),
         }
         self.notify.notify_waiters();
     }
 
     /// Handles a NOTIFY with the state of a watched number (RFC 4235) or the status of a transfer
     /// (RFC 3515).
-    fn on_notify(&self, state: &mut DeviceState, id: &str, notice: &Message) {
-        let body = &notice.body;
-        if notice.header("Event") == "dialog" {
+    fn on_notify(&self, state: &mut DeviceState, call_id: &str, request: &Message) {
+        let body = &request.body;
+        if request.header("Event") == "dialog" {
             let dialog_state =
                 body.split_once("<state>").and_then(|(_, rest)| rest.split_once("</state>"));
-            let line = state.line(id);
+            let line = state.line(call_id);
             line.watched_state =
                 dialog_state.map_or("terminated", |(dialog_state, _)| dialog_state).to_owned();
             return line.notify.notify_waiters();
         }
         let code = body.strip_prefix("SIP/2.0 ").and_then(|rest| rest.get(..3)?.parse().ok());
         let Some(code) = code.filter(|&code| code >= 200) else { return };
-        let line = state.line(id);
+        let line = state.line(call_id);
         line.transfer_status = Some(code);
         line.notify.notify_waiters();
         if code == 200 {
             // After a successful transfer, a phone hangs up every call involved.
-            let lines = [Some(id.into()), line.consultation.take()];
-            for id in lines.into_iter().flatten() {
-                if state.line(&id).stage == CallStage::Up {
-                    self.send_bye(state, &id);
+            let lines = [Some(call_id.into()), line.consultation.take()];
+            for call_id in lines.into_iter().flatten() {
+                if state.line(&call_id).stage == CallStage::Up {
+                    self.send_bye(state, &call_id);
                 }
             }
         }

@@ -49,11 +49,12 @@ pub use asterisk::{Asterisk, Config};
 pub use audio::recorded_voices;
 pub use phone::{AutoResponse, BusyLamp, Call, CallEnd, Dial, Phone};
 
-/// Runs the calling test in its own network ([`network::run_isolated`]) if Asterisk is installed.
+/// Runs the calling test in its own network namespace ([`network::run_isolated`]) if Asterisk is
+/// installed, and skips it otherwise.
 ///
 /// # Panics
 ///
-/// Panics if the test fails, or for the same reason as [`has_asterisk`].
+/// Panics if the test fails, or if `CI` is set and Asterisk is missing although Debian ships it.
 pub fn with_asterisk<F: AsyncFnOnce()>(test: F) {
     if has_asterisk() {
         network::run_isolated(test);
@@ -68,7 +69,7 @@ pub fn with_asterisk<F: AsyncFnOnce()>(test: F) {
 pub fn has_asterisk() -> bool {
     let Some(missing) = asterisk::unavailable_reason() else { return true };
     match asterisk::missing_package_reason() {
-        Some(reason) => test_support::skip_in_ci_too(reason.trim()),
+        Some(reason) => test_support::skip_even_in_ci(reason.trim()),
         None => test_support::skip(missing),
     }
     false

@@ -11,12 +11,13 @@ use std::fs;
 use std::net::{IpAddr, SocketAddr};
 use std::process::{Command, Stdio};
 
-/// Environment variable that is set inside the namespace.
+/// The environment variable that tells a test process that it is already inside its own network
+/// namespace.
 const IN_NAMESPACE_ENV: &str = "QUORUMCALL_PHONE_LAB";
 
-/// Returns a command that runs `program` in a new loopback-only network.
+/// Returns a command that runs `program` in a new loopback-only network namespace.
 ///
-/// All processes that the program starts are killed when it exits, or when the thread that spawned
+/// All processes that `program` starts are killed when it exits, or when the thread that spawned
 /// the command exits.
 pub fn command(program: impl AsRef<OsStr>) -> Command {
     let mut command = Command::new("setpriv");
@@ -32,20 +33,23 @@ pub fn command(program: impl AsRef<OsStr>) -> Command {
 /// # Panics
 ///
 /// Panics outside a test network, so that no other firewall is modified.
-pub fn cut_link(one: IpAddr, other: IpAddr) {
+pub fn cut_link(first: IpAddr, second: IpAddr) {
     let filter = |from, to| format!("ip saddr {from} ip daddr {to}");
-    drop_packets(&[filter(one, other), filter(other, one)]);
+    drop_packets(&[filter(first, second), filter(second, first)]);
 }
 
-/// Partitions `server`, and all clients at its IP address, from `others`. Each of those is given as
-/// its listen address, which may share the server's IP address, and its unique source address.
+/// Drops all traffic between `peers` and `server`, including the clients at the server's IP
+/// address.
+///
+/// Each peer is a pair of its listen address and its source IP address. The listen address may
+/// share the server's IP address, but the source address must be unique.
 ///
 /// # Panics
 ///
-/// Panics under the same conditions as [`cut_link`].
-pub fn partition(server: SocketAddr, others: &[(SocketAddr, IpAddr)]) {
+/// Panics outside a test network, so that no other firewall is modified.
+pub fn partition(server: SocketAddr, peers: &[(SocketAddr, IpAddr)]) {
     let (server_ip, port) = (server.ip(), server.port());
-    let filters = others.iter().flat_map(|(listens, comes_from)| {
+    let filters = peers.iter().flat_map(|(listens, comes_from)| {
         let peer_port = listens.port();
         [
             format!("ip saddr {server_ip} tcp dport {peer_port}"),
@@ -63,11 +67,11 @@ fn drop_packets(packets: &[String]) {
     nft(&format!("{chain}{}", rules.collect::<String>()));
 }
 
-/// Restores all links that were cut.
+/// Restores all network links that the test has cut.
 ///
 /// # Panics
 ///
-/// Panics under the same conditions as [`cut_link`], or if no link was cut.
+/// Panics outside a test network, or if no link was cut.
 pub fn heal() {
     nft("delete table ip lab\n");
 }
@@ -81,7 +85,8 @@ fn nft(rules: &str) {
     assert!(done.status.success(), "{}", String::from_utf8_lossy(&done.stderr));
 }
 
-/// Returns the reason why this machine cannot give a test its own network, if any.
+/// Returns the reason why this machine cannot give a test its own network namespace, or `None` if
+/// it can.
 fn unavailable_reason() -> Option<String> {
     match command("true").output() {
         Ok(output) if output.status.success() => None,
@@ -93,7 +98,7 @@ fn unavailable_reason() -> Option<String> {
     }
 }
 
-/// Runs the calling test in its own network, or reports a skip if that is impossible.
+/// Runs the calling test in its own network namespace, or reports a skip if that is impossible.
 ///
 /// # Panics
 ///
@@ -107,7 +112,7 @@ pub fn run_isolated<F: AsyncFnOnce()>(test: F) {
     if let Some(obstacle) = unavailable_reason() {
         return test_support::skip(obstacle);
     }
-    let _turn = test_support::ClusterPermit::quiet();
+    let _turn = test_support::ClusterPermit::acquire_idle();
     // The type name is `program::module::name::{{closure}}`, and the test name is `module::name`.
     let closure = type_name::<F>();
     let name = closure.split_once("::").map_or(closure, |(_, name)| name);

@@ -54,8 +54,8 @@ impl Dial {
         self
     }
 
-    /// Sets the voice for this call. Defaults to the phone's voice. A process supports about 500
-    /// voices.
+    /// Sets the synthetic voice (an identifiable tone) sent on this call. Defaults to the phone's
+    /// voice. A process supports about 500 voices.
     pub fn voice(mut self, voice: impl Into<String>) -> Self {
         self.voice = Some(voice.into());
         self
@@ -94,7 +94,8 @@ pub struct Call {
 }
 
 impl Phone {
-    /// Switches on a phone at `address`, port 5060. Its name is also the voice that the peer hears.
+    /// Switches on a phone at `address`, port 5060. The phone sends a synthetic voice called
+    /// `name`, by which peers identify it.
     ///
     /// # Panics
     ///
@@ -105,8 +106,8 @@ impl Phone {
     }
 
     /// Sets the automatic response to incoming calls.
-    pub fn set_auto_response(&self, reaction: AutoResponse) {
-        self.device.state().auto_response = reaction;
+    pub fn set_auto_response(&self, response: AutoResponse) {
+        self.device.state().auto_response = response;
     }
 
     /// Calls a number.
@@ -133,7 +134,7 @@ impl Phone {
         Call { device: device.clone(), id }
     }
 
-    /// Waits for the next incoming call that the test has not taken yet, in order of arrival.
+    /// Waits for the next incoming call that has not yet been returned, in order of arrival.
     #[track_caller]
     pub fn next_incoming_call(&self) -> impl Future<Output = Call> + use<> {
         let device = self.device.clone();
@@ -191,7 +192,7 @@ impl Phone {
         }
     }
 
-    /// Subscribes to the state of `number`, like a BLF key.
+    /// Subscribes to the call state of `number`, like a busy lamp field (BLF) key.
     pub fn subscribe(&self, number: &str) -> BusyLamp {
         let device = &self.device;
         let (name, local_ip) = (&device.name, device.address);
@@ -232,25 +233,25 @@ impl Phone {
         Call { device: self.device.clone(), id }
     }
 
-    /// Calls [`Call::audible_voices`] on the most recent call.
+    /// Returns the names of the voices heard on the most recent call. See [`Call::audible_voices`].
     #[track_caller]
     pub fn audible_voices(&self) -> impl Future<Output = Vec<String>> + use<> {
         self.last_call().audible_voices()
     }
 
-    /// Calls [`Call::until_hears`] on the most recent call.
+    /// Waits until exactly `voices` are heard on the most recent call. See [`Call::until_hears`].
     #[track_caller]
-    pub fn until_hears(&self, who: &str) -> impl Future<Output = ()> + use<> {
-        self.last_call().until_hears(who)
+    pub fn until_hears(&self, voices: &str) -> impl Future<Output = ()> + use<> {
+        self.last_call().until_hears(voices)
     }
 
-    /// Calls [`Call::until_silent`] on the most recent call.
+    /// Waits until the most recent call is silent. See [`Call::until_silent`].
     #[track_caller]
     pub fn until_silent(&self) -> impl Future<Output = ()> + use<> {
         self.last_call().until_silent()
     }
 
-    /// Calls [`Call::until_ended`] on the most recent call.
+    /// Waits until the most recent call ends, and returns how it ended.
     #[track_caller]
     pub fn until_ended(&self) -> impl Future<Output = CallEnd> + use<> {
         self.last_call().until_ended()
@@ -341,7 +342,8 @@ impl Call {
         holds: bool,
         at: &'static Location<'static>,
     ) -> impl Future<Output = ()> + use<> {
-        /// Glare: both sides sent a re-INVITE at once, and one must retry (RFC 3261, 14.1).
+        /// The SIP status code for glare: both sides sent a re-INVITE at once, and one must retry
+        /// (RFC 3261, 14.1).
         const REQUEST_PENDING: u16 = 491;
         let call = self.clone();
         async move {
@@ -375,27 +377,27 @@ impl Call {
     }
 
     /// Sends DTMF digits (RFC 4733), each for 100 ms.
-    pub fn send_dtmf(&self, keys: &str) {
+    pub fn send_dtmf(&self, digits: &str) {
         self.device
             .state()
             .stream(&self.id)
             .expect("the call has an audio stream")
-            .queue_dtmf(keys, 5);
+            .queue_dtmf(digits, 5);
     }
 
     /// Sends DTMF digits for only 40 ms each. Asterisk lengthens such digits before forwarding
     /// them.
-    pub fn send_short_dtmf(&self, keys: &str) {
+    pub fn send_short_dtmf(&self, digits: &str) {
         self.device
             .state()
             .stream(&self.id)
             .expect("the call has an audio stream")
-            .queue_dtmf(keys, 2);
+            .queue_dtmf(digits, 2);
     }
 
     /// Mutes or unmutes the microphone, without signalling the peer.
     pub fn mute(&self, mute: bool) {
-        self.device.state().stream(&self.id).expect("the call has an audio stream").mute = mute;
+        self.device.state().stream(&self.id).expect("the call has an audio stream").is_muted = mute;
     }
 
     /// Blind-transfers the peer to `number` and returns the response code: 202 if Asterisk accepts
@@ -406,8 +408,8 @@ impl Call {
         self.refer(to, None, None, Location::caller())
     }
 
-    /// Like `transfer`, but suppresses progress notifications (RFC 4488), as a phone does that
-    /// hangs up once the transfer is accepted.
+    /// Blind-transfers the peer to `number` without progress notifications (RFC 4488), like a phone
+    /// that hangs up once the transfer is accepted. Returns the response code.
     #[track_caller]
     pub fn transfer_without_notify(&self, number: &str) -> impl Future<Output = u16> + use<> {
         let to = format!("<sip:{number}@{}>", self.device.pbx);
@@ -417,14 +419,14 @@ impl Call {
     /// Completes an attended transfer to the peer of `consultation` and returns the response code:
     /// 202 if Asterisk accepts the request.
     #[track_caller]
-    pub fn transfer_to(&self, consultation: &Call) -> impl Future<Output = u16> + use<> {
+    pub fn attended_transfer(&self, consultation: &Call) -> impl Future<Output = u16> + use<> {
         let to = {
             let mut state = self.device.state();
             let line = state.line(&consultation.id);
-            let tag = |header| sip::parameter(header, "tag").unwrap_or_default();
+            let tag = |header| sip::header_parameter(header, "tag").unwrap_or_default();
             format!(
                 "<{}?Replaces={}%3Bto-tag%3D{}%3Bfrom-tag%3D{}>",
-                sip::uri(&line.remote),
+                sip::header_uri(&line.remote),
                 consultation.id.replace('@', "%40"),
                 tag(&line.remote),
                 tag(&line.local)
@@ -444,7 +446,7 @@ impl Call {
         let line = state.line(&self.id);
         line.transfer_status = None;
         line.consultation = consultation;
-        let by = sip::uri(&line.local).to_owned();
+        let by = sip::header_uri(&line.local).to_owned();
         let mut headers = vec![("Refer-To", to.as_str()), ("Referred-By", by.as_str())];
         headers.extend(wants_news.map(|wants| ("Refer-Sub", wants)));
         let sequence = self.device.send_in_dialog(&mut state, &self.id, "REFER", &headers);
@@ -465,7 +467,8 @@ impl Call {
     pub fn number(&self) -> String {
         let mut state = self.device.state();
         let line = state.line(&self.id);
-        sip::user(if line.incoming { &line.invite.uri } else { sip::uri(&line.remote) }).to_owned()
+        sip::uri_user(if line.incoming { &line.invite.uri } else { sip::header_uri(&line.remote) })
+            .to_owned()
     }
 
     /// Returns a header of the incoming INVITE, such as `From`, or an empty string if it is absent.
@@ -514,15 +517,17 @@ impl Call {
     /// 0.3 s of silence.
     #[track_caller]
     pub fn audible_voices(&self) -> impl Future<Output = Vec<String>> + use<> {
-        let packets = self.device.state().stream(&self.id).map_or(0, |stream| stream.packets);
+        let packets =
+            self.device.state().stream(&self.id).map_or(0, |stream| stream.packets_received);
         self.until("hears", Location::caller(), move |state, id| {
             let Some(stream) = state.stream(id) else { return Some(Vec::new()) };
             let voices = stream.audible_voices()?;
-            (voices.is_empty() || stream.packets >= packets + 3).then_some(voices)
+            (voices.is_empty() || stream.packets_received >= packets + 3).then_some(voices)
         })
     }
 
-    /// Waits until exactly `who` is heard. Join several voices with `+`, in alphabetical order.
+    /// Waits until exactly the named `who` are heard. Join several names with `+`, in
+    /// alphabetical order.
     #[track_caller]
     pub fn until_hears(&self, who: &str) -> impl Future<Output = ()> + use<> {
         let wanted = who.to_owned();
@@ -545,31 +550,30 @@ impl Call {
 
     /// Waits until exactly these DTMF digits have been received.
     #[track_caller]
-    pub fn until_dtmf_received(&self, keys: &str) -> impl Future<Output = ()> + use<> {
-        let keys = keys.to_owned();
+    pub fn until_dtmf_received(&self, digits: &str) -> impl Future<Output = ()> + use<> {
+        let digits = digits.to_owned();
         self.until_in_call(
-            &format!("is told the keys {keys}"),
+            &format!("is told the keys {digits}"),
             Location::caller(),
-            move |state, id| (state.stream(id)?.dtmf_digits == keys).then_some(()),
+            move |state, id| (state.stream(id)?.dtmf_digits == digits).then_some(()),
         )
     }
 
-    /// Waits for a condition that requires a live call. Fails the test immediately if the call
-    /// ends.
+    /// Waits until `check` succeeds. Fails the test immediately if the call ends first.
     fn until_in_call<F>(
         &self,
-        what: &str,
-        at: &'static Location<'static>,
+        expected: &str,
+        location: &'static Location<'static>,
         mut check: F,
     ) -> impl Future<Output = ()> + use<F>
     where
         F: FnMut(&mut DeviceState, &Arc<str>) -> Option<()>,
     {
-        let (device, wanted) = (self.device.clone(), format!("{what}, and the call is over"));
-        self.until(what, at, move |state, id| {
+        let (device, wanted) = (self.device.clone(), format!("{expected}, and the call is over"));
+        self.until(expected, location, move |state, id| {
             let answer = check(state, id);
             if answer.is_none() && matches!(state.line(id).stage, CallStage::Ended(_)) {
-                device.fail(state, &wanted, at);
+                device.fail(state, &wanted, location);
             }
             answer
         })

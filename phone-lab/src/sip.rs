@@ -3,7 +3,7 @@
 use std::fmt::Write;
 use std::net::{IpAddr, SocketAddr};
 
-/// A request or a response.
+/// A SIP request or response.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Message {
     /// The method of a request; empty for a response.
@@ -64,26 +64,26 @@ impl Message {
     }
 }
 
-/// Returns the URI between angle brackets, without header parameters.
-pub(crate) fn uri(header: &str) -> &str {
+/// Returns the URI between the angle brackets of a SIP header, without header parameters.
+pub(crate) fn header_uri(header: &str) -> &str {
     header.split_once('<').and_then(|(_, rest)| rest.split_once('>')).map_or(header, |(uri, _)| uri)
 }
 
-/// Returns the user part of a URI.
-pub(crate) fn user(uri: &str) -> &str {
+/// Returns the user part of a SIP URI.
+pub(crate) fn uri_user(uri: &str) -> &str {
     let uri = uri.strip_prefix("sip:").unwrap_or(uri);
     uri.split(['@', ';']).next().unwrap_or_default()
 }
 
-/// Returns a header parameter that follows the URI, such as `tag`.
-pub(crate) fn parameter<'a>(header: &'a str, name: &str) -> Option<&'a str> {
+/// Returns the value of the parameter `name`, such as `tag`, that follows the URI in a SIP header.
+pub(crate) fn header_parameter<'a>(header: &'a str, name: &str) -> Option<&'a str> {
     let parameters = header.rsplit('>').next()?;
     parameters.split(';').find_map(|pair| pair.trim().strip_prefix(name)?.strip_prefix('='))
 }
 
-/// Serialises a message, adding `Content-Length`.
-pub(crate) fn serialise(start: &str, headers: &[(&str, &str)], body: &str) -> String {
-    let mut text = format!("{start}\r\n");
+/// Serialises a SIP message, adding `Content-Length`.
+pub(crate) fn serialise(start_line: &str, headers: &[(&str, &str)], body: &str) -> String {
+    let mut text = format!("{start_line}\r\n");
     let kind = ("Content-Type", "application/sdp");
     for (name, value) in headers.iter().chain((!body.is_empty()).then_some(&kind)) {
         let _ = write!(text, "{name}: {value}\r\n"); // Writing to a `String` cannot fail.
@@ -100,7 +100,7 @@ pub(crate) struct Direction {
 }
 
 /// Builds an SDP offer or answer for G.711 µ-law with DTMF events.
-pub(crate) fn sdp(address: IpAddr, port: u16, version: u32, direction: Direction) -> String {
+pub(crate) fn build_sdp(address: IpAddr, port: u16, version: u32, direction: Direction) -> String {
     let direction = match (direction.sends, direction.receives) {
         (true, true) => "sendrecv",
         (true, false) => "sendonly",

@@ -110,7 +110,7 @@ fn phone_makes_blind_and_attended_transfers() {
         let consultation = olha.call("102");
         borys.next_incoming_call().await.answer();
         consultation.until_hears("borys").await;
-        assert_eq!(back.transfer_to(&consultation).await, 202);
+        assert_eq!(back.attended_transfer(&consultation).await, 202);
         call.until_hears("borys").await;
         borys.until_hears("anna").await;
         consultation.until_ended().await;
@@ -164,7 +164,7 @@ fn caller_hears_music_without_connector_until_switched_off() {
         let caller = kyiv.caller("maria");
         let call = caller.dial(Dial::to("600").from("+380441234567").header("X-Customer", "17"));
         call.until_hears("music").await;
-        assert!(kyiv.cli("core show channels concise").contains("+380441234567"));
+        assert!(kyiv.run_cli("core show channels concise").contains("+380441234567"));
         call.hang_up();
 
         // An announcement, and then a phone that loses power during a call.
@@ -228,7 +228,7 @@ fn phones_at_two_sites_hear_each_other() {
             .music("music of Lviv");
         let lviv = Asterisk::start(lviv.append("extensions.conf", dial));
         let kyiv = Asterisk::start(kyiv().trunk_to_site("lviv", 2));
-        lviv.until_reachable("kyiv");
+        lviv.wait_until_reachable("kyiv");
         let (lena, anna) = (lviv.phone("lena"), kyiv.phone("anna"));
 
         let call = lena.call("201");
@@ -249,7 +249,7 @@ fn phones_at_two_sites_hear_each_other() {
         ring.until_ended().await;
 
         // When the agent hangs up, the call ends without waiting for the absent connector.
-        lviv.until_reachable("kyiv");
+        lviv.wait_until_reachable("kyiv");
         let call = lena.call("202");
         let ring = anna.next_incoming_call().await;
         ring.answer();

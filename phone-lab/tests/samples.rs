@@ -19,7 +19,7 @@ fn caller_gets_music_then_fallback_without_connector() {
                     same => n,Set(QC_QUEUE=support)\nsame => n,Goto(quorumcall-outcome,transfer,1)\n";
         let config = config.append("extensions.conf", slip);
         let kyiv = Asterisk::start(config.prompt("vm-nobodyavail", Duration::from_secs(5)));
-        let users = kyiv.cli("ari show users");
+        let users = kyiv.run_cli("ari show users");
         assert!(users.contains("quorumcall"), "{users}");
 
         let ann = kyiv.caller("ann");

@@ -12,34 +12,35 @@ use crate::stored::v1::{BackupEnd, BackupItem};
 
 /// The magic bytes at the start of a backup.
 pub const MAGIC: [u8; 8] = *b"QC-BACK\n";
-/// The only format version that is read and written.
+/// The version of the backup file format. No other version is read or written.
 pub const VERSION: u32 = 1;
-/// Maximum size of an item.
+/// Maximum size in bytes of one item (framed message) in a backup file.
 pub const ITEM_BYTES_MAX: usize = 1 << 20;
-/// Size of the state or record data in one item.
+/// Size in bytes of the chunks into which a backup splits state and record data, one chunk per
+/// item.
 pub const PIECE_BYTES: usize = 256 << 10;
-/// Size of the file header.
+/// Size in bytes of a backup's file header: the magic bytes and the format version.
 const FILE_HEADER_BYTES: usize = 12;
-/// Size of an item's frame header.
+/// Size in bytes of the frame header before each item in a backup.
 const FRAME_HEADER_BYTES: usize = 12;
 
 /// An error from reading a backup.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum BadBackup {
-    /// The data does not start with the magic bytes.
+    /// The file is not a backup: it does not start with the magic bytes.
     Other,
-    /// The format version is not supported.
+    /// The backup has the given format version, which is not supported.
     Version(u32),
-    /// The data is corrupt.
+    /// The backup is corrupt.
     Damaged {
         /// Byte offset of the corruption.
         at: u64,
         /// Description of the corruption.
         what: &'static str,
     },
-    /// The data is truncated.
+    /// The backup is truncated.
     Short {
-        /// Number of bytes read.
+        /// Number of bytes read before the backup ended unexpectedly.
         bytes: u64,
     },
 }
@@ -69,7 +70,8 @@ pub struct Writer {
 }
 
 impl Writer {
-    /// Creates a writer and returns it with the file header.
+    /// Creates a backup writer and returns it with the encoded file header, which must be written
+    /// first.
     pub fn begin() -> (Self, Bytes) {
         let mut writer = Self::default();
         let start = [&MAGIC[..], &VERSION.to_be_bytes()].concat();
@@ -77,7 +79,7 @@ impl Writer {
         (writer, start.into())
     }
 
-    /// Encodes the next item, which must not be the end marker.
+    /// Encodes the next item of the backup as a frame. `item` must not be the end marker.
     pub fn item(&mut self, item: Item) -> Bytes {
         let framed = frame(item);
         self.count(&framed);
@@ -85,7 +87,7 @@ impl Writer {
         framed
     }
 
-    /// Encodes the end marker.
+    /// Encodes the end marker, which completes the backup and contains its checksum.
     pub fn end(self) -> Bytes {
         let checksum = self.checksum.digest128().to_be_bytes();
         frame(Item::End(BackupEnd {
@@ -117,33 +119,35 @@ pub struct Reader {
     checksum: Xxh3,
     bytes: u64,
     items: u64,
-    /// Ordinal of the last item's kind, or 0 before the first item.
-    position: u8,
+    /// The rank of the last item's kind in the required order of a backup's items, or 0 before the
+    /// first item.
+    last_kind_rank: u8,
 }
 
 impl Reader {
-    /// Creates an empty reader.
+    /// Creates a reader that expects the start of a backup.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Consumes the next chunk and passes each completed item to `each`.
+    /// Consumes the next chunk of the backup and passes each completed item to `on_item`.
     ///
     /// # Errors
     ///
-    /// Returns [`BadBackup`] or an error from `each`. The reader must not be used after an error.
+    /// Returns [`BadBackup`] or an error from `on_item`. The reader must not be used after an
+    /// error.
     pub fn push<E: From<BadBackup>>(
         &mut self,
         bytes: &[u8],
-        mut each: impl FnMut(Item) -> Result<(), E>,
+        mut on_item: impl FnMut(Item) -> Result<(), E>,
     ) -> Result<(), E> {
         self.pending.extend_from_slice(bytes);
         let pending = std::mem::take(&mut self.pending);
         let mut rest = &pending[..];
-        while let Some((item, taken)) = self.next(rest)? {
+        while let Some((item, taken)) = self.parse_next(rest)? {
             rest = &rest[taken..];
             if let Some(item) = item {
-                each(item)?;
+                on_item(item)?;
             }
         }
         self.pending = rest.to_vec();
@@ -157,14 +161,14 @@ impl Reader {
     /// Returns [`BadBackup::Short`] if the backup is truncated.
     pub fn finish(&self) -> Result<(), BadBackup> {
         let bytes = self.bytes + self.pending.len() as u64;
-        if self.position == END { Ok(()) } else { Err(BadBackup::Short { bytes }) }
+        if self.last_kind_rank == END { Ok(()) } else { Err(BadBackup::Short { bytes }) }
     }
 
-    /// Parses the header or item at the start of `rest` and returns it with its length, or `None`
-    /// if it is incomplete.
-    fn next(&mut self, rest: &[u8]) -> Result<Option<(Option<Item>, usize)>, BadBackup> {
+    /// Parses the file header or item at the start of `input`. Returns the item, if any, and the
+    /// number of bytes consumed, or `None` if more input is needed.
+    fn parse_next(&mut self, input: &[u8]) -> Result<Option<(Option<Item>, usize)>, BadBackup> {
         if !self.started {
-            let Some((start, _)) = rest.split_first_chunk::<FILE_HEADER_BYTES>() else {
+            let Some((start, _)) = input.split_first_chunk::<FILE_HEADER_BYTES>() else {
                 return Ok(None);
             };
             let (magic, version) = start.split_at(MAGIC.len());
@@ -179,10 +183,10 @@ impl Reader {
             self.started = true;
             return Ok(Some((None, FILE_HEADER_BYTES)));
         }
-        if self.position == END && !rest.is_empty() {
+        if self.last_kind_rank == END && !input.is_empty() {
             return Err(self.damaged("something follows its end"));
         }
-        let Some((head, body)) = rest.split_first_chunk::<FRAME_HEADER_BYTES>() else {
+        let Some((head, body)) = input.split_first_chunk::<FRAME_HEADER_BYTES>() else {
             return Ok(None);
         };
         let (length, check) = head.split_at(4);
@@ -197,13 +201,13 @@ impl Reader {
         let item = BackupItem::decode(message).ok().and_then(|item| item.item);
         let item = item.ok_or_else(|| self.damaged("an item is not known"))?;
         let taken = FRAME_HEADER_BYTES + length;
-        self.check_item(&item, &rest[..taken])?;
+        self.check_item(&item, &input[..taken])?;
         Ok(Some((Some(item), taken)))
     }
 
     fn check_item(&mut self, item: &Item, framed: &[u8]) -> Result<(), BadBackup> {
         let position = position(item);
-        let before = self.position;
+        let before = self.last_kind_rank;
         let follows = match position {
             HEAD => before == 0,
             STATE => matches!(before, HEAD | STATE),
@@ -224,7 +228,7 @@ impl Reader {
         {
             return Err(self.damaged("all of it together does not match its checksum"));
         }
-        self.position = position;
+        self.last_kind_rank = position;
         self.items += 1;
         self.count(framed);
         Ok(())

@@ -4,7 +4,8 @@ use bytes::Bytes;
 use prost::{DecodeError, Message};
 pub use tonic_prost::{ProstCodec as MessageCodec, ProstDecoder as MessageDecoder};
 
-/// An alias for [`Message::decode`], implemented for every message.
+/// An extension trait that provides [`Message::decode`] under the name `from_bytes` for every
+/// protobuf message.
 pub trait FromBytes: Message + Default {
     /// Decodes a message. Its `bytes` fields share memory with the input.
     ///

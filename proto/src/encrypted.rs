@@ -20,15 +20,16 @@ use ring::rand::{SecureRandom, SystemRandom};
 /// OWASP's recommended iteration count for PBKDF2-HMAC-SHA256. Each key derivation takes about a
 /// third of a second.
 pub const ITERATIONS: u32 = 600_000;
-/// Maximum iteration count accepted when reading a file. Higher counts would take minutes.
+/// Maximum PBKDF2 iteration count accepted when reading an encrypted file. Higher counts would take
+/// minutes.
 const ITERATIONS_MAX: u32 = 20_000_000;
 const MAGIC: [u8; 8] = *b"QC-ENCR\n";
 const SALT_BYTES: usize = 16;
 const HEADER_BYTES: usize = MAGIC.len() + 4 + SALT_BYTES;
-/// Plaintext size of a full part.
+/// Plaintext size in bytes of a full chunk. A file is encrypted chunk by chunk.
 const PART_BYTES: usize = 64 << 10;
-/// Encrypted size of a full part, including its tag.
-const ENCRYPTED_BYTES: usize = PART_BYTES + MAX_TAG_LEN;
+/// Ciphertext size in bytes of a full chunk, including its authentication tag.
+const ENCRYPTED_CHUNK_BYTES: usize = PART_BYTES + MAX_TAG_LEN;
 
 /// Derives the key for a passphrase and salt, or returns `None` if `iterations` is out of range.
 /// Blocks for about a third of a second.
@@ -46,11 +47,11 @@ fn nonce(number: u64, is_last: bool) -> Nonce {
     Nonce::assume_unique_for_key(nonce)
 }
 
-/// A streaming encrypter.
+/// Encrypts a stream of bytes with a key derived from a passphrase.
 pub struct Encrypter {
     key: LessSafeKey,
-    /// Buffered plaintext, held back because it may be the last part.
-    part: Vec<u8>,
+    /// Buffered plaintext that is not yet encrypted, because it may be the file's last chunk.
+    pending_plaintext: Vec<u8>,
     number: u64,
 }
 
@@ -67,7 +68,7 @@ impl Encrypter {
         let key =
             drawn.and_then(|()| key(passphrase, ITERATIONS, &salt)).ok_or_else(encryption_error)?;
         let head = [&MAGIC[..], &ITERATIONS.to_be_bytes(), &salt].concat();
-        Ok((Self { key, part: Vec::new(), number: 0 }, head))
+        Ok((Self { key, pending_plaintext: Vec::new(), number: 0 }, head))
     }
 
     /// Consumes more plaintext and returns the ciphertext that is ready to be written.
@@ -76,23 +77,23 @@ impl Encrypter {
     ///
     /// Fails if encryption fails, which does not happen in practice.
     pub fn push(&mut self, bytes: &[u8]) -> io::Result<Vec<u8>> {
-        self.part.extend_from_slice(bytes);
+        self.pending_plaintext.extend_from_slice(bytes);
         let mut ready = Vec::new();
-        while self.part.len() > PART_BYTES {
-            let rest = self.part.split_off(PART_BYTES);
-            let part = mem::replace(&mut self.part, rest);
+        while self.pending_plaintext.len() > PART_BYTES {
+            let rest = self.pending_plaintext.split_off(PART_BYTES);
+            let part = mem::replace(&mut self.pending_plaintext, rest);
             ready.extend(self.encrypt(part, false)?);
         }
         Ok(ready)
     }
 
-    /// Returns the final ciphertext.
+    /// Encrypts the buffered plaintext as the last chunk and returns its ciphertext.
     ///
     /// # Errors
     ///
-    /// See [`push`](Self::push).
+    /// Fails if encryption fails, which does not happen in practice.
     pub fn end(mut self) -> io::Result<Vec<u8>> {
-        let part = mem::take(&mut self.part);
+        let part = mem::take(&mut self.pending_plaintext);
         self.encrypt(part, true)
     }
 
@@ -113,7 +114,7 @@ fn encryption_error() -> io::Error {
 #[derive(Debug)]
 #[doc(alias = "DecryptError")]
 pub enum Unreadable {
-    /// An I/O error.
+    /// Reading the file failed.
     Io(io::Error),
     /// The file is encrypted and no passphrase was given.
     NoPassphrase,
@@ -137,7 +138,7 @@ impl std::error::Error for Unreadable {}
 
 /// Opens a file for reading, decrypting it with `passphrase` if it is encrypted.
 ///
-/// Reading a corrupt part yields [`ErrorKind::InvalidData`]. Blocks for about a third of a second
+/// Reading a corrupt chunk yields [`ErrorKind::InvalidData`]. Blocks for about a third of a second
 /// if the file is encrypted.
 ///
 /// # Errors
@@ -162,7 +163,8 @@ pub fn is_encrypted<R: Read>(mut file: R) -> io::Result<(bool, impl Read + use<R
     Ok((magic == MAGIC, Cursor::new(magic).chain(file)))
 }
 
-/// Like [`open`], but tries several passphrases in turn, at about a third of a second each.
+/// Opens a possibly encrypted file for reading, trying each of `passphrases` in turn. Each attempt
+/// takes about a third of a second.
 ///
 /// # Errors
 ///
@@ -181,10 +183,10 @@ pub fn open_with_any(
     }
     let (iterations, salt) = rest.split_first_chunk().ok_or(Unreadable::WrongPassphrase)?;
     let mut read_ahead = Vec::new();
-    let first = (&mut file).take(ENCRYPTED_BYTES as u64 + 1).read_to_end(&mut read_ahead);
-    let is_last = first.map_err(Unreadable::Io)? <= ENCRYPTED_BYTES;
+    let first = (&mut file).take(ENCRYPTED_CHUNK_BYTES as u64 + 1).read_to_end(&mut read_ahead);
+    let is_last = first.map_err(Unreadable::Io)? <= ENCRYPTED_CHUNK_BYTES;
     let opens_first_part = |key: &LessSafeKey| {
-        let mut part = read_ahead[..read_ahead.len().min(ENCRYPTED_BYTES)].to_vec();
+        let mut part = read_ahead[..read_ahead.len().min(ENCRYPTED_CHUNK_BYTES)].to_vec();
         key.open_in_place(nonce(0, is_last), Aad::empty(), &mut part).is_ok()
     };
     let key = passphrases
@@ -205,7 +207,7 @@ pub fn open_with_any(
 struct Decrypter<R> {
     file: R,
     key: LessSafeKey,
-    /// Read-ahead beyond the current part, used to detect the last part.
+    /// Ciphertext read beyond the current chunk, to detect whether that chunk is the last.
     read_ahead: Vec<u8>,
     part: Cursor<Vec<u8>>,
     number: u64,
@@ -214,10 +216,10 @@ struct Decrypter<R> {
 
 impl<R: Read> Decrypter<R> {
     fn read_part(&mut self) -> io::Result<()> {
-        let wanted = ENCRYPTED_BYTES + 1 - self.read_ahead.len();
+        let wanted = ENCRYPTED_CHUNK_BYTES + 1 - self.read_ahead.len();
         (&mut self.file).take(wanted as u64).read_to_end(&mut self.read_ahead)?;
-        let is_last = self.read_ahead.len() <= ENCRYPTED_BYTES;
-        let rest = self.read_ahead.split_off(self.read_ahead.len().min(ENCRYPTED_BYTES));
+        let is_last = self.read_ahead.len() <= ENCRYPTED_CHUNK_BYTES;
+        let rest = self.read_ahead.split_off(self.read_ahead.len().min(ENCRYPTED_CHUNK_BYTES));
         let mut part = mem::replace(&mut self.read_ahead, rest);
         let nonce = nonce(self.number, is_last);
         let decrypted = self.key.open_in_place(nonce, Aad::empty(), &mut part);

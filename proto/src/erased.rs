@@ -21,24 +21,24 @@ use std::fmt;
 use std::path::PathBuf;
 use std::str::FromStr;
 
-/// The comment at the top of the file.
+/// The comment written at the top of a file that lists erased customers.
 const HEADER_COMMENT: &str = "\
 # Customers of whom Quorumcall forgets what it recorded, by keyed hashes, and the names of their recordings.
 # `quorumcall node restore --erased` reads this.
 # Whoever has it can try out whether a number is in it: keep it as you keep backups, but not among them.
 ";
 
-/// A list of erased customers.
+/// A list of the customers whose personal data was erased, kept outside the cluster.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ErasedList {
-    /// The hash key, or `None` if no customer has been erased.
+    /// The key with which customer ids are hashed, or `None` if no customer has been erased.
     pub key: Option<u128>,
-    /// The cluster epoch to which the log indexes refer.
+    /// The cluster epoch to which the log indexes in `customers` refer.
     pub epoch: Option<u64>,
-    /// Hashes of customer identifiers, each with the index of the last entry that erased it, if
-    /// known.
+    /// The hash of each erased customer's id, with the index of the last log entry that erased the
+    /// customer, if known.
     pub customers: BTreeMap<u128, Option<u64>>,
-    /// References to the customers' recordings.
+    /// References to the erased customers' call recordings.
     pub recordings: BTreeSet<String>,
 }
 
@@ -47,11 +47,11 @@ pub fn hashed(key: u128, customer: &str) -> u128 {
     crate::keyed_hash(key, customer.as_bytes())
 }
 
-/// Converts an operator's answer during a restore to the path of the list. `none` selects an empty
-/// list. Returns `None` for a blank answer.
+/// Parses the path of the list of erased customers, as entered by an operator during a restore.
+/// `none` selects an empty list. Returns `None` for blank input.
 #[doc(alias = "parse_path")]
-pub fn named(answer: &str) -> Option<PathBuf> {
-    match answer.trim() {
+pub fn named(input: &str) -> Option<PathBuf> {
+    match input.trim() {
         "" => None,
         "none" => Some("/dev/null".into()),
         file => Some(file.into()),

@@ -18,40 +18,43 @@ use std::path::{Path, PathBuf};
 use ring::rand::{SystemRandom, generate};
 use xxhash_rust::xxh3::xxh3_128;
 
-/// Linux's limit on a chain of symbolic links.
+/// Maximum number of symbolic links followed in one chain, as on Linux.
 const LINKS_MAX: usize = 40;
 /// The mode of a file that only its owner can read and write.
 const PRIVATE_MODE: u32 = 0o600;
-/// The longest file name that [`hidden_sibling`] repeats. File systems allow names of 143 to 255 bytes.
+/// Maximum length in bytes of a file name that [`hidden_sibling`] includes unchanged; longer names
+/// are hashed. File systems limit names to between 143 and 255 bytes.
 const REPEATED_NAME_BYTES_MAX: usize = 120;
 
-/// Whether the argument is `-`. A file of that name is `./-`.
+/// Returns whether `path` is `-`, which stands for standard input or output. A file of that name
+/// must be given as `./-`.
 pub fn is_dash(path: &Path) -> bool {
     path.as_os_str() == "-"
 }
 
-/// Whether the argument names standard input: `-`, `/dev/stdin`, or a link to it.
+/// Returns whether `path` refers to standard input: `-`, `/dev/stdin`, or a link to it.
 pub fn is_stdin(path: &Path) -> bool {
-    is_dash(path) || descriptor(&resolve(path)) == Some(0)
+    is_dash(path) || descriptor_number(&resolve_symlinks(path)) == Some(0)
 }
 
-/// Whether the argument names standard output: `-`, `/dev/stdout`, or a link to it.
+/// Returns whether `path` refers to standard output: `-`, `/dev/stdout`, or a link to it.
 pub fn is_stdout(path: &Path) -> bool {
-    is_dash(path) || descriptor(&resolve(path)) == Some(1)
+    is_dash(path) || descriptor_number(&resolve_symlinks(path)) == Some(1)
 }
 
-/// Whether output to this argument is a stream: standard output, another open descriptor, a FIFO or a character device.
+/// Returns whether `path` refers to an output stream: standard output, another open descriptor, a
+/// FIFO or a character device.
 pub fn is_stream(path: &Path) -> bool {
     let is_special = |found: Metadata| {
         let kind = found.file_type();
         kind.is_fifo() || kind.is_char_device() || kind.is_socket()
     };
     is_dash(path)
-        || descriptor(&resolve(path)).is_some()
+        || descriptor_number(&resolve_symlinks(path)).is_some()
         || fs::metadata(path).is_ok_and(is_special)
 }
 
-/// Whether output to this argument would overwrite existing data.
+/// Returns whether writing to `path` would overwrite existing data.
 pub fn would_overwrite(path: &Path) -> bool {
     !is_stream(path) && path.exists()
 }
@@ -69,11 +72,11 @@ pub fn hidden_sibling(path: &Path, extension: &str) -> PathBuf {
     path.with_file_name(sibling)
 }
 
-/// Opens an argument for reading.
+/// Opens `path` for reading; `-` means standard input.
 ///
 /// # Errors
 ///
-/// Those of [`File::open`], and [`ErrorKind::IsADirectory`].
+/// Returns any error from [`File::open`], or [`ErrorKind::IsADirectory`] for a directory.
 pub fn open(path: &Path) -> io::Result<File> {
     let file = match is_stdin(path) {
         true => File::from(io::stdin().as_fd().try_clone_to_owned()?),
@@ -85,11 +88,12 @@ pub fn open(path: &Path) -> io::Result<File> {
     }
 }
 
-/// Opens an argument that is read more than once. A stream is first copied to an unnamed file in `TMPDIR`.
+/// Opens `path` as a seekable file, so that it can be read more than once. A stream is first copied
+/// to an unnamed file in `TMPDIR`.
 ///
 /// # Errors
 ///
-/// Those of [`open`]; the copy failed.
+/// Fails if [`open`] or the copy fails.
 pub fn open_seekable(path: &Path) -> io::Result<File> {
     let file = open(path)?;
     let kind = file.metadata()?.file_type();
@@ -100,20 +104,21 @@ pub fn open_seekable(path: &Path) -> io::Result<File> {
     temporary_copy(file)
 }
 
-/// Copies a stream to a private, unnamed file in `TMPDIR`, positioned at its start.
+/// Copies a stream to a private, unnamed file in `TMPDIR`, and returns that file positioned at its
+/// start.
 ///
 /// # Errors
 ///
-/// The stream cannot be read, or `TMPDIR` has no room.
+/// Fails if the stream cannot be read or `TMPDIR` is full.
 pub fn temporary_copy(mut file: File) -> io::Result<File> {
-    let mut copy = unnamed_file(&std::env::temp_dir())?;
+    let mut copy = create_unnamed_file(&std::env::temp_dir())?;
     io::copy(&mut file, &mut copy)?;
     copy.rewind()?;
     Ok(copy)
 }
 
 /// Creates a private file that disappears when it is closed.
-fn unnamed_file(directory: &Path) -> io::Result<File> {
+fn create_unnamed_file(directory: &Path) -> io::Result<File> {
     let random = generate::<[u8; 8]>(&SystemRandom::new()).map_err(|_| ErrorKind::Other)?;
     let path = directory.join(format!(".quorumcall-{:016x}", u64::from_be_bytes(random.expose())));
     let file = create_new(&path)?;
@@ -129,72 +134,77 @@ fn parent(path: &Path) -> &Path {
     path.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."))
 }
 
-/// Follows symbolic links, including a dangling one. Stops at a descriptor of this process.
-fn resolve(path: &Path) -> PathBuf {
+/// Resolves the symbolic links at `path`, even if the final target does not exist. Stops at a path
+/// that refers to a file descriptor of this process.
+fn resolve_symlinks(path: &Path) -> PathBuf {
     let mut path = path.to_owned();
     for _ in 0..LINKS_MAX {
         match fs::read_link(&path) {
-            Ok(target) if descriptor(&path).is_none() => path = parent(&path).join(target),
+            Ok(target) if descriptor_number(&path).is_none() => path = parent(&path).join(target),
             _ => break,
         }
     }
     path
 }
 
-/// The number of the descriptor that a path such as `/dev/fd/3` names.
-fn descriptor(path: &Path) -> Option<u32> {
+/// Returns the number of this process's file descriptor that a path such as `/dev/fd/3` refers to,
+/// if any.
+fn descriptor_number(path: &Path) -> Option<u32> {
     let number = path.file_name()?.to_str()?.parse().ok()?;
     let own = fs::canonicalize("/proc/self/fd").ok()?;
     (fs::canonicalize(parent(path)).ok()? == own).then_some(number)
 }
 
-/// An output argument that is being written. A regular file changes only at [`commit`](Self::commit).
+/// An output file or stream, named on the command line and open for writing. A regular file is
+/// changed only by [`commit`](Self::commit).
 #[derive(Debug)]
 pub struct Output {
     file: File,
-    commit: Commit,
+    commit: CommitMode,
 }
 
-/// How the written bytes reach the target.
+/// How the data written to an `Output` reaches its target file or stream.
 #[derive(Debug)]
-enum Commit {
-    /// They are written directly.
+enum CommitMode {
+    /// The data is written directly to the target.
     Direct,
-    /// A temporary file replaces the target atomically.
+    /// The data is written to a temporary file, which then replaces the target atomically.
     Rename { temporary: PathBuf, target: PathBuf },
-    /// They are copied into the target, because a rename would lose its hard links or owner, or is not permitted.
+    /// The data is copied into the target on commit, because a rename would lose the target's hard
+    /// links or owner, or is not permitted.
     Overwrite(File),
 }
 
 impl Output {
-    /// Opens an output argument. A new file gets mode 0600, and an existing one keeps its mode. Blocks until a FIFO has a
-    /// reader.
+    /// Opens the file or stream at `path` for writing. A new file gets mode 0600, and an existing
+    /// file keeps its mode. For a FIFO, blocks until there is a reader.
     ///
     /// # Errors
     ///
-    /// The target cannot be written, or another process is writing it.
+    /// Fails if the target is not writable or another process is writing it.
     pub fn create(path: &Path) -> io::Result<Self> {
         Self::with_mask(path, 0o777)
     }
 
-    /// Like [`create`](Self::create), for a private key: an existing file loses the permissions of its group and of others.
+    /// Opens `path` for writing a private key. Unlike [`create`](Self::create), removes the group
+    /// and other permissions of an existing file.
     ///
     /// # Errors
     ///
-    /// Those of [`create`](Self::create).
+    /// Fails if the target is not writable or another process is writing it.
     pub fn create_secret(path: &Path) -> io::Result<Self> {
         Self::with_mask(path, 0o700)
     }
 
     fn with_mask(path: &Path, mask: u32) -> io::Result<Self> {
-        let direct = |file| Ok(Self { file, commit: Commit::Direct });
+        let direct = |file| Ok(Self { file, commit: CommitMode::Direct });
         if is_stdout(path) {
             return direct(io::stdout().as_fd().try_clone_to_owned()?.into());
         }
         if is_stream(path) {
             return direct(OpenOptions::new().append(true).open(path)?);
         }
-        let target = resolve(path);
+        let target = resolve_symlinks(path);
         let existing = match fs::metadata(&target) {
             Ok(existing) if existing.is_file() => existing,
             // A block device. Opening a directory fails with the right error.
@@ -223,16 +233,16 @@ impl Output {
             if existing.mode() & 0o777 != mode.mode() {
                 file.set_permissions(mode)?;
             }
-            let staged = unnamed_file(parent(&target));
-            let staged = staged.or_else(|_| unnamed_file(&std::env::temp_dir()))?;
-            Ok(Self { file: staged, commit: Commit::Overwrite(file) })
+            let staged = create_unnamed_file(parent(&target));
+            let staged = staged.or_else(|_| create_unnamed_file(&std::env::temp_dir()))?;
+            Ok(Self { file: staged, commit: CommitMode::Overwrite(file) })
         };
         // Another user's file in a writable directory can still be replaced, as `mv` does.
         overwrite().or(replacement)
     }
 
-    /// Creates `.TARGET.quorumcall-part`, replacing the remains of an interrupted run. The file is locked, so that a concurrent
-    /// writer does not mistake it for such remains.
+    /// Creates the temporary file `.TARGET.quorumcall-part`, replacing any left by an interrupted
+    /// run. The file is locked, so that a concurrent writer does not treat it as stale.
     fn create_part_file(target: &Path) -> io::Result<Self> {
         // `Path::file_name` ignores a trailing slash.
         if target.as_os_str().as_encoded_bytes().ends_with(b"/") {
@@ -249,54 +259,56 @@ impl Output {
         let file = create_new(&temporary)?;
         // A file system without locks only loses the protection against concurrent writers.
         let _ = file.try_lock();
-        Ok(Self { file, commit: Commit::Rename { temporary, target: target.to_owned() } })
+        Ok(Self { file, commit: CommitMode::Rename { temporary, target: target.to_owned() } })
     }
 
-    /// Whether the bytes go directly to the target, so that they cannot be read back.
+    /// Returns whether data is written directly to the target, in which case it cannot be read
+    /// back.
     pub fn is_direct(&self) -> bool {
-        matches!(self.commit, Commit::Direct)
+        matches!(self.commit, CommitMode::Direct)
     }
 
-    /// Whether the target is a terminal.
+    /// Returns whether the output goes to a terminal.
     pub fn is_terminal(&self) -> bool {
         io::IsTerminal::is_terminal(&self.file)
     }
 
-    /// Syncs what was written and opens it for verification. Nothing may be written afterwards.
+    /// Syncs the written data to disk and opens it for verification. Nothing may be written
+    /// afterwards.
     ///
     /// # Errors
     ///
-    /// The disk failed, or the output [is direct](Self::is_direct).
+    /// Fails on an I/O error, or if the output [is direct](Self::is_direct).
     pub fn read_back(&mut self) -> io::Result<File> {
         self.file.sync_all()?;
         self.file.rewind()?;
         self.file.try_clone()
     }
 
-    /// Makes the content durable under the target's name.
+    /// Stores the written data durably at the target path.
     ///
     /// # Errors
     ///
-    /// The disk failed or is full.
+    /// Fails on an I/O error, such as a full disk.
     pub fn commit(mut self) -> io::Result<()> {
         match &mut self.commit {
-            Commit::Direct => match self.file.sync_all() {
+            CommitMode::Direct => match self.file.sync_all() {
                 // Pipes, terminals and `/dev/null` cannot be synced.
                 Err(error) if error.kind() == ErrorKind::InvalidInput => Ok(()),
                 synced => synced,
             },
-            Commit::Rename { temporary, target } => {
+            CommitMode::Rename { temporary, target } => {
                 self.file.sync_all()?;
                 fs::rename(temporary, &target)?;
                 let directory = parent(target).to_owned();
-                self.commit = Commit::Direct;
+                self.commit = CommitMode::Direct;
                 match File::open(directory) {
                     // A drop-box directory is writable but not readable, so it cannot be synced.
                     Err(error) if error.kind() == ErrorKind::PermissionDenied => Ok(()),
                     directory => directory?.sync_all(),
                 }
             }
-            Commit::Overwrite(target) => {
+            CommitMode::Overwrite(target) => {
                 self.file.rewind()?;
                 let length = io::copy(&mut self.file, target)?;
                 target.set_len(length)?;
@@ -305,11 +317,11 @@ impl Output {
         }
     }
 
-    /// Writes the whole content and [commits](Self::commit) it.
+    /// Writes `content` and [commits](Self::commit) the output.
     ///
     /// # Errors
     ///
-    /// The disk failed or is full, or the reader of a pipe is gone.
+    /// Fails on an I/O error, such as a full disk or a broken pipe.
     pub fn commit_with(mut self, content: &[u8]) -> io::Result<()> {
         self.write_all(content)?;
         self.commit()
@@ -328,7 +340,7 @@ impl Write for Output {
 
 impl Drop for Output {
     fn drop(&mut self) {
-        if let Commit::Rename { temporary, .. } = &self.commit {
+        if let CommitMode::Rename { temporary, .. } = &self.commit {
             // If this fails, the next run removes the file.
             let _ = fs::remove_file(temporary);
         }

@@ -15,7 +15,7 @@ use ring::hmac;
 
 /// On-disk formats: log entries, snapshots and records.
 pub mod stored {
-    /// Version 1.
+    /// Version 1 of the on-disk formats.
     #[allow(missing_docs, reason = "generated; the .proto files are the documentation")]
     #[allow(clippy::large_enum_variant, reason = "generated; decoded and taken apart at once")]
     pub mod v1 {
@@ -25,7 +25,7 @@ pub mod stored {
 
 /// The protocol between nodes.
 pub mod peer {
-    /// Version 1.
+    /// Version 1 of the protocol between nodes.
     #[allow(missing_docs, reason = "generated; the .proto files are the documentation")]
     pub mod v1 {
         include!("generated/quorumcall.peer.v1.rs");
@@ -34,7 +34,7 @@ pub mod peer {
 
 /// The client API for ingresses, desktops and operators.
 pub mod api {
-    /// Version 1.
+    /// Version 1 of the client API.
     #[allow(missing_docs, reason = "generated; the .proto files are the documentation")]
     #[allow(clippy::large_enum_variant, reason = "generated; decoded and taken apart at once")]
     pub mod v1 {
@@ -44,18 +44,18 @@ pub mod api {
 
 /// Standard gRPC services.
 pub mod grpc {
-    /// Health checking.
+    /// The standard gRPC health checking service.
     pub mod health {
-        /// Version 1.
+        /// Version 1 of the gRPC health checking protocol.
         #[allow(missing_docs, reason = "generated; the .proto files are the documentation")]
         pub mod v1 {
             include!("generated/grpc.health.v1.rs");
         }
     }
 
-    /// Server reflection.
+    /// The standard gRPC server reflection service.
     pub mod reflection {
-        /// Version 1.
+        /// Version 1 of the gRPC server reflection protocol.
         #[allow(missing_docs, reason = "generated; the .proto files are the documentation")]
         pub mod v1 {
             include!("generated/grpc.reflection.v1.rs");
@@ -88,18 +88,19 @@ pub const EXPORT: &str = "quorumcall-export";
 #[doc(alias = "INTEGRATION_ADDRESS")]
 pub const PROGRAM_ADDRESS: &str = "quorumcall-program-address";
 
-/// The ALPN protocol with which an SSH login connects to a remote node.
+/// The ALPN protocol id with which a user who logged in over SSH connects to a remote node.
 ///
-/// The client has no certificate and sends the line `session SECRET` instead. gRPC follows the
-/// reply `ok`.
+/// Instead of presenting a certificate, the client sends the line `session SECRET`. gRPC starts
+/// once the node has replied `ok`.
 #[doc(alias = "SSH_LOGIN_ALPN")]
 pub const VISIT_PROTOCOL: &[u8] = b"quorumcall-visit";
 
-/// The suffix of the HTTP/2 authority of calls to an island.
+/// The suffix of the HTTP/2 `:authority` in calls addressed to an island (a partitioned site that
+/// serves its own callers).
 const ISLAND_SUFFIX: &str = ".quorumcall.internal";
 
-/// Returns the HTTP/2 authority that addresses the island with `epoch`. Its node handles all other
-/// calls as a cluster member.
+/// Returns the HTTP/2 `:authority` that addresses the island with `epoch`. The node that hosts the
+/// island handles calls with any other authority as a cluster member.
 pub fn island_authority(epoch: u64) -> String {
     format!("island-{epoch:016x}{ISLAND_SUFFIX}")
 }

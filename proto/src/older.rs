@@ -23,8 +23,8 @@ const CERTIFICATE_RENEWAL: u32 = 5;
 const EVENT_AGE: u32 = 5;
 const NODE_REPLACEMENT: u32 = 5;
 
-/// Fields added to log messages: each field's path of field numbers from a submission, and the
-/// feature level that introduced it.
+/// The protobuf fields added to log messages since the first release. Each is given as its path of
+/// field numbers within a `Submission`, and the feature level that introduced it.
 #[doc(alias = "ADDED_FIELDS")]
 pub const LATER: &[(&[u32], u32)] = &[
     (&[4, 14], ISLANDS),             // ClusterCommand.isolated
@@ -44,10 +44,11 @@ pub const LATER: &[(&[u32], u32)] = &[
     (&[16], CANONICAL_CUSTOMERS),    // Submission.numbers
 ];
 
-/// Rewrites a submission as seen at feature level `rules`.
+/// Rewrites an encoded submission so that fields introduced after feature level `level` are
+/// ignored.
 ///
-/// Later fields are renumbered to an unused field number. The decoder then skips them, and rejects
-/// what it cannot skip, exactly as an older binary would.
+/// Those fields are given an unused field number. The decoder then skips them, and rejects what it
+/// cannot skip, exactly as an older binary would.
 ///
 /// # Errors
 ///
@@ -93,7 +94,7 @@ fn strip_fields(mut message: &[u8], fields: &[&[u32]]) -> Result<Vec<u8>, Decode
     Ok(read)
 }
 
-/// Returns the fields of a group, without its end tag.
+/// Returns the encoded fields of a protobuf group, without its end tag.
 fn group_body(group: &[u8]) -> Result<&[u8], DecodeError> {
     let mut rest = group;
     loop {

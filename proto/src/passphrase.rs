@@ -10,16 +10,18 @@ use icu_normalizer::{ComposingNormalizerBorrowed, DecomposingNormalizerBorrowed}
 
 /// Valid lengths of a passphrase, in bytes of UTF-8.
 pub const BYTES: RangeInclusive<usize> = 12..=1_024;
-/// How much of a passphrase file is read at most, in bytes.
+/// Maximum number of bytes read from a passphrase file.
 const LINE_BYTES_MAX: u64 = 4_096;
 const BYTE_ORDER_MARK: char = '\u{feff}';
 
-/// Reads the first line of a passphrase file, without surrounding white space. The file is UTF-8, or UTF-16 with a byte-order
-/// mark. A UTF-8 byte-order mark is kept, because [`candidates`] needs the line as earlier releases read it.
+/// Reads the first line of a passphrase file, without surrounding white space.
+///
+/// The file must be UTF-8, or UTF-16 with a byte-order mark. A UTF-8 byte-order mark is kept,
+/// because [`candidates`] needs the line as earlier releases read it.
 ///
 /// # Errors
 ///
-/// Those of the reader; [`ErrorKind::InvalidData`] for another encoding.
+/// Returns any read error, or [`ErrorKind::InvalidData`] for another encoding.
 pub fn read_line(file: impl Read) -> io::Result<String> {
     let mut line = Vec::new();
     // Stops at the end of the line, because a terminal or a pipe may stay open.
@@ -47,10 +49,12 @@ pub fn read_line(file: impl Read) -> io::Result<String> {
     Ok(text.ok_or(ErrorKind::InvalidData)?.trim().to_owned())
 }
 
-/// The form from which the key of a new backup is derived: the first line, without invisible characters and surrounding
-/// spaces, with plain spaces and apostrophes, in NFC.
-pub fn normalise(entered: &str) -> String {
-    let line = entered.split('\r').next().unwrap_or_default();
+/// Normalises a passphrase before the key of a new backup is derived from it.
+///
+/// Keeps only the first line, removes invisible characters and surrounding spaces, converts spaces
+/// and apostrophes to their ASCII forms, and applies Unicode NFC.
+pub fn normalise(passphrase: &str) -> String {
+    let line = passphrase.split('\r').next().unwrap_or_default();
     let plain = line.chars().filter_map(|c| match c {
         '\u{ad}' | '\u{200b}' | '\u{200e}' | '\u{200f}' | '\u{2060}' | BYTE_ORDER_MARK => None,
         '\u{a0}' | '\u{2000}'..='\u{200a}' | '\u{202f}' | '\u{205f}' | '\u{3000}' => Some(' '),
@@ -61,11 +65,14 @@ pub fn normalise(entered: &str) -> String {
     ComposingNormalizerBorrowed::new_nfc().normalize(plain.trim()).into_owned()
 }
 
-/// The spellings to try when a backup is opened, the normalised one first. Earlier releases derived the key from the bytes of
-/// the passphrase file, which may have had a byte-order mark or decomposed letters.
-pub fn candidates(entered: &str) -> Vec<String> {
-    let unmarked = entered.trim_start_matches(BYTE_ORDER_MARK);
-    let normalised = normalise(entered);
+/// Returns the variants of a passphrase to try when decrypting a backup, starting with the
+/// normalised form.
+///
+/// Earlier releases derived the key from the raw bytes of the passphrase file, which may have had a
+/// byte-order mark or decomposed letters.
+pub fn candidates(passphrase: &str) -> Vec<String> {
+    let unmarked = passphrase.trim_start_matches(BYTE_ORDER_MARK);
+    let normalised = normalise(passphrase);
     let spellings = [
         normalised.clone(),
         unmarked.to_owned(),
@@ -74,7 +81,7 @@ pub fn candidates(entered: &str) -> Vec<String> {
     ];
     let marked = spellings.clone().map(|spelling| format!("{BYTE_ORDER_MARK}{spelling}"));
     let mut candidates = vec![normalised];
-    for candidate in [entered.to_owned()].into_iter().chain(spellings).chain(marked) {
+    for candidate in [passphrase.to_owned()].into_iter().chain(spellings).chain(marked) {
         if !candidates.contains(&candidate) {
             candidates.push(candidate);
         }

@@ -6,15 +6,15 @@ use crate::stored::v1::config_command::PutWebhook;
 use crate::stored::v1::duty_command::SetPassword;
 use crate::stored::v1::{Password, Webhook, WebhookConfig};
 
-/// Returns a webhook's id. The URL is omitted because it can be a secret too.
-fn id(config: Option<&WebhookConfig>) -> &str {
+/// Returns a webhook's id for `Debug` output, which omits the URL because it may contain a secret.
+fn webhook_id(config: Option<&WebhookConfig>) -> &str {
     config.map_or("", |config| config.id.as_str())
 }
 
 impl fmt::Debug for Webhook {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Webhook")
-            .field("id", &id(self.config.as_ref()))
+            .field("id", &webhook_id(self.config.as_ref()))
             .field("revision", &self.revision)
             .field("progress", &self.progress)
             .finish_non_exhaustive()
@@ -23,7 +23,9 @@ impl fmt::Debug for Webhook {
 
 impl fmt::Debug for PutWebhook {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("PutWebhook").field("id", &id(self.config.as_ref())).finish_non_exhaustive()
+        f.debug_struct("PutWebhook")
+            .field("id", &webhook_id(self.config.as_ref()))
+            .finish_non_exhaustive()
     }
 }
 

@@ -6,20 +6,21 @@ use std::fs::File;
 use std::io::{self, ErrorKind, Read};
 use std::path::Path;
 
-/// Reads and [decodes](decode) a file of at most `bytes_max` bytes.
+/// Reads a text file of at most `bytes_max` bytes and [decodes](decode) it from UTF-8 or UTF-16.
 ///
 /// # Errors
 ///
-/// As for [`read_from`].
+/// Fails if the file cannot be opened, or if [`read_from`] fails.
 pub fn read(path: &Path, bytes_max: u64) -> io::Result<String> {
     read_from(File::open(path)?, bytes_max)
 }
 
-/// Reads and [decodes](decode) an input of at most `bytes_max` bytes.
+/// Reads at most `bytes_max` bytes of text from `input` and [decodes](decode) them from UTF-8 or
+/// UTF-16.
 ///
 /// # Errors
 ///
-/// Those of the input and of [`decode`], and [`ErrorKind::FileTooLarge`] for a longer input.
+/// Returns any read or decoding error, or [`ErrorKind::FileTooLarge`] if the input is longer.
 pub fn read_from(input: impl Read, bytes_max: u64) -> io::Result<String> {
     let mut bytes = Vec::new();
     input.take(bytes_max.saturating_add(1)).read_to_end(&mut bytes)?;
@@ -30,11 +31,11 @@ pub fn read_from(input: impl Read, bytes_max: u64) -> io::Result<String> {
     decode(bytes)
 }
 
-/// Decodes UTF-8 or UTF-16, with or without a byte-order mark, which is dropped.
+/// Decodes UTF-8 or UTF-16 text, dropping any byte-order mark.
 ///
 /// # Errors
 ///
-/// [`ErrorKind::InvalidData`] for any other encoding.
+/// Returns [`ErrorKind::InvalidData`] for any other encoding.
 pub fn decode(bytes: Vec<u8>) -> io::Result<String> {
     // Without a mark, UTF-16 shows by the zero byte of its first character: all these formats begin with ASCII.
     let text = match bytes[..] {

@@ -24,8 +24,9 @@ const DIRS: [&str; 5] = [
     "quorumcall/stored/v1",
 ];
 
-/// Generates the Rust code and the descriptors for gRPC reflection.
-fn generate(out: &Path) -> Result<(), Box<dyn Error>> {
+/// Compiles the .proto files into Rust code and descriptors for gRPC reflection, and writes both to
+/// `out_dir`.
+fn generate(out_dir: &Path) -> Result<(), Box<dyn Error>> {
     let mut files = Vec::new();
     for dir in DIRS {
         for entry in fs::read_dir(dir)? {
@@ -34,8 +35,8 @@ fn generate(out: &Path) -> Result<(), Box<dyn Error>> {
     }
     files.sort();
     let descriptors = protox::compile(files, ["."])?;
-    fs::write(out.join("descriptors.bin"), descriptors.encode_to_vec())?;
-    fs::write(out.join("methods.rs"), methods(&descriptors))?;
+    fs::write(out_dir.join("descriptors.bin"), descriptors.encode_to_vec())?;
+    fs::write(out_dir.join("methods.rs"), generate_method_list(&descriptors))?;
     tonic_prost_build::configure()
         .bytes(".")
         .btree_map(".")
@@ -57,13 +58,13 @@ fn generate(out: &Path) -> Result<(), Box<dyn Error>> {
         ])
         .build_transport(false)
         .emit_rerun_if_changed(false)
-        .out_dir(out)
+        .out_dir(out_dir)
         .compile_fds(descriptors)?;
     Ok(())
 }
 
-/// Generates the method list for `src/lib.rs`.
-fn methods(files: &FileDescriptorSet) -> String {
+/// Generates the Rust source of the list of all gRPC method names, which `src/lib.rs` includes.
+fn generate_method_list(files: &FileDescriptorSet) -> String {
     let mut paths = Vec::new();
     for file in &files.file {
         for service in &file.service {

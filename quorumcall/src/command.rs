@@ -75,7 +75,7 @@ enum Command {
 }
 
 impl Command {
-    /// Returns the subcommand's own output format, if it has one.
+    /// Returns the output format selected by the subcommand's own `--output` option, if it has one.
     fn output(&self) -> Option<Output> {
         match self {
             Self::Replay(args) => Some(args.output),
@@ -95,7 +95,7 @@ impl Command {
     }
 }
 
-/// Returns the complete command line for help, completions and manual pages, in which
+/// Returns the complete CLI definition for help, completions and manual pages, in which
 /// `quorumcall node` has both the operator's and the daemon's subcommands.
 pub fn whole() -> clap::Command {
     let daemon = node::program::Arguments::command();
@@ -153,16 +153,16 @@ fn parse(mut arguments: Vec<OsString>) -> Result<CommandLine, clap::Error> {
     })
 }
 
-/// Runs the program, writing output to `out` and errors to `err`.
+/// Runs the `quorumcall` command line, writing output to `out` and errors to `err`.
 pub fn run(arguments: Vec<OsString>, out: &mut impl Write, err: &mut impl Write) -> ExitCode {
     console::register_explainer(explain::explanation);
-    admin_tui::codes::register_codes(explain::codes);
+    admin_tui::codes::register_codes(explain::error_codes);
     language::set_language_from_args(&arguments);
     let program = match parse(arguments) {
         Ok(program) => program,
         Err(error) => return admin_tui::print_usage(&error, out, err),
     };
-    program.options.choose_language();
+    program.options.set_process_language();
     let Command::Ssh(SshVerb::Enter { ticket, socket }) = &program.command else {
         return dispatch(program, out, err);
     };
@@ -187,7 +187,7 @@ fn run_for_ssh_user(
         Ok(program) => program,
         Err(error) => return admin_tui::print_usage(&error, out, err),
     };
-    program.options.choose_language();
+    program.options.set_process_language();
     if !matches!(program.command, Command::Ask(_) | Command::Console(_) | Command::Explain(_)) {
         let failure = Failure::new(
             ErrorCode::NotByVisitors,
@@ -203,7 +203,7 @@ fn run_for_ssh_user(
 
 fn dispatch(program: CommandLine, out: &mut impl Write, err: &mut impl Write) -> ExitCode {
     let CommandLine { options, command } = program;
-    options.choose_time_zone();
+    options.set_process_time_zone();
     if let Command::Ask(command) = command {
         admin_tui::set_machine_readable(!io::stdout().is_terminal());
         return admin_tui::run(Cli { options, command }, out, err);
@@ -237,11 +237,11 @@ fn dispatch(program: CommandLine, out: &mut impl Write, err: &mut impl Write) ->
             }
             done
         }
-        Command::Ssh(verb) => Ok(verb.answer()),
+        Command::Ssh(verb) => Ok(verb.authorized_keys_output()),
         Command::Replay(args) => lab::replay::run(&args, err),
         Command::Bench(args) => lab::bench::run(&args, err),
         Command::Import(verb) => verb.run(options.output).map(CommandOutput::from),
-        Command::Explain(args) => Ok(args.answer(options.output)),
+        Command::Explain(args) => Ok(args.render(options.output)),
         Command::Completions(args) => Ok(args.script().into()),
         Command::Man(args) => args.write(),
         Command::Console(args) => {

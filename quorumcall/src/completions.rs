@@ -18,7 +18,7 @@ pub struct CompletionsArgs {
 }
 
 impl CompletionsArgs {
-    /// Returns the completion script.
+    /// Generates the shell completion script.
     pub fn script(&self) -> String {
         let mut script = Vec::new();
         let mut command =

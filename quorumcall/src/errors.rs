@@ -9,58 +9,59 @@ use admin_tui::ErrorCode;
 use language::{Language, rejection_message, tr};
 use node::program::exit_code;
 
-/// An error code and its text.
+/// An error code with its documentation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ErrorEntry {
-    /// The code, such as `E-DISK` or `stale-revision`.
+    /// The error code, such as `E-DISK` or `stale-revision`.
     pub code: &'static str,
-    /// The process exit code for this error. `None` if the code appears only in responses, logs or
-    /// findings, or if the exit code depends on the command.
+    /// The process exit code for this error. `None` if the error appears only in responses, logs or
+    /// diagnostic findings, or if the exit code depends on the command.
     pub exit_code: Option<u8>,
-    /// The meaning and remedy, in Markdown.
+    /// The error's meaning and remedy, in Markdown.
     pub text: &'static str,
 }
 
 impl ErrorEntry {
-    /// Returns a rejection's message template as a Markdown quotation. Empty for other codes and in
-    /// languages other than English.
-    pub fn message(&self) -> String {
+    /// Returns the message template of a rejection code as a Markdown block quote. Returns an empty
+    /// string if the code is not a rejection or the current language is not English.
+    pub fn quoted_message(&self) -> String {
         let is_english = Language::current() == Language::English;
         let message = rejection_message(self.code).filter(|_| is_english);
         message.map_or_else(String::new, |message| format!("> {}\n\n", message.english()))
     }
 
-    /// Returns the text in the current language.
+    /// Returns the error's meaning and remedy in the current language.
     pub fn localised_text(&self) -> &'static str {
-        translated(self.code).unwrap_or(self.text)
+        find_translation(self.code).unwrap_or(self.text)
     }
 }
 
-/// Returns the translated text under a heading, which is a code or section title. Returns `None` in
-/// English.
-fn translated(heading: &str) -> Option<&'static str> {
-    let all = language::errors(Language::current())?;
+/// Looks up the translated error documentation under `heading`, which is an error code or a section
+/// title. Returns `None` if the current language is English.
+fn find_translation(heading: &str) -> Option<&'static str> {
+    let all = language::error_explanations(Language::current())?;
     all.split("\n# ").find_map(|part| part.strip_prefix(heading)?.strip_prefix("\n\n"))
 }
 
-/// Returns a section's title and introduction in the current language.
+/// Returns the title and introduction of a section of the error reference, in the current language.
 fn section_heading(
     title: &'static str,
     introduction: &'static str,
 ) -> (&'static str, &'static str) {
-    match translated(title) {
+    match find_translation(title) {
         Some(part) => part.split_once("\n\n").unwrap_or((part.trim_end(), "")),
         None => (title, introduction),
     }
 }
 
-/// The codes of one part of the product.
+/// A section of the error reference, listing the error codes of one component.
 struct Section {
     title: &'static str,
     introduction: &'static str,
-    /// Whether the entries are rendered as list items instead of under headings.
+    /// Whether the section's error codes are rendered as list items instead of under their own
+    /// headings.
     is_list: bool,
-    /// Each code with its text.
+    /// The section's error codes, each with its Markdown documentation.
     entries: &'static [(&'static str, &'static str)],
 }
 
@@ -74,14 +75,16 @@ impl Section {
     }
 }
 
-/// Builds the entries for a list of codes, including each one's text file.
+/// Builds `(code, documentation)` pairs for a list of error codes, embedding each code's Markdown
+/// file.
 macro_rules! entries {
-    ($($code:literal;)+) => {
+    ($($code:parse_string_literal;)+) => {
         &[$(($code, include_str!(concat!("../../docs/errors/", $code, ".md")))),+]
     };
 }
 
-/// All codes except the CLI's own, which are in [`ErrorCode`].
+/// The sections of the error reference. They cover every error code except the CLI's own, which are
+/// in [`ErrorCode`].
 const SECTIONS: &[Section] = &[
     Section {
         title: "Command rejections",
@@ -236,7 +239,7 @@ const SECTIONS: &[Section] = &[
     },
 ];
 
-/// Returns the meaning of each exit code.
+/// Returns each process exit code with its localised meaning.
 fn exit_codes() -> [(u8, &'static str); 6] {
     [
         (1, tr!("exit-code-rejected")),
@@ -257,12 +260,12 @@ fn cli_entries() -> impl Iterator<Item = ErrorEntry> {
     })
 }
 
-/// Returns all codes in reference order.
+/// Returns all error codes, in the order of the error reference.
 pub fn all_entries() -> impl Iterator<Item = ErrorEntry> {
     cli_entries().chain(SECTIONS.iter().flat_map(Section::entries))
 }
 
-/// Returns a code's text as Markdown, or `None` if the code is unknown.
+/// Returns an error code's documentation as Markdown, or `None` if the code is unknown.
 pub fn text(code: &str) -> Option<&'static str> {
     all_entries().find(|entry| entry.code == code).map(|entry| entry.text)
 }
@@ -273,7 +276,7 @@ pub fn reference_page() -> String {
         section_heading("Errors", include_str!("../../docs/errors/sections/introduction.md"));
     let mut page =
         format!("# {title}\n\n{introduction}\n## {}\n\n", tr!("errors-heading-exit-codes"));
-    page += &index();
+    page += &render_index();
     page += &format!("\n## {}\n", tr!("errors-heading-cli"));
     cli_entries().for_each(|entry| page += &format_as_section(&entry));
     for section in SECTIONS {
@@ -293,8 +296,8 @@ pub fn reference_page() -> String {
     page
 }
 
-/// Returns a table of the codes grouped by exit code.
-fn index() -> String {
+/// Renders a Markdown table of the error codes, grouped by exit code.
+fn render_index() -> String {
     let mut by_exit_code: BTreeMap<u8, Vec<String>> = BTreeMap::new();
     for ErrorEntry { code, exit_code, .. } in all_entries() {
         if let Some(exit_code) = exit_code {
@@ -317,7 +320,7 @@ fn format_as_section(entry: &ErrorEntry) -> String {
     let heading = if code.starts_with("E-") { (*code).to_owned() } else { format!("`{code}`") };
     let exit_code =
         exit_code.map(|code| tr!("errors-exit-code-sentence", code) + " ").unwrap_or_default();
-    format!("\n### {heading}\n{}{exit_code}{}", entry.message(), entry.localised_text())
+    format!("\n### {heading}\n{}{exit_code}{}", entry.quoted_message(), entry.localised_text())
 }
 
 fn format_as_item(entry: &ErrorEntry) -> String {
@@ -332,17 +335,17 @@ mod tests {
 
     use super::*;
 
-    /// Collects the words, including hyphenated ones, in all source files under `folder`.
-    fn collect_words(dir: &Path, found: &mut BTreeSet<String>) {
+    /// Adds every word, including hyphenated ones, in the source files under `dir` to `words`.
+    fn collect_words(dir: &Path, words: &mut BTreeSet<String>) {
         for entry in fs::read_dir(dir).expect("a folder") {
             let path = entry.expect("an entry").path();
             if path.is_dir() {
-                collect_words(&path, found);
+                collect_words(&path, words);
             } else if !path.ends_with("program/exit_codes.rs") {
                 // This file is not `exit_codes.rs`, which lists error codes without producing any.
                 let source = fs::read_to_string(path).expect("a source");
                 let is_part = |c: char| c.is_ascii_alphanumeric() || c == '-';
-                found.extend(source.split(|c| !is_part(c)).map(str::to_owned));
+                words.extend(source.split(|c| !is_part(c)).map(str::to_owned));
             }
         }
     }
@@ -376,7 +379,8 @@ mod tests {
         assert!(unexplained.is_empty(), "without a row: {unexplained:?}");
     }
 
-    /// Returns a text's code spans and link targets, which must be the same in every language.
+    /// Returns the code spans and link targets in Markdown `text`. Translations must leave them
+    /// unchanged.
     fn verbatim_spans(text: &str) -> BTreeSet<String> {
         let quotes = text.split('`').skip(1).step_by(2);
         let links = text.split("](").skip(1).filter_map(|rest| rest.split(')').next());
@@ -387,10 +391,11 @@ mod tests {
     #[test]
     fn translations_preserve_code_spans_and_links() {
         for language in [Language::Ukrainian, Language::Russian] {
-            let all_texts = language::errors(language).expect("a translation");
-            language.within(|| {
+            let all_texts = language::error_explanations(language).expect("a translation");
+            language.scope(|| {
                 for entry in all_entries() {
-                    let translation = translated(entry.code).unwrap_or_else(|| panic!("{entry:?}"));
+                    let translation =
+                        find_translation(entry.code).unwrap_or_else(|| panic!("{entry:?}"));
                     assert_eq!(
                         verbatim_spans(translation),
                         verbatim_spans(entry.text),
@@ -399,7 +404,7 @@ mod tests {
                     );
                 }
                 for title in SECTIONS.iter().map(|section| section.title).chain(["Errors"]) {
-                    assert!(translated(title).is_some(), "{title}");
+                    assert!(find_translation(title).is_some(), "{title}");
                 }
             });
             let headings = all_texts.split("\n# ").skip(1).count();

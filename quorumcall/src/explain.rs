@@ -7,9 +7,10 @@ use serde_json::json;
 
 use crate::errors::{self, ErrorEntry};
 
-/// Minimum similarity for a suggestion, where 1 means identical.
+/// Minimum string similarity for suggesting a known code in place of a mistyped one, where 1 means
+/// identical.
 const SIMILARITY_MIN: f64 = 0.75;
-/// Maximum number of suggestions.
+/// Maximum number of similar codes suggested for an unknown error code.
 const SUGGESTIONS_MAX: usize = 3;
 
 /// Arguments of `quorumcall explain`.
@@ -21,18 +22,19 @@ pub struct ExplainArgs {
     pub code: Option<Topic>,
 }
 
-/// The subject to explain.
+/// An error code or alarm that `quorumcall explain` can describe.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Topic {
-    /// An error code.
+    /// An error code, with its documentation.
     Code(ErrorEntry),
-    /// An alarm or alarm kind.
+    /// An alarm or alarm kind, with advice on how to handle it.
     Alarm(String, Advice),
 }
 
 impl ExplainArgs {
-    /// Returns the explanation of the given code, or of all codes.
-    pub fn answer(&self, output: Output) -> CommandOutput {
+    /// Renders the explanation of the requested error code or alarm, or of all error codes if none
+    /// was requested.
+    pub fn render(&self, output: Output) -> CommandOutput {
         let text = match (&self.code, output) {
             (Some(Topic::Code(entry)), Output::Json) => format!("{:#}\n", entry_json(entry)),
             (Some(Topic::Alarm(alarm, advice)), Output::Json) => {
@@ -59,13 +61,13 @@ impl Topic {
     }
 }
 
-/// Returns the explanation of a code or alarm, or a message that it is unknown.
+/// Returns the explanation of an error code or alarm, or a message saying that `code` is unknown.
 pub fn explanation(code: &str) -> String {
     parse_topic(code).map_or_else(|why| why, |topic| topic.render_text())
 }
 
-/// Returns all codes.
-pub fn codes() -> Vec<&'static str> {
+/// Returns all known error codes.
+pub fn error_codes() -> Vec<&'static str> {
     errors::all_entries().map(|entry| entry.code).collect()
 }
 
@@ -76,15 +78,15 @@ fn entry_json(ErrorEntry { code, exit_code, text }: &ErrorEntry) -> serde_json::
 fn render_entry(entry: &ErrorEntry) -> String {
     let ErrorEntry { code, exit_code, .. } = entry;
     let exit_code = exit_code.map(|code| format!(" ({})", tr!("explain-exit-code", code)));
-    let text = entry.message() + &without_links(entry.localised_text());
+    let text = entry.quoted_message() + &flatten_links(entry.localised_text());
     format!("{code}{}\n\n{text}", exit_code.unwrap_or_default())
 }
 
 /// Rewrites Markdown links for a terminal, as the link text followed by the path in parentheses.
-fn without_links(text: &str) -> String {
+fn flatten_links(text: &str) -> String {
     let mut plain = String::new();
     let mut rest = text;
-    while let Some((before, link_text, target, after)) = next_link(rest) {
+    while let Some((before, link_text, target, after)) = split_at_link(rest) {
         plain += before;
         // Targets are relative to `docs/`; those starting with `#` refer to codes on the same page.
         match target.strip_prefix("../") {
@@ -98,8 +100,9 @@ fn without_links(text: &str) -> String {
     plain + rest
 }
 
-/// Splits at the first link into the preceding text, link text, target and remainder.
-fn next_link(text: &str) -> Option<(&str, &str, &str, &str)> {
+/// Splits `text` at its first Markdown link into the preceding text, link text, target and
+/// remainder.
+fn split_at_link(text: &str) -> Option<(&str, &str, &str, &str)> {
     let (head, tail) = text.split_once("](")?;
     let (before, link_text) = head.rsplit_once('[')?;
     let (target, after) = tail.split_once(')')?;
@@ -107,7 +110,7 @@ fn next_link(text: &str) -> Option<(&str, &str, &str, &str)> {
 }
 
 fn parse_topic(text: &str) -> Result<Topic, String> {
-    match Advice::on(text) {
+    match Advice::for_alarm(text) {
         Some(advice) => Ok(Topic::Alarm(text.to_owned(), advice)),
         None => parse_code(text).map(Topic::Code),
     }
@@ -154,7 +157,7 @@ mod tests {
         // An alarm kind without an object, as accepted by `:explain`.
         assert!(super::explanation("site-lost").contains("quorumcall site show SITE"));
         assert!(
-            errors::all_entries().all(|entry| Advice::on(entry.code).is_none()),
+            errors::all_entries().all(|entry| Advice::for_alarm(entry.code).is_none()),
             "no error code is mistaken for an alarm"
         );
     }
@@ -173,7 +176,7 @@ mod tests {
     #[test]
     fn explanation_is_localised() {
         let entry = parse_code("E-NOT-FOUND").expect("a code");
-        let text = |language: Language| language.within(|| render_entry(&entry));
+        let text = |language: Language| language.scope(|| render_entry(&entry));
         assert!(
             text(Language::English)
                 .starts_with("E-NOT-FOUND (exit code 1)\n\nThe object does not exist")
@@ -188,6 +191,6 @@ mod tests {
                     and [replace it](operations.md#replace-a-node).";
         let plain = "See docs/upgrade.md, codes, deploy (deploy/README.md) and replace it \
                      (docs/operations.md#replace-a-node).";
-        assert_eq!(without_links(text), plain);
+        assert_eq!(flatten_links(text), plain);
     }
 }

@@ -2,10 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
-use admin_tui::{CommandOutput, ErrorCode, Failure, expired_identity, no_identity};
+use admin_tui::{CommandOutput, ErrorCode, Failure, expired_identity, unusable_identity};
 use clap::Subcommand;
 use gateway::{ConfigError, GatewayError, ServicesConfig, serve};
-use language::{quoted, received, tr};
+use language::{localise_or_quote, received, tr};
 use node::program::{RunOptions, end_foreground, run_in_foreground};
 
 use crate::errors;
@@ -64,9 +64,9 @@ impl GatewayVerb {
         let ended = ended.map_err(|failure| {
             Failure::new(
                 ErrorCode::System,
-                received(&failure.explanation.problem).into_owned(),
-                received(&failure.explanation.why).into_owned(),
-                received(&failure.explanation.remedy).into_owned(),
+                localise_received(&failure.explanation.problem).into_owned(),
+                localise_received(&failure.explanation.why).into_owned(),
+                localise_received(&failure.explanation.remedy).into_owned(),
             )
         })?;
         ended.map_err(|error| gateway_failure(error, &identity, &asterisk.unwrap_or_default()))
@@ -76,15 +76,17 @@ impl GatewayVerb {
 /// Describes a configuration error, quoting the parser's message within localised text.
 fn describe_config_error(error: &ConfigError) -> String {
     match error {
-        ConfigError::File { .. } => received(&error.to_string()).into_owned(),
-        ConfigError::Invalid { path, what } => format!("{}: {}", path.display(), quoted(what)),
+        ConfigError::File { .. } => localise_received(&error.to_string()).into_owned(),
+        ConfigError::Invalid { path, what } => {
+            format!("{}: {}", path.display(), localise_or_quote(what))
+        }
     }
 }
 
 fn gateway_failure(error: GatewayError, identity: &Path, asterisk: &str) -> Failure {
-    let why = received(&error.to_string()).into_owned();
+    let why = localise_received(&error.to_string()).into_owned();
     let (code, what, remedy) = match error {
-        GatewayError::Identity { error } => return no_identity(identity, &error),
+        GatewayError::Identity { error } => return unusable_identity(identity, &error),
         GatewayError::CertificateExpired { error } => return expired_identity(identity, &error),
         GatewayError::Signal { .. } => (
             ErrorCode::System,
@@ -133,8 +135,8 @@ mod tests {
         let text = "identity = \"me\"\nsite = \"lviv\"\nphone = \"201\"\n";
         std::fs::write(&path, text).expect("writable");
         let error = ServicesConfig::load(&path).err().expect("an unknown key");
-        assert_eq!(Language::English.within(|| describe_config_error(&error)), error.to_string());
-        let message = Language::Ukrainian.within(|| describe_config_error(&error));
+        assert_eq!(Language::English.scope(|| describe_config_error(&error)), error.to_string());
+        let message = Language::Ukrainian.scope(|| describe_config_error(&error));
         assert!(message.contains(": рядок 3: «unknown field `phone`"), "{message}");
     }
 }

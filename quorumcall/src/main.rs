@@ -27,7 +27,7 @@ use std::process::ExitCode;
 
 use node::program::is_standalone;
 
-/// mimalloc avoids pauses after large numbers of frees.
+/// The global allocator. mimalloc avoids pauses after large numbers of deallocations.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 

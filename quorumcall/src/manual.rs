@@ -19,7 +19,8 @@ pub struct ManArgs {
 }
 
 impl ManArgs {
-    /// Writes a page per command into the directory, or returns the main page if none is given.
+    /// Writes one manual page per command to the requested directory, or returns the main page if
+    /// no directory was given.
     ///
     /// # Errors
     ///

@@ -10,14 +10,15 @@ use clap::{Arg, ArgAction, Command};
 use crate::command::whole;
 use crate::errors;
 
-/// The command that regenerates the pages.
+/// The shell command that regenerates the reference pages in `docs/`.
 const UPDATE_COMMAND: &str = "UPDATE_DOCS=1 cargo test -p quorumcall --bin quorumcall reference";
 
 fn docs_dir() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs")
 }
 
-/// Asserts that a page matches the generated text, rewriting it first if `UPDATE_DOCS` is set.
+/// Asserts that the documentation page `name` matches the generated text, rewriting it first if
+/// `UPDATE_DOCS` is set.
 fn assert_page_current(name: &str, page: &str) {
     let path = docs_dir().join(name);
     let page = format!(
@@ -43,8 +44,9 @@ fn cli_reference_is_up_to_date() {
     assert_page_current("cli.md", &cli_reference());
 }
 
-/// An option shared by at least this many commands is described once for all of them.
-const SHARED_MIN: usize = 3;
+/// Minimum number of commands that must share an option for the CLI reference to describe it once
+/// rather than per command.
+const SHARED_OPTION_COMMANDS_MIN: usize = 3;
 
 /// Generates the CLI reference: the introduction, then a section per command.
 ///
@@ -54,12 +56,12 @@ fn cli_reference() -> String {
     let dir = docs_dir().join("cli");
     let mut program = whole();
     program.build();
-    let paths = commands(&program, &[]);
+    let paths = leaf_command_paths(&program, &[]);
     let mut rows: BTreeMap<String, usize> = BTreeMap::new();
     for arg in paths.iter().flat_map(|path| described_arguments(find_command(&program, path))) {
         *rows.entry(row(arg)).or_default() += 1;
     }
-    rows.retain(|_, commands| *commands >= SHARED_MIN);
+    rows.retain(|_, commands| *commands >= SHARED_OPTION_COMMANDS_MIN);
     let common = program.get_arguments().filter(|arg| arg.is_global_set()).map(row);
     let introduction =
         fs::read_to_string(dir.join("introduction.md")).expect("the introduction is readable");
@@ -86,7 +88,7 @@ fn find_command<'a>(program: &'a Command, path: &[String]) -> &'a Command {
     })
 }
 
-/// Returns the arguments specific to this command.
+/// Returns the arguments that are specific to `command`, excluding global ones.
 fn own_arguments(command: &Command) -> impl Iterator<Item = &Arg> {
     command
         .get_arguments()
@@ -98,16 +100,16 @@ fn own_arguments(command: &Command) -> impl Iterator<Item = &Arg> {
 fn described_arguments(command: &Command) -> impl Iterator<Item = &Arg> {
     own_arguments(command).filter(|arg| {
         let obvious = format!("The {}.", value(arg).to_lowercase());
-        !arg.is_positional() || description(arg) != obvious
+        !arg.is_positional() || format_description(arg) != obvious
     })
 }
 
 /// Returns the paths of all leaf commands, in help order.
-fn commands(command: &Command, path: &[String]) -> Vec<Vec<String>> {
+fn leaf_command_paths(command: &Command, path: &[String]) -> Vec<Vec<String>> {
     let below =
         command.get_subcommands().filter(|sub| sub.get_name() != "help" && !sub.is_hide_set());
     let below: Vec<_> = below
-        .flat_map(|sub| commands(sub, &[path, &[sub.get_name().to_owned()]].concat()))
+        .flat_map(|sub| leaf_command_paths(sub, &[path, &[sub.get_name().to_owned()]].concat()))
         .collect();
     if below.is_empty() { vec![path.to_vec()] } else { below }
 }
@@ -129,13 +131,13 @@ fn section(
         command.get_long_about().or(command.get_about()).expect("every command has help text");
     let about = about.to_string().replace("\n\n", " ");
     let mut section =
-        format!("\n## `quorumcall {}{title}`\n\n{}", path.join(" "), sentence(&about));
+        format!("\n## `quorumcall {}{title}`\n\n{}", path.join(" "), with_full_stop(&about));
     for alias in command.get_visible_aliases() {
         section += &format!(" Alias: `{alias}`.");
     }
     let (common, own): (Vec<_>, Vec<_>) =
         described_arguments(command).partition(|arg| shared.contains_key(&row(arg)));
-    let options = common.into_iter().filter(|arg| !arg.is_positional()).map(name);
+    let options = common.into_iter().filter(|arg| !arg.is_positional()).map(format_usage);
     let options = options.collect::<Vec<_>>().join(", ");
     if !options.is_empty() {
         section += &format!(" Options: {options}.");
@@ -144,7 +146,9 @@ fn section(
     // Prose that directly follows the help continues its paragraph.
     let is_prose = !["```", "|", "#"].iter().any(|start| more.starts_with(start));
     if !own.is_empty() {
-        let items = own.into_iter().map(|arg| format!("- {}: {}\n", name(arg), description(arg)));
+        let items = own
+            .into_iter()
+            .map(|arg| format!("- {}: {}\n", format_usage(arg), format_description(arg)));
         section += &format!("\n{}", items.collect::<String>());
         section += if more.is_empty() { "" } else { "\n" };
     } else if !is_prose {
@@ -159,11 +163,11 @@ fn table(rows: impl Iterator<Item = String>) -> String {
 
 fn row(arg: &Arg) -> String {
     let escaped = |cell: String| cell.replace('|', "\\|");
-    format!("| {} | {} |\n", escaped(name(arg)), escaped(description(arg)))
+    format!("| {} | {} |\n", escaped(format_usage(arg)), escaped(format_description(arg)))
 }
 
-/// Formats an argument as typed: `` `-f`, `--file` FILE ``.
-fn name(arg: &Arg) -> String {
+/// Formats an argument as the user would type it, such as `` `-f`, `--file` FILE ``.
+fn format_usage(arg: &Arg) -> String {
     if arg.is_positional() {
         return format!("`{}`", value(arg));
     }
@@ -186,9 +190,9 @@ fn value(arg: &Arg) -> String {
 }
 
 /// Formats an argument's help, possible values and default.
-fn description(arg: &Arg) -> String {
+fn format_description(arg: &Arg) -> String {
     let help = arg.get_long_help().or(arg.get_help()).map(ToString::to_string).unwrap_or_default();
-    let mut meaning = sentence(&help.replace('\n', " "));
+    let mut meaning = with_full_stop(&help.replace('\n', " "));
     if arg.get_action().takes_values() {
         let values: Vec<_> = arg
             .get_possible_values()
@@ -215,8 +219,8 @@ fn description(arg: &Arg) -> String {
     meaning
 }
 
-/// Appends the full stop that help texts omit.
-fn sentence(text: &str) -> String {
+/// Appends a full stop to `text` unless it has one. CLI help texts omit it.
+fn with_full_stop(text: &str) -> String {
     let text = text.trim();
     if text.ends_with('.') { text.to_owned() } else { format!("{text}.") }
 }

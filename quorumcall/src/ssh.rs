@@ -22,9 +22,9 @@ use language::{received, tr};
 
 use crate::ssh_certificate::Certificate;
 
-/// The socket on which the local node accepts logins.
+/// Default path of the Unix socket on which the local node accepts SSH logins.
 const SOCKET: &str = "/run/quorumcall/ssh";
-/// The file listing the CAs trusted to sign OpenSSH user certificates.
+/// Default path of the file that lists the CAs trusted to sign OpenSSH user certificates.
 const TRUSTED_CA_FILE: &str = "/etc/quorumcall/ssh-authority.pub";
 
 /// Subcommands invoked by `sshd`.
@@ -56,9 +56,9 @@ pub enum SshVerb {
 }
 
 impl SshVerb {
-    /// Returns the `authorized_keys` line for `sshd`. Rejections go to standard error, which `sshd`
-    /// logs.
-    pub fn answer(&self) -> CommandOutput {
+    /// Returns the `authorized_keys` line that `sshd` requests for a user's key. Rejections go to
+    /// standard error, which `sshd` logs.
+    pub fn authorized_keys_output(&self) -> CommandOutput {
         let Self::Keys { uid, kind, key, socket, authorities } = self else {
             return String::new().into();
         };
@@ -81,20 +81,20 @@ fn line_for_key(uid: u32, key: &str, socket: &Path) -> Result<String, String> {
     Ok(format!("command=\"{command}\",restrict,pty {key}\n"))
 }
 
-/// Returns the `authorized_keys` line for a certificate. `sshd` then verifies its CA signature and
-/// that it lists the user as a principal.
+/// Returns the `authorized_keys` line for an OpenSSH user certificate. `sshd` then verifies the
+/// certificate's CA signature and that it lists the user as a principal.
 fn line_for_certificate(
     uid: u32,
     (kind, key): (&str, &str),
     socket: &Path,
-    authorities: &Path,
+    trusted_ca_file: &Path,
 ) -> Result<String, String> {
-    let Certificate { name, ca_key, valid_from, valid_until } = Certificate::read(kind, key)
+    let Certificate { name, ca_key, valid_from, valid_until } = Certificate::parse(kind, key)
         .ok_or("the certificate is malformed or is a host certificate")?;
-    let trusted_cas = fs::read_to_string(authorities).map_err(|error| error.to_string())?;
+    let trusted_cas = fs::read_to_string(trusted_ca_file).map_err(|error| error.to_string())?;
     let is_match = |line: &str| line.split_whitespace().take(2).eq(ca_key.split(' '));
     if !trusted_cas.lines().any(is_match) {
-        return Err(format!("the certificate's CA is not listed in {}", authorities.display()));
+        return Err(format!("the certificate's CA is not listed in {}", trusted_ca_file.display()));
     }
     // Validate the name, because it is placed inside quotes.
     let name = PrincipalId::new(&name).map_err(|why| why.to_string())?;
@@ -105,7 +105,8 @@ fn line_for_certificate(
     Ok(format!("{options} {ca_key}\n"))
 }
 
-/// Returns the forced command, which runs regardless of what the client requests.
+/// Returns the SSH forced command, which `sshd` runs regardless of the command that the client
+/// requests.
 fn forced_command(ticket: &str, socket: &Path) -> Result<String, String> {
     let program = env::current_exe().map_err(|error| error.to_string())?;
     let (program, socket) = (program.display().to_string(), socket.display().to_string());
@@ -120,7 +121,8 @@ fn forced_command(ticket: &str, socket: &Path) -> Result<String, String> {
     }
 }
 
-/// Logs in with a ticket, and returns the session and the requested command line.
+/// Logs an SSH user in to the local node with a login ticket, and returns the session and the
+/// command line that the user requested.
 ///
 /// # Errors
 ///
@@ -142,11 +144,11 @@ pub fn log_in(ticket: &str, socket: &Path) -> Result<(SshSession, Vec<OsString>)
         _ => words,
     };
     let session =
-        SshSession::begin(socket, ticket, &connection(), &login_origin()).map_err(|why| {
+        SshSession::begin(socket, ticket, &connection_id(), &login_origin()).map_err(|why| {
             Failure::new(
                 ErrorCode::Ssh,
                 tr!("ssh-login-denied"),
-                received(&why).into_owned(),
+                localise_received(&why).into_owned(),
                 tr!("ssh-login-denied-remedy"),
             )
         })?;
@@ -154,13 +156,14 @@ pub fn log_in(ticket: &str, socket: &Path) -> Result<(SshSession, Vec<OsString>)
     Ok((session, program.chain(words.into_iter().map(OsString::from)).collect()))
 }
 
-/// Returns both ends' addresses and ports from `SSH_CONNECTION` as a single word.
-fn connection() -> String {
+/// Returns the client and server addresses and ports from `SSH_CONNECTION`, joined into a string
+/// without spaces.
+fn connection_id() -> String {
     let connection = env::var("SSH_CONNECTION").unwrap_or_default();
     if connection.is_empty() { "-".to_owned() } else { connection.replace(' ', ",") }
 }
 
-/// Returns the login's origin for the audit log.
+/// Describes where the SSH login came from, for the audit log.
 fn login_origin() -> String {
     let connection = env::var("SSH_CONNECTION").unwrap_or_default();
     let address = connection.split(' ').next().and_then(|text| text.parse::<IpAddr>().ok());

@@ -8,25 +8,25 @@
 
 use data_encoding::BASE64;
 
-/// The suffix of every certificate key type.
+/// The suffix of the key type of every OpenSSH certificate.
 const CERT_TYPE_SUFFIX: &str = "-cert-v01@openssh.com";
-/// The user certificate type. Host certificates have type 2.
+/// Value of the type field in an OpenSSH user certificate. Host certificates have type 2.
 const USER_CERT_TYPE: u32 = 1;
 
-/// The contents of a certificate.
+/// The user name, signing CA and validity period of an OpenSSH user certificate.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Certificate {
-    /// The key id, which is the user's name.
+    /// The certificate's key ID, which is the user's name.
     pub name: String,
-    /// The CA's key type and key, as in a `.pub` file.
+    /// The signing CA's key type and public key, as in a `.pub` file.
     pub ca_key: String,
-    /// Start of validity, in seconds since the Unix epoch.
+    /// Start of the certificate's validity, in seconds since the Unix epoch.
     pub valid_from: u64,
-    /// End of validity, in seconds since the Unix epoch.
+    /// End of the certificate's validity, in seconds since the Unix epoch.
     pub valid_until: u64,
 }
 
-/// The unparsed remainder of a message.
+/// A reader over the unparsed remainder of a message in SSH wire format.
 struct WireReader<'a>(&'a [u8]);
 
 impl<'a> WireReader<'a> {
@@ -55,24 +55,24 @@ impl<'a> WireReader<'a> {
 }
 
 impl Certificate {
-    /// Returns whether `kind` is a certificate key type.
-    pub fn is_certificate_type(kind: &str) -> bool {
-        kind.ends_with(CERT_TYPE_SUFFIX)
+    /// Returns whether `key_type` names an OpenSSH certificate rather than a plain public key.
+    pub fn is_certificate_type(key_type: &str) -> bool {
+        key_type.ends_with(CERT_TYPE_SUFFIX)
     }
 
-    /// Parses a certificate. Returns `None` unless it is a well-formed user certificate.
-    pub fn read(kind: &str, key: &str) -> Option<Self> {
+    /// Parses an OpenSSH certificate. Returns `None` unless it is a well-formed user certificate.
+    pub fn parse(key_type: &str, key: &str) -> Option<Self> {
         // Number of fields in the public key itself.
-        let fields = match kind.strip_suffix(CERT_TYPE_SUFFIX)? {
+        let fields = match key_type.strip_suffix(CERT_TYPE_SUFFIX)? {
             "ssh-ed25519" => 1,
             "ssh-rsa" | "sk-ssh-ed25519" => 2,
             "sk-ecdsa-sha2-nistp256" => 3,
-            kind if kind.starts_with("ecdsa-sha2-nistp") => 2,
+            key_type if key_type.starts_with("ecdsa-sha2-nistp") => 2,
             _ => return None,
         };
         let bytes = BASE64.decode(key.as_bytes()).ok()?;
         let mut rest = WireReader(&bytes);
-        if rest.text()? != kind {
+        if rest.text()? != key_type {
             return None;
         }
         for _ in 0..=fields {
@@ -89,8 +89,8 @@ impl Certificate {
             rest.bytes()?;
         }
         let ca_key = rest.bytes()?;
-        let kind = WireReader(ca_key).text()?;
-        let ca_key = format!("{kind} {}", BASE64.encode(ca_key));
+        let key_type = WireReader(ca_key).text()?;
+        let ca_key = format!("{key_type} {}", BASE64.encode(ca_key));
         Some(Self { name, ca_key, valid_from, valid_until })
     }
 }
@@ -124,7 +124,7 @@ mod tests {
     }
 
     fn read(bytes: &[u8]) -> Option<Certificate> {
-        Certificate::read("ssh-ed25519-cert-v01@openssh.com", &BASE64.encode(bytes))
+        Certificate::parse("ssh-ed25519-cert-v01@openssh.com", &BASE64.encode(bytes))
     }
 
     #[test]
@@ -145,7 +145,7 @@ mod tests {
     #[test]
     fn hardware_key_certificate_yields_validity_period() {
         let (kind, key) = HARDWARE_CERTIFICATE;
-        let found = Certificate::read(kind, key).expect("a certificate");
+        let found = Certificate::parse(kind, key).expect("a certificate");
         let valid = (found.valid_from, found.valid_until);
         assert_eq!((found.name.as_str(), valid), ("olena", (1_767_225_600, 1_798_761_600)));
         assert_eq!(

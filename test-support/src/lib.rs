@@ -22,10 +22,10 @@ pub use permit::ClusterPermit;
 pub use ports::address;
 pub use runs::{file, folder, lock_resource};
 pub use stalled_output::stalled_socket_pair;
-pub use texts::texts;
+pub use texts::arbitrary_text;
 
-/// 2026-11-23 at 08:00 UTC, in milliseconds since 1970.
-pub const MORNING: u64 = 1_795_420_800_000;
+/// A fixed reference time for tests: 2026-11-23 08:00 UTC, in milliseconds since the Unix epoch.
+pub const MORNING_MS: u64 = 1_795_420_800_000;
 
 /// Parses a principal id.
 ///
@@ -45,8 +45,8 @@ pub fn label(text: &str) -> Label {
     Label::new(text).expect("a valid text")
 }
 
-/// Sleeps with exponential backoff, for tests that start a process on each poll. The delay is a
-/// quarter of the time since `begun`, clamped to 0.1–1 s.
+/// Sleeps between polls with exponential backoff, for tests that start a process on each poll. The
+/// delay is a quarter of the time since `started`, clamped to 0.1–1 s.
 pub fn back_off(started: Instant) {
     let pause = started.elapsed() / 4;
     thread::sleep(pause.clamp(Duration::from_millis(100), Duration::from_secs(1)));
@@ -69,34 +69,34 @@ pub fn cache_dir() -> PathBuf {
 /// # Panics
 ///
 /// Panics if `CI` is set, because `.ci/run` installs every program that tests need.
-pub fn skip(why: impl Display) {
-    assert!(env::var_os("CI").is_none(), "no test may be skipped in CI: {why}");
-    skip_in_ci_too(why);
+pub fn skip(reason: impl Display) {
+    assert!(env::var_os("CI").is_none(), "no test may be skipped in CI: {reason}");
+    skip_even_in_ci(reason);
 }
 
-/// Reports that the current test is skipped, even in CI, because its prerequisite is not available
-/// anywhere.
-pub fn skip_in_ci_too(why: impl Display) {
+/// Reports that the current test is skipped because its prerequisite is not available anywhere.
+/// Unlike `skip`, does not panic in CI.
+pub fn skip_even_in_ci(reason: impl Display) {
     let thread = thread::current();
     // With a single test thread, tests run on the main thread.
     let test = thread.name().filter(|name| *name != "main").unwrap_or("a test");
     // Write directly, because the harness captures `eprintln!` in passing tests. This fails only if
     // stderr is closed.
-    let _ = writeln!(io::stderr(), "skipped: {test}: {why}");
+    let _ = writeln!(io::stderr(), "skipped: {test}: {reason}");
 }
 
 /// A synthetic call log: three days at a small bank with eight agents.
 pub const CALL_LOG: &str = include_str!("../calls.tsv");
 
-/// Returns a call log for tests of properties that hold for any log.
+/// Returns the contents of a call log, for tests of properties that hold for any log.
 ///
-/// `QUORUMCALL_CALLS` may name a file in any format that `quorumcall replay` reads. The default is
-/// [`CALL_LOG`].
+/// Reads the file named by the environment variable `QUORUMCALL_CALLS`, in any format that
+/// `quorumcall replay` accepts. If that is unset, returns [`CALL_LOG`].
 ///
 /// # Panics
 ///
-/// Panics if that file cannot be read.
-pub fn any_call_log() -> Vec<u8> {
+/// Panics if the file cannot be read.
+pub fn load_call_log() -> Vec<u8> {
     match env::var_os("QUORUMCALL_CALLS") {
         Some(path) => fs::read(path).expect("the file named by QUORUMCALL_CALLS is readable"),
         None => CALL_LOG.into(),
@@ -115,8 +115,9 @@ mod tests {
         skip("there is no such program");
     }
 
-    /// Runs the test above as `cargo test` does.
-    fn run(ci: Option<&str>) -> Output {
+    /// Runs a test that calls `skip` in a child process, and returns its output. `ci` is the value
+    /// of the `CI` environment variable, if any.
+    fn run_skipping_test(ci: Option<&str>) -> Output {
         let mut tests = Command::new(env::current_exe().expect("the current executable's path"));
         tests.args(["--exact", "tests::what_needs_a_program", "--ignored", "--test-threads=2"]);
         tests.env_remove("CI").env_remove("RUST_TEST_NOCAPTURE").envs(ci.map(|ci| ("CI", ci)));
@@ -125,11 +126,11 @@ mod tests {
 
     #[test]
     fn skipped_test_prints_notice_and_fails_in_ci() {
-        let skipped = run(None);
+        let skipped = run_skipping_test(None);
         let stderr = String::from_utf8_lossy(&skipped.stderr);
         let line = "skipped: tests::what_needs_a_program: there is no such program\n";
         assert!(skipped.status.success() && stderr.contains(line), "{skipped:?}");
-        let in_ci = run(Some("true"));
+        let in_ci = run_skipping_test(Some("true"));
         assert!(!in_ci.status.success(), "{in_ci:?}");
     }
 }

@@ -17,28 +17,28 @@ impl Drop for KillOnDrop {
     }
 }
 
-/// Runs a process that prints one result per line, such as `quorumcall … -o json --watch`, until
-/// `look` accepts a line.
+/// Runs `command`, which prints one result per line (such as `quorumcall … -o json --watch`), until
+/// `accept` returns a value for a line.
 ///
-/// This is much cheaper than starting a process for each poll. `what` describes the expected line
-/// in the panic message.
+/// This is much cheaper than starting a process for each poll. `expected` describes the awaited
+/// line in the panic message.
 ///
 /// # Panics
 ///
-/// Panics if no line is accepted within `patience`, or the process exits first.
+/// Panics if no line is accepted within `timeout`, or the process exits first.
 pub fn watch_output<T>(
-    what: &str,
-    mut program: Command,
+    expected: &str,
+    mut command: Command,
     timeout: Duration,
     accept: impl Fn(&str) -> Option<T>,
 ) -> T {
     let (answers, output) = io::pipe().expect("a pipe");
     let errors = output.try_clone().expect("a second handle");
-    let started = program.stdin(Stdio::null()).stdout(output).stderr(errors).spawn();
+    let started = command.stdin(Stdio::null()).stdout(output).stderr(errors).spawn();
     let _running = KillOnDrop(started.expect("the binary starts"));
     // The `Command` also holds the pipe's write end, which would prevent EOF when the process
     // exits.
-    drop(program);
+    drop(command);
     let (sender, lines) = mpsc::channel();
     thread::spawn(move || {
         let mut said = BufReader::new(answers).lines().map_while(Result::ok);
@@ -53,7 +53,7 @@ pub fn watch_output<T>(
         }
         last = line;
     }
-    panic!("timed out after {:.0?}: {what}. Last line: {last}", begun.elapsed());
+    panic!("timed out after {:.0?}: {expected}. Last line: {last}", begun.elapsed());
 }
 
 #[cfg(test)]

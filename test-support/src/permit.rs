@@ -2,24 +2,27 @@
 
 use std::sync::{Condvar, Mutex, PoisonError};
 
-/// The capacity of a small machine: this many quiet clusters, or half as many loaded ones.
+/// Maximum number of mostly idle test clusters that run concurrently, sized for a small machine. A
+/// cluster under load counts as two.
 const CLUSTER_CAPACITY: usize = 4;
 
 static AVAILABLE: Mutex<usize> = Mutex::new(CLUSTER_CAPACITY);
 static CAPACITY_RELEASED: Condvar = Condvar::new();
 
-/// A permit to run a cluster, released on drop.
+/// A permit to run a test cluster, which limits how many clusters run concurrently. Released on
+/// drop.
 #[must_use]
 pub struct ClusterPermit(usize);
 
 impl ClusterPermit {
-    /// Waits for a permit for a cluster that is under load or whose timing is measured.
-    pub fn loaded() -> Self {
+    /// Blocks until there is capacity for a test cluster that is under load or whose timing is
+    /// measured, and returns its permit.
+    pub fn acquire_loaded() -> Self {
         Self::acquire_capacity(2)
     }
 
-    /// Waits for a permit for a cluster that mostly waits for users, elections and disks.
-    pub fn quiet() -> Self {
+    /// Blocks until there is capacity for a mostly idle test cluster, and returns its permit.
+    pub fn acquire_idle() -> Self {
         Self::acquire_capacity(1)
     }
 

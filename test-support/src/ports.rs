@@ -8,17 +8,20 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use socket2::{Domain, Socket, Type};
 
-/// Ports below Linux's ephemeral range.
+/// The ports allocated to tests, all below Linux's ephemeral range.
 const PORTS: Range<u16> = 20_000..32_768;
 
-/// Returns a free address on `host`. The port is outside the ephemeral range, so no outgoing
-/// connection takes it while its server is not running.
+/// Allocates a free port on `host` and returns the socket address.
+///
+/// The port is outside the ephemeral range, so no outgoing connection takes it while its server is
+/// not running.
 ///
 /// # Panics
 ///
 /// Panics if all ports are taken.
 pub fn address(host: Ipv4Addr) -> SocketAddr {
-    /// Ensures that no two tests get the same port.
+    /// Number of ports allocated so far in this process, which ensures that no two tests get the
+    /// same port.
     static PORTS_ALLOCATED: AtomicUsize = AtomicUsize::new(0);
 
     let free = (0..PORTS.len()).find_map(|_| {

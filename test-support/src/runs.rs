@@ -6,47 +6,48 @@ use std::fs::{self, File, TryLockError};
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
-/// The locks on this run's directories. The OS releases them when the process exits.
+/// The lock files that reserve this test run's directories. The OS releases the locks when the
+/// process exits.
 static DIR_LOCKS: Mutex<Vec<File>> = Mutex::new(Vec::new());
 
-/// Waits for exclusive use of a machine-wide resource, such as a fixed address. The lock is held
-/// until the returned file is dropped.
+/// Waits for exclusive use of the machine-wide resource `name`, such as a fixed address. The lock
+/// is held until the returned file is dropped.
 ///
 /// # Panics
 ///
 /// Panics if the lock file cannot be created in the temporary directory.
 #[must_use]
-pub fn lock_resource(what: &str) -> File {
-    let path = env::temp_dir().join(format!("quorumcall-tests-{what}.lock"));
+pub fn lock_resource(name: &str) -> File {
+    let path = env::temp_dir().join(format!("quorumcall-tests-{name}.lock"));
     // Linux forbids opening another user's file with `O_CREAT` in a world-writable directory.
     let file = File::open(&path).or_else(|_| File::create(&path)).expect("the lock file opens");
     file.lock().expect("a lock");
     file
 }
 
-/// Returns an empty directory that no other run uses. It is kept after the run, until the next run
-/// reuses it.
+/// Creates an empty directory under `parent` that no concurrent test run uses, and returns its
+/// path. It is kept until a later run reuses it.
 ///
-/// `within` should be `env!("CARGO_TARGET_TMPDIR")`, which all runs of a checkout share.
+/// `parent` should be `env!("CARGO_TARGET_TMPDIR")`, which all runs of a checkout share.
 ///
 /// # Panics
 ///
 /// Panics if the directory cannot be created.
-pub fn folder(within: &str, name: &str) -> PathBuf {
+pub fn folder(parent: &str, name: &str) -> PathBuf {
     let mut runs = 1;
     loop {
         // No directory's path may be a prefix of another's, because tests find processes by path.
-        let within = match runs {
-            1 => Path::new(within).to_owned(),
-            run => Path::new(within).join(run.to_string()),
+        let parent = match runs {
+            1 => Path::new(parent).to_owned(),
+            run => Path::new(parent).join(run.to_string()),
         };
-        fs::create_dir_all(&within).expect("the target directory is writable");
+        fs::create_dir_all(&parent).expect("the target directory is writable");
         let lock =
-            File::create(within.join(format!("{name}.lock"))).expect("the directory is writable");
+            File::create(parent.join(format!("{name}.lock"))).expect("the directory is writable");
         match lock.try_lock() {
             Ok(()) => {
                 DIR_LOCKS.lock().unwrap_or_else(PoisonError::into_inner).push(lock);
-                let dir = within.join(name);
+                let dir = parent.join(name);
                 // Remove leftovers from an earlier run.
                 let _ = fs::remove_dir_all(&dir);
                 fs::create_dir_all(&dir).expect("the directory is writable");
@@ -58,13 +59,14 @@ pub fn folder(within: &str, name: &str) -> PathBuf {
     }
 }
 
-/// Creates a file with the given content in its own [`folder`].
+/// Writes `content` to a file called `name` in a new test directory under `parent`, and returns the
+/// file's path.
 ///
 /// # Panics
 ///
 /// Panics if the file cannot be written.
-pub fn file(within: &str, name: &str, content: impl AsRef<[u8]>) -> PathBuf {
-    let path = folder(within, &format!("{name}-alone")).join(name);
+pub fn file(parent: &str, name: &str, content: impl AsRef<[u8]>) -> PathBuf {
+    let path = folder(parent, &format!("{name}-alone")).join(name);
     fs::write(&path, content).expect("the directory is writable");
     path
 }

@@ -4,8 +4,9 @@ use std::io::Write;
 use std::os::fd::OwnedFd;
 use std::os::unix::net::UnixStream;
 
-/// Returns a socket pair, like a journald connection, whose buffer is already filled with spaces. A
-/// process writing to the second end blocks until the first end is read.
+/// Returns a socket pair with a full buffer, which simulates a stalled journald connection. A
+/// process that writes to the returned descriptor blocks until the returned stream is read. The
+/// buffer is filled with spaces.
 ///
 /// # Panics
 ///

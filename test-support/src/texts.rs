@@ -27,8 +27,9 @@ const EDGE_CASES: [&str; 20] = [
     "+380441234567",
 ];
 
-/// Generates a mix of names, markup, quotes, control characters, formulas and arbitrary characters.
-pub fn texts() -> impl Strategy<Value = String> {
+/// Returns a proptest strategy for user-entered text: a mix of names, markup, quotes, control
+/// characters, formulas and arbitrary characters.
+pub fn arbitrary_text() -> impl Strategy<Value = String> {
     let any = vec(any::<char>(), 0..8).prop_map(|all| all.into_iter().collect::<String>());
     let part = prop_oneof![select(EDGE_CASES.to_vec()).prop_map(str::to_owned), any];
     vec(part, 0..6).prop_map(|parts| parts.concat())

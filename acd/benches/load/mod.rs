@@ -39,22 +39,23 @@ const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 const QUEUES: usize = 10;
 const LANGUAGES: usize = 5;
 /// Commands per log entry, as batched by a leader.
-pub const ENTRY: usize = 64;
+pub const COMMANDS_PER_ENTRY: usize = 64;
 
-/// The size of the centre.
+/// The size of the benchmarked contact centre.
 #[derive(Clone, Copy, Debug)]
 pub struct Size {
     pub agents: usize,
-    /// Number of supply classes. If equal to `agents`, every agent is unique.
+    /// Number of supply classes (groups of agents that are interchangeable for routing). If equal
+    /// to `agents`, every agent is unique.
     pub classes: usize,
     pub waiting: usize,
 }
 
 /// The design target: 10,000 agents, 500 classes and 100,000 waiting contacts.
 pub const DESIGN: Size = Size { agents: 10_000, classes: 500, waiting: 100_000 };
-/// Ten times the agents.
+/// The design-target centre with ten times as many agents.
 pub const TENFOLD: Size = Size { agents: 100_000, ..DESIGN };
-/// Every agent unique.
+/// The design-target centre with each agent in a supply class of their own.
 pub const UNIQUE_AGENTS: Size = Size { classes: 10_000, ..DESIGN };
 
 pub struct Load {
@@ -74,7 +75,7 @@ pub struct Load {
     pub entry_times: Vec<std::time::Duration>,
 }
 
-/// One half of the centre.
+/// The half of the benchmarked centre whose agents are busy, or the half whose agents are idle.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Half {
     Busy,
@@ -105,7 +106,7 @@ impl Load {
             desktop: PrincipalId::new("desk").unwrap(),
             attributes: Attributes::new(&attributes).unwrap(),
             busy: Vec::new(),
-            commands_per_entry: ENTRY,
+            commands_per_entry: COMMANDS_PER_ENTRY,
             entry_times: Vec::new(),
         };
         load.centre.reserve(size.waiting * 2 + size.agents, size.agents);
@@ -255,7 +256,7 @@ impl Load {
         self.events.iter().filter_map(offered).collect()
     }
 
-    /// Accepts the offers from the last run, which connects those contacts.
+    /// Accepts the offers made by the last batch of commands, which connects those contacts.
     fn accept_offered(&mut self) {
         let offers = self.offers();
         let accepts = offers.iter().map(|offer| self.accept(offer)).collect();
@@ -345,14 +346,16 @@ impl Load {
         time
     }
 
-    /// Returns `n` newly offered, unanswered contacts whose demand has available agents.
+    /// Returns `n` newly offered, unanswered contacts for which agents are available, as inputs for
+    /// benchmarking agent selection.
     pub fn probes_for_agents(&mut self, n: usize) -> Vec<ContactId> {
         let arrivals = (0..n).map(|_| self.enqueue(Half::Idle, true)).collect();
         self.run(arrivals);
         self.offers().into_iter().map(|(contact, _)| contact).collect()
     }
 
-    /// Returns `n` agents from the busy half.
+    /// Returns `n` agents from the busy half of the centre, as inputs for benchmarking contact
+    /// selection.
     pub fn probes_for_contacts(&self, n: usize) -> Vec<AgentId> {
         (0..n).map(|i| AgentId::new(&format!("agent{}", i * 2)).unwrap()).collect()
     }

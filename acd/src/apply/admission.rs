@@ -61,7 +61,8 @@ impl Centre {
         }
     }
 
-    /// Like `admit`, for a contact that has already waited in queue `from`.
+    /// Decides whether a contact that has already waited in queue `from` may wait in queue `to`,
+    /// and how it overflows otherwise.
     pub(crate) fn admit_from(
         &self,
         from: Slot<Queue>,

@@ -24,7 +24,7 @@ impl AgentState {
 }
 
 impl Centre {
-    /// Ends the current state period if the agent's state or site changed with the event `told`.
+    /// Ends the current state period if `event` changed the agent's state or site.
     pub(crate) fn record_agent_state(&mut self, slot: Slot<Agent>, event: &AgentEvent) {
         if !self.supports_level(level::CONTACT_HISTORY) {
             return;
@@ -87,16 +87,16 @@ impl Centre {
     }
 }
 
-/// Returns the start time and interrupted state to carry over from `before` into `state`, or `None`
-/// if the previous state has ended.
-fn carry_over(before: &StatePeriod, state: &AgentState) -> Option<(LogTime, Option<AgentState>)> {
+/// Returns the start time and interrupted state to carry over from the `previous` period into
+/// `state`, or `None` if the previous state has ended.
+fn carry_over(previous: &StatePeriod, state: &AgentState) -> Option<(LogTime, Option<AgentState>)> {
     let interrupted = match state {
-        _ if before.state == *state => before.interrupted.clone(),
-        AgentState::Unreachable => Some(before.state.clone()),
-        _ if before.interrupted.as_ref() == Some(state) => None,
+        _ if previous.state == *state => previous.interrupted.clone(),
+        AgentState::Unreachable => Some(previous.state.clone()),
+        _ if previous.interrupted.as_ref() == Some(state) => None,
         _ => return None,
     };
-    Some((before.since, interrupted))
+    Some((previous.since, interrupted))
 }
 
 /// Returns whether `state` is one that supervisors request.

@@ -124,7 +124,7 @@ impl Centre {
         let slot = self.find_agent(id)?;
         let site = match self.relayed_site(principal, self.agents.get(slot), node) {
             Some(site) => site,
-            None => self.find_host(node)?,
+            None => self.find_host_site(node)?,
         };
         let epoch = SessionEpoch(self.next_seq().0);
         self.account_time(slot);
@@ -204,7 +204,7 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Ends the session permanently.
+    /// Logs the agent out, ending the session permanently, and emits `event`.
     pub(crate) fn go_offline(&mut self, slot: Slot<Agent>, event: AgentEvent) {
         self.account_time(slot);
         let agent = self.agents.get_mut(slot);

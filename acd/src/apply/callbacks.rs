@@ -161,8 +161,8 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Resumes stranded callbacks when `ingress` connects. Callbacks need no claim because no call
-    /// exists for an ingress to hold. A connector also takes over callbacks released by other
+    /// Resumes stranded callbacks when `ingress` connects. The ingress need not claim them, because
+    /// they have no call in progress. A connector also takes over callbacks released by other
     /// connectors.
     pub(crate) fn resume_callbacks(&mut self, ingress: &PrincipalId) {
         if !self.supports_level(level::CALLBACK_RETRIES) {
@@ -219,8 +219,9 @@ impl Centre {
         self.is_pending_callback(slot) && self.is_replaceable(&self.contacts.get(slot).ingress)
     }
 
-    /// Returns whether another connector can replace `ingress`. This holds for connectors, and for
-    /// principals that have lost the roles needed to reconnect, whose former kind is unknown.
+    /// Returns whether another connector can take over the callbacks of `ingress`. This holds for
+    /// connectors, and for principals that have lost the roles needed to reconnect, whose former
+    /// kind is unknown.
     fn is_replaceable(&self, ingress: &PrincipalId) -> bool {
         self.site_of_connector(ingress).is_some()
             || !self.has_any_role(ingress, CUSTOMER_ACTION_ROLES)
@@ -290,7 +291,8 @@ impl Centre {
             && self.site_of_connector(principal).is_some()
     }
 
-    /// Like `is_foreign_contact`, for callbacks only.
+    /// Returns whether the contact is a callback and `principal` is a connector other than the
+    /// callback's own.
     pub(crate) fn is_foreign_callback(&self, slot: Slot<Contact>, principal: &PrincipalId) -> bool {
         self.contacts.get(slot).channel == Channel::Callback
             && self.is_foreign_contact(slot, principal)
@@ -384,8 +386,9 @@ impl Centre {
         }
     }
 
-    /// Returns whether a no-line failure concerns the callback's customer leg. If the agent's phone
-    /// is in another call, it was not rung and the state of the customer leg is unknown.
+    /// Returns whether a "no trunk available" failure concerns the callback's customer leg. If the
+    /// agent's phone is in another call, it was not rung and the state of the customer leg is
+    /// unknown.
     pub(crate) fn is_customer_leg_failure(&self, slot: Slot<Contact>, agent: Slot<Agent>) -> bool {
         let agent = self.agents.get(agent);
         // An agent who has since become ready could get the same offer again immediately.
@@ -394,26 +397,26 @@ impl Centre {
     }
 
     /// Ends an offer because no trunk channel to the customer was free, and schedules a retry.
-    pub(crate) fn on_trunk_busy(&mut self, slot: Slot<Contact>, with: Engagement) {
-        self.end_offer(slot, with, OfferEnd::BridgeFailed);
+    pub(crate) fn on_trunk_busy(&mut self, slot: Slot<Contact>, engagement: Engagement) {
+        self.end_offer(slot, engagement, OfferEnd::BridgeFailed);
         let again = self.reroute_after_trunk_busy(slot);
         self.schedule(slot, again);
     }
 
-    /// Passes the callback to another connector, if any, after a no-line failure. Returns the retry
-    /// time.
+    /// Passes the callback to another connector, if any, because no trunk channel was free. Returns
+    /// the retry time.
     fn reroute_after_trunk_busy(&mut self, slot: Slot<Contact>) -> LogTime {
         self.assign_next_connector(slot);
         self.clocks.now.plus(limits::NO_LINE_FOR)
     }
 
-    /// Returns the stranded callbacks that match `which`, in queue order.
-    fn stranded_callbacks(&self, which: impl Fn(&Contact) -> bool) -> Vec<Slot<Contact>> {
+    /// Returns the stranded callbacks that match `predicate`, in queue order.
+    fn stranded_callbacks(&self, predicate: impl Fn(&Contact) -> bool) -> Vec<Slot<Contact>> {
         let waits = |slot: &Slot<Contact>| {
             let contact = self.contacts.get(*slot);
             matches!(contact.stage, Stage::Stranded { .. })
                 && contact.waits_as() == Channel::Callback
-                && which(contact)
+                && predicate(contact)
         };
         let mut contacts: Vec<Slot<Contact>> = self.contacts.slots().filter(waits).collect();
         contacts.sort_unstable_by_key(|slot| self.contacts.get(*slot).place());
@@ -422,8 +425,8 @@ impl Centre {
 
     /// Handles a callback that did not reach the customer: retries after a pause, or closes it
     /// after the last attempt.
-    pub(crate) fn on_callback_unreached(&mut self, slot: Slot<Contact>, with: Engagement) {
-        self.end_offer(slot, with, OfferEnd::BridgeFailed);
+    pub(crate) fn on_callback_unreached(&mut self, slot: Slot<Contact>, engagement: Engagement) {
+        self.end_offer(slot, engagement, OfferEnd::BridgeFailed);
         if self.count_attempt(slot) {
             self.close_unanswered(slot, Ending::Unreached);
         } else {
@@ -435,8 +438,12 @@ impl Centre {
     ///
     /// The ingress may not have dialled, so an attempt counts only once it reports one or the
     /// customer hung up. The retry pause still applies so that agents are not rung repeatedly.
-    pub(crate) fn on_callback_connect_timeout(&mut self, slot: Slot<Contact>, with: Engagement) {
-        self.end_offer(slot, with, OfferEnd::BridgeTimeout);
+    pub(crate) fn on_callback_connect_timeout(
+        &mut self,
+        slot: Slot<Contact>,
+        engagement: Engagement,
+    ) {
+        self.end_offer(slot, engagement, OfferEnd::BridgeTimeout);
         if self.contacts.get(slot).callback().hung_up && self.count_attempt(slot) {
             self.close_unanswered(slot, Ending::Unreached);
         } else {
@@ -455,7 +462,7 @@ impl Centre {
         &mut self,
         slot: Slot<Contact>,
         token: OfferToken,
-        why: Option<BridgeFailure>,
+        failure: Option<BridgeFailure>,
     ) -> bool {
         let contact = self.contacts.get_mut(slot);
         let is_late =
@@ -476,10 +483,11 @@ impl Centre {
         }
         if let Some(agent) = self.agents.find(agent.as_str()) {
             let session = self.agents.get(agent).session;
-            let why = session
-                .map_or(why, |session| self.classify_phone_failure(agent, session.site, why));
-            self.suspend_agent_offers(agent, unanswered, why);
-            if let (Some(BridgeFailure::AgentSiteUnreachable), Some(session)) = (why, session) {
+            let failure = session.map_or(failure, |session| {
+                self.classify_phone_failure(agent, session.site, failure)
+            });
+            self.suspend_agent_offers(agent, unanswered, failure);
+            if let (Some(BridgeFailure::AgentSiteUnreachable), Some(session)) = (failure, session) {
                 self.mark_link_down(site, session.site);
             }
         }
@@ -488,7 +496,7 @@ impl Centre {
         }
         let contact = self.contacts.get(slot);
         let paused = ended.plus(self.queues.get(contact.queue).callbacks.pause);
-        if why.is_none_or(BridgeFailure::is_of_customer) {
+        if failure.is_none_or(BridgeFailure::is_of_customer) {
             if !self.count_attempt(slot) {
                 // The retry was brought forward when the ingress reconnected; restore the pause.
                 if again.is_some_and(|again| again < paused) {
@@ -497,7 +505,7 @@ impl Centre {
             } else if !self.contacts.get(slot).stage.is_live() {
                 self.close_before_answer(slot, Ending::Unreached, OfferEnd::Withdrawn);
             }
-        } else if why.is_some_and(BridgeFailure::is_of_agent) {
+        } else if failure.is_some_and(BridgeFailure::is_of_agent) {
             // The customer was never dialled, so skip the pause.
             if contact.stage == (Stage::Scheduled { until: paused }) {
                 self.review_contact(slot);
@@ -508,7 +516,7 @@ impl Centre {
         true
     }
 
-    /// Counts a failed attempt and returns whether it was the last one allowed.
+    /// Counts a failed callback attempt and returns whether it was the last one allowed.
     fn count_attempt(&mut self, slot: Slot<Contact>) -> bool {
         let contact = self.contacts.get_mut(slot);
         let queue = contact.queue;

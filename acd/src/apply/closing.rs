@@ -4,7 +4,7 @@ use alloc::boxed::Box;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::contact_history::target_of;
+use super::contact_history::service_target;
 use super::transfers::disposition_event;
 use super::unknown_object;
 use crate::centre::Centre;
@@ -22,8 +22,8 @@ use crate::text::{Attributes, Label};
 use crate::time::Millis;
 
 impl Centre {
-    /// Closes a contact that is not enqueued. If an agent has the contact, the agent's part is
-    /// counted as handled or given up as an orphan.
+    /// Closes a contact that is not enqueued. If an agent has the contact, even as an orphan,
+    /// counts the handling time and releases the agent.
     pub(crate) fn close(&mut self, slot: Slot<Contact>, outcome: Outcome) {
         self.clamp_history(slot);
         let stage = self.contacts.get(slot).stage;
@@ -113,7 +113,7 @@ impl Centre {
         });
         let input = contact.details.map(|details| self.add_details(&mut record, *details));
         if self.supports_level(level::INTERVAL_STATISTICS) {
-            let target = |queue: &QueueId| target_of(&self.queues, queue);
+            let target = |queue: &QueueId| service_target(&self.queues, queue);
             record.targets = if record.was_in_one_queue() {
                 Vec::from([self.queues.get(contact.queue).config.target])
             } else {
@@ -211,12 +211,17 @@ impl Centre {
     }
 
     /// Counts an agent's talk, hold and wrap-up time for a contact.
-    pub(crate) fn count_handled(&mut self, slot: Slot<Contact>, with: Engagement, wrap_up: Millis) {
+    pub(crate) fn count_handled(
+        &mut self,
+        slot: Slot<Contact>,
+        engagement: Engagement,
+        wrap_up: Millis,
+    ) {
         let contact = self.contacts.get(slot);
         let (talk, hold, queue) = (contact.talk_here, contact.hold_here, contact.queue);
         if contact.is_outbound_to_customer() {
             return self
-                .count_outbound(queue, with.agent, |c| c.count_handled(talk, hold, wrap_up));
+                .count_outbound(queue, engagement.agent, |c| c.count_handled(talk, hold, wrap_up));
         }
         if !self.is_customer(slot) {
             return;
@@ -227,11 +232,11 @@ impl Centre {
             .metrics
             .count(now, settings, |c| c.count_handled(talk, hold, wrap_up));
         self.sites
-            .get_mut(with.site)
+            .get_mut(engagement.site)
             .metrics
             .count(now, settings, |c| c.count_handled(talk, hold, wrap_up));
         self.agents
-            .get_mut(with.agent)
+            .get_mut(engagement.agent)
             .metrics
             .count(now, settings, |c| c.count_handled(talk, hold, wrap_up));
     }
@@ -307,10 +312,10 @@ impl Centre {
     }
 }
 
-/// Returns earlier agents' dispositions that differ from the record's, as amendments to emit after
-/// the record.
+/// Returns the dispositions of a contact's earlier agents that differ from the one in its record,
+/// as amendments to emit after the record.
 fn disposition_amendments(
-    earlier: Vec<ContactSegment>,
+    earlier_segments: Vec<ContactSegment>,
     disposition: Option<&Label>,
     resolved: Option<bool>,
 ) -> Vec<ContactEvent> {
@@ -318,6 +323,6 @@ fn disposition_amendments(
         input.disposition.is_some() && input.disposition.as_ref() != disposition
             || input.resolved.is_some() && input.resolved != resolved
     };
-    let others = earlier.into_iter().filter(is_other);
+    let others = earlier_segments.into_iter().filter(is_other);
     others.filter_map(|input| disposition_event(input.disposition, input.resolved)).collect()
 }

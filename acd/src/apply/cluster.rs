@@ -33,7 +33,7 @@ impl Centre {
             ClusterCommand::Tick => Ok(self.time_reply()),
             ClusterCommand::TermStarted { leader, gap } => {
                 self.require_first_in_entry()?;
-                self.find_node(leader)?;
+                self.find_node_site(leader)?;
                 if !mutated!(self, DeadlineInGap) {
                     self.add_gap(gap);
                 }
@@ -87,7 +87,7 @@ impl Centre {
             }
             // Only recorded in the audit log.
             ClusterCommand::BackUp { node, .. } => {
-                self.find_node(node)?;
+                self.find_node_site(node)?;
                 Ok(Reply::Done)
             }
             ClusterCommand::Isolated { epoch, node } => self.begin_island(epoch, node),
@@ -144,7 +144,7 @@ impl Centre {
         }
     }
 
-    /// Removes consultations from queue lengths.
+    /// Removes waiting consultations from the queues' length counters.
     fn exclude_queued_consultations(&mut self) {
         let is_counted = |c: &&Contact| c.stage.is_in_line() && c.consult_of().is_some();
         let queues: Vec<_> = self.contacts.iter().filter(is_counted).map(|c| c.queue).collect();
@@ -157,7 +157,7 @@ impl Centre {
     fn transfer_leader(&self, to: &LeaderChoice, rejection_reason: Option<Label>) -> Outcome {
         match to {
             LeaderChoice::Node(node) | LeaderChoice::NotNode(node) => {
-                self.find_node(*node)?;
+                self.find_node_site(*node)?;
             }
             LeaderChoice::Site(site) | LeaderChoice::NotSite(site) => {
                 self.find_site(site)?;
@@ -213,8 +213,8 @@ impl Centre {
         Reply::Time { now: self.clocks.now, next_deadline: self.next_deadline() }
     }
 
-    /// Rejects the command unless it is the first of its entry. Time must advance before anything
-    /// else happens, so that no deadline fires in the entry that set it.
+    /// Rejects the command unless it is the first in its log entry. Time must advance before
+    /// anything else happens, so that no deadline fires in the entry that set it.
     pub(super) fn require_first_in_entry(&self) -> Result<(), Rejection> {
         if self.entry.commands == 0 { Ok(()) } else { Err(Rejection::NotFirst) }
     }
@@ -248,7 +248,7 @@ impl Centre {
         }
         if let Some((index, own)) = self.checkpoint.filter(|(index, _)| *index == about) {
             let mut counts: BTreeMap<u128, usize> = BTreeMap::new();
-            let members = unique_voters(votes).filter(|v| self.nodes.contains_key(&v.node));
+            let members = first_votes(votes).filter(|v| self.nodes.contains_key(&v.node));
             for vote in members {
                 *counts.entry(vote.hash).or_default() += 1;
             }
@@ -272,8 +272,8 @@ impl Centre {
     }
 }
 
-/// Returns the first vote of each node.
-fn unique_voters(votes: &[CheckpointVote]) -> impl Iterator<Item = &CheckpointVote> {
+/// Returns each node's first checkpoint vote, skipping duplicates.
+fn first_votes(votes: &[CheckpointVote]) -> impl Iterator<Item = &CheckpointVote> {
     let first = |(at, vote): &(usize, &CheckpointVote)| {
         let earlier: Vec<_> = votes[..*at].iter().map(|v| v.node).collect();
         !earlier.contains(&vote.node)

@@ -50,12 +50,12 @@ impl Centre {
         self.emit_deleted(list.kind(), place.1.as_str())
     }
 
-    /// Moves dispositions restricted to queue `instead` to its successor.
-    pub(crate) fn reassign_dispositions(&mut self, successor: &QueueId, instead: &QueueId) {
+    /// Moves disposition codes restricted to queue `replaced` to its successor.
+    pub(crate) fn reassign_dispositions(&mut self, successor: &QueueId, replaced: &QueueId) {
         let mut changed = alloc::vec::Vec::new();
         for ((list, id), entry) in &mut self.codes {
             let queues = &mut entry.config.queues;
-            let Some(at) = queues.iter().position(|queue| queue == instead) else { continue };
+            let Some(at) = queues.iter().position(|queue| queue == replaced) else { continue };
             queues.remove(at);
             if let Err(place) = queues.binary_search(successor) {
                 queues.insert(place, successor.clone());

@@ -39,7 +39,7 @@ pub(crate) fn check_revision(
     }
 }
 
-/// Rejects the deletion of an object that is in use, naming its first user.
+/// Rejects the deletion of an object that is in use, naming the first object that refers to it.
 pub(crate) fn check_unused(id: &str, users: impl Iterator<Item = String>) -> Result<(), Rejection> {
     match users.min() {
         Some(by) => Err(Rejection::InUse { id: id.into(), by }),
@@ -188,12 +188,10 @@ impl Centre {
 
     // -- Sites --------------------------------------------------------------------------------------
 
-    /// Creates or updates a site.
-    ///
-    /// Here and below, fields introduced after feature level `rules` keep their values.
+    /// Creates or updates a site. Fields introduced after `feature_level` keep their values.
     pub(crate) fn put_site(
         &mut self,
-        rules: u32,
+        feature_level: u32,
         WholeSite { config, options }: WholeSite,
         expected: Option<Revision>,
     ) -> Outcome {
@@ -215,7 +213,7 @@ impl Centre {
             }
         };
         let site = self.sites.get_mut(slot);
-        site.options = options.with_newer_fields(take(&mut site.options), rules);
+        site.options = options.with_newer_fields(take(&mut site.options), feature_level);
         let revision = site.revision;
         self.emit_revised(ObjectKind::Site, id.as_str(), revision)
     }

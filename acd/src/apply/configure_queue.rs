@@ -263,8 +263,9 @@ impl Centre {
         Ok(())
     }
 
-    /// Decides the admission of a contact to its queue's successor. Conversations, outbound calls
-    /// and consultations are admitted even if the successor is closed.
+    /// Decides whether a contact in a queue that is being deleted may move to the successor queue.
+    /// Conversations, outbound calls and consultations are admitted even if the successor is
+    /// closed.
     fn admit_successor(&self, from: Slot<Queue>, to: Slot<Queue>, contact: &Contact) -> Admission {
         let is_outgoing = contact.is_outgoing();
         if contact.stage.is_live() || is_outgoing || contact.consult_of().is_some() {
@@ -349,7 +350,7 @@ fn refers_to(config: &QueueConfig, id: &QueueId) -> bool {
         || overflows.into_iter().any(|o| *o == Overflow::Queue(id.clone()))
 }
 
-/// Replaces references to `from` with `to`, dropping any self-references.
+/// Replaces references to queue `from` in `config` with queue `to`, dropping any self-references.
 fn redirect(mut config: QueueConfig, from: &QueueId, to: &QueueId) -> QueueConfig {
     let own = config.id.clone();
     for step in &mut config.steps {

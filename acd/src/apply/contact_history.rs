@@ -16,13 +16,13 @@ use crate::table::{Slot, Table};
 use crate::time::Millis;
 
 impl Centre {
-    /// Appends an event to a contact's history. `first` is the contact's previous queue, if it has
-    /// just left one.
+    /// Appends an event to a contact's history. `previous_queue` is set if the contact has just
+    /// left a queue.
     pub(crate) fn append_history(
         &mut self,
         slot: Slot<Contact>,
-        first: Option<QueueId>,
-        what: HistoryEvent,
+        previous_queue: Option<QueueId>,
+        event: HistoryEvent,
     ) {
         if !self.supports_level(level::CONTACT_HISTORY) {
             return;
@@ -32,22 +32,22 @@ impl Centre {
         let queue = contact.queue;
         let after = self.event_time(slot).since(contact.arrived);
         let entered = contact.entered_queue.since(contact.arrived);
-        let first = contact.way.entries().is_empty().then(|| match first {
-            Some(first) => {
-                HistoryEntry { after: Millis::ZERO, what: HistoryEvent::Enqueued(first) }
+        let previous_queue = contact.way.entries().is_empty().then(|| match previous_queue {
+            Some(previous_queue) => {
+                HistoryEntry { after: Millis::ZERO, what: HistoryEvent::Enqueued(previous_queue) }
             }
             // It may have come from another queue before histories were recorded.
             None => {
-                let first = self.queues.get(queue).id().clone();
-                HistoryEntry { after: entered, what: HistoryEvent::Enqueued(first) }
+                let previous_queue = self.queues.get(queue).id().clone();
+                HistoryEntry { after: entered, what: HistoryEvent::Enqueued(previous_queue) }
             }
         });
         if contact.way.is_full() {
             self.flush_history_chunk(slot);
         }
         let history = &mut self.contacts.get_mut(slot).way;
-        first.into_iter().for_each(|first| history.push(first));
-        history.push(HistoryEntry { after, what });
+        previous_queue.into_iter().for_each(|previous_queue| history.push(previous_queue));
+        history.push(HistoryEntry { after, what: event });
     }
 
     /// Keeps a contact's history in order before a backdated event is added to it.
@@ -58,8 +58,8 @@ impl Centre {
         }
     }
 
-    /// Moves the oldest events of a full history to the records as a history chunk, and counts them
-    /// now.
+    /// Moves the oldest events of a full contact history to the records as a history chunk, and
+    /// adds them to the statistics immediately.
     fn flush_history_chunk(&mut self, slot: Slot<Contact>) {
         let moments = self.contacts.get_mut(slot).way.take_oldest();
         let contact = self.contacts.get(slot);
@@ -87,7 +87,7 @@ impl Centre {
             moments,
             targets: Vec::new(),
         };
-        let target = |queue: &QueueId| target_of(&self.queues, queue);
+        let target = |queue: &QueueId| service_target(&self.queues, queue);
         chunk.targets = chunk.queues().into_iter().map(target).collect();
         let (now, knows_closed) =
             (self.clocks.now, self.supports_level(level::CLOSED_QUEUE_ACCOUNTING));
@@ -100,6 +100,6 @@ impl Centre {
 }
 
 /// Returns a queue's service level target, or no target if the queue was deleted.
-pub(super) fn target_of(queues: &Table<Queue>, queue: &QueueId) -> ServiceTarget {
+pub(super) fn service_target(queues: &Table<Queue>, queue: &QueueId) -> ServiceTarget {
     queues.by_key(queue.as_str()).map_or(ServiceTarget::NONE, |queue| queue.config.target)
 }

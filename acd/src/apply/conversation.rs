@@ -60,36 +60,36 @@ impl Centre {
     fn change_conversation(
         &mut self,
         slot: Slot<Contact>,
-        with: Engagement,
+        engagement: Engagement,
         command: WorkCommand,
     ) -> Outcome {
         if let WorkCommand::End { .. } | WorkCommand::Complete { .. } = command {
             let colleague = self.takeover_consultation(slot);
             if colleague.is_some() || self.may_continue_on_island(slot) {
-                return self.leave_conference(slot, with, colleague, &command);
+                return self.leave_conference(slot, engagement, colleague, &command);
             }
-            self.transfer_to_external_party(slot, with);
+            self.transfer_to_external_party(slot, engagement);
         }
-        self.dispatch_work_command(slot, with, command)
+        self.dispatch_work_command(slot, engagement, command)
     }
 
     /// Dispatches a command from the contact's agent.
     ///
-    /// Kept separate from the checks because a function that destructures a command has to update
-    /// drop flags before every call.
+    /// Kept separate from the command's validation because a function that destructures a command
+    /// has to update drop flags before every call.
     fn dispatch_work_command(
         &mut self,
         slot: Slot<Contact>,
-        with: Engagement,
+        engagement: Engagement,
         command: WorkCommand,
     ) -> Outcome {
         match command {
-            WorkCommand::Accept { .. } => self.accept(slot, with),
-            WorkCommand::Decline { .. } => self.decline(slot, with),
+            WorkCommand::Accept { .. } => self.accept(slot, engagement),
+            WorkCommand::Decline { .. } => self.decline(slot, engagement),
             WorkCommand::Hold { .. } => self.hold(slot),
             WorkCommand::Retrieve { .. } => self.retrieve(slot),
             WorkCommand::End { .. } if self.is_dialling_out(slot) => {
-                self.close_failed_outbound(slot, with, None);
+                self.close_failed_outbound(slot, engagement, None);
                 Ok(Reply::Done)
             }
             WorkCommand::End { .. } => {
@@ -104,8 +104,8 @@ impl Centre {
                 self.set_disposition(slot, disposition, resolved);
                 Ok(Reply::Done)
             }
-            WorkCommand::Transfer { to, .. } => self.transfer(slot, with, to),
-            WorkCommand::Consult { consult, to, .. } => self.consult(slot, with, consult, to),
+            WorkCommand::Transfer { to, .. } => self.transfer(slot, engagement, to),
+            WorkCommand::Consult { consult, to, .. } => self.consult(slot, engagement, consult, to),
             WorkCommand::Conference { consult, .. } => self.start_conference(slot, consult),
             WorkCommand::Mute { muted, .. } => self.mute(slot, muted),
             WorkCommand::Record { on, .. } => self.request_recording(slot, on),
@@ -116,7 +116,7 @@ impl Centre {
             }
             WorkCommand::CallBackAt { callback, at, number, .. } => {
                 self.require_live(slot)?;
-                self.schedule_agent_callback(slot, with, callback, at, number)
+                self.schedule_agent_callback(slot, engagement, callback, at, number)
             }
             WorkCommand::EndConsult { consult, .. } => self.end_consult(slot, &consult),
         }
@@ -183,7 +183,8 @@ impl Centre {
         }
     }
 
-    /// Returns the original reply if `command` repeats one that created a second contact.
+    /// Returns the original reply if `command` is a retry of one that created a related contact,
+    /// such as a consultation.
     fn second_contact_retry_reply(
         &self,
         command: &WorkCommand,
@@ -309,7 +310,7 @@ impl Centre {
     }
 
     /// Connects customer and agent, and counts the contact as answered.
-    fn connect(&mut self, slot: Slot<Contact>, with: Engagement) {
+    fn connect(&mut self, slot: Slot<Contact>, engagement: Engagement) {
         let contact = self.contacts.get(slot);
         let queue = contact.queue;
         let config = &self.queues.get(queue).config;
@@ -324,7 +325,7 @@ impl Centre {
             let callback = contact.callback_mut();
             (callback.on_the_line, callback.called_until) = (true, AttendedTime::default());
         }
-        contact.stage = Stage::Connected { with, deadline };
+        contact.stage = Stage::Connected { with: engagement, deadline };
         contact.answered = Some(answered);
         contact.hold_here = Millis::ZERO;
         contact.talk_here = Millis::ZERO;
@@ -335,14 +336,20 @@ impl Centre {
             let queue = self.queues.get_mut(queue);
             queue.length -= 1;
             queue.metrics.count(now, settings, answer);
-            self.sites.get_mut(with.site).metrics.count(now, settings, answer);
-            self.agents.get_mut(with.agent).metrics.count(now, settings, |c| c.count_answered());
+            self.sites.get_mut(engagement.site).metrics.count(now, settings, answer);
+            self.agents
+                .get_mut(engagement.agent)
+                .metrics
+                .count(now, settings, |c| c.count_answered());
             self.count_in_drill(answer);
         } else if self.contacts.get(slot).is_outbound_to_customer() {
-            self.count_outbound(queue, with.agent, OutgoingCounters::count_reached);
+            self.count_outbound(queue, engagement.agent, OutgoingCounters::count_reached);
         }
-        let agent = self.agents.get(with.agent).id().clone();
-        self.emit_contact_event(slot, ContactEvent::Connected { token: with.token, agent, waited });
+        let agent = self.agents.get(engagement.agent).id().clone();
+        self.emit_contact_event(
+            slot,
+            ContactEvent::Connected { token: engagement.token, agent, waited },
+        );
     }
 
     /// Handles the ingress's report that customer and agent are bridged.
@@ -376,7 +383,7 @@ impl Centre {
         principal: &PrincipalId,
         contact: &ContactId,
         token: OfferToken,
-        why: Option<BridgeFailure>,
+        cause: Option<BridgeFailure>,
     ) -> Outcome {
         let Some(slot) = self.find_own_contact(principal, contact)? else {
             return Err(self.closed_or_unknown(contact));
@@ -392,7 +399,7 @@ impl Centre {
             && with.token == token
         {
             self.clear_callback_reservation(slot);
-            self.on_bridge_failure(slot, with, why);
+            self.on_bridge_failure(slot, with, cause);
             return Ok(Reply::Done);
         }
         if let Stage::Offered { with, .. } = found.stage
@@ -400,25 +407,26 @@ impl Centre {
             && self.agents.get(with.agent).has_phone_alone()
         {
             self.clear_callback_reservation(slot);
-            if why == Some(BridgeFailure::NoLine) && self.is_customer_leg_failure(slot, with.agent)
+            if cause == Some(BridgeFailure::NoLine)
+                && self.is_customer_leg_failure(slot, with.agent)
             {
                 self.on_trunk_busy(slot, with);
                 return Ok(Reply::Done);
             }
             // The customer has not been dialled, so the failure cannot be on their side.
-            let rang = why == Some(BridgeFailure::AgentNoAnswer);
+            let rang = cause == Some(BridgeFailure::AgentNoAnswer);
             let end = if rang { OfferEnd::Rona } else { OfferEnd::BridgeFailed };
-            self.requeue_offer(slot, with, end, why);
+            self.requeue_offer(slot, with, end, cause);
             return Ok(Reply::Done);
         }
         let rang =
-            self.supports_level(level::LATE_INPUT) && why == Some(BridgeFailure::AgentNoAnswer);
+            self.supports_level(level::LATE_INPUT) && cause == Some(BridgeFailure::AgentNoAnswer);
         let repeat = |o: &crate::contact::PastOffer| {
             o.token == token && (o.end == OfferEnd::BridgeFailed || rang && o.end == OfferEnd::Rona)
         };
         if found.past_offers.iter().any(repeat)
             || self.supports_level(level::LATE_INPUT)
-                && self.on_late_failure_report(slot, token, why)
+                && self.on_late_failure_report(slot, token, cause)
         {
             Ok(Reply::Done)
         } else {
@@ -430,23 +438,23 @@ impl Centre {
     fn on_bridge_failure(
         &mut self,
         slot: Slot<Contact>,
-        with: Engagement,
-        why: Option<BridgeFailure>,
+        engagement: Engagement,
+        cause: Option<BridgeFailure>,
     ) {
         use BridgeFailure as F;
         if self.contacts.get(slot).is_outgoing() {
-            return self.close_failed_outbound(slot, with, why);
+            return self.close_failed_outbound(slot, engagement, cause);
         }
         let is_called = self.is_pending_callback(slot);
-        match why {
+        match cause {
             // An unknown cause may be the customer, so avoid ringing agents repeatedly.
-            why if is_called && why.is_none_or(F::is_of_customer) => {
-                self.on_callback_unreached(slot, with)
+            cause if is_called && cause.is_none_or(F::is_of_customer) => {
+                self.on_callback_unreached(slot, engagement)
             }
-            Some(F::NoLine) if self.is_customer_leg_failure(slot, with.agent) => {
-                self.on_trunk_busy(slot, with)
+            Some(F::NoLine) if self.is_customer_leg_failure(slot, engagement.agent) => {
+                self.on_trunk_busy(slot, engagement)
             }
-            _ => self.requeue_offer(slot, with, OfferEnd::BridgeFailed, why),
+            _ => self.requeue_offer(slot, engagement, OfferEnd::BridgeFailed, cause),
         }
     }
 
@@ -454,18 +462,18 @@ impl Centre {
     fn requeue_offer(
         &mut self,
         slot: Slot<Contact>,
-        with: Engagement,
+        engagement: Engagement,
         end: OfferEnd,
-        why: Option<BridgeFailure>,
+        cause: Option<BridgeFailure>,
     ) {
         let (unanswered, site) = (self.missed_offer(slot), self.contacts.get(slot).site);
-        let why = self.classify_phone_failure(with.agent, with.site, why);
-        self.end_offer(slot, with, end);
-        self.suspend_agent_offers(with.agent, unanswered, why);
+        let cause = self.classify_phone_failure(engagement.agent, engagement.site, cause);
+        self.end_offer(slot, engagement, end);
+        self.suspend_agent_offers(engagement.agent, unanswered, cause);
         self.return_to_queue(slot);
-        if why == Some(BridgeFailure::AgentSiteUnreachable) {
+        if cause == Some(BridgeFailure::AgentSiteUnreachable) {
             // Re-evaluates all waiting contacts, including this one.
-            self.mark_link_down(site, with.site);
+            self.mark_link_down(site, engagement.site);
         }
     }
 
@@ -474,17 +482,17 @@ impl Centre {
     pub(crate) fn classify_phone_failure(
         &self,
         agent: Slot<Agent>,
-        works_at: Slot<Site>,
-        why: Option<BridgeFailure>,
+        agent_site: Slot<Site>,
+        cause: Option<BridgeFailure>,
     ) -> Option<BridgeFailure> {
-        let works_at = self.sites.get(works_at).id();
+        let agent_site = self.sites.get(agent_site).id();
         let is_elsewhere =
-            self.agents.get(agent).effective_phone().is_some_and(|phone| phone.site != *works_at);
-        match why {
+            self.agents.get(agent).effective_phone().is_some_and(|phone| phone.site != *agent_site);
+        match cause {
             Some(BridgeFailure::AgentSiteUnreachable) if is_elsewhere => {
                 Some(BridgeFailure::AgentPhoneOff)
             }
-            why => why,
+            cause => cause,
         }
     }
 
@@ -493,9 +501,9 @@ impl Centre {
         &mut self,
         agent: Slot<Agent>,
         unanswered: MissedOffer,
-        why: Option<BridgeFailure>,
+        cause: Option<BridgeFailure>,
     ) {
-        match why {
+        match cause {
             Some(BridgeFailure::AgentNoAnswer) => self.apply_rona(agent, unanswered),
             Some(BridgeFailure::AgentPhoneOff) => {
                 self.request_not_ready(agent, NotReadyReason::PhoneOff);

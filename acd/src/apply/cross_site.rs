@@ -25,8 +25,9 @@ impl Centre {
         contact.stage.engagement().filter(|with| *self.sites.get(with.site).id() != own.island.site)
     }
 
-    /// Requeues a caller whose remote agent accepted before the partition, unless the connector has bridged the two by this
-    /// token. The trunk may be down, and the caller must not wait for the connect timeout.
+    /// Requeues a caller whose agent at another site accepted before the partition, unless
+    /// `bridged` is that offer's token, meaning that the connector has bridged the call. The trunk
+    /// may be down, and the caller must not wait for the connect timeout.
     pub(super) fn withdraw_unbridged_remote_offer(
         &mut self,
         slot: Slot<Contact>,
@@ -42,8 +43,9 @@ impl Centre {
         }
     }
 
-    /// Requeues a caller whose connector has no line to their remote agent any more. That is how a restarted connector
-    /// reports a trunk that failed while it was down. Returns false if the token is not that of such a conversation.
+    /// Requeues a caller whose connector no longer has a channel to their agent at another site.
+    /// This is how a restarted connector reports a trunk that failed while it was down. Returns
+    /// `false` if `token` does not identify such a conversation.
     pub(super) fn requeue_lost_remote_call(
         &mut self,
         slot: Slot<Contact>,
@@ -60,8 +62,9 @@ impl Centre {
 
     // -- In the cluster -----------------------------------------------------------------------------
 
-    /// Whether a command frees the agent although their phone may stay in the call, because the partitioned connector that
-    /// would hang it up does not learn of the command. An `End` that is not from the agent reports that the line has ended.
+    /// Returns whether a command frees the agent although their phone may stay in the call, because
+    /// the partitioned connector that would hang it up does not receive the command. An `End` that
+    /// is not from the agent reports that the call has ended.
     pub(super) fn leaves_phone_connected(
         &self,
         slot: Slot<Contact>,
@@ -94,20 +97,22 @@ impl Centre {
         })
     }
 
-    /// Whether the cluster had taken this conversation from its agent during the partition.
+    /// Returns whether the cluster detached the conversation with offer `token` from its agent
+    /// during the partition. `copy` is the cluster's version of the contact.
     pub(super) fn was_released(&self, copy: &Contact, token: OfferToken) -> bool {
         self.supports_level(level::CROSS_SITE_CALLS)
             && copy.past_offers.iter().any(|past| past.token == token)
     }
 
     /// Ends the wrap-up and the "other call" state that stood in for a conversation that the agent now has again.
-    pub(super) fn resume_conversation(&mut self, with: Engagement) {
-        self.end_wrap_up(with.agent, with.token);
-        self.end_other_call(with.agent);
+    pub(super) fn resume_conversation(&mut self, engagement: Engagement) {
+        self.end_wrap_up(engagement.agent, engagement.token);
+        self.end_other_call(engagement.agent);
     }
 }
 
-/// Adds a remote agent's input to the island's version of the contact.
+/// Adds the disposition and notes entered by an agent at another site to the island's version of
+/// the contact.
 pub(super) fn add_remote_input(contact: &mut Contact, input: ContactSegment) {
     let ContactSegment { token, disposition, resolved, notes, .. } = input;
     if contact.stage.engagement().is_some_and(|with| with.token == token) {

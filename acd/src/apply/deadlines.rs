@@ -17,12 +17,12 @@ use crate::timers::{DeadlineOwner, Due};
 use crate::{level, limits};
 
 impl Centre {
-    /// Fires due deadlines once per entry, up to [`limits::DEADLINES_PER_ENTRY_MAX`]. The rest fire
-    /// at the start of the next entry.
+    /// Fires due deadlines once per log entry, up to [`limits::DEADLINES_PER_ENTRY_MAX`]. The rest
+    /// fire at the start of the next entry.
     ///
-    /// Each deadline is settled like a command before the next fires, so simultaneous deadlines
-    /// need no special ordering. Any deadlines that they set are in the future and do not fire
-    /// here.
+    /// Each deadline is fully processed, like a command, before the next fires, so simultaneous
+    /// deadlines need no special ordering. Any deadlines that they set are in the future and do not
+    /// fire here.
     pub(crate) fn fire_due(&mut self) {
         if self.entry.fired || self.is_ended_island() {
             return;

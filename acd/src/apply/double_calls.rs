@@ -25,7 +25,7 @@ use crate::config::{Phone, PhoneName, PhoneNumber, limit};
 use crate::contact::{Contact, Stage};
 use crate::event::OfferEnd;
 use crate::ids::{ContactId, PrincipalId};
-use crate::lines::{customer_index_hash, hashes, is_same_phone};
+use crate::lines::{customer_hashes, customer_index_hash, is_same_phone};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::table::Slot;
@@ -37,10 +37,10 @@ impl Centre {
 
     /// Returns the other live calls of a contact's customer, in no particular order.
     pub(crate) fn other_calls(&self, slot: Slot<Contact>, contact: &Contact) -> Vec<Slot<Contact>> {
-        self.calls.others(slot, contact, self.feature_level)
+        self.calls.other_calls_of_customer(slot, contact, self.feature_level)
     }
 
-    /// Returns whether the call's customer is on the line or being dialled.
+    /// Returns whether the contact's customer is on the call or being dialled.
     fn is_customer_on_call(&self, slot: Slot<Contact>) -> bool {
         let contact = self.contacts.get(slot);
         match contact.stage {
@@ -65,7 +65,7 @@ impl Centre {
     }
 
     fn has_open_channel(&self, contact: &Contact) -> bool {
-        hashes(contact).any(|customer| self.call_leases.of(customer).next().is_some())
+        customer_hashes(contact).any(|customer| self.call_leases.of(customer).next().is_some())
     }
 
     /// Holds a queued callback if its customer is on another call. Returns `false` if the customer
@@ -97,15 +97,15 @@ impl Centre {
         }
     }
 
-    /// Re-evaluates the held callbacks among `others`, the remaining calls of a customer.
-    pub(crate) fn review_held_callbacks(&mut self, mut others: Vec<Slot<Contact>>) {
+    /// Re-evaluates the held callbacks among `other_calls`, the remaining calls of a customer.
+    pub(crate) fn review_held_callbacks(&mut self, mut other_calls: Vec<Slot<Contact>>) {
         let is_held = |slot: &Slot<Contact>| {
             let contact = self.contacts.get(*slot);
             matches!(contact.stage, Stage::Scheduled { .. }) && contact.callback().held
         };
-        others.retain(|slot| is_held(slot) && !self.is_on_another_call(*slot));
-        others.sort_by_key(|slot| self.contacts.get(*slot).place());
-        for slot in others {
+        other_calls.retain(|slot| is_held(slot) && !self.is_on_another_call(*slot));
+        other_calls.sort_by_key(|slot| self.contacts.get(*slot).place());
+        for slot in other_calls {
             self.review_held_callback(slot);
         }
     }
@@ -148,7 +148,7 @@ impl Centre {
     }
 
     /// Withdraws the callback offers among a customer's calls.
-    fn withdraw_callback_offers(&mut self, mut others: Vec<Slot<Contact>>) {
+    fn withdraw_callback_offers(&mut self, mut calls: Vec<Slot<Contact>>) {
         let is_called = |slot: &Slot<Contact>| {
             let contact = self.contacts.get(*slot);
             // A lost ingress may already have reached the customer.
@@ -156,9 +156,9 @@ impl Centre {
                 && self.is_pending_callback(*slot)
                 && !self.is_ingress_detached(&contact.ingress)
         };
-        others.retain(is_called);
-        others.sort_by_key(|slot| self.contacts.get(*slot).place());
-        for slot in others {
+        calls.retain(is_called);
+        calls.sort_by_key(|slot| self.contacts.get(*slot).place());
+        for slot in calls {
             let Some(with) = self.contacts.get(slot).stage.engagement() else { continue };
             self.clear_callback_reservation(slot);
             self.end_offer(slot, with, OfferEnd::Withdrawn);
@@ -166,13 +166,13 @@ impl Centre {
         }
     }
 
-    /// Delays callbacks to the contact's customer by `after`, the time for which they may stay on
-    /// the line regardless of the contact.
-    pub(crate) fn delay_customer_callbacks(&mut self, slot: Slot<Contact>, after: Millis) {
+    /// Delays callbacks to the contact's customer by `delay`, the time for which the customer may
+    /// remain on the call regardless of the contact's state.
+    pub(crate) fn delay_customer_callbacks(&mut self, slot: Slot<Contact>, delay: Millis) {
         if !self.supports_level(level::CUSTOMER_BUSY) {
             return;
         }
-        let soonest = self.clocks.now.plus(after);
+        let soonest = self.clocks.now.plus(delay);
         let mut others = self.other_calls(slot, self.contacts.get(slot));
         others.retain(|other| self.is_pending_callback(*other));
         others.sort_by_key(|other| self.contacts.get(*other).place());
@@ -248,8 +248,8 @@ impl Centre {
         self.switch_phone(slot, is_rung, change);
     }
 
-    /// Like `change_phone`, with `stays` stating whether the agent has a call on the previous
-    /// phone.
+    /// Applies a change of an agent's phone or site. `call_continues` states whether the agent
+    /// still has a call on the previous phone.
     pub(crate) fn switch_phone(
         &mut self,
         slot: Slot<Agent>,
@@ -262,8 +262,10 @@ impl Centre {
         if now == before[0] {
             return;
         }
-        let others: Vec<_> =
-            before.iter().flat_map(|phone| self.phones.others(phone.as_ref(), slot)).collect();
+        let others: Vec<_> = before
+            .iter()
+            .flat_map(|phone| self.phones.other_agents_on(phone.as_ref(), slot))
+            .collect();
         for phone in before.iter().flatten() {
             self.phones.remove(phone, slot);
         }
@@ -300,7 +302,7 @@ impl Centre {
             return Vec::new();
         }
         let phones = self.phones_of(slot);
-        phones.iter().flat_map(|phone| self.phones.others(phone.as_ref(), slot)).collect()
+        phones.iter().flat_map(|phone| self.phones.other_agents_on(phone.as_ref(), slot)).collect()
     }
 
     /// Returns whether an agent has a call or a call offer.
@@ -314,7 +316,7 @@ impl Centre {
 
     /// Returns whether another agent has a call or a call offer on this agent's phone.
     fn is_phone_taken(&self, slot: Slot<Agent>) -> bool {
-        let others = self.phones.others(self.phone_of(slot).as_ref(), slot);
+        let others = self.phones.other_agents_on(self.phone_of(slot).as_ref(), slot);
         others.iter().any(|other| self.has_call_or_offer(*other))
     }
 
@@ -373,8 +375,8 @@ impl Centre {
         }
     }
 
-    /// Handles a conversation that is given up with its contact. The customer may keep talking, and
-    /// the hang-up will not be reported.
+    /// Handles a conversation whose contact is closed without a reported hang-up. The customer may
+    /// keep talking, and the hang-up will not be reported.
     pub(crate) fn on_conversation_dropped(&mut self, slot: Slot<Contact>, agent: Slot<Agent>) {
         if self.site_of_connector(&self.contacts.get(slot).ingress).is_some() {
             self.delay_customer_callbacks(slot, limits::ON_THE_LINE_FOR);
@@ -382,8 +384,8 @@ impl Centre {
         self.mark_phone_in_use(slot, agent);
     }
 
-    /// Marks the agent's phone as in use, because a conversation was given up without a reported
-    /// end.
+    /// Marks the agent's phone as in use, because a conversation was closed without a reported
+    /// hang-up.
     pub(crate) fn mark_phone_in_use(&mut self, slot: Slot<Contact>, agent: Slot<Agent>) {
         for agent in self.agents_blocked_by_call(slot, agent) {
             self.begin_other_call(agent);

@@ -3,7 +3,7 @@
 //! The island does not know when the drill ends. So the cluster counts the island's contacts from their histories as it merges
 //! them, each wait in the phase of the drill in which it ended.
 
-use super::contact_history::target_of;
+use super::contact_history::service_target;
 use crate::centre::Centre;
 use crate::channel::Channel;
 use crate::contact::{Contact, Stage};
@@ -19,19 +19,20 @@ use crate::record::ContactRecord;
 use crate::table::Table;
 use crate::time::LogTime;
 
-/// The history of a merged contact, open or closed.
+/// The history of an open or closed contact that is being merged from an island.
 struct MergedHistory<'a> {
     arrived: LogTime,
     channel: Channel,
     /// The contact's last queue, for a history whose beginning is in an earlier chunk.
     queue: &'a QueueId,
     events: &'a [HistoryEntry],
-    /// The last answer that the cluster has counted already.
+    /// Time of the last answer in this history that the cluster has already counted.
     last_counted_answer: Option<LogTime>,
 }
 
 impl Centre {
-    /// Counts a contact that was closed on an island. `copy` is the cluster's outdated version of it.
+    /// Adds a contact that was closed on an island to the drill's report. `copy` is the cluster's
+    /// outdated version of the contact.
     pub(super) fn count_merged_record(
         &mut self,
         island: &Island,
@@ -48,7 +49,7 @@ impl Centre {
         let is_inbound = channel != Channel::Outgoing || record.transfers > 0;
         if is_inbound && record.agent.is_none() {
             let waited = record.closed.since(record.entered_queue);
-            let target = target_of(&self.queues, queue);
+            let target = service_target(&self.queues, queue);
             count_in_phase(drill, record.closed, |counters| {
                 counters.count_unanswered_close(record.outcome, waited, target);
                 counters.count_if_queue_closed(record.outcome);
@@ -56,7 +57,8 @@ impl Centre {
         }
     }
 
-    /// Counts the past waits of a contact that continues in the cluster. `copy` is the cluster's outdated version of it.
+    /// Adds the past waits of an island's contact that continues in the cluster to the drill's
+    /// report. `copy` is the cluster's outdated version of the contact.
     pub(super) fn count_merged_contact(
         &mut self,
         island: &Island,
@@ -83,7 +85,7 @@ impl Centre {
 }
 
 impl MergedHistory<'_> {
-    /// Counts the waits that ended with an answer or an overflow.
+    /// Adds the contact's waits that ended with an answer or an overflow to the drill's counters.
     fn count(&self, drill: &mut Drill, queues: &Table<Queue>) {
         let (mut queue, mut entered) = (self.queue, self.arrived);
         // An outgoing call waits only after a transfer.
@@ -105,7 +107,7 @@ impl MergedHistory<'_> {
                 HistoryEvent::Plain(SimpleEvent::Connected)
                     if is_inbound && Some(at) > self.last_counted_answer =>
                 {
-                    let target = target_of(queues, queue).within;
+                    let target = service_target(queues, queue).within;
                     count_in_phase(drill, at, |counters| counters.count_answered(waited, target));
                 }
                 _ => {}

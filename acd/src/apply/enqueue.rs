@@ -151,8 +151,8 @@ impl Centre {
         Ok(Some(at))
     }
 
-    /// Returns the original reply if this enqueue is a retry, or an error if the id belongs to a
-    /// different contact.
+    /// Returns the original reply if an enqueue with this id and fingerprint is a retry, or an
+    /// error if the id belongs to a different contact.
     pub(crate) fn enqueue_retry_reply(
         &self,
         id: &ContactId,
@@ -292,8 +292,10 @@ impl Centre {
         for attribute in &self.customer_attributes {
             let name = contact.attributes.value(attribute.as_str());
             let is_new = |name: &String| {
-                let (existing, whole) =
-                    (contact.names(), plan.and_then(|plan| self.complete_number(plan, name)));
+                let (existing, whole) = (
+                    contact.raw_customer_ids(),
+                    plan.and_then(|plan| self.complete_number(plan, name)),
+                );
                 is_valid_identifier(name)
                     && !existing.contains(name)
                     && whole.is_none_or(|whole| !existing.contains(&whole))
@@ -362,11 +364,11 @@ fn enqueue_fingerprint(principal: &PrincipalId, command: &Enqueue, out: &mut Dig
     out.finish() as u64
 }
 
-/// Computes the fingerprint of an enqueue to which the ingress has added data that may differ
-/// between retries.
-fn request_fingerprint(principal: &PrincipalId, asked_for: u64, out: &mut Digest) -> u64 {
+/// Computes the fingerprint of an enqueue from the ingress's `request_hash`, for use when the
+/// ingress adds data that may differ between retries.
+fn request_fingerprint(principal: &PrincipalId, request_hash: u64, out: &mut Digest) -> u64 {
     out.clear();
-    out.str("asked for").str(principal.as_str()).u64(asked_for);
+    out.str("asked for").str(principal.as_str()).u64(request_hash);
     out.finish() as u64
 }
 

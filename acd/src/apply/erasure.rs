@@ -20,7 +20,7 @@ use crate::reply::Reply;
 use crate::text::{Attributes, Label};
 
 impl Centre {
-    /// Erases the customers' data up to this entry.
+    /// Erases the customers' data up to the current log entry.
     pub(super) fn erase(
         &mut self,
         key: u128,

@@ -22,12 +22,12 @@ use crate::text::Attributes;
 pub(super) const DIALLED_ATTRIBUTE: &str = "to";
 
 impl Centre {
-    /// Starts a consultation with an external number. The caller has done the checks common to all
-    /// consultations.
+    /// Starts a consultation with an external number. The checks common to all consultations must
+    /// already have passed.
     pub(crate) fn consult_external(
         &mut self,
         slot: Slot<Contact>,
-        with: Engagement,
+        engagement: Engagement,
         consult: ContactId,
         number: &PhoneNumber,
         fingerprint: u64,
@@ -36,7 +36,7 @@ impl Centre {
         if contact.channel.medium() != Medium::Voice || contact.consult_of().is_some() {
             return Err(self.not_customer_call_rejection(slot));
         }
-        let agent = self.agents.get(with.agent);
+        let agent = self.agents.get(engagement.agent);
         if agent.live_session().is_none() {
             return Err(Rejection::StaleSession { agent: agent.id().as_str().into() });
         }
@@ -61,13 +61,13 @@ impl Centre {
         self.contacts.get_mut(slot).details_mut().consults.push(consult.clone());
         self.emit_contact_event(slot, ContactEvent::ConsultStarted { consult });
         let (second, reply) = self.create_contact(new);
-        let reason = named(with.agent, second, view!(self));
-        self.offer(second, AgentSelection { agent: with.agent, reason, site_state: None });
-        if let Some(with) = self.contacts.get(second).stage.engagement() {
+        let reason = named(engagement.agent, second, view!(self));
+        self.offer(second, AgentSelection { agent: engagement.agent, reason, site_state: None });
+        if let Some(engagement) = self.contacts.get(second).stage.engagement() {
             // Accepting never fails.
-            let _ = self.accept(second, with);
+            let _ = self.accept(second, engagement);
         }
-        self.touch(with.agent);
+        self.touch(engagement.agent);
         Ok(reply)
     }
 
@@ -79,13 +79,17 @@ impl Centre {
 
     /// Transfers the customer to the external party in the conference, if any, when the agent
     /// leaves.
-    pub(crate) fn transfer_to_external_party(&mut self, slot: Slot<Contact>, with: Engagement) {
+    pub(crate) fn transfer_to_external_party(
+        &mut self,
+        slot: Slot<Contact>,
+        engagement: Engagement,
+    ) {
         let consulted = self.conference_legs(slot).find_map(|second| {
             let second = self.contacts.get(second);
             second.attributes.value(DIALLED_ATTRIBUTE).filter(|_| second.asks_outside())
         });
         if let Some(number) = consulted.and_then(|number| PhoneNumber::new(&number).ok()) {
-            self.record_external_transfer(slot, with, number);
+            self.record_external_transfer(slot, engagement, number);
         }
     }
 

@@ -240,8 +240,8 @@ impl Centre {
         }
     }
 
-    /// Invalidates all certificates signed so far, so that a future principal of this name inherits
-    /// none. Returns whether any may have been valid.
+    /// Invalidates all certificates signed so far for `principal`, so that a future principal of
+    /// the same name inherits none. Returns whether any may have been valid.
     fn invalidate_certificates(&mut self, principal: &PrincipalId) -> bool {
         let before = self.subject_or_new(principal);
         // IdP groups could otherwise readmit a revoked principal.
@@ -312,8 +312,8 @@ impl Centre {
         Ok(revision)
     }
 
-    /// Evicts the subject that was removed longest ago and whose name is unused. Its certificates
-    /// have most likely expired.
+    /// Evicts the certificate subject that was removed longest ago and whose name is unused. Its
+    /// certificates have most likely expired.
     fn evict_oldest_subject(&mut self) {
         let removed = self.subjects.slots().filter_map(|slot| {
             let subject = self.subjects.get(slot);
@@ -325,7 +325,7 @@ impl Centre {
         }
     }
 
-    /// Returns whether a principal other than `but` is an admin with usable credentials.
+    /// Returns whether a principal other than `except` is an admin with usable credentials.
     pub(crate) fn has_another_admin(&self, except: &PrincipalId) -> bool {
         let admin = Roles::of(&[Role::Admin]);
         let now = self.certificate_time();

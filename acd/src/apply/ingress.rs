@@ -151,13 +151,13 @@ impl Centre {
     }
 
     /// Removes an unanswered contact from its queue or offer and converts it to a callback. The
-    /// caller must then schedule or requeue it.
+    /// calling function must then schedule or requeue it.
     pub(crate) fn convert_to_callback(
         &mut self,
         slot: Slot<Contact>,
         cause: Option<OverflowCause>,
     ) {
-        self.unmark_kept(slot);
+        self.unmark_kept_for_island(slot);
         match self.contacts.get(slot).stage {
             Stage::Queued => self.stop_waiting(slot),
             Stage::Offered { with, .. } | Stage::Accepted { with, .. } => {
@@ -217,7 +217,8 @@ impl Centre {
 
     // -- Streams ------------------------------------------------------------------------------------
 
-    /// Checks that `principal` may report on the stream: the ingress itself, a node or a gateway.
+    /// Checks that `principal` may report on the event stream of `ingress`. Only the ingress
+    /// itself, a node or a gateway may.
     fn check_stream(
         &self,
         principal: &PrincipalId,
@@ -232,7 +233,7 @@ impl Centre {
     fn attach(&mut self, principal: &PrincipalId, ingress: PrincipalId, node: NodeId) -> Outcome {
         self.check_stream(principal, &ingress)?;
         if !self.site_of_principal(&ingress).is_some_and(|site| self.relays_streams(node, site)) {
-            self.find_host(node)?;
+            self.find_host_site(node)?;
         }
         if !self.has_any_role(&ingress, Roles::of(&[Role::Ingress, Role::Gateway])) {
             return Err(unknown_object("ingress", ingress.as_str()));
@@ -313,7 +314,7 @@ impl Centre {
             _ => self.attended_time_after(self.settings.stranded_for),
         };
         self.contacts.get_mut(slot).stage = Stage::Stranded { deadline };
-        self.mark_kept(slot);
+        self.mark_kept_for_island(slot);
         self.emit_contact_event(slot, ContactEvent::Stranded { deadline });
     }
 

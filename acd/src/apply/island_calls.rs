@@ -36,7 +36,7 @@ impl Centre {
         }
         let later = self.attended_time_after(limits::KEPT_CALL_SEEN_AFTER);
         match self.contacts.get(slot).stage {
-            Stage::Stranded { .. } => self.mark_kept(slot),
+            Stage::Stranded { .. } => self.mark_kept_for_island(slot),
             Stage::Connected { with, .. }
             | Stage::Held { with, .. }
             | Stage::WrapUp { with, .. }
@@ -70,8 +70,8 @@ impl Centre {
         true
     }
 
-    /// Returns a description of the unknown calls at each site that may be an island. They can be
-    /// in any queue and return to it on merge.
+    /// Describes, for each site that may be in island mode, the calls that the cluster does not
+    /// know about. Those calls can be in any queue and return to it on merge.
     pub(super) fn describe_island_calls(&self) -> impl Iterator<Item = String> {
         let now = self.clocks.now;
         let sites = self.sites.iter().filter(move |site| site.may_be_island(now));
@@ -102,8 +102,9 @@ impl Centre {
         site.is_some_and(|site| self.sites.get(site).may_have_served(self.clocks.now))
     }
 
-    /// Excludes a leaderless `gap` from the time of agents whose sites may have counted it as
-    /// islands. A site that was already suspect has been partitioned for longer than the gap.
+    /// Excludes a leaderless `gap` from the time statistics of agents whose sites may have counted
+    /// that time in island mode. A site that was already suspect has been partitioned for longer
+    /// than the gap.
     pub(super) fn exclude_island_gap(&mut self, gap: Millis) {
         let may_have_served = |slot: &Slot<Agent>| {
             let session = self.agents.get(*slot).session.filter(|_| self.island.is_none());
@@ -128,14 +129,15 @@ impl Centre {
     }
 
     /// Stops counting a contact without an ingress as waiting, if an island may be serving it.
-    pub(super) fn mark_kept(&mut self, slot: Slot<Contact>) {
+    pub(super) fn mark_kept_for_island(&mut self, slot: Slot<Contact>) {
         if !self.contacts.get(slot).is_kept() && self.may_be_on_island(slot) {
             self.set_kept(slot, true);
         }
     }
 
-    /// Resumes counting a kept contact as waiting.
-    pub(super) fn unmark_kept(&mut self, slot: Slot<Contact>) {
+    /// Resumes counting a contact as waiting after it was excluded because an island may have been
+    /// serving it.
+    pub(super) fn unmark_kept_for_island(&mut self, slot: Slot<Contact>) {
         if self.contacts.get(slot).is_kept() {
             self.set_kept(slot, false);
         }
@@ -151,9 +153,9 @@ impl Centre {
 
     /// Separates a customer from an agent on the other side of a partition. The customer is
     /// requeued unless the ingress reports that the conversation continues.
-    pub(super) fn split_cross_site_call(&mut self, slot: Slot<Contact>, with: Engagement) {
+    pub(super) fn split_cross_site_call(&mut self, slot: Slot<Contact>, engagement: Engagement) {
         let queue = self.contacts.get(slot).queue;
-        self.detach_for_transfer(slot, with, queue);
+        self.detach_for_transfer(slot, engagement, queue);
         if let Some(last) = self.contacts.get_mut(slot).past_offers.last_mut() {
             last.end = OfferEnd::IngressLost;
         }

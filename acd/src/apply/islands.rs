@@ -107,8 +107,8 @@ impl Centre {
             return Ok(Reply::Done);
         }
         self.require_first_in_entry()?;
-        let city = self.find_host(node)?;
-        let at = self.sites.get(city);
+        let site_name = self.find_host_site(node)?;
+        let at = self.sites.get(site_name);
         if at.drain.is_some() {
             let (site, state) = (at.id().as_str().into(), at.state.word());
             return Err(Rejection::WrongSiteState { site, state });
@@ -138,16 +138,17 @@ impl Centre {
             }
         }
         self.discard_cluster_state();
-        self.rehome_sessions(city, node);
-        self.discard_remote_contacts(city);
-        self.log_out_remote_agents(city);
-        self.become_sole_member(city, node);
+        self.rehome_sessions(site_name, node);
+        self.discard_remote_contacts(site_name);
+        self.log_out_remote_agents(site_name);
+        self.become_sole_member(site_name, node);
         self.recovery = Some(Recovery { epoch, at: began, known: Seq(0) });
         // Deadlines fire at the end of the entry, once those of the discarded state are gone.
         Ok(Reply::Done)
     }
 
-    /// Discards the state that only the cluster continues.
+    /// Discards the state that an island does not need because only the cluster maintains it, such
+    /// as drills, join tokens and elevations.
     fn discard_cluster_state(&mut self) {
         self.drills.clear();
         self.tokens.clear();
@@ -158,8 +159,8 @@ impl Centre {
         invitations.into_iter().for_each(|slot| drop(self.invitations.remove(slot)));
     }
 
-    /// Moves the sessions of agents whose phones are at this site to its node. Such sessions stay
-    /// on another site's node after the local node has been restarted.
+    /// Moves the sessions of agents whose phones are at `site` to that site's `node`. Such sessions
+    /// stay on another site's node after the local node has been restarted.
     fn rehome_sessions(&mut self, site: Slot<Site>, node: NodeId) {
         let site_id = self.sites.get(site).id();
         let is_astray = |slot: &Slot<Agent>| {
@@ -242,12 +243,12 @@ impl Centre {
     }
 
     /// Makes `node` the only member. All clients must reconnect.
-    fn become_sole_member(&mut self, city: Slot<Site>, node: NodeId) {
+    fn become_sole_member(&mut self, site_name: Slot<Site>, node: NodeId) {
         let sites: Vec<_> = self.sites.slots().collect();
         for slot in sites {
             let site = self.sites.get_mut(slot);
             let was_local_only = site.is_local_only(self.feature_level);
-            site.state = if slot == city { SiteState::Active } else { SiteState::Lost };
+            site.state = if slot == site_name { SiteState::Active } else { SiteState::Lost };
             (site.silent, site.drain, site.calls_over, site.island_until) =
                 (false, None, None, None);
             site.cut_off.clear();
@@ -255,7 +256,7 @@ impl Centre {
                 self.reclassify_site(slot);
             }
         }
-        let site_id = self.sites.get(city).id().clone();
+        let site_id = self.sites.get(site_name).id().clone();
         let ingresses = core::mem::take(&mut self.ingresses).into_iter();
         self.ingresses = ingresses.filter(|(id, _)| self.is_connector_of(id, &site_id)).collect();
         let nodes: Vec<_> = self.nodes.keys().copied().collect();

@@ -15,13 +15,13 @@ use crate::time::Millis;
 
 use super::{Outcome, unknown_object};
 
-/// A node that redeems a token.
+/// A new node that redeems a join token.
 pub(super) struct JoiningNode {
-    /// The first 16 bytes of the SHA-256 of its public key.
+    /// The first 16 bytes of the SHA-256 of the node's public key.
     pub key: u128,
-    /// Random id of its disk, regenerated each time the disk is initialised.
+    /// Random id of the node's disk, regenerated each time the disk is initialised.
     pub incarnation: u128,
-    /// `host:port` at which other nodes reach it.
+    /// The `host:port` at which peers reach the node.
     pub address: Address,
 }
 
@@ -47,7 +47,7 @@ impl Centre {
         node: NodeId,
         ttl: Millis,
     ) -> Outcome {
-        let site = self.sites.get(self.find_node(node)?).id().clone();
+        let site = self.sites.get(self.find_node_site(node)?).id().clone();
         let Node { role, leaving, .. } = self.nodes[&node];
         if leaving && self.successor_of(node).is_some() {
             return Err(Rejection::NodeLeaving { node });
@@ -86,11 +86,11 @@ impl Centre {
         Ok(Reply::TokenIssued { token: id, expires })
     }
 
-    /// Removes tokens that ended long ago, then the oldest ended tokens beyond the limit.
+    /// Removes join tokens that ended long ago, then the oldest ended tokens beyond the limit.
     fn prune_join_tokens(&mut self) {
         let now = self.clocks.now;
         self.tokens.retain(|_, IssuedToken { token, .. }| {
-            token.is_open(now) || now.since(token.ended(now)) <= limits::TOKEN_KEPT
+            token.is_open(now) || now.since(token.ended_at(now)) <= limits::TOKEN_KEPT
         });
         let ended = self.tokens().filter(|token| !token.is_open(now)).count();
         for _ in limits::TOKENS_ENDED_KEPT..ended {

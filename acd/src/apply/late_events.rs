@@ -11,7 +11,7 @@ use crate::table::Slot;
 use crate::time::{LogTime, Millis};
 use crate::{level, limits};
 
-/// The lateness of the command that is being applied. The default is a command that is on time.
+/// How late the ingress reported the event in the command being applied. The default means on time.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct LateEvent {
     age: Millis,
@@ -20,7 +20,7 @@ pub(crate) struct LateEvent {
 }
 
 impl Centre {
-    /// Returns the lateness of a command that has this age.
+    /// Returns the backdating state for a command whose event happened `age` ago.
     pub(super) fn late_event(&self, command: &Command, age: Option<Millis>) -> LateEvent {
         use ContactCommand as C;
         use WorkCommand as W;
@@ -49,7 +49,7 @@ impl Centre {
             return;
         }
         let contact = self.contacts.get(slot);
-        let previous = contact.way.entries().iter().rfind(|event| !is_routing(&event.what));
+        let previous = contact.way.entries().iter().rfind(|event| !is_routing_event(&event.what));
         let previous = previous.map(|event| contact.arrived.plus(event.after));
         let bounds = [Some(contact.entered_queue), previous, earliest].into_iter().flatten();
         let at = bounds.fold(self.reported_time(), LogTime::max).min(self.clocks.now);
@@ -67,8 +67,9 @@ impl Centre {
     }
 }
 
-/// Whether the cluster adds this event by itself. It may have done so before it learned of an earlier event on the line.
-fn is_routing(event: &HistoryEvent) -> bool {
+/// Returns whether the cluster generates this history event itself, possibly before it learned of
+/// an earlier event on the call.
+fn is_routing_event(event: &HistoryEvent) -> bool {
     use SimpleEvent::{Adopted, Orphaned, Resumed, Stranded};
     matches!(
         event,

@@ -11,7 +11,7 @@ use crate::site::{CutOff, Site};
 use crate::table::Slot;
 
 impl Centre {
-    /// Records that phones at `to` could not be reached from `from`.
+    /// Records that phones at site `to` could not be reached from site `from`.
     pub(crate) fn mark_link_down(&mut self, from: Slot<Site>, to: Slot<Site>) {
         if from == to {
             return;

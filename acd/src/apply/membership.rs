@@ -61,7 +61,8 @@ impl Centre {
         Ok(self.bump_membership_revision())
     }
 
-    /// Marks a member as leaving and ends its sessions. The caller raises the membership revision.
+    /// Marks a member as leaving and ends its sessions. The calling function increments the
+    /// membership revision.
     pub(super) fn begin_retirement(&mut self, node: NodeId) {
         if let Some(member) = self.nodes.get_mut(&node) {
             member.leaving = true;
@@ -121,7 +122,7 @@ impl Centre {
         node: NodeId,
         expected: Option<Revision>,
     ) -> Result<(), Rejection> {
-        self.find_node(node)?;
+        self.find_node_site(node)?;
         // Some voters are deliberately offline during a drill.
         if let Some(drill) = self.failing_drill() {
             return Err(Rejection::DrillRunning { drill: drill.id });
@@ -134,8 +135,13 @@ impl Centre {
         Reply::Revised { revision: self.members_revision }
     }
 
-    /// Rejects a change that leaves no voters, or that reduces their number unless `fewer` is set.
-    fn check_voters(&self, fewer: bool, votes: impl Fn(&Node) -> bool) -> Result<(), Rejection> {
+    /// Rejects a membership change that leaves no voters, or that reduces their number unless
+    /// `allow_fewer` is set.
+    fn check_voters(
+        &self,
+        allow_fewer: bool,
+        votes: impl Fn(&Node) -> bool,
+    ) -> Result<(), Rejection> {
         let count_voters = |votes: &dyn Fn(&Node) -> bool| {
             let nodes = self.members().filter(|(node, _)| !node.leaving && votes(node));
             let voter_sites: Vec<_> = nodes
@@ -147,7 +153,7 @@ impl Centre {
         if then == 0 {
             return Err(Rejection::LastVoter);
         }
-        if then < now && !fewer {
+        if then < now && !allow_fewer {
             return Err(Rejection::FewerVoters { now, then });
         }
         Ok(())

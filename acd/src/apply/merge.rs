@@ -39,7 +39,7 @@ use crate::table::Slot;
 use crate::{level, limits};
 
 impl Centre {
-    /// Merges the next part of an island.
+    /// Merges the next chunk of an island's state into the cluster.
     pub(super) fn merge_island_part(
         &mut self,
         island: Island,
@@ -74,7 +74,7 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Removes old merges and makes room for one more.
+    /// Removes old records of island merges and makes room for one more.
     fn prune_merged_islands(&mut self) {
         let now = self.clocks.now;
         let is_recent = |progress: &IslandMerge| now.since(progress.at) <= limits::GIVEN_BACK_KEPT;
@@ -141,12 +141,13 @@ impl Centre {
         contact
     }
 
-    /// Accounts for the time of an agent whose work is changing, unless the other side counts it.
-    fn accrue_agent_time(&mut self, with: Engagement) {
-        if self.agents.get(with.agent).live_session().is_some() {
-            self.account_time(with.agent);
+    /// Accounts for the time of an agent whose work is changing, unless the other side of the
+    /// partition counts it.
+    fn accrue_agent_time(&mut self, engagement: Engagement) {
+        if self.agents.get(engagement.agent).live_session().is_some() {
+            self.account_time(engagement.agent);
         } else {
-            self.agents.get_mut(with.agent).activity_since = self.clocks.now;
+            self.agents.get_mut(engagement.agent).activity_since = self.clocks.now;
         }
     }
 
@@ -200,7 +201,7 @@ impl Centre {
     /// closed or continued it.
     fn merge_closed_contact(&mut self, island: &Island, mut record: Box<ContactRecord>) -> bool {
         let id = record.contact.clone();
-        let erased = self.erased_since(island, || record.erasure_names(self.feature_level));
+        let erased = self.erased_since(island, || record.erasure_identifiers(self.feature_level));
         let call = self.contacts.find(id.as_str());
         let others = call.map(|call| self.other_calls(call, self.contacts.get(call)));
         let local = self.take_cluster_copy(island, &id, record.seq, &record.ingress);
@@ -232,7 +233,8 @@ impl Centre {
         true
     }
 
-    /// Emits the island agents' input for a contact that the cluster has closed.
+    /// Emits the disposition and notes that agents entered on an island for a contact that the
+    /// cluster has closed.
     fn emit_island_input(&mut self, id: &ContactId, record: ContactRecord) {
         let ContactRecord { disposition, resolved, notes, recording, .. } = record;
         let notes = notes.map(|notes| ContactEvent::NotesSet { notes });
@@ -306,7 +308,7 @@ impl Centre {
             earlier.wrap_up = earlier.wrap_up.max(wrap_up);
             earlier.notes = earlier.notes.take().or(notes);
         }
-        let erased = self.erased_since(island, || contact.erasure_names(self.feature_level));
+        let erased = self.erased_since(island, || contact.erasure_ids(self.feature_level));
         let (id, queue, stage) = (contact.id.clone(), contact.queue, contact.stage);
         let (medium, in_line) = (contact.channel.medium(), contact.is_queued(self.feature_level));
         let slot = self.contacts.insert(contact);
@@ -344,9 +346,14 @@ impl Centre {
 
     /// Returns the hash of a customer who was erased after the island began, if any. After a
     /// recovery the order is unknown, so every erasure counts as later.
-    fn erased_since(&self, island: &Island, names: impl FnOnce() -> Vec<String>) -> Option<u128> {
+    fn erased_since(
+        &self,
+        island: &Island,
+        customer_ids: impl FnOnce() -> Vec<String>,
+    ) -> Option<u128> {
         let key = self.erasures.key()?;
-        let mut customers = names().into_iter().map(|name| proto::erased::hashed(key, &name));
+        let mut customers =
+            customer_ids().into_iter().map(|name| proto::erased::hashed(key, &name));
         let is_later = |index: u64| index > island.index || self.is_from_previous_epoch(island);
         customers.find(|customer| self.erasures.of(*customer).is_some_and(is_later))
     }
@@ -450,7 +457,7 @@ impl Centre {
     }
 }
 
-/// Drops the parts of an agent's input that the record already has.
+/// Clears the fields of an agent's input (disposition, notes) that the contact record already has.
 fn without_recorded(mut input: ContactSegment, record: &ContactRecord) -> ContactSegment {
     if (&input.disposition, input.resolved) == (&record.disposition, record.resolved) {
         (input.disposition, input.resolved) = (None, None);
@@ -460,8 +467,9 @@ fn without_recorded(mut input: ContactSegment, record: &ContactRecord) -> Contac
     input
 }
 
-/// Returns the input of an agent who was [separated](Centre::split_cross_site_call) from the contact by a
-/// partition. The agent's side recorded it, and the customer's site does not have it.
+/// Returns the disposition and notes of an agent who was [separated](Centre::split_cross_site_call)
+/// from the contact by a partition. They were recorded on the agent's side, so the customer's site
+/// lacks them.
 fn separated_agent_input(local: Contact) -> Option<ContactSegment> {
     let parted = local.past_offers.last().filter(|past| past.end == OfferEnd::IngressLost)?.token;
     let Details { earlier, .. } = *local.details?;

@@ -90,7 +90,7 @@ use crate::command::{
 };
 use crate::config::Phone;
 use crate::contact::Contact;
-use crate::dedup::{AnsweredRequest, FirstAnswer};
+use crate::dedup::{DedupEntry, FirstAnswer};
 use crate::event::{AgentEvent, ContactEvent, Event};
 use crate::event_history::HistoryEvent;
 use crate::ids::{AgentId, ContactId, PrincipalId, QueueId, SessionEpoch, SiteId};
@@ -110,7 +110,7 @@ use crate::{audit_log, level};
 pub(crate) type Outcome = Result<Reply, Rejection>;
 
 impl Centre {
-    /// Applies an entry with a single command, appending the resulting events to `events`.
+    /// Applies a log entry with a single command, appending the resulting events to `events`.
     pub fn apply(
         &mut self,
         index: u64,
@@ -124,8 +124,8 @@ impl Centre {
         outcome
     }
 
-    /// Begins an entry with the leader's timestamp. Log time never goes backwards, and `stamp` is
-    /// ignored in a replay cluster, whose clients control log time.
+    /// Begins a log entry with the leader's timestamp. Log time never goes backwards, and `stamp`
+    /// is ignored in a replay cluster, whose clients control log time.
     pub fn begin(&mut self, index: u64, stamp: LogTime) {
         let previous = self.clocks.now;
         self.entry = EntryProgress { index, previous, ..EntryProgress::default() };
@@ -142,7 +142,7 @@ impl Centre {
         self.prune_ended_sessions();
     }
 
-    /// Applies one command of the current entry.
+    /// Applies one command of the current log entry.
     ///
     /// A command above the cluster's feature level leaves no trace, not even in the audit log,
     /// because older binaries cannot decode it.
@@ -192,11 +192,11 @@ impl Centre {
     fn run_and_settle(
         &mut self,
         events: &mut Vec<Event>,
-        answer: impl FnOnce(&mut Self) -> Outcome,
+        handler: impl FnOnce(&mut Self) -> Outcome,
     ) -> Outcome {
         core::mem::swap(&mut self.events, events);
         let before = self.events.len();
-        let outcome = answer(self);
+        let outcome = handler(self);
         self.settle();
         self.schedule_changed();
         self.measure_drill(before);
@@ -205,7 +205,7 @@ impl Centre {
         outcome
     }
 
-    /// Ends the entry. Deadlines fire even if the entry had no commands.
+    /// Ends the current log entry. Deadlines fire even if the entry had no commands.
     pub fn end(&mut self, events: &mut Vec<Event>) {
         core::mem::swap(&mut self.events, events);
         let before = self.events.len();
@@ -308,7 +308,7 @@ impl Centre {
             let evictable = answer.is_ok() && is_fenced(&command);
             let charge = account.map(|account| RequestCharge { account, evictable });
             let first_answer = FirstAnswer { request, fingerprint, answer };
-            self.requests.remember(AnsweredRequest { first_answer, charge }, &mut self.digest);
+            self.requests.remember(DedupEntry { first_answer, charge }, &mut self.digest);
         }
         let mut record = AuditRecord {
             request,
@@ -375,11 +375,13 @@ impl Centre {
     }
 
     /// Rejects a command that needs a higher feature level than the cluster's.
-    fn require_feature_level(&self, needs: u32) -> Result<(), Rejection> {
+    fn require_feature_level(&self, required: u32) -> Result<(), Rejection> {
         match self.feature_level {
             // An uninitialised cluster is at level 1.
-            0 if needs > level::BASE => Err(Rejection::NotInitialised),
-            now if needs > now.max(level::BASE) => Err(Rejection::NeedsUpgrade { now, needs }),
+            0 if required > level::BASE => Err(Rejection::NotInitialised),
+            now if required > now.max(level::BASE) => {
+                Err(Rejection::NeedsUpgrade { now, needs: required })
+            }
             _ => Ok(()),
         }
     }
@@ -562,7 +564,8 @@ pub(crate) fn unknown_object(kind: &'static str, id: &str) -> Rejection {
 /// Redacts a command for the audit log.
 ///
 /// The audit log can prove the erasure of a known customer, but omits the key that would allow
-/// guessing names. It also omits password hashes and webhook secrets, and redacts webhook URLs.
+/// guessing customer ids. It also omits password hashes and webhook secrets, and redacts webhook
+/// URLs.
 fn redact_for_audit(mut command: Command, level: u32) -> Command {
     match &mut command {
         Command::Cluster(ClusterCommand::Erase { key, contacts, .. }) => {

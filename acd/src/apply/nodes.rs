@@ -40,7 +40,7 @@ impl Centre {
     }
 
     pub(crate) fn remove_node(&mut self, node: NodeId) -> Outcome {
-        self.find_node(node)?;
+        self.find_node_site(node)?;
         // The retirement may have been cancelled since the leader proposed the removal.
         if self.supports_level(level::NODE_RETENTION)
             && self.nodes.get(&node).is_some_and(|member| !member.leaving)
@@ -55,7 +55,7 @@ impl Centre {
     }
 
     /// Returns a member's site.
-    pub(crate) fn find_node(&self, node: NodeId) -> Result<Slot<Site>, Rejection> {
+    pub(crate) fn find_node_site(&self, node: NodeId) -> Result<Slot<Site>, Rejection> {
         match self.nodes.get(&node) {
             Some(member) => Ok(member.site),
             None => Err(unknown_object("node", &alloc::format!("{}", node.0))),
@@ -63,8 +63,8 @@ impl Centre {
     }
 
     /// Returns the site of a member that can host sessions and streams.
-    pub(crate) fn find_host(&self, node: NodeId) -> Result<Slot<Site>, Rejection> {
-        let site = self.find_node(node)?;
+    pub(crate) fn find_host_site(&self, node: NodeId) -> Result<Slot<Site>, Rejection> {
+        let site = self.find_node_site(node)?;
         let member = self.nodes.get(&node);
         let why = match member {
             Some(member) if member.leaving => "it is being retired",
@@ -81,10 +81,10 @@ impl Centre {
         self.mark_streams_lost(node);
     }
 
-    /// Marks the sessions of the agents matching `which` as lost, in agent sequence order.
-    pub(crate) fn mark_sessions_lost(&mut self, which: impl Fn(&Agent) -> bool) {
+    /// Marks the sessions of the agents matching `predicate` as lost, in agent sequence order.
+    pub(crate) fn mark_sessions_lost(&mut self, predicate: impl Fn(&Agent) -> bool) {
         let mut agents: Vec<Slot<Agent>> = self.agents.slots().collect();
-        agents.retain(|slot| which(self.agents.get(*slot)));
+        agents.retain(|slot| predicate(self.agents.get(*slot)));
         agents.sort_unstable_by_key(|slot| self.agents.get(*slot).seq);
         for agent in agents {
             self.on_session_lost(agent);

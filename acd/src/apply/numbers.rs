@@ -18,15 +18,18 @@ use crate::site::Site;
 use crate::table::Slot;
 use crate::text::Attributes;
 
-/// The attribute with the customer's number on a channel.
+/// Returns the name of the attribute that holds the customer's phone number for contacts on
+/// `channel`.
 fn number_attribute(channel: Channel) -> &'static str {
     if channel == Channel::Outgoing { DIALLED_ATTRIBUTE } else { "from" }
 }
 
 impl Centre {
-    /// Returns the texts that applying `submission` would complete, and the numbering plan of their site.
+    /// Returns the phone numbers in `submission` that would be expanded to E.164, and the numbering
+    /// plan of their site.
     ///
-    /// `None` below feature level 5, for commands without numbers, and where no plan is configured.
+    /// Returns `None` below feature level 5, for commands without numbers, and if no plan is
+    /// configured.
     pub fn numbers_to_complete<'a>(
         &'a self,
         submission: &'a Submission,
@@ -81,13 +84,14 @@ impl Centre {
         numbers.chain(ids.map(|(_, value)| (value, NumberSource::Text)))
     }
 
-    /// The numbering plan of a site, or else that of the settings.
+    /// Returns the numbering plan of a site, falling back to the plan in the global settings.
     pub(super) fn number_plan_at(&self, site: Option<Slot<Site>>) -> Option<&NumberPlan> {
         let own = site.and_then(|site| self.sites.get(site).options.numbers.as_ref());
         own.or(self.settings_options.numbers.as_ref())
     }
 
-    /// The E.164 form of a text in the current command. `None` if the text stays as it is.
+    /// Returns the E.164 form of a phone number in the current command, or `None` if the number is
+    /// left unchanged.
     pub(super) fn complete_number(&self, plan: &NumberPlan, written: &str) -> Option<String> {
         match self.entry.numbers.iter().find(|number| number.written.as_str() == written) {
             Some(completed) => completed.full.as_ref().map(|full| full.as_str().into()),
@@ -95,7 +99,8 @@ impl Centre {
         }
     }
 
-    /// Completes a number that is dialled or shown at a site.
+    /// Expands a phone number that is dialled or shown at `site` to E.164, using that site's
+    /// numbering plan.
     pub(crate) fn normalise_site_number(
         &self,
         site: Option<Slot<Site>>,
@@ -106,7 +111,8 @@ impl Centre {
         full.and_then(|full| PhoneNumber::new(&full).ok()).unwrap_or(number)
     }
 
-    /// Completes the numbers in a new contact's attributes, so that every spelling names the same customer.
+    /// Expands the phone numbers in a new contact's attributes to E.164, so that every format
+    /// identifies the same customer.
     pub(super) fn complete_numbers(&self, contact: &mut Contact) {
         let Some(plan) = self.number_plan_at(Some(contact.site)) else { return };
         let address = number_attribute(contact.channel);

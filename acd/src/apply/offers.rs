@@ -24,8 +24,8 @@ pub(crate) struct MissedOffer {
 
 impl Centre {
     /// Offers a waiting contact to an agent.
-    pub(crate) fn offer(&mut self, slot: Slot<Contact>, choice: AgentSelection) {
-        let AgentSelection { agent, reason, site_state } = choice;
+    pub(crate) fn offer(&mut self, slot: Slot<Contact>, selection: AgentSelection) {
+        let AgentSelection { agent, reason, site_state } = selection;
         self.stop_waiting(slot);
         let contact = self.contacts.get(slot);
         let (queue_slot, medium) = (contact.queue, contact.channel.medium());
@@ -64,9 +64,9 @@ impl Centre {
         self.ring(slot, with, true);
     }
 
-    /// Ends an agent's part in a contact that stays open. The caller must requeue or otherwise
-    /// continue the contact.
-    pub(crate) fn end_offer(&mut self, slot: Slot<Contact>, with: Engagement, end: OfferEnd) {
+    /// Ends an agent's engagement with a contact that stays open. The calling function must requeue
+    /// or otherwise continue the contact.
+    pub(crate) fn end_offer(&mut self, slot: Slot<Contact>, engagement: Engagement, end: OfferEnd) {
         let queue = self.contacts.get(slot).queue;
         // The agent must not get the same contact straight back.
         let excludes = matches!(
@@ -80,7 +80,7 @@ impl Centre {
         let now = self.clocks.now;
         let cool_down = self.queues.get(queue).config.cool_down;
         let excluded_until = (excludes && cool_down.0 > 0).then(|| now.plus(cool_down));
-        let Engagement { token, offered, reason, agent, site: _ } = with;
+        let Engagement { token, offered, reason, agent, site: _ } = engagement;
         let agent = self.agents.get(agent).id().clone();
         let past = PastOffer { token, agent, offered, ended: now, end, reason, excluded_until };
         let contact = self.contacts.get_mut(slot);
@@ -88,12 +88,18 @@ impl Centre {
             contact.past_offers.remove(0);
         }
         contact.past_offers.push(past);
-        self.end_last_offer(slot, with, end);
+        self.end_last_offer(slot, engagement, end);
     }
 
-    /// Like `end_offer`, without recording a past offer. For a contact that is closed immediately.
-    pub(crate) fn end_last_offer(&mut self, slot: Slot<Contact>, with: Engagement, end: OfferEnd) {
-        let Engagement { token, agent, site, .. } = with;
+    /// Ends an offer without recording it as a past offer, for a contact that is closed immediately
+    /// afterwards.
+    pub(crate) fn end_last_offer(
+        &mut self,
+        slot: Slot<Contact>,
+        engagement: Engagement,
+        end: OfferEnd,
+    ) {
+        let Engagement { token, agent, site, .. } = engagement;
         let contact = self.contacts.get_mut(slot);
         if end != OfferEnd::Transferred {
             contact.failed_offers = contact.failed_offers.saturating_add(1);
@@ -119,21 +125,21 @@ impl Centre {
             }
             _ => {}
         }
-        self.release(slot, with);
+        self.release(slot, engagement);
         self.on_customer_disconnected(slot);
     }
 
     /// Removes a contact from an agent's work.
-    pub(crate) fn release(&mut self, slot: Slot<Contact>, with: Engagement) {
+    pub(crate) fn release(&mut self, slot: Slot<Contact>, engagement: Engagement) {
         // The channel still gives the right medium, because it changes only while no agent has the
         // contact.
         let medium = self.contacts.get(slot).channel.medium();
-        let agent = self.account_time(with.agent);
+        let agent = self.account_time(engagement.agent);
         agent.work.retain(|work| *work != slot);
         agent.load[medium.index()] -= 1;
-        self.sites.get_mut(with.site).engaged -= 1;
-        self.drains_to_check.push(with.site);
-        self.on_contact_released(with.agent);
+        self.sites.get_mut(engagement.site).engaged -= 1;
+        self.drains_to_check.push(engagement.site);
+        self.on_contact_released(engagement.agent);
     }
 
     /// Updates an agent's idle order and pending state after a contact is released.
@@ -158,8 +164,8 @@ impl Centre {
 
     /// Applies RONA. A missed call makes the agent not ready unless the queue sets `ring_again`;
     /// for any other medium, only that medium is closed.
-    pub(crate) fn apply_rona(&mut self, slot: Slot<Agent>, left: MissedOffer) {
-        let MissedOffer { medium, ring_again } = left;
+    pub(crate) fn apply_rona(&mut self, slot: Slot<Agent>, missed: MissedOffer) {
+        let MissedOffer { medium, ring_again } = missed;
         if ring_again {
             return;
         }
@@ -185,7 +191,7 @@ impl Centre {
         }
     }
 
-    /// Assigns the sequence number that orders idle agents.
+    /// Assigns the agent a new idle sequence number, which determines the longest-idle order.
     pub(crate) fn become_idle(&mut self, slot: Slot<Agent>) {
         let idle = self.next_seq();
         let now = self.clocks.now;
@@ -196,8 +202,8 @@ impl Centre {
         agent.occupancy_ppm = today.occupancy().scaled(1_000_000).unwrap_or(0) as u32;
     }
 
-    /// Accounts for the time since the agent's last activity change, and returns the agent for the
-    /// next change.
+    /// Adds the time since the agent's last activity change to the statistics, and returns the
+    /// agent so that it can be modified.
     pub(crate) fn account_time(&mut self, slot: Slot<Agent>) -> &mut Agent {
         let now = self.clocks.now;
         if self.is_counted_elsewhere(slot) {

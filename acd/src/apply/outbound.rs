@@ -118,7 +118,7 @@ impl Centre {
             let (site, state) = (site.id().as_str().into(), site.state.word());
             return Err(Rejection::WrongSiteState { site, state });
         }
-        if !agent.has_room(Medium::Voice) {
+        if !agent.has_capacity(Medium::Voice) {
             return Err(Rejection::AgentBusy { agent: agent.id().as_str().into() });
         }
         match agent.effective_phone() {
@@ -127,7 +127,8 @@ impl Centre {
         }
     }
 
-    /// Returns an attached connector of `site`, preferring `asks` and then the first by name.
+    /// Returns an attached connector of `site`: `preferred` if it qualifies, otherwise the first by
+    /// name.
     pub(crate) fn connector_at(
         &self,
         site: &str,
@@ -169,20 +170,20 @@ impl Centre {
     pub(crate) fn close_failed_outbound(
         &mut self,
         slot: Slot<Contact>,
-        with: Engagement,
-        why: Option<BridgeFailure>,
+        engagement: Engagement,
+        cause: Option<BridgeFailure>,
     ) {
         let unanswered = self.missed_offer(slot);
         self.close(
             slot,
-            match why {
+            match cause {
                 Some(BridgeFailure::CustomerNoAnswer) => Ending::NoAnswer,
                 Some(BridgeFailure::CustomerBusy) => Ending::Busy,
                 Some(BridgeFailure::CustomerWrongNumber) => Ending::WrongNumber,
                 _ => Ending::Unreached,
             },
         );
-        self.suspend_agent_offers(with.agent, unanswered, why);
+        self.suspend_agent_offers(engagement.agent, unanswered, cause);
     }
 
     pub(crate) fn count_outbound(

@@ -69,16 +69,24 @@ impl Centre {
 
     /// Asks the ingress to ring the agent's phone: on offer for a phone-only agent, otherwise on
     /// accept.
-    pub(crate) fn ring(&mut self, slot: Slot<Contact>, with: Engagement, answers: bool) {
-        let (agent, contact) = (self.agents.get(with.agent), self.contacts.get(slot));
+    pub(crate) fn ring(
+        &mut self,
+        slot: Slot<Contact>,
+        engagement: Engagement,
+        answer_accepts: bool,
+    ) {
+        let (agent, contact) = (self.agents.get(engagement.agent), self.contacts.get(slot));
         // An agent in an external consultation is already on the phone.
         let is_call = contact.channel.medium() == Medium::Voice && !contact.asks_outside();
-        if !is_call || agent.has_phone_alone() != answers {
+        if !is_call || agent.has_phone_alone() != answer_accepts {
             return;
         }
         let Some(phone) = agent.effective_phone().cloned() else { return };
-        let (token, agent) = (with.token, agent.id().clone());
-        self.emit_contact_event(slot, ContactEvent::Ring { token, agent, phone, answers });
+        let (token, agent) = (engagement.token, agent.id().clone());
+        self.emit_contact_event(
+            slot,
+            ContactEvent::Ring { token, agent, phone, answers: answer_accepts },
+        );
     }
 
     // -- Non-ACD calls ----------------------------------------------------------------------------
@@ -161,7 +169,7 @@ impl Centre {
         reason: Option<&Label>,
         id: &ContactId,
         phone: Phone,
-        how: MonitorMode,
+        mode: MonitorMode,
     ) -> Outcome {
         if reason.is_none() {
             return Err(Rejection::ReasonMissing);
@@ -175,14 +183,14 @@ impl Centre {
         }
         self.check_phone_free(&phone)?;
         let principal = principal.clone();
-        self.emit_contact_event(slot, ContactEvent::Overheard { principal, phone, how });
+        self.emit_contact_event(slot, ContactEvent::Overheard { principal, phone, how: mode });
         Ok(Reply::Done)
     }
 
-    /// Asks a connector to play a recording on `phone`.
+    /// Requests that a connector play a recording on `phone`.
     ///
-    /// The contact may have left the state long ago. The receiving node has resolved the reference,
-    /// whose prefix before the colon names the site that holds the files.
+    /// The contact may have left the state long ago. The receiving node has resolved the
+    /// `recording` reference, whose prefix before the colon names the site that holds the files.
     pub(crate) fn play_recording(
         &mut self,
         principal: &PrincipalId,
@@ -204,7 +212,8 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Notifies a listener of whether their phone is ringing. Changes no state.
+    /// Notifies a supervisor who requested monitoring or playback of whether their phone is
+    /// ringing. Changes no state.
     pub(crate) fn notify_listener(
         &mut self,
         contact: ContactId,

@@ -28,7 +28,7 @@ impl Centre {
         NodeId(self.last_node.saturating_add(NODES_LEFT_OUT).saturating_add(1))
     }
 
-    /// Skips the sequence numbers that may have been assigned after the last known entry.
+    /// Skips the sequence numbers that may have been assigned after the last known log entry.
     ///
     /// Calls may still be in progress under those offer tokens, and a new offer with the same token
     /// would be confused with them. This is not a command because it is part of the recovered
@@ -38,14 +38,14 @@ impl Centre {
         self.last_seq.0 = self.last_seq.0.saturating_add(NUMBERS_LEFT_OUT);
     }
 
-    /// Closes live contacts without a record before a backup is restored, because their customers
-    /// have since been erased.
+    /// Closes the live contacts that match `is_erased` without a record before a backup is
+    /// restored, because their customers have since been erased.
     ///
     /// This is not a command because the new epoch's log must not mention them either.
     #[doc(alias = "discard_contacts")]
-    pub fn leave_out(&mut self, is_left_out: impl Fn(&Contact) -> bool) {
+    pub fn leave_out(&mut self, is_erased: impl Fn(&Contact) -> bool) {
         let mut contacts: Vec<Slot<Contact>> = self.contacts.slots().collect();
-        contacts.retain(|slot| is_left_out(self.contacts.get(*slot)));
+        contacts.retain(|slot| is_erased(self.contacts.get(*slot)));
         contacts.sort_by_key(|slot| self.contacts.get(*slot).seq);
         let events = core::mem::take(&mut self.events);
         for slot in contacts {

@@ -24,8 +24,9 @@ impl Centre {
             && self.site(site).is_some_and(|site| site.can_be_relayed(self.feature_level))
     }
 
-    /// Returns whether `node` relays agent sessions for `site`. This also requires an attached connector, which shows that the
-    /// site is partitioned rather than down. The agents of a site that is down work elsewhere.
+    /// Returns whether `node` relays agent sessions for `site`. In addition to the conditions of
+    /// `Self::relays_streams`, this requires an attached connector, which shows that the site is
+    /// partitioned rather than down. The agents of a site that is down work elsewhere.
     pub fn relays_sessions(&self, node: NodeId, site: &SiteId) -> bool {
         let mut attached = self.ingresses.iter().filter(|(_, nodes)| !nodes.is_empty());
         self.relays_streams(node, site) && attached.any(|(id, _)| self.is_connector_of(id, site))
@@ -45,7 +46,8 @@ impl Centre {
         self.sites.find(site.as_str()).filter(|_| self.relays_sessions(node, site))
     }
 
-    /// Returns whether a session can receive offers. At a lost site only a relayed one can, since the site's own nodes are behind.
+    /// Returns whether a session can receive offers. At a lost site only a relayed session can,
+    /// since the site's own nodes lag behind the log.
     pub(crate) fn session_takes_offers(&self, session: Session) -> bool {
         let site = self.sites.get(session.site);
         let is_relayed =

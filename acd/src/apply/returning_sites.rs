@@ -15,7 +15,8 @@ use crate::site::Site;
 use crate::table::Slot;
 
 impl Centre {
-    /// Rebuilds the matcher's classes for the agents and waiting contacts of a site. Contacts keep their places and timers.
+    /// Rebuilds the matcher's classes for the agents and waiting contacts of a site. Contacts keep
+    /// their queue positions and timers.
     pub(crate) fn reclassify_site(&mut self, site: Slot<Site>) {
         let agents = &self.agents;
         let at_site = agents.slots().filter(|agent| {
@@ -34,8 +35,8 @@ impl Centre {
         for slot in contacts {
             let contact = self.contacts.get(slot);
             let (place, key) = (contact.place(), self.demand_key(contact));
-            self.matcher.leave(slot, place);
-            self.matcher.enter(slot, place, key, view!(self));
+            self.matcher.remove_contact(slot, place);
+            self.matcher.add_contact(slot, place, key, view!(self));
         }
     }
 

@@ -8,7 +8,7 @@ use super::{Outcome, unknown_object};
 use crate::agent::{Agent, Presence, TemporaryMove};
 use crate::centre::Centre;
 use crate::config::agent::{check_unique, limit, normalise_teams};
-use crate::config::queue::check_deadline;
+use crate::config::queue::check_timeout;
 use crate::config::{AgentConfig, Assignment};
 use crate::event::{AgentEvent, ObjectKind};
 use crate::ids::{AgentId, PrincipalId, QueueId, Revision, SiteId, TeamId};
@@ -118,7 +118,7 @@ impl Centre {
         }
         let until = match duration {
             Some(duration) => {
-                check_deadline(duration)?;
+                check_timeout(duration)?;
                 Some(self.clocks.now.plus(duration))
             }
             None => None,

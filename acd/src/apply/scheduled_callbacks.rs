@@ -24,7 +24,7 @@ impl Centre {
     pub(crate) fn schedule_agent_callback(
         &mut self,
         slot: Slot<Contact>,
-        with: Engagement,
+        engagement: Engagement,
         callback: ContactId,
         at: LogTime,
         number: Option<PhoneNumber>,
@@ -74,7 +74,7 @@ impl Centre {
             consult_of: None,
         };
         let erased = contact.details.as_deref().and_then(|details| details.erased);
-        let agent = self.agents.get(with.agent).id().clone();
+        let agent = self.agents.get(engagement.agent).id().clone();
         let (promised, reply) = self.create_contact(new);
         let promise = self.contacts.get_mut(promised);
         // A hang-up must not cancel the callback.

@@ -63,7 +63,8 @@ impl Centre {
         }
     }
 
-    /// Fast path of `check_command_scope` for arrivals.
+    /// Rejects an enqueue into a queue outside the ingress's scope. Fast path of
+    /// `check_command_scope`.
     pub(crate) fn check_ingress_scope(
         &self,
         principal: &PrincipalId,
@@ -130,12 +131,12 @@ impl Centre {
 fn may_move(
     scope: &Scope,
     agent: &Agent,
-    leads: bool,
+    leads_agent: bool,
     (from, home): (&[Assignment], &SiteId),
     (to, new_home): (&[Assignment], Option<&SiteId>),
 ) -> bool {
     let is_own = |it: &Assignment| scope.has_queue(&it.queue);
-    if leads {
+    if leads_agent {
         let serves = |queue: &QueueId| agent.all_queues().any(|served| served.queue == *queue);
         let is_home = |site: &SiteId| agent.home_sites().any(|home| home == site);
         return to.iter().all(|it| is_own(it) || serves(&it.queue))

@@ -14,7 +14,7 @@ use crate::table::Slot;
 use crate::timers::DeadlineOwner;
 
 impl Centre {
-    /// Performs all matches that have become possible.
+    /// Offers waiting contacts to agents until no further match is possible.
     ///
     /// Newly available agents come first, longest idle first. While such an agent has a matching
     /// contact, the best contact is offered to its own best agent, who may be a different one. Then
@@ -143,8 +143,8 @@ impl Centre {
         SupplyKey::of(agent, site, local_only, &self.queues, &self.skills)
     }
 
-    /// Re-evaluates the contacts waiting for this agent alone, except reachable ones in the media
-    /// `but`.
+    /// Re-evaluates the contacts that are waiting specifically for this agent, skipping reachable
+    /// contacts whose medium is in `except`.
     ///
     /// No contact may wait for an agent who is gone, is unreachable or no longer takes its medium.
     fn release_waiting_contacts(&mut self, agent: Slot<Agent>, except: Media) {
@@ -174,7 +174,8 @@ impl Centre {
         self.drains_to_check = sites; // Reuse the allocation; the loop adds no sites.
     }
 
-    /// Sets a site's state and emits the event. The caller handles the consequences.
+    /// Sets a site's state and emits the event. The calling function updates the affected agents
+    /// and contacts.
     pub(crate) fn set_site_state(&mut self, slot: Slot<crate::site::Site>, state: SiteState) {
         let site = self.sites.get_mut(slot);
         site.state = state;
@@ -187,7 +188,7 @@ impl Centre {
         self.touched.push((agent, false));
     }
 
-    /// Marks an agent whose class may also have changed.
+    /// Marks an agent whose supply class, availability or rank may have changed.
     pub(crate) fn reclassify(&mut self, agent: Slot<Agent>) {
         self.touched.push((agent, true));
     }
@@ -204,7 +205,7 @@ impl Centre {
             set(DeadlineOwner::Contact, slot.index(), seq, review, deadline);
         });
         self.agents.drain_changed(|slot, agent| {
-            let times = agent.map(|a| (a.seq, a.next_review(), a.deadline()));
+            let times = agent.map(|a| (a.seq, a.next_review(), a.next_deadline()));
             let (seq, review, deadline) = times.unwrap_or_default();
             set(DeadlineOwner::Agent, slot.index(), seq, review, deadline);
         });
@@ -213,7 +214,7 @@ impl Centre {
             set(DeadlineOwner::Queue, slot.index(), seq, review, None);
         });
         self.sites.drain_changed(|slot, site| {
-            let (seq, review) = site.map(|s| (s.seq, s.next_review())).unwrap_or_default();
+            let (seq, review) = site.map(|s| (s.seq, s.next_deadline())).unwrap_or_default();
             set(DeadlineOwner::Site, slot.index(), seq, review, None);
         });
         self.calendars.drain_changed(|slot, calendar| {
@@ -257,7 +258,7 @@ pub(crate) fn availability(agent: &Agent, takes_offers: bool, by_load: bool) -> 
     Availability {
         load: if by_load { load } else { 0 },
         media: if takes_offers { agent.open_media() } else { Media::NONE },
-        idle: agent.idle.0,
+        idle_seq: agent.idle.0,
         occupancy: agent.occupancy_ppm,
         last_offer: agent.last_offer.0,
     }

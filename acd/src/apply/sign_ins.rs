@@ -18,7 +18,8 @@ use crate::time::{LogTime, Millis};
 use crate::{level, limits};
 
 impl Centre {
-    /// Opens a session if one is requested. Also scans all sessions to remove expired ones.
+    /// Signs a principal in, opening `session` if one is given. Also scans all sessions to remove
+    /// expired ones.
     pub(super) fn sign_in(
         &mut self,
         principal: &PrincipalId,
@@ -105,10 +106,10 @@ impl Centre {
         }
     }
 
-    /// Ends the sessions that match `ends`. Returns whether there were any.
-    pub(super) fn end_sessions(&mut self, ends: impl Fn(&SignInSession) -> bool) -> bool {
+    /// Ends the sign-in sessions that match `predicate`. Returns whether there were any.
+    pub(super) fn end_sessions(&mut self, predicate: impl Fn(&SignInSession) -> bool) -> bool {
         let all = self.sign_ins.slots();
-        let gone: Vec<_> = all.filter(|slot| ends(self.sign_ins.get(*slot))).collect();
+        let gone: Vec<_> = all.filter(|slot| predicate(self.sign_ins.get(*slot))).collect();
         let were_any = !gone.is_empty();
         gone.into_iter().for_each(|slot| drop(self.sign_ins.remove(slot)));
         were_any

@@ -55,7 +55,7 @@ impl Centre {
             }
             SiteCommand::RemoveNode { node } => self.remove_node(node),
             SiteCommand::NodeLost { node } => {
-                self.find_node(node)?;
+                self.find_node_site(node)?;
                 self.on_node_lost(node);
                 Ok(Reply::Done)
             }
@@ -96,8 +96,8 @@ impl Centre {
                 Ok(self.bump_site_revision(slot))
             }
             SiteCommand::Drain { site, deadline, expiry, callback, force, expected } => {
-                crate::config::queue::check_deadline(deadline)?;
-                crate::config::queue::check_deadline(expiry)?;
+                crate::config::queue::check_timeout(deadline)?;
+                crate::config::queue::check_timeout(expiry)?;
                 let slot = self.check_site_change(&site, expected, |state| {
                     !matches!(state, SiteState::Lost | SiteState::Draining | SiteState::Drained)
                 })?;
@@ -148,8 +148,8 @@ impl Centre {
         gone.map(|(id, _)| id.clone()).collect()
     }
 
-    /// Gives up the calls of a declared-lost site's detached connectors once the grace period ends.
-    /// Returns whether it was due.
+    /// Ends the calls of a declared-lost site's detached connectors once the grace period has
+    /// elapsed. Returns whether it had elapsed.
     fn end_lost_site_calls(&mut self, slot: Slot<Site>) -> bool {
         let site = self.sites.get(slot);
         if site.calls_over.is_none_or(|at| at > self.clocks.now) {
@@ -190,17 +190,17 @@ impl Centre {
         Reply::Revised { revision }
     }
 
-    /// Records that the leader lost or regained contact with a site. The flag is set in every
-    /// state, but only state `from` transitions.
+    /// Records that the leader lost or regained contact with a site. `unreachable` is stored in
+    /// every site state, but only a site in state `from` moves to `to`.
     fn record_site_reachability(
         &mut self,
         id: &SiteId,
-        silent: bool,
+        unreachable: bool,
         from: SiteState,
         to: SiteState,
     ) -> Outcome {
         let slot = self.find_site(id)?;
-        self.sites.get_mut(slot).silent = silent;
+        self.sites.get_mut(slot).silent = unreachable;
         if self.sites.get(slot).state == from {
             self.enter_site_state(slot, to);
         } else if self.sites.get(slot).is_local_only(self.feature_level) {
@@ -247,8 +247,9 @@ impl Centre {
 
     /// Increments the other sites' revisions when a site goes out of service, because plans about
     /// them assumed its capacity.
-    fn bump_other_site_revisions(&mut self, out: Slot<Site>) {
-        let mut others: Vec<Slot<Site>> = self.sites.slots().filter(|slot| *slot != out).collect();
+    fn bump_other_site_revisions(&mut self, out_of_service: Slot<Site>) {
+        let mut others: Vec<Slot<Site>> =
+            self.sites.slots().filter(|slot| *slot != out_of_service).collect();
         others.sort_by(|a, b| self.sites.get(*a).id().cmp(self.sites.get(*b).id()));
         for slot in others {
             self.bump_site_revision(slot);

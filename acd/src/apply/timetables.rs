@@ -33,16 +33,18 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Marks a timetable as outdated because its hours or days were changed without their rules.
-    pub(crate) fn mark_timetable_outdated(&mut self, of: Option<CalendarId>) {
-        if let Some(timetable) = self.timetables.get_mut(&of) {
+    /// Marks a timetable as outdated because its opening hours or reporting days were changed
+    /// without their recurrence rules.
+    pub(crate) fn mark_timetable_outdated(&mut self, calendar: Option<CalendarId>) {
+        if let Some(timetable) = self.timetables.get_mut(&calendar) {
             timetable.outdated = true;
         }
     }
 
-    /// Returns whether the leader still extends this timetable.
-    fn is_extended(&self, of: Option<CalendarId>) -> bool {
-        self.timetables.get(&of).is_some_and(|timetable| !timetable.outdated)
+    /// Returns whether the leader still extends the timetable of `calendar`, or that of the
+    /// reporting days for `None`.
+    fn is_extended(&self, calendar: Option<CalendarId>) -> bool {
+        self.timetables.get(&calendar).is_some_and(|timetable| !timetable.outdated)
     }
 
     pub(crate) fn extend_calendar(

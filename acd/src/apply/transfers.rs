@@ -85,7 +85,7 @@ impl Centre {
     fn transfer_external(
         &mut self,
         slot: Slot<Contact>,
-        with: Engagement,
+        engagement: Engagement,
         number: PhoneNumber,
     ) -> Outcome {
         let contact = self.contacts.get(slot);
@@ -99,7 +99,7 @@ impl Centre {
         if contact.channel.medium() != Medium::Voice || contact.consult_of().is_some() {
             return Err(self.not_customer_call_rejection(slot));
         }
-        self.record_external_transfer(slot, with, number);
+        self.record_external_transfer(slot, engagement, number);
         self.end_conversation(slot)
     }
 
@@ -131,13 +131,13 @@ impl Centre {
     pub(crate) fn leave_conference(
         &mut self,
         slot: Slot<Contact>,
-        with: Engagement,
+        engagement: Engagement,
         colleague: Option<Slot<Contact>>,
         command: &WorkCommand,
     ) -> Outcome {
         match colleague {
-            Some(colleague) => self.complete_consult_transfer(slot, with, colleague),
-            None => self.split_cross_site_call(slot, with),
+            Some(colleague) => self.complete_consult_transfer(slot, engagement, colleague),
+            None => self.split_cross_site_call(slot, engagement),
         }
         let (contact, token) = command.subject();
         // Only notes can be rejected, and these commands have none.
@@ -145,7 +145,7 @@ impl Centre {
             self.record_agent_input(contact, token, input)?;
         }
         if let WorkCommand::Complete { .. } = command {
-            self.end_wrap_up(with.agent, token);
+            self.end_wrap_up(engagement.agent, token);
         }
         Ok(Reply::Done)
     }
@@ -155,15 +155,15 @@ impl Centre {
     pub(super) fn detach_for_transfer(
         &mut self,
         slot: Slot<Contact>,
-        with: Engagement,
+        engagement: Engagement,
         to: Slot<Queue>,
     ) {
         let from = self.contacts.get(slot).queue;
         self.split_conference(slot);
         self.finish_talk(slot);
         // Wrap-up is counted when it ends.
-        self.count_handled(slot, with, Millis::ZERO);
-        self.count_transfer(slot, with);
+        self.count_handled(slot, engagement, Millis::ZERO);
+        self.count_transfer(slot, engagement);
         let contact = self.contacts.get_mut(slot);
         contact.talk.0 = contact.talk.0.saturating_add(contact.talk_here.0);
         contact.hold.0 = contact.hold.0.saturating_add(contact.hold_here.0);
@@ -175,25 +175,25 @@ impl Centre {
         // The contact was answered in the old queue but is unanswered in the new one.
         self.queues.get_mut(to).length += u32::from(self.is_customer(slot));
         let event = ContactEvent::Transferred {
-            agent: self.agents.get(with.agent).id().clone(),
+            agent: self.agents.get(engagement.agent).id().clone(),
             from: self.queues.get(from).id().clone(),
             to: self.queues.get(to).id().clone(),
         };
         self.emit_contact_event(slot, event);
-        self.begin_wrap_up(slot, with, from);
-        self.end_offer(slot, with, OfferEnd::Transferred);
+        self.begin_wrap_up(slot, engagement, from);
+        self.end_offer(slot, engagement, OfferEnd::Transferred);
         if self.supports_level(level::CALL_CONTROL) {
-            self.contacts.get_mut(slot).record_transfer(with.token);
+            self.contacts.get_mut(slot).record_transfer(engagement.token);
             self.withdraw_consultations(slot);
         }
     }
 
     /// Returns whether a text contact has lost its agent and can be given to another. Consultations
     /// are never reassigned.
-    pub(crate) fn can_reassign(&self, slot: Slot<Contact>, with: Engagement) -> bool {
+    pub(crate) fn can_reassign(&self, slot: Slot<Contact>, engagement: Engagement) -> bool {
         let contact = self.contacts.get(slot);
         self.supports_level(level::REQUEUE_ABANDONED_WORK)
-            && self.agents.get(with.agent).live_session().is_none()
+            && self.agents.get(engagement.agent).live_session().is_none()
             && !contact.channel.needs_bridging()
             && contact.consult_of().is_none()
             && (contact.transfers < limits::TRANSFERS_PER_CONTACT_MAX
@@ -202,12 +202,12 @@ impl Centre {
 
     /// Transfers a lost agent's contact to the colleague in the conference, or else back to its
     /// queue. As after any transfer, the agent's later input still counts.
-    pub(crate) fn reassign_from_lost_agent(&mut self, slot: Slot<Contact>, with: Engagement) {
+    pub(crate) fn reassign_from_lost_agent(&mut self, slot: Slot<Contact>, engagement: Engagement) {
         if let Some(colleague) = self.takeover_consultation(slot) {
-            return self.complete_consult_transfer(slot, with, colleague);
+            return self.complete_consult_transfer(slot, engagement, colleague);
         }
         let queue = self.contacts.get(slot).queue;
-        self.detach_for_transfer(slot, with, queue);
+        self.detach_for_transfer(slot, engagement, queue);
         self.return_to_queue(slot);
     }
 
@@ -264,22 +264,23 @@ impl Centre {
     fn complete_consult_transfer(
         &mut self,
         slot: Slot<Contact>,
-        with: Engagement,
+        engagement: Engagement,
         consult: Slot<Contact>,
     ) {
         let consultation = self.contacts.get(consult);
         let queue = consultation.queue;
-        let Some(colleague) = consultation.stage.engagement().map(|with| with.agent) else {
+        let Some(colleague) = consultation.stage.engagement().map(|engagement| engagement.agent)
+        else {
             return;
         };
-        self.detach_for_transfer(slot, with, queue);
+        self.detach_for_transfer(slot, engagement, queue);
         self.finish_talk(consult);
         self.close(consult, Ending::Handled);
         let reason = named(colleague, slot, view!(self));
         self.offer(slot, AgentSelection { agent: colleague, reason, site_state: None });
-        if let Some(with) = self.contacts.get(slot).stage.engagement() {
+        if let Some(engagement) = self.contacts.get(slot).stage.engagement() {
             // Accepting never fails.
-            let _ = self.accept(slot, with);
+            let _ = self.accept(slot, engagement);
         }
     }
 
@@ -292,12 +293,12 @@ impl Centre {
 
     /// Starts a transferring agent's wrap-up, if the queue has one and the agent is logged in. The
     /// wrap-up replaces the contact in the agent's load.
-    fn begin_wrap_up(&mut self, slot: Slot<Contact>, with: Engagement, from: Slot<Queue>) {
+    fn begin_wrap_up(&mut self, slot: Slot<Contact>, engagement: Engagement, from: Slot<Queue>) {
         let queue = &self.queues.get(from).config;
-        let agent_is_there = self.agents.get(with.agent).live_session().is_some();
+        let agent_is_there = self.agents.get(engagement.agent).live_session().is_some();
         let is_due =
             self.supports_level(level::CALL_CONTROL) && self.is_customer(slot) && agent_is_there;
-        let wrap_up = self.wrap_up_time(with.agent, from);
+        let wrap_up = self.wrap_up_time(engagement.agent, from);
         if !is_due || wrap_up == Millis::ZERO {
             return;
         }
@@ -305,16 +306,16 @@ impl Centre {
         let medium = contact.channel.medium();
         let transferred = TransferWrapUp {
             contact: contact.id.clone(),
-            token: with.token,
+            token: engagement.token,
             queue: queue.id.clone(),
-            site: self.sites.get(with.site).id().clone(),
+            site: self.sites.get(engagement.site).id().clone(),
             medium,
             since: self.event_time(slot),
             deadline: self.attended_time_after(wrap_up),
             outgoing: contact.channel == Channel::Outgoing && contact.transfers == 1,
         };
-        self.transfer_wrap_ups.insert(with.token, with.agent);
-        let agent = self.agents.get_mut(with.agent);
+        self.transfer_wrap_ups.insert(engagement.token, engagement.agent);
+        let agent = self.agents.get_mut(engagement.agent);
         agent.passed_on.push(transferred);
         agent.load[medium.index()] += 1;
         let agent = agent.id().clone();
@@ -480,7 +481,7 @@ impl Centre {
         (self.contacts.get(slot).seq.0 <= token.0).then_some(slot)
     }
 
-    /// Returns a transferring agent's part in a contact, or `None` if the contact is closed.
+    /// Returns a transferring agent's segment of a contact, or `None` if the contact is closed.
     fn transferred_segment(
         &mut self,
         id: &ContactId,
@@ -491,21 +492,22 @@ impl Centre {
     }
 
     /// Returns the total wrap-up time so far of the agents who transferred a contact.
-    pub(crate) fn total_wrap_up(&self, earlier: &[ContactSegment]) -> Millis {
+    pub(crate) fn total_wrap_up(&self, earlier_segments: &[ContactSegment]) -> Millis {
         let continues = |token: &OfferToken| {
             let mut transferred =
                 self.agents.get(*self.transfer_wrap_ups.get(token)?).passed_on.iter();
             let transferred = transferred.find(|transferred| transferred.token == *token)?;
             Some(self.clocks.now.since(transferred.since))
         };
-        let each = earlier.iter().map(|e| {
+        let each = earlier_segments.iter().map(|e| {
             let so_far = continues(&e.token).unwrap_or_default();
             e.wrap_up.0.saturating_add(so_far.0)
         });
         Millis(each.fold(0, u64::saturating_add))
     }
 
-    /// Returns whether a contact is an inbound customer contact, the only kind that is counted.
+    /// Returns whether a contact is an inbound customer contact, the only kind that queue
+    /// statistics count.
     pub(crate) fn is_customer(&self, slot: Slot<Contact>) -> bool {
         self.contacts.get(slot).is_customer(self.feature_level)
     }
@@ -525,7 +527,7 @@ pub(crate) fn disposition_event(
     }
 }
 
-/// The agent input carried by a wrap-up command.
+/// The disposition, resolution and notes that an agent submits with a wrap-up command.
 #[derive(Default, PartialEq)]
 struct WrapUpInput {
     /// The disposition code.
@@ -535,7 +537,8 @@ struct WrapUpInput {
     notes: Option<Notes>,
 }
 
-/// Extracts the input from a wrap-up command. Returns `None` for any other command.
+/// Extracts the disposition, resolution and notes from a wrap-up command. Returns `None` for any
+/// other command.
 fn wrap_up_input(command: &WorkCommand) -> Option<WrapUpInput> {
     Some(match command {
         WorkCommand::End { .. } => WrapUpInput::default(),

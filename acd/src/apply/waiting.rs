@@ -38,7 +38,7 @@ impl Centre {
             }
             None => {
                 let key = self.demand_key(contact);
-                Some(self.matcher.enter(slot, place, key, view!(self)))
+                Some(self.matcher.add_contact(slot, place, key, view!(self)))
             }
         };
         let contact = self.contacts.get_mut(slot);
@@ -53,13 +53,13 @@ impl Centre {
     /// Removes a waiting contact from the matcher.
     pub(crate) fn stop_waiting(&mut self, slot: Slot<Contact>) {
         let contact = self.contacts.get(slot);
-        self.matcher.leave(slot, contact.place());
+        self.matcher.remove_contact(slot, contact.place());
         if contact.review.is_some() {
             self.contacts.get_mut(slot).review = None;
         }
     }
 
-    /// Re-evaluates a waiting contact's demand.
+    /// Re-evaluates a waiting contact's demand (its requirements for an agent).
     pub(crate) fn refresh_demand(&mut self, slot: Slot<Contact>) {
         self.stop_waiting(slot);
         self.start_waiting(slot);
@@ -68,7 +68,7 @@ impl Centre {
     /// Requeues a contact at its position after an offer ends or a scheduled or stranded contact
     /// resumes, unless its maximum wait has expired.
     pub(crate) fn return_to_queue(&mut self, slot: Slot<Contact>) {
-        self.unmark_kept(slot);
+        self.unmark_kept_for_island(slot);
         let contact = self.contacts.get_mut(slot);
         contact.stage = Stage::Queued;
         if mutated!(self, ArrivalResetOnRequeue) {
@@ -100,7 +100,7 @@ impl Centre {
         contact.channel.needs_ingress() && self.is_ingress_detached(&contact.ingress)
     }
 
-    /// Returns a contact's current demand.
+    /// Returns a contact's current demand (its requirements for an agent).
     pub(crate) fn demand_key(&self, contact: &Contact) -> DemandKey {
         let (queue, site) = (self.queues.get(contact.queue), self.sites.get(contact.site));
         DemandKey::of(contact, queue, site, self.feature_level)

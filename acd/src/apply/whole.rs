@@ -34,12 +34,12 @@ impl Centre {
     pub(crate) fn whole(&self, object: &Object) -> Option<Object> {
         match object.deletion(None) {
             Some(deletion) => self.deleted_by(&deletion),
-            None => Some(self.whole_settings().into()),
+            None => Some(self.full_settings().into()),
         }
     }
 
     /// Returns all settings of the centre.
-    pub(crate) fn whole_settings(&self) -> WholeSettings {
+    pub(crate) fn full_settings(&self) -> WholeSettings {
         WholeSettings {
             config: self.settings.clone(),
             days: rules_of(&self.timetables, None),

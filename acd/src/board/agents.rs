@@ -93,7 +93,7 @@ pub struct Work<'a> {
 /// An agent's row in a dashboard snapshot.
 #[derive(Clone, Debug)]
 pub struct AgentRow<'a> {
-    /// The agent's state.
+    /// The agent that the row describes.
     pub agent: &'a Agent,
     /// Offers and contacts, in arrival order.
     pub work: Vec<Work<'a>>,

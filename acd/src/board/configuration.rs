@@ -54,7 +54,7 @@ pub struct Configuration {
 }
 
 impl Centre {
-    /// Takes a snapshot of the configuration between two entries.
+    /// Takes a snapshot of the configuration between two log entries.
     pub fn configuration(&self) -> Configuration {
         Configuration {
             version: self.feature_level,
@@ -64,7 +64,7 @@ impl Centre {
             queues: self.queues.fork(),
             agents: self.agents.fork(),
             principals: self.principals.fork(),
-            settings: (self.whole_settings(), self.settings_revision),
+            settings: (self.full_settings(), self.settings_revision),
             timetables: self.timetables.clone(),
             codes: self.codes.clone(),
         }
@@ -113,8 +113,8 @@ impl Configuration {
             .chain([(settings.into(), revision)])
     }
 
-    /// Like `wholes`, but with only the fields of feature level 1 and without reason and
-    /// disposition codes.
+    /// Iterates over the configured objects and their revisions like `Self::wholes`, but with only
+    /// the fields of feature level 1 and without reason and disposition codes.
     pub fn objects(self) -> impl Iterator<Item = (Configured, Revision)> + Send + 'static {
         self.wholes().filter_map(|(object, revision)| {
             let object = match object {
@@ -145,12 +145,12 @@ fn by_id<T: Entity>(table: &Fork<T>) -> Vec<Slot<T>> {
     slots
 }
 
-/// Maps a table eagerly. For tables that change constantly.
+/// Maps a table's entities in id order, eagerly. For tables that change constantly.
 fn map_eagerly<T: Entity, O>(table: &Fork<T>, object: impl Fn(&T) -> O) -> Vec<O> {
     by_id(table).into_iter().map(|slot| object(table.get(slot))).collect()
 }
 
-/// Maps a table lazily. For tables that rarely change.
+/// Maps a table's entities in id order, lazily. For tables that rarely change.
 fn map_lazily<T: Entity, O>(table: Fork<T>, object: impl Fn(&T) -> O) -> impl Iterator<Item = O> {
     by_id(&table).into_iter().map(move |slot| object(table.get(slot)))
 }

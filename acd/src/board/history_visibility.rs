@@ -24,10 +24,10 @@ impl PastVisibility {
 impl Board {
     /// Returns the queues whose earlier contacts `agent` may see.
     ///
-    /// `has` is the contact that the agent has or is consulted about, or `None` after a transfer.
-    /// Its queue counts as served, because agents also get contacts from other queues. This does
-    /// not apply to a preferred agent or an outbound call, where the agent may have chosen the
-    /// queue.
+    /// `current` is the contact that the agent is handling or consulted about, or `None` after a
+    /// transfer. Its queue counts as served, because agents also get contacts from other queues.
+    /// This does not apply to a preferred agent or an outbound call, where the agent may have
+    /// chosen the queue.
     #[doc(alias = "past_visibility")]
     pub fn past_seen(&self, agent: &Agent, current: Option<&Contact>) -> PastVisibility {
         if self.rules < level::HISTORY_VISIBILITY {

@@ -27,7 +27,7 @@ pub struct Identities {
 }
 
 impl Centre {
-    /// Takes a snapshot of the principals between two entries.
+    /// Takes a snapshot of the principals between two log entries.
     pub fn identities(&self) -> Identities {
         Identities {
             subjects: self.subjects.fork(),
@@ -41,7 +41,8 @@ impl Centre {
 }
 
 impl Identities {
-    /// Returns the first `count` names after `after`, in ascending order. Scans all principals.
+    /// Returns the first `count` principal ids that sort after `after`, in ascending order. Scans
+    /// all principals.
     pub fn after(&self, after: &str, count: usize) -> Vec<PrincipalId> {
         let holders = self.subjects.iter().filter(|subject| subject.removed().is_none());
         let names = holders.map(|subject| &subject.id);

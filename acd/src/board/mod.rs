@@ -27,7 +27,7 @@ use alloc::vec::Vec;
 use crate::agent::Agent;
 use crate::catalogue::{CalendarEntry, Skill};
 use crate::centre::Centre;
-use crate::config::{NumberPlan, Settings, recorded_names};
+use crate::config::{NumberPlan, Settings, recorded_ids};
 use crate::contact::{Contact, Stage};
 use crate::explain::AssignedAgent;
 use crate::ids::{AgentId, ContactId, NodeId, SiteId};
@@ -69,7 +69,7 @@ pub use sites::SiteRow;
 #[doc(alias = "DashboardSnapshot")]
 pub struct Board {
     now: LogTime,
-    /// The feature level.
+    /// The cluster's feature level.
     pub(crate) rules: u32,
     settings: Settings,
     numbers: Option<NumberPlan>,
@@ -83,7 +83,7 @@ pub struct Board {
 }
 
 impl Centre {
-    /// Takes a dashboard snapshot between two entries.
+    /// Takes a dashboard snapshot between two log entries.
     #[doc(alias = "dashboard_snapshot")]
     pub fn board(&self) -> Board {
         Board {
@@ -125,11 +125,12 @@ impl Board {
         self.now
     }
 
-    /// Returns the [canonical](crate::naming::canonical) names under which `customer` may be
-    /// recorded. For a phone number, these include the full form and the forms that trunks present.
+    /// Returns the [canonical](crate::naming::canonical) customer ids under which `customer` may be
+    /// recorded. For a phone number, these include the E.164 form and the forms that trunks
+    /// present.
     pub fn names_of(&self, customer: &str) -> Vec<String> {
         let (general, sites) = self.number_plans();
-        recorded_names(customer, general, &sites)
+        recorded_ids(customer, general, &sites)
     }
 
     /// Returns the default numbering plan and the site-specific ones.
@@ -144,7 +145,7 @@ impl Board {
     }
 
     /// Iterates over the live contacts that count as customers. Excludes consultations and calls
-    /// that are only kept for an island.
+    /// that an island may be serving.
     pub fn customers(&self) -> impl Iterator<Item = &Contact> {
         self.contacts().filter(|contact| contact.is_customer(self.rules) && !contact.is_kept())
     }

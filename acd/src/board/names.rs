@@ -20,14 +20,16 @@ impl Board {
         })
     }
 
-    /// Like `names_of_agents`, for queues.
+    /// Returns the display names of the queues in `ids`, in the same order. An unknown id is
+    /// returned unchanged, and an ambiguous name is followed by the id.
     pub fn names_of_queues(&self, ids: &[String]) -> Vec<String> {
         resolve_names(ids, &|| {
             Box::new(self.queues.iter().map(|it| (it.id().as_str(), it.config.name.as_str())))
         })
     }
 
-    /// Like `names_of_agents`, for sites.
+    /// Returns the display names of the sites in `ids`, in the same order. An unknown id is
+    /// returned unchanged, and an ambiguous name is followed by the id.
     pub fn names_of_sites(&self, ids: &[String]) -> Vec<String> {
         resolve_names(ids, &|| {
             Box::new(self.sites.iter().map(|it| (it.id().as_str(), it.config.name.as_str())))

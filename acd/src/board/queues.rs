@@ -24,7 +24,7 @@ pub struct QueueRow<'a> {
     pub opens: Option<LogTime>,
     /// Waiting contacts.
     pub waiting: u32,
-    /// Contacts being offered or connected.
+    /// Number of contacts that are offered to an agent, or accepted but not yet connected.
     pub offered: u32,
     /// Contacts with an agent, including wrap-up.
     pub connected: u32,
@@ -160,14 +160,14 @@ impl Board {
         lately.collect()
     }
 
-    /// Returns the calendars in use that run out within `soon`, sorted by id. Their queues count as
-    /// open after that.
+    /// Returns the calendars in use that run out within `within`, sorted by id. Their queues count
+    /// as open after that.
     #[doc(alias = "expiring_calendars")]
-    pub fn calendars_that_end(&self, soon: Millis) -> Vec<&CalendarId> {
+    pub fn calendars_that_end(&self, within: Millis) -> Vec<&CalendarId> {
         let is_used = |id: &CalendarId| {
             self.queues.iter().any(|queue| queue.config.calendar.as_ref() == Some(id))
         };
-        let by = self.now.plus(soon);
+        let by = self.now.plus(within);
         let end = self.calendars.iter().map(|calendar| &calendar.config);
         let end = end.filter(|calendar| calendar.covers_until <= by && is_used(&calendar.id));
         let mut end: Vec<_> = end.map(|calendar| &calendar.id).collect();

@@ -27,10 +27,10 @@ pub struct SiteRow<'a> {
     pub busy: BusyAgentCounts,
     /// Waiting or stranded contacts whose media is at the site.
     pub waiting: u32,
-    /// Contacts with agents at the site.
+    /// Number of contacts that are offered to or handled by agents at the site.
     pub engaged: u32,
-    /// Engaged contacts whose media is at the site, counted by their agent's site, in descending
-    /// order.
+    /// Number of offered or handled contacts whose media is at this site, grouped by their agent's
+    /// site, in descending order.
     pub carried_by: Vec<(&'a SiteId, u32)>,
     /// Current counters.
     pub metrics: Block<QueueCounters>,
@@ -56,8 +56,8 @@ impl Board {
         self.site_rows_within(&Scope::default())
     }
 
-    /// Like `site_rows`, counting only agents and contacts within `scope`. Counters cannot be
-    /// filtered, so they are omitted for sites outside the scope.
+    /// Returns the rows of all sites, counting only agents and contacts within `scope`. Counters
+    /// cannot be filtered, so they are omitted for sites outside the scope.
     pub fn site_rows_within(&self, scope: &Scope) -> Vec<SiteRow<'_>> {
         let mut counts = vec![SiteAccumulator::default(); self.sites.slots_max()];
         // Keyed by media site, then by agent site.

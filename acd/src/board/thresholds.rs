@@ -8,7 +8,8 @@ use crate::metrics::QueueCounters;
 use crate::queue::Queue;
 use crate::time::{LogTime, Millis};
 
-/// A conversation is long at this multiple of its queue's average handle time today.
+/// A conversation is flagged as long once it lasts this multiple of its queue's average handling
+/// time today.
 const LONG_AHT_FACTOR: u64 = 3;
 /// The longest hold that customers usually tolerate.
 const HOLD_MAX: Millis = Millis::minutes(2);
@@ -29,18 +30,19 @@ pub struct ActivityBaseline {
 }
 
 impl AgentActivity {
-    /// Returns the duration after which this activity is long, or `None` if there is no threshold.
+    /// Returns the duration after which this activity is flagged as unusually long, or `None` if
+    /// there is no threshold.
     #[doc(alias = "long_threshold")]
-    pub fn long_after(self, pace: impl FnOnce() -> Option<ActivityBaseline>) -> Option<Millis> {
+    pub fn long_after(self, baseline: impl FnOnce() -> Option<ActivityBaseline>) -> Option<Millis> {
         match self {
             Self::Talking | Self::Writing => {
-                let ActivityBaseline { today, .. } = pace()?;
+                let ActivityBaseline { today, .. } = baseline()?;
                 let average = today.aht_ms().scaled(1).filter(|_| today.handled >= JUDGED_MIN)?;
                 Some(Millis(average.saturating_mul(LONG_AHT_FACTOR)))
             }
-            Self::Connecting => warning_threshold(pace()?.connect),
-            Self::Ringing => warning_threshold(pace()?.ring),
-            Self::WrapUp => warning_threshold(pace()?.wrap_up),
+            Self::Connecting => warning_threshold(baseline()?.connect),
+            Self::Ringing => warning_threshold(baseline()?.ring),
+            Self::WrapUp => warning_threshold(baseline()?.wrap_up),
             Self::OnHold => Some(HOLD_MAX),
             Self::NotReady => Some(BREAK_MAX),
             Self::Ready | Self::Unreachable | Self::Offline => None,
@@ -49,8 +51,8 @@ impl AgentActivity {
 }
 
 impl Board {
-    /// Returns the time at which an agent's current activity becomes long, or `None` if there is no
-    /// threshold.
+    /// Returns the time at which an agent's current activity is flagged as unusually long, or
+    /// `None` if there is no threshold.
     pub fn long_from(&self, agent: &Agent) -> Option<LogTime> {
         let (activity, since) = self.activity(agent);
         let pace = |queue: &Queue| ActivityBaseline {

@@ -30,7 +30,8 @@ use crate::queue::Queue;
 use crate::table::{Find, Index, Slot};
 use crate::time::{LogTime, Millis};
 
-/// Steps, cool-down ends and overflows within this time are treated as having happened.
+/// Look-ahead for counting unserved contacts: routing steps, cool-down ends and overflows due
+/// within this time are treated as having happened.
 const LOOKAHEAD: Millis = Millis::minutes(1);
 /// Number of candidate agents to find per demand: one more than a contact can exclude.
 const CANDIDATES_MAX: usize = PAST_OFFERS_MAX + 1;
@@ -50,13 +51,15 @@ struct OnDutyAgents<'a> {
 }
 
 impl Board {
-    /// Counts unserved customers per queue slot. The agent `with`, if any, is treated as ready.
-    pub(super) fn unserved(&self, with: Option<&AgentId>) -> Vec<u32> {
+    /// Counts unserved customers per queue slot. The agent `assume_ready`, if any, is treated as
+    /// ready.
+    pub(super) fn unserved(&self, assume_ready: Option<&AgentId>) -> Vec<u32> {
         let mut unserved = vec![0; self.queues.slots_max()];
         let in_vain = self.missed_calls();
         let mut on_duty = None;
         for contact in self.customers().filter(|contact| self.needs_agent(contact, &in_vain)) {
-            let on_duty = on_duty.get_or_insert_with(|| OnDutyAgents::of(self, with, &in_vain));
+            let on_duty =
+                on_duty.get_or_insert_with(|| OnDutyAgents::of(self, assume_ready, &in_vain));
             unserved[contact.queue.index()] += u32::from(!on_duty.can_serve(contact));
         }
         unserved
@@ -83,13 +86,13 @@ impl Board {
     /// A contact with a preferred agent does not, because it waits only while that agent is on
     /// duty. A ringing call counts as waiting if its agent missed the last call or has declined
     /// this one before.
-    fn needs_agent(&self, contact: &Contact, in_vain: &MissedCalls<'_>) -> bool {
+    fn needs_agent(&self, contact: &Contact, missed_calls: &MissedCalls<'_>) -> bool {
         let is_urgent = !matches!(contact.channel, Channel::Email | Channel::Message);
         let waits = match contact.stage {
             Stage::Queued => contact.preferred.is_none(),
             Stage::Offered { with, .. } | Stage::Accepted { with, .. } => {
                 let agent = self.agent(with.agent);
-                self.has_missed_last_call(agent, in_vain)
+                self.has_missed_last_call(agent, missed_calls)
                     || matches!(contact.stage, Stage::Offered { .. })
                         && has_declined(agent, contact)
             }
@@ -119,8 +122,8 @@ impl Board {
     }
 
     /// Returns whether an agent is still ready after missing the last call.
-    fn has_missed_last_call(&self, agent: &Agent, in_vain: &MissedCalls<'_>) -> bool {
-        in_vain.contains(&(agent.id(), agent.idle_since))
+    fn has_missed_last_call(&self, agent: &Agent, missed_calls: &MissedCalls<'_>) -> bool {
+        missed_calls.contains(&(agent.id(), agent.idle_since))
             && matches!(
                 self.activity(agent).0,
                 AgentActivity::Connecting | AgentActivity::Ringing | AgentActivity::Ready
@@ -174,8 +177,8 @@ impl<'a> OnDutyAgents<'a> {
             Millis(self.board.now.since(contact.entered_queue).0.saturating_add(LOOKAHEAD.0));
         let demand = self.demand_after(contact, waited);
         let next = self.overflow_demand(contact, waited, &demand);
-        self.match_candidate(contact, demand)
-            || next.is_some_and(|demand| self.match_candidate(contact, demand))
+        self.has_candidate(contact, demand)
+            || next.is_some_and(|demand| self.has_candidate(contact, demand))
     }
 
     /// Returns a contact's demand after waiting for `waited` in its queue.
@@ -198,7 +201,7 @@ impl<'a> OnDutyAgents<'a> {
         &self,
         contact: &Contact,
         waited: Millis,
-        now: &DemandKey,
+        current_demand: &DemandKey,
     ) -> Option<DemandKey> {
         let config = &self.board.queue(contact.queue).config;
         let Overflow::Queue(next) = &config.overflow else { return None };
@@ -211,12 +214,12 @@ impl<'a> OnDutyAgents<'a> {
         let slot = self.queues.slot_of(next.as_str())?;
         let queue = self.board.queue(slot);
         let scope = SiteScope { own_site: contact.site, spilled: false }.in_queue(queue);
-        let demand = DemandKey { queue: slot, step: 0, scope, ..now.clone() };
+        let demand = DemandKey { queue: slot, step: 0, scope, ..current_demand.clone() };
         queue.config.channels.contains(channel).then_some(demand)
     }
 
     /// Returns whether an agent on duty matches `demand` and will not be excluded by the contact.
-    fn match_candidate(&mut self, contact: &Contact, demand: DemandKey) -> bool {
+    fn has_candidate(&mut self, contact: &Contact, demand: DemandKey) -> bool {
         let Self { board, queues, classes, found } = self;
         let medium = demand.channel.medium();
         let agents = found.entry(demand).or_insert_with_key(|key| {

@@ -30,7 +30,7 @@ pub struct StateToHash {
     queues: PartialHashSum<Queue>,
     sites: PartialHashSum<Site>,
     stats: Arc<IntervalStats>,
-    /// Hash of everything else.
+    /// Hash of the state that is not in the forked tables.
     rest: u128,
     // Resolve the ids that go into the hashes of contacts and agents.
     all_queues: Fork<Queue>,
@@ -92,10 +92,10 @@ impl Centre {
             [self.closed.sum(), self.requests.sum()]
         };
         StateToHash {
-            contacts: self.contacts.unhashed(),
-            agents: self.agents.unhashed(),
-            queues: self.queues.unhashed(),
-            sites: self.sites.unhashed(),
+            contacts: self.contacts.capture_hash_sum(),
+            agents: self.agents.capture_hash_sum(),
+            queues: self.queues.capture_hash_sum(),
+            sites: self.sites.capture_hash_sum(),
             stats: self.stats.clone(),
             rest: remembered
                 .into_iter()
@@ -121,18 +121,18 @@ impl Centre {
         parts.into_iter().fold(self.cold_state_hash(HashMode::Recompute), u128::wrapping_add)
     }
 
-    /// Hashes the rarely modified state.
-    fn cold_state_hash(&self, sums: HashMode) -> u128 {
+    /// Hashes the rarely modified state. `mode` selects cached or recomputed table hashes.
+    fn cold_state_hash(&self, mode: HashMode) -> u128 {
         let digest = &mut Digest::default();
         let tables = [
-            sums.of(&self.skills, (), digest),
-            sums.of(&self.calendars, (), digest),
-            sums.of(&self.principals, (), digest),
-            sums.of(&self.subjects, (), digest),
-            sums.of(&self.sign_ins, (), digest),
-            sums.of(&self.passwords, (), digest),
-            sums.of(&self.invitations, (), digest),
-            sums.of(&self.assertions, (), digest),
+            mode.of(&self.skills, (), digest),
+            mode.of(&self.calendars, (), digest),
+            mode.of(&self.principals, (), digest),
+            mode.of(&self.subjects, (), digest),
+            mode.of(&self.sign_ins, (), digest),
+            mode.of(&self.passwords, (), digest),
+            mode.of(&self.invitations, (), digest),
+            mode.of(&self.assertions, (), digest),
         ];
         tables.into_iter().fold(self.small_state_hash(), u128::wrapping_add)
     }
@@ -159,7 +159,8 @@ impl Centre {
             .wrapping_add(self.islands_hash())
     }
 
-    /// Returns 0 if there are no islands, for hash compatibility.
+    /// Returns the islands' contribution to the state hash. This is 0 if there are none, so that
+    /// the hashes of older clusters are unchanged.
     fn islands_hash(&self) -> u128 {
         let mut digest = Digest::default();
         let own = self.island.as_ref().map_or(0, |own| own.hash(&mut digest));
@@ -167,7 +168,8 @@ impl Centre {
         merges.fold(own, u128::wrapping_add)
     }
 
-    /// Returns 0 if there are no customer attributes, for hash compatibility.
+    /// Returns the customer attributes' contribution to the state hash. This is 0 if there are
+    /// none, so that the hashes of older clusters are unchanged.
     fn customer_attributes_hash(&self) -> u128 {
         if self.customer_attributes.is_empty() {
             return 0;
@@ -180,13 +182,15 @@ impl Centre {
         out.finish()
     }
 
-    /// Returns 0 if there are no drills, for hash compatibility.
+    /// Returns the drills' contribution to the state hash. This is 0 if there are none, so that the
+    /// hashes of older clusters are unchanged.
     fn drills_hash(&self) -> u128 {
         let mut digest = Digest::default();
         self.drills.iter().fold(0, |sum: u128, drill| sum.wrapping_add(drill.hash(&mut digest)))
     }
 
-    /// Returns 0 if there are no elevations or alarms, for hash compatibility.
+    /// Returns the contribution of elevations and alarms to the state hash. This is 0 if there are
+    /// none, so that the hashes of older clusters are unchanged.
     fn operations_hash(&self) -> u128 {
         let mut digest = Digest::default();
         let elevations = self.elevations.values().map(|entry| entry.hash(&mut digest));

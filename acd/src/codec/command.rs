@@ -399,7 +399,7 @@ macro_rules! stored_objects {
             }
         }
 
-        /// Clears the fields introduced after feature level `rules`.
+        /// Clears the fields introduced after `rules`.
         fn skip_later(stored: &mut put::Object, rules: u32) {
             match stored {
                 $(put::Object::$object(object) => {

@@ -118,7 +118,8 @@ macro_rules! stored_small_number {
 }
 stored_small_number!(SkillLevel, Grade, Priority);
 
-/// As for all options, the default is the protobuf default.
+/// Converts `PastFor` to and from its stored form. As for all options, its default is stored as the
+/// protobuf default.
 impl Stored<i32> for PastFor {
     fn to_stored(&self) -> i32 {
         let stored = match self {

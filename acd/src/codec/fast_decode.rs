@@ -17,7 +17,7 @@ use crate::ids::{
 use crate::rejection::Rejection;
 use crate::text::{Attributes, Label};
 
-/// A submission of one of the most common commands. It has no request or reason, and is half the
+/// A submission of one of the most common commands. It has no request id or reason, and is half the
 /// size of a [`Submission`].
 pub(crate) struct QuickSubmission {
     pub(crate) principal: PrincipalId,
@@ -42,12 +42,12 @@ impl From<QuickSubmission> for Submission {
 
 /// Decodes a submission, or returns `None` if the general decoder is needed.
 ///
-/// `known` is the previous submission's principal, which often repeats. `live` returns the id of
-/// the live contact with the given bytes, which avoids validating and copying it again.
+/// `cached` is the previous submission's principal, which often repeats. `live_contact` returns the
+/// id of the live contact with the given bytes, which avoids validating and copying it again.
 pub(crate) fn submission(
     bytes: &[u8],
     cached: Option<&PrincipalId>,
-    mut live: impl FnMut(&[u8]) -> Option<ContactId>,
+    mut live_contact: impl FnMut(&[u8]) -> Option<ContactId>,
 ) -> Option<QuickSubmission> {
     let mut message = MessageReader(bytes);
     let principal = message.bytes(1)??;
@@ -60,9 +60,9 @@ pub(crate) fn submission(
     let (number, mut fields) = command.next_field()?;
     let contact = fields.bytes(1)??;
     // An enqueued contact is new, so skip the lookup.
-    let live = if (group, number) == (5, 1) { None } else { live(contact) };
-    let contact = match live {
-        Some(live) => live,
+    let live_contact = if (group, number) == (5, 1) { None } else { live_contact(contact) };
+    let contact = match live_contact {
+        Some(live_contact) => live_contact,
         None => ContactId::new(core::str::from_utf8(contact).ok()?).ok()?,
     };
     let command = match (group, number) {
@@ -146,9 +146,9 @@ struct MessageReader<'a>(&'a [u8]);
 
 impl<'a> MessageReader<'a> {
     /// Consumes the key of `field` if it comes next, and returns whether it did.
-    fn skip(&mut self, field: u8, wire: u8) -> bool {
+    fn consume_key(&mut self, field: u8, wire_type: u8) -> bool {
         let Some((key, rest)) = self.0.split_first() else { return false };
-        let is_next = *key == field << 3 | wire;
+        let is_next = *key == field << 3 | wire_type;
         if is_next {
             self.0 = rest;
         }
@@ -185,7 +185,7 @@ impl<'a> MessageReader<'a> {
     }
 
     fn number(&mut self, field: u8) -> Option<Option<u64>> {
-        if self.skip(field, 0) { self.varint().map(Some) } else { Some(None) }
+        if self.consume_key(field, 0) { self.varint().map(Some) } else { Some(None) }
     }
 
     fn checked<T: Stored<u64>>(&mut self, field: u8) -> Option<Option<T>> {
@@ -203,7 +203,7 @@ impl<'a> MessageReader<'a> {
     }
 
     fn bytes(&mut self, field: u8) -> Option<Option<&'a [u8]>> {
-        if self.skip(field, 2) { self.delimited().map(Some) } else { Some(None) }
+        if self.consume_key(field, 2) { self.delimited().map(Some) } else { Some(None) }
     }
 
     fn text<T>(

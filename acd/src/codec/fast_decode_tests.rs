@@ -123,7 +123,8 @@ fn by_contact(command: contact_command::Command) -> submission::Command {
     submission::Command::Contact(v1::ContactCommand { command: Some(command) })
 }
 
-/// Nodes with and without the fast decoder apply the same log, so the decoders must agree.
+/// Checks that the fast and general decoders agree on random input, since nodes with and without
+/// the fast decoder apply the same log.
 #[test]
 fn fast_and_general_decoders_agree() {
     let mut chance = TestRng(1);

@@ -21,7 +21,7 @@ use crate::time::{AttendedTime, LogTime, Millis};
 
 impl TestRng {
     /// Returns an id of random length.
-    fn name<T>(&mut self, parse: impl Fn(&str) -> Result<T, Rejection>) -> T {
+    fn random_id<T>(&mut self, parse: impl Fn(&str) -> Result<T, Rejection>) -> T {
         parse(&format!("id-{}", "x".repeat(self.below(60) as usize))).unwrap()
     }
 
@@ -40,17 +40,20 @@ impl TestRng {
 
     fn history_event(&mut self) -> HistoryEntry {
         let what = match self.below(12) {
-            0 => HistoryEvent::Enqueued(self.name(QueueId::new)),
-            1 => HistoryEvent::Overflowed { to: self.name(QueueId::new), cause: self.variant(6) },
-            2 => HistoryEvent::Transferred(self.name(QueueId::new)),
+            0 => HistoryEvent::Enqueued(self.random_id(QueueId::new)),
+            1 => HistoryEvent::Overflowed {
+                to: self.random_id(QueueId::new),
+                cause: self.variant(6),
+            },
+            2 => HistoryEvent::Transferred(self.random_id(QueueId::new)),
             3 => HistoryEvent::Offered {
-                agent: self.name(AgentId::new),
-                site: self.name(SiteId::new),
+                agent: self.random_id(AgentId::new),
+                site: self.random_id(SiteId::new),
             },
             4 => HistoryEvent::OfferEnded(self.variant(9)),
-            5 => HistoryEvent::Consulted(self.name(ContactId::new)),
-            6 => HistoryEvent::Conferred(self.name(ContactId::new)),
-            7 => HistoryEvent::WrappedUp(self.name(AgentId::new)),
+            5 => HistoryEvent::Consulted(self.random_id(ContactId::new)),
+            6 => HistoryEvent::Conferred(self.random_id(ContactId::new)),
+            7 => HistoryEvent::WrappedUp(self.random_id(AgentId::new)),
             8 => HistoryEvent::BecameCallback(self.maybe(|chance| chance.variant(6))),
             9 => HistoryEvent::LeftOut(self.below(300) as u32),
             10 => HistoryEvent::Shortened { count: self.below(300) as u32, hold: self.millis() },
@@ -66,15 +69,15 @@ impl TestRng {
             short_abandon: chance.millis(),
         };
         ContactRecord {
-            contact: self.name(ContactId::new),
+            contact: self.random_id(ContactId::new),
             seq: Seq(self.number()),
             channel: self.variant(6),
             priority: Priority::new(self.below(10) as u32).unwrap(),
-            ingress: self.name(PrincipalId::new),
-            site: self.name(SiteId::new),
-            queue: self.name(QueueId::new),
-            agent: self.maybe(|chance| chance.name(AgentId::new)),
-            agent_site: self.maybe(|chance| chance.name(SiteId::new)),
+            ingress: self.random_id(PrincipalId::new),
+            site: self.random_id(SiteId::new),
+            queue: self.random_id(QueueId::new),
+            agent: self.maybe(|chance| chance.random_id(AgentId::new)),
+            agent_site: self.maybe(|chance| chance.random_id(SiteId::new)),
             token: self.maybe(|chance| OfferToken(chance.number())),
             outcome: self.variant(17),
             arrived: self.time(),
@@ -86,16 +89,16 @@ impl TestRng {
             wrap_up: self.millis(),
             transfers: self.below(256) as u8,
             failed_offers: self.number() as u32,
-            disposition: self.maybe(|chance| chance.name(Label::new)),
+            disposition: self.maybe(|chance| chance.random_id(Label::new)),
             resolved: self.maybe(|chance| chance.below(2) == 0),
-            recording: self.maybe(|chance| chance.name(Label::new)),
-            consult_of: self.maybe(|chance| chance.name(ContactId::new)),
+            recording: self.maybe(|chance| chance.random_id(Label::new)),
+            consult_of: self.maybe(|chance| chance.random_id(ContactId::new)),
             attributes: Attributes::new(&self.attributes()).unwrap(),
             way: (0..self.below(6)).map(|_| self.history_event()).collect(),
-            notes: self.maybe(|chance| chance.name(Notes::new)),
+            notes: self.maybe(|chance| chance.random_id(Notes::new)),
             origin: self.maybe(|chance| Origin {
                 channel: chance.variant(6),
-                site: chance.name(SiteId::new),
+                site: chance.random_id(SiteId::new),
             }),
             targets: (0..self.below(3)).map(|_| target(self)).collect(),
             about: Attributes::new(&self.attributes()).unwrap(),
@@ -105,21 +108,21 @@ impl TestRng {
 
     /// Returns an event that the fast encoder supports.
     fn event(&mut self) -> ContactEvent {
-        let (token, agent) = (OfferToken(self.number()), self.name(AgentId::new));
+        let (token, agent) = (OfferToken(self.number()), self.random_id(AgentId::new));
         match self.below(7) {
             0 => ContactEvent::Enqueued {
-                queue: self.name(QueueId::new),
+                queue: self.random_id(QueueId::new),
                 channel: self.variant(6),
                 priority: Priority::new(self.below(10) as u32).unwrap(),
                 effective: self.number() as i64,
-                site: self.name(SiteId::new),
-                ingress: self.name(PrincipalId::new),
+                site: self.random_id(SiteId::new),
+                ingress: self.random_id(PrincipalId::new),
             },
             1 => ContactEvent::Offered {
                 token,
                 agent,
-                site: self.name(SiteId::new),
-                queue: self.name(QueueId::new),
+                site: self.random_id(SiteId::new),
+                queue: self.random_id(QueueId::new),
                 deadline: AttendedTime(self.number()),
                 auto_answer: self.below(2) == 0,
                 reason: OfferReason {
@@ -140,23 +143,24 @@ impl TestRng {
     }
 }
 
-/// Encodes an entry that has only `events`, using the general encoder.
-fn entry_of(events: &[Event]) -> Vec<u8> {
+/// Encodes a stored entry that contains only `events`, using the general encoder.
+fn encode_general_entry(events: &[Event]) -> Vec<u8> {
     let events = events.iter().map(event_to_stored).collect();
     v1::KeptEntry { events, ..v1::KeptEntry::default() }.encode_to_vec()
 }
 
-/// The bytes on disk must not depend on the encoder.
+/// Checks that the fast and general encoders produce the same bytes, since the data on disk must
+/// not depend on the encoder.
 #[test]
 fn fast_and_general_encoders_produce_same_bytes() {
     let mut chance = TestRng(1);
     let mut records = 0;
     for _ in 0..10_000 {
-        let (contact, what) = (chance.name(ContactId::new), chance.event());
+        let (contact, what) = (chance.random_id(ContactId::new), chance.event());
         let event = Event::Contact { contact, what };
         let mut quick = vec![7];
         assert!(fast_encode::event(&event, 3, &mut quick).is_some(), "{event:?}");
-        assert_eq!(quick[1..], entry_of(core::slice::from_ref(&event)), "{event:?}");
+        assert_eq!(quick[1..], encode_general_entry(core::slice::from_ref(&event)), "{event:?}");
         if let Event::Contact { what: ContactEvent::Closed(record), .. } = event {
             let record = Record::Contact(record);
             let general = encode_record_general(&record);
@@ -177,12 +181,12 @@ fn unsupported_events_keep_their_order() {
     let mut chance = TestRng(2);
     let mut events: Vec<Event> = Vec::new();
     for _ in 0..10 {
-        let contact = chance.name(ContactId::new);
+        let contact = chance.random_id(ContactId::new);
         events.push(Event::Contact { contact: contact.clone(), what: chance.event() });
         events.push(Event::Contact { contact, what: ContactEvent::Held });
-        events.push(Event::QueueReopened { queue: chance.name(QueueId::new) });
+        events.push(Event::QueueReopened { queue: chance.random_id(QueueId::new) });
     }
     let mut written = Vec::new();
     encode_events(&events, 3, &mut written);
-    assert_eq!(written, entry_of(&events));
+    assert_eq!(written, encode_general_entry(&events));
 }

@@ -15,8 +15,8 @@ impl MessageWriter<'_> {
         self.sized_message(field, false, write)
     }
 
-    /// Like `message`. With `is_long`, reserves two length bytes for a message that usually has 128
-    /// bytes or more.
+    /// Writes a nested message. With `is_long`, reserves two length bytes instead of one, for a
+    /// message that usually has 128 bytes or more.
     pub(super) fn sized_message<T>(
         &mut self,
         field: u8,
@@ -44,15 +44,16 @@ impl MessageWriter<'_> {
         written
     }
 
-    /// Writes the remaining varint bytes of a length at `at`, where one byte is reserved.
-    fn finish_length(&mut self, mut at: usize, mut length: usize) {
+    /// Writes a varint length prefix at `offset`, where one byte is reserved, making room for any
+    /// further bytes.
+    fn finish_length(&mut self, mut offset: usize, mut length: usize) {
         while length >= 0x80 {
-            self.0[at] = length as u8 | 0x80;
+            self.0[offset] = length as u8 | 0x80;
             length >>= 7;
-            at += 1;
-            self.0.insert(at, 0);
+            offset += 1;
+            self.0.insert(offset, 0);
         }
-        self.0[at] = length as u8;
+        self.0[offset] = length as u8;
     }
 
     pub(super) fn bytes(&mut self, field: u8, bytes: &[u8]) {

@@ -65,7 +65,7 @@ pub use self::views::*;
 /// drop that of version 1.
 pub const FORMAT_VERSION: u32 = 1;
 
-/// Entry readers, one per supported version.
+/// Decoders for log entries, one per supported format version.
 const ENTRY_READERS: VersionReaders<StoredEntry> =
     VersionReaders { what: "entry", readers: &[(1, decode_entry_1)] };
 
@@ -106,7 +106,7 @@ pub(crate) fn decode_submission_general(bytes: &[u8]) -> Result<Submission, Reje
     submission_from_stored(stored.map_err(|_| not_a_submission())?)
 }
 
-/// Decodes a logged submission as every node does at feature level `rules`, ignoring newer fields.
+/// Decodes a logged submission as every node does at feature level `level`, ignoring newer fields.
 pub(crate) fn decode_submission_at_level(
     level: u32,
     bytes: &[u8],
@@ -130,7 +130,7 @@ pub fn submission_from_stored(stored: v1::Submission) -> Result<Submission, Reje
     Submission::from_stored(stored, "Submission")
 }
 
-/// Encodes an entry from already encoded submissions.
+/// Encodes a log entry from already encoded submissions.
 ///
 /// The entry cannot be decoded if it has more than [`limits::COMMANDS_PER_ENTRY_MAX`] submissions
 /// or `stamp` exceeds `limits::STAMP_MAX`.

@@ -22,7 +22,7 @@ use crate::report::{AgentTime, IntervalStats, StatsKey, Subject, Sums};
 use crate::text::{Label, Notes};
 use crate::time::{LogTime, Millis};
 
-/// Record readers, one per supported version.
+/// Decoders for records, one per supported format version.
 pub(super) const RECORD_READERS: VersionReaders<Record> =
     VersionReaders { what: "record", readers: &[(1, decode_record_1)] };
 

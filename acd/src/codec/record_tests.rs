@@ -123,8 +123,8 @@ fn rejection_in_audit_record_keeps_code_and_message() {
     assert_eq!(encode_record(&Record::Audit(audit)), bytes);
 }
 
-/// These bytes exist on users' disks. If this test fails, add a format version instead of updating
-/// the constant.
+/// Checks a record's encoding against fixed bytes, which exist on users' disks. If this test fails,
+/// add a format version instead of updating the constant.
 #[test]
 fn record_encoding_is_stable() {
     let record = Record::Contact(Box::new(samples::contact_records().remove(1)));
@@ -188,8 +188,8 @@ fn record_of_newer_version_is_rejected() {
 
 // -- Previous format version ----------------------------------------------------------------------
 
-/// The readers of a hypothetical next release, which reads this format and its own, with timestamps
-/// in seconds.
+/// The log entry decoders of a hypothetical next release, which reads the current format and its
+/// own, whose timestamps are in seconds.
 const NEXT_ENTRY_READERS: VersionReaders<StoredEntry> =
     VersionReaders { what: "entry", readers: &[(1, decode_entry_1), (2, decode_entry_2)] };
 

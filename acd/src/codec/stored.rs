@@ -33,8 +33,8 @@ pub(crate) trait Stored<M>: Sized {
     /// Converts the value to its stored form.
     fn to_stored(&self) -> M;
 
-    /// Validates and converts a stored form. `at` names the field in rejections.
-    fn from_stored(stored: M, at: &'static str) -> Result<Self, Rejection>;
+    /// Validates and converts a stored form. `field_name` identifies the field in rejections.
+    fn from_stored(stored: M, field_name: &'static str) -> Result<Self, Rejection>;
 }
 
 pub(crate) fn malformed(what: String) -> Rejection {
@@ -42,14 +42,14 @@ pub(crate) fn malformed(what: String) -> Rejection {
 }
 
 /// Returns the rejection for a missing required message.
-pub(crate) fn missing(at: &str) -> Rejection {
-    malformed(format!("{at} is missing"))
+pub(crate) fn missing(field_name: &str) -> Rejection {
+    malformed(format!("{field_name} is missing"))
 }
 
 /// Returns the rejection for a `oneof` that is missing or unknown to this binary. The two look
 /// alike because decoders skip unknown fields.
-pub(crate) fn missing_oneof(at: &str) -> Rejection {
-    malformed(format!("{at} is missing or unknown to this version"))
+pub(crate) fn missing_oneof(field_name: &str) -> Rejection {
+    malformed(format!("{field_name} is missing or unknown to this version"))
 }
 
 // -- Messages -----------------------------------------------------------------------------------
@@ -365,8 +365,8 @@ macro_rules! variants {
 pub(crate) use variants;
 
 /// Returns the rejection for an enum value that is invalid or from a newer version.
-pub(crate) fn unknown_enum_value(at: &str, number: i32) -> Rejection {
-    malformed(format!("{at} is {number}, which is unknown to this version"))
+pub(crate) fn unknown_enum_value(field_name: &str, number: i32) -> Rejection {
+    malformed(format!("{field_name} is {number}, which is unknown to this version"))
 }
 
 stored_words! {
@@ -409,9 +409,12 @@ impl Stored<Vec<i32>> for Channels {
 
 /// Rejects a channel that queues cannot take, with the same error as a binary that does not know
 /// the channel.
-pub(crate) fn check_inbound_channel(channel: Channel, at: &str) -> Result<Channel, Rejection> {
+pub(crate) fn check_inbound_channel(
+    channel: Channel,
+    field_name: &str,
+) -> Result<Channel, Rejection> {
     match Channel::ALL.contains(&channel) {
         true => Ok(channel),
-        false => Err(unknown_enum_value(at, channel.to_stored())),
+        false => Err(unknown_enum_value(field_name, channel.to_stored())),
     }
 }

@@ -35,7 +35,8 @@ fn every_command_has_a_sample() {
     }
 }
 
-/// If a message contains two commands, a decoder keeps the last one that it knows.
+/// Checks that submissions decode as in the previous release until the upgrade is finalised. If a
+/// message contains two commands, a decoder keeps the last one that it knows.
 #[test]
 fn decoding_matches_previous_release_until_upgrade_is_finalised() {
     let samples = samples::submissions();
@@ -65,7 +66,8 @@ fn decoding_matches_previous_release_until_upgrade_is_finalised() {
     }
 }
 
-/// A binary skips the content of an unknown field, and rejects a field that cannot be skipped.
+/// Checks that a field from a newer feature level is skipped whatever its content, and that a field
+/// that cannot be skipped is rejected.
 #[test]
 fn newer_field_is_skipped_regardless_of_content() {
     // Invalid values of `way`: an empty label, invalid UTF-8, a varint, and a group containing a
@@ -105,8 +107,8 @@ fn entry_round_trips() {
     assert_eq!(nothing, Ok(StoredEntry { stamp: LogTime(0), submissions: vec![] }));
 }
 
-/// These bytes exist on users' disks. If this test fails, add a format version instead of updating
-/// the constant.
+/// Checks an enqueue command's encoding against fixed bytes, which exist on users' disks. If this
+/// test fails, add a format version instead of updating the constant.
 #[test]
 fn enqueue_encoding_is_stable() {
     // These fields are newer than the fixture.

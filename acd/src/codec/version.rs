@@ -16,7 +16,7 @@ pub(super) struct VersionReaders<T: 'static> {
     pub readers: &'static [(u32, Reader<T>)],
 }
 
-/// Reads one version.
+/// A function that decodes one version of a format.
 pub(super) type Reader<T> = fn(Bytes) -> Result<T, Rejection>;
 
 impl<T> VersionReaders<T> {

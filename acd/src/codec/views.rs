@@ -126,7 +126,7 @@ shown! {
     media_to_stored(Media) -> Vec<i32>;
     /// Converts a channel to its stored form.
     channel_to_stored(Channel) -> i32;
-    /// Converts an outcome to its stored form.
+    /// Converts a contact's outcome to its stored form.
     outcome_to_stored(Outcome) -> i32;
     /// Converts a past offer to its stored form.
     past_offer_to_stored(PastOffer) -> v1::PastOffer;
@@ -159,8 +159,8 @@ pub fn session_to_stored(session: &Session, site: &SiteId) -> v1::Session {
 }
 
 /// Converts a contact's engagement with an agent to its stored form.
-pub fn engagement_to_stored(with: &AssignedAgent) -> v1::Engagement {
-    let AssignedAgent { agent, site, token, offered, reason } = with;
+pub fn engagement_to_stored(engagement: &AssignedAgent) -> v1::Engagement {
+    let AssignedAgent { agent, site, token, offered, reason } = engagement;
     v1::Engagement {
         token: token.0,
         agent: agent.to_stored(),
@@ -207,7 +207,7 @@ pub fn channel_from_stored(stored: i32) -> Result<Channel, Rejection> {
     Stored::from_stored(stored, "channel")
 }
 
-/// Converts an outcome from its stored form.
+/// Converts a contact's outcome from its stored form.
 ///
 /// # Errors
 ///

@@ -85,7 +85,7 @@ pub enum AgentCommand {
     },
     /// Reports the start or end of a non-ACD call on the agent's phone.
     PhoneInUse {
-        /// The phone's agent.
+        /// The agent whose phone is reported on.
         agent: AgentId,
         /// Whether the phone is in use. A ready agent becomes not ready until the call ends.
         in_use: bool,

@@ -77,7 +77,7 @@ pub enum ClusterCommand {
     },
     /// Advances log time so that deadlines fire in an otherwise idle cluster.
     Tick,
-    /// Starts a leader's term. Must be the first command of its entry.
+    /// Starts a leader's term. Must be the first command of its log entry.
     TermStarted {
         /// The new leader.
         leader: NodeId,
@@ -106,7 +106,7 @@ pub enum ClusterCommand {
     /// Finalises a rolling upgrade once every member supports the new feature level. Changes to
     /// behaviour and hashing take effect with the next command.
     RaiseVersion {
-        /// The next feature level.
+        /// The feature level to raise to, one above the current level.
         to: u32,
     },
     /// Records an operator's request for a leadership transfer. The leader logs it before the
@@ -131,9 +131,9 @@ pub enum ClusterCommand {
         node: NodeId,
         /// The node's site, which is created if needed.
         site: SiteId,
-        /// `host:port` at which other nodes reach it.
+        /// The `host:port` at which peers reach the remaining node.
         address: Address,
-        /// Random id of its disk, regenerated each time the disk is initialised.
+        /// Random id of the remaining node's disk, regenerated each time the disk is initialised.
         incarnation: u128,
         /// Whether the cluster has a new CA. If so, the certificate lists of the old CA are
         /// discarded and any certificate from the new CA is accepted.
@@ -150,11 +150,12 @@ pub enum ClusterCommand {
     /// Erases customers. Each node removes their data from its records, and their pending callbacks
     /// are withdrawn.
     Erase {
-        /// The hash key, which must match the cluster's if it has one. Omitted from the audit log.
+        /// The key for hashing customer ids, which must match the cluster's if it has one. Omitted
+        /// from the audit log.
         key: u128,
-        /// Keyed hashes of the customers' names.
+        /// Keyed hashes of the ids of the customers to erase.
         customers: Vec<u128>,
-        /// References to their recordings, which connectors delete.
+        /// References to the erased customers' recordings, which connectors delete.
         recordings: Vec<Label>,
         /// When erasing a single customer, their live contacts, which will be anonymised, and their
         /// recent ones, whose recordings a partitioned ingress may report later. Omitted from the
@@ -163,20 +164,20 @@ pub enum ClusterCommand {
     },
     /// Extends a calendar with opening hours that the leader computed from its timetable.
     ExtendCalendar {
-        /// The calendar.
+        /// The calendar to extend.
         calendar: CalendarId,
         /// The calendar revision at which the timetable was read.
         revision: Revision,
-        /// Open intervals, in order, without overlaps.
+        /// The intervals of opening hours, in order and without overlaps.
         open: Vec<Interval>,
-        /// The time up to which the list is complete.
+        /// The time up to which the list of opening hours is complete.
         covers_until: LogTime,
     },
     /// Extends the reporting days with those that the leader computed from their timetable.
     ExtendDays {
         /// The settings revision at which the timetable was read.
         revision: Revision,
-        /// Starts of the days, in order.
+        /// Start times of the reporting days, in order.
         day_starts: Vec<LogTime>,
     },
     /// Starts an [island](crate::island) at a site that is partitioned from the quorum.
@@ -194,18 +195,18 @@ pub enum ClusterCommand {
         /// The island's site.
         site: SiteId,
     },
-    /// Merges one part of an island's data ([`MergeBuilder`](crate::island::MergeBuilder)) into the
-    /// cluster. Parts are applied in order, each exactly once.
+    /// Merges one chunk of an island's data ([`MergeBuilder`](crate::island::MergeBuilder)) into
+    /// the cluster. Chunks are applied in order, each exactly once.
     Adopt {
-        /// The island.
+        /// The island being merged.
         island: Island,
         /// The last sequence number that the island assigned.
         drawn: Seq,
-        /// Zero-based index of the part.
+        /// Zero-based index of this chunk of the island's data.
         part: u32,
-        /// Whether this is the last part.
+        /// Whether this is the last chunk of the island's data.
         last: bool,
-        /// Encoded `IslandItem` messages.
+        /// The chunk's content, as encoded `IslandItem` messages.
         items: Vec<Bytes>,
     },
 }

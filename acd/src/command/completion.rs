@@ -5,16 +5,16 @@ use core::fmt;
 use crate::config::PhoneNumber;
 use crate::text::Label;
 
-/// The E.164 form of a customer's number, where libphonenumber's data gives another result than
-/// [`NumberPlan::in_full`](crate::config::NumberPlan::in_full).
+/// The E.164 form of a customer's number, for cases in which libphonenumber's metadata gives a
+/// different result from [`NumberPlan::in_full`](crate::config::NumberPlan::in_full).
 ///
-/// That data changes between releases, so one node applies it and the log carries the result. The command itself is not
-/// rewritten: a retry stays identical whichever node receives it.
+/// That metadata changes between releases, so one node applies it and the log carries the result.
+/// The command itself is not rewritten: a retry stays identical whichever node receives it.
 #[derive(Clone, PartialEq, Eq)]
 pub struct CompletedNumber {
-    /// The number as the command has it.
+    /// The phone number as it appears in the command.
     pub written: Label,
-    /// The number to use instead. `None` keeps it as written.
+    /// The E.164 number to use instead, or `None` to keep the number as written.
     pub full: Option<PhoneNumber>,
 }
 

@@ -33,12 +33,12 @@ pub enum ConfigCommand {
         /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Deletes a queue. With a successor, its contacts move there first; without one, a queue in
-    /// use is rejected with the name of a user.
+    /// Deletes a queue. With a successor, its contacts move there first. Without one, deleting a
+    /// queue that is in use is rejected, naming an object that refers to it.
     DeleteQueue {
         /// The queue to delete.
         queue: QueueId,
-        /// The queue that takes over its contacts.
+        /// The queue that takes over the deleted queue's contacts.
         successor: Option<QueueId>,
         /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
@@ -127,7 +127,7 @@ pub enum ConfigCommand {
     },
     /// Sets a principal's roles.
     PutPrincipal {
-        /// The user or machine.
+        /// The user or machine whose roles are set.
         principal: PrincipalId,
         /// The complete new set of roles.
         roles: Roles,
@@ -138,7 +138,7 @@ pub enum ConfigCommand {
     },
     /// Restricts what a principal may view and manage.
     PutScope {
-        /// The user or machine.
+        /// The user or machine whose scope is set.
         principal: PrincipalId,
         /// The new scope.
         scope: Scope,
@@ -147,7 +147,7 @@ pub enum ConfigCommand {
     },
     /// Removes all of a principal's manually assigned roles.
     DeletePrincipal {
-        /// The user or machine.
+        /// The user or machine whose roles are removed.
         principal: PrincipalId,
         /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
@@ -161,19 +161,19 @@ pub enum ConfigCommand {
     },
     /// Sets a queue's callback rules.
     PutCallbacks {
-        /// The queue.
+        /// The queue whose callback rules are set.
         queue: QueueId,
-        /// The new rules.
+        /// The new callback rules.
         rules: CallbackRules,
         /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Stores the rules from which opening hours or reporting days are computed. Changing the hours
-    /// or days without the rules invalidates the rules.
+    /// Stores the recurrence rules from which opening hours or reporting days are computed.
+    /// Changing the hours or days directly invalidates the recurrence rules.
     PutTimetable {
-        /// The calendar, or `None` for the reporting days.
+        /// The calendar that the recurrence rules apply to, or `None` for the reporting days.
         of: Option<CalendarId>,
-        /// The new rules, or `None` to remove them.
+        /// The new recurrence rules, or `None` to remove them.
         rules: Option<Rules>,
     },
     /// Sets the retention periods of records.
@@ -199,7 +199,7 @@ pub enum ConfigCommand {
     },
     /// Sets an agent's roster phone.
     PutPhone {
-        /// The agent.
+        /// The agent whose phone is set.
         agent: AgentId,
         /// The new phone, or `None` to remove it.
         phone: Option<Phone>,
@@ -208,7 +208,7 @@ pub enum ConfigCommand {
     },
     /// Sets an agent's teams.
     PutTeams {
-        /// The agent.
+        /// The agent whose teams are set.
         agent: AgentId,
         /// The complete new list of teams.
         teams: Vec<TeamId>,
@@ -233,18 +233,18 @@ pub enum ConfigCommand {
     },
     /// Sets which conversations of a queue are recorded.
     PutRecording {
-        /// The queue.
+        /// The queue whose recording rules are set.
         queue: QueueId,
-        /// The new rules, or `None` to disable recording.
+        /// The new recording rules, or `None` to disable recording.
         rules: Option<RecordingRules>,
         /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Sets a queue's screen pop and CRM lookup.
     PutCard {
-        /// The queue.
+        /// The queue whose screen pop is set.
         queue: QueueId,
-        /// The new rules.
+        /// The new screen pop and CRM lookup rules.
         rules: ScreenPopRules,
         /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
@@ -268,9 +268,9 @@ pub enum ConfigCommand {
     /// Takes or renews a gateway's exclusive lease on a webhook's delivery for
     /// [`WEBHOOK_RESERVED_FOR`](crate::limits::WEBHOOK_RESERVED_FOR). Not audited.
     ReportWebhook {
-        /// The webhook.
+        /// The webhook whose delivery is leased.
         webhook: WebhookId,
-        /// The gateway's name, with a number that is unique to each start.
+        /// The gateway's name, with a number that is unique to each run of the gateway process.
         sender: Label,
         /// The delivery progress, or `None` when first taking the lease.
         progress: Option<WebhookProgress>,

@@ -14,7 +14,7 @@ use crate::time::{LogTime, Millis};
 /// id is rejected.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Enqueue {
-    /// The id, which is the idempotency key.
+    /// The contact's id, which is the idempotency key.
     pub contact: ContactId,
     /// The queue to wait in.
     pub queue: QueueId,
@@ -150,7 +150,7 @@ pub enum ContactCommand {
         contact: ContactId,
         /// The accepted offer.
         token: OfferToken,
-        /// The reason.
+        /// The reason why bridging failed.
         why: BridgeFailure,
     },
     /// Cancels a callback at the customer's request.
@@ -182,7 +182,7 @@ pub enum ContactCommand {
         contact: ContactId,
         /// The listener's phone.
         phone: Phone,
-        /// The result of dialling.
+        /// The result of dialling the listener's phone.
         outcome: ListenerPhone,
     },
     /// Reports that a customer is on a call without waiting or talking to an agent: in an IVR menu,
@@ -198,7 +198,8 @@ pub enum ContactCommand {
     },
 }
 
-/// The result of dialling a listener's phone.
+/// The result of dialling the phone of a supervisor who is to monitor a call or listen to a
+/// recording.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[doc(alias = "MonitorDialResult")]
 pub enum ListenerPhone {

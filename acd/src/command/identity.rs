@@ -14,13 +14,14 @@ use crate::time::LogTime;
 /// Node principals are rejected, because a node's identity follows from its membership.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum IdentityCommand {
-    /// Lists a certificate as valid. A certificate that is already listed is not duplicated.
+    /// Registers a client certificate as valid. A certificate that is already registered is not
+    /// duplicated.
     Issue {
         /// The certificate's subject.
         principal: PrincipalId,
-        /// Its serial number.
+        /// The certificate's serial number.
         serial: u128,
-        /// Its expiry time.
+        /// The certificate's expiry time.
         expires: LogTime,
         /// Whether to revoke all of the principal's other certificates.
         instead: bool,
@@ -33,7 +34,7 @@ pub enum IdentityCommand {
     Renew {
         /// The certificate's subject.
         principal: PrincipalId,
-        /// Its serial number.
+        /// The certificate's serial number.
         serial: u128,
         /// The new expiry. Ignored if it is earlier than the listed one.
         expires: LogTime,
@@ -53,16 +54,16 @@ pub enum IdentityCommand {
     PutSshKey {
         /// The key's owner.
         principal: PrincipalId,
-        /// The key.
+        /// The SSH or API key to register.
         key: PublicKey,
-        /// A name chosen by the owner.
+        /// A name for the key, chosen by its owner.
         name: Label,
         /// The expiry time, or `None` if the key is valid until revoked.
         expires: Option<LogTime>,
     },
     /// Revokes an SSH or API key.
     DeleteSshKey {
-        /// The key.
+        /// The SSH or API key to revoke.
         key: PublicKey,
     },
     /// Creates a single-use invitation to choose a password.
@@ -76,16 +77,16 @@ pub enum IdentityCommand {
     },
     /// Removes a user's password and invitations.
     DeletePassword {
-        /// The user.
+        /// The user whose password is removed.
         principal: PrincipalId,
     },
     /// Stores an IdP assertion from the OpenID provider. Sent by a node.
     Vouch {
-        /// The user.
+        /// The user whose account the OpenID provider confirmed.
         principal: PrincipalId,
         /// The roles granted by the user's groups.
         roles: Roles,
-        /// Scopes for some of these roles, at most one per group.
+        /// Scopes that restrict some of the granted roles, at most one per group.
         limits: Vec<RoleLimit>,
         /// The time at which the provider must be queried again, clamped to
         /// [`VOUCHER_MAX`](crate::limits::VOUCHER_MAX) from now.

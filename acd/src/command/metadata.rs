@@ -45,11 +45,12 @@ pub struct CommandMetadata<'a> {
 /// How a command applies to a principal that has the required role and a scope ([`crate::scope`]).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ScopeHandling {
-    /// Always allowed, because it concerns the principal's own contacts, sessions or account.
+    /// The command is always allowed, because it concerns the principal's own contacts, sessions or
+    /// account.
     Own,
-    /// Allowed for objects within the scope.
+    /// The command is allowed for objects within the principal's scope.
     Within,
-    /// Rejected, because it affects the whole centre.
+    /// The command is rejected for a scoped principal, because it affects the whole centre.
     Whole,
 }
 
@@ -57,11 +58,13 @@ pub enum ScopeHandling {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[doc(alias = "SubmissionPath")]
 pub enum SentBy {
-    /// By clients, over the command stream or through its RPC method.
+    /// Clients may submit the command over the command stream or through its RPC method.
     Clients,
-    /// By clients, but only through its RPC method, which performs checks that the state cannot.
+    /// Clients may submit the command only through its RPC method, which performs checks that the
+    /// state machine cannot.
     Method(&'static str),
-    /// By nodes, on their own behalf or for a client that calls another method.
+    /// Only nodes may submit the command, on their own behalf or for a client that calls another
+    /// RPC method.
     Nodes(&'static str),
 }
 
@@ -85,7 +88,7 @@ const ALARM_REPORT_REASON: &str = "what is wrong only the leader reports";
 
 /// Returns the metadata of a high-volume, unaudited command from an ingress, agent, gateway or
 /// node.
-fn unaudited<'a>(since: u32, roles: Roles) -> CommandMetadata<'a> {
+fn unaudited_metadata<'a>(since: u32, roles: Roles) -> CommandMetadata<'a> {
     CommandMetadata {
         name: None,
         since,
@@ -100,26 +103,30 @@ fn unaudited<'a>(since: u32, roles: Roles) -> CommandMetadata<'a> {
 }
 
 /// Returns the metadata of a command that only nodes may submit.
-fn node_only_terms<'a>(since: u32, why: &'static str) -> CommandMetadata<'a> {
+fn node_only_metadata<'a>(since: u32, why: &'static str) -> CommandMetadata<'a> {
     CommandMetadata {
         limit: ScopeHandling::Whole,
         sent_by: SentBy::Nodes(why),
-        ..unaudited(since, Roles::of(&[Node]))
+        ..unaudited_metadata(since, Roles::of(&[Node]))
     }
 }
 
 /// Returns the metadata of an administrative command that affects the whole centre.
-fn admin_terms<'a>(name: &'static str, since: u32, roles: &[Role]) -> CommandMetadata<'a> {
+fn centre_wide_metadata<'a>(name: &'static str, since: u32, roles: &[Role]) -> CommandMetadata<'a> {
     CommandMetadata {
         name: Some(name),
         limit: ScopeHandling::Whole,
-        ..unaudited(since, Roles::of(roles))
+        ..unaudited_metadata(since, Roles::of(roles))
     }
 }
 
 /// Returns the metadata of an administrative command that is allowed within a scope.
-fn administrative<'a>(name: &'static str, since: u32, roles: &[Role]) -> CommandMetadata<'a> {
-    CommandMetadata { limit: ScopeHandling::Within, ..admin_terms(name, since, roles) }
+fn scoped_admin_metadata<'a>(
+    name: &'static str,
+    since: u32,
+    roles: &[Role],
+) -> CommandMetadata<'a> {
+    CommandMetadata { limit: ScopeHandling::Within, ..centre_wide_metadata(name, since, roles) }
 }
 
 impl<'a> CommandMetadata<'a> {
@@ -153,8 +160,8 @@ impl Command {
             Self::Contact(command) => contact_terms(command),
             Self::Work(command) => work_terms(command),
             Self::Agent(command) => of_agent(command).with_subject(command.subject()),
-            Self::Site(command) => site_terms(command).with_subject(command.subject()),
-            Self::Config(command) => config_terms(command),
+            Self::Site(command) => site_metadata(command).with_subject(command.subject()),
+            Self::Config(command) => config_metadata(command),
             Self::Identity(command) => identity_terms(command),
             Self::Drill(command) => drill_terms(command),
             Self::Duty(command) => operations_terms(command),
@@ -176,47 +183,54 @@ impl Command {
 fn cluster_terms(command: &ClusterCommand) -> CommandMetadata<'_> {
     use ClusterCommand as C;
     match command {
-        C::Tick | C::Checkpoint { .. } => node_only_terms(level::BASE, LEADER_ONLY_REASON),
-        C::TermStarted { .. } => node_only_terms(level::BASE, LEADER_ONLY_REASON).advancing_time(),
+        C::Tick | C::Checkpoint { .. } => node_only_metadata(level::BASE, LEADER_ONLY_REASON),
+        C::TermStarted { .. } => {
+            node_only_metadata(level::BASE, LEADER_ONLY_REASON).advancing_time()
+        }
         C::ExtendCalendar { .. } | C::ExtendDays { .. } => {
-            node_only_terms(level::TIMETABLES, LEADER_ONLY_REASON)
+            node_only_metadata(level::TIMETABLES, LEADER_ONLY_REASON)
         }
         // `Recovered` is newer than level 1 but always accepted, because recovery starts from one
         // node whose binary knows it. The cluster then moves to at least the level that introduced
         // it, so that no binary that cannot read it joins.
         C::Init { .. } => {
-            admin_terms("init", level::BASE, &[Node]).nodes_only(OFFLINE_BOOTSTRAP_REASON)
+            centre_wide_metadata("init", level::BASE, &[Node]).nodes_only(OFFLINE_BOOTSTRAP_REASON)
         }
-        C::Recovered { .. } => {
-            admin_terms("recover", level::BASE, &[Node]).nodes_only(OFFLINE_BOOTSTRAP_REASON)
-        }
-        C::SetTime { .. } => admin_terms("set time", level::BASE, &[Node])
+        C::Recovered { .. } => centre_wide_metadata("recover", level::BASE, &[Node])
+            .nodes_only(OFFLINE_BOOTSTRAP_REASON),
+        C::SetTime { .. } => centre_wide_metadata("set time", level::BASE, &[Node])
             .nodes_only(LEADER_ONLY_REASON)
             .advancing_time(),
         C::AdvanceTo { .. } => {
-            let terms =
-                unaudited(level::BASE, Roles::of(&[Gateway, Operator, Node])).advancing_time();
+            let terms = unaudited_metadata(level::BASE, Roles::of(&[Gateway, Operator, Node]))
+                .advancing_time();
             CommandMetadata { limit: ScopeHandling::Whole, ..terms }
         }
-        C::RaiseVersion { .. } => admin_terms("cluster finalize-upgrade", level::BASE, &[Admin])
-            .nodes_only("the version of the rules is raised by Administration.FinalizeUpgrade"),
+        C::RaiseVersion { .. } => {
+            centre_wide_metadata("cluster finalize-upgrade", level::BASE, &[Admin])
+                .nodes_only("the version of the rules is raised by Administration.FinalizeUpgrade")
+        }
         C::TransferLeader { .. } => {
-            admin_terms("cluster transfer-leader", level::BASE, &[Operator, Admin])
+            centre_wide_metadata("cluster transfer-leader", level::BASE, &[Operator, Admin])
                 .nodes_only("the lead is moved by Administration.TransferLeader")
         }
-        C::BackUp { .. } => admin_terms("snapshot save", level::BACKUPS, &[Admin])
+        C::BackUp { .. } => centre_wide_metadata("snapshot save", level::BACKUPS, &[Admin])
             .nodes_only("backups are taken by Backups.Save"),
         C::Isolated { .. } => {
-            let terms = admin_terms("node island begin", level::ISLANDS, &[Node, Operator, Admin]);
+            let terms =
+                centre_wide_metadata("node island begin", level::ISLANDS, &[Node, Operator, Admin]);
             terms.nodes_only(ISLAND_API_REASON).advancing_time()
         }
         C::EndIsland { site } => {
-            let terms = admin_terms("node island end", level::ISLANDS, &[Node, Operator, Admin]);
+            let terms =
+                centre_wide_metadata("node island end", level::ISLANDS, &[Node, Operator, Admin]);
             terms.nodes_only(ISLAND_API_REASON).with_subject(site)
         }
-        C::Adopt { .. } => node_only_terms(level::ISLANDS, "the node of an island hands it back"),
+        C::Adopt { .. } => {
+            node_only_metadata(level::ISLANDS, "the node of an island hands it back")
+        }
         // Also submitted by a node that restores a backup.
-        C::Erase { .. } => admin_terms("customer erase", level::ERASURE, &[Admin, Node])
+        C::Erase { .. } => centre_wide_metadata("customer erase", level::ERASURE, &[Admin, Node])
             .nodes_only("customers are erased by Administration.EraseCustomer"),
     }
 }
@@ -228,7 +242,7 @@ fn contact_terms(command: &ContactCommand) -> CommandMetadata<'_> {
             let terms = CommandMetadata {
                 limit: ScopeHandling::Within,
                 is_arrival: true,
-                ..unaudited(level::BASE, CUSTOMER_ACTION_ROLES)
+                ..unaudited_metadata(level::BASE, CUSTOMER_ACTION_ROLES)
             };
             terms.with_subject(&enqueue.queue)
         }
@@ -238,27 +252,31 @@ fn contact_terms(command: &ContactCommand) -> CommandMetadata<'_> {
         | C::RequestCallback { .. }
         | C::SetRecording { .. }
         | C::RecordCsat { .. }
-        | C::Reattach { .. } => unaudited(level::BASE, CUSTOMER_ACTION_ROLES),
+        | C::Reattach { .. } => unaudited_metadata(level::BASE, CUSTOMER_ACTION_ROLES),
         C::BridgeFailedBecause { .. } | C::WithdrawCallback { .. } => {
-            unaudited(level::CALLBACK_RETRIES, CUSTOMER_ACTION_ROLES)
+            unaudited_metadata(level::CALLBACK_RETRIES, CUSTOMER_ACTION_ROLES)
         }
-        C::ListenerCalled { .. } => unaudited(level::MONITORING_OUTCOME, CUSTOMER_ACTION_ROLES),
-        C::OnTheLine { .. } => unaudited(level::BUSY_PHONES, CUSTOMER_ACTION_ROLES),
+        C::ListenerCalled { .. } => {
+            unaudited_metadata(level::MONITORING_OUTCOME, CUSTOMER_ACTION_ROLES)
+        }
+        C::OnTheLine { .. } => unaudited_metadata(level::BUSY_PHONES, CUSTOMER_ACTION_ROLES),
         C::Attach { .. } | C::Detach { .. } => {
-            unaudited(level::BASE, Roles::of(&[Node, Ingress, Gateway]))
+            unaudited_metadata(level::BASE, Roles::of(&[Node, Ingress, Gateway]))
         }
         C::Move { contact, .. } => {
-            administrative("contact move", level::BASE, &[Supervisor]).with_subject(contact)
+            scoped_admin_metadata("contact move", level::BASE, &[Supervisor]).with_subject(contact)
         }
         C::Remove { contact } => {
-            administrative("contact remove", level::BASE, &[Supervisor]).with_subject(contact)
+            scoped_admin_metadata("contact remove", level::BASE, &[Supervisor])
+                .with_subject(contact)
         }
         C::Overhear { contact, .. } => {
-            administrative("agent listen", level::MONITORING, &[Supervisor]).with_subject(contact)
+            scoped_admin_metadata("agent listen", level::MONITORING, &[Supervisor])
+                .with_subject(contact)
         }
         // Only a node can look up a contact's recording.
         C::PlayRecording { contact, .. } => {
-            administrative("recording play", level::RECORDING, &[Listener])
+            scoped_admin_metadata("recording play", level::RECORDING, &[Listener])
                 .nodes_only("recordings are played by Administration.PlayRecording")
                 .with_subject(contact)
         }
@@ -287,7 +305,7 @@ fn work_terms(command: &WorkCommand) -> CommandMetadata<'_> {
         | W::Transfer { .. }
         | W::Consult { .. } => level::BASE,
     };
-    unaudited(since, AGENT_ACTION_ROLES)
+    unaudited_metadata(since, AGENT_ACTION_ROLES)
 }
 
 fn of_agent(command: &AgentCommand) -> CommandMetadata<'_> {
@@ -297,63 +315,71 @@ fn of_agent(command: &AgentCommand) -> CommandMetadata<'_> {
         | A::LogOut { .. }
         | A::Ready { .. }
         | A::NotReady { .. }
-        | A::OpenMedium { .. } => unaudited(level::BASE, Roles::of(&[Agent, Gateway])),
-        A::UsePhone { .. } => unaudited(level::AGENT_PHONES, Roles::of(&[Agent, Gateway])),
+        | A::OpenMedium { .. } => unaudited_metadata(level::BASE, Roles::of(&[Agent, Gateway])),
+        A::UsePhone { .. } => unaudited_metadata(level::AGENT_PHONES, Roles::of(&[Agent, Gateway])),
         A::Call { .. } => CommandMetadata {
             is_arrival: true,
-            ..unaudited(level::CALL_CONTROL, Roles::of(&[Agent, Gateway]))
+            ..unaudited_metadata(level::CALL_CONTROL, Roles::of(&[Agent, Gateway]))
         },
-        A::PhoneInUse { .. } => unaudited(level::AGENT_PHONES, Roles::of(&[Gateway])),
-        A::SessionLost { .. } => unaudited(level::BASE, Roles::of(&[Node])),
-        A::SetReady { .. } => administrative("agent ready", level::BASE, &[Supervisor]),
-        A::SetNotReady { .. } => administrative("agent not-ready", level::BASE, &[Supervisor]),
-        A::ForceLogOut { .. } => administrative("agent log-out", level::BASE, &[Supervisor]),
+        A::PhoneInUse { .. } => unaudited_metadata(level::AGENT_PHONES, Roles::of(&[Gateway])),
+        A::SessionLost { .. } => unaudited_metadata(level::BASE, Roles::of(&[Node])),
+        A::SetReady { .. } => scoped_admin_metadata("agent ready", level::BASE, &[Supervisor]),
+        A::SetNotReady { .. } => {
+            scoped_admin_metadata("agent not-ready", level::BASE, &[Supervisor])
+        }
+        A::ForceLogOut { .. } => scoped_admin_metadata("agent log-out", level::BASE, &[Supervisor]),
     }
 }
 
 /// Returns the metadata of a site command. These affect all queues, so none is allowed within a
 /// scope.
-fn site_terms(command: &SiteCommand) -> CommandMetadata<'_> {
+fn site_metadata(command: &SiteCommand) -> CommandMetadata<'_> {
     use SiteCommand as S;
     match command {
-        S::Put { .. } => admin_terms("site put", level::BASE, &[Admin, Operator]),
-        S::Delete { .. } => admin_terms("site delete", level::BASE, &[Admin]),
+        S::Put { .. } => centre_wide_metadata("site put", level::BASE, &[Admin, Operator]),
+        S::Delete { .. } => centre_wide_metadata("site delete", level::BASE, &[Admin]),
         S::AddNode { .. } => {
-            admin_terms("node add", level::BASE, &[Admin]).nodes_only(JOIN_TOKEN_REASON)
+            centre_wide_metadata("node add", level::BASE, &[Admin]).nodes_only(JOIN_TOKEN_REASON)
         }
-        S::IssueToken { .. } => admin_terms("cluster join-token", level::BASE, &[Admin]),
+        S::IssueToken { .. } => centre_wide_metadata("cluster join-token", level::BASE, &[Admin]),
         S::IssueReplacementToken { .. } => {
-            admin_terms("cluster join-token", level::NODE_REPLACEMENT, &[Admin])
+            centre_wide_metadata("cluster join-token", level::NODE_REPLACEMENT, &[Admin])
         }
-        S::RevokeToken { .. } => admin_terms("cluster revoke-token", level::BASE, &[Admin]),
-        S::SetNodeRole { .. } => admin_terms("node role", level::BASE, &[Admin]),
-        S::RetireNode { .. } => admin_terms("node remove", level::BASE, &[Admin]),
-        S::KeepNode { .. } => admin_terms("node keep", level::NODE_RETENTION, &[Admin])
+        S::RevokeToken { .. } => {
+            centre_wide_metadata("cluster revoke-token", level::BASE, &[Admin])
+        }
+        S::SetNodeRole { .. } => centre_wide_metadata("node role", level::BASE, &[Admin]),
+        S::RetireNode { .. } => centre_wide_metadata("node remove", level::BASE, &[Admin]),
+        S::KeepNode { .. } => centre_wide_metadata("node keep", level::NODE_RETENTION, &[Admin])
             .via_dedicated_method("nodes are kept by Administration.SteerSite"),
-        S::MoveNode { .. } => admin_terms("node address", level::NODE_ADDRESS, &[Admin]),
-        S::DeclareLost { .. } => admin_terms("site failover --unplanned", level::BASE, &[Operator]),
-        S::Drain { .. } => admin_terms("site drain", level::BASE, &[Operator]),
-        S::CancelDrain { .. } => admin_terms("site cancel-drain", level::BASE, &[Operator]),
-        S::Return { .. } => admin_terms("site return", level::BASE, &[Operator]),
-        S::RedeemToken { .. } => {
-            admin_terms("node join", level::BASE, &[Node]).nodes_only(JOIN_TOKEN_REASON)
+        S::MoveNode { .. } => centre_wide_metadata("node address", level::NODE_ADDRESS, &[Admin]),
+        S::DeclareLost { .. } => {
+            centre_wide_metadata("site failover --unplanned", level::BASE, &[Operator])
         }
-        S::RemoveNode { .. } => node_only_terms(level::BASE, JOIN_TOKEN_REASON),
+        S::Drain { .. } => centre_wide_metadata("site drain", level::BASE, &[Operator]),
+        S::CancelDrain { .. } => {
+            centre_wide_metadata("site cancel-drain", level::BASE, &[Operator])
+        }
+        S::Return { .. } => centre_wide_metadata("site return", level::BASE, &[Operator]),
+        S::RedeemToken { .. } => {
+            centre_wide_metadata("node join", level::BASE, &[Node]).nodes_only(JOIN_TOKEN_REASON)
+        }
+        S::RemoveNode { .. } => node_only_metadata(level::BASE, JOIN_TOKEN_REASON),
         S::NodeLost { .. }
         | S::Suspect { .. }
         | S::Heard { .. }
         | S::Lost { .. }
-        | S::CaughtUp { .. } => node_only_terms(level::BASE, LIVENESS_REPORT_REASON),
+        | S::CaughtUp { .. } => node_only_metadata(level::BASE, LIVENESS_REPORT_REASON),
     }
 }
 
 /// Returns the metadata of a configuration command. Scoped supervisors may close their queues and
 /// move their agents; all other configuration is centre-wide.
-fn config_terms(command: &ConfigCommand) -> CommandMetadata<'_> {
+fn config_metadata(command: &ConfigCommand) -> CommandMetadata<'_> {
     use ConfigCommand as C;
-    let steering = |name, roles| administrative(name, level::BASE, roles);
-    let first = |name, role| admin_terms(name, level::BASE, &[role]);
-    let added = |name, since, role| admin_terms(name, since, &[role]);
+    let steering = |name, roles| scoped_admin_metadata(name, level::BASE, roles);
+    let first = |name, role| centre_wide_metadata(name, level::BASE, &[role]);
+    let added = |name, since, role| centre_wide_metadata(name, since, &[role]);
     match command {
         C::CloseQueue { queue, .. } => {
             steering("queue close", &[Supervisor, Operator]).with_subject(queue)
@@ -374,7 +400,7 @@ fn config_terms(command: &ConfigCommand) -> CommandMetadata<'_> {
         C::PutAgent { config, .. } => first("agent put", Supervisor).with_subject(&config.id),
         C::DeleteAgent { agent, .. } => first("agent delete", Supervisor).with_subject(agent),
         C::PutPrincipal { principal, roles, .. } => {
-            admin_terms("principal put", min_level_for_roles([*roles]), &[Admin])
+            centre_wide_metadata("principal put", min_level_for_roles([*roles]), &[Admin])
                 .with_subject(principal)
         }
         C::DeletePrincipal { principal, .. } => {
@@ -398,7 +424,7 @@ fn config_terms(command: &ConfigCommand) -> CommandMetadata<'_> {
                 Object::Principal(principal) => ("principal put", &[Admin], (&principal.id).into()),
                 Object::Settings(_) => ("settings put", &[Admin], Subject::Centre),
             };
-            admin_terms(name, put.rules.max(Put::SINCE), roles).with_subject(subject)
+            centre_wide_metadata(name, put.rules.max(Put::SINCE), roles).with_subject(subject)
         }
         C::PutCard { queue, rules, .. } => {
             // A CRM integration sends customer data outside the contact centre.
@@ -412,7 +438,7 @@ fn config_terms(command: &ConfigCommand) -> CommandMetadata<'_> {
         C::PutProvider { provider, .. } => {
             let groups = provider.iter().flat_map(|provider| &provider.roles);
             let since = min_level_for_roles(groups.map(|group| group.roles));
-            admin_terms("settings sign-in", since.max(level::SIGN_IN), &[Admin])
+            centre_wide_metadata("settings sign-in", since.max(level::SIGN_IN), &[Admin])
         }
         C::PutCustomerAttributes { .. } => {
             added("settings customer-attributes", level::CRM_INTEGRATION, Admin)
@@ -452,7 +478,7 @@ fn config_terms(command: &ConfigCommand) -> CommandMetadata<'_> {
         }
         C::ReportWebhook { .. } => CommandMetadata {
             limit: ScopeHandling::Whole,
-            ..unaudited(level::WEBHOOKS, Roles::of(&[Gateway]))
+            ..unaudited_metadata(level::WEBHOOKS, Roles::of(&[Gateway]))
         },
     }
 }
@@ -483,7 +509,7 @@ fn identity_terms(command: &IdentityCommand) -> CommandMetadata<'_> {
             principal.into(),
         ),
         I::Renew { principal, .. } => {
-            return admin_terms("identity renew", level::CERTIFICATE_RENEWAL, &[Node])
+            return centre_wide_metadata("identity renew", level::CERTIFICATE_RENEWAL, &[Node])
                 .nodes_only("certificates are renewed by GatewayCertificates.Renew")
                 .with_subject(principal);
         }
@@ -509,41 +535,41 @@ fn identity_terms(command: &IdentityCommand) -> CommandMetadata<'_> {
         I::Vouch { roles, limits, .. } => {
             let all = limits.iter().map(|limit| limit.roles).chain([*roles]);
             let why = "only nodes tell for whom the OpenID provider vouches";
-            return node_only_terms(min_level_for_roles(all).max(level::SIGN_IN), why);
+            return node_only_metadata(min_level_for_roles(all).max(level::SIGN_IN), why);
         }
     };
-    admin_terms(name, since, &[Admin]).with_subject(subject)
+    centre_wide_metadata(name, since, &[Admin]).with_subject(subject)
 }
 
 fn drill_terms(command: &DrillCommand) -> CommandMetadata<'_> {
     match command {
         DrillCommand::Start { plan, .. } => {
-            admin_terms("drill run", level::DRILLS, &[Operator, Admin])
+            centre_wide_metadata("drill run", level::DRILLS, &[Operator, Admin])
                 .via_dedicated_method("drills begin by Administration.SteerDrill")
                 .with_subject(plan.site())
         }
         DrillCommand::Isolate { plan, .. } => {
-            admin_terms("drill run", level::ISLANDS, &[Operator, Admin])
+            centre_wide_metadata("drill run", level::ISLANDS, &[Operator, Admin])
                 .via_dedicated_method("drills begin by Administration.SteerDrill")
                 .with_subject(plan.site())
         }
         DrillCommand::Abort { .. } => {
-            admin_terms("drill abort", level::DRILLS, &[Operator, Admin, Node])
+            centre_wide_metadata("drill abort", level::DRILLS, &[Operator, Admin, Node])
         }
         DrillCommand::End { .. } => {
-            node_only_terms(level::DRILLS, "that a drill is over only the leader reports")
+            node_only_metadata(level::DRILLS, "that a drill is over only the leader reports")
         }
     }
 }
 
 fn operations_terms(command: &OperationsCommand) -> CommandMetadata<'_> {
     use OperationsCommand as D;
-    let on_duty = |name, since| admin_terms(name, since, &[Supervisor, Operator, Admin]);
+    let on_duty = |name, since| centre_wide_metadata(name, since, &[Supervisor, Operator, Admin]);
     let for_oneself = |terms| CommandMetadata { limit: ScopeHandling::Own, ..terms };
     let for_anybody = |name| {
         // Wallboards have no sessions and read no customer data.
         let anybody = [Viewer, Supervisor, Operator, Admin, Agent, Listener, Ingress, Gateway];
-        for_oneself(admin_terms(name, level::SIGN_IN, &anybody))
+        for_oneself(centre_wide_metadata(name, level::SIGN_IN, &anybody))
     };
     let terms = match command {
         D::Elevate { .. } => for_oneself(on_duty("elevate", level::ELEVATION)),
@@ -557,7 +583,7 @@ fn operations_terms(command: &OperationsCommand) -> CommandMetadata<'_> {
         }
         D::ShelveAlarm { alarm, .. } => on_duty("alarm shelve", level::ALARMS).with_subject(alarm),
         D::RaiseAlarm { .. } | D::ClearAlarm { .. } => {
-            node_only_terms(level::ALARMS, ALARM_REPORT_REASON)
+            node_only_metadata(level::ALARMS, ALARM_REPORT_REASON)
         }
         D::SignIn { session, .. } => {
             let terms =

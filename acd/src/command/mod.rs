@@ -70,7 +70,7 @@ pub enum Command {
 /// The idempotency key of an administrative request. A retry gets the original reply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Request {
-    /// Chosen at random by the client.
+    /// The request id, chosen at random by the client.
     pub id: RequestId,
     /// Time of the client's first attempt. A request older than [`crate::limits::REQUEST_WINDOW`]
     /// is rejected because its original reply may have expired.
@@ -83,7 +83,7 @@ pub struct Request {
     pub elevation: Option<Seq>,
 }
 
-/// A command with its sender and, for administration, its request id and reason.
+/// A command with its sender and, for an administrative command, its request id and reason.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Submission {
     /// The sender, as authenticated by the node.
@@ -91,9 +91,9 @@ pub struct Submission {
     /// For work commands, the agent's session. A stale session is rejected. If `None`, the client
     /// acting for the agent must keep sessions apart itself.
     pub session: Option<SessionEpoch>,
-    /// For administration, the idempotency key.
+    /// For an administrative command, the idempotency key.
     pub request: Option<Request>,
-    /// For administration, the reason to record in the audit log.
+    /// For an administrative command, the reason to record in the audit log.
     pub reason: Option<Label>,
     /// For administration, the sender's authentication method and address as reported by the
     /// receiving node, for the audit log. Not part of what identifies a retry, and ignored below
@@ -102,8 +102,8 @@ pub struct Submission {
     /// For an event that an ingress reports late: how long before this command the event happened. Ignored below feature
     /// level 5.
     pub age: Option<Millis>,
-    /// Telephone numbers of the command that the receiving node completed. Not part of what identifies a retry, and ignored
-    /// below feature level 5.
+    /// The command's telephone numbers that the receiving node expanded to E.164. Not part of what
+    /// identifies a retry, and ignored below feature level 5.
     pub numbers: Vec<CompletedNumber>,
     /// The command itself.
     pub command: Command,

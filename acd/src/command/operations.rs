@@ -14,8 +14,8 @@ pub enum OperationsCommand {
     /// Grants temporary write access to requests that name the elevation, within the principal's
     /// roles. The reply contains its number.
     Elevate {
-        /// The duration, from [`ELEVATION_MIN`](crate::limits::ELEVATION_MIN) to
-        /// [`ELEVATION_MAX`](crate::limits::ELEVATION_MAX).
+        /// The duration of the write access, from [`ELEVATION_MIN`](crate::limits::ELEVATION_MIN)
+        /// to [`ELEVATION_MAX`](crate::limits::ELEVATION_MAX).
         duration: Millis,
     },
     /// Ends an elevation early. Only an admin may end another principal's elevation.
@@ -48,8 +48,8 @@ pub enum OperationsCommand {
     ShelveAlarm {
         /// The alarm to shelve.
         alarm: AlarmId,
-        /// The duration, from [`SHELVED_MIN`](crate::limits::SHELVED_MIN) to
-        /// [`SHELVED_MAX`](crate::limits::SHELVED_MAX), or zero to unshelve.
+        /// How long to shelve the alarm, from [`SHELVED_MIN`](crate::limits::SHELVED_MIN) to
+        /// [`SHELVED_MAX`](crate::limits::SHELVED_MAX), or zero to unshelve it.
         duration: Millis,
     },
     /// Records a sign-in by any method other than a certificate. The principal's actions follow in
@@ -63,13 +63,13 @@ pub enum OperationsCommand {
     },
     /// Ends one of the principal's own sessions early.
     SignOut {
-        /// The session.
+        /// The key of the session to end.
         session: PublicKey,
     },
     /// Sets an invited user's password, replacing any previous one and invalidating the user's
     /// other invitations.
     SetPassword {
-        /// The invitation.
+        /// The hash of the invitation that is redeemed.
         invitation: PublicKey,
         /// The password hash. `None` only in the audit log.
         password: Option<PasswordHash>,
@@ -94,12 +94,13 @@ pub enum OperationsCommand {
         kind: AccessKind,
         /// The contact that was opened, or the first contact of the customer who was looked up.
         contact: Option<ContactId>,
-        /// The criteria, each as `name=value`; at most [`AccessKind::CRITERIA_MAX`]. Search terms are keyed hashes.
+        /// The search criteria, each as `name=value`; at most [`AccessKind::CRITERIA_MAX`]. Search
+        /// terms are keyed hashes.
         filter: Vec<Label>,
         /// The number of contacts in the response.
         count: u64,
-        /// The key of the hashes, if the cluster had none yet. It becomes the key of [erasures](crate::erasure), and is
-        /// removed from the audit entry.
+        /// The key used to hash the search terms, if the cluster had none yet. It becomes the key
+        /// of [erasures](crate::erasure), and is removed from the audit entry.
         key: Option<u128>,
         /// The time of the read.
         at: LogTime,

@@ -14,7 +14,7 @@ use crate::level;
 pub struct Put {
     /// The feature level whose fields the command sets. Newer fields are left unchanged.
     pub rules: u32,
-    /// The object.
+    /// The configuration object to create or update.
     pub object: Object,
     /// Expected revision, or `None` to skip the check.
     pub expected: Option<Revision>,
@@ -33,11 +33,11 @@ impl Put {
         Self { rules: Self::NEWEST_FIELDS_LEVEL, object: object.into(), expected: None }
     }
 
-    /// Adapts the command to a cluster at feature level `version`. If the object sets a newer
-    /// field, the cluster rejects the command instead of silently dropping the field.
+    /// Adapts the command to a cluster at feature level `level`. If the object sets a newer field,
+    /// the cluster rejects the command instead of silently dropping the field.
     #[doc(alias = "for_feature_level")]
-    pub fn for_rules(self, version: u32) -> Self {
-        Self { rules: self.rules.min(version).max(self.object.since()), ..self }
+    pub fn for_rules(self, level: u32) -> Self {
+        Self { rules: self.rules.min(level).max(self.object.since()), ..self }
     }
 }
 

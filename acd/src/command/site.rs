@@ -30,7 +30,7 @@ pub enum SiteCommand {
     },
     /// Issues a single-use join token. The reply contains its number.
     IssueToken {
-        /// The first 16 bytes of the SHA-256 of its public key.
+        /// The first 16 bytes of the SHA-256 of the token's public key.
         hash: u128,
         /// The node's site, which is created on joining if needed.
         site: SiteId,
@@ -60,9 +60,9 @@ pub enum SiteCommand {
         hash: u128,
         /// The first 16 bytes of the SHA-256 of the node's public key.
         key: u128,
-        /// Random id of its disk, regenerated each time the disk is initialised.
+        /// Random id of the joining node's disk, regenerated each time the disk is initialised.
         incarnation: u128,
-        /// `host:port` at which other nodes reach it.
+        /// The `host:port` at which peers reach the joining node.
         address: Address,
     },
     /// Changes the role of a node.
@@ -96,7 +96,7 @@ pub enum SiteCommand {
     MoveNode {
         /// The member that moves.
         node: NodeId,
-        /// `host:port` at which other nodes and clients reach it.
+        /// The new `host:port` at which peers and clients reach the node.
         address: Address,
         /// Expected membership revision, or `None` to skip the check.
         expected: Option<Revision>,
@@ -148,7 +148,8 @@ pub enum SiteCommand {
         site: SiteId,
         /// Time from now until the site's open offers are withdrawn.
         deadline: Millis,
-        /// Time from now until the cordon lifts automatically, provided that the site is healthy.
+        /// Time from now until the drain expires and the site returns to service automatically,
+        /// provided that it is healthy.
         expiry: Millis,
         /// Whether calls and chats waiting at the site become callbacks at the deadline.
         callback: bool,

@@ -24,7 +24,7 @@ pub enum Subject<'a> {
     Centre,
 }
 
-/// Writes the id, or nothing if there is none.
+/// Writes the id of the command's target, or nothing if it has none.
 impl fmt::Display for Subject<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {

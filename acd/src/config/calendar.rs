@@ -34,7 +34,7 @@ pub struct Calendar {
 }
 
 impl Calendar {
-    /// Checks order and limits.
+    /// Validates the order of the calendar's intervals and their limits.
     pub fn normalise(self) -> Result<Self, Rejection> {
         limit("intervals of a calendar", self.open.len(), limits::CALENDAR_INTERVALS_MAX)?;
         let rising = self.open.windows(2).all(|w| w[0].end <= w[1].start);

@@ -82,9 +82,9 @@ fn is_language(text: &str) -> bool {
 /// A translated name.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Translation {
-    /// The language.
+    /// The language of the translation.
     pub language: Language,
-    /// The name in that language.
+    /// The translated name.
     pub name: Label,
 }
 

@@ -35,7 +35,7 @@ pub type ChoiceEntry = CodeEntry;
 /// Former name of [`CodeConfig`].
 #[deprecated(since = "0.1.5", note = "renamed to `CodeConfig`")]
 pub type Choice = CodeConfig;
-pub(crate) use numbers::recorded_names;
+pub(crate) use numbers::recorded_ids;
 pub use numbers::{NumberPlan, NumberSource};
 pub use options::{
     AgentOptions, CalendarOptions, ChoiceOptions, PrincipalOptions, QueueOptions, SettingsOptions,

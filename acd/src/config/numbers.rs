@@ -14,7 +14,7 @@ use crate::rejection::Rejection;
 
 /// Maximum digits in a country code.
 const COUNTRY_DIGITS_MAX: usize = 3;
-/// Maximum digits in an area code or a prefix.
+/// Maximum digits in an area code or a dialling prefix.
 const CODE_DIGITS_MAX: usize = 5;
 /// Maximum digits in a number (ITU-T E.164, 6.1).
 const NUMBER_DIGITS_MAX: u32 = 15;
@@ -22,7 +22,8 @@ const NUMBER_DIGITS_MAX: u32 = 15;
 /// Messenger ids have up to 10.
 const INTERNATIONAL_DIGITS_MIN: usize = 11;
 
-/// Where a text comes from, which decides whether bare digits are a telephone number.
+/// The origin of a customer id, which determines whether bare digits are treated as a telephone
+/// number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NumberSource {
     /// A caller id or a number to dial.
@@ -58,7 +59,7 @@ impl NumberPlan {
         }
     }
 
-    /// Checks limits.
+    /// Validates the numbering plan.
     ///
     /// # Errors
     ///
@@ -79,9 +80,9 @@ impl NumberPlan {
         Ok(self)
     }
 
-    /// Expands a number to its full form, such as `+380441234567` for `(044) 123-45-67`.
+    /// Expands a telephone number to E.164, such as `+380441234567` for `(044) 123-45-67`.
     ///
-    /// Returns `None` if `written` is already in full form, lacks a code that the plan cannot
+    /// Returns `None` if `written` is already in E.164 form, lacks a code that the plan cannot
     /// supply, or is not a number.
     #[doc(alias = "to_e164")]
     pub fn in_full(&self, written: &str) -> Option<String> {
@@ -97,19 +98,19 @@ impl NumberPlan {
     }
 }
 
-/// Returns the [canonical] names under which the customer `written` may be recorded.
+/// Returns the [canonical] customer ids under which the customer `written` may be recorded.
 ///
 /// Contacts that predate the numbering plan have numbers in national form, or without the `+` as
-/// some trunks present them. `general` is the default plan, in which users write numbers. The plans
-/// in `sites` apply only if they agree.
-pub(crate) fn recorded_names(
+/// some trunks present them. `default_plan` is the plan in which users write numbers. The plans in
+/// `site_plans` apply only if they agree.
+pub(crate) fn recorded_ids(
     written: &str,
-    general: Option<&NumberPlan>,
-    sites: &[&NumberPlan],
+    default_plan: Option<&NumberPlan>,
+    site_plans: &[&NumberPlan],
 ) -> Vec<String> {
     let meant = |number: &str| {
-        general.and_then(|plan| plan.in_full(number)).or_else(|| {
-            let mut wholes = sites.iter().filter_map(|plan| plan.in_full(number));
+        default_plan.and_then(|plan| plan.in_full(number)).or_else(|| {
+            let mut wholes = site_plans.iter().filter_map(|plan| plan.in_full(number));
             let first = wholes.next()?;
             wholes.all(|other| other == first).then_some(first)
         })
@@ -119,7 +120,7 @@ pub(crate) fn recorded_names(
     let whole = if is_number { meant(&name) } else { None };
     let whole = whole.unwrap_or_else(|| name.clone());
     let abroad = whole.strip_prefix('+');
-    let plans = general.into_iter().chain(sites.iter().copied());
+    let plans = default_plan.into_iter().chain(site_plans.iter().copied());
     let shown = plans.filter_map(|NumberPlan { country, national, .. }| {
         let rest = abroad?.strip_prefix(country.as_str())?;
         Some([format!("{national}{rest}"), format!("{country}{rest}")])
@@ -129,9 +130,9 @@ pub(crate) fn recorded_names(
     deduplicated([whole.clone(), name].into_iter().chain(shown))
 }
 
-/// Returns whether `name` can only be a telephone number, in dialled form or with a country code.
-/// Other digit strings may be messenger ids.
-fn is_unambiguous_number(name: &str) -> bool {
-    let are_digits = || name.bytes().all(|byte| byte.is_ascii_digit());
-    name.starts_with('0') || name.len() >= INTERNATIONAL_DIGITS_MIN && are_digits()
+/// Returns whether `customer_id` can only be a telephone number, in dialled form or with a country
+/// code. Other digit strings may be messenger ids.
+fn is_unambiguous_number(customer_id: &str) -> bool {
+    let are_digits = || customer_id.bytes().all(|byte| byte.is_ascii_digit());
+    customer_id.starts_with('0') || customer_id.len() >= INTERNATIONAL_DIGITS_MIN && are_digits()
 }

@@ -46,20 +46,20 @@ macro_rules! options {
                 since.iter().copied().max().unwrap_or(0)
             }
 
-            /// Returns `self` with the fields newer than feature level `rules` taken from `there`.
+            /// Returns `self` with the fields newer than `rules` taken from `there`.
             pub(crate) fn with_newer_fields(self, there: Self, rules: u32) -> Self {
                 Self { $($field: if $since > rules { there.$field } else { self.$field },)* }
             }
 
-            /// Clears the fields newer than feature level `rules`. Runs before validation, because
-            /// an older binary skips such fields whatever they contain.
+            /// Clears the fields newer than `rules`. Runs before validation, because an
+            /// older binary skips such fields whatever they contain.
             pub(crate) fn skip_later(stored: &mut v1::$message, rules: u32) {
                 $(if $since > rules {
                     stored.$stored = Default::default();
                 })*
             }
 
-            /// Checks limits.
+            /// Validates the options against the limits of their stored form.
             pub fn normalise(self) -> Result<Self, Rejection> {
                 // The limits are those of the stored form.
                 Self::from_stored(Stored::<v1::$message>::to_stored(&self), "")
@@ -152,7 +152,8 @@ mod tests {
     use super::*;
 
     options! {
-        /// Fields from three feature levels, stored in an unrelated message.
+        /// Test options with fields from three feature levels, stored in an unrelated protobuf
+        /// message.
         Sample as ServiceTarget {
             /// A level 4 field.
             share: u8, since(4) as percent;
@@ -193,7 +194,8 @@ mod tests {
         assert_eq!(Sample::from_stored(stored, ""), Ok(sample()));
     }
 
-    /// An unset field must encode to nothing, so that binaries with and without it agree.
+    /// Checks that default options encode to nothing, so that binaries with and without a field
+    /// agree.
     #[test]
     fn defaults_match_protobuf_defaults() {
         let queue: v1::QueueOptions = QueueOptions::default().to_stored();

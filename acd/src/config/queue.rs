@@ -32,7 +32,8 @@ impl Priority {
 pub enum HeadStart {
     /// The contact is placed as if it had arrived this much earlier.
     By(Millis),
-    /// Longer than any wait, so the contact always precedes those without strict priority.
+    /// A head start longer than any wait, so that the contact always precedes those without strict
+    /// priority.
     Strict,
 }
 
@@ -51,7 +52,7 @@ impl HeadStart {
 pub struct Requirement {
     /// The required skill.
     pub skill: SkillId,
-    /// The minimum level.
+    /// The minimum skill level.
     pub level: SkillLevel,
 }
 
@@ -157,7 +158,7 @@ impl ServiceTarget {
 pub struct CallbackRules {
     /// Maximum number of attempts, from 1 to [`limits::CALLBACK_ATTEMPTS_MAX`].
     pub attempts: u8,
-    /// The pause between attempts.
+    /// The pause between callback attempts.
     pub pause: Millis,
 }
 
@@ -168,11 +169,11 @@ impl Default for CallbackRules {
 }
 
 impl CallbackRules {
-    /// Checks limits.
+    /// Validates the number of callback attempts and the pause between them.
     pub fn normalise(self) -> Result<Self, Rejection> {
         let max = u32::from(limits::CALLBACK_ATTEMPTS_MAX);
         in_range("attempts of a callback", u32::from(self.attempts), 1, max)?;
-        check_deadline(self.pause)?;
+        check_timeout(self.pause)?;
         Ok(self)
     }
 }
@@ -180,14 +181,14 @@ impl CallbackRules {
 /// The share of a queue's conversations to record, and the retention of recordings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RecordingRules {
-    /// Percentage to record, from 0 to 100. With 0, only agents start recordings.
+    /// Percentage of conversations to record, from 0 to 100. With 0, only agents start recordings.
     pub share: u8,
-    /// Retention period, at most [`limits::RECORDINGS_KEPT_MAX`].
+    /// Retention period of recordings, at most [`limits::RECORDINGS_KEPT_MAX`].
     pub keep: Millis,
 }
 
 impl RecordingRules {
-    /// Checks limits.
+    /// Validates the recorded percentage and the retention period.
     pub fn normalise(self) -> Result<Self, Rejection> {
         in_range("recordings of 100 conversations", u32::from(self.share), 0, 100)?;
         let max = limits::RECORDINGS_KEPT_MAX;
@@ -303,7 +304,7 @@ impl QueueConfig {
             check_duration(duration)?;
         }
         for duration in [self.offer_timeout, self.connect_timeout, self.handle_max] {
-            check_deadline(duration)?;
+            check_timeout(duration)?;
         }
         if self.length_max == 0 || self.length_max > limits::QUEUE_LENGTH_MAX {
             return Err(Rejection::OutOfRange {
@@ -400,7 +401,7 @@ pub(crate) fn check_duration(duration: Millis) -> Result<(), Rejection> {
 }
 
 /// Rejects a timeout that is zero or above the configurable maximum.
-pub(crate) fn check_deadline(duration: Millis) -> Result<(), Rejection> {
+pub(crate) fn check_timeout(duration: Millis) -> Result<(), Rejection> {
     if duration == Millis::ZERO {
         return Err(Rejection::OutOfRange {
             what: "deadline in ms",

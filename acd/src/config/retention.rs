@@ -17,7 +17,7 @@ pub struct Retention {
 }
 
 impl Retention {
-    /// Checks limits.
+    /// Validates the retention periods against their limits.
     pub fn normalise(self) -> Result<Self, Rejection> {
         let (min, max) = (Millis::days(1), limits::RECORDS_KEPT_MAX);
         for period in [self.contacts, self.audit, self.counters].into_iter().flatten() {

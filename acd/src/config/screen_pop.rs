@@ -64,7 +64,7 @@ pub struct LookUp {
 }
 
 impl ScreenPopRules {
-    /// Sorts the lists and checks limits.
+    /// Sorts the CRM lookup's allowed addresses and validates the lookup's limits.
     pub fn normalise(mut self) -> Result<Self, Rejection> {
         let Some(LookUp { url, within, addresses }) = &mut self.look_up else { return Ok(self) };
         let (value, min, max) = (within.0, 1, limits::LOOK_UP_WITHIN_MAX.0);
@@ -110,8 +110,8 @@ impl WebUrl {
         &self.0
     }
 
-    /// Returns only the origin. For many services the rest of the URL is a secret that grants
-    /// access.
+    /// Returns the URL reduced to its origin. For many services the rest of the URL is a secret
+    /// that grants access.
     #[doc(alias = "origin")]
     pub fn server(&self) -> Self {
         Self(EcoString::from(origin(&self.0)))

@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use super::agent::{check_unique, limit};
-use super::queue::check_deadline;
+use super::queue::check_timeout;
 use crate::limits;
 use crate::rejection::Rejection;
 use crate::text::Label;
@@ -42,7 +42,7 @@ impl Default for Settings {
 }
 
 impl Settings {
-    /// Checks order and limits.
+    /// Validates the settings' durations and the order of the reporting days.
     pub fn normalise(self) -> Result<Self, Rejection> {
         for duration in [
             self.unreachable_for,
@@ -51,7 +51,7 @@ impl Settings {
             self.stranded_callback_for,
             self.calendar_alarm_before,
         ] {
-            check_deadline(duration)?;
+            check_timeout(duration)?;
         }
         limit("reporting days", self.day_starts.len(), limits::REPORTING_DAYS_MAX)?;
         let rising = self.day_starts.windows(2).all(|w| w[0] < w[1]);

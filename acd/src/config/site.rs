@@ -10,9 +10,10 @@ use crate::time::Millis;
 /// How a lost site returns to service.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ReturnMode {
-    /// Automatically, once it has been healthy and caught up for this long.
+    /// The site returns to service automatically once it has been healthy and caught up for this
+    /// long.
     After(Millis),
-    /// Manually, by an operator.
+    /// An operator returns the site to service manually.
     ByHand,
 }
 

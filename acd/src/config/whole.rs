@@ -98,7 +98,7 @@ pub struct WholeChoice {
 pub struct WholeCalendar {
     /// The opening hours.
     pub config: Calendar,
-    /// The rules from which the cluster extends the hours, if any.
+    /// The recurrence rules from which the cluster extends the opening hours, if any.
     pub rules: Option<Rules>,
     /// Fields added since feature level 4.
     pub options: CalendarOptions,
@@ -156,7 +156,7 @@ pub struct WholePrincipal {
 pub struct WholeSettings {
     /// The base settings.
     pub config: Settings,
-    /// The rules from which the cluster extends the reporting days, if any.
+    /// The recurrence rules from which the cluster extends the reporting days, if any.
     pub days: Option<Rules>,
     /// Retention periods of records.
     pub keep: Retention,
@@ -169,21 +169,21 @@ pub struct WholeSettings {
 }
 
 impl From<SiteConfig> for WholeSite {
-    /// Uses the defaults for all other fields.
+    /// Creates a complete site configuration with defaults for all fields outside `config`.
     fn from(config: SiteConfig) -> Self {
         Self { config, options: SiteOptions::default() }
     }
 }
 
 impl From<CodeConfig> for WholeChoice {
-    /// Uses the defaults for all other fields.
+    /// Creates a complete reason or disposition code with defaults for all fields outside `config`.
     fn from(config: CodeConfig) -> Self {
         Self { config, options: ChoiceOptions::default() }
     }
 }
 
 impl From<QueueConfig> for WholeQueue {
-    /// Uses the defaults for all other fields.
+    /// Creates a complete queue configuration with defaults for all fields outside `config`.
     fn from(config: QueueConfig) -> Self {
         let (callbacks, screen_pop) = (CallbackRules::default(), ScreenPopRules::default());
         Self {
@@ -197,7 +197,7 @@ impl From<QueueConfig> for WholeQueue {
 }
 
 impl From<AgentConfig> for WholeAgent {
-    /// Uses the defaults for all other fields.
+    /// Creates a complete roster entry with defaults for all fields outside `config`.
     fn from(config: AgentConfig) -> Self {
         Self { config, phone: None, teams: Vec::new(), options: AgentOptions::default() }
     }

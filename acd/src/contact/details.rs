@@ -24,7 +24,7 @@ pub struct Details {
     pub consults: Vec<ContactId>,
     /// The callback state, if any.
     pub callback: Option<Callback>,
-    /// The parts of agents who transferred the contact, in order. At most
+    /// The segments handled by agents who transferred the contact, in order. At most
     /// [`limits::TRANSFERS_PER_CONTACT_MAX`].
     pub earlier: Vec<ContactSegment>,
     /// Whether the agent is muted.
@@ -37,10 +37,11 @@ pub struct Details {
     pub notes: Option<Notes>,
     /// The original channel and site, or `None` if they are the current ones.
     pub origin: Option<Origin>,
-    /// Additional customer names, each as a `customer` attribute.
+    /// Additional customer ids, each as a `customer` attribute.
     ///
-    /// For a consultation these name the customer concerned; otherwise they are the names that did
-    /// not fit in the attributes. The contact's notes and recordings are erased with that customer.
+    /// For a consultation these identify the customer concerned; otherwise they are the ids that
+    /// did not fit in the attributes. The contact's notes and recordings are erased with that
+    /// customer.
     pub about: Attributes,
     /// The customer's hash, if the customer was erased during the contact. The record must then be
     /// anonymised.
@@ -54,13 +55,14 @@ impl Details {
         later.fold(self.notes.clone().unwrap_or_default(), |all, later| all.and(later))
     }
 
-    /// Returns a transferring agent's part in the contact, creating it if needed.
+    /// Returns the contact segment of the transferring agent whose offer is `token`, creating it if
+    /// needed.
     pub(crate) fn segment_mut(&mut self, token: OfferToken) -> &mut ContactSegment {
         // Tokens increase monotonically.
         let mut at = self.earlier.partition_point(|earlier| earlier.token < token);
         if self.earlier.get(at).is_none_or(|earlier| earlier.token != token) {
             if self.earlier.len() >= usize::from(limits::TRANSFERS_PER_CONTACT_MAX) {
-                self.merge_oldest_parts();
+                self.merge_oldest_segments();
                 at = at.saturating_sub(1);
             }
             let (disposition, resolved, notes) = (None, None, None);
@@ -71,8 +73,8 @@ impl Details {
         &mut self.earlier[at]
     }
 
-    /// Merges the first two agents' parts to make room for another.
-    fn merge_oldest_parts(&mut self) {
+    /// Merges the two oldest contact segments to make room for another.
+    fn merge_oldest_segments(&mut self) {
         let ContactSegment { token: _, disposition, resolved, wrap_up, notes } =
             self.earlier.remove(0);
         if let Some(notes) = notes {
@@ -157,7 +159,8 @@ impl Details {
     }
 }
 
-/// The part that a transferring agent had in a contact.
+/// The segment of a contact that one agent handled before transferring it: their disposition,
+/// wrap-up time and notes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ContactSegment {
     /// The token of this agent's offer.
@@ -195,6 +198,6 @@ pub struct Callback {
 pub struct Origin {
     /// The original channel.
     pub channel: Channel,
-    /// The original site of its media.
+    /// The original site of the contact's media.
     pub site: SiteId,
 }

@@ -9,11 +9,11 @@ use alloc::vec::Vec;
 use super::is_invisible;
 use super::unicode_14::{CASE_FOLDS, COMBINING_CLASSES, COMPOSING, COMPOSITES, EXCLUDED};
 
-/// Whether letter case distinguishes two names.
+/// Whether customer ids are compared case-sensitively.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Case {
     Keep,
-    /// Simple folding only: `straße.de` and `strasse.de` are different domains.
+    /// Apply simple case folding only, because `straße.de` and `strasse.de` are different domains.
     Fold,
 }
 
@@ -67,7 +67,7 @@ fn fold_case(point: u32) -> u32 {
     }
 }
 
-/// Canonical composition of decomposed, canonically ordered code points.
+/// Applies Unicode canonical composition to decomposed, canonically ordered code points.
 fn compose(points: Vec<u32>) -> Vec<u32> {
     let mut out: Vec<u32> = Vec::with_capacity(points.len());
     let mut starter = None;
@@ -108,7 +108,8 @@ fn composite(first: u32, second: u32) -> Option<u32> {
 mod tests {
     use super::*;
 
-    /// A different result needs a new feature level, not a new constant.
+    /// Checks that the Unicode tables are unchanged. Changing them requires a new feature level,
+    /// not an update of the expected value.
     #[test]
     fn tables_are_frozen() {
         let all = alloc::format!(

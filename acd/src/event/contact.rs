@@ -15,13 +15,13 @@ use crate::time::{AttendedTime, LogTime, Millis};
 #[repr(u8)]
 #[doc(alias = "SiteSelectionReason")]
 pub enum SiteChoice {
-    /// All sites were equal.
+    /// The routing policy preferred no site over another.
     Any = 0,
-    /// The contact's own site.
+    /// The agent is at the contact's own site.
     Local = 1,
     /// Another site, after the wait for the contact's own site expired.
     Spilled = 2,
-    /// The site that was furthest behind its share.
+    /// The chosen site was furthest behind its configured share of contacts.
     Share = 3,
     /// The site with the most available agents.
     FreeCapacity = 4,
@@ -32,7 +32,7 @@ pub enum SiteChoice {
 pub struct OfferReason {
     /// Whether the agent was the contact's preferred agent.
     pub preferred: bool,
-    /// The earliest step that the agent matches, counted from 0.
+    /// The earliest routing step that the agent matches, counted from 0.
     pub step: u8,
     /// The agent's grade for the queue.
     pub grade: Grade,
@@ -46,7 +46,7 @@ pub struct OfferReason {
     pub key: u64,
 }
 
-/// Why an agent's offer or part in a contact ended.
+/// Why an offer, or the agent's participation in the contact, ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[repr(u8)]
 pub enum OfferEnd {
@@ -88,16 +88,16 @@ pub enum OverflowCause {
     Drained = 5,
 }
 
-/// An event of a contact.
+/// An event in a contact's lifecycle.
 #[derive(Clone, Debug, PartialEq)]
 pub enum ContactEvent {
     /// The contact was enqueued.
     Enqueued {
-        /// The queue that it entered.
+        /// The queue that the contact entered.
         queue: QueueId,
         /// The contact's channel.
         channel: Channel,
-        /// Priority, as enqueued.
+        /// The contact's priority when it was enqueued.
         priority: Priority,
         /// Arrival time minus head starts, in ms of log time. May be negative with strict priority.
         effective: i64,
@@ -108,29 +108,29 @@ pub enum ContactEvent {
     },
     /// The contact is waiting, or waiting again, at its queue position.
     Queued {
-        /// The queue in which it waits.
+        /// The queue in which the contact waits.
         queue: QueueId,
     },
     /// The callback was scheduled.
     Scheduled {
-        /// Time at which it starts waiting.
+        /// Time at which the callback starts waiting in its queue.
         until: LogTime,
     },
     /// The contact reached a new routing step.
     StepReached {
-        /// The step, counted from 0.
+        /// The routing step reached, counted from 0.
         step: u8,
     },
-    /// A step gave the contact a head start.
+    /// A routing step gave the contact a head start, which changed its queue position.
     PlaceChanged {
-        /// The previous effective arrival.
+        /// The contact's effective arrival time before the head start.
         from: i64,
-        /// The new effective arrival.
+        /// The contact's effective arrival time after the head start.
         to: i64,
-        /// The step that gave the head start.
+        /// The routing step that gave the head start.
         step: u8,
     },
-    /// The contact may now go to other sites.
+    /// The contact may now be offered to agents at other sites.
     Spilled,
     /// The contact stopped waiting for its preferred agent.
     PreferredGivenUp {
@@ -204,12 +204,12 @@ pub enum ContactEvent {
         from: QueueId,
         /// The destination queue.
         to: QueueId,
-        /// Reason for the move.
+        /// Why the contact moved to another queue.
         cause: OverflowCause,
     },
     /// The contact became a callback and keeps its queue position.
     BecameCallback {
-        /// The cause, or `None` if the customer requested the callback.
+        /// Why the contact became a callback, or `None` if the customer requested it.
         cause: Option<OverflowCause>,
     },
     /// The contact's ingress was lost. The contact keeps its queue position.
@@ -224,11 +224,11 @@ pub enum ContactEvent {
         /// The deadline for the agent or ingress to return.
         deadline: AttendedTime,
     },
-    /// The orphan's agent and ingress are both back.
+    /// The agent and ingress of an orphaned conversation are both connected again.
     Adopted,
     /// A consultation started.
     ConsultStarted {
-        /// The consultation's contact.
+        /// Id of the contact that represents the consultation.
         consult: ContactId,
     },
     /// The disposition and resolution were set.
@@ -258,7 +258,7 @@ pub enum ContactEvent {
         /// The score, from 0 to 100.
         score: u8,
     },
-    /// The contact closed. Contains its record.
+    /// The contact closed. Contains the final contact record.
     Closed(Box<ContactRecord>),
     /// The ingress must ring the agent's phone.
     Ring {
@@ -266,23 +266,23 @@ pub enum ContactEvent {
         token: OfferToken,
         /// The agent to ring.
         agent: AgentId,
-        /// The phone.
+        /// The agent's phone to ring.
         phone: Phone,
         /// Whether answering the phone accepts the offer. If not, the agent has already accepted.
         answers: bool,
     },
     /// A supervisor requested to monitor, whisper or barge.
     Overheard {
-        /// The supervisor.
+        /// The supervisor who joins the call.
         principal: PrincipalId,
         /// The supervisor's phone.
         phone: Phone,
-        /// How the supervisor takes part.
+        /// Whether the supervisor monitors, whispers or barges.
         how: MonitorMode,
     },
     /// A conference of the customer, the agent and a colleague started.
     ConferenceStarted {
-        /// The consultation's contact.
+        /// Id of the contact that represents the consultation with the colleague.
         consult: ContactId,
     },
     /// The agent was muted or unmuted.
@@ -299,25 +299,25 @@ pub enum ContactEvent {
     PassedOut {
         /// The transferring agent.
         agent: AgentId,
-        /// The number.
+        /// The external number to which the customer was transferred.
         number: PhoneNumber,
     },
     /// Playback of the contact's recording was requested. The contact may have closed long ago.
     RecordingPlayed {
         /// The ingress that must play the recording.
         ingress: PrincipalId,
-        /// The listener.
+        /// The user who listens to the recording.
         principal: PrincipalId,
-        /// The listener's phone.
+        /// The phone on which the recording is played.
         phone: Phone,
         /// Reference to the recording.
         recording: Label,
     },
-    /// A listener's phone was dialled.
+    /// The phone of a user who requested to monitor a call or play a recording was dialled.
     ListenerCalled {
-        /// The listener's phone.
+        /// The phone that was dialled.
         phone: Phone,
-        /// The result of dialling.
+        /// The result of dialling the phone.
         outcome: ListenerPhone,
     },
     /// An agent wrote notes. The contact may be closed.

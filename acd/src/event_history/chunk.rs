@@ -16,7 +16,7 @@ use crate::limits;
 use crate::record::{deduplicated, queues_on, sites_on};
 use crate::time::{LogTime, Millis};
 
-/// A chunk of a contact's history.
+/// Consecutive events of a long contact history, recorded separately while the contact is live.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HistoryChunk {
     /// Time of the contact's arrival.
@@ -29,7 +29,7 @@ pub struct HistoryChunk {
     pub is_question: bool,
     /// Number of events in earlier chunks.
     pub earlier: u32,
-    /// The state carried over from earlier chunks.
+    /// The contact's state at the start of this chunk, carried over from earlier chunks.
     pub carried: CarryOver,
     /// The chunk's events, in order.
     pub moments: Vec<HistoryEntry>,
@@ -58,7 +58,8 @@ impl HistoryChunk {
         deduplicated(self.history_slice().offered_in_vain())
     }
 
-    /// Returns the distinct sites that count the contact.
+    /// Returns the distinct sites whose statistics include the contact, starting with its site of
+    /// origin.
     pub fn sites(&self) -> Vec<&SiteId> {
         deduplicated([&self.origin.site].into_iter().chain(self.history_slice().sites()))
     }
@@ -77,19 +78,20 @@ pub struct ChunkSummary {
     pub moments: u32,
     /// The first [`limits::PASSED_MAX`] distinct queues that the contact visited.
     pub queues: Vec<QueueId>,
-    /// The distinct agents who answered the contact, limited like `queues`.
+    /// The first `limits::PASSED_MAX` distinct agents who answered the contact.
     pub agents: Vec<AgentId>,
-    /// The distinct sites of the agents to whom the contact was offered, limited like `queues`.
+    /// The first `limits::PASSED_MAX` distinct sites of the agents to whom the contact was offered.
     pub sites: Vec<SiteId>,
-    /// The state carried over to the rest of the history.
+    /// The contact's state at the end of the last chunk, which reports need to interpret later
+    /// events.
     pub carried: CarryOver,
 }
 
 impl ChunkSummary {
-    /// Returns the summary `before`, extended by the next chunk.
-    pub(super) fn with(before: Option<Box<Self>>, chunk: &HistoryChunk) -> Self {
-        let (mut queues, mut agents, mut sites) = match before {
-            Some(before) => (before.queues, before.agents, before.sites),
+    /// Returns the `previous` summary, extended by the next `chunk`.
+    pub(super) fn with(previous: Option<Box<Self>>, chunk: &HistoryChunk) -> Self {
+        let (mut queues, mut agents, mut sites) = match previous {
+            Some(previous) => (previous.queues, previous.agents, previous.sites),
             None => (Vec::new(), Vec::new(), Vec::new()),
         };
         let part = chunk.history_slice();
@@ -116,12 +118,12 @@ impl ChunkSummary {
     }
 }
 
-/// Appends the ids not yet in `known`, up to the limit.
+/// Appends the ids that are not yet in `existing`, until it holds `limits::PASSED_MAX`.
 fn extend_unique<'a, T: Clone + PartialEq + 'a>(
     existing: &mut Vec<T>,
-    more: impl Iterator<Item = &'a T>,
+    ids: impl Iterator<Item = &'a T>,
 ) {
-    for id in more {
+    for id in ids {
         if existing.len() < limits::PASSED_MAX && !existing.contains(id) {
             existing.push(id.clone());
         }
@@ -134,7 +136,7 @@ fn extend_unique<'a, T: Clone + PartialEq + 'a>(
 pub struct CarryOver {
     /// The queue in which the contact was waiting, or from which it was answered.
     pub queue: QueueId,
-    /// Time at which the contact entered that queue.
+    /// Time at which the contact entered `queue`, relative to its arrival.
     pub entered: Millis,
     /// Whether the contact was an outbound call that had not been transferred.
     pub is_call: bool,
@@ -144,18 +146,19 @@ pub struct CarryOver {
     pub wrap_ups: Vec<OpenWrapUp>,
 }
 
-/// An offer, or the conversation that followed.
+/// A contact's offer to an agent, or the conversation that followed, as of a history chunk
+/// boundary.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WithAgent {
-    /// The agent.
+    /// The agent who has the offer or conversation.
     pub agent: AgentId,
     /// The agent's site.
     pub site: SiteId,
-    /// Time of the answer.
+    /// Time at which the agent answered, relative to the contact's arrival.
     pub answered: Option<Millis>,
     /// Start of the current hold.
     pub held: Option<Millis>,
-    /// Hold time before the current hold.
+    /// Total hold time, excluding the current hold.
     pub hold: Millis,
     /// End of the conversation.
     pub over: Option<Millis>,
@@ -164,7 +167,7 @@ pub struct WithAgent {
 /// An agent's wrap-up after a transfer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OpenWrapUp {
-    /// The agent.
+    /// The agent in wrap-up.
     pub agent: AgentId,
     /// The agent's site.
     pub site: SiteId,
@@ -203,21 +206,21 @@ impl CarryOver {
     }
 }
 
-/// A run of consecutive events, with the state carried over from earlier events.
+/// Consecutive events of a contact's history, with the state carried over from earlier events.
 #[derive(Clone, Copy)]
 pub(crate) struct HistorySlice<'a> {
-    /// `None` at the start of the history.
+    /// The state carried over from earlier events, or `None` at the start of the history.
     carried: Option<&'a CarryOver>,
     events: &'a [HistoryEntry],
 }
 
 impl<'a> HistorySlice<'a> {
-    /// Returns the last part of a history.
+    /// Creates the final slice of a history: the `events` that follow the recorded `chunks`.
     pub fn of(chunks: Option<&'a ChunkSummary>, events: &'a [HistoryEntry]) -> Self {
         Self { carried: chunks.map(|chunks| &chunks.carried), events }
     }
 
-    /// Returns the offer or conversation in progress at the start of this part.
+    /// Returns the offer or conversation in progress at the start of this slice.
     fn engagement(self) -> Option<&'a WithAgent> {
         self.carried?.with.as_ref()
     }
@@ -232,7 +235,7 @@ impl<'a> HistorySlice<'a> {
         first.into_iter().chain(sites_on(self.events))
     }
 
-    /// Returns the agents who answered.
+    /// Returns the agents who answered the contact in this slice of its history.
     pub fn agents(self) -> impl Iterator<Item = &'a AgentId> {
         let with = self.engagement();
         let first = with.filter(|with| with.answered.is_some()).map(|with| &with.agent);

@@ -17,11 +17,11 @@ use crate::table::Slot;
 pub(super) struct DemandClass {
     pub(super) key: DemandKey,
     pub(super) demand: Demand,
-    /// The lane in which their agents are looked up.
+    /// The lane (medium and agent ordering) in which agents for these contacts are looked up.
     pub(super) lane: Lane,
     /// The waiting contacts, in queue order.
     pub(super) waiting: BTreeMap<QueuePosition, Slot<Contact>>,
-    /// The eligible supply classes, best fit first.
+    /// The eligible classes of agents, grouped into tiers with the best fit first.
     pub(super) tiers: TieredBits<Fit>,
 }
 
@@ -31,14 +31,14 @@ impl DemandClass {
     }
 }
 
-/// Sentinel position for an empty class. Sorts after every real position.
+/// Sentinel queue position for a class without waiting contacts. Sorts after every real position.
 const EMPTY_HEAD: QueuePosition = QueuePosition { effective: i64::MAX, seq: Seq(u64::MAX) };
 
-/// All demand classes.
+/// All demand classes: groups of waiting contacts that are interchangeable for routing.
 #[derive(Clone, Default)]
 pub(super) struct DemandClasses {
     classes: ClassSlab<DemandClass>,
-    /// The class of each contact, by slot.
+    /// The class number of each waiting contact, indexed by the contact's slot.
     at: Vec<Option<u32>>,
     heads: Vec<QueuePosition>,
     non_empty: [DenseBits; Medium::COUNT],
@@ -55,7 +55,7 @@ impl DemandClasses {
         self.classes.get_mut(number)
     }
 
-    /// Adds a class. The caller must link it to supply classes.
+    /// Adds a demand class and returns its number. The caller must link it to supply classes.
     pub(super) fn add(&mut self, key: DemandKey, demand: Demand) -> u32 {
         let lane = Lane::new(key.channel.medium(), demand.strategy);
         let (waiting, tiers) = (BTreeMap::new(), TieredBits::default());
@@ -99,10 +99,14 @@ impl DemandClasses {
     }
 
     /// Removes a contact and returns the class that it left.
-    pub(super) fn leave(&mut self, contact: Slot<Contact>, place: QueuePosition) -> Option<u32> {
+    pub(super) fn remove_contact(
+        &mut self,
+        contact: Slot<Contact>,
+        position: QueuePosition,
+    ) -> Option<u32> {
         let number = self.at.get_mut(contact.index())?.take()?;
         let class = self.class_mut(number);
-        let gone = class.waiting.remove(&place);
+        let gone = class.waiting.remove(&position);
         debug_assert_eq!(gone, Some(contact));
         if class.waiting.is_empty() {
             self.occupied -= 1;
@@ -121,7 +125,7 @@ impl DemandClasses {
 
     /// Returns the class among `classes` with the earliest waiting contact in `media`, and that
     /// contact's position.
-    pub(super) fn first(
+    pub(super) fn earliest_class(
         &self,
         classes: TierMembers<'_, Grade>,
         media: Media,
@@ -130,7 +134,8 @@ impl DemandClasses {
         media.iter().filter_map(of_medium).min_by_key(|(_, place)| *place)
     }
 
-    /// Iterates over the non-empty `classes` in `media`, each with its first position.
+    /// Iterates over the non-empty `classes` in `media`, each with the queue position of its first
+    /// waiting contact.
     pub(super) fn heads<'a>(
         &'a self,
         classes: TierMembers<'a, Grade>,

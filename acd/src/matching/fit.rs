@@ -22,7 +22,8 @@ use crate::table::{Find, Slot};
 pub(crate) struct SupplyKey {
     /// The site at which the agents work.
     pub(crate) site: Slot<Site>,
-    /// The site is returning or lost, so the agents take only its own contacts.
+    /// Whether the agents take only their own site's contacts, because the site is lost or
+    /// returning to service.
     pub(crate) local_only: bool,
     /// Queues served, sorted by slot.
     pub(crate) queues: Vec<(Slot<Queue>, Grade)>,
@@ -72,11 +73,11 @@ impl SiteScope {
 pub(crate) struct DemandKey {
     pub(crate) queue: Slot<Queue>,
     pub(crate) channel: Channel,
-    /// The step reached.
+    /// The routing step that the contacts have reached.
     pub(crate) step: u8,
     /// Skills that the contacts themselves require.
     pub(crate) requirements: Requirements,
-    /// The site scope, in a local-first queue.
+    /// The sites to which the contacts may go. Set only in a local-first queue.
     pub(crate) scope: Option<SiteScope>,
     /// Sites whose phones are unreachable from the contacts' own site.
     pub(crate) unreachable_sites: Vec<SiteId>,
@@ -85,13 +86,14 @@ pub(crate) struct DemandKey {
 }
 
 impl DemandKey {
-    /// Builds the key of a contact's current demand. `own` is the site of its media.
-    pub(crate) fn of(contact: &Contact, queue: &Queue, own: &Site, level: u32) -> Self {
+    /// Builds the key of a contact's current routing requirements. `media_site` is the site of its
+    /// media.
+    pub(crate) fn of(contact: &Contact, queue: &Queue, media_site: &Site, level: u32) -> Self {
         let Contact { queue: slot, channel, step, site, spilled, .. } = *contact;
         let scope = SiteScope { own_site: site, spilled }.in_queue(queue);
         let requirements = contact.requirements.clone();
-        let unreachable_sites = own.unreachable_sites();
-        let returning = own.is_local_only(level).then_some(site);
+        let unreachable_sites = media_site.unreachable_sites();
+        let returning = media_site.is_local_only(level).then_some(site);
         Self { queue: slot, channel, step, requirements, scope, unreachable_sites, returning }
     }
 }
@@ -105,13 +107,13 @@ struct ResolvedStep {
     extra_queues: Vec<Slot<Queue>>,
 }
 
-/// A demand's requirements with their ids resolved to slots.
+/// The routing requirements of a class of waiting contacts, with ids resolved to slots.
 #[derive(Clone)]
 pub(crate) struct Demand {
     queue: Slot<Queue>,
-    /// The steps up to and including the current one.
+    /// The routing steps up to and including the current one.
     steps: Vec<ResolvedStep>,
-    /// Requirements of the contacts themselves.
+    /// Skills and minimum levels that the contacts themselves require.
     own_skills: Vec<(Slot<Skill>, SkillLevel)>,
     scope: Option<SiteScope>,
     unreachable_sites: Vec<Slot<Site>>,
@@ -121,20 +123,22 @@ pub(crate) struct Demand {
     pub(crate) chooses_site: bool,
 }
 
-/// How well an agent fits a demand. Smaller is better, and fields are compared in order.
+/// How well an agent fits a contact's routing requirements. Smaller is better, and fields are
+/// compared in order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Fit {
-    /// The earliest matching step.
+    /// The earliest routing step that the agent matches.
     pub(crate) step: u8,
     /// The agent's grade for the queue.
     pub(crate) grade: Grade,
-    /// 1 if the agent is at another site than the contact and that matters, otherwise 0.
+    /// 1 if the contact is in a local-first queue and the agent is at another site, otherwise 0.
     pub(crate) remote: u8,
     /// For most-skilled queues, [`SKILL_SUM_MAX`] minus the sum of skill levels.
     pub(crate) skill_deficit: u16,
 }
 
-/// The largest sum of skill levels: 8 step skills and 8 contact skills at level 10.
+/// The largest possible sum of an agent's levels in the required skills: 8 skills of a routing step
+/// and 8 of the contact, each at level 10.
 pub(crate) const SKILL_SUM_MAX: u16 = 160;
 
 /// The reason why an agent is ineligible. The first applicable variant is reported.
@@ -144,9 +148,9 @@ pub(crate) enum Ineligibility {
     LocalOnly,
     /// The agent is at this site, whose phones are unreachable from the contact's site.
     Unreachable(Slot<Site>),
-    /// The agent's site is not eligible, or not yet.
+    /// The agent's site is not eligible for the contact, or not yet.
     Site,
-    /// The agent serves neither the queue nor one of its extra queues.
+    /// The agent serves neither the contact's queue nor one of the routing step's extra queues.
     Queue,
     /// The agent lacks this skill or the required level.
     Skill(Slot<Skill>),
@@ -202,9 +206,10 @@ impl Demand {
         }
     }
 
-    /// Returns how well a supply class fits, or `None` if it is ineligible.
+    /// Returns how well the agents described by `supply` fit these requirements, or `None` if they
+    /// are ineligible.
     pub(crate) fn fit(&self, supply: &SupplyKey) -> Option<Fit> {
-        let remote = self.remote(supply)?;
+        let remote = self.remoteness(supply)?;
         let own_sum = match_skills(&self.own_skills, supply).ok()?;
         let fits = |(step, ring): (usize, &ResolvedStep)| {
             let (grade, sum) = self.fit_step(ring, supply).ok()?;
@@ -217,7 +222,8 @@ impl Demand {
         self.steps.iter().enumerate().find_map(fits)
     }
 
-    /// Returns why a supply class is ineligible at the latest step, or `None` if it fits.
+    /// Returns why the agents described by `supply` are ineligible at the latest routing step, or
+    /// `None` if they are eligible.
     pub(crate) fn ineligibility(&self, supply: &SupplyKey) -> Option<Ineligibility> {
         if self.fit(supply).is_some() {
             return None;
@@ -228,7 +234,7 @@ impl Demand {
         if self.unreachable_sites.contains(&supply.site) {
             return Some(Ineligibility::Unreachable(supply.site));
         }
-        if self.remote(supply).is_none() {
+        if self.remoteness(supply).is_none() {
             return Some(Ineligibility::Site);
         }
         let own = match_skills(&self.own_skills, supply);
@@ -249,7 +255,7 @@ impl Demand {
 
     /// Returns 1 if the agents are remote to a local-first contact, 0 otherwise, or `None` if their
     /// site is not allowed now.
-    fn remote(&self, supply: &SupplyKey) -> Option<u8> {
+    fn remoteness(&self, supply: &SupplyKey) -> Option<u8> {
         if self.is_foreign_to(supply) || self.unreachable_sites.contains(&supply.site) {
             return None;
         }
@@ -259,22 +265,23 @@ impl Demand {
         }
     }
 
-    /// Evaluates one step, returning the grade and the sum of levels in the required skills.
+    /// Evaluates one routing step for the agents described by `supply`, returning their grade and
+    /// the sum of their levels in the required skills.
     fn fit_step(
         &self,
-        ring: &ResolvedStep,
+        step: &ResolvedStep,
         supply: &SupplyKey,
     ) -> Result<(Grade, u16), Ineligibility> {
-        if !ring.sites.is_empty() && !ring.sites.contains(&supply.site) {
+        if !step.sites.is_empty() && !step.sites.contains(&supply.site) {
             return Err(Ineligibility::Site);
         }
         let grade_of = |queue: Slot<Queue>| {
             let at = supply.queues.binary_search_by_key(&queue, |(q, _)| *q).ok()?;
             Some(supply.queues[at].1)
         };
-        let extra = || ring.extra_queues.iter().filter_map(|queue| grade_of(*queue)).min();
+        let extra = || step.extra_queues.iter().filter_map(|queue| grade_of(*queue)).min();
         let grade = grade_of(self.queue).or_else(extra).ok_or(Ineligibility::Queue)?;
-        let sum = match_skills(&ring.skills, supply).map_err(Ineligibility::Skill)?;
+        let sum = match_skills(&step.skills, supply).map_err(Ineligibility::Skill)?;
         Ok((grade, sum))
     }
 }

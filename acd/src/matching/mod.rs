@@ -46,7 +46,7 @@ pub(crate) use select::{AgentSelection, SiteSelectionState, named};
 pub(crate) use supply::Availability;
 use supply::SupplyClasses;
 
-/// The part of the state that matching reads in addition to its classes.
+/// A read-only view of the centre's state that the matcher needs in addition to its own classes.
 #[derive(Clone, Copy)]
 pub(crate) struct MatchView<'a> {
     pub(crate) contacts: &'a Table<Contact>,
@@ -78,7 +78,7 @@ fn hash_of(key: &DemandKey) -> u64 {
     FixedState::with_seed(0).hash_one(key)
 }
 
-/// Classes that became empty, oldest first and without duplicates.
+/// The numbers of the matcher's classes that became empty, oldest first and without duplicates.
 #[derive(Clone, Default)]
 struct EmptyClasses {
     queue: VecDeque<u32>,
@@ -110,14 +110,16 @@ impl EmptyClasses {
     }
 }
 
-/// The classes of available agents and waiting contacts.
+/// Matches available agents with waiting contacts, each grouped into classes that are
+/// interchangeable for routing.
 #[derive(Clone, Default)]
 pub(crate) struct Matcher {
     supply: SupplyClasses,
     supply_numbers: BTreeMap<SupplyKey, u32>,
     empty_supply: EmptyClasses,
     demands: DemandClasses,
-    /// Class numbers by key hash. Most contacts arrive with an existing demand.
+    /// Demand class numbers, indexed by the hash of their key. Most contacts arrive with a demand
+    /// that already has a class.
     demand_numbers: HashTable<u32>,
     empty_demands: EmptyClasses,
     /// Contacts that wait for a busy preferred agent instead of in a class.
@@ -128,8 +130,8 @@ pub(crate) struct Matcher {
 impl Matcher {
     // -- Agents ---------------------------------------------------------------------------------
 
-    /// Puts an agent into the class for `key`. An agent who changes class starts with no open
-    /// media.
+    /// Puts an agent into the supply class for `key`. An agent who changes class starts with no
+    /// available media.
     pub(crate) fn classify(&mut self, agent: Slot<Agent>, key: SupplyKey) {
         if let Some(class) = self.supply.class_of(agent) {
             if self.supply.class(class).key == key {
@@ -154,7 +156,8 @@ impl Matcher {
         }
     }
 
-    /// Updates an agent's open media and rank. Returns whether any medium is newly open.
+    /// Updates an agent's available media and routing rank. Returns whether any medium has newly
+    /// become available.
     pub(crate) fn set_availability(
         &mut self,
         agent: Slot<Agent>,
@@ -202,10 +205,10 @@ impl Matcher {
 
     /// Puts a waiting contact into the class for `key`. Returns the class's requirements list for
     /// the contact to share.
-    pub(crate) fn enter(
+    pub(crate) fn add_contact(
         &mut self,
         contact: Slot<Contact>,
-        place: QueuePosition,
+        position: QueuePosition,
         key: DemandKey,
         view: MatchView<'_>,
     ) -> Requirements {
@@ -213,7 +216,7 @@ impl Matcher {
             Some(number) => number,
             None => self.add_demand(key, view),
         };
-        self.demands.enter(number, contact, place);
+        self.demands.enter(number, contact, position);
         self.demands.class(number).key.requirements.clone()
     }
 
@@ -221,16 +224,16 @@ impl Matcher {
     pub(crate) fn enqueue_for_agent(
         &mut self,
         contact: Slot<Contact>,
-        place: QueuePosition,
+        position: QueuePosition,
         agent: Slot<Agent>,
     ) {
-        self.for_agent.entry(agent).or_default().insert(place, contact);
+        self.for_agent.entry(agent).or_default().insert(position, contact);
         self.waits_for.insert(contact, agent);
     }
 
     /// Removes a contact from its class or its preferred agent's list.
-    pub(crate) fn leave(&mut self, contact: Slot<Contact>, place: QueuePosition) {
-        if let Some(left) = self.demands.leave(contact, place) {
+    pub(crate) fn remove_contact(&mut self, contact: Slot<Contact>, position: QueuePosition) {
+        if let Some(left) = self.demands.remove_contact(contact, position) {
             if self.demands.class(left).waiting.is_empty()
                 && let Some(candidate) = self.empty_demands.record(left)
             {
@@ -239,14 +242,14 @@ impl Matcher {
         } else if let Some(agent) = self.waits_for.remove(&contact)
             && let Some(waiting) = self.for_agent.get_mut(&agent)
         {
-            waiting.remove(&place);
+            waiting.remove(&position);
             if waiting.is_empty() {
                 self.for_agent.remove(&agent);
             }
         }
     }
 
-    /// Looks up the class for `key`.
+    /// Returns the number of the demand class for `key`, if it exists.
     fn demand_number(&self, key: &DemandKey) -> Option<u32> {
         let is_match = |number: &u32| self.demands.class(*number).key == *key;
         self.demand_numbers.find(hash_of(key), is_match).copied()
@@ -267,7 +270,8 @@ impl Matcher {
         self.waits_for.get(&contact).copied()
     }
 
-    /// Returns whether the limit on distinct demands is reached.
+    /// Returns whether the number of non-empty demand classes has reached
+    /// `limits::DEMAND_CLASSES_MAX`.
     pub(crate) fn is_full(&self) -> bool {
         self.demands.occupied >= limits::DEMAND_CLASSES_MAX
     }
@@ -323,7 +327,7 @@ impl Matcher {
 
     // -- Queries ----------------------------------------------------------------------------------
 
-    /// Compiles a demand from scratch.
+    /// Resolves the routing requirements for `key` from its queue's current configuration.
     pub(crate) fn compile_demand(key: &DemandKey, view: MatchView<'_>) -> Demand {
         let config = &view.queues.get(key.queue).config;
         Demand::compile(key, config, view.queues, view.sites, view.skills)
@@ -352,10 +356,14 @@ impl Matcher {
         Some(&self.demands.class(self.demands.class_of(contact)?).key)
     }
 
-    /// Returns the number of lists that contain the contact at position `place`.
-    pub(crate) fn count_list_entries(&self, contact: Slot<Contact>, place: QueuePosition) -> usize {
+    /// Returns the number of the matcher's waiting lists that contain `contact` at `position`.
+    pub(crate) fn count_list_entries(
+        &self,
+        contact: Slot<Contact>,
+        position: QueuePosition,
+    ) -> usize {
         let stands =
-            |line: &BTreeMap<QueuePosition, Slot<Contact>>| line.get(&place) == Some(&contact);
+            |line: &BTreeMap<QueuePosition, Slot<Contact>>| line.get(&position) == Some(&contact);
         let class = self.demands.class_of(contact);
         let in_class = class.is_some_and(|n| stands(&self.demands.class(n).waiting));
         let line = self.waits_for(contact).and_then(|agent| self.for_agent.get(&agent));

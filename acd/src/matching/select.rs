@@ -45,7 +45,7 @@ impl Matcher {
         self.best_in_class(self.demands.class(self.demands.class_of(contact)?), contact, view)
     }
 
-    /// Like `best_agent`, for a contact with demand `key`. For benchmarks.
+    /// Returns the best available agent for a contact with demand `key`. For benchmarks.
     pub(crate) fn probe_best_agent(
         &self,
         key: &DemandKey,
@@ -69,7 +69,7 @@ impl Matcher {
         let site = site_choice(class, fit);
         Some(AgentSelection {
             agent,
-            reason: reason(&class.demand, fit, site, key),
+            reason: offer_reason(&class.demand, fit, site, key),
             site_state: None,
         })
     }
@@ -98,7 +98,7 @@ impl Matcher {
         let class = self.supply.class(self.supply.class_of(agent)?);
         let mut best: Option<(Grade, QueuePosition, Slot<Contact>)> = None;
         for (grade, demands) in class.demands.iter() {
-            let Some((number, place)) = self.demands.first(demands, media) else {
+            let Some((number, place)) = self.demands.earliest_class(demands, media) else {
                 continue;
             };
             let head = self.demands.class(number).waiting.first_key_value();
@@ -154,8 +154,8 @@ impl Matcher {
         !contact.past_offers.is_empty() && contact.excludes(view.agents.get(agent).id(), view.now)
     }
 
-    /// Returns the best agent in the first tier that has an available one, optionally restricted to
-    /// `site`.
+    /// Returns the best available agent from the best-fitting tier of agent classes that has one,
+    /// optionally restricted to `site`.
     fn best_in_tiers(
         &self,
         class: &DemandClass,
@@ -234,12 +234,13 @@ impl Matcher {
         let queue = view.queues.get(class.key.queue);
         let (at, memory, choice) = choose_site(queue, &candidates)?;
         let (fit, agent, key) = self.best_in_tiers(class, contact, view, Some(candidates[at].2))?;
-        let reason = reason(&class.demand, fit, choice, key);
+        let reason = offer_reason(&class.demand, fit, choice, key);
         Some(AgentSelection { agent, reason, site_state: memory })
     }
 }
 
-/// Chooses among `candidates`, which are sites sorted by id with their counts of available agents.
+/// Chooses a site by the queue's site policy. `candidates` are sites sorted by id, with their
+/// counts of available agents.
 ///
 /// Returns the chosen index, the state for the queue to store, and the rule applied.
 fn choose_site(
@@ -301,7 +302,8 @@ fn choose_site(
     }
 }
 
-/// Returns the reason for the site when no site policy chose it.
+/// Returns the `SiteChoice` to report for an offer whose site was not chosen by shares or free
+/// capacity.
 fn site_choice(class: &DemandClass, fit: Fit) -> SiteChoice {
     match (class.key.scope, fit.remote) {
         (None, _) => SiteChoice::Any,
@@ -311,7 +313,7 @@ fn site_choice(class: &DemandClass, fit: Fit) -> SiteChoice {
 }
 
 /// Builds the routing criteria of the selected agent.
-fn reason(demand: &Demand, fit: Fit, site: SiteChoice, key: LaneKey) -> OfferReason {
+fn offer_reason(demand: &Demand, fit: Fit, site: SiteChoice, key: LaneKey) -> OfferReason {
     let key = match demand.strategy {
         Strategy::MostSkilled => u64::from(SKILL_SUM_MAX - fit.skill_deficit),
         _ => value(key),

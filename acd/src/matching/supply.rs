@@ -25,7 +25,8 @@ pub(super) enum LaneOrder {
 const ORDERS: usize = 3;
 const LANES: usize = Medium::COUNT * ORDERS;
 
-/// One medium under one ordering.
+/// A medium combined with an ordering of available agents. Each such lane has its own sorted list
+/// of agents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Lane(u8);
 
@@ -49,31 +50,31 @@ impl Lane {
     }
 }
 
-/// The sort key of an available agent: load, then the strategy's value, then the idle sequence
-/// number.
+/// The sort key of an available agent: load, then the routing strategy's value, then the idle
+/// sequence number.
 ///
 /// Idle sequence numbers are unique, so there are no ties. The key is packed into one integer
-/// because a decision compares many. The load takes the top byte, which neither occupancy nor a
-/// sequence number needs.
+/// because a routing decision compares many keys. The load takes the top byte, which neither
+/// occupancy nor a sequence number needs.
 pub(super) type LaneKey = u128;
 
 const LOAD_SHIFT: u32 = 120;
 const VALUE_SHIFT: u32 = 64;
 
-/// Extracts the strategy's value from a key.
+/// Extracts the routing strategy's value from an agent's sort key.
 pub(super) fn value(key: LaneKey) -> u64 {
     ((key & ((1 << LOAD_SHIFT) - 1)) >> VALUE_SHIFT) as u64
 }
 
-/// Extracts the agent's load from a key.
+/// Extracts the agent's load from its sort key.
 pub(super) fn load(key: LaneKey) -> u8 {
     (key >> LOAD_SHIFT) as u8
 }
 
-/// The available agents of a class in one lane, best first.
+/// The available agents of one supply class for one medium and ordering, best first.
 type FreeAgents = BTreeMap<LaneKey, Slot<Agent>>;
 
-/// Sentinel key for an empty class. Larger than every real key.
+/// Sentinel sort key for a class without available agents. Larger than every real key.
 const EMPTY_KEY: LaneKey = LaneKey::MAX;
 
 /// An agent's availability and rank, as known to the matcher.
@@ -84,19 +85,19 @@ pub(crate) struct Availability {
     /// Number of current contacts and wrap-ups, or 0 if load is not considered.
     pub(crate) load: u8,
     /// The sequence number at which the agent became idle.
-    pub(crate) idle: u64,
+    pub(crate) idle_seq: u64,
     /// Occupancy in parts per million, as of becoming idle.
     pub(crate) occupancy: u32,
-    /// Sequence number of the last offer.
+    /// Sequence number of the agent's last offer.
     pub(crate) last_offer: u64,
 }
 
 impl Availability {
     fn key(&self, lane: Lane) -> LaneKey {
         let (value, then) = match lane.index() % ORDERS {
-            0 => (self.idle, 0),
-            1 => (u64::from(self.occupancy), self.idle),
-            _ => (self.last_offer, self.idle),
+            0 => (self.idle_seq, 0),
+            1 => (u64::from(self.occupancy), self.idle_seq),
+            _ => (self.last_offer, self.idle_seq),
         };
         LaneKey::from(self.load) << LOAD_SHIFT
             | LaneKey::from(value) << VALUE_SHIFT
@@ -110,15 +111,15 @@ pub(super) struct SupplyClass {
     pub(super) key: SupplyKey,
     /// All agents of the class, available or not, in no particular order.
     pub(super) members: Vec<Slot<Agent>>,
-    /// One bit for each lane that a demand needs.
+    /// A bit mask of the lanes (medium and agent ordering) that some demand class needs.
     needed_lanes: u16,
-    /// Available agents by lane.
+    /// Available agents, sorted separately for each lane (medium and ordering).
     free: [Option<Box<FreeAgents>>; LANES],
-    /// Whether any demand needs `free_count`.
+    /// Whether `free_count` is maintained, because some demand class needs it.
     is_counted: bool,
     /// For each medium, the number of available agents by load.
     free_count: [Vec<u32>; Medium::COUNT],
-    /// The demands that the class may take, best grade first.
+    /// The demand classes whose contacts these agents may take, best grade first.
     pub(super) demands: TieredBits<Grade>,
 }
 
@@ -169,18 +170,18 @@ struct ClassMembership {
     availability: Availability,
 }
 
-/// The heads of one lane, by class.
+/// The sort key of each supply class's best available agent in one lane (medium and ordering).
 #[derive(Clone, Default)]
 struct LaneHeads {
     keys: Vec<LaneKey>,
     non_empty: DenseBits,
 }
 
-/// All supply classes.
+/// All supply classes: groups of agents that are interchangeable for routing.
 #[derive(Clone, Default)]
 pub(super) struct SupplyClasses {
     classes: ClassSlab<SupplyClass>,
-    /// The membership of each agent, by slot.
+    /// The class membership of each agent, indexed by the agent's slot.
     at: Vec<Option<ClassMembership>>,
     heads: [LaneHeads; LANES],
 }
@@ -194,7 +195,7 @@ impl SupplyClasses {
         self.classes.get_mut(number)
     }
 
-    /// Adds a class. The caller must link it to demand classes.
+    /// Adds a supply class and returns its number. The caller must link it to demand classes.
     pub(super) fn add(&mut self, key: SupplyKey) -> u32 {
         let (number, is_new) = self.classes.add(SupplyClass::new(key));
         if is_new {
@@ -231,7 +232,7 @@ impl SupplyClasses {
             .map_or(Availability::default(), |m| m.availability)
     }
 
-    /// Adds an unclassified agent to `class`, with no open media yet.
+    /// Adds an unclassified agent to `class`, with no available media yet.
     pub(super) fn join(&mut self, agent: Slot<Agent>, class: u32) {
         if self.at.len() <= agent.index() {
             self.at.resize(agent.index() + 1, None);
@@ -289,20 +290,21 @@ impl SupplyClasses {
         }
     }
 
-    /// Moves an agent within one lane of a class.
+    /// Changes an agent's sort key in one lane of class `number` from `old_key` to `new_key`.
+    /// `None` means that the agent is not in the lane.
     fn move_in_lane(
         &mut self,
         number: u32,
         lane: Lane,
         agent: Slot<Agent>,
-        was: Option<LaneKey>,
-        is: Option<LaneKey>,
+        old_key: Option<LaneKey>,
+        new_key: Option<LaneKey>,
     ) {
         let tree = self.class_mut(number).free[lane.index()].get_or_insert_default();
-        if let Some(key) = was {
+        if let Some(key) = old_key {
             tree.remove(&key);
         }
-        if let Some(key) = is {
+        if let Some(key) = new_key {
             tree.insert(key, agent);
         }
         let head = tree.first_key_value().map(|(key, _)| *key);
@@ -311,7 +313,7 @@ impl SupplyClasses {
         heads.non_empty.set(number, head.is_some());
     }
 
-    /// Ensures that a class maintains `lane`.
+    /// Ensures that class `number` keeps its available agents sorted for `lane`.
     pub(super) fn require_lane(&mut self, number: u32, lane: Lane) {
         let class = self.class_mut(number);
         if class.needed_lanes & (1 << lane.0) != 0 {

@@ -20,7 +20,7 @@ pub(super) type AdmissionOutcomes = BTreeMap<QueueId, Vec<(Channel, Overflow)>>;
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[doc(alias = "ArrivalPrediction")]
 pub struct Newcomers {
-    /// The queue.
+    /// The queue at which the new contacts would arrive.
     pub queue: QueueId,
     /// The channels concerned, or empty for all. Callbacks are considered only if the queue takes
     /// nothing else.
@@ -52,7 +52,7 @@ impl Preview {
             let differs =
                 before.any(|was| admissions.iter().any(|is| was.0 == is.0 && was.1 != is.1));
             if differs || shut.contains(&queue) {
-                all.extend(Newcomers::at(&queue, &admissions));
+                all.extend(Newcomers::group_by_outcome(&queue, &admissions));
             }
         }
         all
@@ -87,7 +87,7 @@ impl Centre {
 
 impl Newcomers {
     /// Groups a queue's channels by admission outcome.
-    fn at(queue: &QueueId, admissions: &[(Channel, Overflow)]) -> Vec<Self> {
+    fn group_by_outcome(queue: &QueueId, admissions: &[(Channel, Overflow)]) -> Vec<Self> {
         let mut all: Vec<Self> = Vec::new();
         for (channel, outcome) in admissions.iter().cloned() {
             match all.iter_mut().find(|alike| alike.fate == outcome) {

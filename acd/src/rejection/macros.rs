@@ -85,15 +85,15 @@ pub(super) use refusals;
 /// The template of rejections with a free-form message, which have no template values.
 pub(super) const FREE_FORM_TEMPLATE: &str = "{why}";
 
-/// Returns the values in `all` that the template `sentence` refers to.
+/// Returns the names and formatted values of the `fields` that the message `template` refers to.
 pub(super) fn named(
-    sentence: &'static str,
-    all: &[(&'static str, &dyn fmt::Display)],
+    template: &'static str,
+    fields: &[(&'static str, &dyn fmt::Display)],
 ) -> Vec<(&'static str, String)> {
-    if sentence == FREE_FORM_TEMPLATE {
+    if template == FREE_FORM_TEMPLATE {
         return Vec::new();
     }
-    let names = sentence.split('{').skip(1).filter_map(|part| part.split([':', '}']).next());
-    let found = names.filter_map(|name| all.iter().find(|(key, _)| *key == name));
+    let names = template.split('{').skip(1).filter_map(|part| part.split([':', '}']).next());
+    let found = names.filter_map(|name| fields.iter().find(|(key, _)| *key == name));
     found.map(|(name, value)| (*name, value.to_string())).collect()
 }

@@ -112,8 +112,8 @@ pub(crate) trait StatsAccumulator: Sized {
     }
 
     /// Counts a contact from the record's totals alone, attributing it to the last queue and agent.
-    fn count_brief(&mut self, record: &ContactRecord, last: Option<AgentAtSite<'_>>) {
-        let (Some(answered), Some(with)) = (record.answered, last) else {
+    fn count_brief(&mut self, record: &ContactRecord, last_agent: Option<AgentAtSite<'_>>) {
+        let (Some(answered), Some(with)) = (record.answered, last_agent) else {
             return self.count_unanswered(record, record.closed.since(record.entered_queue));
         };
         let queue = &record.queue;
@@ -148,7 +148,7 @@ pub(crate) trait StatsAccumulator: Sized {
 }
 
 impl HistoryChunk {
-    /// Returns the state carried over to the next chunk.
+    /// Returns the contact's state at the end of this chunk, to be carried over to the next.
     pub(crate) fn carry_over(&self) -> CarryOver {
         let mut replay = HistoryReplay::before(self);
         self.moments.iter().for_each(|event| replay.note(event, &mut NullAccumulator));

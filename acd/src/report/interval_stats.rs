@@ -48,7 +48,7 @@ pub struct StatsKey {
     pub quarter: LogTime,
     /// Whether the row is for a queue, an agent or a site.
     pub subject: Subject,
-    /// Id of the subject.
+    /// Id of the queue, agent or site that the row is for.
     pub id: EcoString,
     /// The contacts' channel at closing, or when a history chunk was recorded.
     pub channel: Channel,
@@ -75,7 +75,7 @@ fn hash_time(quarter: LogTime, agent: &AgentId) -> u64 {
     xxh3_64_with_seed(agent.as_str().as_bytes(), quarter.0)
 }
 
-/// Adds one contact to a `IntervalStats`.
+/// Adds one contact to an `IntervalStats`.
 struct StatsAdder<'a, T> {
     stats: &'a mut IntervalStats,
     channel: Channel,
@@ -105,13 +105,14 @@ impl IntervalStats {
         !self.is_empty() && (is_later || is_large && now > self.since)
     }
 
-    /// Splits the statistics into four possibly empty parts, so that a reader needs only one:
-    /// agents, queues and sites, and the [late](super::LATE_AFTER) data of each.
-    pub(crate) fn split(&self, written: LogTime) -> [Self; 4] {
+    /// Splits the statistics into four possibly empty sets, so that a reader needs only one: agent
+    /// data, queue and site data, and the [late](super::LATE_AFTER) data of each.
+    pub(crate) fn split(&self, written_at: LogTime) -> [Self; 4] {
         let Self { since, rows, states, times } = self;
         [(true, false), (false, false), (true, true), (false, true)].map(|(agents, late)| {
-            let is_in =
-                |of_agents: bool, at: LogTime| of_agents == agents && is_late(at, written) == late;
+            let is_in = |of_agents: bool, at: LogTime| {
+                of_agents == agents && is_late(at, written_at) == late
+            };
             let is_row_in = |key: &StatsKey| is_in(key.subject == Subject::Agent, key.quarter);
             let rows = rows.iter().filter(|(key, _)| is_row_in(key));
             let states = states.iter().filter(|state| is_in(true, state.began));
@@ -125,15 +126,15 @@ impl IntervalStats {
         })
     }
 
-    /// Returns whether any of the data is [late](super::LATE_AFTER) if written at `written`.
-    pub fn is_late(&self, written: LogTime) -> bool {
+    /// Returns whether any of the data is [late](super::LATE_AFTER) if written at `written_at`.
+    pub fn is_late(&self, written_at: LogTime) -> bool {
         let rows = self.rows.iter().map(|(key, _)| key.quarter);
         let times = self.times.iter().map(|((quarter, _), _)| *quarter);
         let states = self.states.iter().map(|state| state.began);
-        rows.chain(times).chain(states).any(|at| is_late(at, written))
+        rows.chain(times).chain(states).any(|at| is_late(at, written_at))
     }
 
-    /// Returns whether this part holds agent data rather than queue and site data.
+    /// Returns whether these statistics hold agent data rather than queue and site data.
     #[doc(alias = "has_agent_data")]
     pub fn is_of_agents(&self) -> bool {
         !self.states.is_empty()
@@ -150,29 +151,31 @@ impl IntervalStats {
         self.add_contact_with(record, targets, true);
     }
 
-    /// Like `add_contact`. `separates_closed` selects whether [arrivals at a closed
-    /// queue](QueueCounters::closed) are counted separately.
+    /// Adds a closed contact. `targets` supplies each queue's service level target, and
+    /// `separates_closed` selects whether [arrivals at a closed queue](QueueCounters::closed) are
+    /// counted separately.
     pub(crate) fn add_contact_with(
         &mut self,
         record: &ContactRecord,
         targets: impl Fn(&QueueId) -> ServiceTarget,
-        knows_closed: bool,
+        separates_closed: bool,
     ) {
         // A contact closed at the moment of the upgrade predates interval statistics.
         if self.since <= record.closed {
             let mut adding = StatsAdder::new(self, record.channel, targets);
-            adding.separates_closed = knows_closed;
+            adding.separates_closed = separates_closed;
             adding.count_contact(record);
         }
     }
 
-    /// Adds a contact that closed before `since`, using the service level targets in its record.
+    /// Adds a contact that closed before accumulation started, using the service level targets in
+    /// its record.
     pub(crate) fn add_earlier_contact(&mut self, record: &ContactRecord) {
         let targets = |_: &QueueId| ServiceTarget::NONE;
         StatsAdder::new(self, record.channel, targets).count_contact(record);
     }
 
-    /// Adds a history chunk that was recorded before `since`.
+    /// Adds a history chunk that was recorded before accumulation started.
     pub(crate) fn add_earlier_chunk(&mut self, chunk: &HistoryChunk) {
         let targets = |_: &QueueId| ServiceTarget::NONE;
         StatsAdder::new(self, chunk.channel, targets).count_passage(chunk);
@@ -191,23 +194,24 @@ impl IntervalStats {
         self.add_chunk_with(chunk, recorded, true);
     }
 
-    /// Like `add_passage`. `separates_closed` selects whether [arrivals at a closed
-    /// queue](QueueCounters::closed) are counted separately.
+    /// Adds a live contact's history chunk at the time it is recorded. `separates_closed` selects
+    /// whether [arrivals at a closed queue](QueueCounters::closed) are counted separately.
     pub(crate) fn add_chunk_with(
         &mut self,
         chunk: &HistoryChunk,
         recorded: LogTime,
-        knows_closed: bool,
+        separates_closed: bool,
     ) {
         if self.since <= recorded {
             let targets = |_: &QueueId| ServiceTarget::NONE;
             let mut adding = StatsAdder::new(self, chunk.channel, targets);
-            adding.separates_closed = knows_closed;
+            adding.separates_closed = separates_closed;
             adding.count_passage(chunk);
         }
     }
 
-    /// Adds a wrap-up after a transfer that ended after the contact closed.
+    /// Adds the wrap-up time of an agent who transferred a contact and finished wrap-up after the
+    /// contact closed.
     pub(crate) fn add_wrap_up(
         &mut self,
         attribution: Attribution<'_>,
@@ -220,7 +224,8 @@ impl IntervalStats {
         }
     }
 
-    /// Like `add_wrap_up`, for an outbound call.
+    /// Adds the wrap-up time of an agent who transferred an outbound call and finished wrap-up
+    /// after the call closed.
     pub(crate) fn add_outbound_wrap_up(
         &mut self,
         attribution: Attribution<'_>,
@@ -243,23 +248,24 @@ impl IntervalStats {
 
     /// Adds an agent's time by activity, ending at `now`.
     ///
-    /// `known` caches the position of the agent's last row, possibly in another `IntervalStats`. It saves a
-    /// lookup while the row stays the same, and is updated otherwise.
+    /// `cached_row` is the position of the agent's last row, possibly in another `IntervalStats`.
+    /// It saves a lookup while the row stays the same, and is updated otherwise.
     pub(crate) fn add_time(
         &mut self,
         agent: &AgentId,
         now: LogTime,
         time: AgentTime,
-        existing: &mut u32,
+        cached_row: &mut u32,
     ) {
         if self.since <= now {
             let quarter = interval_start(now);
             let is_match = |(at, id): &(LogTime, AgentId)| *at == quarter && id == agent;
-            if !self.times.key_matches_at(*existing, is_match) {
+            if !self.times.key_matches_at(*cached_row, is_match) {
                 let key = || (quarter, agent.clone());
-                *existing = self.times.position(hash_time(quarter, agent), is_match, key);
+                *cached_row =
+                    self.times.position_or_insert(hash_time(quarter, agent), is_match, key);
             }
-            self.times.at(*existing).merge(time);
+            self.times.at(*cached_row).merge(time);
         }
     }
 
@@ -338,7 +344,11 @@ impl<'a, T> StatsAdder<'a, T> {
         let row = &mut self.rows[subject as usize];
         if !self.stats.rows.key_matches_at(*row, is_match) {
             let key = || StatsKey { quarter, subject, id: id.into(), channel };
-            *row = self.stats.rows.position(hash_row(quarter, subject, id, channel), is_match, key);
+            *row = self.stats.rows.position_or_insert(
+                hash_row(quarter, subject, id, channel),
+                is_match,
+                key,
+            );
         }
         *row
     }

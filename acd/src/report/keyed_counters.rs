@@ -11,7 +11,7 @@ use crate::chunks::Chunks;
 
 /// A key with a hash that is the same on all replicas.
 pub trait Hashed: Ord {
-    /// Returns the hash.
+    /// Returns the key's hash, which is the same on all replicas.
     fn hash(&self) -> u64;
 }
 
@@ -21,7 +21,7 @@ pub trait Hashed: Ord {
 #[doc(alias = "CounterMap")]
 pub struct Counted<K, V> {
     rows: Chunks<(K, V)>,
-    /// Positions in `rows`.
+    /// A hash index from each key to its position in `rows`.
     index: HashTable<u32>,
 }
 
@@ -72,36 +72,37 @@ impl<K: Hashed, V> Counted<K, V> {
 }
 
 impl<K: Hashed + Clone, V: Clone + Default> Counted<K, V> {
-    /// Returns the value of the key that has `hash` and satisfies `is_it`. If the key is absent,
-    /// `make` creates it.
+    /// Returns the value of the key that has `hash` and satisfies `is_match`. If the key is absent,
+    /// `make_key` creates it.
     pub(crate) fn of(
         &mut self,
         hash: u64,
         is_match: impl Fn(&K) -> bool,
-        make: impl FnOnce() -> K,
+        make_key: impl FnOnce() -> K,
     ) -> &mut V {
-        let position = self.position(hash, is_match, make);
+        let position = self.position_or_insert(hash, is_match, make_key);
         self.at(position)
     }
 
-    /// Returns the position of a key, inserting it as `of` does. Positions are stable.
-    pub(crate) fn position(
+    /// Returns the position of the key that has `hash` and satisfies `is_match`, inserting the
+    /// result of `make_key` if the key is absent. Positions are stable.
+    pub(crate) fn position_or_insert(
         &mut self,
         hash: u64,
         is_match: impl Fn(&K) -> bool,
-        make: impl FnOnce() -> K,
+        make_key: impl FnOnce() -> K,
     ) -> u32 {
         let Self { rows, index } = self;
         let is_at = |at: &u32| rows.get(u64::from(*at)).is_some_and(|(key, _)| is_match(key));
         index.find(hash, is_at).copied().unwrap_or_else(|| {
-            let at = rows.push((make(), V::default())) as u32;
+            let at = rows.push((make_key(), V::default())) as u32;
             let hash_at = |at: &u32| rows.get(u64::from(*at)).map_or(0, |(key, _)| key.hash());
             index.insert_unique(hash, at, hash_at);
             at
         })
     }
 
-    /// Returns whether the key at `position` satisfies `is_it`.
+    /// Returns whether the key at `position` satisfies `is_match`.
     pub(crate) fn key_matches_at(&self, position: u32, is_match: impl Fn(&K) -> bool) -> bool {
         self.rows.get(u64::from(position)).is_some_and(|(key, _)| is_match(key))
     }

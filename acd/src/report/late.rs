@@ -12,8 +12,8 @@ use crate::metrics::{OutgoingCounters, QueueCounters};
 use crate::record::ContactRecord;
 use crate::time::{LogTime, Millis};
 
-/// A record is late if it contains an event older than this. Calls and chats end well within this
-/// time.
+/// The age beyond which an event makes the record that contains it late. Calls and chats end well
+/// within this time.
 #[doc(alias = "LATE_THRESHOLD")]
 pub const LATE_AFTER: Millis = Millis::days(1);
 
@@ -39,27 +39,27 @@ impl StatsAccumulator for EarliestTime {
 }
 
 impl ContactRecord {
-    /// Returns whether the record is [late](LATE_AFTER) if written at `written`.
-    pub fn is_late(&self, written: LogTime) -> bool {
+    /// Returns whether the record is [late](LATE_AFTER) if written at `written_at`.
+    pub fn is_late(&self, written_at: LogTime) -> bool {
         // Fast path: most records are not late.
-        if !is_late(self.arrived, written) {
+        if !is_late(self.arrived, written_at) {
             return false;
         }
         // The earliest events are in a history chunk.
         if self.passages.is_some() {
             return true;
         }
-        let mut first = EarliestTime(written);
+        let mut first = EarliestTime(written_at);
         first.count_contact(self);
-        is_late(first.0, written)
+        is_late(first.0, written_at)
     }
 }
 
 impl HistoryChunk {
-    /// Returns whether the chunk is late if written at `written`.
-    pub fn is_late(&self, written: LogTime) -> bool {
-        let mut first = EarliestTime(written);
+    /// Returns whether the chunk is late if written at `written_at`.
+    pub fn is_late(&self, written_at: LogTime) -> bool {
+        let mut first = EarliestTime(written_at);
         first.count_passage(self);
-        is_late(first.0, written)
+        is_late(first.0, written_at)
     }
 }

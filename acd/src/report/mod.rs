@@ -77,7 +77,8 @@ pub struct ReportSpec {
     /// Week boundaries in ascending order; each consecutive pair forms an interval. Outside their
     /// range, `every` applies.
     pub weeks: Vec<LogTime>,
-    /// Boundaries of parts of the day in local time, used like `weeks`.
+    /// Boundaries of intraday intervals in local time, in ascending order. Each consecutive pair
+    /// forms a report interval; outside their range, `every` applies.
     pub parts: Vec<LogTime>,
     /// The centre's settings, which define reporting days.
     pub settings: Settings,
@@ -186,10 +187,10 @@ fn add(sum: &mut Millis, time: Millis) {
     sum.0 = sum.0.saturating_add(time.0);
 }
 
-/// The figures for one subject in one interval.
+/// A report's figures for one queue, agent or site in one interval.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Row {
-    /// Contact counters, as on dashboards.
+    /// Contact counters, with the same definitions as on dashboards.
     pub contacts: QueueCounters,
     /// Outbound call counters.
     pub outgoing: OutgoingCounters,
@@ -227,7 +228,7 @@ impl Row {
     }
 }
 
-/// A report under construction.
+/// A historical report that is being aggregated from records.
 pub struct Report {
     subject: Subject,
     time: Range<LogTime>,
@@ -237,9 +238,9 @@ pub struct Report {
 }
 
 impl Report {
-    /// Creates an empty report for the half-open period `time`.
-    pub fn new(subject: Subject, time: Range<LogTime>, scale: ReportSpec) -> Self {
-        Self { subject, time, scale, rows: BTreeMap::new(), is_over_limit: false }
+    /// Creates an empty report for the half-open `period`.
+    pub fn new(subject: Subject, period: Range<LogTime>, spec: ReportSpec) -> Self {
+        Self { subject, time: period, scale: spec, rows: BTreeMap::new(), is_over_limit: false }
     }
 
     /// Returns whether the row limit was exceeded, after which adding more records is pointless.
@@ -259,20 +260,20 @@ impl Report {
 
     /// Attaches the figures of an earlier period for comparison.
     ///
-    /// `later` maps a time in `earlier` to the corresponding time in this report. Across a
+    /// `map_time` maps a time in `earlier` to the corresponding time in this report. Across a
     /// daylight-saving change, two intervals may map to one.
-    pub fn compare(&mut self, earlier: Self, later: impl Fn(LogTime) -> LogTime) {
+    pub fn compare(&mut self, earlier: Self, map_time: impl Fn(LogTime) -> LogTime) {
         self.is_over_limit |= earlier.is_over_limit;
         let last = LogTime(self.time.end.0.saturating_sub(1));
         for ((from, id), row) in earlier.rows {
-            let at = later(from).min(last).max(self.time.start);
+            let at = map_time(from).min(last).max(self.time.start);
             if let Some(extra) = self.row(at, &id) {
                 extra.earlier.get_or_insert_default().merge(row);
             }
         }
     }
 
-    /// Adds a record.
+    /// Aggregates a record into the report.
     pub fn add(&mut self, record: &Record) {
         let counts = |kind: Channel| self.scale.channel.is_none_or(|channel| channel == kind);
         match record {

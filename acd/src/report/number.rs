@@ -14,12 +14,12 @@ use crate::metrics::{OutgoingCounters, QueueCounters};
 use crate::record::ContactRecord;
 use crate::time::LogTime;
 
-/// Selects one counter.
+/// A function that selects one counter from `Sums`.
 pub type Counter = fn(&Sums) -> u32;
 
 /// Identifies one figure in a report.
 pub struct ReportFigure {
-    /// The counter.
+    /// Selects the counter that the figure shows.
     pub counter: Counter,
     /// The queue to filter by, or `None` for any.
     pub queue: Option<QueueId>,
@@ -27,7 +27,7 @@ pub struct ReportFigure {
     pub agent: Option<AgentId>,
     /// The site to filter by, or `None` for any.
     pub site: Option<SiteId>,
-    /// The period.
+    /// The period that the figure covers.
     pub time: Range<LogTime>,
     /// Service level targets by queue, used when a record does not carry one. Queues not listed
     /// have no target.

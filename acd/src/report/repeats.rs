@@ -29,14 +29,15 @@ const PRUNE_THRESHOLD: usize = 10_000;
 /// Repeat-contact and first-contact resolution counters for a queue.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct RepeatCounters {
-    /// Contacts from customers who were answered in the same queue within the preceding window.
+    /// Contacts from customers who were answered in the same queue within the preceding repeat
+    /// window.
     pub repeats: u32,
     /// Answered contacts whose customer was not answered in the same queue within the preceding
-    /// window. Counts only those whose following window has elapsed.
+    /// repeat window. Counts only contacts whose own repeat window has elapsed.
     pub first_contacts: u32,
-    /// First contacts with no repeat within the window.
+    /// First contacts that had no repeat contact within the repeat window.
     pub resolved: u32,
-    /// First contacts whose window has not elapsed yet.
+    /// First contacts whose repeat window has not elapsed yet.
     pub undecided: u32,
     /// Answered contacts from unidentified customers.
     pub unknown: u32,
@@ -73,9 +74,10 @@ pub struct QueueVisit {
     bits: u64,
 }
 
-/// Width of the customer hash. With two million customers, one report in 140 has a collision.
+/// Width in bits of the customer hash in a queue visit. With two million customers, one report in
+/// 140 has a collision.
 const CUSTOMER_BITS: u32 = 48;
-/// Width of the channel.
+/// Width in bits of the channel in a queue visit.
 const CHANNEL_BITS: u32 = 6;
 
 impl QueueVisit {
@@ -101,16 +103,16 @@ impl QueueVisit {
         Self { at, bits }
     }
 
-    /// Returns everything except the time, packed into 55 bits.
+    /// Returns the customer hash, the channel and the answered flag, packed into 55 bits.
     pub fn bits(self) -> u64 {
         self.bits
     }
 
-    /// Returns whether this visit repeats `first`: the same customer was answered at most `within`
+    /// Returns whether this visit repeats `first`: the same customer was answered at most `window`
     /// earlier.
-    pub fn repeats(self, first: Self, within: Millis) -> bool {
+    pub fn repeats(self, first: Self, window: Millis) -> bool {
         let is_same = self.customer().is_some() && self.customer() == first.customer();
-        is_same && first.is_answered() && is_repeat(self.at, first.at, within)
+        is_same && first.is_answered() && is_repeat(self.at, first.at, window)
     }
 
     fn is_answered(self) -> bool {
@@ -126,16 +128,16 @@ impl QueueVisit {
     }
 }
 
-/// Returns whether a visit at `at` falls within the window after an answered contact.
-fn is_repeat(at: LogTime, answered: LogTime, within: Millis) -> bool {
-    at.since(answered) <= within
+/// Returns whether a visit at `at` is at most `window` after the answered contact at `answered`.
+fn is_repeat(at: LogTime, answered: LogTime, window: Millis) -> bool {
+    at.since(answered) <= window
 }
 
 /// A customer who was answered in a queue.
 struct AnsweredCustomer {
     /// Closing time of the last answered contact.
     last: LogTime,
-    /// Closing time of the first contact, while it still counts as resolved.
+    /// Closing time of the customer's first contact, as long as no repeat contact has followed it.
     resolved: Option<LogTime>,
 }
 
@@ -152,11 +154,11 @@ pub struct Repeats {
 }
 
 impl Repeats {
-    /// Creates a detector with the repeat window `within`. `now` is the time up to which records
-    /// exist.
-    pub fn new(report: &Report, within: Millis, now: LogTime) -> Self {
+    /// Creates a repeat-contact detector with the given repeat `window`. `now` is the time up to
+    /// which records exist.
+    pub fn new(report: &Report, window: Millis, now: LogTime) -> Self {
         Self {
-            within,
+            within: window,
             now,
             channel: report.scale.channel,
             answered: BTreeMap::new(),
@@ -215,7 +217,7 @@ impl Repeats {
         }
     }
 
-    /// Merges the counters into a report by queue.
+    /// Merges the repeat counters into the rows for `queue` in a report that is grouped by queue.
     pub fn finish(self, queue: &QueueId, report: &mut Report) {
         for (quarter, counted) in self.counters {
             if counted != RepeatCounters::default()

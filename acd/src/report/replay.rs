@@ -15,7 +15,7 @@ use crate::metrics::{OutgoingCounters, QueueCounters};
 use crate::record::ContactRecord;
 use crate::time::{LogTime, Millis};
 
-/// The origin of a contact.
+/// The time, channel and site at which a contact arrived.
 #[derive(Clone, Copy)]
 struct ContactOrigin<'a> {
     at: LogTime,

@@ -4,7 +4,7 @@ use alloc::{boxed::Box, vec::Vec};
 
 use proto::stored::v1;
 
-use super::{any_time, bad};
+use super::{bad, decode_unbounded_time};
 use crate::agent::{
     Agent, Presence, RosterEntry, Session, SessionPhone, StatePeriod as Stretch, TemporaryMove,
     TransferWrapUp as PassedOn, config_hash,
@@ -26,7 +26,7 @@ use crate::table::{Fork, Table};
 use crate::text::Label;
 use crate::time::{AttendedTime, LogTime};
 
-/// The tables used to resolve an agent's references when reading.
+/// The tables used to resolve an agent's references when reading a snapshot.
 #[derive(Clone, Copy)]
 pub(super) struct Tables<'a> {
     pub(super) queues: &'a Table<Queue>,
@@ -204,13 +204,13 @@ stored_messages! {
     SessionPhone { phone, alone }
     Stretch {
         state, site, interrupted, set_by, asked_by;
-        began as began_ms => any_time,
-        since as since_ms => any_time,
+        began as began_ms => decode_unbounded_time,
+        since as since_ms => decode_unbounded_time,
     }
-    TemporaryMove { queues => limited_queues, home_site; until as until_ms => any_time }
+    TemporaryMove { queues => limited_queues, home_site; until as until_ms => decode_unbounded_time }
     PassedOn {
         contact, token, queue, site, medium, outgoing;
-        since as since_ms => any_time,
+        since as since_ms => decode_unbounded_time,
         deadline as deadline_ms,
     }
 }

@@ -4,7 +4,9 @@ use alloc::{boxed::Box, vec::Vec};
 
 use proto::stored::v1;
 
-use super::{any_duration, any_time, any_time_or_none, bad};
+use super::{
+    bad, decode_optional_unbounded_time, decode_unbounded_duration, decode_unbounded_time,
+};
 use crate::agent::Agent;
 use crate::codec::stored::{Stored, missing, missing_oneof, stored_messages, stored_words};
 use crate::config::{Grade, Requirements, limit, normalise_requirements};
@@ -23,7 +25,7 @@ use crate::site::Site;
 use crate::table::{Fork, Table};
 use crate::time::{AttendedTime, LogTime, Millis};
 
-/// The tables used to resolve a contact's references when writing.
+/// The tables used to resolve a contact's references when writing a snapshot.
 #[derive(Clone, Copy)]
 pub(super) struct Names<'a> {
     pub(super) queues: &'a Fork<Queue>,
@@ -31,7 +33,7 @@ pub(super) struct Names<'a> {
     pub(super) sites: &'a Fork<Site>,
 }
 
-/// The tables used to resolve a contact's references when reading.
+/// The tables used to resolve a contact's references when reading a snapshot.
 #[derive(Clone, Copy)]
 pub(super) struct Tables<'a> {
     pub(super) queues: &'a Table<Queue>,
@@ -298,19 +300,19 @@ fn read_engagement(
 // -- Parts ----------------------------------------------------------------------------------------
 
 stored_messages! {
-    Preferred { agent; until as until_ms => any_time }
-    OfferReason { preferred, step, grade => any_grade, site, strategy, key }
+    Preferred { agent; until as until_ms => decode_unbounded_time }
+    OfferReason { preferred, step, grade => parse_grade, site, strategy, key }
     PastOffer {
         token, agent, end, reason;
-        offered as offered_ms => any_time,
-        ended as ended_ms => any_time,
-        excluded_until as excluded_until_ms => any_time_or_none,
+        offered as offered_ms => decode_unbounded_time,
+        ended as ended_ms => decode_unbounded_time,
+        excluded_until as excluded_until_ms => decode_optional_unbounded_time,
     }
     Details {
         disposition, resolved, recording, consult_of, consults => limited_consults, callback,
         earlier => limited_segments, muted, in_conference, passed_out, notes, origin, about, erased,
     }
-    Earlier { token, disposition, resolved, notes; wrap_up as wrap_up_ms => any_duration }
+    Earlier { token, disposition, resolved, notes; wrap_up as wrap_up_ms => decode_unbounded_duration }
     Callback {
         had_called, held, attempts, on_the_line, hung_up;
         called_until as called_until_ms,
@@ -327,7 +329,7 @@ stored_words! {
 }
 
 /// Parses a configured grade, or the special grade of explicitly named agents.
-fn any_grade(grade: u32) -> Result<Grade, Rejection> {
+fn parse_grade(grade: u32) -> Result<Grade, Rejection> {
     if grade == u32::from(Grade::NAMED.get()) { Ok(Grade::NAMED) } else { Grade::new(grade) }
 }
 

@@ -4,9 +4,9 @@ use alloc::string::ToString;
 
 use proto::stored::v1;
 
-use super::any_time;
+use super::decode_unbounded_time;
 use crate::codec::stored::{Stored, missing_oneof, stored_messages, stored_words};
-use crate::dedup::{AnsweredRequest, ClosedContact, FirstAnswer};
+use crate::dedup::{ClosedContact, DedupEntry, FirstAnswer};
 use crate::ids::{DrillId, NodeId, Revision, Seq};
 use crate::record::Outcome;
 use crate::rejection::Rejection;
@@ -17,8 +17,8 @@ use crate::time::LogTime;
 stored_messages! {
     ClosedContact {
         id, seq, ingress, fingerprint, channel, outcome, token, agent;
-        arrived as arrived_ms => any_time,
-        closed as closed_ms => any_time,
+        arrived as arrived_ms => decode_unbounded_time,
+        closed as closed_ms => decode_unbounded_time,
     }
 }
 
@@ -30,7 +30,7 @@ stored_words! {
     }
 }
 
-impl Stored<v1::FirstAnswer> for AnsweredRequest {
+impl Stored<v1::FirstAnswer> for DedupEntry {
     fn to_stored(&self) -> v1::FirstAnswer {
         use v1::first_answer as wire;
         let Self { first_answer: FirstAnswer { request, fingerprint, answer }, charge } = self;

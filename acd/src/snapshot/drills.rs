@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use proto::stored::v1;
 
-use super::{any_time, any_time_or_none, bad};
+use super::{bad, decode_optional_unbounded_time, decode_unbounded_time};
 use crate::codec::command::limited_logs;
 use crate::codec::stored::Stored;
 use crate::config::limit;
@@ -111,7 +111,7 @@ impl Stored<v1::Drill> for Drill {
         let aborted = match stored.aborted {
             None => None,
             Some(wire::Aborted { at_ms, by, why }) => Some(Aborted {
-                at: any_time(at_ms)?,
+                at: decode_unbounded_time(at_ms)?,
                 by: Stored::from_stored(by, "Aborted.by")?,
                 why: Stored::from_stored(why, "Aborted.why")?,
             }),
@@ -121,23 +121,23 @@ impl Stored<v1::Drill> for Drill {
             Some(wire::NewLeader { node, site, at_ms, gap_ms }) => Some(NewLeader {
                 node: NodeId(node),
                 site: Stored::from_stored(site, "NewLeader.site")?,
-                at: any_time(at_ms)?,
+                at: decode_unbounded_time(at_ms)?,
                 gap: Millis(gap_ms),
             }),
         };
         let moved = match stored.moved_offer {
             None => None,
             Some(wire::MovedOffer { contact, at_ms }) => {
-                Some((ContactId::new(&contact)?, any_time(at_ms)?))
+                Some((ContactId::new(&contact)?, decode_unbounded_time(at_ms)?))
             }
         };
         let facts = DrillMeasurements {
-            suspect: any_time_or_none(stored.suspect_ms)?,
-            lost: any_time_or_none(stored.lost_ms)?,
-            returning: any_time_or_none(stored.returning_ms)?,
-            active: any_time_or_none(stored.active_ms)?,
+            suspect: decode_optional_unbounded_time(stored.suspect_ms)?,
+            lost: decode_optional_unbounded_time(stored.lost_ms)?,
+            returning: decode_optional_unbounded_time(stored.returning_ms)?,
+            active: decode_optional_unbounded_time(stored.active_ms)?,
             leader,
-            offer: any_time_or_none(stored.offer_ms)?,
+            offer: decode_optional_unbounded_time(stored.offer_ms)?,
             moved,
             taken_back: stored.taken_back,
             stranded: stored.stranded,
@@ -146,7 +146,7 @@ impl Stored<v1::Drill> for Drill {
             agents_unreachable: stored.agents_unreachable,
             log_ins_elsewhere: stored.log_ins_elsewhere,
             stillness: Millis(stored.stillness_ms),
-            stillness_from: any_time(stored.stillness_from_ms)?,
+            stillness_from: decode_unbounded_time(stored.stillness_from_ms)?,
             parted: stored.parted,
         };
         limit("nodes of a drill", stored.nodes.len(), limits::NODES_MAX)?;
@@ -163,11 +163,11 @@ impl Stored<v1::Drill> for Drill {
             by: Stored::from_stored(stored.by, "Drill.by")?,
             reason: Stored::from_stored(stored.reason, "Drill.reason")?,
             index: stored.index,
-            started: any_time(stored.started_ms)?,
-            until: any_time(stored.until_ms)?,
+            started: decode_unbounded_time(stored.started_ms)?,
+            until: decode_unbounded_time(stored.until_ms)?,
             nodes,
             aborted,
-            ended: any_time_or_none(stored.ended_ms)?,
+            ended: decode_optional_unbounded_time(stored.ended_ms)?,
             facts,
             logs: limited_logs(Stored::from_stored(stored.logs, "Drill.logs")?)?,
             before: any(stored.before, "Drill.before")?,

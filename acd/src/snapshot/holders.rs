@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::any_time;
+use super::decode_unbounded_time;
 use crate::codec::stored::stored_messages;
 use crate::config::limit;
 use crate::identity::{Certificate, CertificateSubject as Holder, Unlisted};
@@ -10,8 +10,8 @@ use crate::limits;
 use crate::rejection::Rejection;
 
 stored_messages! {
-    Holder { id, certificates => limited_certificates, unlisted, revision; since as since_ms => any_time }
-    Certificate { serial; issued as issued_ms => any_time, expires as expires_ms => any_time }
+    Holder { id, certificates => limited_certificates, unlisted, revision; since as since_ms => decode_unbounded_time }
+    Certificate { serial; issued as issued_ms => decode_unbounded_time, expires as expires_ms => decode_unbounded_time }
     Unlisted { revoked => limited_serials, barred }
 }
 

@@ -11,7 +11,7 @@ use prost::Message;
 use proto::stored::v1;
 use v1::island_item::Item;
 
-use super::{agent, any_time, any_time_or_none, contact, tally};
+use super::{agent, contact, decode_optional_unbounded_time, decode_unbounded_time, tally};
 use crate::agent::{Agent, Presence, SessionPhone, TransferWrapUp};
 use crate::centre::Centre;
 use crate::codec::FORMAT_VERSION;
@@ -25,15 +25,15 @@ use crate::table::{Entity, Fork};
 use crate::time::{AttendedTime, Clocks, LogTime, Millis};
 
 stored_messages! {
-    Island { epoch, site, index, after, front_ends; began as began_ms => any_time }
-    OwnIsland { island, ended_by, closed; over as over_ms => any_time_or_none }
-    GivenBack { island, next, whole, index, closed, live; at as at_ms => any_time }
+    Island { epoch, site, index, after, front_ends; began as began_ms => decode_unbounded_time }
+    OwnIsland { island, ended_by, closed; over as over_ms => decode_optional_unbounded_time }
+    GivenBack { island, next, whole, index, closed, live; at as at_ms => decode_unbounded_time }
 }
 
 impl Centre {
-    /// Returns the items to merge, other than records, for an island that ended at `over`.
-    pub(crate) fn items_to_merge(&self, island: &Island, over: LogTime) -> Vec<Item> {
-        let end = Clocks { now: over, ..self.clocks }.attended();
+    /// Returns the items to merge, other than records, for an island that ended at `ended_at`.
+    pub(crate) fn items_to_merge(&self, island: &Island, ended_at: LogTime) -> Vec<Item> {
+        let end = Clocks { now: ended_at, ..self.clocks }.attended();
         let times = self.stats.times.clone();
         let times = IntervalStats { since: island.began, times, ..IntervalStats::default() };
         let times = tally::write(&times).into_iter().map(|part| {
@@ -138,9 +138,9 @@ fn left(deadline: AttendedTime, now: AttendedTime) -> AttendedTime {
     AttendedTime(deadline.since(now).0)
 }
 
-/// Maps each of the contact's deadlines through `turn`.
-fn map_deadlines(contact: &mut Contact, turn: impl Fn(AttendedTime) -> AttendedTime) {
-    contact.wait_deadline = turn(contact.wait_deadline);
+/// Replaces each of the contact's deadlines with the result of `convert`.
+fn map_deadlines(contact: &mut Contact, convert: impl Fn(AttendedTime) -> AttendedTime) {
+    contact.wait_deadline = convert(contact.wait_deadline);
     match &mut contact.stage {
         Stage::Scheduled { .. } | Stage::Queued => {}
         Stage::Stranded { deadline }
@@ -148,13 +148,13 @@ fn map_deadlines(contact: &mut Contact, turn: impl Fn(AttendedTime) -> AttendedT
         | Stage::Accepted { deadline, .. }
         | Stage::Connected { deadline, .. }
         | Stage::Held { deadline, .. }
-        | Stage::WrapUp { deadline, .. } => *deadline = turn(*deadline),
+        | Stage::WrapUp { deadline, .. } => *deadline = convert(*deadline),
     }
     let callback = contact.details.as_mut().and_then(|details| details.callback.as_mut());
     if let Some(callback) = callback
         && callback.called_until != AttendedTime::default()
     {
-        callback.called_until = turn(callback.called_until);
+        callback.called_until = convert(callback.called_until);
     }
 }
 

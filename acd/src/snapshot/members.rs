@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use proto::stored::v1;
 
-use super::{any_time, bad};
+use super::{bad, decode_unbounded_time};
 use crate::codec::stored::{Stored, malformed, stored_messages};
 use crate::config::limit;
 use crate::ids::{NodeId, Seq};
@@ -17,8 +17,8 @@ use crate::table::{Fork, Table};
 use crate::time::LogTime;
 
 stored_messages! {
-    NodeHome { address, incarnation; joined as joined_ms => any_time }
-    Recovery { epoch, known; at as at_ms => any_time }
+    NodeHome { address, incarnation; joined as joined_ms => decode_unbounded_time }
+    Recovery { epoch, known; at as at_ms => decode_unbounded_time }
 }
 
 pub(super) fn write_node(node: &Node, sites: &Fork<Site>) -> v1::Node {

@@ -56,7 +56,7 @@ use crate::centre::{Centre, StateToHash};
 use crate::chunks::Chunks;
 use crate::config::{CodeEntry, CodeList, Provider, Retention, Settings, SettingsOptions};
 use crate::contact::Contact;
-use crate::dedup::{AnsweredRequest, ClosedEntry};
+use crate::dedup::{ClosedEntry, DedupEntry};
 use crate::drill::Drill;
 use crate::elevation::Elevation;
 use crate::erasure::Erasures;
@@ -98,7 +98,7 @@ pub struct Snapshot {
     subjects: Fork<CertificateSubject>,
     contacts: Fork<Contact>,
     closed: Chunks<ClosedEntry>,
-    requests: Vec<Arc<AnsweredRequest>>,
+    requests: Vec<Arc<DedupEntry>>,
     drills: Vec<Drill>,
     elevations: BTreeMap<Seq, Elevation>,
     alarms: BTreeMap<AlarmId, Alarm>,
@@ -117,7 +117,7 @@ pub struct Snapshot {
     state_to_hash: StateToHash,
 }
 
-/// The singleton parts of the state.
+/// The cluster-wide fields of the state, which a snapshot stores as a single item.
 struct Globals {
     cluster: Option<Label>,
     feature_level: u32,
@@ -298,23 +298,24 @@ impl Centre {
 }
 
 /// Creates a `Rejection::BadSnapshot` with the given description.
-fn bad(what: impl Into<String>) -> Rejection {
-    Rejection::BadSnapshot { what: Box::from(what.into()) }
+fn bad(description: impl Into<String>) -> Rejection {
+    Rejection::BadSnapshot { what: Box::from(description.into()) }
 }
 
 // -- Values without range checks ------------------------------------------------------------------
 
 /// Decodes a time computed by the state machine, which may exceed the largest valid timestamp.
-fn any_time(ms: u64) -> Result<LogTime, Rejection> {
+fn decode_unbounded_time(ms: u64) -> Result<LogTime, Rejection> {
     Ok(LogTime(ms))
 }
 
-/// Like `any_time`, for an optional time.
-fn any_time_or_none(ms: Option<u64>) -> Result<Option<LogTime>, Rejection> {
+/// Decodes an optional time computed by the state machine, which may exceed the largest valid
+/// timestamp.
+fn decode_optional_unbounded_time(ms: Option<u64>) -> Result<Option<LogTime>, Rejection> {
     Ok(ms.map(LogTime))
 }
 
 /// Decodes a duration accumulated by the state machine.
-fn any_duration(ms: u64) -> Result<Millis, Rejection> {
+fn decode_unbounded_duration(ms: u64) -> Result<Millis, Rejection> {
     Ok(Millis(ms))
 }

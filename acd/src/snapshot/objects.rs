@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use proto::stored::v1;
 
-use super::{Globals, any_time, any_time_or_none, members};
+use super::{Globals, decode_optional_unbounded_time, decode_unbounded_time, members};
 use crate::assertion::{IdpAssertion as Voucher, normalise_limits};
 use crate::audit_log::AuditTrail;
 use crate::catalogue::{CalendarEntry, Skill};
@@ -150,16 +150,16 @@ stored_messages! {
     SshKey { principal, key, name; added as added_ms, expires as expires_ms }
     SignInSession {
         key, principal, way, ssh_key, vouched;
-        began as began_ms => any_time,
-        expires as expires_ms => any_time,
+        began as began_ms => decode_unbounded_time,
+        expires as expires_ms => decode_unbounded_time,
     }
-    Password { principal, hash; chosen as chosen_ms => any_time }
-    Invitation { key, principal, used; expires as expires_ms => any_time }
+    Password { principal, hash; chosen as chosen_ms => decode_unbounded_time }
+    Invitation { key, principal, used; expires as expires_ms => decode_unbounded_time }
     Webhook {
         config => WebhookConfig::normalise, secret, revision, progress, sender;
-        reserved as reserved_ms => any_time,
+        reserved as reserved_ms => decode_unbounded_time,
     }
-    Voucher { principal, roles, limits => normalise_limits; until as until_ms => any_time }
+    Voucher { principal, roles, limits => normalise_limits; until as until_ms => decode_unbounded_time }
 }
 
 // -- Sites ----------------------------------------------------------------------------------------
@@ -167,10 +167,10 @@ stored_messages! {
 stored_messages! {
     Drain {
         callback, force, deadline_passed, expired;
-        deadline as deadline_ms => any_time,
-        expiry as expiry_ms => any_time,
+        deadline as deadline_ms => decode_unbounded_time,
+        expiry as expiry_ms => decode_unbounded_time,
     }
-    CutOff { site; until as until_ms => any_time }
+    CutOff { site; until as until_ms => decode_unbounded_time }
 }
 
 impl Stored<v1::Site> for Site {
@@ -296,10 +296,10 @@ stored_messages! {
     Skill { id, name, revision, options }
     CalendarEntry {
         config => Calendar::normalise, seq, revision, options;
-        alarm as alarm_ms => any_time_or_none
+        alarm as alarm_ms => decode_optional_unbounded_time
     }
     Principal { id, roles, site, revision, scope => normalised_scope, options }
-    Closure { ; until as until_ms => any_time }
+    Closure { ; until as until_ms => decode_unbounded_time }
     SiteCredit { site, credit }
 }
 

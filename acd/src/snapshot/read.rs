@@ -19,7 +19,7 @@ use crate::catalogue::{CalendarEntry, Skill};
 use crate::centre::Centre;
 use crate::codec::stored::{Stored, missing_oneof};
 use crate::config::{CodeEntry, CodeList, limit};
-use crate::dedup::{AnsweredRequest, ClosedContact};
+use crate::dedup::{ClosedContact, DedupEntry};
 use crate::drill::Drill;
 use crate::elevation::Elevation;
 use crate::erasure::Erasure;
@@ -54,7 +54,7 @@ struct PartialSnapshot {
     centre: Centre,
     /// The bytes of an incomplete item.
     pending: Vec<u8>,
-    /// Position of the last item read.
+    /// Sort key of the last snapshot item read.
     position: Option<ItemSortKey>,
     /// Number of items read.
     items: u64,
@@ -64,7 +64,7 @@ struct PartialSnapshot {
     state_hash: Option<u128>,
 }
 
-/// The sort key of an item. Items must be in strictly ascending order.
+/// The sort key of a snapshot item. Items must be in strictly ascending order.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum ItemSortKey {
     Header,
@@ -79,7 +79,7 @@ enum ItemSortKey {
     Ingress(PrincipalId),
     Subject(PrincipalId),
     Contact(Seq),
-    /// Closing time and item number.
+    /// A closed contact, keyed by closing time and item number.
     Closed(LogTime, u64),
     Answer(RequestId),
     Drill(DrillId),
@@ -87,9 +87,9 @@ enum ItemSortKey {
     Alarm(AlarmId),
     Timetable(Option<CalendarId>),
     Code(CodeList, ChoiceId),
-    /// Item number.
+    /// A piece of the interval statistics, keyed by item number.
     Stats(u64),
-    /// Customer hash.
+    /// A customer erasure, keyed by customer hash.
     Erasure(u128),
     SshKey(PublicKey),
     SignInSession(PublicKey),
@@ -97,14 +97,14 @@ enum ItemSortKey {
     Invitation(PublicKey),
     Webhook(WebhookId),
     Assertion(PrincipalId),
-    /// Island epoch.
+    /// An island merge, keyed by the island's epoch.
     Merge(u64),
-    /// Customer hash and contact id.
+    /// A call lease, keyed by customer hash and contact id.
     CallLease(u64, ContactId),
     Trailer,
 }
 
-/// The size of a framed item in bytes: of its length prefix, and in total.
+/// The sizes in bytes of a length-prefixed snapshot item: the prefix alone, and the total.
 struct Frame {
     prefix: usize,
     total: usize,
@@ -167,7 +167,7 @@ impl PartialSnapshot {
     fn push(&mut self, mut rest: &[u8]) -> Result<(), Rejection> {
         while !rest.is_empty() {
             if self.pending.is_empty() {
-                match self.frame(rest)? {
+                match self.parse_frame(rest)? {
                     Some(frame) if frame.total <= rest.len() => {
                         let (item, after) = rest.split_at(frame.total);
                         self.read_item(item, frame.prefix)?;
@@ -180,13 +180,13 @@ impl PartialSnapshot {
                 }
             } else {
                 // Take only what the item needs, reading the length prefix one byte at a time.
-                let frame = self.frame(&self.pending)?;
+                let frame = self.parse_frame(&self.pending)?;
                 let total = frame.map_or(self.pending.len() + 1, |frame| frame.total);
                 let needed = total.saturating_sub(self.pending.len()).min(rest.len());
                 let (more, after) = rest.split_at(needed);
                 self.pending.extend_from_slice(more);
                 rest = after;
-                if let Some(frame) = self.frame(&self.pending)?
+                if let Some(frame) = self.parse_frame(&self.pending)?
                     && frame.total == self.pending.len()
                 {
                     let item = core::mem::take(&mut self.pending);
@@ -198,7 +198,7 @@ impl PartialSnapshot {
     }
 
     /// Parses the frame at the start of `bytes`. Returns `None` if the length prefix is incomplete.
-    fn frame(&self, bytes: &[u8]) -> Result<Option<Frame>, Rejection> {
+    fn parse_frame(&self, bytes: &[u8]) -> Result<Option<Frame>, Rejection> {
         let mut length = 0;
         // Lengths up to 128 KiB take at most three bytes.
         for (at, byte) in bytes.iter().take(3).enumerate() {
@@ -217,10 +217,10 @@ impl PartialSnapshot {
         Err(bad(format!("item {}: longer than {max} bytes", self.items + 1)))
     }
 
-    /// Processes one item, including its length prefix.
-    fn read_item(&mut self, framed: &[u8], prefix: usize) -> Result<(), Rejection> {
+    /// Restores one snapshot item. `framed` starts with a length prefix of `prefix_len` bytes.
+    fn read_item(&mut self, framed: &[u8], prefix_len: usize) -> Result<(), Rejection> {
         let item = self.items + 1;
-        self.restore_item(framed, prefix).map_err(|rejection| match rejection {
+        self.restore_item(framed, prefix_len).map_err(|rejection| match rejection {
             // The item itself is valid.
             Rejection::RulesUnknown { .. } => rejection,
             Rejection::BadSnapshot { what } => bad(format!("item {item}: {what}")),
@@ -333,7 +333,7 @@ impl PartialSnapshot {
                 ItemSortKey::Closed(closed, self.items)
             }
             Item::FirstAnswer(stored) => {
-                let answered = AnsweredRequest::from_stored(stored, "FirstAnswer")?;
+                let answered = DedupEntry::from_stored(stored, "FirstAnswer")?;
                 let id = answered.first_answer.request.id;
                 let count = centre.requests.len() + 1;
                 limit("remembered requests", count, limits::REQUESTS_TOTAL_MAX)?;

@@ -44,7 +44,8 @@ impl Centre {
         Ok(())
     }
 
-    /// Recomputes agents' work, queue lengths and site engagements.
+    /// Recomputes each agent's contacts, each queue's length and the number of contacts held by
+    /// each site's agents.
     fn rebuild_counts(&mut self) -> Result<(), Rejection> {
         let mut engaged: Vec<(OfferToken, Slot<Contact>, Engagement)> = Vec::new();
         let contacts: Vec<_> = self.contacts.slots().collect();
@@ -79,7 +80,7 @@ impl Centre {
         Ok(())
     }
 
-    /// Inserts a waiting contact into its class, or into its preferred agent's line.
+    /// Inserts a waiting contact into its demand class, or into its preferred agent's waiting list.
     fn restore_queue_position(&mut self, slot: Slot<Contact>) -> Result<(), Rejection> {
         let contact = self.contacts.get(slot);
         let place = contact.place();
@@ -91,7 +92,7 @@ impl Centre {
             }
             None => {
                 let key = self.demand_key(contact);
-                let requirements = self.matcher.enter(slot, place, key, view!(self));
+                let requirements = self.matcher.add_contact(slot, place, key, view!(self));
                 self.contacts.get_mut(slot).requirements = requirements;
             }
         }

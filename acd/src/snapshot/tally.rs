@@ -11,7 +11,8 @@ use crate::rejection::Rejection;
 use crate::report::IntervalStats;
 use crate::time::LogTime;
 
-/// Maximum number of rows, times or states per item. Each takes at most 600 bytes.
+/// Maximum number of statistics rows, agent times or agent states per snapshot item. Each takes at
+/// most 600 bytes.
 const ITEM_ROWS_MAX: usize = 100;
 
 pub(super) fn write(stats: &IntervalStats) -> Vec<v1::Tally> {
@@ -35,7 +36,7 @@ pub(super) fn write(stats: &IntervalStats) -> Vec<v1::Tally> {
     parts
 }
 
-/// Appends one part to the statistics read so far.
+/// Decodes one snapshot item of interval statistics and appends it to `stats`.
 pub(super) fn read(stored: v1::Tally, stats: &mut Arc<IntervalStats>) -> Result<(), Rejection> {
     let IntervalStats { since, rows, states, times } = Stored::from_stored(stored, "Tally")?;
     let stats = Arc::make_mut(stats);

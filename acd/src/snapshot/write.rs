@@ -13,7 +13,7 @@ use crate::dedup::ClosedEntry;
 use crate::limits;
 use crate::table::{Entity, Fork};
 
-/// Size of the chunks passed to the sink, unless a single item is larger.
+/// Size in bytes of the chunks in which a snapshot is written, unless a single item is larger.
 const CHUNK_BYTES: usize = 64 * 1_024;
 
 impl Snapshot {

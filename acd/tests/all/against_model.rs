@@ -21,11 +21,12 @@ fn from_environment(name: &str, default: u64) -> u64 {
     std::env::var(name).ok().and_then(|n| n.parse().ok()).unwrap_or(default)
 }
 
-/// Runs a sequence. An error describes where the centre and the model diverge.
-fn run_sequence(beginning: u64, numbers: &[u64]) -> Result<Coverage, String> {
-    let mut world = initial_state::found(&mut TestRng::new(beginning))?;
-    for number in numbers {
-        commands::next(&mut world, *number)?;
+/// Runs a random command sequence against the centre and the reference model. An error describes
+/// where they diverge.
+fn run_sequence(initial_seed: u64, entry_seeds: &[u64]) -> Result<Coverage, String> {
+    let mut world = initial_state::found(&mut TestRng::new(initial_seed))?;
+    for number in entry_seeds {
+        commands::submit_random_entry(&mut world, *number)?;
     }
     Ok(world.coverage)
 }
@@ -58,22 +59,22 @@ fn deferred_work_of_full_entry_precedes_later_commands() {
         let mut rng = TestRng::new(beginning);
         let played = initial_state::found(&mut rng).and_then(|mut world| {
             for _ in 0..100 {
-                commands::next(&mut world, rng.next_u64())?;
+                commands::submit_random_entry(&mut world, rng.next_u64())?;
             }
             let soon = LogTime(world.model.now.0 + 1_000);
-            let crowd = arrivals::crowd(&mut world, soon);
+            let crowd = arrivals::deadline_burst(&mut world, soon);
             world.timestamp = world.model.now;
             world.apply_entry(crowd)?;
-            commands::after_a_gap(&mut world, &mut rng, 3_600_000)?;
-            (0..5).try_for_each(|_| commands::next(&mut world, rng.next_u64()))
+            commands::submit_after_gap(&mut world, &mut rng, 3_600_000)?;
+            (0..5).try_for_each(|_| commands::submit_random_entry(&mut world, rng.next_u64()))
         });
         played.unwrap_or_else(|difference| panic!("{difference}"));
     }
 }
 
-/// Everything that the sequences must cover, by kind. Excludes rejections of bytes and texts, which
-/// are parsed at the edge, rejections of snapshots, and two that are too rare: `last-voter` and
-/// `address-taken`.
+/// The commands, events, outcomes and rejections that the random sequences must cover, by kind.
+/// Excludes rejections of malformed bytes and text, which are parsed before the state machine,
+/// rejections of snapshots, and two rare rejections: `last-voter` and `address-taken`.
 const REACHABLE: &[(&str, &str)] = &[
     (
         "carried out",

@@ -29,7 +29,7 @@ fn sign_in(s: &Scene) -> OperationsCommand {
     OperationsCommand::SignIn { way: label("Example ID from 10.0.0.5"), session: Some(session) }
 }
 
-/// Returns the current owner of the session.
+/// Returns the current owner of the test's sign-in session.
 fn owner(s: &Scene) -> Option<&PrincipalId> {
     s.centre.owner_of(&session(), LogTime(s.now)).map(|(owner, _)| owner)
 }

@@ -9,7 +9,7 @@ use acd::config::{Overflow, QueueConfig};
 use acd::explain::AGENTS_LISTED_MAX;
 use acd::time::{LogTime, Millis};
 
-use crate::callbacks::{in_office, office};
+use crate::callbacks::{in_office, put_office_hours};
 use crate::scene::*;
 
 /// Creates two queues and four agents: Anna in Kyiv is talking, Boris in Lviv is available for
@@ -105,7 +105,7 @@ fn dashboard_snapshot_is_unaffected_by_later_commands() {
 fn manually_closed_queue_reopens_according_to_calendar() {
     let mut s = Scene::new();
     let begun = s.now;
-    office(&mut s);
+    put_office_hours(&mut s);
     s.put_queue(in_office("billing", Overflow::Reject));
     let opens = |s: &Scene| {
         let board = s.centre.board();

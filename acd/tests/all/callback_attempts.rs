@@ -9,14 +9,15 @@ use acd::event::OfferEnd;
 use acd::record::Outcome;
 use acd::time::Millis;
 
-use crate::callbacks::{fail, in_office, office, request_callback};
+use crate::callbacks::{fail, in_office, put_office_hours, request_callback};
 use crate::scene::*;
 
-/// Creates a called-back customer who is talking to Anna. The queue has closed since.
-fn called_back(closed: Overflow) -> Scene {
+/// Creates a scene in which a called-back customer is talking to Anna and the queue has since
+/// closed.
+fn scene_with_connected_callback(when_closed: Overflow) -> Scene {
     let mut s = Scene::new();
-    office(&mut s);
-    s.put_queue(QueueConfig { wrap_up: Millis::ZERO, ..in_office("office", closed) });
+    put_office_hours(&mut s);
+    s.put_queue(QueueConfig { wrap_up: Millis::ZERO, ..in_office("office", when_closed) });
     s.call("cust", "office", "kyiv");
     request_callback(&mut s, "cust");
     s.hang_up("cust", "kyiv");
@@ -73,7 +74,7 @@ fn stranded_customer_can_request_callback_before_reattach() {
 
 #[test]
 fn connected_callback_is_treated_as_live_call() {
-    let mut s = called_back(Overflow::Reject);
+    let mut s = scene_with_connected_callback(Overflow::Reject);
     s.add_ready_agent("petro", "kyiv", &[("office", 1)]);
     s.consult("cust", "ask", to_agent("petro"));
     assert_eq!(
@@ -91,7 +92,7 @@ fn connected_callback_is_treated_as_live_call() {
 
 #[test]
 fn connected_callback_hanging_up_in_queue_is_abandoned() {
-    let mut s = called_back(Overflow::Reject);
+    let mut s = scene_with_connected_callback(Overflow::Reject);
     s.put_queue(queue_config("night"));
     s.transfer("cust", to_queue("night"));
     s.advance(seconds(20));
@@ -102,7 +103,7 @@ fn connected_callback_hanging_up_in_queue_is_abandoned() {
 
 #[test]
 fn callback_transferred_to_closed_queue_is_rescheduled() {
-    let mut s = called_back(Overflow::Callback);
+    let mut s = scene_with_connected_callback(Overflow::Callback);
     s.put_queue(in_office("calls", Overflow::Callback));
     s.transfer("cust", to_queue("calls"));
     s.hang_up("cust", "kyiv");
@@ -188,7 +189,7 @@ fn callback_goes_to_next_agent_when_phone_is_off() {
 
 #[test]
 fn connected_callback_is_accepted_by_voice_queue() {
-    let mut s = called_back(Overflow::Reject);
+    let mut s = scene_with_connected_callback(Overflow::Reject);
     s.put_queue(QueueConfig { channels: Channels::of(&[Channel::Voice]), ..queue_config("calls") });
     s.add_ready_agent("petro", "kyiv", &[("calls", 1)]);
     s.consult("cust", "ask", to_queue("calls"));
@@ -215,7 +216,7 @@ fn stranded_callbacks_survive_upgrade() {
 #[test]
 fn callback_policy_applies_when_overflow_queue_is_closed_too() {
     let mut s = Scene::new();
-    office(&mut s);
+    put_office_hours(&mut s);
     s.put_queue(in_office("next", Overflow::Reject));
     let overflow = Overflow::Queue(queue("next"));
     let config = in_office("first", Overflow::Callback);
@@ -229,7 +230,7 @@ fn callback_policy_applies_when_overflow_queue_is_closed_too() {
 #[test]
 fn transfer_after_closing_reaches_colleague_or_follows_closed_policy() {
     for (closed, ends) in [(Overflow::Reject, "closed"), (Overflow::Callback, "scheduled")] {
-        let mut s = called_back(closed.clone());
+        let mut s = scene_with_connected_callback(closed.clone());
         s.add_ready_agent("petro", "kyiv", &[("office", 1)]);
         s.add_ready_agent("olha", "kyiv", &[("office", 1)]);
         s.not_ready("olha", "home");
@@ -250,7 +251,7 @@ fn transfer_after_closing_reaches_colleague_or_follows_closed_policy() {
 
 #[test]
 fn consulted_colleague_takes_customer_after_closing() {
-    let mut s = called_back(Overflow::Reject);
+    let mut s = scene_with_connected_callback(Overflow::Reject);
     s.add_ready_agent("petro", "kyiv", &[("office", 1)]);
     s.consult("cust", "ask", to_agent("petro"));
     assert_eq!((s.with("ask").as_deref(), s.state("ask")), (Some("petro"), "offered"));
@@ -261,7 +262,7 @@ fn consulted_colleague_takes_customer_after_closing() {
 #[test]
 fn untaken_written_contact_waits_until_queue_opens() {
     let mut s = Scene::new();
-    office(&mut s);
+    put_office_hours(&mut s);
     let config = in_office("office", Overflow::Reject);
     s.put_queue(QueueConfig { channels: all_channels(), ..config });
     s.add_ready_agent("anna", "kyiv", &[("office", 1)]);
@@ -281,7 +282,7 @@ fn untaken_written_contact_waits_until_queue_opens() {
 #[test]
 fn successor_that_would_strand_contacts_is_rejected() {
     let mut s = Scene::new();
-    office(&mut s);
+    put_office_hours(&mut s);
     s.put_queue(queue_config("old"));
     s.put_queue(in_office("rejects", Overflow::Reject));
     s.put_queue(in_office("calls", Overflow::Callback));
@@ -300,7 +301,7 @@ fn successor_that_would_strand_contacts_is_rejected() {
 #[test]
 fn callback_can_be_requested_while_queue_is_closed() {
     let mut s = Scene::new();
-    office(&mut s);
+    put_office_hours(&mut s);
     s.put_queue(in_office("office", Overflow::Reject));
     s.advance(Millis::hours(2));
     s.enqueue(on_channel(Channel::Callback, "c1", "office"), "kyiv");

@@ -12,7 +12,7 @@ use acd::time::{LogTime, Millis};
 use crate::scene::*;
 
 /// Creates a calendar that is open for an hour from now, and again the next day.
-pub(crate) fn office(s: &mut Scene) {
+pub(crate) fn put_office_hours(s: &mut Scene) {
     let day = Millis::days(1).0;
     let hours = |from: u64| Interval { start: LogTime(from), end: LogTime(from + 3_600_000) };
     let config = Calendar {
@@ -78,7 +78,7 @@ fn hang_up_does_not_cancel_callback() {
 #[test]
 fn callback_waits_until_queue_opens() {
     let mut s = Scene::new();
-    office(&mut s);
+    put_office_hours(&mut s);
     s.put_queue(in_office("sales", Overflow::Callback));
     s.call("asked", "sales", "kyiv");
     request_callback(&mut s, "asked");
@@ -279,7 +279,7 @@ fn site_reported_unreachable_after_connect_timeout_gets_no_callers() {
 #[test]
 fn closed_policy_applies_however_contact_enters_queue() {
     let mut s = Scene::new();
-    office(&mut s);
+    put_office_hours(&mut s);
     for id in ["desk", "night"] {
         s.put_queue(queue_config(id));
     }

@@ -6,7 +6,7 @@ use acd::config::{AgentConfig, Capacity, QueueConfig};
 use crate::scene::*;
 
 /// Creates a queue for all channels, served by Anna.
-fn anna(capacity: Capacity) -> Scene {
+fn scene_with_capacity(capacity: Capacity) -> Scene {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { channels: all_channels(), ..queue_config("billing") });
     s.add_ready_agent_with(AgentConfig {
@@ -34,14 +34,14 @@ fn default_capacity_is_one_call_three_chats_five_emails() {
         (Channel::Email, 5),
         (Channel::Message, 3),
     ] {
-        let mut s = anna(Capacity::default());
+        let mut s = scene_with_capacity(Capacity::default());
         assert_eq!(count_offered(&mut s, channel, &six), most, "{channel:?}");
     }
 }
 
 #[test]
 fn call_interrupts_email_but_not_vice_versa() {
-    let mut s = anna(Capacity::default());
+    let mut s = scene_with_capacity(Capacity::default());
     assert_eq!(count_offered(&mut s, Channel::Email, &["m1"]), 1);
     s.accept("m1");
     assert_eq!(count_offered(&mut s, Channel::Voice, &["c1"]), 1);
@@ -53,7 +53,7 @@ fn call_interrupts_email_but_not_vice_versa() {
 
 #[test]
 fn call_does_not_interrupt_chat() {
-    let mut s = anna(Capacity::default());
+    let mut s = scene_with_capacity(Capacity::default());
     assert_eq!(count_offered(&mut s, Channel::Chat, &["t1"]), 1);
     assert_eq!(count_offered(&mut s, Channel::Voice, &["c1"]), 0);
     assert_eq!(
@@ -67,7 +67,7 @@ fn call_does_not_interrupt_chat() {
 fn interruption_is_configurable() {
     let mut capacity = Capacity::default();
     capacity.interruptible_by[Medium::Chat.index()] = Media::of(&[Medium::Voice]);
-    let mut s = anna(capacity);
+    let mut s = scene_with_capacity(capacity);
     assert_eq!(count_offered(&mut s, Channel::Chat, &["t1"]), 1);
     assert_eq!(count_offered(&mut s, Channel::Voice, &["c1"]), 1);
     assert_eq!(
@@ -79,14 +79,14 @@ fn interruption_is_configurable() {
 
 #[test]
 fn medium_with_zero_capacity_is_never_offered() {
-    let mut s = anna(Capacity { max: [0, 3, 0, 0], ..Capacity::default() });
+    let mut s = scene_with_capacity(Capacity { max: [0, 3, 0, 0], ..Capacity::default() });
     assert_eq!(count_offered(&mut s, Channel::Voice, &["c1"]), 0);
     assert_eq!(count_offered(&mut s, Channel::Chat, &["t1"]), 1);
 }
 
 #[test]
 fn lowering_capacity_keeps_contacts_and_stops_offers() {
-    let mut s = anna(Capacity::default());
+    let mut s = scene_with_capacity(Capacity::default());
     assert_eq!(count_offered(&mut s, Channel::Chat, &["t1", "t2", "t3"]), 3);
     for id in ["t1", "t2", "t3"] {
         s.accept(id);
@@ -104,7 +104,7 @@ fn lowering_capacity_keeps_contacts_and_stops_offers() {
 
 #[test]
 fn raising_capacity_offers_immediately() {
-    let mut s = anna(Capacity { max: [1, 1, 5, 3], ..Capacity::default() });
+    let mut s = scene_with_capacity(Capacity { max: [1, 1, 5, 3], ..Capacity::default() });
     assert_eq!(count_offered(&mut s, Channel::Chat, &["t1", "t2"]), 1);
     s.put_agent(roster_entry("anna", "kyiv", &[("billing", 1)]));
     assert_eq!(s.with("t2").as_deref(), Some("anna"));
@@ -112,7 +112,7 @@ fn raising_capacity_offers_immediately() {
 
 #[test]
 fn wrap_up_holds_its_slot() {
-    let mut s = anna(Capacity { max: [1, 1, 5, 3], ..Capacity::default() });
+    let mut s = scene_with_capacity(Capacity { max: [1, 1, 5, 3], ..Capacity::default() });
     assert_eq!(count_offered(&mut s, Channel::Chat, &["t1", "t2"]), 1);
     s.accept("t1");
     s.end("t1");
@@ -123,7 +123,7 @@ fn wrap_up_holds_its_slot() {
 
 #[test]
 fn concurrent_contacts_end_in_any_order() {
-    let mut s = anna(Capacity::default());
+    let mut s = scene_with_capacity(Capacity::default());
     count_offered(&mut s, Channel::Email, &["m1", "m2", "m3"]);
     for id in ["m2", "m3", "m1"] {
         s.accept(id);

@@ -10,10 +10,15 @@ use acd::reply::Reply;
 
 use crate::scene::*;
 
-/// Returns a disposition for one queue.
-pub fn disposition(id: &str, of: &str) -> CodeConfig {
+/// Returns a disposition code that is restricted to the queue `queue_id`.
+pub fn disposition(id: &str, queue_id: &str) -> CodeConfig {
     let key = Some(ChoiceKey::new("7").unwrap());
-    CodeConfig { list: CodeList::Dispositions, key, queues: vec![queue(of)], ..break_reason(id) }
+    CodeConfig {
+        list: CodeList::Dispositions,
+        key,
+        queues: vec![queue(queue_id)],
+        ..break_reason(id)
+    }
 }
 
 fn put(config: CodeConfig) -> ConfigCommand {

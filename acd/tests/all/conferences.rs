@@ -155,7 +155,8 @@ fn connect_any(s: &mut Scene, id: &str) {
     }
 }
 
-/// Makes the agent who has the customer start a conference with the other agent.
+/// Makes the agent who is handling the customer (Anna or Petro) start a conference with the other
+/// of the two.
 fn conference_other_agent(s: &mut Scene, consult_id: &str) -> String {
     let other = if s.with("cust").as_deref() == Some("anna") { "petro" } else { "anna" };
     s.consult("cust", consult_id, to_agent(other));

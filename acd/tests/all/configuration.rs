@@ -19,8 +19,8 @@ fn office() -> CalendarId {
 }
 
 fn calendar(hours: u64) -> Calendar {
-    let (start, end) = (LogTime(MORNING), LogTime(MORNING).plus(Millis::hours(hours)));
-    let covers_until = LogTime(MORNING).plus(Millis::days(400));
+    let (start, end) = (LogTime(MORNING_MS), LogTime(MORNING_MS).plus(Millis::hours(hours)));
+    let covers_until = LogTime(MORNING_MS).plus(Millis::days(400));
     Calendar {
         id: office(),
         name: label("office"),

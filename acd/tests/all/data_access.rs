@@ -14,7 +14,7 @@ fn search(key: Option<u128>) -> OperationsCommand {
         filter,
         count: 3,
         key,
-        at: acd::time::LogTime(MORNING + 1),
+        at: acd::time::LogTime(MORNING_MS + 1),
     }
 }
 

@@ -34,7 +34,7 @@ const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 const QUEUES: [&str; 3] = ["calls", "chats", "shared"];
 
 /// Creates three queues with different policies and twelve agents at three sites.
-fn staffed() -> Scene {
+fn staffed_scene() -> Scene {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { channels: all_channels(), ..queue_config("calls") });
     s.put_queue(QueueConfig {
@@ -56,8 +56,8 @@ fn staffed() -> Scene {
         let queues = [("calls", n % 3 + 1), ("chats", (n + 1) % 3 + 1), ("shared", 1)];
         s.add_ready_agent(&format!("a{n}"), SITES[n as usize % 3], &queues[..1 + n as usize % 3]);
     }
-    for city in SITES {
-        s.attach(&format!("edge-{city}"), city);
+    for site_name in SITES {
+        s.attach(&format!("edge-{site_name}"), site_name);
     }
     s
 }
@@ -72,7 +72,7 @@ struct RecordedRun {
 /// A condensed day: customers arrive and leave, agents answer or miss offers, and a site is lost
 /// and returns.
 static DAY: LazyLock<RecordedRun> = LazyLock::new(|| {
-    let mut s = staffed();
+    let mut s = staffed_scene();
     let mut dice = TestRng(8);
     let mut live: Vec<String> = Vec::new();
     for n in 0..1_200 {
@@ -156,7 +156,8 @@ fn encoded_and_decoded_log_yields_same_hash() {
     assert_eq!(replay(&log).0.state_hash(), DAY.hash);
 }
 
-/// Nodes apply encoded commands, whereas tools and tests apply decoded ones.
+/// Encoded and decoded commands must get the same reply, because nodes apply the former, whereas
+/// tools and tests apply the latter.
 #[test]
 fn encoded_and_decoded_commands_get_same_reply() {
     let (mut plain, mut encoded) = (Centre::new(), Centre::new());
@@ -180,7 +181,8 @@ fn encoded_and_decoded_commands_get_same_reply() {
     }
 }
 
-/// The contact is live when the command is decoded, but closed by the time it is applied.
+/// A due deadline fires before an encoded command for the same contact: the contact is live when
+/// the command is decoded, but closed by the time it is applied.
 #[test]
 fn deadline_precedes_encoded_command_for_same_contact() {
     let mut s = Scene::new();
@@ -197,8 +199,8 @@ fn deadline_precedes_encoded_command_for_same_contact() {
 
 #[test]
 fn batched_commands_equal_separate_entries() {
-    let mut one = staffed();
-    let mut many = staffed();
+    let mut one = staffed_scene();
+    let mut many = staffed_scene();
     let submissions: Vec<_> = (0..50)
         .map(|n| {
             let enqueue = call(&format!("c{n}"), QUEUES[n % 3]);
@@ -214,7 +216,7 @@ fn batched_commands_equal_separate_entries() {
 
 #[test]
 fn every_change_alters_hash() {
-    let mut s = staffed();
+    let mut s = staffed_scene();
     let mut hashes = vec![s.centre.state_hash()];
     let mut note = |s: &Scene| {
         assert!(!hashes.contains(&s.centre.state_hash()));
@@ -253,8 +255,8 @@ fn checkpoint(s: &mut Scene, about: u64, votes: &[(u64, u128)]) -> (u64, u128) {
 
 /// Takes a checkpoint, submits the votes that `hashes` derives from its hash, and returns the
 /// divergence that this replica reports, if any.
-fn diverged(hashes: impl Fn(u128) -> Vec<u128>) -> Option<u128> {
-    let mut s = staffed();
+fn reported_divergence(hashes: impl Fn(u128) -> Vec<u128>) -> Option<u128> {
+    let mut s = staffed_scene();
     let (index, own) = checkpoint(&mut s, 0, &[]);
     let votes: Vec<_> = (1..).zip(hashes(own)).collect();
     checkpoint(&mut s, index, &votes);
@@ -269,28 +271,28 @@ fn diverged(hashes: impl Fn(u128) -> Vec<u128>) -> Option<u128> {
 
 #[test]
 fn agreeing_replicas_report_no_divergence() {
-    assert_eq!(diverged(|own| vec![own, own, own]), None);
+    assert_eq!(reported_divergence(|own| vec![own, own, own]), None);
 }
 
 #[test]
 fn replica_in_majority_continues() {
-    assert_eq!(diverged(|own| vec![own, own + 1, own]), None);
+    assert_eq!(reported_divergence(|own| vec![own, own + 1, own]), None);
 }
 
 #[test]
 fn replica_in_minority_reports_divergence() {
-    assert!(diverged(|own| vec![own, own + 1, own + 1]).is_some());
+    assert!(reported_divergence(|own| vec![own, own + 1, own + 1]).is_some());
 }
 
 #[test]
 fn no_divergence_is_reported_without_majority() {
-    assert_eq!(diverged(|own| vec![own, own + 1]), None);
-    assert_eq!(diverged(|own| vec![own, own + 1, own + 2]), None);
+    assert_eq!(reported_divergence(|own| vec![own, own + 1]), None);
+    assert_eq!(reported_divergence(|own| vec![own, own + 1, own + 2]), None);
 }
 
 #[test]
 fn votes_on_another_checkpoint_are_ignored() {
-    let mut s = staffed();
+    let mut s = staffed_scene();
     let (index, own) = checkpoint(&mut s, 0, &[]);
     checkpoint(&mut s, index - 1, &[(1, own + 1), (2, own + 1)]);
     assert!(!s.events.iter().any(|event| matches!(event, Event::Diverged { .. })));
@@ -298,7 +300,7 @@ fn votes_on_another_checkpoint_are_ignored() {
 
 #[test]
 fn checkpoint_hash_equals_state_hash() {
-    let mut s = staffed();
+    let mut s = staffed_scene();
     let (_, hash) = checkpoint(&mut s, 0, &[]);
     assert_eq!(hash, s.centre.state_hash());
 }
@@ -306,8 +308,8 @@ fn checkpoint_hash_equals_state_hash() {
 #[test]
 fn too_few_votes_and_non_member_votes_are_ignored() {
     // The cluster has three members. One vote is not a quorum, and nodes 8 and 9 are not members.
-    assert_eq!(diverged(|own| vec![own + 1]), None);
-    let mut s = staffed();
+    assert_eq!(reported_divergence(|own| vec![own + 1]), None);
+    let mut s = staffed_scene();
     let (index, own) = checkpoint(&mut s, 0, &[]);
     checkpoint(&mut s, index, &[(1, own), (8, own + 1), (9, own + 1)]);
     assert!(!s.events.iter().any(|event| matches!(event, Event::Diverged { .. })));

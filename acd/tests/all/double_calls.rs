@@ -113,7 +113,8 @@ fn two_callbacks_to_one_customer_are_made_sequentially() {
     assert_eq!(s.state("one"), "offered");
 }
 
-/// Anna is talking to Ann, for whom Petro has a pending callback.
+/// Creates a scene in which Anna is talking to the customer Ann, for whom Petro has a pending
+/// callback.
 fn pending_callback() -> Scene {
     let mut s = scene();
     s.add_ready_agent("anna", "kyiv", &[("sales", 1)]);
@@ -414,7 +415,8 @@ fn monitor_at(s: &mut Scene, phone: Phone) -> [Result<(), Rejection>; 2] {
     })
 }
 
-/// Anna and Lena share phone 201, and Petro has 202. Anna is talking to a customer.
+/// Creates a scene in which Anna and Lena share phone 201, Petro has 202, and Anna is talking to a
+/// customer.
 fn shared_phone(level: u32) -> Scene {
     let mut s = scene_at_level(level);
     s.grant("archive", &[Role::Listener], None);

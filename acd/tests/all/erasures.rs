@@ -131,7 +131,7 @@ fn new_contact_reusing_erased_id_keeps_its_data() {
     assert!(matches!(s.records.last(), Some(Record::Amendment(_))), "{:?}", s.records.last());
 }
 
-/// Erases the caller, whose contacts in `live` are still open.
+/// Erases the customer `CALLER`, whose contacts in `live` are still open.
 fn erase_caller(s: &mut Scene, live: &[&str]) {
     let (customers, recordings) = (vec![1], vec![]);
     let contacts = live.iter().map(|id| contact(id)).collect();

@@ -19,12 +19,12 @@ use crate::scene::*;
 const YEAR: Millis = Millis::days(365);
 
 fn issue(who: &str, serial: u128) -> IdentityCommand {
-    let (principal, expires) = (principal(who), LogTime(MORNING).plus(YEAR));
+    let (principal, expires) = (principal(who), LogTime(MORNING_MS).plus(YEAR));
     IdentityCommand::Issue { principal, serial, expires, instead: false, expected: None }
 }
 
 fn reissue(who: &str, serial: u128) -> IdentityCommand {
-    let (principal, expires) = (principal(who), LogTime(MORNING).plus(YEAR));
+    let (principal, expires) = (principal(who), LogTime(MORNING_MS).plus(YEAR));
     IdentityCommand::Issue { principal, serial, expires, instead: true, expected: None }
 }
 
@@ -32,7 +32,7 @@ fn revoke(who: &str, serial: Option<u128>) -> IdentityCommand {
     IdentityCommand::Revoke { principal: principal(who), serial, expected: None }
 }
 
-/// Returns which of the serial numbers 1 to 4 are valid.
+/// Returns which of the certificate serial numbers 1 to 4 are valid for `who`.
 fn valid_serials(s: &Scene, who: &str) -> Vec<u128> {
     (1..5).filter(|serial| s.centre.admits(&principal(who), *serial)).collect()
 }
@@ -281,7 +281,7 @@ fn last_admin_cannot_be_revoked() {
 fn admin_with_expired_certificates_does_not_count() {
     let mut s = Scene::new();
     s.grant("petro", &[Role::Admin], None);
-    let soon = LogTime(MORNING).plus(Millis::hours(1));
+    let soon = LogTime(MORNING_MS).plus(Millis::hours(1));
     let brief = IdentityCommand::Issue {
         principal: principal("petro"),
         serial: 1,
@@ -376,11 +376,11 @@ fn ssh_key_is_valid_until_expiry_or_revocation() {
     let who = |s: &Scene, now: LogTime| {
         s.centre.admitted_by(&key, now).map(|found| found.principal.to_string())
     };
-    let now = LogTime(MORNING + 1_000);
+    let now = LogTime(MORNING_MS + 1_000);
     assert_eq!(s.refused("olena", put("nobody", None)).code(), "unknown");
     assert_eq!(s.refused("olena", put("petro", Some(LogTime(1)))).code(), "out-of-range");
     s.apply_ok("olena", put("petro", Some(now)));
-    assert_eq!(who(&s, LogTime(MORNING)).as_deref(), Some("petro"));
+    assert_eq!(who(&s, LogTime(MORNING_MS)).as_deref(), Some("petro"));
     assert_eq!(who(&s, now), None, "the credential has expired");
     s.apply_ok("olena", put("petro", None));
     s.apply_ok("olena", revoke("petro", None));
@@ -406,7 +406,7 @@ fn api_key_is_valid_until_principal_is_revoked() {
         expires: None,
     };
     s.apply_ok("olena", put);
-    let now = LogTime(MORNING);
+    let now = LogTime(MORNING_MS);
     let found = s.centre.admitted_by(&key, now).expect("the credential is valid");
     assert_eq!((found.principal.as_str(), found.name.as_str()), ("crm", "import"));
     s.apply_ok("olena", revoke("crm", None));
@@ -425,9 +425,9 @@ fn sign_in(number: u8, expires: LogTime, ssh_key: Option<&PublicKey>) -> Operati
     OperationsCommand::SignIn { way: label("ssh from 10.0.0.1"), session: Some(session) }
 }
 
-/// Returns a session's owner and expiry as of `later` after `MORNING`.
-fn find_session(s: &Scene, number: u8, later: Millis) -> Option<(String, Option<LogTime>)> {
-    let found = s.centre.owner_of(&session(number), LogTime(MORNING).plus(later));
+/// Returns the owner and expiry of session `number` at `elapsed` after `MORNING_MS`.
+fn find_session(s: &Scene, number: u8, elapsed: Millis) -> Option<(String, Option<LogTime>)> {
+    let found = s.centre.owner_of(&session(number), LogTime(MORNING_MS).plus(elapsed));
     found.map(|(principal, until)| (principal.to_string(), until))
 }
 
@@ -436,7 +436,7 @@ fn session_is_valid_until_expiry_sign_out_or_revocation() {
     let mut s = Scene::new();
     s.grant("petro", &[Role::Viewer], None);
     let before = s.centre.state_hash();
-    let noon = LogTime(MORNING).plus(Millis::hours(3));
+    let noon = LogTime(MORNING_MS).plus(Millis::hours(3));
     for number in 1..4 {
         s.apply_ok("petro", sign_in(number, noon, None));
     }
@@ -469,14 +469,14 @@ fn session_is_extended_while_agent_has_contact() {
         let mut s = Scene::at_level(level);
         s.put_queue(queue_config("billing"));
         s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
-        s.apply_ok("anna", sign_in(1, LogTime(MORNING).plus(SHIFT), None));
+        s.apply_ok("anna", sign_in(1, LogTime(MORNING_MS).plus(SHIFT), None));
         s.advance(Millis(SHIFT.0 - 60_000));
         s.call("c-1", "billing", "kyiv");
         s.connect("c-1");
         s.advance(Millis::hours(1));
         // This sign-in prunes expired sessions.
         s.apply_ok("olena", sign_in(2, LogTime(s.now).plus(SHIFT), None));
-        let is_in = |s: &Scene| find_session(s, 1, Millis(s.now - MORNING)).is_some();
+        let is_in = |s: &Scene| find_session(s, 1, Millis(s.now - MORNING_MS)).is_some();
         assert_eq!(is_in(&s), continues, "feature level {level}");
         assert_eq!(
             find_session(&s, 1, Millis(2 * SHIFT.0)),
@@ -495,12 +495,12 @@ fn expired_session_is_not_revived_by_new_contact() {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
-    s.apply_ok("anna", sign_in(1, LogTime(MORNING).plus(SHIFT), None));
+    s.apply_ok("anna", sign_in(1, LogTime(MORNING_MS).plus(SHIFT), None));
     s.advance(Millis(SHIFT.0 + 60_000));
     // She is working from another desktop.
     s.call("c-1", "billing", "kyiv");
     s.connect("c-1");
-    assert_eq!(find_session(&s, 1, Millis(s.now - MORNING)), None);
+    assert_eq!(find_session(&s, 1, Millis(s.now - MORNING_MS)), None);
 }
 
 #[test]
@@ -512,12 +512,12 @@ fn session_ends_with_its_ssh_key() {
         let (principal, key, name) = (principal(who), key.clone(), label("laptop"));
         IdentityCommand::PutSshKey { principal, key, name, expires }
     };
-    let evening = LogTime(MORNING).plus(SHIFT);
+    let evening = LogTime(MORNING_MS).plus(SHIFT);
     assert_eq!(s.refused("petro", sign_in(1, evening, Some(&key))).code(), "unknown");
     s.apply_ok("olena", put("petro", None));
     assert_eq!(s.refused("olena", sign_in(1, evening, Some(&key))).code(), "unknown");
     s.apply_ok("petro", sign_in(1, evening, Some(&key)));
-    let soon = LogTime(MORNING).plus(Millis::hours(1));
+    let soon = LogTime(MORNING_MS).plus(Millis::hours(1));
     s.apply_ok("olena", put("petro", Some(soon)));
     assert_eq!(find_session(&s, 1, Millis::ZERO), Some(("petro".into(), Some(soon))));
     assert_eq!(find_session(&s, 1, Millis::hours(1)), None);
@@ -535,13 +535,13 @@ fn session_ends_with_its_ssh_key() {
 fn sessions_are_limited_in_number_and_length() {
     let mut s = Scene::new();
     s.grant("petro", &[Role::Viewer], None);
-    let at = |minutes| LogTime(MORNING).plus(Millis::minutes(minutes));
+    let at = |minutes| LogTime(MORNING_MS).plus(Millis::minutes(minutes));
     let max = limits::SESSIONS_PER_PERSON_MAX as u8;
     for number in 0..max {
         s.apply_ok("petro", sign_in(number, at(100 - u64::from(number)), None));
     }
     s.apply_ok("olena", sign_in(100, at(1), None));
-    s.apply_ok("petro", sign_in(101, LogTime(MORNING).plus(Millis::days(9)), None));
+    s.apply_ok("petro", sign_in(101, LogTime(MORNING_MS).plus(Millis::days(9)), None));
     assert_eq!(
         find_session(&s, max - 1, Millis::ZERO),
         None,
@@ -572,7 +572,7 @@ fn sessions_and_keys_are_not_interchangeable() {
     };
     assert_eq!(s.refused("olena", put).code(), "malformed");
     let key = PublicKey::of_program([1; 32]);
-    let expires = LogTime(MORNING).plus(SHIFT);
+    let expires = LogTime(MORNING_MS).plus(SHIFT);
     let new = NewSession { key, expires, ssh_key: None, vouched: false };
     let sign_in = OperationsCommand::SignIn { way: label("ssh"), session: Some(new) };
     assert_eq!(s.refused("olena", sign_in).code(), "malformed");
@@ -585,7 +585,7 @@ fn invitation(number: u8) -> PublicKey {
 }
 
 fn invite(who: &str, number: u8) -> IdentityCommand {
-    let expires = LogTime(MORNING).plus(limits::INVITATION_FOR);
+    let expires = LogTime(MORNING_MS).plus(limits::INVITATION_FOR);
     IdentityCommand::Invite { principal: principal(who), invitation: invitation(number), expires }
 }
 
@@ -642,7 +642,7 @@ fn new_password_ends_invitations_and_keyless_sessions() {
         expires: None,
     };
     s.apply_ok("olena", put);
-    let evening = LogTime(MORNING).plus(SHIFT);
+    let evening = LogTime(MORNING_MS).plus(SHIFT);
     s.apply_ok("petro", sign_in(1, evening, None));
     s.apply_ok("petro", sign_in(2, evening, Some(&key)));
     s.apply_ok("olena", sign_in(3, evening, None));
@@ -671,7 +671,7 @@ fn invitation_expires_and_has_maximum_lifetime() {
     let long = IdentityCommand::Invite {
         principal: principal("petro"),
         invitation: invitation(2),
-        expires: LogTime(MORNING).plus(YEAR),
+        expires: LogTime(MORNING_MS).plus(YEAR),
     };
     s.apply_ok("olena", long);
     s.advance(limits::INVITATION_FOR);
@@ -684,7 +684,7 @@ fn invitation_expires_and_has_maximum_lifetime() {
 #[test]
 fn invitation_and_password_must_be_well_formed() {
     let mut s = Scene::new();
-    let expires = LogTime(MORNING).plus(limits::INVITATION_FOR);
+    let expires = LogTime(MORNING_MS).plus(limits::INVITATION_FOR);
     let invalid =
         IdentityCommand::Invite { principal: principal("olena"), invitation: session(1), expires };
     assert_eq!(s.refused("olena", invalid).code(), "malformed");
@@ -704,7 +704,7 @@ fn deleting_password_ends_its_sessions() {
     assert_eq!(s.refused("olena", delete.clone()), unknown);
     s.apply_ok("olena", invite("petro", 1));
     s.apply_ok("petro", choose_password(1));
-    s.apply_ok("petro", sign_in(1, LogTime(MORNING).plus(SHIFT), None));
+    s.apply_ok("petro", sign_in(1, LogTime(MORNING_MS).plus(SHIFT), None));
     s.apply_ok("olena", delete.clone());
     assert!(!has_password(&s, "petro"));
     assert_eq!(find_session(&s, 1, Millis::ZERO), None);
@@ -772,12 +772,12 @@ fn removed_agent_without_other_roles_loses_credentials() {
 
 #[test]
 fn renewal_extends_certificate_but_cannot_undo_revocation() {
-    let (pbx, expires) = (principal("pbx"), LogTime(MORNING).plus(Millis::days(600)));
+    let (pbx, expires) = (principal("pbx"), LogTime(MORNING_MS).plus(Millis::days(600)));
     let renew = |expires| IdentityCommand::Renew { principal: pbx.clone(), serial: 1, expires };
     let mut s = Scene::new();
     s.grant("pbx", &[Role::Gateway], None);
     s.apply_ok("olena", issue("pbx", 1));
-    for requested in [expires, LogTime(MORNING)] {
+    for requested in [expires, LogTime(MORNING_MS)] {
         s.apply_ok("node-1", renew(requested));
         let listed = &s.centre.subject(&pbx).expect("listed").certificates;
         assert_eq!(

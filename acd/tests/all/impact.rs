@@ -9,8 +9,8 @@ use acd::time::Millis;
 
 use crate::scene::*;
 
-/// In Lviv, Anna is talking, Anton has an offer and Olha is at lunch. In Kyiv, Boris is available
-/// for loans and also billing. One call waits at each site.
+/// Creates a busy centre. In Lviv, Anna is talking, Anton has an offer and Olha is at lunch. In
+/// Kyiv, Boris is available for loans and also billing. One call waits at each site.
 fn busy_centre() -> Scene {
     let mut s = Scene::new();
     for id in ["billing", "loans", "sales"] {
@@ -33,10 +33,10 @@ fn busy_centre() -> Scene {
     s
 }
 
-fn impact<R>(s: &Scene, city: &str, inspect: impl FnOnce(SiteImpact<'_>) -> R) -> R {
-    let partitioned = s.centre.attached_only_at(&site(city));
+fn impact<R>(s: &Scene, site_name: &str, inspect: impl FnOnce(SiteImpact<'_>) -> R) -> R {
+    let partitioned = s.centre.attached_only_at(&site(site_name));
     let board: Board = s.centre.board();
-    inspect(board.site_impact(&site(city), &partitioned).unwrap())
+    inspect(board.site_impact(&site(site_name), &partitioned).unwrap())
 }
 
 fn of<'a, 'b>(impact: &'a SiteImpact<'b>, id: &str) -> &'a QueueImpact<'b> {

@@ -13,7 +13,7 @@ use acd::time::Millis;
 use crate::scene::*;
 
 /// Creates one queue and attaches Lviv's ingress to Lviv's node.
-fn attached() -> Scene {
+fn scene_with_attached_ingress() -> Scene {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { channels: all_channels(), ..queue_config("billing") });
     s.attach("edge-lviv", "lviv");
@@ -22,7 +22,7 @@ fn attached() -> Scene {
 
 #[test]
 fn contact_strands_only_when_last_stream_is_lost() {
-    let mut s = attached();
+    let mut s = scene_with_attached_ingress();
     s.attach("edge-lviv", "kyiv");
     s.call("c1", "billing", "lviv");
     s.detach("edge-lviv", "lviv");
@@ -33,7 +33,7 @@ fn contact_strands_only_when_last_stream_is_lost() {
 
 #[test]
 fn stranded_contact_is_not_offered_and_keeps_position() {
-    let mut s = attached();
+    let mut s = scene_with_attached_ingress();
     s.call("c1", "billing", "lviv");
     s.advance(seconds(1));
     s.call("c2", "billing", "kyiv");
@@ -50,7 +50,7 @@ fn stranded_contact_is_not_offered_and_keeps_position() {
 
 #[test]
 fn offer_is_withdrawn_when_ingress_is_lost() {
-    let mut s = attached();
+    let mut s = scene_with_attached_ingress();
     s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "lviv");
     s.detach("edge-lviv", "lviv");
@@ -61,7 +61,7 @@ fn offer_is_withdrawn_when_ingress_is_lost() {
 
 #[test]
 fn ingress_returning_in_time_can_still_report_bridge() {
-    let mut s = attached();
+    let mut s = scene_with_attached_ingress();
     s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "lviv");
     s.accept("c1");
@@ -76,7 +76,7 @@ fn ingress_returning_in_time_can_still_report_bridge() {
 #[test]
 fn accepted_offer_ends_if_ingress_stays_down() {
     for channel in [Channel::Voice, Channel::Callback] {
-        let mut s = attached();
+        let mut s = scene_with_attached_ingress();
         s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
         s.enqueue(on_channel(channel, "c1", "billing"), "lviv");
         s.accept("c1");
@@ -90,7 +90,7 @@ fn accepted_offer_ends_if_ingress_stays_down() {
 
 #[test]
 fn stranded_contact_closes_as_lost_ingress_at_deadline() {
-    let mut s = attached();
+    let mut s = scene_with_attached_ingress();
     s.call("c1", "billing", "lviv");
     s.enqueue(on_channel(Channel::Callback, "c2", "billing"), "lviv");
     s.detach("edge-lviv", "lviv");
@@ -107,7 +107,7 @@ fn stranded_contact_closes_as_lost_ingress_at_deadline() {
 
 #[test]
 fn email_is_not_stranded_without_ingress() {
-    let mut s = attached();
+    let mut s = scene_with_attached_ingress();
     s.enqueue(on_channel(Channel::Email, "c1", "billing"), "lviv");
     s.detach("edge-lviv", "lviv");
     assert_eq!(s.state("c1"), "queued");
@@ -115,7 +115,7 @@ fn email_is_not_stranded_without_ingress() {
 
 #[test]
 fn reattach_returns_verdict_for_each_contact() {
-    let mut s = attached();
+    let mut s = scene_with_attached_ingress();
     s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("talking", "billing", "lviv");
     s.connect("talking");
@@ -152,7 +152,7 @@ fn claim_conversation(s: &mut Scene, token: OfferToken) -> Reply {
 #[test]
 fn contact_bridged_just_before_partition_is_not_requeued() {
     for (is_site_lost, end) in [(false, OfferEnd::IngressLost), (true, OfferEnd::AgentLost)] {
-        let mut s = attached();
+        let mut s = scene_with_attached_ingress();
         s.add_ready_agent("anna", "lviv", &[("billing", 1)]);
         s.call("c1", "billing", "lviv");
         s.accept("c1");
@@ -170,7 +170,7 @@ fn contact_bridged_just_before_partition_is_not_requeued() {
 
 #[test]
 fn contact_transferred_while_ingress_was_down_waits_again() {
-    let mut s = attached();
+    let mut s = scene_with_attached_ingress();
     s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "lviv");
     s.connect("c1");
@@ -184,7 +184,7 @@ fn contact_transferred_while_ingress_was_down_waits_again() {
 
 #[test]
 fn conversation_continues_without_ingress_until_orphan_deadline() {
-    let mut s = attached();
+    let mut s = scene_with_attached_ingress();
     s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "lviv");
     s.connect("c1");
@@ -200,7 +200,7 @@ fn conversation_continues_without_ingress_until_orphan_deadline() {
 
 #[test]
 fn orphan_is_adopted_when_ingress_claims_it() {
-    let mut s = attached();
+    let mut s = scene_with_attached_ingress();
     s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "lviv");
     s.connect("c1");
@@ -215,7 +215,7 @@ fn orphan_is_adopted_when_ingress_claims_it() {
 
 #[test]
 fn orphan_is_adopted_when_agent_logs_in_again() {
-    let mut s = attached();
+    let mut s = scene_with_attached_ingress();
     s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "lviv");
     s.connect("c1");
@@ -231,7 +231,7 @@ fn orphan_is_adopted_when_agent_logs_in_again() {
 
 #[test]
 fn double_orphan_is_adopted_when_both_return() {
-    let mut s = attached();
+    let mut s = scene_with_attached_ingress();
     s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "lviv");
     s.connect("c1");
@@ -246,7 +246,7 @@ fn double_orphan_is_adopted_when_both_return() {
 
 #[test]
 fn conversation_survives_while_ingress_carries_it() {
-    let mut s = attached();
+    let mut s = scene_with_attached_ingress();
     s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "lviv");
     s.connect("c1");
@@ -269,7 +269,7 @@ fn conversation_survives_while_ingress_carries_it() {
 #[test]
 fn written_contact_moves_to_colleague_when_agent_is_lost() {
     for channel in [Channel::Chat, Channel::Email, Channel::Message] {
-        let mut s = attached();
+        let mut s = scene_with_attached_ingress();
         s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
         s.enqueue(on_channel(channel, "c1", "billing"), "lviv");
         s.connect_chat("c1");
@@ -297,7 +297,7 @@ fn written_contact_moves_to_colleague_when_agent_is_lost() {
 
 #[test]
 fn written_consultation_ends_when_colleague_is_lost() {
-    let mut s = attached();
+    let mut s = scene_with_attached_ingress();
     s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.enqueue(on_channel(Channel::Chat, "c1", "billing"), "lviv");
     s.connect_chat("c1");
@@ -312,7 +312,7 @@ fn written_consultation_ends_when_colleague_is_lost() {
 
 #[test]
 fn held_contact_can_be_orphaned() {
-    let mut s = attached();
+    let mut s = scene_with_attached_ingress();
     s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "lviv");
     s.connect("c1");
@@ -325,7 +325,7 @@ fn held_contact_can_be_orphaned() {
 
 #[test]
 fn hang_up_with_lost_agent_closes_contact() {
-    let mut s = attached();
+    let mut s = scene_with_attached_ingress();
     s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "lviv");
     s.connect("c1");
@@ -336,7 +336,7 @@ fn hang_up_with_lost_agent_closes_contact() {
 
 #[test]
 fn callback_without_ingress_strands_when_due() {
-    let mut s = attached();
+    let mut s = scene_with_attached_ingress();
     let not_before = Some(acd::time::LogTime(s.now + 60_000));
     let later =
         acd::command::Enqueue { not_before, ..on_channel(Channel::Callback, "c1", "billing") };

@@ -35,17 +35,17 @@ fn centre() -> Scene {
 }
 
 fn enable_island_mode(s: &mut Scene) {
-    for city in ["kyiv", "lviv", "dnipro"] {
-        let config = SiteConfig::new(site(city), label(city));
+    for site_name in ["kyiv", "lviv", "dnipro"] {
+        let config = SiteConfig::new(site(site_name), label(site_name));
         let options = SiteOptions { island: Some(seconds(10)), ..SiteOptions::default() };
         s.apply_ok("olena", Put::new(WholeSite { config, options }));
-        let connector = format!("edge-{city}");
-        s.grant(&connector, &[Role::Ingress, Role::Gateway], Some(city));
-        s.attach(&connector, city);
+        let connector = format!("edge-{site_name}");
+        s.grant(&connector, &[Role::Ingress, Role::Gateway], Some(site_name));
+        s.attach(&connector, site_name);
     }
 }
 
-/// Copies one side's state for the other side.
+/// Copies a scene, to serve as the other side of a network partition.
 fn fork_scene(s: &Scene) -> Scene {
     let (events, log, records) = (Vec::new(), Vec::new(), Vec::new());
     Scene { centre: s.centre.clone(), now: s.now, index: s.index, events, log, records }
@@ -70,7 +70,8 @@ fn partition(s: &mut Scene) -> Scene {
     island
 }
 
-/// Attaches Kyiv's connector and logs in `agents` on one side, then reattaches `calls`.
+/// Attaches Kyiv's connector and logs in `agents` on one side of the partition, then reattaches
+/// `calls`.
 fn connect_site(
     s: &mut Scene,
     agents: &[&str],
@@ -113,7 +114,7 @@ fn merge(s: &mut Scene, island: &mut Scene) {
 }
 
 /// Returns the closed contacts, in order.
-fn closed(s: &Scene) -> Vec<String> {
+fn closed_contacts(s: &Scene) -> Vec<String> {
     let ids = s.events.iter().filter_map(|event| match event {
         Event::Contact { contact, what: ContactEvent::Closed(_) } => Some(contact.to_string()),
         _ => None,
@@ -203,7 +204,7 @@ fn agents_logged_in_elsewhere_continue_at_their_phones_site() {
     merge(&mut s, &mut island);
     assert_eq!(connect_site(&mut s, &["anna"], &held), verdicts);
     s.complete("c1");
-    assert_eq!(closed(&s), ["c2", "c1"]);
+    assert_eq!(closed_contacts(&s), ["c2", "c1"]);
 }
 
 #[test]
@@ -341,9 +342,9 @@ fn closed_contact_is_recorded_once_where_it_ended() {
     island.advance(Millis::minutes(40));
 
     merge(&mut s, &mut island);
-    assert_eq!(closed(&s), ["c1", "c2"]);
+    assert_eq!(closed_contacts(&s), ["c1", "c2"]);
     assert_eq!(s.record("c2"), island.record("c2"));
-    let morning = LogTime(MORNING / 900_000 * 900_000);
+    let morning = LogTime(MORNING_MS / 900_000 * 900_000);
     assert_eq!(offered_by_interval(&s), [(morning, 2)]);
     let merged = s.centre.merge_of(7).expect("the state is in island mode");
     assert_eq!((merged.whole, merged.closed, merged.live), (true, 2, 0));
@@ -408,7 +409,7 @@ fn merge_parts_are_idempotent() {
     let (merged, last) = (s.centre.merge_of(7).cloned(), all.len() - 1);
     s.apply_ok("node-1", all[last].clone());
     assert_eq!(s.centre.merge_of(7).cloned(), merged);
-    assert_eq!((closed(&s).len(), s.state("waits")), (80, "stranded"));
+    assert_eq!((closed_contacts(&s).len(), s.state("waits")), (80, "stranded"));
     // A retry by a connector that got no reply.
     s.hang_up("c79", "kyiv");
 }
@@ -422,7 +423,7 @@ fn island_leaves_all_other_work_to_cluster() {
     assert_eq!(s.refused("node-1", end_island()).code(), "unknown");
     let mut island = partition(&mut s);
     assert_eq!(
-        (island.state("theirs"), closed(&island)),
+        (island.state("theirs"), closed_contacts(&island)),
         ("closed", vec![]),
         "the island has no record of the contact"
     );
@@ -554,13 +555,13 @@ fn next_island_continues_from_previous_one() {
     for part in merge_commands(&first).into_iter().chain(merge_commands(&second)) {
         s.apply_ok("node-1", part);
     }
-    assert_eq!((closed(&s), s.state("c2")), (vec!["c1".to_owned()], "stranded"));
+    assert_eq!((closed_contacts(&s), s.state("c2")), (vec!["c1".to_owned()], "stranded"));
 }
 
 #[test]
 fn island_drill_requires_island_mode() {
     let mut s = centre();
-    let isolate = |city| DrillCommand::Isolate { plan: drill_of(city), expected: None };
+    let isolate = |site_name| DrillCommand::Isolate { plan: drill_of(site_name), expected: None };
     let config = SiteConfig::new(site("lviv"), label("lviv"));
     s.apply_ok("olena", Put::new(WholeSite { config, options: SiteOptions::default() }));
     assert_eq!(s.refused("olena", isolate("lviv")).code(), "drill-unsafe");

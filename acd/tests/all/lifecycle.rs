@@ -86,7 +86,7 @@ fn record_has_site_agent_and_disposition() {
 fn record_history_lists_every_event_with_its_time() {
     use HistoryEvent as H;
 
-    let offered = |who, city| H::Offered { agent: agent(who), site: site(city) };
+    let offered = |who, site_name| H::Offered { agent: agent(who), site: site(site_name) };
     let mut s = one_agent();
     s.put_queue(queue_config("sales"));
     s.add_ready_agent("boris", "lviv", &[("billing", 2)]);
@@ -429,7 +429,8 @@ fn connected_consultation_outlives_parent() {
     assert_eq!(s.state("ask"), "connected");
 }
 
-/// Anna is talking to a customer in Lviv and has started a consultation that is not answered yet.
+/// Creates a scene in which Anna is talking to a customer in Lviv and has started a consultation
+/// that is not answered yet.
 fn consulting_in_lviv() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));

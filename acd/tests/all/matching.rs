@@ -23,7 +23,7 @@ fn scene_with(config: QueueConfig) -> Scene {
 }
 
 /// Creates a centre with one queue that uses `strategy` and has no wrap-up.
-fn by(strategy: Strategy) -> Scene {
+fn scene_with_strategy(strategy: Strategy) -> Scene {
     scene_with(QueueConfig { strategy, wrap_up: Millis::ZERO, ..queue_config("billing") })
 }
 
@@ -33,7 +33,7 @@ fn add_french_speaker(s: &mut Scene, id: &str, n: u32) {
     s.add_ready_agent_with(AgentConfig { skills, ..roster_entry(id, "kyiv", &[("billing", 1)]) });
 }
 
-/// Enqueues, answers and completes a call of `talk` seconds, and returns its agent.
+/// Enqueues, answers and completes a call of `talk_s` seconds, and returns its agent.
 fn serve(s: &mut Scene, id: &str, talk_s: u64) -> String {
     s.call(id, "billing", "kyiv");
     s.connect(id);
@@ -59,7 +59,7 @@ fn grade_takes_precedence_over_idle_time() {
 
 #[test]
 fn longest_idle_orders_by_time_of_becoming_available() {
-    let mut s = by(Strategy::LongestIdle);
+    let mut s = scene_with_strategy(Strategy::LongestIdle);
     s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.add_ready_agent("boris", "kyiv", &[("billing", 1)]);
     assert_eq!(serve(&mut s, "c1", 60), "anna");
@@ -69,7 +69,7 @@ fn longest_idle_orders_by_time_of_becoming_available() {
 
 #[test]
 fn least_occupied_orders_by_todays_occupancy() {
-    let mut s = by(Strategy::LeastOccupied);
+    let mut s = scene_with_strategy(Strategy::LeastOccupied);
     s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.add_ready_agent("boris", "kyiv", &[("billing", 1)]);
     s.advance(seconds(10));
@@ -99,7 +99,7 @@ fn most_skilled_orders_by_levels_of_required_skills() {
 
 #[test]
 fn round_robin_orders_by_last_offer() {
-    let mut s = by(Strategy::RoundRobin);
+    let mut s = scene_with_strategy(Strategy::RoundRobin);
     for id in ["anna", "boris", "clara"] {
         s.add_ready_agent(id, "kyiv", &[("billing", 1)]);
     }

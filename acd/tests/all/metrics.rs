@@ -24,8 +24,8 @@ fn queue_day(s: &Scene, id: &str) -> QueueCounters {
     queue.metrics.at(LogTime(s.now), s.centre.settings()).today
 }
 
-fn site_day(s: &Scene, city: &str) -> QueueCounters {
-    let site = s.centre.site(&site(city)).unwrap();
+fn site_day(s: &Scene, site_name: &str) -> QueueCounters {
+    let site = s.centre.site(&site(site_name)).unwrap();
     site.metrics.at(LogTime(s.now), s.centre.settings()).today
 }
 

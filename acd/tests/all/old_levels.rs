@@ -36,27 +36,29 @@ fn logs(file: Vec<u8>) -> Vec<Vec<Bytes>> {
     logs
 }
 
-/// Valid and hostile commands from many sites, including commands of later levels, which must have
-/// no effect.
+/// Replays feature level 1 logs of valid and hostile commands from many sites, including commands
+/// of later levels, which must have no effect.
 #[test]
 fn level_1_logs_replay_as_released() {
     check(1);
 }
 
-/// Random commands from users, ingresses, nodes and operators at three sites.
+/// Replays feature level 2 logs of random commands from users, ingresses, nodes and operators at
+/// three sites.
 #[test]
 fn level_2_logs_replay_as_released() {
     check(2);
 }
 
-/// Logs of several clusters, covering the commands, events and rejections that existed when level 3
-/// was released.
+/// Replays feature level 3 logs of several clusters, covering the commands, events and rejections
+/// that existed when that level was released.
 #[test]
 fn level_3_logs_replay_as_released() {
     check(3);
 }
 
-/// Randomised command sequences, and scenarios for islands, busy lines, alarms, credentials, erasure and the audit chain.
+/// Replays feature level 4 logs of randomised command sequences, and of scenarios for islands, busy
+/// phones, alarms, credentials, erasure and the audit chain.
 #[test]
 fn level_4_logs_replay_as_released() {
     check(4);
@@ -69,8 +71,8 @@ fn check(version: u32) {
     assert_eq!(found.as_bytes(), read("expected"), "{found}");
 }
 
-/// The complete log of a cluster that ran the released binary. It covers what the log above lacks:
-/// scoped principals, an OpenID provider and screen pops.
+/// Replays the complete log of a cluster that ran the feature level 3 release. It covers what the
+/// generated level 3 logs lack: scoped principals, an OpenID provider and screen pops.
 ///
 /// The log is that of node 1 in `quorumcall/tests/released/5d74c742.tar.xz`, where `said/check-1`
 /// holds the state that the released binary reached.
@@ -106,9 +108,9 @@ fn apply(
     (answers, events)
 }
 
-/// Replays the log of a cluster that ends at feature level `version`, and returns the resulting
+/// Replays the log of a cluster that ends at feature level `level`, and returns the resulting
 /// hashes.
-fn replay_log(log: &[Bytes], version: u32) -> String {
+fn replay_log(log: &[Bytes], level: u32) -> String {
     let mut centre = Centre::new();
     let mut output = Xxh3::new();
     let mut found = String::new();
@@ -118,7 +120,7 @@ fn replay_log(log: &[Bytes], version: u32) -> String {
             // Below level 3, compare rejections only by their effects. A level 1 binary could not
             // decode later commands and rejected them with different messages.
             match answer {
-                _ if version < 3 => {}
+                _ if level < 3 => {}
                 Ok(reply) => output.update(&codec::reply_to_stored(&reply).encode_to_vec()),
                 Err(rejection) => output.update(rejection.code().as_bytes()),
             }
@@ -126,7 +128,7 @@ fn replay_log(log: &[Bytes], version: u32) -> String {
         for event in &events {
             output.update(&codec::event_to_stored(event).encode_to_vec());
         }
-        if version >= 4 {
+        if level >= 4 {
             for record in record::of_entry(&centre, &events) {
                 output.update(&codec::encode_record(&record));
             }
@@ -139,6 +141,6 @@ fn replay_log(log: &[Bytes], version: u32) -> String {
     let mut bytes = Vec::new();
     centre.snapshot().write(&mut |chunk| bytes.extend_from_slice(chunk));
     found += &format!("snapshot {:032x} of {} bytes\n", xxh3_128(&bytes), bytes.len());
-    assert_eq!(centre.version(), version);
+    assert_eq!(centre.version(), level);
     found
 }

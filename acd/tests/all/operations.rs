@@ -56,7 +56,7 @@ fn submit_request(
     elevation: Option<Seq>,
     command: impl Into<Command>,
 ) -> Result<Reply, Rejection> {
-    let request = Request { id: RequestId(id), issued_at: LogTime(MORNING), elevation };
+    let request = Request { id: RequestId(id), issued_at: LogTime(MORNING_MS), elevation };
     s.submit(Submission {
         request: Some(request),
         ..Submission::new(principal(who), command.into())

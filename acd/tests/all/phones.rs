@@ -37,7 +37,7 @@ fn scene() -> Scene {
     s
 }
 
-/// Like `scene`, but Anna works by phone alone.
+/// Creates one queue and Anna, who works phone-only in Kyiv.
 fn phone_only_scene() -> Scene {
     let mut s = scene();
     let phone_only = use_phone(&s, "anna", None, true);
@@ -135,8 +135,8 @@ fn answer_mode_cannot_change_during_offer() {
     assert_eq!(phones_rung(&s, "c1"), ["7@lviv accepted"]);
 }
 
-/// Anna works in Lviv and has accepted a call, so her phone is ringing.
-fn accepted() -> Scene {
+/// Creates a scene in which Anna works in Lviv and has accepted a call, so her phone is ringing.
+fn scene_with_accepted_call() -> Scene {
     let mut s = scene();
     s.log_in("anna", "lviv");
     s.call("c1", "billing", "kyiv");
@@ -148,16 +148,16 @@ fn accepted() -> Scene {
 fn accepted_call_stays_with_phone_after_session_loss() {
     // The gateway that serves her workspace may fail and end her session when the call is already
     // connected.
-    let mut s = accepted();
+    let mut s = scene_with_accepted_call();
     s.lose_session("anna");
     s.bridge("c1");
     assert_eq!((s.state("c1"), s.with("c1").as_deref()), ("connected", Some("anna")));
-    let mut s = accepted();
+    let mut s = scene_with_accepted_call();
     s.lose_session("anna");
     s.fail_bridge("c1");
     assert_eq!((s.state("c1"), s.offer_ends("c1")), ("queued", vec![OfferEnd::BridgeFailed]));
     // The result is never reported.
-    let mut s = accepted();
+    let mut s = scene_with_accepted_call();
     s.lose_session("anna");
     s.advance(seconds(30));
     assert_eq!((s.state("c1"), s.offer_ends("c1")), ("queued", vec![OfferEnd::BridgeTimeout]));
@@ -180,7 +180,7 @@ fn accepted_call_is_requeued_on_site_loss_or_logout() {
         },
     ];
     for leave in leaves {
-        let mut s = accepted();
+        let mut s = scene_with_accepted_call();
         leave(&mut s);
         assert_eq!((s.state("c1"), s.offer_ends("c1")), ("queued", vec![OfferEnd::AgentLost]));
     }
@@ -397,7 +397,8 @@ fn transfer_waits_for_colleague_on_other_call() {
     assert_eq!(s.with("c1").as_deref(), Some("borys"));
 }
 
-/// Anna's phone is in another call, whose end the local connector will report.
+/// Creates a scene in which Anna's phone is in another call, whose end the local connector will
+/// report.
 fn on_another_call() -> Scene {
     let mut s = scene();
     s.grant("edge-kyiv", &[Role::Ingress, Role::Gateway], Some("kyiv"));

@@ -7,7 +7,7 @@ use acd::time::Millis;
 
 use crate::scene::*;
 
-/// Anna has been idle for longer than Boris.
+/// Creates a scene in which Anna has been idle for longer than Boris.
 fn anna_and_boris() -> Scene {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { wrap_up: Millis::ZERO, ..queue_config("billing") });
@@ -16,7 +16,7 @@ fn anna_and_boris() -> Scene {
     s
 }
 
-/// Boris is talking and Anna is available.
+/// Creates a scene in which Boris is talking and Anna is available.
 fn boris_talking() -> Scene {
     let mut s = anna_and_boris();
     s.enqueue(preferring("boris", "his", None), "kyiv");

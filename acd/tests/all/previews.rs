@@ -185,8 +185,8 @@ fn preview_counts_agents_of_affected_queues() {
     );
 }
 
-/// The drain's deadline is due shortly after the command, and the agent does not answer within a
-/// minute.
+/// A preview can advance time past its commands: here, a drain's deadline is due shortly after the
+/// command, and the agent does not answer within a minute.
 #[test]
 fn preview_can_advance_time_after_commands() {
     let mut s = Scene::new();
@@ -211,7 +211,8 @@ fn preview_can_advance_time_after_commands() {
     assert_eq!(state(predicted), queued);
 }
 
-/// A customer talking to an agent at another site stays connected and holds no queue position.
+/// A site loss strands waiting contacts, but a customer talking to an agent at another site stays
+/// connected and holds no queue position.
 #[test]
 fn site_loss_strands_waiting_but_not_connected_contacts() {
     let mut s = Scene::new();

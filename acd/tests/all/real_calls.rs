@@ -40,8 +40,8 @@ impl Call {
     }
 }
 
-/// Parses the file into calls by day.
-fn read(file: &str) -> BTreeMap<String, Vec<Call>> {
+/// Parses a tab-separated file of recorded calls and groups them by day.
+fn parse_calls(file: &str) -> BTreeMap<String, Vec<Call>> {
     let mut lines = file.lines().map(|line| line.split('\t').collect::<Vec<_>>());
     let header = lines.next().expect("a header");
     let at = |name: &str| {
@@ -81,7 +81,7 @@ fn read(file: &str) -> BTreeMap<String, Vec<Call>> {
 /// Each real agent is split into enough virtual agents that no two calls need one at the same time.
 /// In the data, some agents answer a call before their previous one ends, and the centre would
 /// route differently.
-fn agents(calls: &[Call]) -> Vec<Option<String>> {
+fn assign_agents(calls: &[Call]) -> Vec<Option<String>> {
     let mut order: Vec<usize> = (0..calls.len()).collect();
     order.sort_by_key(|at| calls[*at].arrived);
     let mut busy_until = BTreeMap::<&str, Vec<u64>>::new();
@@ -117,7 +117,7 @@ fn replay(calls: &[Call]) -> (Vec<Record>, LogTime) {
         s.put_queue(QueueConfig { target, wrap_up, cool_down, ..queue_config(id) });
     }
     let queues: Vec<_> = queues.into_iter().collect();
-    let agents = agents(calls);
+    let agents = assign_agents(calls);
     s.put_skill(UNSTAFFED_SKILL);
     let mut hired: Vec<_> = agents.iter().flatten().collect();
     hired.sort();
@@ -180,8 +180,8 @@ fn report(
     rows.map(|((at, id), row)| (at.since(from).0 / 1_000, id, row)).collect()
 }
 
-/// Offered, answered, answered in target, abandoned, total wait of answered calls, longest wait,
-/// and talk time. Times are in seconds.
+/// A day's KPIs, in this order: offered, answered, answered in target, abandoned, total wait of
+/// answered calls, longest wait, and talk time. Times are in seconds.
 type Figures = [u64; 7];
 
 #[test]
@@ -194,7 +194,7 @@ fn reports_match_real_call_data() {
         let _ = writeln!(io::stderr(), "skipped: {why}");
         return;
     };
-    let days = read(&file);
+    let days = parse_calls(&file);
     for (date, calls) in &days {
         assert!(calls.len() > 100, "{date}");
         let (tallies, midnight) = replay(calls);

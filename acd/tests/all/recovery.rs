@@ -41,7 +41,7 @@ fn redeem(hash: u128) -> SiteCommand {
 }
 
 /// Creates one queue, with Anna available in Lviv and Kyiv's ingress attached.
-fn busy() -> Scene {
+fn busy_scene() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
     s.add_ready_agent("anna", "lviv", &[("billing", 1)]);
@@ -75,7 +75,7 @@ fn recovery_keeps_one_node_and_skips_node_ids() {
 
 #[test]
 fn recovery_disconnects_clients_and_keeps_queue_positions() {
-    let mut s = busy();
+    let mut s = busy_scene();
     s.call("c1", "billing", "kyiv");
     assert_eq!(s.state("c1"), "offered");
     s.call("c2", "billing", "kyiv");
@@ -150,7 +150,7 @@ fn snapshot_preserves_epoch() {
 
 #[test]
 fn downtime_after_recovery_counts_as_gap() {
-    let mut s = busy();
+    let mut s = busy_scene();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
     s.apply_ok("node-1", recovered(7, 1, "kyiv"));
@@ -195,7 +195,7 @@ fn recovery_ends_running_drill() {
     // Recover during the simulated failure of the surviving site and of another site, and after the
     // failure while the drill is still open.
     for (site, passed, is_aborted) in [("kyiv", 1, true), ("lviv", 1, true), ("kyiv", 30, false)] {
-        let mut s = busy();
+        let mut s = busy_scene();
         s.add_ready_agent("boris", "kyiv", &[("billing", 1)]);
         let plan = DrillPlan { overload: true, ..drill_of(site) };
         s.apply_ok("olena", DrillCommand::Start { plan, expected: None });
@@ -233,7 +233,7 @@ fn recovery_removes_omitted_contacts_in_any_stage() {
         },
     ];
     for reach in stages {
-        let mut s = busy();
+        let mut s = busy_scene();
         for id in ["c1", "c2", "c3"] {
             s.call(id, "billing", "kyiv");
         }
@@ -248,7 +248,7 @@ fn recovery_removes_omitted_contacts_in_any_stage() {
 
 #[test]
 fn offer_tokens_are_not_reused_after_recovery() {
-    let mut s = busy();
+    let mut s = busy_scene();
     s.call("c1", "billing", "kyiv");
     let known = s.token("c1").0;
     s.centre.leave_out_numbers();

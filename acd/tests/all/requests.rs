@@ -114,7 +114,8 @@ fn request_from_future_is_rejected() {
     assert_eq!(answer, Err(Rejection::RequestFromFuture));
 }
 
-/// Olena sends as many requests as the whole table held at feature level 4, with ids from 0.
+/// Sends as many requests from Olena as the deduplication table held at feature level 4, with ids
+/// from 0.
 fn flood(s: &mut Scene, command: impl Fn(u64) -> Command) -> Vec<Result<Reply, Rejection>> {
     let issued_at = LogTime(s.now);
     let many = (0..limits::REQUESTS_MAX as u64).map(|number| {
@@ -126,7 +127,7 @@ fn flood(s: &mut Scene, command: impl Fn(u64) -> Command) -> Vec<Result<Reply, R
     s.apply_entry(many.collect())
 }
 
-/// Renames a skill whose revision is `revision`.
+/// Returns a command that renames a skill at revision `revision`.
 fn rename(revision: u64) -> Command {
     let (name, expected) = (label(&format!("French {revision}")), Some(Revision(revision)));
     ConfigCommand::PutSkill { skill: skill("french"), name, expected }.into()
@@ -304,7 +305,7 @@ fn leader_choice_matches_nodes_and_sites() {
 
 // -- Hash chain -----------------------------------------------------------------------------------
 
-/// Submits an administrative command with `way` as its authentication origin.
+/// Submits an administrative command with `origin` as its authentication origin.
 fn submit_with_origin(
     s: &mut Scene,
     origin: &str,
@@ -339,7 +340,8 @@ fn audit_entries_lack_origin_and_link_before_level_4() {
     assert_eq!(s.centre.audit_trail(), &AuditTrail::default());
 }
 
-/// Verifies `acts` against the chain head in the state and returns the breaks found.
+/// Verifies the audit `entries` against the hash chain's head in the state, and returns the
+/// violations found.
 fn chain_breaks(s: &Scene, entries: &[AuditRecord]) -> Vec<AuditViolation> {
     let mut followed = AuditVerifier::default();
     let mut breaks: Vec<_> = entries.iter().filter_map(|entry| followed.take(entry)).collect();

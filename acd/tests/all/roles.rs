@@ -22,8 +22,8 @@ use crate::scene::*;
 
 const USER_ROLES: [Role; 4] = [Viewer, Supervisor, Operator, Admin];
 
-/// Defines one row per command: a pattern, a sample, and the roles that each permit it. A command
-/// without a row fails to compile.
+/// Defines the authorisation table, with one row per command: a pattern, a sample, and the roles
+/// that each permit it. A command without a row fails to compile.
 macro_rules! table {
     ($($pattern:pat => $sample:expr => [$($role:expr),*];)*) => {
         fn allowed(command: &Command) -> Vec<Role> {
@@ -80,7 +80,7 @@ fn office() -> CalendarId {
     CalendarId::new("office").unwrap()
 }
 fn at(ms: u64) -> LogTime {
-    LogTime(MORNING + ms)
+    LogTime(MORNING_MS + ms)
 }
 fn calendar() -> Calendar {
     Calendar { id: office(), name: label("office"), open: Vec::new(), covers_until: at(1) }

@@ -8,10 +8,11 @@ use acd::roles::Role;
 use acd::text::Attributes;
 use acd::time::{LogTime, Millis};
 
-use crate::callbacks::{in_office, office};
+use crate::callbacks::{in_office, put_office_hours};
 use crate::scene::*;
 
-/// Anna is talking to a customer. Petro will have been idle for longer than she.
+/// Creates a scene in which Anna is talking to a customer, so that Petro will have been idle for
+/// longer.
 fn scene() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
@@ -146,7 +147,7 @@ fn invalid_callback_promises_are_rejected() {
 fn callback_cannot_be_promised_for_closed_hours() {
     for level in [3, 4] {
         let mut s = Scene::at_level(level);
-        office(&mut s);
+        put_office_hours(&mut s);
         s.put_queue(in_office("billing", Overflow::Reject));
         s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
         s.call("cust", "billing", "kyiv");

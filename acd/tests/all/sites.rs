@@ -21,13 +21,13 @@ fn anna_in_lviv() -> Scene {
     s
 }
 
-fn set_return_mode(s: &mut Scene, city: &str, return_mode: ReturnMode) {
-    let config = SiteConfig { return_mode, ..SiteConfig::new(site(city), label(city)) };
+fn set_return_mode(s: &mut Scene, site_name: &str, return_mode: ReturnMode) {
+    let config = SiteConfig { return_mode, ..SiteConfig::new(site(site_name), label(site_name)) };
     s.apply_ok("olena", SiteCommand::Put { config, expected: None });
 }
 
-fn revision(s: &Scene, city: &str) -> Revision {
-    s.centre.site(&site(city)).unwrap().revision
+fn revision(s: &Scene, site_name: &str) -> Revision {
+    s.centre.site(&site(site_name)).unwrap().revision
 }
 
 // -- Suspect --------------------------------------------------------------------------------------
@@ -163,8 +163,8 @@ fn returning_site_gets_remote_offers_only_after_hold_down() {
     assert_eq!((s.site_state("lviv"), s.with("c1").as_deref()), ("active", Some("anna")));
 }
 
-/// Creates a scene in which Lviv is returning until an operator acts, and Anna has logged in there
-/// again.
+/// Creates a scene in which Lviv stays in the returning state until an operator acts, and Anna has
+/// logged in there again.
 fn lviv_returning(level: u32) -> Scene {
     let mut s = Scene::at_level(level);
     s.put_queue(queue_config("billing"));

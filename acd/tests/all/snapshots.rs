@@ -72,8 +72,8 @@ fn full_scene() -> Scene {
     let config = Calendar {
         id: CalendarId::new("office").unwrap(),
         name: label("Бюро"),
-        open: vec![interval(0, MORNING), interval(MORNING, MORNING + 36_000_000)],
-        covers_until: LogTime(MORNING + 36_000_000),
+        open: vec![interval(0, MORNING_MS), interval(MORNING_MS, MORNING_MS + 36_000_000)],
+        covers_until: LogTime(MORNING_MS + 36_000_000),
     };
     s.apply_ok("olena", ConfigCommand::PutCalendar { config, expected: None });
     s.put_queue(calls);
@@ -88,8 +88,9 @@ fn full_scene() -> Scene {
     }
 
     // Agent presences. The agent who declines c1 is temporarily excluded from it.
-    for (id, city) in [("anna", "kyiv"), ("boris", "lviv"), ("clara", "kyiv"), ("dan", "kyiv")] {
-        s.add_ready_agent(id, city, &[("calls", 1)]);
+    for (id, site_name) in [("anna", "kyiv"), ("boris", "lviv"), ("clara", "kyiv"), ("dan", "kyiv")]
+    {
+        s.add_ready_agent(id, site_name, &[("calls", 1)]);
     }
     s.put_agent(roster_entry("emil", "lviv", &[("calls", 10)]));
     s.add_ready_agent("faina", "lviv", &[("shared", 1), ("roomy", 2)]);
@@ -132,7 +133,7 @@ fn full_scene() -> Scene {
     s.enqueue(request, "kyiv");
     let mut later = call("c6", "calls");
     later.channel = Channel::Callback;
-    later.not_before = Some(LogTime(MORNING + 7_200_000));
+    later.not_before = Some(LogTime(MORNING_MS + 7_200_000));
     s.enqueue(later, "kyiv");
     for node in 1..3 {
         let ingress = principal("edge-dnipro");
@@ -151,7 +152,7 @@ fn full_scene() -> Scene {
     s.apply_ok("node-1", lost);
     let pause = AgentCommand::SetNotReady { agent: agent("anna"), reason: label("training") };
     s.apply_ok("olena", pause);
-    let expires = LogTime(MORNING + 999_000);
+    let expires = LogTime(MORNING_MS + 999_000);
     for (who, serial) in [("desk", 1), ("desk", 2), ("anna", 3)] {
         let principal = principal(who);
         let issue =
@@ -191,7 +192,7 @@ fn full_scene() -> Scene {
     s.apply_ok("olena", ConfigCommand::PutProvider { provider: Some(provider()), expected: None });
     let attributes = vec![label("member"), label("account")];
     s.apply_ok("olena", ConfigCommand::PutCustomerAttributes { attributes, expected: None });
-    let (roles, until) = (Roles::of(&[Role::Viewer]), LogTime(MORNING + 999_000));
+    let (roles, until) = (Roles::of(&[Role::Viewer]), LogTime(MORNING_MS + 999_000));
     let scope = Scope { queues: vec![queue("near")], ..Scope::default() };
     let limits = vec![RoleLimit { roles, scope }];
     let vouch = IdentityCommand::Vouch { principal: principal("olena"), roles, limits, until };
@@ -199,7 +200,7 @@ fn full_scene() -> Scene {
     s.grant("vira", &[Role::Viewer], None);
     // One invitation is used; the other stays open.
     for (who, number) in [("olena", 3), ("vira", 4)] {
-        let (principal, expires) = (principal(who), LogTime(MORNING + 999_000));
+        let (principal, expires) = (principal(who), LogTime(MORNING_MS + 999_000));
         let invitation = PublicKey::of_invitation([number; 32]);
         s.apply_ok("olena", IdentityCommand::Invite { principal, invitation, expires });
     }
@@ -229,7 +230,7 @@ fn full_scene() -> Scene {
     for (number, ssh_key) in [(1, ssh_key), (2, None)] {
         let key = PublicKey::of_session([number; 32]);
         let session =
-            NewSession { key, expires: LogTime(MORNING + 999_000), ssh_key, vouched: false };
+            NewSession { key, expires: LogTime(MORNING_MS + 999_000), ssh_key, vouched: false };
         s.apply_ok(
             "olena",
             OperationsCommand::SignIn { way: label("ssh"), session: Some(session) },
@@ -314,14 +315,14 @@ fn requests() -> Vec<(&'static str, Command)> {
         ("olena", drain.clone()),
         ("olena", SiteCommand::AddNode { site: site("dnipro") }.into()),
         ("olena", ContactCommand::Remove { contact: contact("c4") }.into()),
-        ("node-1", ClusterCommand::SetTime { to: LogTime(MORNING + 5_000) }.into()),
+        ("node-1", ClusterCommand::SetTime { to: LogTime(MORNING_MS + 5_000) }.into()),
         ("olena", drain),
         ("olena", OperationsCommand::Elevate { duration: seconds(3_600) }.into()),
     ]
 }
 
 fn request_submission(id: u128, (who, command): (&str, Command)) -> Submission {
-    let request = Request { id: RequestId(id), issued_at: LogTime(MORNING), elevation: None };
+    let request = Request { id: RequestId(id), issued_at: LogTime(MORNING_MS), elevation: None };
     Submission { request: Some(request), ..Submission::new(principal(who), command) }
 }
 

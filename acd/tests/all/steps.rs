@@ -104,8 +104,8 @@ fn head_start_is_applied_once() {
     assert_eq!(s.contact("c1").effective, from - 60_000);
 }
 
-/// The design's test vector: with 10 s steps, a contact offered at 3 s rings until 8 s and returns
-/// to the first step with 2 s left.
+/// With routing steps of 10 s, a contact offered at 3 s rings until 8 s and returns to the first
+/// step with 2 s left. This is the test vector from the design.
 #[test]
 fn time_spent_in_an_offer_counts_towards_the_step() {
     let offer_timeout = seconds(5);

@@ -20,10 +20,10 @@ fn scene() -> Scene {
     s
 }
 
-/// Simulates a leaderless period of length `time`, after which node 2 becomes leader.
-fn leaderless(s: &mut Scene, time: Millis) {
-    s.now += time.0;
-    s.apply_ok("node-2", ClusterCommand::TermStarted { leader: NodeId(2), gap: time });
+/// Simulates a leaderless period of length `duration`, after which node 2 becomes leader.
+fn simulate_leaderless_period(s: &mut Scene, duration: Millis) {
+    s.now += duration.0;
+    s.apply_ok("node-2", ClusterCommand::TermStarted { leader: NodeId(2), gap: duration });
 }
 
 fn tick() -> Submission {
@@ -44,7 +44,7 @@ fn leaderless_gap_does_not_cause_mass_rona() {
         s.call(&format!("c{n}"), "billing", "kyiv");
     }
     s.advance(seconds(5));
-    leaderless(&mut s, seconds(30));
+    simulate_leaderless_period(&mut s, seconds(30));
     for n in 0..20 {
         assert_eq!(s.state(&format!("c{n}")), "offered");
     }
@@ -61,7 +61,7 @@ fn waiting_time_includes_leaderless_gaps() {
     s.put_queue(QueueConfig { steps, ..queue_config("billing") });
     s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
-    leaderless(&mut s, seconds(30));
+    simulate_leaderless_period(&mut s, seconds(30));
     assert_eq!(s.with("c1").as_deref(), Some("anna"), "the 30 s duration is unaffected");
     s.connect("c1");
     s.complete("c1");
@@ -81,7 +81,7 @@ fn agent_and_ingress_deadlines_shift_by_gap() {
     s.detach("edge-lviv", "lviv");
     s.lose_session("anna");
     s.advance(seconds(50));
-    leaderless(&mut s, Millis::minutes(10));
+    simulate_leaderless_period(&mut s, Millis::minutes(10));
     assert_eq!((s.state("waiting"), s.state("stranded")), ("queued", "stranded"));
     assert!(matches!(s.presence("anna"), Presence::Unreachable { .. }));
     s.advance(seconds(10));
@@ -117,7 +117,7 @@ fn overdue_calls(count: usize) -> Scene {
 }
 
 /// Returns the number of closed contacts.
-fn closed(s: &Scene) -> usize {
+fn closed_count(s: &Scene) -> usize {
     let closed = |event: &&Event| {
         let Event::Contact { what, .. } = event else { return false };
         matches!(what, acd::event::ContactEvent::Closed(_))
@@ -130,10 +130,10 @@ fn deadlines_beyond_per_entry_limit_fire_in_next_entry() {
     let most = limits::DEADLINES_PER_ENTRY_MAX as usize;
     let mut s = overdue_calls(most + 200);
     s.apply_entry(vec![tick(), tick(), tick()]);
-    assert_eq!(closed(&s), most, "the limit is independent of the entry's command count");
+    assert_eq!(closed_count(&s), most, "the limit is independent of the entry's command count");
     assert_eq!(s.centre.next_deadline(), Some(LogTime(s.now - 1)), "the deadline is already due");
     s.apply_entry(vec![tick()]);
-    assert_eq!(closed(&s), most + 200);
+    assert_eq!(closed_count(&s), most + 200);
 }
 
 #[test]

@@ -12,8 +12,9 @@ use acd::time::{LogTime, Millis};
 
 use crate::scene::*;
 
-/// Anna is talking to a customer and has consulted Petro. Olha is not involved.
-fn consulted() -> Scene {
+/// Creates a scene in which Anna is talking to a customer and has consulted Petro. Olha is not
+/// involved.
+fn scene_with_consultation() -> Scene {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { wrap_up: seconds(45), ..queue_config("support") });
     s.add_ready_agent("anna", "kyiv", &[("support", 1)]);
@@ -30,7 +31,7 @@ fn consulted() -> Scene {
 
 #[test]
 fn consulted_colleague_takes_over_immediately() {
-    let mut s = consulted();
+    let mut s = scene_with_consultation();
     s.transfer("cust", to_agent("petro"));
     assert_eq!((s.with("cust").as_deref(), s.state("cust")), (Some("petro"), "accepted"));
     assert_eq!(s.state("ask"), "closed", "the consultation is closed");
@@ -42,7 +43,7 @@ fn consulted_colleague_takes_over_immediately() {
 
 #[test]
 fn answered_consultation_needs_no_wrap_up() {
-    let mut s = consulted();
+    let mut s = scene_with_consultation();
     s.hang_up("ask", "kyiv");
     assert_eq!(s.state("ask"), "closed");
     s.transfer("cust", to_agent("petro"));
@@ -51,7 +52,7 @@ fn answered_consultation_needs_no_wrap_up() {
 
 #[test]
 fn transferring_agent_wraps_up_and_can_set_disposition() {
-    let mut s = consulted();
+    let mut s = scene_with_consultation();
     let token = s.token("cust");
     s.transfer("cust", to_agent("petro"));
     let busy = |s: &Scene| s.centre.agent(&agent("anna")).unwrap().is_busy();
@@ -87,7 +88,7 @@ fn transferring_agent_wraps_up_and_can_set_disposition() {
 #[test]
 fn transferring_agent_can_set_resolved_without_disposition() {
     for is_closed in [false, true] {
-        let mut s = consulted();
+        let mut s = scene_with_consultation();
         let token = s.token("cust");
         s.transfer("cust", to_agent("petro"));
         s.bridge("cust");
@@ -119,7 +120,7 @@ fn transferring_agent_can_set_resolved_without_disposition() {
 
 #[test]
 fn completion_keeps_fields_that_it_omits() {
-    let mut s = consulted();
+    let mut s = scene_with_consultation();
     let token = s.token("cust");
     s.transfer("cust", to_agent("petro"));
     s.bridge("cust");
@@ -137,7 +138,7 @@ fn completion_keeps_fields_that_it_omits() {
 
 #[test]
 fn pending_break_starts_after_transfer_wrap_up() {
-    let mut s = consulted();
+    let mut s = scene_with_consultation();
     s.not_ready("anna", "lunch");
     s.transfer("cust", to_agent("petro"));
     assert_eq!(s.presence("anna"), &Presence::Ready, "the agent is still ready");
@@ -147,7 +148,7 @@ fn pending_break_starts_after_transfer_wrap_up() {
 
 #[test]
 fn consultations_are_not_counted_as_customers() {
-    let mut s = consulted();
+    let mut s = scene_with_consultation();
     s.hang_up("ask", "kyiv");
     s.consult("cust", "again", to_queue("support"));
     s.hang_up("again", "kyiv");
@@ -250,7 +251,7 @@ fn transfer_withdraws_ringing_consultation() {
 
 #[test]
 fn transfer_wrap_up_survives_brief_session_loss() {
-    let mut s = consulted();
+    let mut s = scene_with_consultation();
     s.transfer("cust", to_agent("petro"));
     s.bridge("cust");
     s.lose_session("anna");
@@ -295,7 +296,7 @@ fn disposition_after_transfer_wrap_up_is_kept() {
 
 #[test]
 fn late_disposition_of_last_agent_is_recorded() {
-    let mut s = consulted();
+    let mut s = scene_with_consultation();
     let token = s.token("cust");
     s.hang_up("cust", "kyiv");
     s.advance(seconds(60));
@@ -339,7 +340,7 @@ fn consultation_never_becomes_callback() {
 
 #[test]
 fn last_disposition_wins_and_first_is_also_kept() {
-    let mut s = consulted();
+    let mut s = scene_with_consultation();
     let first = s.token("cust");
     s.transfer("cust", to_agent("petro"));
     s.bridge("cust");
@@ -375,7 +376,7 @@ fn write_notes(s: &mut Scene, who: &str, token: OfferToken, text: &str) {
 
 #[test]
 fn notes_follow_contact_to_next_agent_and_record() {
-    let mut s = consulted();
+    let mut s = scene_with_consultation();
     let first = s.token("cust");
     write_notes(&mut s, "anna", first, "lost card\nwants a new one");
     s.transfer("cust", to_agent("petro"));
@@ -389,7 +390,7 @@ fn notes_follow_contact_to_next_agent_and_record() {
 
 #[test]
 fn concurrent_notes_of_two_agents_are_merged() {
-    let mut s = consulted();
+    let mut s = scene_with_consultation();
     let first = s.token("cust");
     write_notes(&mut s, "anna", first, "lost card\nwants");
     s.transfer("cust", to_agent("petro"));
@@ -417,7 +418,7 @@ fn concurrent_notes_of_two_agents_are_merged() {
 
 #[test]
 fn notes_written_after_close_are_recorded() {
-    let mut s = consulted();
+    let mut s = scene_with_consultation();
     let first = s.token("cust");
     s.transfer("cust", to_agent("petro"));
     s.bridge("cust");

@@ -20,7 +20,7 @@ fn office() -> CalendarId {
 }
 
 fn calendar(id: &str, days: u64) -> Calendar {
-    let covers_until = LogTime(MORNING).plus(Millis::days(days));
+    let covers_until = LogTime(MORNING_MS).plus(Millis::days(days));
     let id = CalendarId::new(id).unwrap();
     Calendar { id, name: label("office"), open: Vec::new(), covers_until }
 }
@@ -63,9 +63,9 @@ fn configuration(s: &Scene) -> String {
     all.join("\n")
 }
 
-/// Applies `act` and its undo command from the audit log, and asserts that the configuration is
-/// unchanged.
-fn undo(s: &mut Scene, action: impl Into<Command>) {
+/// Applies `action` and then its undo command from the audit log, and asserts that the
+/// configuration is unchanged.
+fn assert_undo_restores(s: &mut Scene, action: impl Into<Command>) {
     let (action, before) = (action.into(), configuration(s));
     s.apply_ok("olena", action.clone());
     let inverse = s.audit().pop().unwrap().inverse.clone();
@@ -77,7 +77,7 @@ fn undo(s: &mut Scene, action: impl Into<Command>) {
     assert_eq!(before.len(), after.len());
 }
 
-/// Applies `act` and asserts that it has no undo command.
+/// Applies `action` and asserts that it has no undo command.
 fn assert_no_undo(s: &mut Scene, action: impl Into<Command>) {
     s.apply_ok("olena", action);
     assert_eq!(s.audit().pop().unwrap().inverse, None);
@@ -89,7 +89,7 @@ fn move_anna(to: &str, duration: Option<Millis>) -> ConfigCommand {
 }
 
 fn close(seconds_from_now: u64) -> ConfigCommand {
-    let until = LogTime(MORNING).plus(seconds(seconds_from_now));
+    let until = LogTime(MORNING_MS).plus(seconds(seconds_from_now));
     ConfigCommand::CloseQueue { queue: queue("loans"), until, flush: false, expected: None }
 }
 
@@ -97,83 +97,116 @@ fn close(seconds_from_now: u64) -> ConfigCommand {
 fn creation_and_update_can_be_undone() {
     let mut s = scene();
     let expected = None;
-    undo(&mut s, ConfigCommand::PutQueue { config: queue_config("new"), expected });
+    assert_undo_restores(&mut s, ConfigCommand::PutQueue { config: queue_config("new"), expected });
     let config = QueueConfig { auto_answer: true, ..queue_config("loans") };
-    undo(&mut s, ConfigCommand::PutQueue { config, expected });
-    undo(&mut s, ConfigCommand::PutSkill { skill: skill("german"), name: label("G"), expected });
-    undo(&mut s, ConfigCommand::PutSkill { skill: skill("french"), name: label("F"), expected });
-    undo(&mut s, ConfigCommand::PutCalendar { config: calendar("new", 300), expected });
-    undo(&mut s, ConfigCommand::PutCalendar { config: calendar("office", 300), expected });
+    assert_undo_restores(&mut s, ConfigCommand::PutQueue { config, expected });
+    assert_undo_restores(
+        &mut s,
+        ConfigCommand::PutSkill { skill: skill("german"), name: label("G"), expected },
+    );
+    assert_undo_restores(
+        &mut s,
+        ConfigCommand::PutSkill { skill: skill("french"), name: label("F"), expected },
+    );
+    assert_undo_restores(
+        &mut s,
+        ConfigCommand::PutCalendar { config: calendar("new", 300), expected },
+    );
+    assert_undo_restores(
+        &mut s,
+        ConfigCommand::PutCalendar { config: calendar("office", 300), expected },
+    );
     let config = roster_entry("boris", "lviv", &[("loans", 3)]);
-    undo(&mut s, ConfigCommand::PutAgent { config, expected });
+    assert_undo_restores(&mut s, ConfigCommand::PutAgent { config, expected });
     let config = AgentConfig { name: label("Анна"), ..roster_entry("anna", "lviv", &[]) };
-    undo(&mut s, ConfigCommand::PutAgent { config, expected });
+    assert_undo_restores(&mut s, ConfigCommand::PutAgent { config, expected });
     let rules = Some(RecordingRules { share: 10, keep: Millis::days(90) });
-    undo(&mut s, ConfigCommand::PutRecording { queue: queue("loans"), rules, expected });
+    assert_undo_restores(
+        &mut s,
+        ConfigCommand::PutRecording { queue: queue("loans"), rules, expected },
+    );
     let url = CardUrl::new("https://crm.example/?phone={from}").unwrap();
     let page = CardPage { url, framed: true, by_hand: false };
     let rules = ScreenPopRules { page: Some(page), look_up: None };
-    undo(&mut s, ConfigCommand::PutCard { queue: queue("loans"), rules, expected });
-    undo(&mut s, ConfigCommand::PutChoice { config: break_reason("lunch"), expected });
+    assert_undo_restores(&mut s, ConfigCommand::PutCard { queue: queue("loans"), rules, expected });
+    assert_undo_restores(
+        &mut s,
+        ConfigCommand::PutChoice { config: break_reason("lunch"), expected },
+    );
     s.apply_ok("olena", ConfigCommand::PutChoice { config: break_reason("lunch"), expected });
     let config = CodeConfig { is_work: true, ..break_reason("lunch") };
-    undo(&mut s, ConfigCommand::PutChoice { config, expected });
+    assert_undo_restores(&mut s, ConfigCommand::PutChoice { config, expected });
     let (list, choice) = (CodeList::Breaks, break_reason("lunch").id);
-    undo(&mut s, ConfigCommand::DeleteChoice { list, choice, expected });
+    assert_undo_restores(&mut s, ConfigCommand::DeleteChoice { list, choice, expected });
     let (agent, phone) = (agent("anna"), Some(phone("201", "lviv")));
-    undo(&mut s, ConfigCommand::PutPhone { agent: agent.clone(), phone, expected });
-    undo(&mut s, ConfigCommand::PutTeams { agent, teams: vec![team("night")], expected });
+    assert_undo_restores(&mut s, ConfigCommand::PutPhone { agent: agent.clone(), phone, expected });
+    assert_undo_restores(
+        &mut s,
+        ConfigCommand::PutTeams { agent, teams: vec![team("night")], expected },
+    );
     let put =
         |config| ConfigCommand::PutWebhook { config, secret: Some(webhook_secret()), expected };
-    undo(&mut s, put(webhook("crm")));
+    assert_undo_restores(&mut s, put(webhook("crm")));
     s.apply_ok("olena", put(webhook("crm")));
     assert_no_undo(&mut s, put(WebhookConfig { queues: vec![queue("loans")], ..webhook("crm") }));
     for (who, site) in [("petro", None), ("edge-kyiv", Some(site("lviv")))] {
         let (principal, roles) = (principal(who), Roles::of(&[Role::Viewer]));
-        undo(&mut s, ConfigCommand::PutPrincipal { principal, roles, site, expected });
+        assert_undo_restores(
+            &mut s,
+            ConfigCommand::PutPrincipal { principal, roles, site, expected },
+        );
     }
     let limited = |queue_id: &str| {
         let scope = Scope { queues: vec![queue(queue_id)], ..Scope::default() };
         ConfigCommand::PutScope { principal: principal("edge-kyiv"), scope, expected }
     };
-    undo(&mut s, limited("loans"));
+    assert_undo_restores(&mut s, limited("loans"));
     s.apply_ok("olena", limited("loans"));
     let settings = Settings { orphan_after: seconds(1), ..Settings::default() };
-    undo(&mut s, ConfigCommand::PutSettings { settings, expected });
+    assert_undo_restores(&mut s, ConfigCommand::PutSettings { settings, expected });
     let keep = Retention { contacts: Some(Millis::days(400)), ..Retention::default() };
-    undo(&mut s, ConfigCommand::PutRetention { keep, expected });
-    undo(&mut s, ConfigCommand::PutProvider { provider: Some(provider()), expected });
+    assert_undo_restores(&mut s, ConfigCommand::PutRetention { keep, expected });
+    assert_undo_restores(
+        &mut s,
+        ConfigCommand::PutProvider { provider: Some(provider()), expected },
+    );
     let attributes = vec![label("account")];
-    undo(&mut s, ConfigCommand::PutCustomerAttributes { attributes, expected });
+    assert_undo_restores(&mut s, ConfigCommand::PutCustomerAttributes { attributes, expected });
     let config = SiteConfig { leader_priority: 1, ..SiteConfig::new(site("lviv"), label("L")) };
-    undo(&mut s, SiteCommand::Put { config, expected });
+    assert_undo_restores(&mut s, SiteCommand::Put { config, expected });
     let config = SiteConfig::new(site("odesa"), label("Odesa"));
-    undo(&mut s, SiteCommand::Put { config, expected });
+    assert_undo_restores(&mut s, SiteCommand::Put { config, expected });
 }
 
 #[test]
 fn deletion_can_be_undone() {
     let mut s = scene();
     let expected = None;
-    undo(&mut s, ConfigCommand::DeleteQueue { queue: queue("loans"), successor: None, expected });
-    undo(&mut s, ConfigCommand::DeleteSkill { skill: skill("french"), expected });
-    undo(&mut s, ConfigCommand::DeleteCalendar { calendar: office(), expected });
-    undo(&mut s, ConfigCommand::DeleteAgent { agent: agent("anna"), expected });
-    undo(&mut s, ConfigCommand::DeletePrincipal { principal: principal("desk"), expected });
+    assert_undo_restores(
+        &mut s,
+        ConfigCommand::DeleteQueue { queue: queue("loans"), successor: None, expected },
+    );
+    assert_undo_restores(&mut s, ConfigCommand::DeleteSkill { skill: skill("french"), expected });
+    assert_undo_restores(&mut s, ConfigCommand::DeleteCalendar { calendar: office(), expected });
+    assert_undo_restores(&mut s, ConfigCommand::DeleteAgent { agent: agent("anna"), expected });
+    assert_undo_restores(
+        &mut s,
+        ConfigCommand::DeletePrincipal { principal: principal("desk"), expected },
+    );
     let config = SiteConfig::new(site("odesa"), label("Odesa"));
     s.apply_ok("olena", SiteCommand::Put { config, expected });
-    undo(&mut s, SiteCommand::Delete { site: site("odesa"), expected });
+    assert_undo_restores(&mut s, SiteCommand::Delete { site: site("odesa"), expected });
 }
 
 #[test]
 fn agent_moves_can_be_undone_and_redone() {
     let mut s = scene();
-    undo(&mut s, move_anna("loans", None));
-    undo(&mut s, move_anna("loans", Some(Millis::hours(1))));
+    assert_undo_restores(&mut s, move_anna("loans", None));
+    assert_undo_restores(&mut s, move_anna("loans", Some(Millis::hours(1))));
     s.apply_ok("olena", move_anna("loans", Some(Millis::hours(1))));
     s.advance(seconds(60));
-    undo(&mut s, ConfigCommand::EndMove { agent: agent("anna"), expected: None });
-    undo(&mut s, move_anna("billing", Some(Millis::hours(5))));
+    assert_undo_restores(&mut s, ConfigCommand::EndMove { agent: agent("anna"), expected: None });
+    assert_undo_restores(&mut s, move_anna("billing", Some(Millis::hours(5))));
 }
 
 #[test]
@@ -186,16 +219,19 @@ fn permanent_move_ending_temporary_one_has_no_undo() {
 #[test]
 fn closures_can_be_undone() {
     let mut s = scene();
-    undo(&mut s, close(60));
+    assert_undo_restores(&mut s, close(60));
     s.apply_ok("olena", close(60));
-    undo(&mut s, close(600));
-    undo(&mut s, ConfigCommand::ReopenQueue { queue: queue("loans"), expected: None });
+    assert_undo_restores(&mut s, close(600));
+    assert_undo_restores(
+        &mut s,
+        ConfigCommand::ReopenQueue { queue: queue("loans"), expected: None },
+    );
 }
 
 #[test]
 fn drain_can_be_undone() {
     let mut s = scene();
-    undo(&mut s, drain("lviv"));
+    assert_undo_restores(&mut s, drain("lviv"));
     s.suspect("lviv");
     assert_no_undo(&mut s, SiteCommand::DeclareLost { site: site("lviv"), expected: None });
 }
@@ -204,7 +240,10 @@ fn drain_can_be_undone() {
 fn contact_move_can_be_undone() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");
-    undo(&mut s, ContactCommand::Move { contact: contact("c1"), to: queue("loans") });
+    assert_undo_restores(
+        &mut s,
+        ContactCommand::Move { contact: contact("c1"), to: queue("loans") },
+    );
     assert_eq!(s.centre.queue(&queue("billing")).unwrap().length(), 1);
     assert_no_undo(&mut s, ContactCommand::Remove { contact: contact("c1") });
 }
@@ -216,7 +255,7 @@ fn set_not_ready_has_undo_only_if_agent_was_ready() {
         || AgentCommand::SetNotReady { agent: agent("anna"), reason: label("training") };
     s.log_in("anna", "kyiv");
     s.set_ready("anna");
-    undo(&mut s, not_ready());
+    assert_undo_restores(&mut s, not_ready());
     s.not_ready("anna", "lunch");
     assert_no_undo(&mut s, not_ready());
     let supervisor = NotReadyReason::Supervisor(label("training"));

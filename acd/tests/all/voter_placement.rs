@@ -10,13 +10,17 @@ fn sites(names: &[&str]) -> Vec<SiteId> {
     names.iter().map(|name| SiteId::new(name).unwrap()).collect()
 }
 
-/// Returns the voters chosen among nodes 1, 2, 3… at the given sites, of which the first `voting`
-/// are already voters.
-fn voters(names: &[&str], voting: u64) -> Vec<u64> {
-    let sites = sites(names);
+/// Returns the voters chosen among nodes 1, 2, 3… at the sites `site_names`. The first
+/// `current_voters` nodes are already voters.
+fn voters(site_names: &[&str], current_voters: u64) -> Vec<u64> {
+    let sites = sites(site_names);
     let candidates: Vec<_> = (1..)
         .zip(&sites)
-        .map(|(node, site)| VoterCandidate { node: NodeId(node), site, votes: node <= voting })
+        .map(|(node, site)| VoterCandidate {
+            node: NodeId(node),
+            site,
+            votes: node <= current_voters,
+        })
         .collect();
     spread(&candidates).into_iter().map(|node| node.0).collect()
 }
@@ -98,8 +102,8 @@ proptest! {
         for node in &chosen {
             *per_site.entry(of(node)).or_default() += 1;
         }
-        let cities: std::collections::BTreeSet<_> = candidates.iter().map(|candidate| candidate.site).collect();
-        if cities.len() >= 3 {
+        let site_names: std::collections::BTreeSet<_> = candidates.iter().map(|candidate| candidate.site).collect();
+        if site_names.len() >= 3 {
             prop_assert!(per_site.values().all(|per_site| 2 * per_site < chosen.len()), "{:?}", per_site);
         }
         // The result is independent of the input order.

@@ -254,7 +254,7 @@ fn scheduled_callbacks_do_not_count_towards_queue_length() {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { length_max: 1, ..queue_config("billing") });
     for n in 0..3 {
-        let not_before = Some(LogTime(MORNING).plus(Millis::days(1)));
+        let not_before = Some(LogTime(MORNING_MS).plus(Millis::days(1)));
         let callback = on_channel(Channel::Callback, &format!("later-{n}"), "billing");
         s.enqueue(Enqueue { not_before, ..callback }, "kyiv");
     }

@@ -12,8 +12,8 @@ fn put(config: WebhookConfig) -> ConfigCommand {
     ConfigCommand::PutWebhook { config, secret: Some(webhook_secret()), expected: None }
 }
 
-/// Returns a progress report from `sender`. `index` is `None` when the gateway first acquires the
-/// webhook.
+/// Returns a webhook delivery progress report from the gateway `sender`. `index` is `None` when the
+/// gateway first acquires the webhook.
 fn report(sender: &str, index: Option<u64>) -> ConfigCommand {
     let progress =
         index.map(|index| WebhookProgress { epoch: 1, index, ..WebhookProgress::default() });

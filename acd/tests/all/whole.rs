@@ -54,7 +54,7 @@ fn billing_rules(s: &Scene) -> (CallbackRules, Option<RecordingRules>, ScreenPop
 /// Returns one object of each kind, in dependency order.
 fn one_of_each() -> Vec<Object> {
     let office = CalendarId::new("office").unwrap();
-    let covers_until = LogTime(MORNING).plus(Millis::days(400));
+    let covers_until = LogTime(MORNING_MS).plus(Millis::days(400));
     let hours = Calendar { id: office, name: label("Office"), open: Vec::new(), covers_until };
     let scope = Scope { queues: vec![queue("billing")], ..Scope::default() };
     let mut settings = WholeSettings {

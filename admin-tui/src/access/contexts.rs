@@ -17,8 +17,8 @@ pub(crate) const CONTEXTS_MAX: usize = 100;
 /// The maximum number of endpoints in a context. No cluster has more voters, and other nodes are
 /// discovered through them.
 pub(crate) const ENDPOINTS_MAX: usize = 20;
-/// The maximum file size in bytes: enough for the maximum number of contexts, each with a 4 KiB
-/// path and 260-byte endpoints.
+/// The maximum size of `contexts.toml` in bytes: enough for the maximum number of contexts, each
+/// with a 4 KiB path and 260-byte endpoints.
 const FILE_BYTES_MAX: u64 = 1 << 20;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -78,11 +78,12 @@ impl ContextStore {
         let text = match proto::text_file::read(&self.file, FILE_BYTES_MAX) {
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Contexts::default()),
             Err(error) => {
-                return Err(unusable(language::received(&error.to_string()).into_owned()));
+                return Err(unusable(language::localise_received(&error.to_string()).into_owned()));
             }
             Ok(text) => text,
         };
-        toml::from_str(&text).map_err(|error| unusable(language::parser_message(error.message())))
+        toml::from_str(&text)
+            .map_err(|error| unusable(language::reword_parser_error(error.message())))
     }
 
     /// Applies `change` and saves the result. On failure the file is unchanged.

@@ -10,7 +10,7 @@ use client::Identity;
 use language::tr;
 use proto::api::v1 as api;
 
-use crate::client_failure::{expired_identity, no_identity};
+use crate::client_failure::{expired_identity, unusable_identity};
 use crate::failure::{ErrorCode, Failure};
 use crate::options::Options;
 use crate::values::parse_context;
@@ -24,7 +24,7 @@ const CONTEXT_VARIABLE: &str = "QUORUMCALL_CONTEXT";
 /// An identity and the nodes to connect to.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Access {
-    /// The file with the certificate and its key.
+    /// The path of the identity file, which holds the certificate and its private key.
     pub identity: PathBuf,
     /// Node addresses. If empty, those in the identity file are used.
     pub endpoints: Vec<String>,
@@ -54,15 +54,15 @@ impl Options {
     ///
     /// # Errors
     ///
-    /// Fails if [`access`](Self::access) fails or the identity is unusable.
+    /// Fails if [`resolve_access`](Self::resolve_access) fails or the identity is unusable.
     pub(crate) fn load_identity(&self) -> Result<(Identity, Access), Failure> {
         if let Some(visit) = &self.visit {
             let access = Access { identity: PathBuf::new(), endpoints: Vec::new() };
             return Ok((Identity::of_visit(visit.clone()), access));
         }
-        let access = self.access()?;
+        let access = self.resolve_access()?;
         let identity = Identity::load(&access.identity);
-        let identity = identity.map_err(|error| no_identity(&access.identity, &error))?;
+        let identity = identity.map_err(|error| unusable_identity(&access.identity, &error))?;
         identity.check_expiry().map_err(|error| expired_identity(&access.identity, &error))?;
         Ok((identity, access))
     }
@@ -75,7 +75,7 @@ impl Options {
     /// # Errors
     ///
     /// Fails if the context does not exist or the contexts file cannot be read.
-    pub(crate) fn access(&self) -> Result<Access, Failure> {
+    pub(crate) fn resolve_access(&self) -> Result<Access, Failure> {
         self.access_in(&Environment::read_process_env())
     }
 

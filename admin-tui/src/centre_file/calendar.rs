@@ -43,8 +43,8 @@ pub struct CalendarEntry {
 pub enum OpeningHours {
     /// Hours in local time.
     Local(LocalHours),
-    /// Hours as instants, as the state machine stores them. A running centre reports only this
-    /// form.
+    /// Opening hours as absolute intervals, as the state machine stores them. A running centre
+    /// reports only this form.
     Instants(InstantHours),
 }
 
@@ -59,16 +59,17 @@ fn holidays<'de, D: Deserializer<'de>>(deserializer: D) -> Result<BTreeSet<Day>,
     Ok(found)
 }
 
-/// Opening hours as instants, complete up to `covers_until`.
+/// Opening hours as absolute intervals, complete up to `covers_until`.
 #[derive(Clone, Debug, PartialEq)]
 pub struct InstantHours {
     /// The end of the covered period. After it, the queue is treated as open.
     pub covers_until: Instant,
-    /// Sorted, non-overlapping open intervals.
+    /// Sorted, non-overlapping intervals during which the queue is open.
     pub open: Vec<OpenEntry>,
 }
 
-/// An open interval, such as `{ from = "2027-02-01T07:00:00Z", to = "2027-02-01T22:00:00Z" }`.
+/// An interval of opening hours, such as
+/// `{ from = "2027-02-01T07:00:00Z", to = "2027-02-01T22:00:00Z" }`.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct OpenEntry {
@@ -107,9 +108,9 @@ impl InstantHours {
 }
 
 impl CalendarEntry {
-    /// Converts a configured calendar to its file entry. The hours are instants; the rules they
-    /// were compiled from are compared separately.
-    pub(super) fn from_whole(calendar: &WholeCalendar) -> Self {
+    /// Converts a configured calendar to its file entry, with the hours as absolute intervals. The
+    /// local-time schedule from which they were compiled is compared separately.
+    pub(super) fn from_object(calendar: &WholeCalendar) -> Self {
         // Destructure exhaustively so that a new field cannot be missed.
         let WholeCalendar { config, rules: _, options: CalendarOptions {} } = calendar;
         let Calendar { id, name, open, covers_until } = config;
@@ -128,9 +129,9 @@ impl CalendarEntry {
     }
 
     /// Builds the complete calendar, compiling local hours at `now`.
-    pub(super) fn to_whole(&self, now: LogTime) -> Result<WholeCalendar, Rejection> {
+    pub(super) fn to_object(&self, now: LogTime) -> Result<WholeCalendar, Rejection> {
         let rules = match &self.hours {
-            OpeningHours::Local(hours) => Some(hours.to_rules()?),
+            OpeningHours::Local(hours) => Some(hours.to_stored()?),
             OpeningHours::Instants(_) => None,
         };
         Ok(WholeCalendar {

@@ -68,8 +68,8 @@ fn translations(names: &Names) -> Vec<Translation> {
 
 impl BreakEntry {
     /// Converts a configured reason code to its file entry, with all fields set.
-    pub(super) fn from_whole(choice: &WholeChoice) -> Self {
-        let WholeChoice { config, options: ChoiceOptions {} } = choice;
+    pub(super) fn from_object(code: &WholeChoice) -> Self {
+        let WholeChoice { config, options: ChoiceOptions {} } = code;
         Self {
             id: Text(config.id.clone()),
             name: Text(config.name.clone()),
@@ -95,8 +95,8 @@ impl BreakEntry {
 
 impl DispositionEntry {
     /// Converts a configured disposition to its file entry, with all fields set.
-    pub(super) fn from_whole(choice: &WholeChoice) -> Self {
-        let WholeChoice { config, options: ChoiceOptions {} } = choice;
+    pub(super) fn from_object(code: &WholeChoice) -> Self {
+        let WholeChoice { config, options: ChoiceOptions {} } = code;
         Self {
             id: Text(config.id.clone()),
             name: Text(config.name.clone()),

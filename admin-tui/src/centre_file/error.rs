@@ -1,31 +1,31 @@
 //! Errors in a centre file.
 
 use acd::rejection::Rejection;
-use language::{parser_message, quoted, rejection, tr};
+use language::{format_rejection, localise_or_quote, reword_parser_error, tr};
 
 /// An error in a centre file, with its location.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CentreFileError {
     /// The text is not valid TOML or does not match the schema.
     #[error("{}", tr!(
-        "config-syntax-error", line, column, message = quoted(.message)
+        "config-syntax-error", line, column, message = localise_or_quote(.message)
     ))]
     Toml {
-        /// The 1-based line.
+        /// The 1-based line number of the error.
         line: usize,
-        /// The 1-based column, in characters.
+        /// The 1-based column of the error, in characters.
         column: usize,
         /// The parser's message.
         message: String,
     },
-    /// The text has more values than any valid centre.
+    /// The file exceeds the size limits that any valid configuration stays within.
     #[error("{}", tr!("config-too-many-values", line))]
     TooLarge {
         /// The 1-based line at which the limit is exceeded.
         line: usize,
     },
     /// An entry failed validation.
-    #[error("{entry}: {}", rejection(.why))]
+    #[error("{entry}: {}", format_rejection(.why))]
     Invalid {
         /// The entry's kind and id, such as `queue ps`.
         entry: String,
@@ -57,7 +57,7 @@ impl CentreFileError {
         Self::Toml {
             line: before.matches('\n').count() + 1,
             column: before[line_start..].chars().count() + 1,
-            message: parser_message(error.message()).replace('\n', "; "),
+            message: reword_parser_error(error.message()).replace('\n', "; "),
         }
     }
 

@@ -60,7 +60,7 @@ pub use site_entries::{
 };
 pub use text::{Instant, Keyword, Named, Parsed, Text};
 
-/// A contact centre, as written in a file.
+/// The declarative configuration of a contact centre, as written in `centre.toml`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct CentreFile {
@@ -162,10 +162,11 @@ impl CentreFile {
         self.to_commands_for(now, limits::CLUSTER_VERSION_MAX)
     }
 
-    /// Like `to_commands`, for a cluster at feature level `rules`.
+    /// Returns the commands that create this centre on a cluster at `feature_level`, in dependency
+    /// order.
     ///
-    /// Below level 4 the objects must not exist yet: they are sent in parts, and parts with default
-    /// values are omitted.
+    /// Below level 4 the objects must not exist yet: each group of an object's fields needs its own
+    /// command, and groups with default values are omitted.
     pub fn to_commands_for(
         &self,
         now: LogTime,

@@ -16,12 +16,12 @@ use super::{
     SettingsEntry, SiteEntry, SkillEntry,
 };
 
-/// Tables whose entries are independent and so treated as separate fields. Any other table is a
-/// single value.
+/// The TOML tables whose entries are independent, and so are compared and displayed as separate
+/// fields. Any other table is a single value.
 const FLATTENED_TABLES: [&str; 7] =
     ["capacity", "head_starts", "interruptible_by", "names", "queues", "skills", "target"];
 
-/// Fields that hold a duration, or a table of them.
+/// The fields of `centre.toml` that hold a duration, or a table of durations.
 pub(super) const DURATION_FIELDS: [&str; 14] = [
     "after",
     "connect_timeout",
@@ -39,13 +39,14 @@ pub(super) const DURATION_FIELDS: [&str; 14] = [
     "wrap_up",
 ];
 
-/// An object in its file form. In JSON, durations become milliseconds: `wrap_up = "30s"` becomes
-/// `"wrap_up_ms": 30000`.
+/// A configuration object in its `centre.toml` form. In JSON, durations become milliseconds:
+/// `wrap_up = "30s"` becomes `"wrap_up_ms": 30000`.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct ObjectEntry(Table);
 
 impl ObjectEntry {
-    /// Converts an object. Returns `None` if it cannot be serialised.
+    /// Converts a configuration object to its `centre.toml` form. Returns `None` if it cannot be
+    /// serialised.
     pub(crate) fn of(object: &Object) -> Option<Self> {
         // Every validated object can be serialised. Only the roles `node` and `agent` lack
         // keywords, and those are never assigned manually.
@@ -87,7 +88,7 @@ fn flatten(fields: &mut Vec<(String, String)>, name: &str, table: &Table) {
     }
 }
 
-/// A file entry of any kind.
+/// A `centre.toml` entry for any kind of configuration object.
 #[derive(serde::Serialize)]
 #[serde(untagged)]
 enum Entry {
@@ -105,24 +106,25 @@ enum Entry {
 impl Entry {
     fn of(object: &Object) -> Self {
         match object {
-            Object::Site(site) => Self::Site(SiteEntry::from_whole(site)),
-            Object::Skill(skill) => Self::Skill(SkillEntry::from_whole(skill)),
-            Object::Calendar(calendar) => Self::Calendar(CalendarEntry::from_whole(calendar)),
-            Object::Queue(queue) => Self::Queue(Box::new(QueueEntry::from_whole(queue))),
-            Object::Agent(agent) => Self::Agent(AgentEntry::from_whole(agent)),
+            Object::Site(site) => Self::Site(SiteEntry::from_object(site)),
+            Object::Skill(skill) => Self::Skill(SkillEntry::from_object(skill)),
+            Object::Calendar(calendar) => Self::Calendar(CalendarEntry::from_object(calendar)),
+            Object::Queue(queue) => Self::Queue(Box::new(QueueEntry::from_object(queue))),
+            Object::Agent(agent) => Self::Agent(AgentEntry::from_object(agent)),
             Object::Choice(choice) => match choice.config.list {
-                CodeList::Breaks => Self::Break(BreakEntry::from_whole(choice)),
-                CodeList::Dispositions => Self::Disposition(DispositionEntry::from_whole(choice)),
+                CodeList::Breaks => Self::Break(BreakEntry::from_object(choice)),
+                CodeList::Dispositions => Self::Disposition(DispositionEntry::from_object(choice)),
             },
-            Object::Principal(who) => Self::Principal(PrincipalEntry::from_whole(who)),
+            Object::Principal(who) => Self::Principal(PrincipalEntry::from_object(who)),
             Object::Settings(settings) => {
-                Self::Settings(Box::new(SettingsEntry::from_whole(settings)))
+                Self::Settings(Box::new(SettingsEntry::from_object(settings)))
             }
         }
     }
 }
 
-/// Returns a queue in file form, without the settings that its status does not include.
+/// Returns a queue in its `centre.toml` form, without the settings that its status does not
+/// include.
 pub(crate) fn queue_file_form(
     config: stored::QueueConfig,
     options: Option<stored::QueueOptions>,
@@ -134,7 +136,7 @@ pub(crate) fn queue_file_form(
     Ok(written)
 }
 
-/// Returns an agent in file form, without phone and teams.
+/// Returns an agent in its `centre.toml` form, without phone and teams.
 pub(crate) fn agent_file_form(
     config: stored::AgentConfig,
     options: Option<stored::AgentOptions>,
@@ -160,27 +162,27 @@ fn entry_of_object(object: put::Object) -> Result<ObjectEntry, Rejection> {
 
 impl Serialize for ObjectEntry {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let json = in_milliseconds(&Value::Table(self.0.clone())).map_err(S::Error::custom)?;
+        let json = to_json_with_millis(&Value::Table(self.0.clone())).map_err(S::Error::custom)?;
         json.serialize(serializer)
     }
 }
 
 /// Converts a value to JSON, with durations in milliseconds.
-fn in_milliseconds(value: &Value) -> Result<serde_json::Value, serde_json::Error> {
+fn to_json_with_millis(value: &Value) -> Result<serde_json::Value, serde_json::Error> {
     Ok(match value {
         Value::Table(table) => {
             let mut fields = serde_json::Map::new();
             for (name, value) in table {
                 if DURATION_FIELDS.contains(&&**name) {
-                    fields.insert(format!("{name}_ms"), milliseconds(value)?);
+                    fields.insert(format!("{name}_ms"), duration_to_millis(value)?);
                 } else {
-                    fields.insert(name.clone(), in_milliseconds(value)?);
+                    fields.insert(name.clone(), to_json_with_millis(value)?);
                 }
             }
             fields.into()
         }
         Value::Array(list) => {
-            list.iter().map(in_milliseconds).collect::<Result<Vec<_>, _>>()?.into()
+            list.iter().map(to_json_with_millis).collect::<Result<Vec<_>, _>>()?.into()
         }
         other => serde_json::to_value(other)?,
     })
@@ -188,7 +190,7 @@ fn in_milliseconds(value: &Value) -> Result<serde_json::Value, serde_json::Error
 
 /// Converts a duration, or a table of durations, to milliseconds. Keywords such as `strict` are
 /// kept.
-fn milliseconds(value: &Value) -> Result<serde_json::Value, serde_json::Error> {
+fn duration_to_millis(value: &Value) -> Result<serde_json::Value, serde_json::Error> {
     Ok(match value {
         Value::String(text) => match text.parse::<Duration>() {
             Ok(duration) => duration.0.0.into(),
@@ -197,7 +199,7 @@ fn milliseconds(value: &Value) -> Result<serde_json::Value, serde_json::Error> {
         Value::Table(table) => {
             let mut fields = serde_json::Map::new();
             for (name, value) in table {
-                fields.insert(name.clone(), milliseconds(value)?);
+                fields.insert(name.clone(), duration_to_millis(value)?);
             }
             fields.into()
         }
@@ -239,15 +241,15 @@ mod tests {
                     let config = super::super::compile(&entry, LogTime(0)).expect("checked");
                     WholeCalendar { config, ..(**calendar).clone() }.into()
                 }
-                Entry::Queue(entry) => entry.to_whole().expect("checked").into(),
-                Entry::Agent(entry) => entry.to_whole().expect("checked").into(),
+                Entry::Queue(entry) => entry.to_object().expect("checked").into(),
+                Entry::Agent(entry) => entry.to_object().expect("checked").into(),
                 Entry::Break(entry) => entry.to_whole().expect("checked").into(),
                 Entry::Disposition(entry) => entry.to_whole().expect("checked").into(),
-                Entry::Principal(entry) => entry.to_whole().expect("checked").into(),
+                Entry::Principal(entry) => entry.to_object().expect("checked").into(),
                 Entry::Settings(entry) => {
                     let Object::Settings(settings) = &object else { panic!("{object:?}") };
                     let days = settings.days.clone();
-                    WholeSettings { days, ..entry.to_whole(None).expect("checked") }.into()
+                    WholeSettings { days, ..entry.to_object(None).expect("checked") }.into()
                 }
             };
             assert_eq!(again, object);

@@ -9,8 +9,8 @@ use acd::ids::Revision;
 use acd::level;
 use acd::roles::Roles;
 
-/// Strips what feature level `rules` does not support: below level 3, the rules that extend opening
-/// hours and reporting days.
+/// Removes from `object` what `feature_level` does not support: below level 3, the recurrence rules
+/// that extend opening hours and reporting days.
 pub(crate) fn limit_to_level(feature_level: u32, mut object: Object) -> Object {
     match &mut object {
         Object::Calendar(calendar) if feature_level < level::TIMETABLES => calendar.rules = None,
@@ -20,7 +20,7 @@ pub(crate) fn limit_to_level(feature_level: u32, mut object: Object) -> Object {
     object
 }
 
-/// Downcasts the existing object to the given kind.
+/// Downcasts the currently configured object to the given `Object` variant.
 macro_rules! there {
     ($there:ident as $kind:ident) => {
         match $there {
@@ -30,13 +30,13 @@ macro_rules! there {
     };
 }
 
-/// Returns the next command that moves `there` towards `wanted`, and the resulting object. Returns
-/// `None` if they are equal.
+/// Returns the next command that moves `current` towards `wanted`, and the resulting object.
+/// Returns `None` if they are equal.
 pub(crate) fn next_command(
     feature_level: u32,
     current: Option<&Object>,
     wanted: &Object,
-    expected: Option<Revision>,
+    expected_revision: Option<Revision>,
 ) -> Option<(Command, Object)> {
     if current == Some(wanted) {
         return None;
@@ -44,49 +44,61 @@ pub(crate) fn next_command(
     // An object that needs a higher feature level is also sent whole, so that the cluster rejects
     // it with a reason.
     if feature_level >= Put::SINCE || wanted.since() > 0 {
-        let put = Put { expected, ..Put::new(wanted.clone()).for_rules(feature_level) };
+        let put = Put {
+            expected: expected_revision,
+            ..Put::new(wanted.clone()).for_rules(feature_level)
+        };
         return Some((put.into(), wanted.clone()));
     }
-    Some(next_part(current, wanted, expected))
+    Some(next_partial_update(current, wanted, expected_revision))
 }
 
-/// Returns the command for the next part that differs from `wanted`, and the resulting object.
-fn next_part(
+/// Returns the command for the next group of fields in which `there` differs from `wanted`, and
+/// the resulting object. Below feature level 4, each group needs its own command.
+fn next_partial_update(
     there: Option<&Object>,
     wanted: &Object,
-    expected: Option<Revision>,
+    expected_revision: Option<Revision>,
 ) -> (Command, Object) {
     let (command, left) = match wanted {
         Object::Site(site) => {
             let config = site.config.clone();
-            return (SiteCommand::Put { config, expected }.into(), wanted.clone());
+            return (
+                SiteCommand::Put { config, expected: expected_revision }.into(),
+                wanted.clone(),
+            );
         }
         Object::Skill(skill) => {
             let WholeSkill { id: skill, name, options: _ } = (**skill).clone();
-            (C::PutSkill { skill, name, expected }, wanted.clone())
+            (C::PutSkill { skill, name, expected: expected_revision }, wanted.clone())
         }
-        Object::Choice(choice) => {
-            (C::PutChoice { config: choice.config.clone(), expected }, wanted.clone())
+        Object::Choice(choice) => (
+            C::PutChoice { config: choice.config.clone(), expected: expected_revision },
+            wanted.clone(),
+        ),
+        Object::Calendar(wanted) => {
+            next_calendar_step(there!(there as Calendar), wanted, expected_revision)
         }
-        Object::Calendar(wanted) => next_calendar_step(there!(there as Calendar), wanted, expected),
-        Object::Queue(wanted) => queue(there!(there as Queue), wanted, expected),
-        Object::Agent(wanted) => agent(there!(there as Agent), wanted, expected),
+        Object::Queue(wanted) => queue(there!(there as Queue), wanted, expected_revision),
+        Object::Agent(wanted) => agent(there!(there as Agent), wanted, expected_revision),
         Object::Principal(wanted) => {
-            next_principal_step(there!(there as Principal), wanted, expected)
+            next_principal_step(there!(there as Principal), wanted, expected_revision)
         }
-        Object::Settings(wanted) => next_settings_step(there!(there as Settings), wanted, expected),
+        Object::Settings(wanted) => {
+            next_settings_step(there!(there as Settings), wanted, expected_revision)
+        }
     };
     (command.into(), left)
 }
 
 type NextCommand = (C, Object);
 
-/// Returns the next step for a calendar. Putting hours may clear their rules, so the rules come
-/// last.
+/// Returns the next command that moves a calendar from `current` towards `wanted`. Setting the
+/// opening hours may clear their recurrence rules, so the rules are set last.
 fn next_calendar_step(
     current: Option<&WholeCalendar>,
     wanted: &WholeCalendar,
-    expected: Option<Revision>,
+    expected_revision: Option<Revision>,
 ) -> NextCommand {
     let WholeCalendar { config, rules: feature_level, options } = wanted.clone();
     let of = Some(config.id.clone());
@@ -103,7 +115,7 @@ fn next_calendar_step(
         }
         _ => {
             let left = WholeCalendar { config: config.clone(), rules: None, options };
-            (C::PutCalendar { config, expected }, left.into())
+            (C::PutCalendar { config, expected: expected_revision }, left.into())
         }
     }
 }
@@ -153,31 +165,40 @@ fn agent(
     }
 }
 
-/// Returns the next step for a principal. The new scope is set before new roles, so that a failed
-/// command never leaves a role unscoped.
+/// Returns the next command that moves a principal from `current` towards `wanted`. The new scope
+/// is set before new roles, so that a failed command never leaves a role unscoped.
 fn next_principal_step(
     current: Option<&WholePrincipal>,
     wanted: &WholePrincipal,
-    expected: Option<Revision>,
+    expected_revision: Option<Revision>,
 ) -> NextCommand {
     let WholePrincipal { id, roles, site, scope, options } = wanted.clone();
     let (held, limit) =
         current.map_or_else(Default::default, |current| (current.roles, current.scope.clone()));
     let roles = if limit == scope { roles } else { Roles(held.0 & roles.0) };
     if current.is_some_and(|current| current.roles == roles && current.site == site) {
-        let command = C::PutScope { principal: id.clone(), scope: scope.clone(), expected };
+        let command = C::PutScope {
+            principal: id.clone(),
+            scope: scope.clone(),
+            expected: expected_revision,
+        };
         return (command, WholePrincipal { id, roles, site, scope, options }.into());
     }
-    let command = C::PutPrincipal { principal: id.clone(), roles, site: site.clone(), expected };
+    let command = C::PutPrincipal {
+        principal: id.clone(),
+        roles,
+        site: site.clone(),
+        expected: expected_revision,
+    };
     (command, WholePrincipal { id, roles, site, scope: limit, options }.into())
 }
 
-/// Returns the next step for the settings, starting from the defaults in a new centre. As with
-/// calendars, the rules for reporting days follow the days themselves.
+/// Returns the next command that moves the settings from `current` (the defaults in a new centre)
+/// towards `wanted`. The recurrence rules for reporting days are set after the days themselves.
 fn next_settings_step(
     current: Option<&WholeSettings>,
     wanted: &WholeSettings,
-    expected: Option<Revision>,
+    expected_revision: Option<Revision>,
 ) -> NextCommand {
     let WholeSettings { config, days, keep, provider, customer_attributes, options: _ } =
         wanted.clone();
@@ -185,18 +206,24 @@ fn next_settings_step(
     if current.days.is_some() && days.is_none() {
         (C::PutTimetable { of: None, rules: None }, WholeSettings { days, ..current }.into())
     } else if current.config != config {
-        let command = C::PutSettings { settings: config.clone(), expected };
+        let command = C::PutSettings { settings: config.clone(), expected: expected_revision };
         (command, WholeSettings { config, days: None, ..current }.into())
     } else if current.days != days {
         let command = C::PutTimetable { of: None, rules: days.clone() };
         (command, WholeSettings { days, ..current }.into())
     } else if current.keep != keep {
-        (C::PutRetention { keep, expected }, WholeSettings { keep, ..current }.into())
+        (
+            C::PutRetention { keep, expected: expected_revision },
+            WholeSettings { keep, ..current }.into(),
+        )
     } else if current.provider != provider {
-        let command = C::PutProvider { provider: provider.clone(), expected };
+        let command = C::PutProvider { provider: provider.clone(), expected: expected_revision };
         (command, WholeSettings { provider, ..current }.into())
     } else {
-        let command = C::PutCustomerAttributes { attributes: customer_attributes, expected };
+        let command = C::PutCustomerAttributes {
+            attributes: customer_attributes,
+            expected: expected_revision,
+        };
         (command, wanted.clone().into())
     }
 }

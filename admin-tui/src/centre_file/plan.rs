@@ -27,14 +27,14 @@ pub(super) fn objects(file: &CentreFile, now: LogTime) -> Result<Vec<Object>, Ce
     let mut out: Vec<Object> = sites.into_iter().map(Object::from).collect();
     out.extend(file.skills.iter().map(|skill| skill.to_whole().into()));
     for calendar in &file.calendars {
-        out.push(calendar.to_whole(now).map_err(refused("calendar", &calendar.id))?.into());
+        out.push(calendar.to_object(now).map_err(refused("calendar", &calendar.id))?.into());
     }
     out.extend(queues_in_order(queues).into_iter().map(Object::from));
     out.extend(agents.into_iter().map(Object::from));
     out.extend(codes.into_iter().map(Object::from));
     out.extend(principals.into_iter().map(Object::from));
     if let Some(settings) = &file.settings {
-        out.push(settings.to_whole(Some(now)).map_err(settings_rejected)?.into());
+        out.push(settings.to_object(Some(now)).map_err(settings_rejected)?.into());
     }
     Ok(out)
 }
@@ -60,13 +60,13 @@ impl ValidatedObjects {
         }
         let mut queues = Vec::with_capacity(file.queues.len());
         for queue in &file.queues {
-            let queue = queue.to_whole().map_err(refused("queue", &queue.id))?;
+            let queue = queue.to_object().map_err(refused("queue", &queue.id))?;
             defined.check_queue(&queue.config)?;
             queues.push(queue);
         }
         let mut agents = Vec::with_capacity(file.agents.len());
         for agent in &file.agents {
-            let agent = agent.to_whole().map_err(refused("agent", &agent.id))?;
+            let agent = agent.to_object().map_err(refused("agent", &agent.id))?;
             defined.check_agent(&agent.config)?;
             if let Some(phone) = &agent.phone {
                 let from = ("agent", agent.config.id.as_str());
@@ -87,12 +87,12 @@ impl ValidatedObjects {
         }
         let mut principals = Vec::with_capacity(file.principals.len());
         for principal in &file.principals {
-            let principal = principal.to_whole().map_err(refused("principal", &principal.id))?;
+            let principal = principal.to_object().map_err(refused("principal", &principal.id))?;
             defined.check_principal(&principal)?;
             principals.push(principal);
         }
         if let Some(settings) = &file.settings {
-            let settings = settings.to_whole(None).map_err(settings_rejected)?;
+            let settings = settings.to_object(None).map_err(settings_rejected)?;
             for of in settings.provider.iter().flat_map(|provider| &provider.roles) {
                 if let Some(scope) = &of.scope {
                     defined.check_scope(("group", of.group.as_str()), scope)?;
@@ -175,15 +175,18 @@ struct DefinedIds<'a> {
 
 impl<'a> DefinedIds<'a> {
     fn of(file: &'a CentreFile) -> Result<Self, CentreFileError> {
-        ids("agent", file.agents.iter().map(|entry| &entry.id))?;
-        ids("break", file.breaks.iter().map(|entry| &entry.id))?;
-        ids("disposition", file.dispositions.iter().map(|entry| &entry.id))?;
-        ids("principal", file.principals.iter().map(|entry| &entry.id))?;
+        collect_unique_ids("agent", file.agents.iter().map(|entry| &entry.id))?;
+        collect_unique_ids("break", file.breaks.iter().map(|entry| &entry.id))?;
+        collect_unique_ids("disposition", file.dispositions.iter().map(|entry| &entry.id))?;
+        collect_unique_ids("principal", file.principals.iter().map(|entry| &entry.id))?;
         Ok(Self {
-            sites: ids("site", file.sites.iter().map(|entry| &entry.id))?,
-            skills: ids("skill", file.skills.iter().map(|entry| &entry.id))?,
-            calendars: ids("calendar", file.calendars.iter().map(|entry| &entry.id))?,
-            queues: ids("queue", file.queues.iter().map(|entry| &entry.id))?,
+            sites: collect_unique_ids("site", file.sites.iter().map(|entry| &entry.id))?,
+            skills: collect_unique_ids("skill", file.skills.iter().map(|entry| &entry.id))?,
+            calendars: collect_unique_ids(
+                "calendar",
+                file.calendars.iter().map(|entry| &entry.id),
+            )?,
+            queues: collect_unique_ids("queue", file.queues.iter().map(|entry| &entry.id))?,
         })
     }
 
@@ -243,12 +246,12 @@ impl<'a> DefinedIds<'a> {
 }
 
 /// Collects ids, rejecting duplicates.
-fn ids<'a, T: Parsed + 'a>(
+fn collect_unique_ids<'a, T: Parsed + 'a>(
     kind: &str,
-    all: impl Iterator<Item = &'a Text<T>>,
+    ids: impl Iterator<Item = &'a Text<T>>,
 ) -> Result<BTreeSet<&'a str>, CentreFileError> {
     let mut found = BTreeSet::new();
-    for id in all.map(|id| id.0.text()) {
+    for id in ids.map(|id| id.0.text()) {
         if !found.insert(id) {
             return Err(CentreFileError::DuplicateId { entry: format!("{kind} {id}") });
         }

@@ -82,10 +82,10 @@ pub struct QueueEntry {
     /// The URL at which to look up the customer before the contact is enqueued.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lookup_url: Option<String>,
-    /// The lookup timeout.
+    /// The timeout of the CRM lookup.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lookup_within: Option<Duration>,
-    /// The allowlist of private addresses for lookups.
+    /// The allowlist of private addresses for CRM lookups.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lookup_addresses: Vec<IpAddr>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -116,11 +116,11 @@ pub struct QueueEntry {
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ScreenPopEntry {
-    /// In a dedicated window.
+    /// Shows the CRM page in a dedicated window.
     Window,
-    /// In a frame in the agent workspace.
+    /// Shows the CRM page in a frame in the agent workspace.
     Frame,
-    /// As a link only.
+    /// Shows only a link to the CRM page.
     Link,
 }
 
@@ -341,7 +341,7 @@ impl QueueEntry {
     }
 
     /// Converts a configured queue to its file entry, with all fields set.
-    pub(super) fn from_whole(queue: &WholeQueue) -> Self {
+    pub(super) fn from_object(queue: &WholeQueue) -> Self {
         // Destructure exhaustively so that a new field cannot be missed.
         let WholeQueue { config, callbacks, recording, card, options } = queue;
         let CallbackRules { attempts, pause } = *callbacks;
@@ -421,7 +421,7 @@ impl QueueEntry {
     }
 
     /// Validates the entry and builds the complete queue.
-    pub(super) fn to_whole(&self) -> Result<WholeQueue, Rejection> {
+    pub(super) fn to_object(&self) -> Result<WholeQueue, Rejection> {
         Ok(WholeQueue {
             config: self.to_config()?,
             callbacks: self.callbacks()?,

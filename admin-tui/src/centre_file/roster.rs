@@ -127,7 +127,7 @@ impl AgentEntry {
     }
 
     /// Converts a configured agent to its file entry, with all fields set.
-    pub(super) fn from_whole(agent: &WholeAgent) -> Self {
+    pub(super) fn from_object(agent: &WholeAgent) -> Self {
         // Destructure exhaustively so that a new field cannot be missed.
         let WholeAgent { config, phone, teams, options: AgentOptions { wrap_up } } = agent;
         let AgentConfig { id, name, home_site, skills, queues, capacity } = config;
@@ -162,7 +162,7 @@ impl AgentEntry {
     }
 
     /// Validates the entry and builds the complete agent.
-    pub(super) fn to_whole(&self) -> Result<WholeAgent, Rejection> {
+    pub(super) fn to_object(&self) -> Result<WholeAgent, Rejection> {
         let teams = normalise_teams(self.teams.iter().map(|team| team.0.clone()).collect())?;
         let options = AgentOptions { wrap_up: self.wrap_up.map(|time| time.0) };
         let (config, phone) = (self.to_config()?, self.phone());
@@ -255,7 +255,7 @@ impl ScopeEntry {
 
 impl PrincipalEntry {
     /// Converts a configured principal to its file entry, with all fields set.
-    pub(super) fn from_whole(principal: &WholePrincipal) -> Self {
+    pub(super) fn from_object(principal: &WholePrincipal) -> Self {
         // Destructure exhaustively so that a new field cannot be missed.
         let WholePrincipal { id, roles, site, scope, options: PrincipalOptions {} } = principal;
         Self {
@@ -267,7 +267,7 @@ impl PrincipalEntry {
     }
 
     /// Validates the entry and builds the complete principal.
-    pub(super) fn to_whole(&self) -> Result<WholePrincipal, Rejection> {
+    pub(super) fn to_object(&self) -> Result<WholePrincipal, Rejection> {
         Ok(WholePrincipal {
             id: self.id.0.clone(),
             roles: self.roles.iter().fold(Roles::NONE, |set, role| set.with(role.0)),

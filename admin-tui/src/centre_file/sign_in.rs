@@ -12,14 +12,15 @@ use serde::{Deserialize, Serialize};
 use super::ScopeEntry;
 use super::text::{Named, Text};
 
-/// The default username claim.
+/// The ID token claim that holds the username, unless another is configured.
 const DEFAULT_USERNAME_CLAIM: &str = "preferred_username";
-/// The default groups claim.
+/// The ID token claim that lists the user's groups, unless another is configured.
 const DEFAULT_GROUPS_CLAIM: &str = "groups";
-/// The default scope, which most providers require for both claims.
+/// The OpenID scope requested by default, which most providers require for the username and groups
+/// claims.
 const DEFAULT_SCOPE: &str = "profile";
 
-/// An OpenID provider.
+/// The `[settings.sign_in]` table: the OpenID provider for single sign-on.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SignInEntry {
@@ -32,19 +33,19 @@ pub struct SignInEntry {
     /// Scopes to request in addition to `openid`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub scopes: Option<Vec<Text<Label>>>,
-    /// The username claim.
+    /// The ID token claim that holds the username.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub person: Option<Text<Label>>,
     /// The domain to strip from usernames.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub domain: Option<Text<Label>>,
-    /// The groups claim.
+    /// The ID token claim that lists the user's groups.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub groups: Option<Text<Label>>,
     /// The roles granted to each group.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub roles: BTreeMap<Text<Label>, Vec<Named<Role>>>,
-    /// The scope that limits each group's roles.
+    /// The teams, queues and sites to which each group's roles are limited.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub only: BTreeMap<Text<Label>, ScopeEntry>,
 }

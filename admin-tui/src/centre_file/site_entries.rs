@@ -87,7 +87,8 @@ impl NumbersEntry {
     }
 }
 
-/// A site's return mode: a duration such as `"30s"`, or `"by-hand"`.
+/// When a lost site returns to service: after a duration such as `"30s"`, or manually
+/// (`"by-hand"`).
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct ReturnAfter(pub ReturnMode);
 
@@ -98,18 +99,20 @@ pub struct IslandAfter(pub Option<Millis>);
 const BY_HAND: &str = "by-hand";
 const NEVER: &str = "never";
 
-/// Deserialises a duration, or `word` as `None`.
-fn duration_or<'de, D: Deserializer<'de>>(
-    word: &str,
+/// Deserialises a duration, or `keyword` as `None`.
+fn deserialise_duration_or<'de, D: Deserializer<'de>>(
+    keyword: &str,
     deserializer: D,
 ) -> Result<Option<Millis>, D::Error> {
     let text = String::deserialize(deserializer)?;
-    if text == word {
+    if text == keyword {
         return Ok(None);
     }
     match text.parse::<Duration>() {
         Ok(duration) => Ok(Some(duration.0)),
-        Err(error) => Err(D::Error::custom(tr!("config-expected-or-keyword", error, word))),
+        Err(error) => {
+            Err(D::Error::custom(tr!("config-expected-or-keyword", error, word = keyword)))
+        }
     }
 }
 
@@ -124,7 +127,7 @@ impl Serialize for ReturnAfter {
 
 impl<'de> Deserialize<'de> for ReturnAfter {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let after = duration_or(BY_HAND, deserializer)?;
+        let after = deserialise_duration_or(BY_HAND, deserializer)?;
         Ok(Self(after.map_or(ReturnMode::ByHand, ReturnMode::After)))
     }
 }
@@ -140,13 +143,13 @@ impl Serialize for IslandAfter {
 
 impl<'de> Deserialize<'de> for IslandAfter {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        duration_or(NEVER, deserializer).map(Self)
+        deserialise_duration_or(NEVER, deserializer).map(Self)
     }
 }
 
 impl SiteEntry {
     /// Converts a configured site to its file entry, with all fields set.
-    pub(super) fn from_whole(site: &WholeSite) -> Self {
+    pub(super) fn from_object(site: &WholeSite) -> Self {
         let WholeSite { config, options: SiteOptions { island, numbers } } = site;
         let SiteConfig { id, name, return_mode, leader_priority } = config;
         Self {
@@ -184,7 +187,7 @@ pub struct SkillEntry {
 
 impl SkillEntry {
     /// Converts a configured skill to its file entry.
-    pub(super) fn from_whole(skill: &WholeSkill) -> Self {
+    pub(super) fn from_object(skill: &WholeSkill) -> Self {
         let WholeSkill { id, name, options: SkillOptions {} } = skill.clone();
         Self { id: Text(id), name: Text(name) }
     }
@@ -211,13 +214,13 @@ pub struct SettingsEntry {
     /// How long a stranded callback keeps its queue position.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stranded_callback_for: Option<Duration>,
-    /// How long before a calendar runs out to raise an alarm.
+    /// How long before the end of a calendar's compiled opening hours to raise an alarm.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub calendar_alarm_before: Option<Duration>,
     /// The time zone in which reporting days start at midnight.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub time_zone: Option<Zone>,
-    /// The retention of records.
+    /// The retention periods of contact records, the audit log and statistics.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub keep: Option<RetentionEntry>,
     /// The sorted start times of reporting days, as an alternative to `time_zone`.
@@ -239,13 +242,13 @@ pub struct SettingsEntry {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct RetentionEntry {
-    /// Contact records.
+    /// The retention period of contact records.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub contacts: Option<Duration>,
-    /// The audit log.
+    /// The retention period of the audit log.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub audit: Option<Duration>,
-    /// Report statistics and agent state history.
+    /// The retention period of report statistics and agent state history.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub counters: Option<Duration>,
 }
@@ -269,7 +272,7 @@ impl RetentionEntry {
 impl SettingsEntry {
     /// Converts the settings to their file entry, with all fields set and reporting days as
     /// instants.
-    pub(super) fn from_whole(settings: &WholeSettings) -> Self {
+    pub(super) fn from_object(settings: &WholeSettings) -> Self {
         // Destructure exhaustively so that a new field cannot be missed.
         let WholeSettings {
             config,
@@ -304,7 +307,7 @@ impl SettingsEntry {
 
     /// Builds the settings, compiling the time zone's reporting days at `now`. If `now` is `None`,
     /// only the other fields are validated.
-    pub(super) fn to_whole(&self, now: Option<LogTime>) -> Result<WholeSettings, Rejection> {
+    pub(super) fn to_object(&self, now: Option<LogTime>) -> Result<WholeSettings, Rejection> {
         let attributes = self.customer_attributes.iter().map(|name| name.0.clone());
         Ok(WholeSettings {
             config: self.to_config(now)?,

@@ -9,16 +9,21 @@ use toml_parser::lexer::TokenKind;
 
 use super::CentreFileError;
 
-/// Tokens in a file, including white space. A typical agent has 70.
+/// The maximum number of TOML tokens in a centre file, including white space. A typical agent
+/// takes 70.
 const TOKENS_MAX: usize = 128 * AGENTS_MAX;
-/// Table headers, inline tables and parts of dotted keys. A typical agent has 3.
+/// The maximum total of table headers, inline tables and dotted key segments in a centre file. A
+/// typical agent takes 3.
 const TABLES_MAX: usize = 10 * AGENTS_MAX;
-/// Items of one list. The longest possible one is the roster, written inline.
+/// The maximum number of items in one TOML array. The longest valid array is the list of all
+/// agents, if written as inline tables.
 const LIST_ITEMS_MAX: usize = 2 * AGENTS_MAX;
-/// Brackets within brackets. The parser itself stops at this depth.
+/// The maximum nesting depth of TOML arrays and inline tables. The parser itself stops at this
+/// depth.
 const DEPTH_MAX: usize = 80;
 
-/// Rejects a text that is larger than any valid centre.
+/// Rejects a centre file that is larger than any valid configuration, to bound the memory that
+/// parsing takes.
 pub(super) fn check_size(text: &str) -> Result<(), CentreFileError> {
     let mut tables = 0;
     // The number of commas in each open list or inline table.

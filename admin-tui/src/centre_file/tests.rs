@@ -10,7 +10,7 @@ use acd::time::{LogTime, Millis};
 
 use super::*;
 
-/// 2027-02-01T10:00:00Z.
+/// The current time in tests: 2027-02-01T10:00:00Z.
 const NOW: LogTime = LogTime(1_801_476_000_000);
 
 /// A file that uses every kind of value.
@@ -327,7 +327,7 @@ fn errors_report_line_and_expected_value() {
 #[test]
 fn errors_are_localised() {
     let text = format!("{MINIMAL_QUEUE}wrap_up = \"5\"\n");
-    let (message, typed) = language::Language::Ukrainian.within(|| {
+    let (message, typed) = language::Language::Ukrainian.scope(|| {
         let typed = "5".parse::<Duration>().expect_err("a duration without a unit is rejected");
         (error(&text).to_string(), typed.to_string())
     });
@@ -337,7 +337,7 @@ fn errors_are_localised() {
     );
     assert!(typed.starts_with("некоректна тривалість \"5\""), "{typed}");
     let text = format!("{MINIMAL_QUEUE}wrapup = \"5s\"\n");
-    let message = language::Language::Ukrainian.within(|| error(&text).to_string());
+    let message = language::Language::Ukrainian.scope(|| error(&text).to_string());
     assert!(
         message.starts_with("рядок 4, ") && message.contains(": «unknown field `wrapup`"),
         "{message}"
@@ -486,7 +486,8 @@ fn reference_example_creates_a_centre() {
     assert_eq!(centre.counts(), (0, 1, 3, 3), "contacts, agents, queues, sites");
 }
 
-/// Returns the fields of a table, taken from the unknown-field error.
+/// Returns the field names that a TOML table accepts, extracted from the parser's unknown-field
+/// error.
 fn fields_of(table: &str) -> Vec<String> {
     let CentreFileError::Toml { message, .. } = error(&format!("{table}\nnone = 1\n")) else {
         panic!("unexpected error kind: {table}")

@@ -7,7 +7,7 @@ use acd::rejection::Rejection;
 use acd::roles::Role;
 use acd::text::Label;
 use acd::time::LogTime;
-use language::{fixed, rejection, tr};
+use language::{format_rejection, localise_static, tr};
 use serde::de::{Deserialize, Deserializer, Error as _};
 use serde::ser::{Error as _, Serialize, Serializer};
 
@@ -45,7 +45,7 @@ parsed!("a language code, such as \"uk\" or \"pt-BR\"" => Language);
 parsed!("1 to 200 bytes without control characters" => Label);
 parsed!("1 to 64 characters from A-Z, a-z, 0-9, '.', '_', '-', '+', '*' and '#'" => PhoneName);
 
-/// An id or a label.
+/// An id or label that is read from a string and validated.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Text<T>(pub T);
 
@@ -59,7 +59,7 @@ impl<'de, T: Parsed> Deserialize<'de> for Text<T> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let text = String::deserialize(deserializer)?;
         T::parse(&text).map(Self).map_err(|why| {
-            let (why, form) = (rejection(&why), fixed(T::FORM));
+            let (why, form) = (format_rejection(&why), localise_static(T::FORM));
             D::Error::custom(tr!("config-invalid-format", why, form))
         })
     }
@@ -112,7 +112,8 @@ impl Keyword for PastFor {
 
 impl Keyword for Role {
     const KIND: &'static str = "assignable role";
-    /// Excludes `node` and `agent`, which are implied by membership and by the roster.
+    /// The keyword of each assignable role. Excludes `node` and `agent`, which are implied by
+    /// cluster membership and by the roster.
     const KEYWORDS: &'static [(&'static str, Self)] = &[
         ("viewer", Self::Viewer),
         ("supervisor", Self::Supervisor),
@@ -143,7 +144,8 @@ impl<'de, T: Keyword> Deserialize<'de> for Named<T> {
         let found = T::KEYWORDS.iter().find(|(word, _)| *word == text);
         found.map(|(_, value)| Self(*value)).ok_or_else(|| {
             let keywords: Vec<_> = T::KEYWORDS.iter().map(|(word, _)| *word).collect();
-            let (text, kind, keywords) = (format!("{text:?}"), fixed(T::KIND), keywords.join(", "));
+            let (text, kind, keywords) =
+                (format!("{text:?}"), localise_static(T::KIND), keywords.join(", "));
             D::Error::custom(tr!("config-invalid-keyword", text, kind, words = keywords))
         })
     }

@@ -8,7 +8,7 @@ use acd::limits::{SHELVED_MAX, SHELVED_MIN};
 use acd::text::Label;
 use acd::time::{LogTime, Millis};
 use clap::{Args, Subcommand};
-use language::{fixed, rejection, tr};
+use language::{format_rejection, localise_static, tr};
 use serde::Serialize;
 
 use super::consent::{obtain_reason, prompt_failed};
@@ -97,7 +97,7 @@ impl AlarmVerb {
             Self::Shelve(ShelveArgs { alarm: AlarmArgs { alarm, reason: given }, length }) => {
                 let duration = match length.duration() {
                     Some(duration) => duration,
-                    None => length.start(now(options)?)?.length,
+                    None => length.start(cluster_time(options)?)?.length,
                 };
                 let reason = obtain_reason("", given.as_ref(), false, terminal)?;
                 let command = OperationsCommand::ShelveAlarm { alarm: alarm.clone(), duration };
@@ -130,14 +130,14 @@ fn resolve_note(
             Ok(note) => return Ok(Some(note)),
             Err(_) if answer.trim().is_empty() => return Ok(None),
             Err(why) => {
-                prompt = tr!("alarm-note-prompt-retry", why = rejection(&why));
+                prompt = tr!("alarm-note-prompt-retry", why = format_rejection(&why));
             }
         }
     }
 }
 
 /// Returns the cluster's current log time.
-fn now(options: &Options) -> Result<LogTime, Failure> {
+fn cluster_time(options: &Options) -> Result<LogTime, Failure> {
     let status = StatusReport::read(options, ReadArgs { linearizable: false })?;
     Ok(LogTime(status.freshness().now_ms))
 }
@@ -151,7 +151,7 @@ fn send_alarm_command(
 ) -> Result<String, Failure> {
     let conversation = ClusterConnection::open(options)?;
     let sent = SentCommand::command(&conversation, &command.into(), reason)?;
-    let whether = tr!("alarm-change-outcome-unknown", alarm, done = fixed(done));
+    let whether = tr!("alarm-change-outcome-unknown", alarm, done = localise_static(done));
     sent.committed(&whether, "quorumcall alarm list")?;
     print(&AlarmChangeResult { id: alarm.to_string(), done }, options.output)
 }
@@ -169,13 +169,13 @@ pub(crate) fn acknowledged_text(who: &str, since_ms: Option<u64>, now_ms: u64) -
 #[derive(Debug, Serialize)]
 struct AlarmChangeResult {
     id: String,
-    /// `acknowledged`, `shelved` or `unshelved`.
+    /// The change made to the alarm: `acknowledged`, `shelved` or `unshelved`.
     done: &'static str,
 }
 
 impl Printable for AlarmChangeResult {
     fn table(&self) -> String {
-        tr!("alarm-change-done", alarm = self.id, done = fixed(self.done)) + "\n"
+        tr!("alarm-change-done", alarm = self.id, done = localise_static(self.done)) + "\n"
     }
 }
 
@@ -189,7 +189,7 @@ mod tests {
     const REFERENCE: &str = include_str!("../../../docs/cli/alarm-list.md");
 
     /// Returns a sample id for each kind of alarm in the reference.
-    fn alarms() -> Vec<String> {
+    fn sample_alarm_ids() -> Vec<String> {
         let rows = REFERENCE.lines().filter_map(|line| line.strip_prefix("| `")?.split_once(" | "));
         let kinds = rows.flat_map(|(kinds, _)| kinds.split(['`', ',', ' ']).collect::<Vec<_>>());
         let kinds = kinds.filter_map(|kind| kind.split_once(':'));
@@ -198,11 +198,12 @@ mod tests {
 
     #[test]
     fn alarm_advice_uses_valid_commands() {
-        let alarms = alarms();
+        let alarms = sample_alarm_ids();
         assert!(alarms.len() > 15 && alarms.contains(&"days-outdated:7".into()), "{alarms:?}");
         for alarm in alarms {
-            let advice = Advice::on(&alarm).unwrap_or_else(|| panic!("{alarm}"));
-            for line in [Some(&advice.line), advice.otherwise.as_ref()].into_iter().flatten() {
+            let advice = Advice::for_alarm(&alarm).unwrap_or_else(|| panic!("{alarm}"));
+            for line in [Some(&advice.line), advice.fallback_command.as_ref()].into_iter().flatten()
+            {
                 // Fill in the placeholder for an address, agent or file.
                 let rest = if line.contains("address") { " kyiv-1:7400" } else { " anna" };
                 let whole = format!("quorumcall {}", line.replace(" _", rest));

@@ -29,12 +29,13 @@ use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
 use crate::output::{
-    Freshness, Printable, Table, duration, incomplete, left, plain, print, time, whole,
+    Freshness, Printable, Table, duration, left, missing_field_failure, print, sanitise, time,
+    whole,
 };
 use crate::reconcile::{FieldChange, fields_changed};
 use crate::terminal::Terminal;
 
-/// Rows per page.
+/// The number of audit entries requested per page.
 const PAGE_SIZE: u32 = 1_000;
 const DAY_MS: u64 = 86_400_000;
 
@@ -133,30 +134,31 @@ impl AuditVerb {
     }
 }
 
-/// Returns the `last` most recent audit entries since `from_ms` (default: one day ago), newest
+/// Returns the `limit` most recent audit entries since `from_ms` (default: one day ago), newest
 /// first.
 pub(crate) fn recent_entries(
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
     from_ms: Option<u64>,
-    last: usize,
+    limit: usize,
 ) -> Result<Vec<AuditRow>, Failure> {
     let read = ReadArgs { linearizable: false };
     let from_ms = match from_ms {
         Some(from_ms) => from_ms,
-        None => cluster_time_ago(conversation, DAY_MS, read)?,
+        None => cluster_time_ago(connection, DAY_MS, read)?,
     };
-    let mut entries = AuditListing::read(conversation, (from_ms, None), |_| true, last, read)?.acts;
+    let mut entries = AuditListing::read(connection, (from_ms, None), |_| true, limit, read)?.acts;
     entries.reverse();
     Ok(entries)
 }
 
-/// Adds to a stale-plan failure who changed the object since `since_ms`, if the audit log shows it.
+/// Extends a stale-plan failure with the principal who changed the object since `since_ms`, if the
+/// audit log shows one.
 ///
-/// For sites, a change to another site is the fallback, because draining one site affects the
+/// For a site, falls back to a change to another site, because draining one site affects the
 /// others.
 pub(super) fn attribute_stale_plan(
     failure: &mut Failure,
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
     command: &Command,
     since_ms: u64,
 ) {
@@ -172,31 +174,31 @@ pub(super) fn attribute_stale_plan(
     let read = ReadArgs { linearizable: true };
     // Best effort: the plan is stale even if the audit log cannot be read.
     let audit_log =
-        AuditListing::read(conversation, (since_ms, None), is_like, PAGE_SIZE as usize, read);
+        AuditListing::read(connection, (since_ms, None), is_like, PAGE_SIZE as usize, read);
     let entries = audit_log.map(|audit_log| audit_log.acts).unwrap_or_default();
     let own = entries.iter().rfind(|entry| entry.subject == subject);
     if let Some(AuditRow { principal, command, subject, reason, .. }) = own.or(entries.last()) {
         let reason = reason.as_ref().map(|reason| format!(" ({reason})")).unwrap_or_default();
         let who = format!("{principal}: {command} {subject}{reason}");
-        failure.why = format!("{}; {}", failure.why, plain(&who));
+        failure.why = format!("{}; {}", failure.why, sanitise(&who));
     }
 }
 
 /// Returns the audit entries of one log entry, and whether some may be missing. The list is empty
 /// if they have been deleted.
 pub(super) fn audit_entries_at(
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
     index: u64,
 ) -> Result<(Vec<AuditRow>, bool), Failure> {
     let incomplete = Cell::new(false);
     let page = |from_ms, to_ms, page_size| {
         let request =
             api::ListAuditRequest { from_ms, to_ms, page_size, ..api::ListAuditRequest::default() };
-        let page = conversation.read(request)?;
+        let page = connection.read(request)?;
         incomplete.set(incomplete.get() || page.incomplete);
         Ok::<_, Failure>(page)
     };
-    let now_ms = cluster_time_ago(conversation, 0, ReadArgs { linearizable: true })?;
+    let now_ms = cluster_time_ago(connection, 0, ReadArgs { linearizable: true })?;
     let at_ms = find_entry_time(index, now_ms, |from_ms| {
         let first = page(from_ms, None, 1)?.entries.into_iter().next();
         Ok(first.map(|entry| entry.index))
@@ -229,23 +231,23 @@ fn find_entry_time(
 
 /// Returns the cluster's time minus `since_ms`.
 fn cluster_time_ago(
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
     since_ms: u64,
     read: ReadArgs,
 ) -> Result<u64, Failure> {
-    let cluster = conversation.read(api::GetClusterRequest { linearizable: read.linearizable })?;
+    let cluster = connection.read(api::GetClusterRequest { linearizable: read.linearizable })?;
     let now_ms = cluster.freshness.map_or(0, |freshness| freshness.now_ms);
     Ok(now_ms.saturating_sub(since_ms))
 }
 
 impl AuditListing {
-    /// Reads the `last` most recent matching entries since `from_ms`, optionally for one principal,
-    /// oldest first.
+    /// Reads the `limit` most recent matching audit entries since `from_ms`, optionally for one
+    /// principal, oldest first.
     fn read(
-        conversation: &ClusterConnection,
+        connection: &ClusterConnection,
         (from_ms, principal): (u64, Option<String>),
         is_wanted: impl Fn(&AuditRow) -> bool,
-        last: usize,
+        limit: usize,
         read: ReadArgs,
     ) -> Result<Self, Failure> {
         let mut request = api::ListAuditRequest {
@@ -258,7 +260,7 @@ impl AuditListing {
         };
         let (mut entries, mut incomplete) = (Vec::new(), false);
         let (freshness, audit_log, deleted_before_ms) = loop {
-            let page = conversation.read(request.clone())?;
+            let page = connection.read(request.clone())?;
             incomplete |= page.incomplete;
             // This also sets the time zone in which the entries are displayed.
             let freshness = Freshness::of(page.freshness)?;
@@ -266,7 +268,7 @@ impl AuditListing {
                 entries.extend(Some(AuditRow::of(entry)?).filter(&is_wanted));
             }
             // Keep only the most recent entries while paging.
-            let surplus = entries.len().saturating_sub(last);
+            let surplus = entries.len().saturating_sub(limit);
             entries.drain(..surplus);
             match page.next {
                 Some(next) => request.after = Some(next),
@@ -290,9 +292,9 @@ impl AuditListing {
 #[derive(Debug, Serialize)]
 pub(crate) struct AuditRow {
     pub at_ms: u64,
-    /// The index of the log entry.
+    /// The index of the replicated log entry that contains the command.
     pub index: u64,
-    /// The zero-based position within the log entry.
+    /// The command's zero-based position within its log entry.
     pub ordinal: u32,
     pub principal: String,
     /// The authentication method and source address. `None` if the entry predates feature level 4.
@@ -317,13 +319,13 @@ pub(crate) struct AuditRow {
     /// The hash of this entry and all before it, in hex. `None` if the entry predates feature
     /// level 4.
     pub hash: Option<String>,
-    /// Present for a search, an opened record or an export of customer data.
+    /// The details of a customer data access, present for a search, an opened record or an export.
     #[serde(flatten)]
     pub access: Option<DataAccess>,
-    /// The id of the target.
+    /// The id of the object that the command targets.
     #[serde(skip)]
     pub about: String,
-    /// The command that `undo` represents.
+    /// The inverse command, of which `undo` is the command-line form.
     #[serde(skip)]
     pub back: Option<Command>,
     /// Earlier commands of the same action. Only the console groups them.
@@ -334,7 +336,7 @@ pub(crate) struct AuditRow {
 /// The filter and the result size of a read of customer data.
 #[derive(Debug, Serialize)]
 pub(crate) struct DataAccess {
-    /// The criteria, each as `name=value`. Search terms are keyed hashes.
+    /// The search criteria, each as `name=value`. Search terms are stored as keyed hashes.
     filter: Vec<String>,
     count: u64,
 }
@@ -367,7 +369,8 @@ pub(crate) struct Inverse {
 impl AuditRow {
     pub(crate) fn of(entry: api::AuditEntry) -> Result<Self, Failure> {
         let hash = line::link_of(&entry).map(|link| line::hex(link.hash));
-        let record = entry.record.ok_or_else(|| incomplete(tr!("response-empty-audit-entry")))?;
+        let record =
+            entry.record.ok_or_else(|| missing_field_failure(tr!("response-empty-audit-entry")))?;
         let stored::AuditRecord {
             at_ms,
             principal,
@@ -500,7 +503,7 @@ impl Printable for AuditListing {
         ]);
         for entry in &self.acts {
             let outcome = match &entry.refused {
-                Some(why) => tr!("audit-outcome-rejected", code = plain(&why.code)),
+                Some(why) => tr!("audit-outcome-rejected", code = sanitise(&why.code)),
                 None => tr!("word-done").to_owned(),
             };
             let details = match &entry.access {
@@ -529,7 +532,7 @@ impl Printable for AuditListing {
         }
         for RetentionCut { at_ms, principal, kept_ms, .. } in &self.shortened {
             let (since, retention) = (time(*at_ms), duration(*kept_ms));
-            let principal = plain(principal);
+            let principal = sanitise(principal);
             text += &tr!("audit-retention-shortened", since, principal, kept = retention);
             text.push('\n');
         }

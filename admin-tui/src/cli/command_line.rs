@@ -9,7 +9,7 @@ use acd::config::{Assignment, Object};
 use acd::drill::{DrillPlan, Scenario, StopRule};
 use acd::site::NodeRole;
 use acd::time::{LogTime, Millis};
-use language::{fixed, tr};
+use language::{localise_static, tr};
 
 use super::identity::key_id;
 use crate::centre_file::Duration;
@@ -36,11 +36,11 @@ pub(crate) fn shell_line(arguments: &[String]) -> String {
 
 /// Joins `arguments` with shell quoting.
 pub(crate) fn shell_join(arguments: &[String]) -> String {
-    arguments.iter().map(|argument| quoted(argument)).collect::<Vec<_>>().join(" ")
+    arguments.iter().map(|argument| shell_quote(argument)).collect::<Vec<_>>().join(" ")
 }
 
 /// Quotes an argument for the shell if necessary.
-pub(crate) fn quoted(argument: &str) -> String {
+pub(crate) fn shell_quote(argument: &str) -> String {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_./:=,@%+".contains(c);
     match !argument.is_empty() && argument.chars().all(is_plain) {
         true => argument.to_owned(),
@@ -51,7 +51,7 @@ pub(crate) fn quoted(argument: &str) -> String {
 /// A command line under construction.
 struct CommandLine {
     verb: &'static str,
-    /// The target, if the verb takes one.
+    /// The command's target, if the subcommand takes one.
     subject: Option<String>,
     options: Vec<String>,
 }
@@ -59,7 +59,7 @@ struct CommandLine {
 impl CommandLine {
     /// Starts a line with the command's name and target. Returns `None` for non-administrative
     /// commands.
-    fn of(command: &Command) -> Option<Self> {
+    fn for_command(command: &Command) -> Option<Self> {
         let terms = command.metadata();
         let subject = (terms.subject != Subject::Centre).then(|| terms.subject.to_string());
         Some(Self { verb: terms.name?, subject, options: Vec::new() })
@@ -88,8 +88,8 @@ impl CommandLine {
     }
 
     /// Adds a positional argument.
-    fn positional(mut self, word: impl ToString) -> Self {
-        self.options.push(word.to_string());
+    fn positional(mut self, argument: impl ToString) -> Self {
+        self.options.push(argument.to_string());
         self
     }
 
@@ -117,7 +117,7 @@ fn cli_duration(duration: Millis) -> Duration {
 }
 
 /// Converts a log time to a timestamp. Returns `None` if it is out of range.
-fn instant(at: LogTime) -> Option<jiff::Timestamp> {
+fn to_timestamp(at: LogTime) -> Option<jiff::Timestamp> {
     jiff::Timestamp::from_millisecond(i64::try_from(at.0).ok()?).ok()
 }
 
@@ -137,7 +137,7 @@ fn describe_target(command: &Command) -> String {
             tr!("audit-target-contact-to-phone", contact, phone, site)
         }
         Command::Site(S::IssueToken { site, role, .. }) => {
-            format!("{site}, {}", fixed(role.word()))
+            format!("{site}, {}", localise_static(role.word()))
         }
         Command::Site(S::IssueReplacementToken { node, .. }) => {
             tr!("audit-target-node-replacement", node = node.0)
@@ -145,7 +145,7 @@ fn describe_target(command: &Command) -> String {
         Command::Site(S::RevokeToken { token }) => token.0.to_string(),
         Command::Site(S::RedeemToken { address, .. }) => address.as_str().to_owned(),
         Command::Site(S::SetNodeRole { node, role, .. }) => {
-            tr!("audit-target-node-role", node = node.0, role = fixed(role.word()))
+            tr!("audit-target-node-role", node = node.0, role = localise_static(role.word()))
         }
         Command::Site(S::RetireNode { node, .. } | S::KeepNode { node, .. }) => {
             tr!("node-numbered", node = node.0)
@@ -239,7 +239,7 @@ fn cluster_command_object(command: &L) -> String {
 /// Returns `None` for configuration (which belongs in a file), for tokens, keys and certificates
 /// (each has a new secret), and for commands without a CLI equivalent.
 fn build_line(command: &Command) -> Option<CommandLine> {
-    let plain = CommandLine::of(command)?;
+    let plain = CommandLine::for_command(command)?;
     Some(match command {
         Command::Cluster(L::RaiseVersion { .. })
         | Command::Contact(K::Remove { .. })
@@ -260,7 +260,7 @@ fn build_line(command: &Command) -> Option<CommandLine> {
         Command::Agent(A::SetNotReady { reason, .. }) => plain.option("for-reason", reason),
         Command::Site(command) => site_command_line(plain, command)?,
         Command::Config(C::CloseQueue { until, flush, .. }) => {
-            plain.option("until", instant(*until)?).flag("flush", *flush)
+            plain.option("until", to_timestamp(*until)?).flag("flush", *flush)
         }
         // The command line cannot express that an agent serves no queue.
         Command::Config(C::MoveAgent { queues, home_site, duration, .. }) if !queues.is_empty() => {

@@ -4,7 +4,7 @@ use std::io::{ErrorKind, Write};
 
 use acd::text::Label;
 use clap::Args;
-use language::{rejection, tr};
+use language::{format_rejection, tr};
 
 use crate::failure::{ErrorCode, Failure};
 use crate::options::{Options, Output};
@@ -33,7 +33,7 @@ pub(crate) enum Confirmation {
         /// The action on the named object, such as `drain it`.
         action: &'static str,
     },
-    /// The operator must type these words; "yes" is not enough.
+    /// The operator must type a specific phrase; "yes" is not enough.
     Phrase {
         phrase: String,
         prompt: String,
@@ -107,7 +107,7 @@ impl Consent {
     }
 }
 
-/// Returns the given reason, or prompts for one if the audit log requires it or the terminal is the
+/// Returns `given`, or prompts for one if the audit log requires it or the terminal is the
 /// console.
 ///
 /// In the console a single key can start a change, so the prompt shows `plan` unless it was already
@@ -132,14 +132,14 @@ pub(super) fn obtain_reason(
         match Label::new(&reason) {
             Ok(reason) => return Ok(Some(reason)),
             Err(_) if reason.is_empty() && (usual.is_some() || !needs_reason) => return Ok(usual),
-            Err(why) if reason.is_empty() => return Err(not_confirmed(&rejection(&why))),
+            Err(why) if reason.is_empty() => return Err(not_confirmed(&format_rejection(&why))),
             // Ask again for the reason only, not for the confirmation.
-            Err(why) => prompt = tr!("confirm-reason-prompt-retry", why = rejection(&why)),
+            Err(why) => prompt = tr!("confirm-reason-prompt-retry", why = format_rejection(&why)),
         }
     }
 }
 
-/// The error for a missing reason.
+/// Returns the error for a change that lacks the reason that the audit log requires.
 pub(super) fn no_reason() -> Failure {
     Failure::new(
         ErrorCode::NeedsReason,

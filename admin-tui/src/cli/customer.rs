@@ -17,22 +17,22 @@ use serde::Serialize;
 
 pub use self::erase::CustomerEraseArgs;
 pub use self::erased::CustomerErasedArgs;
-use super::contact::{LiveDetails, add_multiline_fact};
+use super::contact::{LiveDetails, add_multiline_property};
 use super::effect::Effect;
 use super::report::{CentreClock, ContactRecords};
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
 use crate::options::{Options, Output, ReadArgs};
-use crate::output::{Printable, PropertyList, json, print};
+use crate::output::{Printable, PropertyList, print, to_json};
 use crate::terminal::Terminal;
 use crate::values::parse_customer;
 
-/// The valid lengths of a number without its country code. A shorter suffix would match too many
-/// numbers.
+/// The valid number of digits in a phone number without its country code, when searching for
+/// similar numbers. A shorter suffix would match too many numbers.
 const DIGITS: RangeInclusive<usize> = 7..=15;
-/// The maximum number of contacts searched for similar numbers.
+/// The maximum number of contacts searched for phone numbers similar to a customer's.
 const SIMILAR_SEARCH_MAX: usize = 1_000;
-/// How far back to search for similar numbers.
+/// How far back to search for phone numbers similar to a customer's.
 const SIMILAR_SEARCH_WINDOW: Millis = Millis::days(30);
 
 /// Customer data subcommands.
@@ -130,7 +130,7 @@ impl CustomerVerb {
                 let now_ms = records.freshness.now_ms;
                 let live = mem::take(&mut records.live).into_iter();
                 let live = live.map(|contact| LiveDetails::of(contact, now_ms)).collect();
-                json(&CustomerExport { records, live })
+                to_json(&CustomerExport { records, live })
             }
             Self::Erase(args) => return erase::run(options, args, terminal, out),
             Self::Erased(args) => erased::run(options, args),
@@ -169,8 +169,8 @@ impl Printable for CustomerDetails {
 }
 
 impl CustomerDetails {
-    /// Returns the notes per contact, read from the JSON form. Amendments are appended, as in the
-    /// agent workspace.
+    /// Returns the agents' notes for each contact, read from the JSON form. Amendments are
+    /// appended, as in the agent workspace.
     fn notes(&self) -> PropertyList {
         let mut facts = PropertyList::default();
         let contacts = serde_json::to_value(&self.records.contacts).unwrap_or_default();
@@ -180,17 +180,18 @@ impl CustomerDetails {
             let texts = texts.filter_map(|text| Notes::new(text).ok());
             let all = texts.fold(Notes::default(), |all, later| all.and(&later));
             if let (Some(id), Some(notes)) = (contact["contact"].as_str(), all.written()) {
-                add_multiline_fact(&mut facts, id, notes.as_str());
+                add_multiline_property(&mut facts, id, notes.as_str());
             }
         }
         facts
     }
 }
 
-/// Returns advice for a customer with no records, suggesting the `alike` numbers if there are any.
-fn no_records_advice(alike: &[String]) -> String {
-    if !alike.is_empty() {
-        let numbers = alike.join(", ");
+/// Returns advice for a customer with no records, suggesting the `similar` phone numbers if there
+/// are any.
+fn no_records_advice(similar: &[String]) -> String {
+    if !similar.is_empty() {
+        let numbers = similar.join(", ");
         return tr!("customer-no-records-suggestion", numbers);
     }
     tr!("customer-no-records").to_owned()
@@ -199,7 +200,7 @@ fn no_records_advice(alike: &[String]) -> String {
 /// Returns recorded numbers that end with the digits of `customer`, if it has no `+`. The centre
 /// may not know the country code.
 fn similar_numbers(
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
     customer: &str,
     read: ReadArgs,
 ) -> Result<Vec<String>, Failure> {
@@ -208,7 +209,7 @@ fn similar_numbers(
     if !DIGITS.contains(&digits.len()) || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
         return Ok(Vec::new());
     }
-    let clock = CentreClock::of(conversation, read)?;
+    let clock = CentreClock::of(connection, read)?;
     let request = api::ListRecordsRequest {
         linearizable: read.linearizable,
         // Limit the range, because the node scans every contact in it.
@@ -216,7 +217,7 @@ fn similar_numbers(
         text: Some(digits.to_owned()),
         ..api::ListRecordsRequest::default()
     };
-    let found = ContactRecords::read(conversation, request, SIMILAR_SEARCH_MAX, clock)?;
+    let found = ContactRecords::read(connection, request, SIMILAR_SEARCH_MAX, clock)?;
     let numbers = found.numbers_ending(digits).into_iter();
     Ok(numbers.filter(|number| *number != written).collect())
 }
@@ -258,18 +259,18 @@ mod tests {
     fn customer_show_has_notes_and_export_has_live_contacts() {
         use stored::amendment::What;
         let node = TestNode::start();
-        let unknown = node.run(&["customer", "show", "0441234567"]).ok().out;
+        let unknown = node.run(&["customer", "show", "0441234567"]).assert_ok().out;
         assert!(unknown.contains("+ and the country code"), "{unknown}");
         node.state().canned.search_hits = vec![caller("+380441234567"), caller("+380671234567")];
         for ending in ["(044) 123-45-67", "4567", "41234567"] {
-            let alike = node.run(&["customer", "show", ending]).ok().out;
+            let alike = node.run(&["customer", "show", ending]).assert_ok().out;
             assert!(alike.contains("+380441234567"), "{alike}");
             assert!(alike.contains(&format!("No exact match for {ending}: showing")), "{alike}");
             assert_eq!(alike.contains("+380671234567"), ending == "4567", "{alike}");
         }
         let report = ["report", "contacts", "--customer", "4567"];
-        assert!(node.run(&report).ok().out.contains("+380671234567"));
-        let exact = node.run(&["customer", "show", "4567", "-o", "json"]).ok().json();
+        assert!(node.run(&report).assert_ok().out.contains("+380671234567"));
+        let exact = node.run(&["customer", "show", "4567", "-o", "json"]).assert_ok().json();
         assert_eq!(
             exact["contacts"],
             serde_json::json!([]),
@@ -301,9 +302,9 @@ mod tests {
             recorded(Some(record("c-2", Some("lost card"))), vec![later]),
             recorded(Some(consultation), vec![]),
         ];
-        let text = node.run(&["customer", "show", "+380441234567"]).ok().out;
+        let text = node.run(&["customer", "show", "+380441234567"]).assert_ok().out;
         assert!(text.ends_with("\n\nc-2  lost card\n     blocked\n"), "{text}");
-        let json = node.run(&["customer", "export", "+380441234567"]).ok().json();
+        let json = node.run(&["customer", "export", "+380441234567"]).assert_ok().json();
         assert_eq!(json["contacts"][1]["notes"], "lost card");
         assert_eq!(json["contacts"][1]["amendments"][0]["notes"], "lost card\nblocked");
         let consultation = &json["contacts"][2];

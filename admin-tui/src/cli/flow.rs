@@ -68,7 +68,7 @@ impl ChangeFlow<'_> {
     /// Confirms a change, sends its one command, and reports the outcome.
     pub(super) fn send(
         self,
-        conversation: &ClusterConnection,
+        connection: &ClusterConnection,
         plan: impl Plan,
         change: PlannedCommand,
     ) -> Result<CommandOutput, Failure> {
@@ -76,24 +76,24 @@ impl ChangeFlow<'_> {
         let (text, report) = (plan.text(), PlanReport::planned(plan));
         let proposal = Proposal { text, report, failed_precondition, confirmation, needs_reason };
         self.execute(proposal, |report, reason, _| {
-            let sent = SentCommand::command(conversation, &command, reason.as_ref())?;
+            let sent = SentCommand::command(connection, &command, reason.as_ref())?;
             report.outcome = sent.outcome();
             let mut failure = sent.failure(&report.plan);
             if let (Some(failure), Some(made_ms)) = (&mut failure, report.plan.planned_at_ms()) {
-                attribute_stale_plan(failure, conversation, &command, made_ms);
+                attribute_stale_plan(failure, connection, &command, made_ms);
             }
             Ok(failure)
         })
     }
 
-    /// Confirms a change, applies it with `make`, and reports the outcome.
+    /// Confirms a change, applies it with `apply`, and reports the outcome.
     ///
-    /// `make` records the outcome in the report, and returns a failure if the change was not
+    /// `apply` records the outcome in the report, and returns a failure if the change was not
     /// applied as planned.
     pub(crate) fn execute<R: Printable>(
         self,
         proposal: Proposal<R>,
-        make: impl FnOnce(&mut R, Option<Label>, &mut dyn Terminal) -> Result<Option<Failure>, Failure>,
+        apply: impl FnOnce(&mut R, Option<Label>, &mut dyn Terminal) -> Result<Option<Failure>, Failure>,
     ) -> Result<CommandOutput, Failure> {
         let Self { options, consent, terminal, out } = self;
         let Proposal { text, mut report, failed_precondition, confirmation, needs_reason } =
@@ -108,7 +108,7 @@ impl ChangeFlow<'_> {
             Err(failure) => return print_plan(text, &report, options.output, Some(failure)),
         };
         consent.print_preconfirmed(&text, options, out)?;
-        let failure = make(&mut report, reason, terminal)?;
+        let failure = apply(&mut report, reason, terminal)?;
         Ok(CommandOutput { text: print(&report, options.output)?, failure })
     }
 }
@@ -141,14 +141,14 @@ impl SentCommand {
     }
 
     /// Sends a new request using a custom `send` function.
-    pub(super) fn by<F>(
-        conversation: &ClusterConnection,
+    pub(super) fn send_with<F>(
+        connection: &ClusterConnection,
         send: impl FnOnce(Client, stored::Request) -> F,
     ) -> Result<Self, Failure>
     where
         F: Future<Output = Result<Committed, ClientError>>,
     {
-        conversation.request(|client| async move {
+        connection.request(|client| async move {
             let task_client = client.clone();
             Ok::<_, Failure>(
                 Self::with_new_request(&task_client, |request| send(client, request)).await,
@@ -183,7 +183,7 @@ impl SentCommand {
             },
             (ErrorCode::OutcomeUnknown, _) => {
                 let hint = format!("`{}`{}", plan.inspect_command(), plan.success_hint());
-                failure.in_doubt(&plan.uncertainty(), &hint, self.request)
+                failure.with_unknown_outcome(&plan.uncertainty(), &hint, self.request)
             }
             _ => failure,
         })
@@ -191,12 +191,12 @@ impl SentCommand {
 
     /// Returns the result of a change that has no [`Plan`].
     ///
-    /// If the outcome is unknown, the failure describes the open question `whether` and suggests
-    /// the command `look` to resolve it.
-    pub(super) fn committed(self, whether: &str, hint: &str) -> Result<Committed, Failure> {
+    /// If the outcome is unknown, the failure states `uncertainty` (what may or may not have
+    /// happened) and gives `hint` on how to check.
+    pub(super) fn committed(self, uncertainty: &str, hint: &str) -> Result<Committed, Failure> {
         self.reply.map_err(|error| match Failure::from_error(&error) {
             failure if failure.code == ErrorCode::OutcomeUnknown => {
-                failure.in_doubt(whether, &format!("`{hint}`"), self.request)
+                failure.with_unknown_outcome(uncertainty, &format!("`{hint}`"), self.request)
             }
             failure => failure,
         })

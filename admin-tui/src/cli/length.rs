@@ -35,7 +35,7 @@ enum PeriodEnd {
     Tomorrow(Time),
 }
 
-/// Returns a parser for lengths from `least` to `most`.
+/// Returns a parser for a duration or end time that gives a period from `min` to `max`.
 pub(crate) fn length(
     min: Millis,
     max: Millis,
@@ -47,7 +47,7 @@ pub(crate) fn length(
     }
 }
 
-/// Parses with the default limits.
+/// Parses a duration or end time, with the default limits on the period's length.
 impl FromStr for PeriodArg {
     type Err = String;
 
@@ -102,11 +102,11 @@ impl PeriodArg {
 
     /// Fetches the centre's time zone if the end is a local time. During an upgrade, older nodes
     /// report it only in the cluster status.
-    pub(crate) fn fetch_time_zone(self, conversation: &ClusterConnection) -> Result<(), Failure> {
+    pub(crate) fn fetch_time_zone(self, connection: &ClusterConnection) -> Result<(), Failure> {
         if matches!(self.end, PeriodEnd::After(_) | PeriodEnd::At(_)) {
             return Ok(());
         }
-        StatusReport::query(conversation, false).map(drop)
+        StatusReport::query(connection, false).map(drop)
     }
 
     /// Returns the end, starting from cluster time `now`. The result may be in the past. Returns
@@ -116,11 +116,11 @@ impl PeriodArg {
         match self.end {
             PeriodEnd::After(length) => Some(now.plus(length)),
             PeriodEnd::At(at) => Some(at),
-            PeriodEnd::On(local) => zone.opening_at(local).ok(),
-            PeriodEnd::Next(time) => zone.next(now, time),
+            PeriodEnd::On(local) => zone.opening_instant(local).ok(),
+            PeriodEnd::Next(time) => zone.next_occurrence(now, time),
             PeriodEnd::Tomorrow(time) => {
                 let tomorrow = zone.date_at(now).ok()?.tomorrow().ok()?;
-                zone.opening_at(tomorrow.to_datetime(time)).ok()
+                zone.opening_instant(tomorrow.to_datetime(time)).ok()
             }
         }
     }
@@ -163,7 +163,7 @@ impl PeriodArg {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct StartedPeriod {
     pub length: Millis,
-    /// `None` if a duration was given.
+    /// The end time, or `None` if a duration was given.
     end: Option<LogTime>,
     since: Instant,
 }
@@ -191,7 +191,7 @@ impl StartedPeriod {
 mod tests {
     use super::*;
 
-    /// 2027-02-01 10:00:00 UTC. A centre without a time zone uses UTC.
+    /// The current time in tests: 2027-02-01 10:00:00 UTC. A centre without a time zone uses UTC.
     const NOW: LogTime = LogTime(1_801_476_000_000);
 
     fn parse(text: &str) -> Result<PeriodArg, String> {

@@ -1,6 +1,7 @@
 //! Support for rows that embed the HTTP API's view ([`client::live`]) in their `now` field.
 
-/// Implements `Deref` to `now`, so that its fields appear flattened as they do in JSON.
+/// Implements `Deref` from a row to its `now` field, so that the fields of `now` appear flattened,
+/// as they do in JSON.
 macro_rules! flattened {
     ($row:ty, $now:ident) => {
         impl std::ops::Deref for $row {

@@ -7,7 +7,7 @@ use acd::ids::{NodeId, Revision, SiteId};
 use acd::members::{VoterCandidate, spread_replacing, survival};
 use acd::site::NodeRole;
 use clap::Args;
-use language::{fixed, tr};
+use language::{localise_static, tr};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
@@ -21,7 +21,7 @@ use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::labels;
 use crate::options::Options;
-use crate::output::{Freshness, PropertyList, incomplete, print};
+use crate::output::{Freshness, PropertyList, missing_field_failure, print};
 use crate::terminal::Terminal;
 
 /// Arguments of `quorumcall node promote`, `witness` and `keep`.
@@ -212,10 +212,12 @@ impl NodePlan {
         })
     }
 
-    /// Whether the node is down and a newer node of its site takes its vote, with the loss of any site still survivable.
+    /// Returns whether the node is down and a newer node of its site takes its vote, with the loss
+    /// of any site still survivable.
     ///
-    /// With a spare in the cluster, the new machine temporarily makes five voters out of three. Going back to three then
-    /// needs no `--fewer`: five voters with one down tolerate no more failures than three.
+    /// With a spare in the cluster, the new machine temporarily raises the voters from three to
+    /// five. Going back to three then needs no `--fewer`: five voters with one down tolerate no
+    /// more failures than three.
     fn completes_replacement(&self, rows: &[NodeRow]) -> bool {
         let is_down = rows.iter().any(|row| row.id == self.node && row.is_unreachable());
         let is_heir = |row: &NodeRow| {
@@ -248,7 +250,7 @@ impl Plan for NodePlan {
 
     fn text(&self) -> String {
         let list = |nodes: &[u64]| nodes.iter().map(u64::to_string).collect::<Vec<_>>().join(", ");
-        let (role, then) = (fixed(self.role), fixed(self.then));
+        let (role, then) = (localise_static(self.role), localise_static(self.then));
         let mut facts = PropertyList::default();
         facts
             .fact("node", tr!("node-at-site", node = self.node, site = self.site))
@@ -290,34 +292,37 @@ impl Plan for NodePlan {
     }
 }
 
-/// Plans, confirms and carries out a change.
+/// Plans, confirms and carries out a change of a node's membership.
 pub(super) fn change(
     options: &Options,
     node: u64,
     change: MembershipChange,
-    fewer: bool,
+    allow_fewer: bool,
     consent: &Consent,
     terminal: &mut dyn Terminal,
     out: &mut dyn Write,
 ) -> Result<CommandOutput, Failure> {
     let conversation = ClusterConnection::open(options)?;
     let answer = conversation.read(api::GetClusterRequest { linearizable: true })?;
-    let cluster = answer.cluster.ok_or_else(|| incomplete(tr!("response-missing-cluster")))?;
-    let rows = NodeRow::all(cluster.nodes.clone(), &Freshness::of(answer.freshness)?);
+    let cluster =
+        answer.cluster.ok_or_else(|| missing_field_failure(tr!("response-missing-cluster")))?;
+    let rows = NodeRow::build_all(cluster.nodes.clone(), &Freshness::of(answer.freshness)?);
     let plan = NodePlan::of(&cluster, node, change)?;
     let is_leaving = cluster.nodes.iter().any(|row| row.node == node && row.leaving);
     // The state machine counts intended voters, but a node that is not yet a voter removes no
     // actual vote.
     let votes = cluster.nodes.iter().any(|row| row.node == node && row.voter);
     let may_be_fewer =
-        fewer || (change.can_remove_vote() && (!votes || plan.completes_replacement(&rows)));
+        allow_fewer || (change.can_remove_vote() && (!votes || plan.completes_replacement(&rows)));
     if change == MembershipChange::CancelRemoval && !is_leaving {
         let report = PlanReport { plan, outcome: Outcome::unchanged() };
         return print(&report, options.output).map(CommandOutput::from);
     }
     let planned = PlannedCommand {
         // With `--dry-run`, the plan itself shows this.
-        failed_precondition: plan.check_voter_spread(change).filter(|_| !fewer && !consent.dry_run),
+        failed_precondition: plan
+            .check_voter_spread(change)
+            .filter(|_| !allow_fewer && !consent.dry_run),
         confirmation: change.confirmation(node, &plan.site),
         needs_reason: true,
         command: change.command(node, may_be_fewer, plan.revision),
@@ -359,7 +364,7 @@ mod tests {
             let mut nodes = cluster.nodes.clone();
             nodes[down - 1].heard_ms = Some(60_000);
             let plan = NodePlan::of(&cluster, node, MembershipChange::Remove).unwrap();
-            plan.completes_replacement(&NodeRow::all(nodes, &freshness))
+            plan.completes_replacement(&NodeRow::build_all(nodes, &freshness))
         };
         assert_eq!(
             NodePlan::of(&cluster, 3, MembershipChange::Remove).unwrap().voters_then,

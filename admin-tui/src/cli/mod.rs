@@ -44,7 +44,7 @@ use clap::{Parser, Subcommand};
 use crate::options::{Options, Output};
 
 pub use agent::{AgentMoveArgs, AgentVerb};
-pub(crate) use agent::{AgentRow, states};
+pub(crate) use agent::{AgentRow, state_keywords};
 pub use alarm::AlarmVerb;
 pub(crate) use alarm::{UNSERVED_PREFIX, acknowledged_text, unserved_message};
 pub use audit::AuditVerb;
@@ -52,7 +52,7 @@ pub(crate) use audit::{AuditRow, recent_entries};
 pub(crate) use centre::STANDARD_INPUT;
 pub use centre::{ApplyArgs, DiffArgs};
 pub use cluster::ClusterVerb;
-pub(crate) use command_line::{quoted, shell_join, shell_line};
+pub(crate) use command_line::{shell_join, shell_line, shell_quote};
 pub(crate) use consent::Confirmation;
 pub use consent::Consent;
 pub use contact::ContactVerb;

@@ -9,7 +9,7 @@ use std::slice;
 
 use acd::site::NodeRole;
 use clap::{Args, Subcommand};
-use language::{fixed, tr};
+use language::{localise_static, tr};
 use serde::Serialize;
 
 use self::address::NodeAddressArgs;
@@ -100,7 +100,7 @@ impl NodeVerb {
             membership::change(options, node, membership_change, fewer, consent, terminal, out)
         };
         match self {
-            Self::Address(args) => address::change(options, args, terminal, out),
+            Self::Address(args) => address::change_address(options, args, terminal, out),
             Self::Island(verb) => verb.run(options, terminal, out),
             Self::Promote(args) => {
                 change(args.node, MembershipChange::Role(NodeRole::Voter), false, &args.consent)
@@ -202,7 +202,7 @@ impl Printable for NodeDetails {
             .fact("site", &node.site)
             .fact("address", &node.address)
             .fact("role", node.role_text())
-            .fact("state", fixed(node.state))
+            .fact("state", localise_static(node.state))
             .fact("applied", number(node.applied))
             .fact("lag", number(node.lag))
             .fact("last seen", text(node.last_seen_text()))

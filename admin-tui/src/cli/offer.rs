@@ -22,7 +22,7 @@ pub(super) struct SelectionReason {
     pub site: &'static str,
     /// The strategy that broke any remaining tie.
     pub strategy: &'static str,
-    /// The agent's value under the strategy.
+    /// The agent's sort key under the routing strategy.
     pub key: u64,
     /// A human-readable description.
     pub text: String,
@@ -32,7 +32,7 @@ pub(super) struct SelectionReason {
 const NAMED_AGENT_GRADE: u32 = 11;
 
 impl SelectionReason {
-    /// Returns `None` if the node sent no reason.
+    /// Converts the stored reason for an offer. Returns `None` if the node sent none.
     pub(super) fn of(stored: Option<&stored::OfferReason>) -> Option<Self> {
         let stored = stored?;
         let stored::OfferReason { preferred, step, grade, key, .. } = *stored;

@@ -3,7 +3,7 @@
 use acd::ids::{RequestId, Revision};
 use acd::reply::Reply;
 use client::{ClientError, Committed};
-use language::{fixed, tr};
+use language::{localise_static, tr};
 use serde::Serialize;
 
 use crate::client_failure::localised_message;
@@ -11,10 +11,19 @@ use crate::failure::Failure;
 
 impl Failure {
     /// Describes an unknown outcome: what is uncertain, how to check it, and the request id.
-    pub(super) fn in_doubt(self, whether: &str, hint: &str, request: RequestId) -> Self {
+    pub(super) fn with_unknown_outcome(
+        self,
+        uncertainty: &str,
+        hint: &str,
+        request: RequestId,
+    ) -> Self {
         Self {
-            what: tr!("outcome-unknown", whether),
-            remedy: tr!("outcome-unknown-remedy", look = hint, request = hex(request)),
+            what: tr!("outcome-unknown", whether = uncertainty),
+            remedy: tr!(
+                "outcome-unknown-remedy",
+                look = hint,
+                request = format_request_id(request)
+            ),
             request: Some(request),
             ..self
         }
@@ -22,13 +31,14 @@ impl Failure {
 }
 
 /// Formats a request id as it appears in the audit log.
-pub(super) fn hex(RequestId(id): RequestId) -> String {
+pub(super) fn format_request_id(RequestId(id): RequestId) -> String {
     format!("{id:032x}")
 }
 
 #[derive(Clone, Debug, Serialize)]
 pub(crate) struct Outcome {
-    /// `planned`, `unchanged`, `done`, `begun`, `refused`, `unknown`, `unavailable` or `not-tried`.
+    /// The outcome's keyword: `planned`, `unchanged`, `done`, `begun`, `refused`, `unknown`,
+    /// `unavailable` or `not-tried`.
     outcome: &'static str,
     /// The request id in hex, as used by the cluster and the audit log.
     request: Option<String>,
@@ -50,17 +60,17 @@ pub(crate) struct OutcomeError {
 }
 
 impl Outcome {
-    /// The command has not been executed yet.
+    /// Returns the outcome of a command that has not been executed yet.
     pub(crate) fn planned() -> Self {
         Self::with_label("planned")
     }
 
-    /// The object was already in the target state.
+    /// Returns the outcome for an object that was already in the target state.
     pub(super) fn unchanged() -> Self {
         Self::with_label("unchanged")
     }
 
-    /// The command was skipped because an earlier command failed.
+    /// Returns the outcome of a command that was skipped because an earlier command failed.
     pub(crate) fn skipped() -> Self {
         Self::with_label("not-tried")
     }
@@ -70,8 +80,8 @@ impl Outcome {
     }
 
     /// Builds the outcome from the reply to a request.
-    pub(super) fn of(request: RequestId, answer: &Result<Committed, ClientError>) -> Self {
-        match answer {
+    pub(super) fn of(request: RequestId, reply: &Result<Committed, ClientError>) -> Self {
+        match reply {
             Ok(Committed { reply: Reply::Revised { revision }, .. }) => {
                 Self::done(request, Some(*revision))
             }
@@ -80,24 +90,25 @@ impl Outcome {
         }
     }
 
-    /// The command was committed. `revision` is the object's new revision, or `None` if it has none
-    /// or was deleted.
+    /// Returns the outcome of a committed command. `revision` is the object's new revision, or
+    /// `None` if it has none or was deleted.
     pub(crate) fn done(request: RequestId, revision: Option<Revision>) -> Self {
         let new_revision = revision.map(|Revision(revision)| revision);
-        Self { request: Some(hex(request)), new_revision, ..Self::with_label("done") }
+        Self { request: Some(format_request_id(request)), new_revision, ..Self::with_label("done") }
     }
 
-    /// The command was executed by a single node, which assigned the request id itself.
+    /// Returns the outcome of a command executed by a single node, which assigned the request id
+    /// itself.
     pub(super) fn done_by_node() -> Self {
         Self::with_label("done")
     }
 
-    /// The object has been created but is not complete yet.
+    /// Returns the outcome for an object that has been created but is not complete yet.
     pub(crate) fn created(request: RequestId) -> Self {
-        Self { request: Some(hex(request)), ..Self::with_label("begun") }
+        Self { request: Some(format_request_id(request)), ..Self::with_label("begun") }
     }
 
-    /// The command failed, or its outcome is unknown.
+    /// Returns the outcome of a command that failed, or whose result is unknown.
     pub(crate) fn failed(request: RequestId, error: &ClientError) -> Self {
         let (outcome, code) = match error {
             ClientError::Refused { code, .. } => ("refused", code.clone()),
@@ -107,7 +118,7 @@ impl Outcome {
         };
         let (message, details) = (error.to_string(), localised_message(error));
         let error = Some(OutcomeError { code, message, told: details });
-        Self { request: Some(hex(request)), error, ..Self::with_label(outcome) }
+        Self { request: Some(format_request_id(request)), error, ..Self::with_label(outcome) }
     }
 
     /// Returns whether the command was executed.
@@ -127,7 +138,7 @@ impl Outcome {
 
     /// Returns a human-readable description.
     pub(super) fn describe(&self) -> String {
-        let mut text = fixed(self.outcome).to_owned();
+        let mut text = localise_static(self.outcome).to_owned();
         if matches!(self.outcome, "refused" | "unknown" | "unavailable") {
             // Capitals mark outcomes that need attention.
             text = text.to_uppercase();
@@ -152,7 +163,8 @@ mod tests {
     #[test]
     fn unknown_outcome_names_its_request() {
         let failure = Failure::from_error(&ClientError::Unknown { last: "no answer".into() });
-        let failure = failure.in_doubt("whether lviv was drained", "`look`", RequestId(0x0a1b));
+        let failure =
+            failure.with_unknown_outcome("whether lviv was drained", "`look`", RequestId(0x0a1b));
         assert_eq!(failure.request, Some(RequestId(0x0a1b)));
         let line = "`quorumcall audit list --request 00000000000000000000000000000a1b`";
         assert!(failure.remedy.contains(line), "{failure}");

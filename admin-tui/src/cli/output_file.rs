@@ -9,7 +9,8 @@ use proto::files::{self, Output};
 use crate::failure::{CommandOutput, Failure};
 use crate::terminal::Terminal;
 
-/// An output argument that is being written. A regular file is unchanged unless this is published.
+/// A file or stream, named on the command line, to which a command is writing. A regular file is
+/// unchanged until the output is published.
 pub(super) struct OutputFile {
     path: PathBuf,
     output: Output,
@@ -17,7 +18,7 @@ pub(super) struct OutputFile {
 
 impl OutputFile {
     pub fn create(path: &Path) -> Result<Self, Failure> {
-        let output = Output::create(path).map_err(|error| Failure::unwritable(path, &error))?;
+        let output = Output::create(path).map_err(|error| Failure::write_failed(path, &error))?;
         Ok(Self { path: path.to_owned(), output })
     }
 
@@ -31,28 +32,28 @@ impl OutputFile {
 
     /// Converts a write error into a failure that names the file.
     pub fn failed(&self, error: io::Error) -> Failure {
-        Failure::unwritable(&self.path, &error)
+        Failure::write_failed(&self.path, &error)
     }
 
-    /// See [`Output::read_back`].
+    /// Opens the content written so far for reading. See [`Output::read_back`].
     pub fn read_back(&mut self) -> Result<File, Failure> {
         self.output.read_back().map_err(|error| self.failed(error))
     }
 
     /// Makes the content durable under the target's name.
     pub fn publish(self) -> Result<(), Failure> {
-        self.output.commit().map_err(|error| Failure::unwritable(&self.path, &error))
+        self.output.commit().map_err(|error| Failure::write_failed(&self.path, &error))
     }
 }
 
 /// Moves a command's summary to standard error if its data went to standard output.
 pub(super) fn keep_stdout_for_data(
     path: &Path,
-    mut answer: CommandOutput,
+    mut output: CommandOutput,
     terminal: &mut dyn Terminal,
 ) -> CommandOutput {
-    if files::is_stdout(path) && !answer.text.is_empty() {
-        terminal.say(std::mem::take(&mut answer.text).trim_end());
+    if files::is_stdout(path) && !output.text.is_empty() {
+        terminal.say(std::mem::take(&mut output.text).trim_end());
     }
-    answer
+    output
 }

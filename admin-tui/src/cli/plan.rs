@@ -5,7 +5,7 @@ use serde::Serialize;
 
 use super::outcome::Outcome;
 use crate::failure::{ErrorCode, Failure};
-use crate::output::{Printable, plain};
+use crate::output::{Printable, sanitise};
 
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct Precondition {
@@ -16,11 +16,12 @@ pub(super) struct Precondition {
 }
 
 /// Formats preconditions and consequences for display.
-pub(super) fn outline(preconditions: &[Precondition], consequences: &[String]) -> String {
+pub(super) fn format_outline(preconditions: &[Precondition], consequences: &[String]) -> String {
     let (ok, no) = (tr!("plan-check-ok"), tr!("plan-check-failed"));
     let width = ok.chars().count().max(no.chars().count());
     let mut text = String::new();
-    let mut line = |word: &str, what: &str| text += &format!("  {word:width$}  {}\n", plain(what));
+    let mut line =
+        |word: &str, what: &str| text += &format!("  {word:width$}  {}\n", sanitise(what));
     for Precondition { holds, text } in preconditions {
         line(if *holds { ok } else { no }, text);
     }
@@ -68,7 +69,7 @@ pub(super) trait Plan: Serialize {
         Some(Failure::new(
             ErrorCode::Precondition,
             tr!("plan-not-possible", name = self.name()),
-            plain(&first.text).into_owned(),
+            sanitise(&first.text).into_owned(),
             tr!("remedy-check-current-state", command = self.inspect_command()),
         ))
     }
@@ -92,7 +93,7 @@ pub(super) trait Plan: Serialize {
 
     /// Formats the outcome for display.
     fn format_outcome(&self, outcome: &Outcome) -> String {
-        format!("{}: {}\n", plain(&self.name()), outcome.describe())
+        format!("{}: {}\n", sanitise(&self.name()), outcome.describe())
     }
 }
 

@@ -4,7 +4,7 @@
 use acd::codec::command_to_stored;
 use acd::command::Command;
 use acd::time::Millis;
-use language::{fixed, tr};
+use language::{localise_static, tr};
 use proto::api::v1 as api;
 use proto::api::v1::answer::{Answer, Refused};
 use proto::api::v1::preview_response::fate::State;
@@ -28,28 +28,29 @@ pub(crate) struct Preview {
 }
 
 impl Preview {
-    /// Requests a preview.
+    /// Requests a preview of the effects of `commands`.
     ///
     /// Returns `None` if no node can provide one, for example during an upgrade. Other errors are
     /// ignored too, since the real commands will encounter them.
-    pub(crate) fn of<'a>(
-        conversation: &ClusterConnection,
+    pub(crate) fn request<'a>(
+        connection: &ClusterConnection,
         commands: impl IntoIterator<Item = &'a Command>,
     ) -> Option<Self> {
-        Self::after(conversation, commands, Millis::ZERO)
+        Self::request_with_horizon(connection, commands, Millis::ZERO)
     }
 
-    /// Like `of`, but also includes the effects of deadlines that fall due within `span`.
-    pub(super) fn after<'a>(
-        conversation: &ClusterConnection,
+    /// Requests a preview of the effects of `commands`, including those of deadlines that fall due
+    /// within `horizon`. Returns `None` if no node can provide one.
+    pub(super) fn request_with_horizon<'a>(
+        connection: &ClusterConnection,
         commands: impl IntoIterator<Item = &'a Command>,
-        span: Millis,
+        horizon: Millis,
     ) -> Option<Self> {
         let request = api::PreviewRequest {
             linearizable: true,
             commands: commands.into_iter().map(command_to_stored).collect(),
             reason: None,
-            after_ms: span.0,
+            after_ms: horizon.0,
         };
         let api::PreviewResponse {
             answers,
@@ -58,7 +59,7 @@ impl Preview {
             agents: agent_effects,
             newcomers: arrivals,
             ..
-        } = conversation.read(request).ok()?;
+        } = connection.read(request).ok()?;
         let rejections = answers.into_iter().map(|answer| match answer.answer {
             Some(Answer::Refused(refused)) => Some(refused),
             _ => None,
@@ -206,7 +207,7 @@ fn are_admitted(arrivals: &Newcomers) -> bool {
     matches!(overflow_of(arrivals), Some(Overflow::Queue(queue)) if *queue == arrivals.queue)
 }
 
-/// Formats the treatment with the queue's name, such as
+/// Describes the treatment of new contacts, prefixed with the queue and channels, such as
 /// `sales, chat: new contacts are TURNED AWAY`.
 fn format_arrivals(arrivals: &Newcomers) -> String {
     let text = match are_admitted(arrivals) {
@@ -216,9 +217,9 @@ fn format_arrivals(arrivals: &Newcomers) -> String {
     with_scope_prefix(Some(&arrivals.queue), arrivals, text)
 }
 
-/// Prefixes `words` with the queue and channels they apply to.
+/// Prefixes `text` with the queue and channels that it applies to.
 fn with_scope_prefix(queue: Option<&str>, arrivals: &Newcomers, text: String) -> String {
-    let channels = arrivals.channels().map(|channel| fixed(labels::channel(channel)));
+    let channels = arrivals.channels().map(|channel| localise_static(labels::channel(channel)));
     let about: Vec<&str> = channels.collect();
     let about = [queue.as_slice(), &about].concat();
     if about.is_empty() { text } else { format!("{}: {text}", about.join(", ")) }
@@ -230,10 +231,10 @@ pub(super) fn describe_offered(count: u64) -> Option<String> {
 }
 
 /// Returns a generic caveat for a plan: a predicted rejection, or that no preview is available.
-pub(crate) fn preview_caveat(forecast: Option<&Preview>) -> Option<String> {
-    match forecast {
-        Some(forecast) => {
-            forecast.rejections.iter().flatten().next().map(|why| describe_rejection(Some(why)))
+pub(crate) fn preview_caveat(preview: Option<&Preview>) -> Option<String> {
+    match preview {
+        Some(preview) => {
+            preview.rejections.iter().flatten().next().map(|why| describe_rejection(Some(why)))
         }
         None => Some(describe_rejection(None)),
     }

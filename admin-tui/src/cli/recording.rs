@@ -62,7 +62,7 @@ impl RecordingVerb {
     pub(crate) fn run(&self, options: &Options) -> Result<String, Failure> {
         let Self::Play(RecordingPlayArgs { contact, phone, site, reason }) = self;
         let conversation = ClusterConnection::open(options)?;
-        let sent = SentCommand::by(&conversation, |client, request| async move {
+        let sent = SentCommand::send_with(&conversation, |client, request| async move {
             client.play_recording(contact, phone, site.as_ref(), request, reason.as_str()).await
         })?;
         sent.committed(tr!("phone-ring-outcome-unknown"), "quorumcall audit list")?;
@@ -109,9 +109,9 @@ mod tests {
             let reference = Label::new("kyiv:2026-12-21/c-1-*").expect("a label");
             inside.must_apply("edge", ContactCommand::SetRecording { contact, reference });
         }
-        let output = node.run(&play).ok();
+        let output = node.run(&play).assert_ok();
         assert_eq!(output.out, "ringing 7001 to play the recording of c-1\n");
-        let output = node.run(&[&play[..], &["--site", "kyiv", "-o", "json"]].concat()).ok();
+        let output = node.run(&[&play[..], &["--site", "kyiv", "-o", "json"]].concat()).assert_ok();
         assert_documented(&output.json());
         let at: Vec<_> = node
             .sent_commands()

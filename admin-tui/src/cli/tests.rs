@@ -25,7 +25,7 @@ const REFERENCE: &str = include_str!("../../../docs/cli.md");
 
 /// Asserts that the reference documents every field of `json`, except for user-defined keys.
 pub(super) fn assert_documented(json: &Value) {
-    /// Fields whose keys are user-defined.
+    /// The JSON output fields whose keys are user-defined, and so are not documented.
     const USER_KEYED_FIELDS: [&str; 8] = [
         "queues",
         "skills",
@@ -87,17 +87,17 @@ fn run_unattended(node: &TestNode, line: &str, on_message: impl FnMut()) -> (Str
 
 #[test]
 fn audit_list_reads_all_pages() {
-    let run_result = node().run(&["audit", "list", "--since", "1d"]).ok();
+    let run_result = node().run(&["audit", "list", "--since", "1d"]).assert_ok();
     assert!(run_result.out.contains("site return lviv"), "{}", run_result.out);
     assert!(run_result.out.contains("REJECTED stale-revision"), "{}", run_result.out);
     assert!(!run_result.out.contains('\u{202e}'), "{}", run_result.out);
-    let json = node().run(&["audit", "list", "-o", "json"]).ok().json();
+    let json = node().run(&["audit", "list", "-o", "json"]).assert_ok().json();
     assert_eq!(json["acts"].as_array().map(Vec::len), Some(2));
     assert_eq!(json["acts"][0]["inverse"]["command"], "site cancel-drain");
     let undo = "quorumcall site cancel-drain lviv";
     assert_eq!(json["acts"][0]["undo"], undo);
     assert!(run_result.out.contains(undo), "{}", run_result.out);
-    let last = node().run(&["audit", "list", "--last", "1", "-o", "json"]).ok().json();
+    let last = node().run(&["audit", "list", "--last", "1", "-o", "json"]).assert_ok().json();
     assert_eq!(last["acts"][0]["refused"]["code"], "stale-revision");
     assert_documented(&json);
 }
@@ -124,7 +124,7 @@ const READ_COMMANDS: [&[&str]; 14] = [
 fn reads_support_both_formats_and_report_freshness() {
     let node = node();
     for args in READ_COMMANDS {
-        let run_result = node.run(args).ok();
+        let run_result = node.run(args).assert_ok();
         assert!(
             run_result.out.contains("as of 0.2 s ago, lag 0, leader node 1 (kyiv)"),
             "{}",
@@ -135,21 +135,21 @@ fn reads_support_both_formats_and_report_freshness() {
             "the output contains a bidirectional override: {}",
             run_result.out
         );
-        let json = node.run(&[args, &["-o", "json"]].concat()).ok().json();
+        let json = node.run(&[args, &["-o", "json"]].concat()).assert_ok().json();
         assert_eq!(json["freshness"]["age_ms"], 200, "{args:?}");
         assert_eq!(json["freshness"]["halted"], Value::Null, "{args:?}");
         assert_documented(&json);
     }
     assert_eq!(node.state().linearizable_reads, 0);
     for args in READ_COMMANDS {
-        node.run(&[args, &["--linearizable"]].concat()).ok();
+        node.run(&[args, &["--linearizable"]].concat()).assert_ok();
     }
     assert!(node.state().linearizable_reads >= READ_COMMANDS.len() as u64);
 }
 
 #[test]
 fn status_json_has_stable_fields() {
-    let json = node().run(&["cluster", "status", "-o", "json"]).ok().json();
+    let json = node().run(&["cluster", "status", "-o", "json"]).assert_ok().json();
     assert_eq!((&json["leader"], &json["term"]), (&1.into(), &7.into()));
     assert_eq!(json["name"], "Three cities");
     assert_eq!(json["state_hash"], "0123456789abcdef0123456789abcdef");
@@ -169,10 +169,10 @@ fn status_json_has_stable_fields() {
 #[test]
 fn status_shows_alarms_and_they_can_be_acknowledged() {
     let node = node();
-    let status = node.run(&["cluster", "status"]).ok().out;
+    let status = node.run(&["cluster", "status"]).assert_ok().out;
     let line = "alarms         1 CRITICAL, 1 shelved; see `quorumcall alarm list`\n";
     assert!(status.contains(line), "{status}");
-    let json = node.run(&["cluster", "status", "-o", "json"]).ok().json();
+    let json = node.run(&["cluster", "status", "-o", "json"]).assert_ok().json();
     assert_eq!(json["alarms"][0]["id"], "site-lost:lviv");
 
     let alarm = acd::ids::AlarmId::new("site-lost:lviv").expect("a valid alarm ID");
@@ -187,7 +187,7 @@ fn status_shows_alarms_and_they_can_be_acknowledged() {
     let leader = crate::testing::principal("node-1");
     inside.apply(acd::command::Submission::new(leader, raise.into())).expect("a valid alarm ID");
     drop(inside);
-    let steer = |args: &[&str]| node.run(&[&["alarm"], args].concat()).ok().out;
+    let steer = |args: &[&str]| node.run(&[&["alarm"], args].concat()).assert_ok().out;
     for option in ["--reason", "--note"] {
         let acknowledged = steer(&["acknowledge", "site-lost:lviv", option, "on it"]);
         assert_eq!(acknowledged, "site-lost:lviv is acknowledged\n");
@@ -201,7 +201,7 @@ fn status_shows_alarms_and_they_can_be_acknowledged() {
         assert!(alarms[0].is_shelved(inside.centre.now()), "{alarms:?}");
     }
     assert_documented(
-        &node.run(&["alarm", "unshelve", "site-lost:lviv", "-o", "json"]).ok().json(),
+        &node.run(&["alarm", "unshelve", "site-lost:lviv", "-o", "json"]).assert_ok().json(),
     );
     let gone = node.run(&["alarm", "acknowledge", "site-lost:odesa"]);
     assert_eq!(gone.error(), "E-REFUSED");
@@ -210,7 +210,7 @@ fn status_shows_alarms_and_they_can_be_acknowledged() {
 #[test]
 fn alarm_list_shows_owners_notes_and_closed_queues() {
     let node = node();
-    let listed = node.run(&["alarm", "list"]).ok().out;
+    let listed = node.run(&["alarm", "list"]).assert_ok().out;
     let acknowledged = |line: &str| line.contains("  olena, ") && line.contains(" ago");
     assert!(listed.lines().any(acknowledged), "{listed}");
     assert!(listed.contains("handover notes\nsite-lost:lviv  the carrier"), "{listed}");
@@ -221,34 +221,35 @@ fn alarm_list_shows_owners_notes_and_closed_queues() {
         let queue = &mut boards.queues[0];
         (queue.open, queue.closed_until_ms) = (false, Some(1_801_476_000_000));
     }
-    let listed = node.run(&["alarm", "list"]).ok().out;
+    let listed = node.run(&["alarm", "list"]).assert_ok().out;
     assert!(listed.starts_with("no alarms\nbilling is closed until 2027-02-"), "{listed}");
-    let json = node.run(&["alarm", "list", "-o", "json"]).ok().json();
+    let json = node.run(&["alarm", "list", "-o", "json"]).assert_ok().json();
     assert_eq!(json["closed_queues"][0]["queue"], "billing");
     assert_documented(&json);
-    let queues = node.run(&["queue", "list"]).ok().out;
+    let queues = node.run(&["queue", "list"]).assert_ok().out;
     assert!(queues.contains("  closed until 2027-02-"), "{queues}");
 }
 
 #[test]
 fn long_lists_are_paginated() {
     let node = node();
-    let page = node.run(&["agent", "list", "--limit", "2", "-o", "json"]).ok().json();
+    let page = node.run(&["agent", "list", "--limit", "2", "-o", "json"]).assert_ok().json();
     assert_eq!((&page["total"], &page["next"]), (&3.into(), &"agent-1".into()));
-    let run_result = node.run(&["agent", "list", "--limit", "2"]).ok();
+    let run_result = node.run(&["agent", "list", "--limit", "2"]).assert_ok();
     assert!(
         run_result.out.contains("showing 2 of 3 agents; next page: --after agent-1"),
         "{}",
         run_result.out
     );
-    let last = node.run(&["agent", "list", "--after", "agent-1", "-o", "json"]).ok().json();
+    let last = node.run(&["agent", "list", "--after", "agent-1", "-o", "json"]).assert_ok().json();
     assert_eq!(last["agents"].as_array().map(Vec::len), Some(1));
     assert_eq!(last["next"], Value::Null);
-    let page = node.run(&["contact", "list", "--limit", "1", "-o", "json"]).ok().json();
+    let page = node.run(&["contact", "list", "--limit", "1", "-o", "json"]).assert_ok().json();
     assert_eq!((&page["total"], &page["next_skip"]), (&2.into(), &1.into()));
-    let page = node.run(&["contact", "list", "--skip", "1", "-o", "json"]).ok().json();
+    let page = node.run(&["contact", "list", "--skip", "1", "-o", "json"]).assert_ok().json();
     assert_eq!((&page["contacts"][0]["id"], &page["next_skip"]), (&"c-2".into(), &Value::Null));
-    let stage = node.run(&["contact", "list", "--stage", "wrap-up", "-o", "json"]).ok().json();
+    let stage =
+        node.run(&["contact", "list", "--stage", "wrap-up", "-o", "json"]).assert_ok().json();
     assert_eq!((&stage["total"], &stage["contacts"][0]["id"]), (&1.into(), &"c-2".into()));
 }
 
@@ -275,13 +276,13 @@ fn missing_object_exits_with_code_1() {
         }),
         ..api::GetContactResponse::default()
     });
-    let run_result = node.run(&["contact", "explain", "c-9"]).ok();
+    let run_result = node.run(&["contact", "explain", "c-9"]).assert_ok();
     assert!(
         run_result.out.starts_with("contact c-9: closed: abandoned before being answered"),
         "{}",
         run_result.out
     );
-    assert_documented(&node.run(&["contact", "explain", "c-9", "-o", "json"]).ok().json());
+    assert_documented(&node.run(&["contact", "explain", "c-9", "-o", "json"]).assert_ok().json());
 }
 
 #[test]
@@ -307,9 +308,9 @@ fn dry_run_shows_but_creates_nothing() {
         (&["apply", "-f", centre], "+ skill english"),
     ] {
         let dry = [args, &["--dry-run"]].concat();
-        let run_result = node.run(&dry).ok();
+        let run_result = node.run(&dry).assert_ok();
         assert!(run_result.out.contains(part), "{part}: {}", run_result.out);
-        assert_documented(&node.run(&[&dry[..], &["-o", "json"]].concat()).ok().json());
+        assert_documented(&node.run(&[&dry[..], &["-o", "json"]].concat()).assert_ok().json());
     }
     assert_eq!(node.sent_commands(), []);
     let nothing = node.run(&["cluster", "revoke-token", "8", "--dry-run"]);
@@ -325,13 +326,13 @@ fn contact_with_only_amendments_is_shown() {
         amendments: vec![amendment(What::Csat(90)), amendment(What::Resolved(true))],
         ..api::GetContactResponse::default()
     });
-    let run_result = node.run(&["contact", "show", "c-9"]).ok();
+    let run_result = node.run(&["contact", "show", "c-9"]).assert_ok();
     assert!(
         run_result.out.contains("90 of 100") && run_result.out.contains("resolved"),
         "{}",
         run_result.out
     );
-    let json = node.run(&["contact", "show", "c-9", "-o", "json"]).ok().json();
+    let json = node.run(&["contact", "show", "c-9", "-o", "json"]).assert_ok().json();
     assert_eq!(json["amendments"][1]["resolved"], true);
     assert_documented(&json);
 }
@@ -359,7 +360,7 @@ fn duplicate_amendments_are_shown_once() {
         amendments: ["lost card", "new card", "new card", "lost card"].map(said).into(),
         ..api::GetContactResponse::default()
     });
-    let json = node.run(&["contact", "show", "c-9", "-o", "json"]).ok().json();
+    let json = node.run(&["contact", "show", "c-9", "-o", "json"]).assert_ok().json();
     let shown = json["amendments"].as_array().expect("a list");
     let shown: Vec<_> = shown.iter().map(|said| &said["disposition"]).collect();
     assert_eq!(shown, ["lost card", "new card"]);

@@ -11,7 +11,7 @@ use acd::text::{Label, is_loopback};
 use acd::time::Millis;
 use clap::Args;
 use client::{Secret, TOKEN_ADDRESSES_MAX};
-use language::{fixed, received, tr};
+use language::{localise_static, received, tr};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
@@ -24,7 +24,8 @@ use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
 use crate::output::{
-    Freshness, Printable, PropertyList, Table, ahead, duration, incomplete, left, print, right,
+    Freshness, Printable, PropertyList, Table, duration, format_future, left,
+    missing_field_failure, print, right,
 };
 use crate::terminal::Terminal;
 use crate::values::{parse_reason, parse_role, parse_site, parse_ttl};
@@ -70,7 +71,7 @@ pub struct RevokeTokenArgs {
     pub dry_run: bool,
 }
 
-/// A new token. Its secret is not stored anywhere else.
+/// A new join token. Its secret is not stored anywhere else.
 #[derive(Debug, Serialize)]
 struct IssuedToken {
     token: String,
@@ -105,7 +106,7 @@ struct TokenPlan {
 
 impl Printable for TokenPlan {
     fn table(&self) -> String {
-        let (role, site) = (fixed(self.role), &self.site);
+        let (role, site) = (localise_static(self.role), &self.site);
         let mut facts = PropertyList::default();
         facts
             .fact("plan", tr!("token-plan", role, site))
@@ -161,21 +162,26 @@ fn placement(
         cluster.nodes.iter().find(|row| row.node == node).ok_or_else(|| unknown_node(node))?;
     let role = NodeRole::ALL.into_iter().find(|role| role_to_stored(*role) == old.role());
     let (Ok(site), Some(role)) = (SiteId::new(&old.site), role) else {
-        return Err(incomplete(tr!("response-missing-cluster")));
+        return Err(missing_field_failure(tr!("response-missing-cluster")));
     };
     let is_other_site = args.site.as_ref().is_some_and(|given| *given != site);
     if is_other_site || args.role.is_some_and(|given| given != role) {
         return Err(Failure::new(
             ErrorCode::InvalidArgument,
             tr!("token-not-issued"),
-            tr!("token-replacement-mismatch-cause", node, site, role = fixed(role.word())),
+            tr!(
+                "token-replacement-mismatch-cause",
+                node,
+                site,
+                role = localise_static(role.word())
+            ),
             tr!("token-replacement-mismatch-remedy"),
         ));
     }
     Ok((site, role))
 }
 
-/// Issues a token. Advice is printed on the terminal rather than included in the output.
+/// Issues a join token. Advice is printed on the terminal rather than included in the output.
 pub(super) fn issue(
     options: &Options,
     args: &JoinTokenArgs,
@@ -223,14 +229,14 @@ pub(super) fn issue(
         let committed =
             sent.committed(tr!("token-creation-in-doubt"), "quorumcall cluster tokens")?;
         let Reply::TokenIssued { token: id, expires } = committed.reply else {
-            return Err(incomplete(tr!("response-lacks-token")));
+            return Err(missing_field_failure(tr!("response-lacks-token")));
         };
         let stored_role = role_to_stored(role);
         let (site, role) = (site.as_str(), role.word());
         terminal.say(&tr!(
             "token-created",
             token = id.0,
-            role = fixed(role),
+            role = localise_static(role),
             site,
             time = duration(args.ttl.0)
         ));
@@ -238,7 +244,7 @@ pub(super) fn issue(
             terminal.say(&replacement_effect(node));
         }
         if let Some(why) = losses {
-            terminal.say(&received(&why));
+            terminal.say(&localise_received(&why));
         }
         if is_for_itself {
             terminal.say(tr!("token-local-only-warning"));
@@ -343,7 +349,7 @@ struct TokenRow {
     id: u64,
     site: String,
     role: &'static str,
-    /// `open`, `used`, `revoked` or `expired`.
+    /// The join token's state: `open`, `used`, `revoked` or `expired`.
     state: &'static str,
     /// The node that joined with this token.
     node: Option<u64>,
@@ -386,7 +392,8 @@ impl TokenList {
         let request = api::GetClusterRequest { linearizable: read.linearizable };
         let answer = conversation.read(request)?;
         let freshness = Freshness::of(answer.freshness)?;
-        let cluster = answer.cluster.ok_or_else(|| incomplete(tr!("response-missing-cluster")))?;
+        let cluster =
+            answer.cluster.ok_or_else(|| missing_field_failure(tr!("response-missing-cluster")))?;
         let tokens = cluster.tokens.iter().map(|token| TokenRow::of(token, freshness.now_ms));
         Ok(Self { tokens: tokens.collect(), freshness })
     }
@@ -418,14 +425,14 @@ impl Printable for TokenList {
         ]);
         for token in &self.tokens {
             let expires = match token.state {
-                "open" => ahead(token.expires_ms, self.freshness.now_ms),
+                "open" => format_future(token.expires_ms, self.freshness.now_ms),
                 _ => String::new(),
             };
             table.row([
                 token.id.to_string(),
                 token.site.clone(),
-                fixed(token.role).into(),
-                fixed(token.state).into(),
+                localise_static(token.role).into(),
+                localise_static(token.state).into(),
                 token.node.map(|node| node.to_string()).unwrap_or_default(),
                 expires,
             ]);

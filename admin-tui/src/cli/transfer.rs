@@ -11,11 +11,11 @@ use serde::Serialize;
 
 use super::consent::{Confirmation, Consent};
 use super::flow::{ChangeFlow, Proposal, SentCommand};
-use super::status::{StatusReport, node_at};
+use super::status::{StatusReport, format_node};
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::{Freshness, Printable, plain, print};
+use crate::output::{Freshness, Printable, print, sanitise};
 use crate::terminal::Terminal;
 use crate::values::parse_site;
 
@@ -53,7 +53,7 @@ pub(super) fn run(
         failed_precondition: None,
         confirmation: Confirmation::YesOrNo(tr!(
             "leader-transfer-confirm",
-            cluster = plain(&plan.cluster)
+            cluster = sanitise(&plan.cluster)
         )),
         needs_reason: true,
         report: Transfer { returns_to, ..Transfer::of(&status, &plan, &plan.from, None) },
@@ -63,7 +63,7 @@ pub(super) fn run(
         let (choice, reason) = (&plan.choice, reason.as_ref().map(Label::as_str));
         let mut leader = None;
         let told = &mut leader;
-        let sent = SentCommand::by(&conversation, |client, request| async move {
+        let sent = SentCommand::send_with(&conversation, |client, request| async move {
             let moved = client.transfer_leader_as(request, choice, reason).await;
             moved.map(|(committed, leader)| {
                 *told = leader;
@@ -97,7 +97,7 @@ pub(super) fn run(
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct NodeLocation {
     node: u64,
-    /// `None` for a node that has just joined.
+    /// The node's site, or `None` if the node has just joined.
     site: Option<SiteId>,
 }
 
@@ -110,14 +110,14 @@ impl NodeLocation {
 
 impl fmt::Display for NodeLocation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&node_at(self.node, self.site.as_ref().map(SiteId::as_str)))
+        f.write_str(&format_node(self.node, self.site.as_ref().map(SiteId::as_str)))
     }
 }
 
 /// Describes the requested leader.
 fn describe_choice(choice: &LeaderChoice) -> String {
     match choice {
-        LeaderChoice::Node(node) => node_at(node.0, None),
+        LeaderChoice::Node(node) => format_node(node.0, None),
         LeaderChoice::Site(site) => tr!("leader-target-site", site),
         LeaderChoice::NotNode(node) => tr!("leader-target-other-node", node = node.0),
         LeaderChoice::NotSite(site) => tr!("leader-target-other-site", site),

@@ -4,7 +4,7 @@ use std::io::Write;
 
 use acd::text::Label;
 use clap::Args;
-use language::{fixed, tr};
+use language::{localise_static, tr};
 use serde::Serialize;
 
 use super::consent::{Confirmation, Consent};
@@ -15,7 +15,7 @@ use super::status::{BlockingNode, StatusReport, UpgradeProgress, format_blockers
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::{Table, left, plain, print, right};
+use crate::output::{Table, left, print, right, sanitise};
 use crate::terminal::Terminal;
 
 /// Arguments of `quorumcall cluster finalize-upgrade`.
@@ -81,9 +81,9 @@ impl Plan for UpgradePlan {
         for node in &self.nodes {
             table.row([
                 node.id.to_string(),
-                plain(&node.site).into_owned(),
-                fixed(node.state).into(),
-                plain(node.program.as_deref().unwrap_or_default()).into_owned(),
+                sanitise(&node.site).into_owned(),
+                localise_static(node.state).into(),
+                sanitise(node.program.as_deref().unwrap_or_default()).into_owned(),
                 node.rules_known.map(|supported| supported.to_string()).unwrap_or_default(),
             ]);
         }
@@ -135,7 +135,7 @@ impl Plan for UpgradePlan {
     }
 }
 
-/// Plans, confirms and carries out an upgrade.
+/// Plans, confirms and finalises an upgrade to the next feature level.
 pub(super) fn run(
     options: &Options,
     args: &FinalizeUpgradeArgs,
@@ -162,7 +162,7 @@ pub(super) fn run(
     let flow = ChangeFlow { options, consent: &args.consent, terminal, out };
     flow.execute(proposal, |report, reason, _| {
         let reason = reason.as_ref().map(Label::as_str);
-        let sent = SentCommand::by(&conversation, |client, request| async move {
+        let sent = SentCommand::send_with(&conversation, |client, request| async move {
             client.finalize_upgrade(next, request, reason).await
         })?;
         report.outcome = sent.outcome();

@@ -3,21 +3,21 @@
 //! Help and hints are generated from the same [table](super::bindings), and commands are described
 //! by the CLI's own help, so they cannot diverge.
 
-use language::{fixed, tr};
+use language::{localise_static, tr};
 
 use super::bindings::BINDINGS;
 use super::demonstration::DemoFault;
 use super::failover::Loss;
 use super::key::KeyPress;
 use super::model::Model;
-use super::partial_command::{command_of, translate_help};
+use super::partial_command::{find_subcommand, translate_help};
 use super::view;
 use super::views::View;
-use crate::cli::quoted;
+use crate::cli::shell_quote;
 
-/// The views in which a key works.
+/// The console views in which a key binding applies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum On {
+pub(crate) enum BindingScope {
     Anywhere,
     Lists,
     /// Sortable lists.
@@ -30,7 +30,7 @@ pub(crate) enum On {
     Drill,
     /// The failover view of a drain.
     Drain,
-    /// A command's plan.
+    /// The view of a command's plan.
     Plan,
     /// All views, in the demo console only.
     Demo,
@@ -57,13 +57,13 @@ pub(crate) enum KeyAction {
     Open,
     Move(CursorMove),
     Mark,
-    /// Marks from the last marked row to the selected one.
+    /// Marks all rows from the last marked row to the selected one.
     MarkRange,
     MarkAll,
     UnmarkAll,
     Sort,
     Reverse,
-    /// Prepares the command that undoes the selected row.
+    /// Prepares the command that undoes the selected audit entry.
     Undo,
     /// Prepares the recommended first command for the selected alarm.
     FirstStep,
@@ -86,8 +86,8 @@ pub(crate) enum KeyAction {
     Report,
     /// Injects this fault into a site.
     InjectFault(DemoFault),
-    /// A command line template. `{one}` is the selected row, `{all}` the marked rows, and each `_`
-    /// is filled in by the operator.
+    /// Runs a command line template. `{one}` is the selected row, `{all}` the marked rows, and each
+    /// `_` is filled in by the operator.
     Command(&'static str),
 }
 
@@ -95,7 +95,7 @@ pub(crate) enum KeyAction {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum CursorMove {
     Rows(isize),
-    /// Half screens.
+    /// Moves the cursor by this many half screens.
     HalfScreens(isize),
     First,
     Last,
@@ -114,15 +114,15 @@ pub(crate) enum TimelineMove {
     ToggleContacts,
     /// Jumps to the time of the selected row.
     There,
-    /// Leaves the timeline.
-    Now,
+    /// Leaves the timeline and returns to the present.
+    ReturnToPresent,
 }
 
 /// A key binding.
 #[derive(Debug)]
 pub(crate) struct KeyBinding {
     pub keys: &'static [KeyPress],
-    pub on: On,
+    pub on: BindingScope,
     pub action: KeyAction,
     /// A short label for hints.
     pub(super) name: &'static str,
@@ -136,15 +136,17 @@ impl KeyBinding {
         match self.name {
             // The label "open" is translated as an adjective.
             "open" => tr!("key-open"),
-            name => fixed(name),
+            name => localise_static(name),
         }
     }
 
     /// Returns the help sentence. For a command it includes the command line, with `row` filled in
     /// if given.
     pub(crate) fn help_text(&self, row: Option<&str>) -> String {
-        let KeyAction::Command(line) = self.action else { return fixed(self.help).to_owned() };
-        let row = row.map(quoted);
+        let KeyAction::Command(line) = self.action else {
+            return localise_static(self.help).to_owned();
+        };
+        let row = row.map(shell_quote);
         let [one, all] = ["ROW", "ROWS"].map(|any| row.as_deref().unwrap_or(any));
         let shown = line.replace("{one}", one).replace("{all}", all).replace(" _", " …");
         format!("{}: `{shown}`", command_description(line))
@@ -153,17 +155,19 @@ impl KeyBinding {
     /// Returns whether the binding is currently available.
     pub(crate) fn is_available(&self, model: &Model) -> bool {
         match (self.on, self.action) {
-            (On::Demo, _) => model.demo.is_some(),
+            (BindingScope::Demo, _) => model.demo.is_some(),
             // The wallboard has other rows besides alarms.
-            (On::View("wallboard"), KeyAction::FirstStep) => view::selected_alarm(model).is_some(),
+            (BindingScope::View("wallboard"), KeyAction::FirstStep) => {
+                view::selected_alarm(model).is_some()
+            }
             _ => true,
         }
     }
 
     pub(crate) fn applies_to(&self, view: &View) -> bool {
         match self.on {
-            On::Anywhere | On::Demo => true,
-            On::Lists => match self.action {
+            BindingScope::Anywhere | BindingScope::Demo => true,
+            BindingScope::Lists => match self.action {
                 KeyAction::Move(_) => *view != View::WallDisplay,
                 KeyAction::Open => view.is_list() || *view == View::Wallboard,
                 KeyAction::Copy => {
@@ -174,12 +178,12 @@ impl KeyBinding {
                 _ => view.is_list(),
             },
             // Failover phases have a fixed order.
-            On::SortableLists => view.is_list() && !matches!(view, View::Failover(_)),
-            On::View(name) => view.name() == name,
-            On::Loss => matches!(view, View::Failover(_)),
-            On::Drill => matches!(view, View::Failover(Loss::Drill(_))),
-            On::Drain => matches!(view, View::Failover(Loss::Drain(_))),
-            On::Plan => view.plan().is_some(),
+            BindingScope::SortableLists => view.is_list() && !matches!(view, View::Failover(_)),
+            BindingScope::View(name) => view.name() == name,
+            BindingScope::Loss => matches!(view, View::Failover(_)),
+            BindingScope::Drill => matches!(view, View::Failover(Loss::Drill(_))),
+            BindingScope::Drain => matches!(view, View::Failover(Loss::Drain(_))),
+            BindingScope::Plan => view.planned_command().is_some(),
         }
     }
 
@@ -206,10 +210,10 @@ pub(crate) fn bindings_for(view: &View) -> impl Iterator<Item = &'static KeyBind
 
 /// Returns the CLI's description of a command.
 fn command_description(line: &str) -> String {
-    translate_help(command_of(line.split(' ')).get_about())
+    translate_help(find_subcommand(line.split(' ')).get_about())
 }
 
-/// A command line template with its rows filled in.
+/// A command line template with the selected or marked rows substituted.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct FilledTemplate {
     pub words: Vec<String>,
@@ -218,20 +222,23 @@ pub(crate) struct FilledTemplate {
     pub after_placeholder: Option<Vec<String>>,
 }
 
-/// Fills rows into a template. Returns `None` if it needs a row and none is selected.
+/// Substitutes the `selected` and `marked` rows into a command line template. Returns `None` if the
+/// template needs a row and none is selected.
 pub(crate) fn fill_template(
-    line: &str,
-    one: Option<&str>,
-    all: &[String],
+    template: &str,
+    selected: Option<&str>,
+    marked: &[String],
 ) -> Option<FilledTemplate> {
     let (mut words, mut after_placeholder, mut last) = (Vec::new(), None, Vec::new());
-    for word in line.split(' ') {
+    for word in template.split(' ') {
         match word {
             // A contact id can look like an option.
-            "{one}" if one?.starts_with('-') => last = vec!["--".to_owned(), one?.to_owned()],
-            "{one}" => words.push(one?.to_owned()),
-            "{all}" if all.is_empty() => return None,
-            "{all}" => words.extend(all.iter().cloned()),
+            "{one}" if selected?.starts_with('-') => {
+                last = vec!["--".to_owned(), selected?.to_owned()]
+            }
+            "{one}" => words.push(selected?.to_owned()),
+            "{all}" if marked.is_empty() => return None,
+            "{all}" => words.extend(marked.iter().cloned()),
             "_" => _ = after_placeholder.get_or_insert_with(Vec::new),
             word => after_placeholder.as_mut().unwrap_or(&mut words).push(word.to_owned()),
         }
@@ -253,7 +260,7 @@ mod tests {
     #[test]
     fn every_bound_command_line_parses() {
         for action in BINDINGS {
-            if let On::View(name) = action.on {
+            if let BindingScope::View(name) = action.on {
                 let contacts = View::Contacts(String::new());
                 let exists = View::MAIN
                     .iter()
@@ -283,8 +290,8 @@ mod tests {
                 assert!(is_translated, "{:?}: {name}: {text}", Language::current());
             }
         };
-        Language::Ukrainian.within(check);
-        Language::Russian.within(check);
+        Language::Ukrainian.scope(check);
+        Language::Russian.scope(check);
     }
 
     #[test]

@@ -12,28 +12,30 @@ use super::dashboard::Dashboard;
 use crate::connection::ClusterConnection;
 use crate::failure::Failure;
 
-/// Minimum interval between samples. Slightly under a second, because some snapshots arrive once a
-/// second by a different clock.
+/// Minimum interval between backlog samples. Slightly under a second, because some dashboard
+/// snapshots arrive once a second by a different clock.
 const SAMPLE_INTERVAL_MS: u64 = 900;
-/// Maximum number of samples: one per second of the longest drill.
+/// Maximum number of backlog samples: one per second of the longest drill.
 const SAMPLES_MAX: usize = 3_600;
-/// Interval between the snapshots that nodes retain.
+/// Interval between the dashboard snapshots that nodes retain.
 const SNAPSHOT_INTERVAL_MS: u64 = 10_000;
-/// Retry delay after the nodes had no answer.
+/// Delay before the nodes are queried again, if they could not report when a backlog was cleared.
 const RETRY_DELAY: Duration = Duration::from_secs(30);
 
-/// The state of the backlog present at a given moment.
+/// Whether the contacts that were waiting at a given moment (the backlog) have been cleared.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum BacklogState {
     /// At least one contact is still waiting.
     Waiting,
-    /// Cleared, as first seen in the snapshot with this log time.
-    At(u64),
-    /// Cleared before the console connected, at this log time if the nodes reported it.
+    /// The backlog was cleared, as first seen in the dashboard snapshot with this log time.
+    ClearedAt(u64),
+    /// The backlog was cleared before the console connected, at this log time if the nodes reported
+    /// it.
     ClearedEarlier(Option<u64>),
 }
 
-/// A sample of a snapshot: its log time and the start of its longest wait.
+/// A sample of a dashboard snapshot: its log time, and when its longest-waiting contact began to
+/// wait.
 #[derive(Clone, Copy, Debug)]
 struct WaitSample {
     at_ms: u64,
@@ -64,14 +66,15 @@ impl WaitSample {
 pub(crate) struct BacklogTracker {
     /// Samples, oldest first.
     samples: VecDeque<WaitSample>,
-    /// A moment before the samples, and when its backlog was cleared.
+    /// The result of the last query to the nodes: a log time that predates the samples, and when
+    /// the backlog present then was cleared.
     query_result: Option<(u64, u64)>,
     /// Earliest time for the next query to the nodes.
     due: Duration,
 }
 
 impl BacklogTracker {
-    /// Samples a snapshot, at most about once a second.
+    /// Samples a dashboard snapshot, at most about once a second.
     pub(crate) fn sample(&mut self, dashboard: &Dashboard) {
         let note = WaitSample::of(dashboard);
         if self.samples.back().is_some_and(|last| note.at_ms < last.at_ms + SAMPLE_INTERVAL_MS) {
@@ -94,11 +97,12 @@ impl BacklogTracker {
             Some(last) => self
                 .samples
                 .get(last + 1)
-                .map_or(BacklogState::Waiting, |note| BacklogState::At(note.at_ms)),
+                .map_or(BacklogState::Waiting, |note| BacklogState::ClearedAt(note.at_ms)),
         }
     }
 
-    /// Returns the upper bound for a search of retained snapshots, or `None` if no query is due.
+    /// Returns the latest log time to search in the nodes' retained snapshots for when the backlog
+    /// at `moment_ms` was cleared, or `None` if no query is due.
     pub(crate) fn query_if_due(&mut self, moment_ms: u64, now: Duration) -> Option<u64> {
         let is_due = now >= self.due && self.state(moment_ms) == BacklogState::ClearedEarlier(None);
         let first_ms = self.samples.front().filter(|_| is_due)?.at_ms;
@@ -106,14 +110,16 @@ impl BacklogTracker {
         Some(first_ms)
     }
 
-    /// Records a query result. `cleared_ms` is `None` if the nodes had no answer.
-    pub(crate) fn store(&mut self, moment_ms: u64, served_ms: Option<u64>) {
-        self.query_result = served_ms.map(|served_ms| (moment_ms, served_ms)).or(self.query_result);
+    /// Records when the backlog present at `moment_ms` was cleared. `cleared_ms` is `None` if the
+    /// nodes could not report it.
+    pub(crate) fn store(&mut self, moment_ms: u64, cleared_ms: Option<u64>) {
+        self.query_result =
+            cleared_ms.map(|cleared_ms| (moment_ms, cleared_ms)).or(self.query_result);
     }
 }
 
-/// A search for the first snapshot in which the backlog is cleared. The step starts small and
-/// doubles, since most backlogs clear quickly.
+/// A search for the first dashboard snapshot in which a backlog of waiting contacts is cleared. The
+/// step starts small and doubles, since most backlogs clear quickly.
 struct BacklogSearch {
     moment_ms: u64,
     /// Latest time at which the backlog is known to remain.
@@ -136,23 +142,23 @@ impl BacklogSearch {
     }
 
     /// Narrows the search using the latest snapshot at or before `at_ms`.
-    fn narrow(&mut self, at_ms: u64, note: WaitSample) {
+    fn narrow(&mut self, at_ms: u64, sample: WaitSample) {
         self.step_ms *= 2;
-        match note.has_waiting(self.moment_ms) {
+        match sample.has_waiting(self.moment_ms) {
             true => self.remaining_at_ms = at_ms,
-            false => self.cleared_ms = note.at_ms,
+            false => self.cleared_ms = sample.at_ms,
         }
     }
 }
 
-/// Queries the nodes for when the backlog present at `moment_ms` was cleared, given that it was by
-/// `until_ms`. Returns `None` if no node knows.
-pub(super) fn read(
-    conversation: &ClusterConnection,
+/// Queries the nodes for when the backlog present at `moment_ms` was cleared, given that it was
+/// cleared by `until_ms`. Returns `None` if no node can tell.
+pub(super) fn query_backlog_cleared(
+    connection: &ClusterConnection,
     moment_ms: u64,
     until_ms: u64,
 ) -> Result<Option<u64>, Failure> {
-    conversation
+    connection
         .request(|client| find_backlog_cleared(client, BacklogSearch::new(moment_ms, until_ms)))
 }
 
@@ -186,7 +192,7 @@ mod tests {
         assert_eq!(tracker(&before).state(12), BacklogState::Waiting);
         // A contact that was ringing at the lost site is requeued.
         let later = [(10, 5), (20, 18), (30, 9), (40, 35), (50, 50)];
-        assert_eq!(tracker(&later).state(12), BacklogState::At(40));
+        assert_eq!(tracker(&later).state(12), BacklogState::ClearedAt(40));
         assert_eq!(tracker(&later[3..]).state(12), BacklogState::ClearedEarlier(None));
         assert_eq!(tracker(&[]).state(12), BacklogState::Waiting);
     }

@@ -12,9 +12,9 @@ use ratatui::style::{Modifier, Style};
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use super::theme::{Appearance, Tone};
-use crate::output::plain;
+use crate::output::sanitise;
 
-/// A line of text and its tone.
+/// A line of text and its tone (semantic colour and style).
 pub(super) type StyledLine<'a> = (Cow<'a, str>, Tone);
 
 /// A region of the screen to draw on.
@@ -62,33 +62,41 @@ impl<'a> Canvas<'a> {
         end.saturating_sub(left + x)
     }
 
-    /// Draws an input line, scrolled so that the cursor after `before` is visible.
-    pub(crate) fn input_line(&mut self, y: u16, sign: &str, before: &str, text: &str) {
-        let room = usize::from(self.area.width).saturating_sub(sign.width() + 1);
-        let after = &text[before.len()..];
+    /// Draws an input line with `prompt`, scrolled so that the cursor, which follows the text
+    /// `before_cursor`, is visible.
+    pub(crate) fn draw_input_line(
+        &mut self,
+        y: u16,
+        prompt: &str,
+        before_cursor: &str,
+        text: &str,
+    ) {
+        let room = usize::from(self.area.width).saturating_sub(prompt.width() + 1);
+        let after = &text[before_cursor.len()..];
         let (under, rest) = match after.chars().next() {
             Some(c) => after.split_at(c.len_utf8()),
             None => (" ", ""),
         };
-        let mut seen = before.chars();
+        let mut seen = before_cursor.chars();
         while seen.as_str().width() > room {
             seen.next();
         }
-        let (before, rest) = ((seen.as_str(), Tone::Plain), (rest, Tone::Plain));
-        self.spans(0, y, &[(sign, Tone::Key), before, (under, Tone::Selected), rest]);
+        let (before_cursor, rest) = ((seen.as_str(), Tone::Plain), (rest, Tone::Plain));
+        self.draw_spans(0, y, &[(prompt, Tone::Key), before_cursor, (under, Tone::Selected), rest]);
     }
 
     /// Writes right-aligned text that ends at column `x + width`.
-    pub(crate) fn text_right(&mut self, x: u16, y: u16, width: u16, text: &str, tone: Tone) {
+    pub(crate) fn draw_text_right(&mut self, x: u16, y: u16, width: u16, text: &str, tone: Tone) {
         let taken = fit_text(text, usize::from(width), self.appearance).width();
         let free = width.saturating_sub(u16::try_from(taken).unwrap_or(width));
         self.text(x + free, y, width - free, text, tone);
     }
 
-    /// Writes `parts` consecutively. Returns the column after the last part.
-    pub(crate) fn spans(&mut self, x: u16, y: u16, parts: &[(&str, Tone)]) -> u16 {
+    /// Writes the styled text `spans` consecutively, starting at column `x` of row `y`. Returns the
+    /// column after the last span.
+    pub(crate) fn draw_spans(&mut self, x: u16, y: u16, spans: &[(&str, Tone)]) -> u16 {
         let end = self.area.width;
-        parts
+        spans
             .iter()
             .fold(x, |x, (text, tone)| x + self.text(x, y, end.saturating_sub(x), text, *tone))
     }
@@ -103,7 +111,7 @@ impl<'a> Canvas<'a> {
     }
 
     /// Draws a horizontal rule across the area.
-    pub(crate) fn rule(&mut self, y: u16) {
+    pub(crate) fn draw_rule(&mut self, y: u16) {
         let line = self.appearance.symbols().rule.repeat(usize::from(self.area.width));
         self.text(0, y, self.area.width, &line, Tone::Dim);
     }
@@ -120,10 +128,10 @@ impl<'a> Canvas<'a> {
 
 /// Strips control characters and truncates the text to `width` cells.
 fn fit_text(text: &str, width: usize, appearance: Appearance) -> String {
-    let text = plain(text);
+    let text = sanitise(text);
     let text = match appearance.unicode {
         true => text.into_owned(),
-        false => text.chars().map(ascii).collect(),
+        false => text.chars().map(to_ascii).collect(),
     };
     if text.width() <= width {
         return text;
@@ -139,7 +147,7 @@ fn fit_text(text: &str, width: usize, appearance: Appearance) -> String {
 }
 
 /// Returns the ASCII substitute for a character.
-fn ascii(c: char) -> char {
+fn to_ascii(c: char) -> char {
     match c {
         _ if c.is_ascii() => c,
         '→' => '>',

@@ -26,7 +26,8 @@ pub(crate) struct Completion {
 }
 
 impl Completion {
-    /// Returns whether a query for `text` is needed and, if so, marks it as in flight.
+    /// Returns whether a query for agents with the prefix `text` is needed and, if so, marks it as
+    /// in flight.
     fn start_query(&mut self, text: &str) -> bool {
         let is_due = !self.in_flight && self.last_prefix.as_deref() != Some(text);
         if is_due {
@@ -35,7 +36,7 @@ impl Completion {
         is_due
     }
 
-    /// Stores the result of a query, which is empty if no node responded.
+    /// Stores the suggested agents that a query returned. The list is empty if no node responded.
     pub(crate) fn store(&mut self, agents: Vec<(String, String)>) {
         (self.agents, self.in_flight) = (agents, false);
     }
@@ -54,7 +55,9 @@ pub(crate) fn candidates(model: &Model, value: &str) -> Vec<(String, String)> {
         }
         "ALARM" => {
             let alarms = dashboard.alarms.iter();
-            alarms.map(|alarm| (alarm.id.clone(), received(&alarm.text).into_owned())).collect()
+            alarms
+                .map(|alarm| (alarm.id.clone(), localise_received(&alarm.text).into_owned()))
+                .collect()
         }
         AGENT => model.completion.agents.clone(),
         _ => Vec::new(),

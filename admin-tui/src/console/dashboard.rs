@@ -10,11 +10,11 @@ use proto::stored::v1 as stored;
 use super::overlong;
 use crate::cli::{AgentRow, LinkRow, NodeRow, QueueRow, SiteRow};
 use crate::failure::Failure;
-use crate::output::{Freshness, incomplete, note_zone};
+use crate::output::{Freshness, missing_field_failure, note_zone};
 
 /// A dashboard snapshot. Everything on screen comes from the same snapshot.
 pub(crate) struct Dashboard {
-    /// The arrival time, relative to the start of the session.
+    /// When the snapshot arrived, relative to the start of the console session.
     pub at: Duration,
     pub freshness: Freshness,
     /// The cluster's epoch, which changes on recovery or restore.
@@ -34,19 +34,19 @@ pub(crate) struct Dashboard {
     pub total: usize,
     /// The number of matching rows before the window.
     pub skipped: usize,
-    /// The tag of the request for these rows.
+    /// The tag that identifies the request to which these rows respond.
     pub tag: u64,
     /// Whether this is a historical snapshot, whose clocks do not advance.
     pub is_historical: bool,
 }
 
 impl Dashboard {
-    /// Converts a response that arrived at `at`.
+    /// Converts a node's response that arrived at session time `arrived_at`.
     ///
     /// # Errors
     ///
     /// Fails if a required field is missing.
-    pub(crate) fn of(answer: api::FollowResponse, at: Duration) -> Result<Self, Failure> {
+    pub(crate) fn of(response: api::FollowResponse, arrived_at: Duration) -> Result<Self, Failure> {
         let api::FollowResponse {
             freshness,
             viewer,
@@ -57,17 +57,18 @@ impl Dashboard {
             total,
             skipped,
             tag,
-        } = answer;
+        } = response;
         let token = freshness.as_ref().and_then(|freshness| freshness.token);
         let epoch = token.unwrap_or_default().epoch;
         let freshness = Freshness::of(freshness)?;
-        let cluster = cluster.ok_or_else(|| incomplete(tr!("response-missing-cluster")))?;
+        let cluster =
+            cluster.ok_or_else(|| missing_field_failure(tr!("response-missing-cluster")))?;
         note_zone(&cluster.time_zone);
-        let nodes = NodeRow::all(cluster.nodes, &freshness);
+        let nodes = NodeRow::build_all(cluster.nodes, &freshness);
         let sites = cluster.sites.into_iter().map(|site| SiteRow::of(site, &nodes, &freshness));
-        let links = LinkRow::all(cluster.lines, cluster.lines_shortened, &nodes, &freshness);
+        let links = LinkRow::build_all(cluster.lines, cluster.lines_shortened, &nodes, &freshness);
         Ok(Self {
-            at,
+            at: arrived_at,
             epoch,
             viewer: viewer.unwrap_or_default(),
             drill: cluster.drill,
@@ -87,15 +88,15 @@ impl Dashboard {
         })
     }
 
-    /// Converts a historical snapshot.
+    /// Converts a historical dashboard snapshot.
     ///
     /// # Errors
     ///
-    /// As for [`of`](Self::of).
-    pub(crate) fn historical(screen: api::Screen, at: Duration) -> Result<Self, Failure> {
-        let api::Screen { freshness, cluster, queues } = screen;
+    /// Fails if a required field is missing.
+    pub(crate) fn historical(snapshot: api::Screen, arrived_at: Duration) -> Result<Self, Failure> {
+        let api::Screen { freshness, cluster, queues } = snapshot;
         let answer = api::FollowResponse { freshness, cluster, queues, ..Default::default() };
-        Ok(Self { is_historical: true, ..Self::of(answer, at)? })
+        Ok(Self { is_historical: true, ..Self::of(answer, arrived_at)? })
     }
 
     /// Returns the states of the sites, in order.

@@ -12,9 +12,9 @@ use super::navigation::{go, open};
 use super::update::{Effect, Message};
 use super::views::View;
 
-/// How long after the last failure the console suggests another.
+/// How long after the last simulated failure the demo console suggests another.
 const SUGGESTION_DELAY: Duration = Duration::from_secs(20);
-/// A loss that began this much earlier than the current one is a different loss.
+/// The minimum time between the starts of two site losses for them to count as distinct.
 const DISTINCT_LOSS_GAP_MS: u64 = 10_000;
 
 /// A fault that the demo can inject into a site.
@@ -26,14 +26,14 @@ pub enum DemoFault {
     Partitioned,
 }
 
-/// The narration of what happens to callers when a site is lost.
+/// The demo's running commentary on how the loss of a site affects callers.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Narration {
-    /// The sequence number of the loss.
+    /// The sequence number of the site loss within the demo.
     pub number: u64,
     /// The lost site.
     pub site: String,
-    /// A single sentence, updated as the failover progresses.
+    /// The commentary: a single sentence, updated as the failover progresses.
     pub text: String,
     /// Whether the site is back in service.
     pub is_over: bool,
@@ -42,7 +42,7 @@ pub struct Narration {
 /// The channels between the demo and its console.
 #[derive(Clone, Debug)]
 pub struct DemoChannels {
-    /// Injects one fault per message, sequentially.
+    /// The channel for faults to inject into a site, which the demo applies one at a time.
     pub faults: mpsc::UnboundedSender<DemoFault>,
     pub narration: watch::Receiver<Option<Narration>>,
 }
@@ -51,31 +51,31 @@ pub struct DemoChannels {
 #[derive(Debug, Default)]
 pub(crate) struct DemoState {
     narration: Option<Narration>,
-    /// The log time at which the narration began.
+    /// The log time at which the commentary on the current site loss began.
     began_ms: u64,
-    /// The session time of the last narration update.
+    /// The session time at which the commentary on the site loss was last updated.
     updated_at: Duration,
-    /// Whether a failure has been suggested since `calm`.
+    /// Whether the console has suggested injecting a fault since the commentary was last updated.
     fault_suggested: bool,
 }
 
-/// Forwards each narration update to the session.
+/// Forwards each update of the demo's failover commentary to the console session.
 pub(super) async fn forward_narration(
     mut narration: watch::Receiver<Option<Narration>>,
-    told: mpsc::Sender<Message>,
+    sender: mpsc::Sender<Message>,
 ) {
     while narration.changed().await.is_ok() {
         let now = narration.borrow_and_update().clone();
         if let Some(now) = now
-            && told.send(Message::Narration(now)).await.is_err()
+            && sender.send(Message::Narration(now)).await.is_err()
         {
             return;
         }
     }
 }
 
-/// Applies a narration update. A new loss opens its failover view, unless the user is typing or
-/// answering a prompt.
+/// Applies an update of the demo's failover commentary. A new site loss opens its failover view,
+/// unless the user is typing or answering a prompt.
 pub(super) fn on_narration(model: &mut Model, narration: Narration, effects: &mut Vec<Effect>) {
     let (now, now_ms) = (model.now, model.now_ms());
     let is_busy = model.input.is_some() || !model.prompts.is_empty();
@@ -97,12 +97,12 @@ pub(super) fn on_narration(model: &mut Model, narration: Narration, effects: &mu
 }
 
 /// Injects a fault, unless a site is still out of service.
-pub(super) fn inject_fault(model: &mut Model, mishap: DemoFault, effects: &mut Vec<Effect>) {
+pub(super) fn inject_fault(model: &mut Model, fault: DemoFault, effects: &mut Vec<Effect>) {
     match out_of_service_site(model) {
         Some(site) => model.say(tr!("console-demo-site-still-down", site)),
         None => {
-            effects.push(Effect::InjectFault(mishap));
-            model.say(match mishap {
+            effects.push(Effect::InjectFault(fault));
+            model.say(match fault {
                 DemoFault::Killed => tr!("console-demo-killing"),
                 DemoFault::Partitioned => tr!("console-demo-partitioning"),
             });
@@ -110,7 +110,8 @@ pub(super) fn inject_fault(model: &mut Model, mishap: DemoFault, effects: &mut V
     }
 }
 
-/// Returns a site that is out of service for any reason. The cluster tolerates only one.
+/// Returns a site that is out of service for any reason. The demo cluster tolerates the loss of
+/// only one site.
 fn out_of_service_site(model: &Model) -> Option<String> {
     let narration = model.demo.as_ref().and_then(|spectacle| spectacle.narration.as_ref());
     let told =
@@ -133,15 +134,15 @@ pub(super) fn suggest_fault(model: &mut Model) {
     }
 }
 
-/// Returns the narration for the loss shown in the open view.
+/// Returns the demo's commentary on the site loss shown in the open view.
 pub(crate) fn current_narration(model: &Model) -> Option<&Narration> {
     let View::Failover(Loss::Site(site)) = model.view() else { return None };
     let narration = model.demo.as_ref()?.narration.as_ref();
     narration.filter(|narration| narration.site == *site)
 }
 
-/// Returns whether `course` belongs to an earlier loss than the one being narrated. Nodes have a
-/// loss's events only once there is a leader again.
+/// Returns whether `progress` belongs to an earlier site loss than the one that the demo's
+/// commentary describes. Nodes have a loss's events only once there is a leader again.
 pub(super) fn is_outdated(model: &Model, progress: &FailoverProgress) -> bool {
     let began_ms = model.demo.as_ref().map_or(0, |spectacle| spectacle.began_ms);
     current_narration(model).is_some() && progress.began_ms + DISTINCT_LOSS_GAP_MS < began_ms

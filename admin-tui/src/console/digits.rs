@@ -2,7 +2,7 @@
 
 use super::theme::Appearance;
 
-/// The height and width of a digit, in pixels.
+/// The height of a large block-character digit, in pixels.
 const ROWS: usize = 5;
 const COLUMNS: usize = 3;
 
@@ -19,7 +19,7 @@ const DIGITS: [[u8; ROWS]; 10] = [
     [0b111, 0b101, 0b111, 0b101, 0b111],
     [0b111, 0b101, 0b111, 0b001, 0b111],
 ];
-/// The dash shown when there is no number.
+/// The bitmap of the dash that is shown in place of a missing number.
 const DASH: [u8; ROWS] = [0, 0, 0b111, 0, 0];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -40,7 +40,11 @@ impl DigitSize {
 }
 
 /// Renders a number as lines, top first. `None` is rendered as a dash.
-pub(crate) fn digits(appearance: Appearance, number: Option<u64>, size: DigitSize) -> Vec<String> {
+pub(crate) fn render_digits(
+    appearance: Appearance,
+    number: Option<u64>,
+    size: DigitSize,
+) -> Vec<String> {
     let digits: Vec<[u8; ROWS]> = match number {
         Some(number) => {
             let digits = number.to_string().into_bytes().into_iter();
@@ -93,13 +97,13 @@ mod tests {
     fn digits_render_in_each_size_and_charset() {
         let appearance = Appearance { theme: Theme::Mono, unicode: true };
         assert_eq!(
-            digits(appearance, Some(42), DigitSize::Small),
+            render_digits(appearance, Some(42), DigitSize::Small),
             ["█ █ ▀▀█", "▀▀█ █▀▀", "  ▀ ▀▀▀"]
         );
         let plain = Appearance { unicode: false, ..appearance };
-        assert_eq!(digits(plain, Some(1), DigitSize::Small), ["_# ", " # ", "\"\"\""]);
-        let large = digits(plain, Some(7), DigitSize::Large);
+        assert_eq!(render_digits(plain, Some(1), DigitSize::Small), ["_# ", " # ", "\"\"\""]);
+        let large = render_digits(plain, Some(7), DigitSize::Large);
         assert_eq!(large, ["######", "    ##", "    ##", "    ##", "    ##"]);
-        assert_eq!(digits(plain, None, DigitSize::Small), ["   ", "\"\"\"", "   "]);
+        assert_eq!(render_digits(plain, None, DigitSize::Small), ["   ", "\"\"\"", "   "]);
     }
 }

@@ -29,7 +29,7 @@ impl DrillObservations {
     }
 
     /// Returns the observations, or `None` if no drill was seen.
-    pub(crate) fn seen(&self) -> Option<DrillObservation> {
+    pub(crate) fn observation(&self) -> Option<DrillObservation> {
         self.seen
     }
 }

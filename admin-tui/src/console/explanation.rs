@@ -3,10 +3,10 @@
 
 use std::sync::OnceLock;
 
-/// The command word.
+/// The console command that explains an error code.
 pub(super) const EXPLAIN: &str = "explain";
 
-/// The process-wide function that explains a code.
+/// The process-wide function that explains an error code.
 static EXPLAINER: OnceLock<fn(&str) -> String> = OnceLock::new();
 
 /// Registers the function that returns the explanation of an error code, or a message that the code

@@ -17,18 +17,18 @@ use crate::cli::drill_report;
 use crate::connection::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::labels;
-use crate::output::incomplete;
+use crate::output::missing_field_failure;
 
-/// How far back to search for a loss.
+/// How far back to search the event history for a site's loss.
 const LOOKBACK_MS: u64 = 24 * 3_600_000;
-/// An election this close to a site's failure is attributed to that failure.
+/// A leader election within this time of a site's failure is attributed to that failure.
 const ELECTION_WINDOW_MS: u64 = 10_000;
-/// How long after a failure to search for the first offer. A later offer means only that there were
-/// no callers.
+/// How long after a site's failure to search for the first offer at another site. A later offer
+/// means only that there were no callers.
 const FIRST_OFFER_WINDOW_MS: u64 = 60_000;
-/// Events per page.
+/// The number of past events requested per page.
 const PAGE_SIZE: u32 = 1_000;
-/// The maximum number of pages read per query.
+/// The maximum number of pages of past events read per query.
 const PAGES_MAX: usize = 10;
 
 /// The drill id that selects the most recent drill.
@@ -45,7 +45,8 @@ pub(crate) enum Loss {
     Drain(String),
 }
 
-/// The log time of each phase in milliseconds, or `None` if it was not reached or not reported.
+/// The log time of each phase of a failover in milliseconds, or `None` if the phase was not reached
+/// or not reported.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct FailoverProgress {
     pub site: String,
@@ -58,7 +59,7 @@ pub(crate) struct FailoverProgress {
     pub lost_ms: Option<u64>,
     /// The leader elected because of the loss. `None` if the leader was at another site.
     pub leader: Option<NewLeader>,
-    /// The first offer at another site.
+    /// When the first offer was made at another site.
     pub offer_ms: Option<u64>,
     /// When the site finished draining.
     pub drained_ms: Option<u64>,
@@ -181,7 +182,7 @@ impl FailoverProgress {
         last
     }
 
-    /// Returns whether no further reads are needed.
+    /// Returns whether the drill has ended or the drain has finished, so that polling can stop.
     pub(crate) fn is_settled(&self) -> bool {
         self.is_over() || self.drained_ms.is_some()
     }
@@ -192,26 +193,27 @@ impl FailoverProgress {
     }
 }
 
-/// Reads the phases so far from the cluster.
+/// Reads the progress of a drill, site loss or drain from the cluster.
 pub(super) fn read(
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
     loss: &Loss,
     now_ms: u64,
 ) -> Result<FailoverProgress, Failure> {
     match loss {
         Loss::Drill(number) => {
-            let report = drill_report(conversation, *number).map_err(|failure| match *number {
+            let report = drill_report(connection, *number).map_err(|failure| match *number {
                 LAST_DRILL if failure.code == ErrorCode::NotFound => {
                     Failure { why: tr!("console-no-drills").into(), ..failure }
                 }
                 _ => failure,
             });
             let api::DrillReport { drill, deviations, .. } = report?;
-            let drill = drill.ok_or_else(|| incomplete(tr!("response-missing-drill-results")))?;
+            let drill = drill
+                .ok_or_else(|| missing_field_failure(tr!("response-missing-drill-results")))?;
             Ok(FailoverProgress::for_drill(drill, deviations))
         }
         Loss::Drain(site) => {
-            let found = conversation.request(|client| read_events(client, loss, site, now_ms))?;
+            let found = connection.request(|client| read_events(client, loss, site, now_ms))?;
             // The dashboard snapshot supplies the rest.
             Ok(found.unwrap_or_else(|| FailoverProgress {
                 site: site.clone(),
@@ -219,7 +221,7 @@ pub(super) fn read(
             }))
         }
         Loss::Site(site) => {
-            let found = conversation.request(|client| read_events(client, loss, site, now_ms))?;
+            let found = connection.request(|client| read_events(client, loss, site, now_ms))?;
             found.ok_or_else(|| {
                 Failure::new(
                     ErrorCode::NotFound,

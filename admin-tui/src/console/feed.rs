@@ -22,31 +22,32 @@ use tonic::transport::Channel;
 use super::nodes::Nodes;
 use super::update::Message;
 
-/// The timeout for each snapshot, including the first.
+/// The timeout for receiving each dashboard snapshot from a node, including the first.
 const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(3);
-/// The maximum interval between a node's snapshots.
+/// The maximum interval between a node's dashboard snapshots.
 const SNAPSHOT_INTERVAL: Duration = Duration::from_secs(1);
-/// How long after a snapshot to start probing the node's liveness. An idle cluster sends only one
-/// snapshot per second, which would detect a failure too late. Not used on links whose response
-/// time is this long.
+/// How long after a dashboard snapshot to start probing the node's liveness. An idle cluster sends
+/// only one snapshot per second, which would detect a failure too late. Not used on links whose
+/// response time is this long.
 const PROBE_DELAY: Duration = Duration::from_millis(500);
 /// The minimum time by which a response may be late before the node is probed. Slow links get
 /// longer.
 const LATENESS_GRACE: Duration = Duration::from_millis(200);
 /// How long to stay with a node that has no quorum before trying another.
 const NO_QUORUM_TIMEOUT: Duration = Duration::from_secs(2);
-/// The retry delay when no node responds.
+/// The delay before the dashboard feed reconnects when no node responds.
 const RETRY_DELAY: Duration = Duration::from_millis(250);
 /// The retry delay when the nodes deny access, which takes an administrator to fix.
 const DENIED_RETRY_DELAY: Duration = Duration::from_secs(5);
 
-/// Sends snapshots to the session until it closes. `begun` is the start of the session.
+/// Sends dashboard snapshots to the console session until it closes. `started` is the start of the
+/// session.
 ///
 /// Returns an error if no node will ever respond again because the SSH session has ended.
-pub(super) async fn follow(
+pub(super) async fn run_feed(
     nodes: Nodes,
     started: Instant,
-    mut wanted: watch::Receiver<api::FollowRequest>,
+    mut request: watch::Receiver<api::FollowRequest>,
     sender: mpsc::Sender<Message>,
 ) -> Option<ClientError> {
     let mut all = nodes.all();
@@ -63,7 +64,7 @@ pub(super) async fn follow(
         let fallbacks: &[_] = if failed + 1 < all.len() { &others[..] } else { &[] };
         let source = FeedSource { node, others: &others, fallbacks };
         let left =
-            follow_node(source, &mut further, &mut took, started, &mut wanted, &sender, &nodes)
+            follow_node(source, &mut further, &mut took, started, &mut request, &sender, &nodes)
                 .await;
         let (reason, access_denied) = match left {
             SwitchReason::Closed => return None,
@@ -80,7 +81,7 @@ pub(super) async fn follow(
                     &mut none,
                     &mut took,
                     started,
-                    &mut wanted,
+                    &mut request,
                     &sender,
                     &nodes,
                 );
@@ -121,7 +122,7 @@ pub(super) async fn follow(
                 let access_denied = matches!(error, Some(ClientError::NotPermitted { .. }));
                 let reason = error.map_or_else(
                     || tr!("console-feed-no-response").to_owned(),
-                    |error| received(&error.to_string()).into_owned(),
+                    |error| localise_received(&error.to_string()).into_owned(),
                 );
                 let reason = match nodes.via_ssh && !access_denied {
                     true => tr!("console-feed-log-in-elsewhere", why = reason),
@@ -145,7 +146,7 @@ fn display_name(endpoint: &str) -> &str {
     if endpoint == THIS_MACHINE { tr!("console-feed-local-node") } else { endpoint }
 }
 
-/// The node being followed, and its alternatives.
+/// The node that supplies dashboard snapshots, and the nodes to fail over to.
 #[derive(Clone, Copy)]
 struct FeedSource<'a> {
     node: &'a (String, Channel),
@@ -156,15 +157,15 @@ struct FeedSource<'a> {
 }
 
 impl FeedSource<'_> {
-    /// Waits for `answer`, probing the node's liveness once `patience` has elapsed.
+    /// Waits for `response`, probing the node's liveness once `probe_delay` has elapsed.
     async fn await_response<T>(
         self,
         probe_delay: Duration,
-        answer: impl Future<Output = Result<T, ClientError>>,
+        response: impl Future<Output = Result<T, ClientError>>,
     ) -> Result<T, NoResponse> {
         tokio::select! {
             biased;
-            answer = answer => answer.map_err(|error| NoResponse::Failed(Some(error))),
+            response = response => response.map_err(|error| NoResponse::Failed(Some(error))),
             other = until_silent(self.node, self.fallbacks, probe_delay) => Err(NoResponse::Unresponsive(other + 1)),
             () = sleep(SNAPSHOT_TIMEOUT) => Err(NoResponse::Failed(None)),
         }
@@ -175,7 +176,8 @@ impl FeedSource<'_> {
 enum NoResponse {
     /// The request failed, or timed out if `None`.
     Failed(Option<ClientError>),
-    /// The node is unresponsive, but the node at this offset responds.
+    /// The current node is unresponsive, but the node at this offset from it in the failover order
+    /// responds.
     Unresponsive(usize),
 }
 
@@ -192,18 +194,19 @@ impl NoResponse {
 enum SwitchReason {
     /// The session has closed.
     Closed,
-    /// This node has no quorum, but the node at this offset does. 0 means reconnecting to this node
-    /// for a fresh snapshot.
+    /// The current node has no quorum, but the node at this offset from it in the failover order
+    /// does. 0 means reconnecting to the current node for a fresh snapshot.
     QuorumAt(usize),
     /// No node has a quorum, and this island is serving.
     Island((String, Channel)),
     /// The set of nodes has changed.
     NodesChanged,
-    /// This node is unresponsive, but the node at offset `steps` responds.
+    /// The current node is unresponsive, but the node at `offset` from it in the failover order
+    /// responds.
     Unresponsive { received_any: bool, offset: usize },
     Failed {
         received_any: bool,
-        /// `None` on a timeout.
+        /// The request's error, or `None` if it timed out.
         error: Option<ClientError>,
     },
 }
@@ -231,7 +234,7 @@ async fn follow_node(
     loop {
         let usual = LATENESS_GRACE.max(2 * *took);
         let probe_delay = match asked_at {
-            Some(at) => usual.saturating_sub(at.elapsed()),
+            Some(received_at) => usual.saturating_sub(received_at.elapsed()),
             None if *took < PROBE_DELAY => PROBE_DELAY,
             None => SNAPSHOT_INTERVAL + usual,
         };
@@ -253,21 +256,21 @@ async fn follow_node(
         };
         // This process was suspended or its terminal blocked, so more stale snapshots may be
         // buffered.
-        if last_seen.is_some_and(|at| at.elapsed() > SNAPSHOT_TIMEOUT) {
+        if last_seen.is_some_and(|received_at| received_at.elapsed() > SNAPSHOT_TIMEOUT) {
             return SwitchReason::QuorumAt(0);
         }
         last_seen = Some(Instant::now());
         // The link has proved to work, so a later lack of response is the node's fault.
         source.fallbacks = source.others;
-        if let Some(at) = asked_at.take() {
+        if let Some(received_at) = asked_at.take() {
             // Decay the estimate gradually: this snapshot may have been sent before the request
             // arrived.
-            *took = at.elapsed().max(*took / 2);
+            *took = received_at.elapsed().max(*took / 2);
         }
         old_since = if is_current(&response) { None } else { old_since.or(Some(Instant::now())) };
         let has_learned = nodes.discover(&response);
-        let (response, at) = (Box::new(response), started.elapsed());
-        if sender.send(Message::Snapshot { response, at }).await.is_err() {
+        let (response, received_at) = (Box::new(response), started.elapsed());
+        if sender.send(Message::Snapshot { response, received_at }).await.is_err() {
             return SwitchReason::Closed;
         }
         if has_learned {
@@ -344,11 +347,11 @@ mod tests {
         }
         Runtime::new().expect("threads").block_on(async {
             let client = Client::new(&identity, &[], Duration::from_secs(10)).expect("endpoints");
-            let nodes = Nodes::new(client, identity, &Options::of(path));
+            let nodes = Nodes::new(client, identity, &Options::with_identity(path));
             let mut island = nodes.island();
             let (sender, mut messages) = mpsc::channel(64);
             let (_look_at, wanted) = watch::channel(api::FollowRequest::default());
-            tokio::spawn(follow(nodes, Instant::now(), wanted, sender));
+            tokio::spawn(run_feed(nodes, Instant::now(), wanted, sender));
             tokio::spawn(async move { while messages.recv().await.is_some() {} });
             let within = Duration::from_secs(20);
             let epoch = {
@@ -374,8 +377,8 @@ mod tests {
             let client = Client::new(&identity, &[], Duration::from_secs(10)).expect("endpoints");
             let (sender, mut messages) = mpsc::channel(64);
             let (_look_at, wanted) = watch::channel(api::FollowRequest::default());
-            let nodes = Nodes::new(client, identity, &Options::of(path));
-            tokio::spawn(follow(nodes, Instant::now(), wanted, sender));
+            let nodes = Nodes::new(client, identity, &Options::with_identity(path));
+            tokio::spawn(run_feed(nodes, Instant::now(), wanted, sender));
             let mut notes = Vec::new();
             let mut snapshot_from = async || {
                 loop {
@@ -436,8 +439,8 @@ mod tests {
             let client = Client::new(&identity, &[], Duration::from_secs(10)).expect("endpoints");
             let (sender, mut messages) = mpsc::channel(64);
             let (_look_at, wanted) = watch::channel(api::FollowRequest::default());
-            let nodes = Nodes::new(client, identity, &Options::of(path));
-            tokio::spawn(follow(nodes, Instant::now(), wanted, sender));
+            let nodes = Nodes::new(client, identity, &Options::with_identity(path));
+            tokio::spawn(run_feed(nodes, Instant::now(), wanted, sender));
             let mut snapshot_from = async |node: u64| {
                 let mut teller = None;
                 while teller != Some(node) {
@@ -472,14 +475,15 @@ mod tests {
         let visit =
             SshSession::begin(&socket, "ticket", "connection", "ssh").expect("access is granted");
         node.join().expect("no error occurred");
-        let options = Options { visit: Some(visit.clone()), ..Options::of(PathBuf::new()) };
+        let options =
+            Options { visit: Some(visit.clone()), ..Options::with_identity(PathBuf::new()) };
         let identity = Identity::of_visit(visit);
         Runtime::new().expect("threads").block_on(async {
             let client = Client::new(&identity, &[], Duration::from_secs(10)).expect("a way");
             let (sender, mut messages) = mpsc::channel(64);
             let (_look_at, wanted) = watch::channel(api::FollowRequest::default());
             let nodes = Nodes::new(client, identity, &options);
-            tokio::spawn(follow(nodes, Instant::now(), wanted, sender));
+            tokio::spawn(run_feed(nodes, Instant::now(), wanted, sender));
             let message = timeout(Duration::from_secs(20), messages.recv()).await;
             let Ok(Some(Message::FeedDown { reason, access_denied: false })) = message else {
                 panic!("the node is gone")

@@ -14,11 +14,11 @@ const FULL_REDRAW_DIVISOR: usize = 8;
 ///
 /// Small changes are grouped by style, because a style change costs more than a cursor move. Short
 /// runs of unchanged cells are redrawn where that is cheaper than skipping them.
-pub(super) fn diff_cells<'a>(shown: &Buffer, next: &'a Buffer) -> Vec<(u16, u16, &'a Cell)> {
+pub(super) fn diff_cells<'a>(previous: &Buffer, next: &'a Buffer) -> Vec<(u16, u16, &'a Cell)> {
     // Clear the cell after an emoji first, for terminals that render it narrow. On other terminals
     // that cell is part of the emoji, and writing it later would erase the emoji.
     let is_covered = |(x, y, _): &(u16, u16, &Cell)| *x > 0 && next[(x - 1, *y)].cell_width() > 1;
-    let (covered, mut changed): (Vec<_>, Vec<_>) = shown.diff_iter(next).partition(is_covered);
+    let (covered, mut changed): (Vec<_>, Vec<_>) = previous.diff_iter(next).partition(is_covered);
     if changed.len() < next.content().len() / FULL_REDRAW_DIVISOR {
         let mut styles: Vec<Style> = Vec::new();
         changed.sort_by_cached_key(|(_, _, cell)| {

@@ -19,7 +19,7 @@ fn frame_interval(view: &View) -> Duration {
     }
 }
 
-/// Returns how old a snapshot on screen can get before the next is drawn.
+/// Returns how old the dashboard snapshot on screen can get before the next is drawn.
 pub(super) fn snapshot_age_max(view: &View) -> Duration {
     match view {
         View::Wallboard => Duration::from_secs(3),
@@ -41,7 +41,7 @@ fn snapshot_redraw_delay(view: &View) -> Option<Duration> {
     }
 }
 
-/// A session's frame scheduler. Like the rest of the core it has no clock: times are relative to
+/// Schedules the frames of a console session. It reads no clock: times are passed in, relative to
 /// the start of the session.
 #[derive(Default)]
 pub(super) struct FrameScheduler {

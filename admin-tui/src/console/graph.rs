@@ -43,11 +43,11 @@ pub(crate) fn chart(
     (0..lines).rev().map(line).collect()
 }
 
-/// Renders `part` of `all` as a bar of at most `width` cells. A non-zero part gets at least one
-/// cell.
-pub(crate) fn bar(appearance: Appearance, part: u64, all: u64, width: u16) -> String {
-    let cells = (part * u64::from(width)).checked_div(all).unwrap_or(0);
-    let cells = if part > 0 { cells.max(1) } else { 0 };
+/// Renders the fraction `value / total` as a bar of at most `width` cells. A non-zero value gets at
+/// least one cell.
+pub(crate) fn bar(appearance: Appearance, value: u64, total: u64, width: u16) -> String {
+    let cells = (value * u64::from(width)).checked_div(total).unwrap_or(0);
+    let cells = if value > 0 { cells.max(1) } else { 0 };
     (if appearance.unicode { "█" } else { "#" }).repeat(cells as usize)
 }
 

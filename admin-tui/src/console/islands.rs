@@ -8,7 +8,7 @@ use super::update::Effect;
 use super::views::View;
 use crate::cli::{IslandRow, Islands, MergeRow, is_island_alarm};
 
-/// The polling interval.
+/// The interval at which the console polls the nodes for island status.
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
 
 /// The most recent island status.
@@ -32,7 +32,7 @@ impl KnownIslands {
     }
 
     /// Returns a site's island.
-    pub(crate) fn of(&self, site: &str) -> Option<&IslandRow> {
+    pub(crate) fn for_site(&self, site: &str) -> Option<&IslandRow> {
         self.status.now.iter().find(|island| island.site == site)
     }
 

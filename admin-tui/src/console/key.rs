@@ -89,7 +89,7 @@ impl KeyPress {
 /// merges the two Esc bytes and reports the rest as text.
 #[derive(Default)]
 pub(crate) struct KeyDecoder {
-    /// The characters received since Esc. `None` outside a possible sequence.
+    /// The characters received since Esc, or `None` outside a possible escape sequence.
     code: Option<String>,
 }
 
@@ -97,7 +97,8 @@ pub(crate) struct KeyDecoder {
 const ESCAPE_SEQUENCE_MAX: usize = 24;
 
 impl KeyDecoder {
-    /// Like [`KeyPress::of`], but also returns `None` in the middle of a sequence.
+    /// Converts a terminal event to a key, plus a second key if two arrived together. Returns
+    /// `None` in the middle of an escape sequence, and for keys that the console does not use.
     pub(crate) fn decode(&mut self, event: &KeyEvent) -> Option<(KeyPress, Option<KeyPress>)> {
         let (key, second) = KeyPress::of(event)?;
         match (self.code.take(), key) {
@@ -136,7 +137,8 @@ fn decode_escape(code: &str) -> Option<KeyPress> {
     })
 }
 
-/// The Latin layout row by row, and the Ukrainian and Russian characters on the same keys.
+/// The keys of the Latin (QWERTY) layout, row by row, to which the Ukrainian and Russian characters
+/// in the same positions are mapped.
 const LATIN: &str = "qwertyuiop[]asdfghjkl;'zxcvbnm,.";
 const CYRILLIC: [&str; 2] =
     ["йцукенгшщзхїфівапролджєячсмитьбю", "йцукенгшщзхъфывапролджэячсмитьбю"];

@@ -22,11 +22,12 @@ use super::text_input::TextInput;
 use super::update::Effect;
 use super::view;
 use super::views::View;
-use crate::cli::quoted;
+use crate::cli::shell_quote;
 
 /// How long a plan must be visible before a single key can confirm it.
 const CONFIRM_DELAY: Duration = Duration::from_millis(400);
-/// How long keys are buffered after a confirmation, in expectation of the prompt for a reason.
+/// How long keystrokes are buffered after a confirmation, in case the command then prompts for a
+/// reason.
 const REASON_PROMPT_TIMEOUT: Duration = Duration::from_secs(1);
 
 pub(super) fn on_key(model: &mut Model, key: KeyPress, effects: &mut Vec<Effect>) {
@@ -126,7 +127,8 @@ fn on_answer_key(model: &mut Model, key: KeyPress, effects: &mut Vec<Effect>) {
     model.prompts.push_front(question);
 }
 
-/// Replays the keys that were typed ahead into the prompt for a reason.
+/// Replays the keystrokes buffered since the last confirmation, once the prompt for a reason
+/// appears.
 pub(super) fn replay_type_ahead(model: &mut Model, effects: &mut Vec<Effect>) {
     let is_next = is_prompt_visible(model) && model.last_answered.is_some();
     if !is_next && model.last_answered.is_some() {
@@ -153,13 +155,13 @@ fn on_filter_key(model: &mut Model, mut typing: TextInput, key: KeyPress) {
 }
 
 /// Filters the list by the typed text and moves the cursor to the first row.
-fn apply_filter(model: &mut Model, typing: TextInput) {
+fn apply_filter(model: &mut Model, input: TextInput) {
     let mut place = model.list_state();
-    place.filter = typing.text().to_owned();
-    (place.selected, place.at, place.top, place.mark_all_pending) = (None, 0, 0, false);
+    place.filter = input.text().to_owned();
+    (place.selected, place.selected_index, place.top, place.mark_all_pending) = (None, 0, 0, false);
     model.page.scroll = 0;
     model.set_list_state(place);
-    model.input = Some(InputLine::Filter(typing));
+    model.input = Some(InputLine::Filter(input));
 }
 
 fn on_prompt_key(
@@ -192,21 +194,23 @@ fn on_prompt_key(
             jump_to_missing_value(&mut typing);
         }
         KeyPress::Up => {
-            let at = back.as_ref().map_or(model.history.len(), |back| back.at);
-            if let Some((at, line)) =
-                at.checked_sub(1).and_then(|at| Some((at, model.history.get(at)?)))
+            let history_index =
+                back.as_ref().map_or(model.history.len(), |back| back.history_index);
+            if let Some((history_index, line)) = history_index
+                .checked_sub(1)
+                .and_then(|history_index| Some((history_index, model.history.get(history_index)?)))
             {
                 let draft = back.map_or(typing, |back| back.draft);
-                back = Some(RecalledCommand { at, draft });
+                back = Some(RecalledCommand { history_index, draft });
                 typing = TextInput::new(line.clone());
             }
         }
         KeyPress::Down => {
-            if let Some(RecalledCommand { at, draft }) = back.take() {
-                match model.history.get(at + 1) {
+            if let Some(RecalledCommand { history_index, draft }) = back.take() {
+                match model.history.get(history_index + 1) {
                     Some(line) => {
                         typing = TextInput::new(line.clone());
-                        back = Some(RecalledCommand { at: at + 1, draft });
+                        back = Some(RecalledCommand { history_index: history_index + 1, draft });
                     }
                     None => typing = draft,
                 }
@@ -220,15 +224,15 @@ fn on_prompt_key(
     completion::request_agents(model, effects);
 }
 
-/// Moves the cursor to the missing value at the end of the line. Returns `false` if none is missing
-/// or an earlier value is.
-fn jump_to_missing_value(typing: &mut TextInput) -> bool {
-    let continues = typing.before_cursor().len() < typing.text().len()
-        && partial_command::lacks_value(typing.text())
-        && !partial_command::lacks_value(typing.before_cursor());
+/// Moves the cursor to the end of the command line if its last option lacks a value. Returns
+/// `false` if no value is missing, or if an earlier one is.
+fn jump_to_missing_value(input: &mut TextInput) -> bool {
+    let continues = input.before_cursor().len() < input.text().len()
+        && partial_command::lacks_value(input.text())
+        && !partial_command::lacks_value(input.before_cursor());
     if continues {
-        typing.on_key(KeyPress::End);
-        typing.on_key(KeyPress::Char(' '));
+        input.on_key(KeyPress::End);
+        input.on_key(KeyPress::Char(' '));
     }
     continues
 }
@@ -271,26 +275,26 @@ pub(super) fn execute_line(model: &mut Model, text: &str, effects: &mut Vec<Effe
 }
 
 /// Starts a search, even if it repeats the previous one.
-fn start_search(model: &mut Model, words: Vec<String>, effects: &mut Vec<Effect>) {
+fn start_search(model: &mut Model, args: Vec<String>, effects: &mut Vec<Effect>) {
     if matches!(model.view(), View::Found(_)) {
         model.pop_view();
     }
     model.search = None;
-    open(model, View::Found(words), effects);
+    open(model, View::Found(args), effects);
 }
 
-/// Runs a mutating command if the session has write access. Otherwise shows its plan, which needs
-/// none.
-fn run(model: &mut Model, words: Vec<String>, effects: &mut Vec<Effect>) {
-    if !can_run_command(model, &words) && partial_command::has_plan(&words) {
-        open(model, View::for_plan(words), effects);
+/// Runs a mutating command if the session has write access. Otherwise shows the command's dry-run
+/// plan, which needs no write access.
+fn run(model: &mut Model, args: Vec<String>, effects: &mut Vec<Effect>) {
+    if !can_run_command(model, &args) && partial_command::supports_dry_run(&args) {
+        open(model, View::for_plan(args), effects);
         model.say(tr!("console-read-only-plan"));
-    } else if !can_run_command(model, &words) {
+    } else if !can_run_command(model, &args) {
         reject_read_only(model);
-    } else if model.tasks().iter().any(|task| task.line == words) {
+    } else if model.tasks().iter().any(|task| task.line == args) {
         model.refuse(tr!("console-plan-pending"));
     } else {
-        start_command(model, words, effects);
+        start_command(model, args, effects);
     }
 }
 
@@ -301,14 +305,14 @@ fn reject_read_only(model: &mut Model) {
 
 /// Returns whether the session may run a command. Acknowledging an alarm hides nothing, and so
 /// needs no elevation.
-fn can_run_command(model: &Model, words: &[String]) -> bool {
+fn can_run_command(model: &Model, args: &[String]) -> bool {
     model.elevation_left_ms().is_some()
-        || matches!(words, [noun, verb, ..] if noun == "alarm" && (verb == "acknowledge" || verb == "ack"))
+        || matches!(args, [noun, verb, ..] if noun == "alarm" && (verb == "acknowledge" || verb == "ack"))
 }
 
 /// Starts the command whose plan is open. The command shows a fresh plan and asks for confirmation.
 pub(super) fn execute_plan(model: &mut Model, effects: &mut Vec<Effect>) {
-    if let Some(words) = model.view().plan() {
+    if let Some(words) = model.view().planned_command() {
         close_view(model, effects);
         run(model, words, effects);
     }
@@ -358,7 +362,7 @@ fn on_shortcut(model: &mut Model, key: KeyPress, effects: &mut Vec<Effect>) {
         KeyAction::ShowOutcome => show_outcome(model, effects),
         KeyAction::Open => open_selected(model, effects),
         KeyAction::Move(step) => move_cursor(model, step),
-        KeyAction::Mark => marks::mark(model),
+        KeyAction::Mark => marks::toggle_mark(model),
         KeyAction::MarkRange => marks::mark_range(model),
         KeyAction::MarkAll => marks::mark_all(model),
         KeyAction::UnmarkAll => marks::clear(model),
@@ -378,7 +382,7 @@ fn on_shortcut(model: &mut Model, key: KeyPress, effects: &mut Vec<Effect>) {
                 false => tr!("console-mouse-selects-text"),
             });
         }
-        KeyAction::Command(line) => prepare(model, line, effects),
+        KeyAction::Command(line) => run_or_prefill_command(model, line, effects),
         KeyAction::InjectFault(mishap) => demonstration::inject_fault(model, mishap, effects),
         KeyAction::WallDisplay => open(model, View::WallDisplay, effects),
         KeyAction::Timeline => open_timeline(model, effects),
@@ -395,20 +399,21 @@ fn on_shortcut(model: &mut Model, key: KeyPress, effects: &mut Vec<Effect>) {
     }
 }
 
-/// Runs a key's command line, or opens it for the operator to complete.
-fn prepare(model: &mut Model, line: &str, effects: &mut Vec<Effect>) {
+/// Runs the command line bound to a shortcut key, or opens it at the prompt for the operator to
+/// complete.
+fn run_or_prefill_command(model: &mut Model, line: &str, effects: &mut Vec<Effect>) {
     let filled = actions::fill_template(line, model.selected().as_deref(), &model.marked());
     let Some(FilledTemplate { words, after_placeholder }) = filled else {
         return reject_without_row(model);
     };
-    if !can_run_command(model, &words) && !partial_command::has_plan(&words) {
+    if !can_run_command(model, &words) && !partial_command::supports_dry_run(&words) {
         return reject_read_only(model);
     }
     match after_placeholder {
         None => run(model, words, effects),
         Some(after_placeholder) => {
             let text = |words: &[String]| -> String {
-                words.iter().map(|word| format!("{} ", quoted(word))).collect()
+                words.iter().map(|word| format!("{} ", shell_quote(word))).collect()
             };
             let after_placeholder = format!(" {}", text(&after_placeholder));
             let typing = TextInput::with_cursor_between(text(&words), after_placeholder.trim_end());
@@ -417,8 +422,8 @@ fn prepare(model: &mut Model, line: &str, effects: &mut Vec<Effect>) {
     }
 }
 
-/// Shows the latest unseen unknown outcome, or else the most recently active command, even if still
-/// running. Repeated presses step back through earlier commands.
+/// Shows the latest unviewed command whose outcome is unknown, or else the most recently active
+/// command, even if it is still running. Repeated calls step back through earlier commands.
 fn show_outcome(model: &mut Model, effects: &mut Vec<Effect>) {
     let unclear = model.outcomes.iter().rfind(|outcome| outcome.is_unknown && !outcome.is_seen);
     let ended = model.outcomes.iter().map(|outcome| (outcome.ended_at, outcome.number));
@@ -459,7 +464,7 @@ fn copy(model: &mut Model, effects: &mut Vec<Effect>) {
     effects.push(Effect::Copy(text));
 }
 
-/// Copies a multi-line text, if there is one.
+/// Copies multi-line `text` to the clipboard, or reports that there is nothing to copy.
 fn copy_text(model: &mut Model, text: Option<String>, effects: &mut Vec<Effect>) {
     let Some(text) = text else { return model.refuse(tr!("console-nothing-to-copy")) };
     let lines = text.lines().count();

@@ -2,7 +2,7 @@
 
 use acd::alarm::JUDGED_MIN;
 use acd::metrics::{QueueCounters, Ratio};
-use language::{fixed, tr};
+use language::{localise_static, tr};
 
 use super::dashboard::Dashboard;
 use super::theme::Tone;
@@ -18,7 +18,7 @@ const OCCUPANCY_PER_MILLE_MAX: u64 = 850;
 const INTERVAL_MS: u64 = acd::limits::INTERVAL.0;
 
 pub(crate) const KPI_COUNT: usize = 6;
-/// The index of the sites KPI.
+/// The index of the site availability KPI in the array of KPIs.
 pub(crate) const SITES_KPI: usize = 5;
 
 pub(crate) struct Kpi {
@@ -28,7 +28,7 @@ pub(crate) struct Kpi {
     pub text: String,
     pub target: String,
     pub tone: Tone,
-    /// A word that conveys the same status as the tone.
+    /// The KPI's status as a word, so that it is not conveyed by colour alone.
     pub status_label: &'static str,
 }
 
@@ -54,7 +54,7 @@ impl Kpi {
     /// Marks the value as unknown, showing the last known value beside it.
     pub(crate) fn mark_unknown(&mut self) {
         self.target = tr!("console-figure-last-known", value = self.text);
-        (self.value, self.text) = (None, fixed("unknown").into());
+        (self.value, self.text) = (None, localise_static("unknown").into());
         (self.tone, self.status_label) = (Tone::Warning, tr!("value-no-data"));
     }
 }
@@ -191,8 +191,8 @@ fn is_unexpectedly_down(site: &SiteRow) -> bool {
     (site.state == "lost" || site.silent) && !site.is_shut_down_as_planned()
 }
 
-/// Returns the tone of a service level relative to its target. Dim if there are too few contacts to
-/// judge.
+/// Returns the colour tone of a service level relative to its target; `Tone::Dim` if there are too
+/// few contacts to judge.
 pub(crate) fn level_tone(level: Ratio, target_percent: u32) -> Tone {
     match level.per_mille() {
         None => Tone::Dim,
@@ -204,11 +204,11 @@ pub(crate) fn level_tone(level: Ratio, target_percent: u32) -> Tone {
     }
 }
 
-/// Returns the tone of the longest wait relative to the service level threshold.
-pub(crate) fn wait_tone(wait_ms: u64, within_ms: u64) -> Tone {
+/// Returns the colour tone of the longest wait relative to the service level threshold.
+pub(crate) fn wait_tone(wait_ms: u64, threshold_ms: u64) -> Tone {
     match wait_ms {
-        _ if wait_ms <= within_ms => Tone::Plain,
-        _ if wait_ms <= within_ms.saturating_mul(10) => Tone::Warning,
+        _ if wait_ms <= threshold_ms => Tone::Plain,
+        _ if wait_ms <= threshold_ms.saturating_mul(10) => Tone::Warning,
         _ => Tone::Critical,
     }
 }

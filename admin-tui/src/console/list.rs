@@ -48,7 +48,7 @@ pub(crate) struct Cell<'a> {
     pub tone: Tone,
 }
 
-/// Creates a cell in the plain tone.
+/// Creates a table cell with the default style.
 pub(crate) fn cell<'a>(text: impl Into<Cow<'a, str>>) -> Cell<'a> {
     styled_cell(text, Tone::Plain)
 }
@@ -72,7 +72,7 @@ pub(crate) struct Listing<'a> {
     pub empty_text: &'static str,
     /// The sort column, and whether the order is descending.
     pub order: (usize, bool),
-    /// The sortable columns.
+    /// The indices of the columns that the list can be sorted by.
     pub sortable_columns: &'static [usize],
 }
 
@@ -83,11 +83,11 @@ impl Listing<'_> {
     }
 
     /// Creates a placeholder for a list that is still loading.
-    pub(crate) fn empty(place: &ListState) -> Self {
+    pub(crate) fn empty(list_state: &ListState) -> Self {
         Self {
             columns: &[],
             ids: Vec::new(),
-            skipped: place.at,
+            skipped: list_state.selected_index,
             total: 0,
             row: Box::new(|_| Vec::new()),
             empty_text: "loading …",
@@ -104,14 +104,14 @@ pub(crate) struct ListState {
     /// on nothing until the cursor moves.
     pub selected: Option<String>,
     /// The last known index of the selected row in the whole list.
-    pub at: usize,
+    pub selected_index: usize,
     /// The index of the first visible row.
     pub top: usize,
-    /// The ids of the marked rows.
+    /// The ids of the rows marked for a bulk command.
     pub marked: BTreeSet<String>,
-    /// The most recently marked row, where a range starts.
+    /// The id of the most recently marked row, which anchors a range selection.
     pub last_marked: Option<String>,
-    /// Whether to mark all rows once they have loaded.
+    /// Whether a "select all" is waiting for the rows to load.
     pub mark_all_pending: bool,
     /// Whether the command for the marked rows has completed.
     pub is_done: bool,
@@ -126,7 +126,7 @@ pub(crate) struct ListState {
     pub is_new: bool,
 }
 
-/// The maximum number of marked rows, which all go into one command.
+/// The maximum number of rows that can be marked for one bulk command.
 pub(crate) const MARKED_MAX: usize = 200;
 
 impl ListState {
@@ -135,9 +135,9 @@ impl ListState {
         let found =
             self.selected.as_ref().and_then(|id| listing.ids.iter().position(|other| other == id));
         match found {
-            Some(at) => self.at = listing.skipped + at,
+            Some(at) => self.selected_index = listing.skipped + at,
             None if self.selected.is_none() || self.is_new => {
-                self.at = self.at.min(listing.total.saturating_sub(1));
+                self.selected_index = self.selected_index.min(listing.total.saturating_sub(1));
                 self.selected = self.id_at(listing);
             }
             None => {}
@@ -146,10 +146,10 @@ impl ListState {
         self.scroll(listing.total, height);
     }
 
-    /// Moves the cursor by this many rows.
+    /// Moves the cursor down by `rows`, or up if negative.
     pub(crate) fn move_by(&mut self, rows: isize, listing: &Listing<'_>, height: usize) {
         let last = listing.total.saturating_sub(1);
-        self.at = self.at.saturating_add_signed(rows).min(last);
+        self.selected_index = self.selected_index.saturating_add_signed(rows).min(last);
         self.selected = self.id_at(listing);
         self.scroll(listing.total, height);
     }
@@ -160,17 +160,18 @@ impl ListState {
     }
 
     fn id_at(&self, listing: &Listing<'_>) -> Option<String> {
-        listing.ids.get(self.at.checked_sub(listing.skipped)?).cloned()
+        listing.ids.get(self.selected_index.checked_sub(listing.skipped)?).cloned()
     }
 
     fn scroll(&mut self, total: usize, height: usize) {
         let height = height.max(1);
         self.top = self.top.min(total.saturating_sub(height));
-        self.top = self.top.clamp(self.at.saturating_sub(height - 1), self.at);
+        self.top =
+            self.top.clamp(self.selected_index.saturating_sub(height - 1), self.selected_index);
     }
 }
 
-/// The left margin, for marks.
+/// The width of a list's left margin, which holds the selection markers, in cells.
 const LEFT_MARGIN: u16 = 2;
 
 /// Returns the number of columns that fit in `width`.
@@ -217,8 +218,8 @@ fn layout(columns: &'static [Column], width: u16, sorted: usize) -> Vec<(usize, 
     placed
 }
 
-/// Draws the headings and the visible rows.
-pub(crate) fn draw(canvas: &mut Canvas<'_>, listing: &Listing<'_>, place: &ListState) {
+/// Draws a list's column headings and visible rows.
+pub(crate) fn draw(canvas: &mut Canvas<'_>, listing: &Listing<'_>, list_state: &ListState) {
     let symbols = canvas.appearance.symbols();
     let width = canvas.area.width.saturating_sub(LEFT_MARGIN);
     let columns = layout(listing.columns, width, listing.order.0);
@@ -227,11 +228,13 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, listing: &Listing<'_>, place: &ListS
         let (order, descending) = listing.order;
         let sorted = if descending { symbols.falling } else { symbols.rising };
         let sorted = if order == *at && order > 0 { sorted } else { "" };
-        let name = format!("{}{sorted}", language::fixed(column.name));
+        let name = format!("{}{sorted}", language::localise_static(column.name));
         // The sort indicator may extend into the gap between columns.
         let sign = u16::from(!sorted.is_empty());
         match column.right_aligned {
-            true => canvas.text_right(LEFT_MARGIN + x - sign, 0, width + sign, &name, Tone::Title),
+            true => {
+                canvas.draw_text_right(LEFT_MARGIN + x - sign, 0, width + sign, &name, Tone::Title)
+            }
             false => _ = canvas.text(LEFT_MARGIN + x, 0, width + sign, &name, Tone::Title),
         }
     }
@@ -240,13 +243,13 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, listing: &Listing<'_>, place: &ListS
             LEFT_MARGIN,
             1,
             canvas.area.width,
-            language::fixed(listing.empty_text),
+            language::localise_static(listing.empty_text),
             Tone::Dim,
         );
     }
     let height = usize::from(canvas.area.height.saturating_sub(1));
     for line in 0..height {
-        let at = place.top + line;
+        let at = list_state.top + line;
         let y = line as u16 + 1;
         if at >= listing.total {
             break;
@@ -259,14 +262,14 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, listing: &Listing<'_>, place: &ListS
         for (column, x, width) in &columns {
             let Some(cell) = cells.get(*column) else { continue };
             match listing.columns[*column].right_aligned {
-                true => canvas.text_right(LEFT_MARGIN + x, y, *width, &cell.text, cell.tone),
+                true => canvas.draw_text_right(LEFT_MARGIN + x, y, *width, &cell.text, cell.tone),
                 false => _ = canvas.text(LEFT_MARGIN + x, y, *width, &cell.text, cell.tone),
             }
         }
-        if place.marked.contains(id) {
+        if list_state.marked.contains(id) {
             canvas.text(0, y, 1, symbols.marked, Tone::Key);
         }
-        if place.selected.as_ref() == Some(id) {
+        if list_state.selected.as_ref() == Some(id) {
             canvas.paint_row(y, Tone::Selected);
         }
     }
@@ -325,7 +328,7 @@ mod tests {
         place.move_by(1, &listing(&["a", "b", "c"], 0, 3), 2);
         // After sorting, b is last.
         place.track_selection(&listing(&["c", "a", "b"], 0, 3), 2);
-        assert_eq!((place.selected.as_deref(), place.at, place.top), (Some("b"), 2, 1));
+        assert_eq!((place.selected.as_deref(), place.selected_index, place.top), (Some("b"), 2, 1));
     }
 
     #[test]
@@ -344,12 +347,12 @@ mod tests {
         let mut place = ListState::default();
         place.track_selection(&listing(&["a", "b"], 0, 9), 2);
         place.move_by(5, &listing(&["a", "b"], 0, 9), 2);
-        assert_eq!((place.selected.as_deref(), place.at), (None, 5));
+        assert_eq!((place.selected.as_deref(), place.selected_index), (None, 5));
         place.track_selection(&listing(&["e", "f", "g"], 4, 9), 2);
         assert_eq!(place.selected.as_deref(), Some("f"));
         place.move_by(isize::MAX, &listing(&["e", "f", "g"], 4, 9), 2);
-        assert_eq!(place.at, 8);
+        assert_eq!(place.selected_index, 8);
         place.move_by(isize::MIN, &listing(&["e"], 4, 9), 2);
-        assert_eq!((place.at, place.top), (0, 0));
+        assert_eq!((place.selected_index, place.top), (0, 0));
     }
 }

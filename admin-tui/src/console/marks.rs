@@ -12,8 +12,9 @@ use super::model::Model;
 use super::navigation::{move_cursor, reject_without_row};
 use super::view;
 
-/// Toggles the mark on the selected row and moves to the next row.
-pub(super) fn mark(model: &mut Model) {
+/// Toggles whether the row under the cursor is marked for a bulk command, and moves to the next
+/// row.
+pub(super) fn toggle_mark(model: &mut Model) {
     let Some(selected) = model.selected() else { return reject_without_row(model) };
     let mut place = begin_marking(model);
     if !place.marked.remove(&selected) && !add_marks(model, &mut place, vec![selected]) {
@@ -23,7 +24,7 @@ pub(super) fn mark(model: &mut Model) {
     move_cursor(model, CursorMove::Rows(1));
 }
 
-/// Marks the range from the most recently marked row to the selected row.
+/// Extends the multi-selection from the most recently marked row to the row under the cursor.
 pub(super) fn mark_range(model: &mut Model) {
     let Some(selected) = model.selected() else { return reject_without_row(model) };
     let mut place = begin_marking(model);
@@ -44,7 +45,8 @@ pub(super) fn mark_range(model: &mut Model) {
     }
 }
 
-/// Marks all rows that match the filter, requesting those that are not loaded yet.
+/// Adds all rows that match the filter to the multi-selection, requesting those that are not loaded
+/// yet.
 pub(super) fn mark_all(model: &mut Model) {
     if model.frozen {
         model.toggle_freeze();
@@ -73,7 +75,7 @@ pub(super) fn finish_mark_all(model: &mut Model) {
     model.set_list_state(place);
 }
 
-/// Clears all marks.
+/// Clears the open list's multi-selection.
 pub(super) fn clear(model: &mut Model) {
     let mut place = model.list_state();
     place.marked.clear();
@@ -81,14 +83,15 @@ pub(super) fn clear(model: &mut Model) {
     unfreeze(model);
 }
 
-/// Unfreezes the screen if it was frozen for marking.
+/// Resumes live updates if they were paused for a multi-selection.
 pub(super) fn unfreeze(model: &mut Model) {
     if model.frozen_for_marking {
         model.toggle_freeze();
     }
 }
 
-/// Freezes the screen and returns the list state, without the marks of a completed command.
+/// Pauses live updates for a multi-selection and returns the list state, dropping any selection
+/// left by a completed command.
 fn begin_marking(model: &mut Model) -> ListState {
     if !model.frozen {
         model.toggle_freeze();
@@ -101,27 +104,27 @@ fn begin_marking(model: &mut Model) -> ListState {
     place
 }
 
-/// Adds marks. Returns `false` if that would exceed the limit.
-fn add_marks(model: &mut Model, place: &mut ListState, ids: Vec<String>) -> bool {
-    let new = ids.iter().filter(|id| !place.marked.contains(*id)).count();
-    if place.marked.len() + new > MARKED_MAX {
+/// Adds `ids` to the multi-selection. Returns `false` if that would exceed `MARKED_MAX`.
+fn add_marks(model: &mut Model, list_state: &mut ListState, ids: Vec<String>) -> bool {
+    let new = ids.iter().filter(|id| !list_state.marked.contains(*id)).count();
+    if list_state.marked.len() + new > MARKED_MAX {
         model.refuse(tr!("console-mark-limit", count = MARKED_MAX));
         return false;
     }
-    place.last_marked = ids.last().cloned();
-    place.marked.extend(ids);
+    list_state.last_marked = ids.last().cloned();
+    list_state.marked.extend(ids);
     true
 }
 
 /// Returns the loaded row ids and the total number of rows, or `None` while loading.
-fn loaded_row_ids(model: &Model, place: &ListState) -> Option<(Vec<String>, usize)> {
-    let listing = view::listing(model, model.view(), place).filter(|list| list.is_loaded())?;
+fn loaded_row_ids(model: &Model, list_state: &ListState) -> Option<(Vec<String>, usize)> {
+    let listing = view::listing(model, model.view(), list_state).filter(|list| list.is_loaded())?;
     Some((listing.ids, listing.total))
 }
 
 impl Model {
-    /// Returns the marked rows, or else the selected row. Marks of a completed command apply only
-    /// while the cursor is on one of them.
+    /// Returns the ids of the multi-selected rows, or else of the row under the cursor. A selection
+    /// left by a completed command applies only while the cursor is on one of its rows.
     pub(crate) fn marked(&self) -> Vec<String> {
         let (place, selected) = (self.list_state(), self.selected());
         let is_elsewhere = selected.as_ref().is_some_and(|id| !place.marked.contains(id));
@@ -133,8 +136,8 @@ impl Model {
 }
 
 impl ListState {
-    /// Keeps the marks of a completed command and moves the cursor to one of them, so that the next
-    /// command applies to the same rows.
+    /// Keeps the multi-selection after the command `line` completes and moves the cursor into it,
+    /// so that the next command applies to the same rows.
     pub(super) fn keep_marks(&mut self, line: &[String]) {
         let Self { marked, selected, last_marked, is_done, .. } = self;
         if marked.is_empty() || !marked.iter().all(|id| line.contains(id)) {

@@ -112,7 +112,7 @@ pub struct ConsoleArgs {
 }
 
 impl ConsoleArgs {
-    /// Returns the session's look, from the arguments or else the environment.
+    /// Returns the console's display settings, from the arguments or else the environment.
     fn appearance(&self) -> Appearance {
         let is_set = |name| std::env::var_os(name).is_some_and(|value| !value.is_empty());
         let by_environment = if is_set("NO_COLOR") { Theme::Mono } else { Theme::Default };
@@ -146,7 +146,7 @@ pub fn run(
         let appearance = args.appearance();
         if !appearance.unicode {
             // The other languages need non-ASCII letters.
-            Language::English.choose();
+            Language::English.set_global();
         }
         return session::run(options, appearance, args.clone(), notes);
     };

@@ -33,11 +33,11 @@ mod tasks;
 
 pub(crate) use tasks::{CommandPrompt, Notice, Outcome, PromptAnswer, Severity, Task};
 
-/// The size of the command history.
+/// The maximum number of entries in the command history.
 const HISTORY_MAX: usize = 100;
 /// The maximum number of audit entries shown.
 pub(crate) const AUDIT_ENTRIES_MAX: usize = 500;
-/// The refresh interval of an open page or the audit log.
+/// The refresh interval of an open text view or the audit log.
 const REFRESH_INTERVAL: Duration = Duration::from_secs(2);
 /// A page's refresh interval is at least this multiple of its last response time, up to
 /// `REFRESH_INTERVAL_MAX`, so that expensive reports do not keep nodes busy.
@@ -47,11 +47,11 @@ const REFRESH_INTERVAL_MAX: Duration = Duration::from_secs(30);
 const SEARCH_RESULTS_TTL: Duration = Duration::from_secs(60);
 /// The refresh interval of wallboard and drain events, recent drills, and plans.
 const EVENTS_REFRESH_INTERVAL: Duration = Duration::from_secs(10);
-/// The sampling interval for trends.
+/// The interval at which KPIs are sampled for trends.
 const SAMPLE_INTERVAL: Duration = Duration::from_secs(10);
-/// The number of samples kept.
+/// The maximum number of KPI samples kept for trends.
 const SAMPLES_MAX: usize = 30;
-/// The smallest change that counts as a trend, in percent.
+/// The smallest change in a KPI that counts as a trend, in percent.
 const TREND_PERCENT_MIN: u64 = 5;
 
 /// A line that the operator is typing.
@@ -67,7 +67,7 @@ pub(crate) enum InputLine {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct RecalledCommand {
     /// The index in the history.
-    pub at: usize,
+    pub history_index: usize,
     /// The text typed before the recall, restored on moving past the newest command.
     pub draft: TextInput,
 }
@@ -75,9 +75,9 @@ pub(crate) struct RecalledCommand {
 /// Data that only the open view needs.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Page {
-    /// The text, or an error message.
+    /// The lines of the view's text, or of an error message.
     pub lines: Vec<String>,
-    /// The open drill or failover.
+    /// The progress of the drill or failover that the view shows, if any.
     pub failover: Option<FailoverProgress>,
     /// When the last request was sent, if any.
     pub requested_at: Option<Duration>,
@@ -91,9 +91,9 @@ pub(crate) struct Page {
 }
 
 impl Page {
-    /// Returns whether `number` is the request in flight and, if so, marks it as complete.
-    pub(crate) fn complete_request(&mut self, number: u64) -> bool {
-        self.in_flight.take_if(|awaited| *awaited == number).is_some()
+    /// Returns whether `request_id` is the request in flight and, if so, marks it as complete.
+    pub(crate) fn complete_request(&mut self, request_id: u64) -> bool {
+        self.in_flight.take_if(|awaited| *awaited == request_id).is_some()
     }
 }
 
@@ -115,7 +115,7 @@ pub(crate) struct ElevationGrant {
 
 pub(crate) struct Model {
     pub appearance: Appearance,
-    /// The width and height, in cells.
+    /// The terminal's width and height, in cells.
     pub size: (u16, u16),
     /// The time since the session began.
     pub now: Duration,
@@ -127,27 +127,27 @@ pub(crate) struct Model {
     /// The latest snapshot, held back while the screen is frozen.
     held_dashboard: Option<Dashboard>,
     pub frozen: bool,
-    /// Whether the screen is frozen for marking rows.
+    /// Whether live updates are paused because the operator is multi-selecting rows.
     pub frozen_for_marking: bool,
-    /// The current outage. `None` while snapshots arrive.
+    /// The current outage of the snapshot feed. `None` while snapshots arrive.
     pub outage: Option<FeedOutage>,
     /// The navigation stack, with the open view last. Never empty.
     views: Vec<View>,
     list_states: BTreeMap<View, ListState>,
     /// The wallboard row that the operator moved to, if any.
     pub wallboard_cursor: Option<WallboardRow>,
-    /// The row and field index of the last copy.
+    /// The row and field index last copied to the clipboard.
     pub copied: Option<(WallboardRow, usize)>,
-    /// Lines shown above the wallboard's hints.
+    /// The welcome text shown above the wallboard's key hints.
     pub welcome: Vec<String>,
     pub input: Option<InputLine>,
     pub prompts: VecDeque<CommandPrompt>,
-    /// The most recently answered command, while it may prompt again. Other commands' prompts wait
-    /// for it.
+    /// The id of the command whose prompt was last answered, while it may prompt again. Other
+    /// commands' prompts wait for it.
     pub last_answered: Option<u64>,
-    /// Since when a prompt for a reason or note has been expected, if one is.
+    /// When the console began to expect a prompt for a reason or note. `None` if it expects none.
     pub reason_expected_at: Option<Duration>,
-    /// Keys typed ahead for that prompt.
+    /// Keystrokes buffered for an expected prompt for a reason or note.
     pub type_ahead: Vec<KeyPress>,
     tasks: Vec<Task>,
     last_task: u64,
@@ -178,7 +178,7 @@ pub(crate) struct Model {
     /// Agent suggestions for the word being typed.
     pub completion: Completion,
     samples: VecDeque<(Duration, [Option<u64>; KPI_COUNT])>,
-    /// The last request for rows.
+    /// The most recent subscription request, which selects the rows that snapshots include.
     pub last_subscription: api::FollowRequest,
     /// Whether the operator tried to quit while commands were running.
     pub quit_requested: bool,
@@ -320,7 +320,7 @@ impl Model {
         self.held_dashboard.as_ref().or(self.dashboard.as_ref())
     }
 
-    /// Returns whether the current state is unknown: no node responds, or `board` is stale.
+    /// Returns whether the current state is unknown: no node responds, or `dashboard` is stale.
     pub(crate) fn is_state_unknown(&self, dashboard: &Dashboard) -> bool {
         !dashboard.is_historical && (self.outage.is_some() || dashboard.is_stale(self.now))
     }
@@ -330,12 +330,13 @@ impl Model {
         self.latest().map_or(0, |dashboard| dashboard.now_ms(self.now))
     }
 
-    /// Returns whether `board` has the rows of the open list rather than a previous one.
+    /// Returns whether `dashboard` has the rows of the open list rather than those of a previous
+    /// subscription.
     pub(crate) fn has_rows(&self, dashboard: &Dashboard) -> bool {
         dashboard.tag == self.last_subscription.tag
     }
 
-    /// Toggles the freeze. Unfreezing shows the latest snapshot.
+    /// Pauses or resumes live updates. Resuming shows the latest snapshot.
     pub(crate) fn toggle_freeze(&mut self) {
         (self.frozen, self.frozen_for_marking) = (!self.frozen, false);
         if let Some(dashboard) = self.held_dashboard.take() {
@@ -345,15 +346,15 @@ impl Model {
 
     /// Returns a KPI's trend over the last few minutes: `rises`, `falls`, `steady`, or empty if
     /// unknown.
-    pub(crate) fn trend(&self, figure: usize, now: Option<u64>) -> &'static str {
+    pub(crate) fn trend(&self, kpi_index: usize, current_value: Option<u64>) -> &'static str {
         let before = self.samples.front().and_then(|(at, figures)| {
             let is_long_ago = self.now.saturating_sub(*at) >= SAMPLE_INTERVAL;
-            figures.get(figure).copied().flatten().filter(|_| is_long_ago)
+            figures.get(kpi_index).copied().flatten().filter(|_| is_long_ago)
         });
-        let (Some(before), Some(now)) = (before, now) else { return "" };
-        match now.abs_diff(before) * 100 > before.max(now) * TREND_PERCENT_MIN {
+        let (Some(before), Some(current_value)) = (before, current_value) else { return "" };
+        match current_value.abs_diff(before) * 100 > before.max(current_value) * TREND_PERCENT_MIN {
             false => "steady",
-            true if now > before => "rises",
+            true if current_value > before => "rises",
             true => "falls",
         }
     }
@@ -371,7 +372,7 @@ impl Model {
     }
 
     /// Opens a top-level view, resetting the navigation stack.
-    pub(crate) fn go(&mut self, view: View) {
+    pub(crate) fn open_top_level(&mut self, view: View) {
         self.views.clear();
         self.views.push(view);
         self.on_view_opened();
@@ -467,7 +468,7 @@ impl Model {
                 EVENTS_REFRESH_INTERVAL
             }
             // A preview makes the node copy its state.
-            view if view.plan().is_some() => EVENTS_REFRESH_INTERVAL,
+            view if view.planned_command().is_some() => EVENTS_REFRESH_INTERVAL,
             _ => REFRESH_INTERVAL,
         };
         least.max((REFRESH_FACTOR * self.page.latency).min(REFRESH_INTERVAL_MAX))
@@ -477,7 +478,9 @@ impl Model {
     pub(crate) fn overdue_age(&self) -> Option<Duration> {
         let (read_at, interval) = match self.view() {
             View::Page(_) | View::Audit => (self.page.received_at, 2 * self.refresh_interval()),
-            View::Found(_) => (self.search.as_ref().map(|finding| finding.at), SEARCH_RESULTS_TTL),
+            View::Found(_) => {
+                (self.search.as_ref().map(|finding| finding.received_at), SEARCH_RESULTS_TTL)
+            }
             _ => return None,
         };
         let age = self.now.saturating_sub(read_at?);

@@ -15,7 +15,7 @@ use super::update::{Effect, read_history};
 use super::view;
 use super::views::View;
 
-/// Rows per wheel step.
+/// The number of rows scrolled per step of the mouse wheel.
 const WHEEL_ROWS: isize = 3;
 /// Two clicks within this time are a double click.
 const DOUBLE_CLICK_WINDOW: Duration = Duration::from_millis(400);
@@ -25,9 +25,9 @@ const DOUBLE_CLICK_WINDOW: Duration = Duration::from_millis(400);
 pub(crate) enum MouseAction {
     /// A click at this column and line.
     Click(u16, u16),
-    /// Ctrl-click: marks the row on this line.
+    /// Ctrl-click: adds the row on this screen line to the multi-selection.
     Mark(u16),
-    /// Alt-click: marks the range up to the row on this line.
+    /// Alt-click: extends the multi-selection to the row on this screen line.
     MarkRange(u16),
     /// Scrolls down by this many rows, or up if negative.
     Wheel(isize),
@@ -53,11 +53,11 @@ impl MouseAction {
 }
 
 /// Handles a mouse action. The mouse is ignored while the operator is typing.
-pub(super) fn on_mouse(model: &mut Model, pointed: MouseAction, effects: &mut Vec<Effect>) {
+pub(super) fn on_mouse(model: &mut Model, action: MouseAction, effects: &mut Vec<Effect>) {
     if view::is_too_small(model.size) || model.input.is_some() {
         return;
     }
-    match pointed {
+    match action {
         // Scroll the plan, which can be longer than its window.
         MouseAction::Wheel(rows) if is_prompt_visible(model) => {
             let key = if rows > 0 { KeyPress::Down } else { KeyPress::Up };
@@ -69,7 +69,7 @@ pub(super) fn on_mouse(model: &mut Model, pointed: MouseAction, effects: &mut Ve
         MouseAction::Mark(_) | MouseAction::MarkRange(_) if *model.view() != View::Agents => {}
         MouseAction::Mark(y) => {
             if select_row(model, y).is_some() {
-                marks::mark(model);
+                marks::toggle_mark(model);
             }
         }
         MouseAction::MarkRange(y) => {
@@ -141,9 +141,9 @@ fn select_row(model: &mut Model, y: u16) -> Option<bool> {
     if at >= listing.total || y >= area.y + area.height {
         return None;
     }
-    let was_selected = at == place.at && place.is_selection_loaded(&listing);
+    let was_selected = at == place.selected_index && place.is_selection_loaded(&listing);
     let height = usize::from(area.height).saturating_sub(1);
-    place.move_by(at as isize - place.at as isize, &listing, height);
+    place.move_by(at as isize - place.selected_index as isize, &listing, height);
     drop(listing);
     model.set_list_state(place);
     Some(was_selected)

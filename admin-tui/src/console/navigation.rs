@@ -12,7 +12,7 @@ use super::views::{View, WallboardRow};
 
 pub(super) fn go(model: &mut Model, view: View, effects: &mut Vec<Effect>) {
     unfreeze(model);
-    model.go(view);
+    model.open_top_level(view);
     read_view(model, effects);
 }
 
@@ -22,7 +22,7 @@ pub(super) fn open(model: &mut Model, view: View, effects: &mut Vec<Effect>) {
     read_view(model, effects);
 }
 
-/// Unfreezes before a view change, since a frozen screen has data only for the old view.
+/// Resumes live updates before a view change, since a frozen screen has data only for the old view.
 fn unfreeze(model: &mut Model) {
     if model.frozen {
         model.toggle_freeze();
@@ -87,7 +87,7 @@ pub(super) fn move_cursor(model: &mut Model, step: CursorMove) {
     if let Some(listing) = view::listing(model, model.view(), &place) {
         place.move_by(rows, &listing, height);
     } else {
-        let last = view::page_lines(model).saturating_sub(height);
+        let last = view::page_line_count(model).saturating_sub(height);
         model.page.scroll = model.page.scroll.saturating_add_signed(rows).min(last);
         return;
     }
@@ -118,11 +118,11 @@ fn move_wallboard_cursor(model: &mut Model, step: CursorMove) {
     model.wallboard_cursor = spots.get(to).cloned();
 }
 
-/// Sorts by the next column or, if `reverses`, reverses the order.
-pub(super) fn sort(model: &mut Model, reverses: bool) {
+/// Sorts the open list by the next sortable column or, if `reverse` is set, reverses the order.
+pub(super) fn sort(model: &mut Model, reverse: bool) {
     let place = model.list_state();
     let next = sortable_columns(model, &place).iter().find(|column| **column > place.sort_column);
-    sort_by(model, if reverses { place.sort_column } else { next.copied().unwrap_or(0) });
+    sort_by(model, if reverse { place.sort_column } else { next.copied().unwrap_or(0) });
 }
 
 /// Sorts by `column`, or reverses the order if it is already the sort column.
@@ -139,8 +139,8 @@ pub(super) fn sort_by(model: &mut Model, column: usize) {
 }
 
 /// Returns the sortable columns of the open list.
-fn sortable_columns(model: &Model, place: &ListState) -> &'static [usize] {
-    let own = || view::listing(model, model.view(), place).map(|list| list.sortable_columns);
+fn sortable_columns(model: &Model, list_state: &ListState) -> &'static [usize] {
+    let own = || view::listing(model, model.view(), list_state).map(|list| list.sortable_columns);
     node_sorted_columns(model.view()).or_else(own).unwrap_or_default()
 }
 
@@ -169,13 +169,13 @@ pub(super) fn navigate_timeline(
                 None => return reject_without_row(model),
             }
         }
-        TimelineMove::Now => return go(model, View::Wallboard, effects),
+        TimelineMove::ReturnToPresent => return go(model, View::Wallboard, effects),
     }
     read_history(model, effects);
 }
 
-/// Rejects a key that needs a row. If the selected row has disappeared, the cursor moves to its
-/// replacement, but only the next key acts on it.
+/// Rejects a key press that needs a selected row. If the selected row has disappeared, the cursor
+/// moves to its replacement, but only the next key acts on it.
 pub(super) fn reject_without_row(model: &mut Model) {
     let place = model.list_state();
     let has_rows = view::listing(model, model.view(), &place).is_none_or(|list| list.is_loaded());

@@ -14,10 +14,10 @@ use crate::access::addresses;
 use crate::cli::QUERY_TIMEOUT;
 use crate::options::{IslandConnection, Options};
 
-/// The timeout of a small read from an island.
+/// The timeout of a lightweight query to a site in island mode.
 const READ_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// The known nodes, and the clients shared by the session for small reads.
+/// The known nodes, and the clients that the session shares for lightweight queries.
 pub(super) struct Nodes {
     /// The client for the cluster's members.
     members: watch::Sender<Client>,
@@ -29,7 +29,7 @@ pub(super) struct Nodes {
     /// Whether the operator logged in over SSH.
     pub(super) via_ssh: bool,
     /// Whether to discover nodes from snapshots. Otherwise only the operator's endpoints are used.
-    discovers: bool,
+    discovery_enabled: bool,
 }
 
 impl Nodes {
@@ -41,7 +41,7 @@ impl Nodes {
             island: watch::Sender::new(None),
             identity,
             via_ssh: options.visit.is_some(),
-            discovers: options.endpoints.is_empty() || options.visit.is_some(),
+            discovery_enabled: options.endpoints.is_empty() || options.visit.is_some(),
         }
     }
 
@@ -71,7 +71,8 @@ impl Nodes {
     /// are ignored, since they list only the island.
     pub(super) fn discover(&self, snapshot: &api::FollowResponse) -> bool {
         let cluster = snapshot.cluster.as_ref().filter(|_| is_current(snapshot));
-        let Some(cluster) = cluster.filter(|_| self.discovers && self.island.borrow().is_none())
+        let Some(cluster) =
+            cluster.filter(|_| self.discovery_enabled && self.island.borrow().is_none())
         else {
             return false;
         };

@@ -2,7 +2,7 @@
 //! and this console's commands.
 
 use client::labels::{drilled_now, drilled_site};
-use language::{fixed, tr};
+use language::{localise_static, tr};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 
@@ -13,7 +13,8 @@ use crate::output::duration;
 
 /// How long an island stays listed after its merge.
 const ISLAND_LISTED_MS: u64 = 24 * 3_600_000;
-/// A spare node whose lag is below this counts as joined, since its lag never quite reaches zero.
+/// The replication lag below which a spare node counts as joined, since its lag never quite reaches
+/// zero.
 const SPARE_LAG_MAX: u64 = 100;
 
 /// An operation in progress.
@@ -23,7 +24,7 @@ pub(crate) struct Operation {
     pub description: String,
     pub progress: String,
     pub end_text: String,
-    /// The time that `ends` describes, if known.
+    /// The log time of the operation's end, if known.
     pub ends_ms: Option<u64>,
     pub tone: Tone,
     /// The command that undoes the operation.
@@ -37,17 +38,17 @@ impl Operation {
         format!("{}:{}", self.kind, self.description)
     }
 
-    /// Returns the localised kind.
+    /// Returns the localised name of the operation's kind.
     pub(crate) fn kind_text(&self) -> &'static str {
         match self.kind {
             // Translate "move" as a noun here; as a key's label it is a verb.
             "move" => tr!("console-operation-move"),
-            kind => fixed(kind),
+            kind => localise_static(kind),
         }
     }
 
     /// Returns the drill's id, or `None` for other operations.
-    pub(crate) fn drill(&self) -> Option<u64> {
+    pub(crate) fn drill_id(&self) -> Option<u64> {
         self.description.parse().ok().filter(|_| self.kind == "drill")
     }
 
@@ -90,10 +91,10 @@ impl Operation {
     }
 
     /// Builds the row of a command running in this console.
-    pub(crate) fn for_command(number: u64, progress: String) -> Self {
+    pub(crate) fn for_command(task_id: u64, progress: String) -> Self {
         Self {
             kind: "here",
-            description: tr!("console-operation-command", number),
+            description: tr!("console-operation-command", number = task_id),
             progress,
             end_text: String::new(),
             ends_ms: None,
@@ -108,8 +109,8 @@ fn command_words(words: &[&str]) -> Vec<String> {
     words.iter().map(|word| (*word).to_owned()).collect()
 }
 
-/// Returns the cluster's operations, most important first. `trail` holds recent audit entries,
-/// newest first.
+/// Returns the cluster's operations in progress, most important first. `audit_log` holds recent
+/// audit entries, newest first.
 pub(crate) fn operations(
     dashboard: &Dashboard,
     now_ms: u64,

@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 
 use clap::builder::StyledStr;
 use clap::{Arg, ArgAction, CommandFactory};
-use language::{fixed, tr};
+use language::{localise_static, tr};
 
 use super::explanation::EXPLAIN;
 use super::key::KeyPress;
@@ -25,7 +25,7 @@ const CONSOLE_COMMANDS: [(&str, &str); 5] = [
 ];
 /// Commands that act on the local machine and are not offered in the console.
 pub(super) const LOCAL_COMMANDS: [&str; 2] = ["context", "snapshot restore"];
-/// Maximum number of suggestions shown.
+/// The maximum number of completions shown at the command prompt.
 const SUGGESTIONS_MAX: usize = 8;
 
 /// Strips a leading shell prompt and binary name, because operators paste shell commands from
@@ -39,10 +39,11 @@ pub(super) fn strip_binary_name(text: &str) -> &str {
     }
 }
 
-/// Names of values that are free text in any script.
+/// The CLI value names whose values are free text, in any alphabet.
 const FREE_TEXT_VALUES: [&str; 4] = ["CUSTOMER", "NAME", "TEXT", "WORD"];
 
-/// Returns whether the next word is free text rather than a command, option or object name.
+/// Returns whether the word after the input `before` is free text rather than a command, option or
+/// object name.
 fn is_free_text(before: &str) -> bool {
     let line = strip_binary_name(before);
     // Inside quotes.
@@ -86,7 +87,7 @@ pub(crate) fn commands() -> Vec<(String, String)> {
         all.retain(|(name, _)| is_offered_in_console(name));
         all
     });
-    let own = CONSOLE_COMMANDS.map(|(name, about)| (name.into(), fixed(about).into()));
+    let own = CONSOLE_COMMANDS.map(|(name, about)| (name.into(), localise_static(about).into()));
     let others =
         CLI_COMMANDS.iter().map(|(name, about)| (name.clone(), translate_help(about.as_ref())));
     own.into_iter().chain(others).collect()
@@ -107,13 +108,13 @@ pub(super) fn translate_help(about: Option<&StyledStr>) -> String {
 pub(crate) fn console_command(before: &str) -> Option<(String, String)> {
     let (first, _) = strip_binary_name(before).split_once(' ')?;
     let (name, about) = CONSOLE_COMMANDS.into_iter().find(|(name, _)| *name == first)?;
-    Some((name.into(), fixed(about).into()))
+    Some((name.into(), localise_static(about).into()))
 }
 
 /// The command parsed from a partial line.
 struct PartialCommand<'a> {
     command: clap::Command,
-    /// The noun and verb, each followed by a space.
+    /// The subcommand's noun and verb, each followed by a space.
     path: String,
     /// The complete words after `path`.
     given: Vec<&'a str>,
@@ -214,7 +215,9 @@ pub(crate) fn suggestions(
     let PartialCommand { command, path, given, prefix } = &named;
     let mut found: Vec<(String, String)> = Vec::new();
     if path.is_empty() && given.is_empty() {
-        found.extend(CONSOLE_COMMANDS.map(|(name, about)| (name.into(), fixed(about).into())));
+        found.extend(
+            CONSOLE_COMMANDS.map(|(name, about)| (name.into(), localise_static(about).into())),
+        );
         let views = View::MAIN
             .iter()
             .map(|view| (view.name().into(), tr!("console-completion-view").into()));
@@ -241,7 +244,7 @@ pub(crate) fn suggestions(
 }
 
 /// Returns the subcommand that `words` starts with.
-pub(super) fn command_of<'a>(words: impl IntoIterator<Item = &'a str>) -> clap::Command {
+pub(super) fn find_subcommand<'a>(words: impl IntoIterator<Item = &'a str>) -> clap::Command {
     let mut command = Cli::command();
     for word in words {
         let Some(next) = command.find_subcommand(word).cloned() else { break };
@@ -251,8 +254,8 @@ pub(super) fn command_of<'a>(words: impl IntoIterator<Item = &'a str>) -> clap::
 }
 
 /// Returns whether the command supports `--dry-run`.
-pub(super) fn has_plan(line: &[String]) -> bool {
-    let command = command_of(line.iter().map(String::as_str));
+pub(super) fn supports_dry_run(line: &[String]) -> bool {
+    let command = find_subcommand(line.iter().map(String::as_str));
     command.get_arguments().any(|argument| argument.get_long() == Some("dry-run"))
 }
 
@@ -363,7 +366,7 @@ mod tests {
     #[test]
     fn dry_run_support_is_detected() {
         let has_plan =
-            |line: &str| has_plan(&line.split(' ').map(str::to_owned).collect::<Vec<_>>());
+            |line: &str| supports_dry_run(&line.split(' ').map(str::to_owned).collect::<Vec<_>>());
         assert!(has_plan("site drain lviv") && has_plan("queue close billing --for"));
         assert!(has_plan("drill run site-loss --site lviv"));
         assert!(!has_plan("alarm shelve site-lost:lviv --for") && !has_plan("site show lviv"));

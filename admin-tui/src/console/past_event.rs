@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use language::{fixed, received, tr};
+use language::{localise_static, received, tr};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use proto::stored::v1::contact_event::Event as OfContact;
@@ -23,7 +23,7 @@ pub(crate) struct PastEvent {
     pub tone: Tone,
     /// The view of the object that the event concerns.
     pub object: Option<View>,
-    /// The object's name, for copying.
+    /// The name of the object that the event concerns, for copying to the clipboard.
     pub name: String,
     kind: EventCategory,
 }
@@ -31,7 +31,7 @@ pub(crate) struct PastEvent {
 /// The event categories that affect filtering and wording.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum EventCategory {
-    /// A site changed to this state.
+    /// A site changed to the given state.
     Site(&'static str),
     AlarmResolved,
     /// A sign-in, a sign-out or an audited read.
@@ -62,7 +62,7 @@ impl EventCategory {
     }
 }
 
-/// An event's description, tone and related object.
+/// An event's description, colour tone and related object.
 struct EventDescription {
     actor: String,
     description: String,
@@ -190,7 +190,7 @@ fn describe_event(index: u64, event: Event) -> Option<EventDescription> {
                 "suspect" => tr!("event-site-suspect", site),
                 "returning" => tr!("event-site-returning", site),
                 "active" => tr!("event-site-in-service", site),
-                _ => tr!("site-is-in-state", site, state = fixed(state)),
+                _ => tr!("site-is-in-state", site, state = localise_static(state)),
             };
             describe(description, tone, Some(View::for_object("site", site)), site)
         }
@@ -202,11 +202,11 @@ fn describe_event(index: u64, event: Event) -> Option<EventDescription> {
         }
         Event::AlarmRaised(alarm) => {
             let tone = if alarm.critical { Tone::Critical } else { Tone::Warning };
-            let description = received(&alarm.text).into_owned();
-            describe(description, tone, View::of_alarm(&alarm.alarm), &alarm.alarm)
+            let description = localise_received(&alarm.text).into_owned();
+            describe(description, tone, View::for_alarm(&alarm.alarm), &alarm.alarm)
         }
         Event::AlarmCleared(id) => {
-            describe(tr!("event-alarm-cleared", alarm = id), Tone::Good, View::of_alarm(&id), &id)
+            describe(tr!("event-alarm-cleared", alarm = id), Tone::Good, View::for_alarm(&id), &id)
         }
         Event::TermStarted(term) => {
             let (node, gap) = (term.leader, duration(term.gap_ms));

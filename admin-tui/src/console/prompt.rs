@@ -3,10 +3,10 @@
 use acd::text::Label;
 use acd::time::Millis;
 use clap::{CommandFactory, Parser, ValueEnum};
-use language::{rejection, tr};
+use language::{format_rejection, tr};
 
 use super::explanation::EXPLAIN;
-use super::partial_command::{LOCAL_COMMANDS, THEME, has_plan, strip_binary_name};
+use super::partial_command::{LOCAL_COMMANDS, THEME, strip_binary_name, supports_dry_run};
 use super::theme::Theme;
 use super::views::View;
 use crate::cli::{Cli, Command, NodeVerb, SnapshotVerb};
@@ -32,8 +32,9 @@ pub(crate) enum PromptLine {
     Find(Vec<String>),
 }
 
-/// The shell-only commands defined in higher crates, sorted. A test in `quorumcall` compares them
-/// with its command line. The console handles `explain` itself.
+/// The sorted names of the commands that run only in a shell and are defined in crates that depend
+/// on this one. A test in `quorumcall` checks the list against its CLI. The console handles
+/// `explain` itself.
 pub const SHELL_COMMANDS: [&str; 17] = [
     "bench",
     "completions",
@@ -138,7 +139,9 @@ pub(crate) fn parse(text: &str) -> Result<PromptLine, String> {
         | Command::Node(NodeVerb::Wait(_)) => Ok(PromptLine::Once(words)),
         command if command.is_mutating() => Ok(PromptLine::Change(words)),
         // Pages are refreshed periodically, which would rewrite the file each time.
-        command if command.touches_files() && !has_plan(&words) => Ok(PromptLine::Once(words)),
+        command if command.touches_files() && !supports_dry_run(&words) => {
+            Ok(PromptLine::Once(words))
+        }
         _ if cli.is_search() => Ok(PromptLine::Find(words)),
         _ => Ok(PromptLine::Read(words)),
     }
@@ -177,7 +180,7 @@ fn parse_elevate(text: &str) -> Result<PromptLine, String> {
     let (duration, reason) = text.trim().split_once(' ').ok_or(how)?;
     let duration: crate::centre_file::Duration = duration.parse().map_err(|_| how)?;
     let reason = Label::new(reason.trim())
-        .map_err(|why| tr!("console-reason-too-long", why = rejection(&why)))?;
+        .map_err(|why| tr!("console-reason-too-long", why = format_rejection(&why)))?;
     Ok(PromptLine::Elevate(duration.0, reason))
 }
 

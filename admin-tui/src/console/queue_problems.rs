@@ -11,7 +11,7 @@ use super::kpi::wait_tone;
 use super::theme::Tone;
 use crate::cli::{QueueRow, UNSERVED_PREFIX};
 
-/// How long a queue's state must stay improved before it moves down.
+/// How long a queue's state must stay improved before the queue moves down the wallboard's ranking.
 const RECOVERY_DELAY: Duration = Duration::from_secs(60);
 /// Id prefix of the alarm for a queue that misses its service level target.
 const BEHIND_ALARM_PREFIX: &str = "queue-behind:";
@@ -65,8 +65,8 @@ impl QueueProblems {
         self.0 = dashboard.queues.iter().map(place).collect();
     }
 
-    /// Returns the problem that `queue` is ranked by on `board`.
-    pub(crate) fn of(&self, dashboard: &Dashboard, queue: &QueueRow) -> QueueProblem {
+    /// Returns the problem that `queue` is ranked by in `dashboard`.
+    pub(crate) fn problem_for(&self, dashboard: &Dashboard, queue: &QueueRow) -> QueueProblem {
         let previous = self.0.get(&queue.id).filter(|_| !dashboard.is_historical);
         previous.map_or_else(|| QueueProblem::of(dashboard, queue), |(problem, _)| *problem)
     }

@@ -57,14 +57,14 @@ pub(super) struct JobControl {
 }
 
 impl JobControl {
-    /// Installs the signal handlers.
+    /// Installs the handlers for the suspend and resume signals.
     pub(super) fn listen() -> io::Result<Self> {
         let listen = |kind: Signal| signal(SignalKind::from_raw(kind.as_raw()));
         Ok(Self { stopped: listen(Signal::TSTP)?, continued: listen(Signal::CONT)? })
     }
 
     /// Waits for a signal. Returns `true` for a request to suspend, and `false` on being resumed.
-    pub(super) async fn changed(&mut self) -> bool {
+    pub(super) async fn next_signal(&mut self) -> bool {
         tokio::select! {
             _ = self.stopped.recv() => true,
             _ = self.continued.recv() => false,

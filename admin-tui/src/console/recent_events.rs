@@ -10,13 +10,14 @@ use proto::stored::v1::event::Event;
 
 use super::past_event::PastEvent;
 
-/// The number of events kept, more than fit on a screen.
+/// The maximum number of recent events kept, which is more than fit on a screen.
 const EVENTS_MAX: usize = 100;
-/// How far back the first read goes.
+/// How far back the first query for recent events goes.
 const LOOKBACK_MS: u64 = 24 * 3_600_000;
-/// The overlap between reads, since the previous node may have been lagging.
+/// The overlap between consecutive queries for events, since the node that served the previous one
+/// may have been lagging.
 const OVERLAP_MS: u64 = 60_000;
-/// Events per page.
+/// The number of events requested per page.
 const PAGE_SIZE: u32 = 1_000;
 /// The maximum number of pages read per query.
 const PAGES_MAX: usize = 10;

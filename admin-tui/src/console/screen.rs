@@ -21,7 +21,7 @@ use super::view;
 /// The sequence that disables mouse reporting.
 const DISABLE_MOUSE: &[u8] = b"\x1b[?1006l\x1b[?1000l";
 
-/// A screen on any writer. The session supplies its size.
+/// A terminal screen that draws to any writer. The session supplies its size.
 pub(crate) struct Screen<W: Write> {
     out: CrosstermBackend<W>,
     /// The terminal's current contents.

@@ -11,13 +11,16 @@ use crate::options::Options;
 /// of records for them.
 pub(crate) struct SearchResults {
     pub line: Vec<String>,
-    /// `None` if no node returned results.
+    /// The matches, or `None` if no node returned results.
     pub found: Option<Box<FindOutput>>,
     /// When the results arrived, relative to the start of the session.
-    pub at: Duration,
+    pub received_at: Duration,
 }
 
 /// Runs a search command. Returns `None` if `line` is not a search.
-pub(super) fn read(options: &Options, line: &[String]) -> Result<Option<Box<FindOutput>>, Failure> {
+pub(super) fn run_search(
+    options: &Options,
+    line: &[String],
+) -> Result<Option<Box<FindOutput>>, Failure> {
     Ok(parse_line(options, Some(0), line)?.run_search()?.map(Box::new))
 }

@@ -10,11 +10,12 @@ use crate::connection::ClusterConnection;
 use crate::failure::Failure;
 use crate::output::QueueCounters;
 
-/// The number of intervals to read, enough for the longest sparkline.
+/// The number of 15-minute service level intervals to read, enough for the longest sparkline.
 pub(crate) const INTERVAL_COUNT: u16 = 32;
-/// The refresh interval. The dashboard snapshot itself covers the last two intervals.
+/// The refresh interval of the service level history. The dashboard snapshot itself covers the last
+/// two 15-minute intervals.
 const REFRESH_INTERVAL: Duration = Duration::from_secs(300);
-/// The retry delay after a failed report.
+/// The delay before a failed service level report is requested again.
 const RETRY_DELAY: Duration = Duration::from_secs(10);
 const QUARTER_MS: u64 = acd::limits::INTERVAL.0;
 
@@ -23,7 +24,7 @@ const QUARTER_MS: u64 = acd::limits::INTERVAL.0;
 pub(crate) struct ServiceLevelHistory {
     /// When the next report is due.
     due: Duration,
-    /// The number of the last interval requested.
+    /// The index of the last 15-minute interval requested.
     last_interval: u64,
     /// Service levels in thousandths, by queue and interval start.
     levels: BTreeMap<String, BTreeMap<u64, u64>>,
@@ -60,9 +61,14 @@ impl ServiceLevelHistory {
         }
     }
 
-    /// Returns a queue's service levels for the last `quarters` intervals, oldest first. `None`
-    /// marks an interval without contacts.
-    pub(crate) fn levels(&self, queue: &QueueRow, now_ms: u64, quarters: u16) -> Vec<Option<u64>> {
+    /// Returns a queue's service levels for the last `interval_count` 15-minute intervals, oldest
+    /// first. `None` stands for an interval without contacts.
+    pub(crate) fn levels(
+        &self,
+        queue: &QueueRow,
+        now_ms: u64,
+        interval_count: u16,
+    ) -> Vec<Option<u64>> {
         let read = self.levels.get(&queue.id);
         let present = now_ms / QUARTER_MS;
         let level = |back: u64| match back {
@@ -70,13 +76,13 @@ impl ServiceLevelHistory {
             1 => queue.metrics.previous().service_level().negative.per_mille(),
             _ => read?.get(&(present.checked_sub(back)? * QUARTER_MS)).copied(),
         };
-        (0..u64::from(quarters)).rev().map(level).collect()
+        (0..u64::from(interval_count)).rev().map(level).collect()
     }
 }
 
 /// Reads the queues' statistics by 15-minute interval, up to `to_ms` or, if `None`, now.
 pub(super) fn read(
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
     from_ms: u64,
     to_ms: Option<u64>,
 ) -> Result<Vec<api::ReportRow>, Failure> {
@@ -87,5 +93,5 @@ pub(super) fn read(
         interval_ms: Some(QUARTER_MS),
         ..api::GetReportRequest::default()
     };
-    Ok(conversation.read(request)?.rows)
+    Ok(connection.read(request)?.rows)
 }

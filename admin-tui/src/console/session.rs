@@ -45,10 +45,10 @@ use crate::cli::{Islands, last_drills, recent_entries};
 use crate::connection::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::options::{IslandConnection, Options};
-use crate::output::plain;
+use crate::output::sanitise;
 use crate::stop::StopSignals;
 
-/// The tick interval.
+/// The interval between the timer ticks of the console's event loop.
 const TICK_INTERVAL: Duration = Duration::from_secs(1);
 /// The capacity of the session's message channel.
 const MESSAGES_MAX: usize = 64;
@@ -149,26 +149,26 @@ async fn serve(
     nodes: Nodes,
     mut model: Model,
     terminal: (&mut RawTerminal, JobControl),
-    ended: impl Future<Output = ()>,
+    shutdown: impl Future<Output = ()>,
     notes: mpsc::UnboundedReceiver<String>,
-    demonstration: Option<DemoChannels>,
+    demo: Option<DemoChannels>,
 ) -> (io::Result<()>, Option<ClientError>, Option<JoinHandle<()>>) {
     let started = Instant::now();
     let (sender, mut messages) = mpsc::channel(MESSAGES_MAX);
     model.last_subscription = model.subscription();
     let (subscription, wanted) = watch::channel(model.last_subscription.clone());
     let (client, members, island) = (nodes.client(), nodes.members(), nodes.island());
-    let mut following = tokio::spawn(feed::follow(nodes, started, wanted, sender.clone()));
+    let mut following = tokio::spawn(feed::run_feed(nodes, started, wanted, sender.clone()));
     let note_forwarder = forward_notes(notes, sender.clone());
     let mut over = None;
-    let ended = async {
+    let shutdown = async {
         tokio::select! {
-            () = ended => {}
+            () = shutdown => {}
             () = note_forwarder => {}
             error = wait_for_login_end(&mut following) => over = Some(error),
         }
     };
-    let faults = demonstration.map(|DemoChannels { faults, narration }| {
+    let faults = demo.map(|DemoChannels { faults, narration }| {
         // The task ends with the session or the demo.
         tokio::spawn(demonstration::forward_narration(narration, sender.clone()));
         faults
@@ -184,14 +184,15 @@ async fn serve(
         subscription,
         faults,
     };
-    let done = run_event_loop(&executor, &mut messages, &mut model, terminal, started, ended).await;
+    let done =
+        run_event_loop(&executor, &mut messages, &mut model, terminal, started, shutdown).await;
     following.abort();
     (done, over, executor.on_exit(&model))
 }
 
 /// Completes when the login has ended and no node will respond again.
-async fn wait_for_login_end(following: &mut JoinHandle<Option<ClientError>>) -> ClientError {
-    match following.await {
+async fn wait_for_login_end(feed_task: &mut JoinHandle<Option<ClientError>>) -> ClientError {
+    match feed_task.await {
         Ok(Some(error)) => error,
         // The session is ending anyway.
         Ok(None) | Err(_) => pending().await,
@@ -213,10 +214,10 @@ async fn run_event_loop(
     model: &mut Model,
     (terminal, mut job): (&mut RawTerminal, JobControl),
     started: Instant,
-    ended: impl Future<Output = ()>,
+    shutdown: impl Future<Output = ()>,
 ) -> io::Result<()> {
     // Never polled after completion, because the session then exits.
-    let mut ended = pin!(ended);
+    let mut shutdown = pin!(shutdown);
     let (mut keys, mut keyboard) = (EventStream::new(), KeyDecoder::default());
     let (mut frames, mut tick) = (FrameScheduler::default(), started);
     // A second key that arrived together with the previous one.
@@ -258,8 +259,8 @@ async fn run_event_loop(
                 Some(message) => message,
                 None => return Ok(()),
             },
-            () = &mut ended => Message::Shutdown,
-            stops = job.changed() => {
+            () = &mut shutdown => Message::Shutdown,
+            stops = job.next_signal() => {
                 match stops {
                     true => job.suspend(terminal).await?,
                     // The console was stopped without a chance to restore the terminal.
@@ -299,7 +300,7 @@ async fn run_event_loop(
     }
 }
 
-/// Reads the terminal's size after a suspension.
+/// Returns a resize message with the terminal's current size, for use after a suspension.
 fn resize_message() -> io::Result<Message> {
     size().map(|(width, height)| Message::Resized(width, height))
 }
@@ -307,7 +308,7 @@ fn resize_message() -> io::Result<Message> {
 /// Executes a session's effects.
 struct EffectExecutor {
     options: Options,
-    /// The client that shares the feed's connections.
+    /// The client that shares the snapshot feed's connections.
     client: watch::Receiver<Client>,
     /// The client for the cluster's members.
     members: watch::Receiver<Client>,
@@ -316,7 +317,7 @@ struct EffectExecutor {
     sender: mpsc::Sender<Message>,
     pending_prompts: PendingPrompts,
     subscription: watch::Sender<api::FollowRequest>,
-    /// Injects faults, in the demo only.
+    /// The channel for injecting faults. `None` outside the demo.
     faults: Option<mpsc::UnboundedSender<DemoFault>>,
 }
 
@@ -345,7 +346,7 @@ impl EffectExecutor {
                 })
             }
             Effect::Find { number, line } => self.spawn_request(move |options| {
-                Some(Message::Found { number, found: search::read(options, &line) })
+                Some(Message::Found { number, found: search::run_search(options, &line) })
             }),
             Effect::ReadFailoverTimeline { number, loss, now_ms } => {
                 self.spawn_request(move |options| {
@@ -396,8 +397,9 @@ impl EffectExecutor {
             }),
             Effect::ReadBacklogCleared { moment_ms, until_ms } => {
                 self.spawn_request(move |options| {
-                    let served = ClusterConnection::open(options)
-                        .and_then(|conversation| backlog::read(&conversation, moment_ms, until_ms));
+                    let served = ClusterConnection::open(options).and_then(|conversation| {
+                        backlog::query_backlog_cleared(&conversation, moment_ms, until_ms)
+                    });
                     Some(Message::BacklogCleared {
                         moment_ms,
                         cleared_ms: served.unwrap_or_default(),
@@ -411,9 +413,9 @@ impl EffectExecutor {
                 });
                 let trace = match record {
                     Ok(Some(Ok(_))) => RequestRecord::Applied,
-                    Ok(Some(Err(error))) => {
-                        RequestRecord::Rejected(plain(&received(&error.to_string())).into_owned())
-                    }
+                    Ok(Some(Err(error))) => RequestRecord::Rejected(
+                        sanitise(&localise_received(&error.to_string())).into_owned(),
+                    ),
                     Ok(None) => RequestRecord::None,
                     Err(_) => RequestRecord::Unavailable,
                 };
@@ -453,14 +455,14 @@ impl EffectExecutor {
         })
     }
 
-    /// Starts dropping the elevation, however the session ended.
+    /// Abandons pending prompts and starts dropping write access, however the session ended.
     fn on_exit(&self, model: &Model) -> Option<JoinHandle<()>> {
         self.pending_prompts.abandon_all();
         model.elevation.map(|elevated| self.drop_elevation(elevated.number))
     }
 
-    /// Runs a small read over the feed's connections. The wallboard reads every few seconds, and
-    /// new connections would cost more than the responses.
+    /// Spawns a lightweight query over the snapshot feed's connections. The wallboard queries every
+    /// few seconds, and new connections would cost more than the responses.
     fn spawn_read<F>(&self, read: impl FnOnce(Client) -> F)
     where
         F: Future<Output = Message> + Send + 'static,

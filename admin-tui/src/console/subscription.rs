@@ -3,7 +3,7 @@
 use acd::board::AgentActivity;
 use acd::ids::{QueueId, SiteId};
 use acd::limits::LABEL_BYTES_MAX;
-use language::{SearchTerm, fixed, tr};
+use language::{SearchTerm, localise_static, tr};
 use proto::api::v1 as api;
 use proto::api::v1::follow_request::{AgentWindow, ContactWindow, Rows, Word};
 use proto::stored::v1::Channel;
@@ -12,12 +12,12 @@ use super::list::{ListState, MARKED_MAX};
 use super::model::Model;
 use super::view;
 use super::views::{BY_STATE, View};
-use crate::cli::{SiteRow, states};
+use crate::cli::{SiteRow, state_keywords};
 use crate::labels;
 
 impl Model {
-    /// Returns the request for the open view. It covers more rows than fit on screen, so that
-    /// scrolling is immediate.
+    /// Returns the subscription request for the open view. It covers more rows than fit on screen,
+    /// so that scrolling is immediate.
     pub(crate) fn subscription(&self) -> api::FollowRequest {
         let place = self.list_state();
         let height = usize::from(view::body_height(self.size)).max(1);
@@ -51,7 +51,7 @@ impl Model {
         let mut wanted = api::FollowRequest { rows, tag: self.last_subscription.tag, patient };
         // Until new rows arrive, the console may show other rows of the same list, but not rows of
         // a different list.
-        if list_of(&wanted) != list_of(&self.last_subscription) {
+        if without_row_range(&wanted) != without_row_range(&self.last_subscription) {
             wanted.tag += 1;
         } else if self.frozen && self.fills_screen(&place, height) {
             // Keep the request unchanged, since a new window would be sorted afresh.
@@ -61,11 +61,11 @@ impl Model {
     }
 
     /// Returns whether all agents in the viewport are loaded.
-    fn fills_screen(&self, place: &ListState, height: usize) -> bool {
+    fn fills_screen(&self, list_state: &ListState, height: usize) -> bool {
         let Some(dashboard) = self.dashboard().filter(|dashboard| self.has_rows(dashboard)) else {
             return false;
         };
-        let needed = place.top..(place.top + height).min(dashboard.total);
+        let needed = list_state.top..(list_state.top + height).min(dashboard.total);
         let loaded = dashboard.skipped..dashboard.skipped + dashboard.agents.len();
         *self.view() == View::Agents && loaded.start <= needed.start && needed.end <= loaded.end
     }
@@ -104,22 +104,26 @@ pub(crate) fn node_sorted_columns(view: &View) -> Option<&'static [usize]> {
 }
 
 /// Returns the sort order for a column, or `None` for the default order.
-fn order_of<O: Copy>(column: usize, columns: &[usize], orders: &[O]) -> Option<O> {
+fn sort_order_for_column<O: Copy>(column: usize, columns: &[usize], orders: &[O]) -> Option<O> {
     let mut all = columns.iter().zip(orders);
     all.find(|(other, _)| **other == column).map(|(_, order)| *order)
 }
 
-/// The values of the `is:` filter that are also presences.
+/// The values of the `is:` filter that name an agent presence state.
 const PRESENCES: [&str; 4] = ["offline", "ready", "not-ready", "unreachable"];
 
 /// The maximum number of filter words that a node accepts.
 const WORDS_MAX: usize = 32;
 
-/// Builds a filter word, together with the states or kinds in `called` whose localised names match
-/// it.
-fn filter_word<'a>(text: &str, called: impl IntoIterator<Item = (&'a str, String)>) -> Word {
+/// Builds a filter term from `text`, together with the states or kinds in `localised_names` whose
+/// translations match it.
+fn filter_word<'a>(
+    text: &str,
+    localised_names: impl IntoIterator<Item = (&'a str, String)>,
+) -> Word {
     let sought = SearchTerm::new(text);
-    let matching = called.into_iter().filter(|(_, name)| sought.is_in(&language::fold(name)));
+    let matching =
+        localised_names.into_iter().filter(|(_, name)| sought.occurs_in(&language::fold(name)));
     Word {
         text: truncate_search(text),
         means: matching.map(|(state, _)| state.to_owned()).collect(),
@@ -127,28 +131,29 @@ fn filter_word<'a>(text: &str, called: impl IntoIterator<Item = (&'a str, String
 }
 
 /// Builds the agent request for a filter such as `anna site:lviv queue:billing is:ready`.
-fn agent_window(place: &ListState, skip: u64, size: u32) -> AgentWindow {
+fn agent_window(list_state: &ListState, skip: u64, size: u32) -> AgentWindow {
     const NOT_READY: &str = "not-ready";
-    let order = order_of(place.sort_column, AGENT_COLUMNS, &AGENT_ORDERS).unwrap_or_default();
+    let order = sort_order_for_column(list_state.sort_column, AGENT_COLUMNS, &AGENT_ORDERS)
+        .unwrap_or_default();
     let is_of_old = order <= api::AgentOrder::Contacts;
     let older_order = if is_of_old { order } else { api::AgentOrder::Presence };
     let mut window = AgentWindow {
         order: older_order.into(),
         newer_order: order.into(),
-        descending: place.descending,
+        descending: list_state.descending,
         skip,
         size,
         ..AgentWindow::default()
     };
-    if place.filter.is_empty() {
+    if list_state.filter.is_empty() {
         return window;
     }
-    let states = states();
+    let states = state_keywords();
     let not_ready = states.iter().find(|(state, _)| *state == NOT_READY);
     // Replace "not ready" as a phrase, since "ready" alone is another state.
     let filter = not_ready.map_or_else(
-        || place.filter.clone(),
-        |(state, name)| place.filter.replace(name.as_str(), &format!("is:{state}")),
+        || list_state.filter.clone(),
+        |(state, name)| list_state.filter.replace(name.as_str(), &format!("is:{state}")),
     );
     let mut text = Vec::new();
     for word in filter.split_whitespace() {
@@ -183,25 +188,26 @@ fn agent_window(place: &ListState, skip: u64, size: u32) -> AgentWindow {
 /// Builds the request for the contacts waiting in a queue.
 fn contact_window(
     queue: &str,
-    place: &ListState,
+    list_state: &ListState,
     sites: &[SiteRow],
     skip: u64,
     size: u32,
 ) -> ContactWindow {
-    let order = order_of(place.sort_column, CONTACT_COLUMNS, &CONTACT_ORDERS).unwrap_or_default();
+    let order = sort_order_for_column(list_state.sort_column, CONTACT_COLUMNS, &CONTACT_ORDERS)
+        .unwrap_or_default();
     let kinds = || {
         let all = client::labels::all::<Channel>().map(labels::channel);
-        all.map(|kind| (kind, fixed(kind).to_owned())).chain(view::reasons(sites))
+        all.map(|kind| (kind, localise_static(kind).to_owned())).chain(view::reasons(sites))
     };
-    let words = place.filter.split_whitespace().take(WORDS_MAX);
+    let words = list_state.filter.split_whitespace().take(WORDS_MAX);
     ContactWindow {
         queue: queue.to_owned(),
-        text: truncate_search(&place.filter),
+        text: truncate_search(&list_state.filter),
         skip,
         size,
         words: words.map(|text| filter_word(text, kinds())).collect(),
         order: order.into(),
-        descending: place.descending,
+        descending: list_state.descending,
     }
 }
 
@@ -215,7 +221,7 @@ fn truncate_search(text: &str) -> String {
 }
 
 /// Returns the list that a request refers to, without its row range.
-fn list_of(request: &api::FollowRequest) -> Option<Rows> {
+fn without_row_range(request: &api::FollowRequest) -> Option<Rows> {
     Some(match request.rows.clone()? {
         Rows::Agents(window) => Rows::Agents(AgentWindow { skip: 0, size: 0, ..window }),
         Rows::Contacts(window) => Rows::Contacts(ContactWindow { skip: 0, size: 0, ..window }),

@@ -5,15 +5,15 @@ use acd::limits::{LABEL_BYTES_MAX, SLUG_BYTES_MAX};
 use super::key::KeyPress;
 use super::list::MARKED_MAX;
 
-/// Maximum line length in bytes, enough for a command naming the maximum number of marked agents
-/// with the longest names.
+/// The maximum length of an input line in bytes, enough for a bulk command on `MARKED_MAX` agents
+/// with the longest ids.
 const LINE_BYTES_MAX: usize = MARKED_MAX * (SLUG_BYTES_MAX + 1) + 1_024;
 
 /// An editable line of text with a cursor.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct TextInput {
     text: String,
-    /// Byte offset, always on a character boundary.
+    /// The cursor's byte offset in the text, always on a character boundary.
     cursor: usize,
 }
 

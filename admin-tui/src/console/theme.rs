@@ -31,7 +31,7 @@ pub(crate) enum Tone {
 
 impl Tone {
     /// Returns the sort key for lists, most severe first.
-    pub(crate) fn order(self) -> u64 {
+    pub(crate) fn severity_rank(self) -> u64 {
         match self {
             Self::Critical => 0,
             Self::Warning => 1,

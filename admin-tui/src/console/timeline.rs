@@ -22,15 +22,18 @@ const HOUR_MS: u64 = 60 * MINUTE_MS;
 /// The time spans that the chart can show.
 const CHART_SPANS_MS: [u64; 5] =
     [30 * MINUTE_MS, 4 * HOUR_MS, 24 * HOUR_MS, 7 * 24 * HOUR_MS, 31 * 24 * HOUR_MS];
-/// Index of the initial span.
+/// The index into `CHART_SPANS_MS` of the span that the timeline shows first.
 const INITIAL_SPAN: usize = 1;
-/// Retry delay after a request fails or no node has a dashboard snapshot.
+/// The delay before the timeline retries, after a history request fails or no node has a dashboard
+/// snapshot.
 const RETRY_DELAY: Duration = Duration::from_secs(5);
-/// Events per request. Most may be checkpoints, which are not displayed.
+/// The number of events requested per page of the timeline. Most may be checkpoints, which are not
+/// displayed.
 const EVENTS_PAGE_SIZE: u32 = 1_000;
 /// Target length of the event list. Older events are fetched until it is reached.
 pub(crate) const LISTED_EVENTS_MAX: usize = 300;
-/// Maximum event requests per window. Each covers at least half an hour of a busy centre.
+/// The maximum number of event pages fetched per timeline window. Each page covers at least half an
+/// hour of a busy centre.
 const PAGES_MAX: usize = 50;
 
 /// The selected moment and the chart range around it.
@@ -38,14 +41,14 @@ const PAGES_MAX: usize = 50;
 pub(crate) struct Window {
     /// The selected moment, in milliseconds of log time.
     pub at_ms: u64,
-    /// Start of the chart.
+    /// The log time at which the chart starts.
     pub from_ms: u64,
-    /// End of the chart.
+    /// The log time at which the chart ends.
     pub to_ms: u64,
     /// Chart width in cells.
     pub cells: u32,
     /// Whether to list contact events instead of cluster, alarm and audit events.
-    pub contacts: bool,
+    pub show_contact_events: bool,
 }
 
 impl Window {
@@ -66,18 +69,18 @@ pub(crate) struct WindowHistory {
     pub screen: Option<api::Screen>,
     pub points: Vec<Point>,
     pub events: Vec<api::PastEvent>,
-    /// Log index before which more events exist, if any.
-    pub next: Option<u64>,
+    /// The log index before which older events remain to be fetched, if there are any.
+    pub next_before_index: Option<u64>,
 }
 
-/// A request: its number, its window and, if only older events are needed, the log index to read
-/// before.
+/// A timeline history request: its id, its window and, if only older events are needed, the log
+/// index to read before.
 pub(crate) type HistoryRequest = (u64, Window, Option<u64>);
 
 /// The operator's position in the timeline, and the data loaded for it.
 #[derive(Default)]
 pub(crate) struct Timeline {
-    /// `None` until the timeline is first opened.
+    /// The selected moment and chart range. `None` until the timeline is first opened.
     window: Option<Window>,
     span: usize,
     /// The in-flight request.
@@ -96,7 +99,7 @@ pub(crate) struct Timeline {
     /// Events, newest first.
     pub events: Vec<PastEvent>,
     /// Log index before which to fetch older events. `None` if no more are needed.
-    next: Option<u64>,
+    next_before_index: Option<u64>,
     /// Number of event pages fetched so far.
     pages: usize,
     /// The error of the last request.
@@ -106,10 +109,10 @@ pub(crate) struct Timeline {
 impl Timeline {
     /// Opens the timeline at the present.
     pub(crate) fn open(&mut self, now_ms: u64, cells: u32) {
-        let contacts = self.window.is_some_and(|window| window.contacts);
+        let show_contact_events = self.window.is_some_and(|window| window.show_contact_events);
         self.span = INITIAL_SPAN;
         let from_ms = now_ms.saturating_sub(CHART_SPANS_MS[self.span]);
-        let window = Window { at_ms: now_ms, from_ms, to_ms: now_ms, cells, contacts };
+        let window = Window { at_ms: now_ms, from_ms, to_ms: now_ms, cells, show_contact_events };
         *self = Self {
             window: Some(window),
             last_request: self.last_request,
@@ -137,7 +140,7 @@ impl Timeline {
 
     /// Returns whether event paging has finished.
     pub(crate) fn is_complete(&self) -> bool {
-        self.next.is_none()
+        self.next_before_index.is_none()
     }
 
     /// Moves the selection by `cells` (backwards if negative), scrolling the chart as needed.
@@ -165,8 +168,8 @@ impl Timeline {
     }
 
     /// Widens or narrows the span around the selected moment.
-    pub(crate) fn zoom(&mut self, shows_more: bool, now_ms: u64) {
-        self.span = match shows_more {
+    pub(crate) fn zoom(&mut self, zoom_out: bool, now_ms: u64) {
+        self.span = match zoom_out {
             true => (self.span + 1).min(CHART_SPANS_MS.len() - 1),
             false => self.span.saturating_sub(1),
         };
@@ -179,7 +182,7 @@ impl Timeline {
     /// Toggles the list between contact events and cluster-level events.
     pub(crate) fn toggle_contact_events(&mut self) {
         if let Some(window) = &mut self.window {
-            window.contacts = !window.contacts;
+            window.show_contact_events = !window.show_contact_events;
         }
     }
 
@@ -188,13 +191,13 @@ impl Timeline {
         let window = self.window.filter(|_| self.in_flight.is_none() && now >= self.retry_at)?;
         let before = match self.is_loaded() {
             // A node with the snapshot may have been busy or unreachable.
-            true if self.next.is_none() && self.dashboard.is_none() => {
+            true if self.next_before_index.is_none() && self.dashboard.is_none() => {
                 if now < self.snapshot_retry_at {
                     return None;
                 }
                 None
             }
-            true => Some(self.next?),
+            true => Some(self.next_before_index?),
             false => None,
         };
         self.last_request += 1;
@@ -205,18 +208,18 @@ impl Timeline {
     /// Applies a response, ignoring stale ones.
     pub(crate) fn on_response(
         &mut self,
-        number: u64,
-        past: Result<Box<WindowHistory>, Failure>,
+        request_id: u64,
+        result: Result<Box<WindowHistory>, Failure>,
         now: Duration,
     ) {
         let Some((_, window, before)) =
-            self.in_flight.take_if(|(requested, ..)| *requested == number)
+            self.in_flight.take_if(|(requested, ..)| *requested == request_id)
         else {
             return;
         };
-        match past {
-            Ok(past) => {
-                let WindowHistory { screen, points, events, next } = *past;
+        match result {
+            Ok(result) => {
+                let WindowHistory { screen, points, events, next_before_index } = *result;
                 self.failure = None;
                 if before.is_none() {
                     self.loaded_window = Some(window);
@@ -230,8 +233,8 @@ impl Timeline {
                 PastEvent::reword_alarms(&mut self.events);
                 self.pages += 1;
                 let has_enough = self.events.len() >= LISTED_EVENTS_MAX || self.pages >= PAGES_MAX;
-                self.next = next.filter(|_| !has_enough);
-                if self.next.is_none() && self.dashboard.is_none() {
+                self.next_before_index = next_before_index.filter(|_| !has_enough);
+                if self.next_before_index.is_none() && self.dashboard.is_none() {
                     self.snapshot_retry_at = now + RETRY_DELAY;
                 }
             }
@@ -245,14 +248,14 @@ impl Timeline {
 
 /// Fetches the history for `window`. With `before`, fetches only events before that log index.
 pub(super) fn read(
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
     window: Window,
     before: Option<u64>,
 ) -> Result<WindowHistory, Failure> {
-    let Window { at_ms, from_ms, to_ms, cells, contacts } = window;
+    let Window { at_ms, from_ms, to_ms, cells, show_contact_events } = window;
     // Include all events in the selected cell, even those slightly after the moment.
     let until_ms = at_ms.saturating_add(window.step());
-    let kinds = match contacts {
+    let kinds = match show_contact_events {
         true => vec![Kind::Contact.into()],
         false => [Kind::Cluster, Kind::Alarm, Kind::Audit].map(Into::into).to_vec(),
     };
@@ -264,13 +267,14 @@ pub(super) fn read(
         before,
     };
     let curve = api::GetCurveRequest { from_ms, to_ms: to_ms + 1, points: cells };
-    conversation.request(|client| async move {
+    connection.request(|client| async move {
         let (screen, points) = match before {
             None => (client.screen(at_ms).await?, client.curve(curve).await?),
             Some(_) => (None, Vec::new()),
         };
-        let api::ListEventsResponse { events, next, .. } = client.events(&request).await?;
-        Ok::<_, ClientError>(WindowHistory { screen, points, events, next })
+        let api::ListEventsResponse { events, next: next_before_index, .. } =
+            client.events(&request).await?;
+        Ok::<_, ClientError>(WindowHistory { screen, points, events, next_before_index })
     })
 }
 
@@ -286,8 +290,13 @@ mod tests {
         timeline
     }
 
-    fn nothing(next: Option<u64>) -> Result<Box<WindowHistory>, Failure> {
-        Ok(Box::new(WindowHistory { screen: None, points: Vec::new(), events: Vec::new(), next }))
+    fn nothing(next_before_index: Option<u64>) -> Result<Box<WindowHistory>, Failure> {
+        Ok(Box::new(WindowHistory {
+            screen: None,
+            points: Vec::new(),
+            events: Vec::new(),
+            next_before_index,
+        }))
     }
 
     #[test]

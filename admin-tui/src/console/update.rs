@@ -39,7 +39,7 @@ const IDLE_TIMEOUT: Duration = Duration::from_secs(300);
 const WALL_NOTICE_DURATION: Duration = Duration::from_secs(60);
 /// Interval between lookups of an unknown outcome.
 const LOOKUP_INTERVAL: Duration = Duration::from_secs(5);
-/// The cluster rejects requests that arrive later than this.
+/// The maximum age of a request; the cluster rejects one that arrives later.
 const REQUEST_EXPIRY: Duration = Duration::from_millis(REQUEST_WINDOW.0);
 
 /// An input to the session.
@@ -55,11 +55,11 @@ pub(crate) enum Message {
     /// A dashboard snapshot from a node.
     Snapshot {
         response: Box<api::FollowResponse>,
-        /// Arrival time. Processing may have been delayed by a stalled terminal.
-        at: Duration,
+        /// When the snapshot arrived. Its processing may have been delayed by a stalled terminal.
+        received_at: Duration,
     },
-    /// No node is sending snapshots. `bars` is set if nodes are reachable but deny this user
-    /// access.
+    /// No node is sending snapshots. `access_denied` is set if nodes are reachable but deny this
+    /// user access.
     FeedDown {
         reason: String,
         access_denied: bool,
@@ -76,7 +76,7 @@ pub(crate) enum Message {
         text: String,
         failure: Option<Failure>,
     },
-    /// The text of a page, for request `number`.
+    /// The content of a text view, in response to a read request.
     PageText {
         number: u64,
         text: String,
@@ -111,7 +111,7 @@ pub(crate) enum Message {
     },
     /// Queue statistics in 15-minute intervals. `rows` is `None` if the read failed.
     Hours {
-        /// End of the range. `None` for the present.
+        /// The log time at which the reported range ends. `None` for the present.
         to_ms: Option<u64>,
         rows: Option<Vec<api::ReportRow>>,
     },
@@ -138,7 +138,7 @@ pub(crate) enum Message {
     Elevated(Result<stored::Elevation, Failure>),
     /// A notice from the code that opened the console.
     Notice(String),
-    /// The demo's narration of a site loss.
+    /// The demo's summary of how a site loss affects callers.
     Narration(Narration),
     /// An external request to end the session.
     Shutdown,
@@ -162,7 +162,7 @@ pub(crate) enum RequestRecord {
 pub(crate) enum Effect {
     /// Changes the rows requested from the node.
     Subscribe(api::FollowRequest),
-    /// Runs a command. An `elevation` of 0 means none.
+    /// Runs a CLI command under the write-access grant `elevation`, or under none if that is 0.
     Run {
         task: u64,
         line: Vec<String>,
@@ -175,7 +175,8 @@ pub(crate) enum Effect {
         task: u64,
         text: Option<String>,
     },
-    /// Reads the text of a page. `watched` holds this console's observations of a drill.
+    /// Reads the content of a text view by running the commands in `lines`. `observations` holds
+    /// what this console observed of a drill.
     ReadPage {
         number: u64,
         lines: Vec<Vec<String>>,
@@ -183,7 +184,7 @@ pub(crate) enum Effect {
     },
     /// Reads recent drill reports.
     ReadDrills(u64),
-    /// Queries all nodes for islands.
+    /// Queries all nodes for sites in island mode.
     ReadIslands,
     /// Runs a search command.
     Find {
@@ -268,19 +269,21 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
         }
         Message::Resized(width, height) => model.size = (width, height),
         Message::Tick => on_tick(model, &mut effects),
-        Message::Snapshot { response, at } => match Dashboard::of(*response, at) {
-            Ok(dashboard) => {
-                let before = model.latest().map(Dashboard::site_states);
-                model.store_snapshot(dashboard);
-                let is_news =
-                    before.is_some() && before != model.latest().map(Dashboard::site_states);
-                if is_news && *model.view() == View::Wallboard {
-                    // Refresh the event list on the next tick.
-                    model.page.requested_at = None;
+        Message::Snapshot { response, received_at } => {
+            match Dashboard::of(*response, received_at) {
+                Ok(dashboard) => {
+                    let before = model.latest().map(Dashboard::site_states);
+                    model.store_snapshot(dashboard);
+                    let is_news =
+                        before.is_some() && before != model.latest().map(Dashboard::site_states);
+                    if is_news && *model.view() == View::Wallboard {
+                        // Refresh the event list on the next tick.
+                        model.page.requested_at = None;
+                    }
                 }
+                Err(failure) => model.on_feed_lost(failure.why, false),
             }
-            Err(failure) => model.on_feed_lost(failure.why, false),
-        },
+        }
         Message::FeedDown { reason: why, access_denied } => model.on_feed_lost(why, access_denied),
         Message::Prompt(prompt) if model.last_answered == Some(prompt.task) => {
             model.prompts.push_front(prompt);
@@ -308,7 +311,8 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
                 if let Some(words) = why.or(missing) {
                     model.refuse(words.replace('\n', " "));
                 }
-                model.search = Some(SearchResults { line, found: found.ok().flatten(), at: now });
+                model.search =
+                    Some(SearchResults { line, found: found.ok().flatten(), received_at: now });
             }
         }
         Message::Failover { number, progress } => {
@@ -505,7 +509,8 @@ pub(super) fn read_view(model: &mut Model, effects: &mut Vec<Effect>) {
     }
     match model.view().clone() {
         View::Page(lines) => {
-            let (number, observations) = (model.request_page(), model.drill_observations.seen());
+            let (number, observations) =
+                (model.request_page(), model.drill_observations.observation());
             effects.push(Effect::ReadPage { number, lines, observations });
         }
         View::Found(line) if model.search.as_ref().is_none_or(|it| it.line != line) => {

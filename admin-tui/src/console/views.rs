@@ -1,6 +1,6 @@
 //! The console's views, which [`view`](super::view) renders.
 
-use language::{fixed, tr};
+use language::{localise_static, tr};
 
 use super::failover::{LAST_DRILL, Loss};
 use crate::cli::shell_join;
@@ -91,7 +91,7 @@ impl View {
             Self::Failover(Loss::Drill(number)) => tr!("console-title-drill", drill = number),
             Self::Failover(Loss::Site(site)) => tr!("console-title-site-loss", site),
             Self::Failover(Loss::Drain(site)) => tr!("console-title-drain", site),
-            other => fixed(other.name()).into(),
+            other => localise_static(other.name()).into(),
         }
     }
 
@@ -104,7 +104,7 @@ impl View {
     }
 
     /// Returns the command whose plan this view shows, if any.
-    pub(crate) fn plan(&self) -> Option<Vec<String>> {
+    pub(crate) fn planned_command(&self) -> Option<Vec<String>> {
         let Self::Page(lines) = self else { return None };
         let mut line = lines.first()?.clone();
         let at = line.iter().take_while(|word| *word != "--").position(|word| word == DRY_RUN)?;
@@ -114,7 +114,7 @@ impl View {
 
     /// Creates a contact's detail page: its queue position, its history, and why it is waiting or
     /// which agent took it.
-    pub(crate) fn of_contact(id: &str) -> Self {
+    pub(crate) fn for_contact(id: &str) -> Self {
         // A contact id may look like an option.
         let lines = [["contact", "explain", "--", id], ["contact", "show", "--", id]];
         Self::Page(lines.map(|line| line.map(str::to_owned).to_vec()).to_vec())
@@ -126,7 +126,7 @@ impl View {
     }
 
     /// Returns the view of the object named in an alarm id such as `site-lost:lviv`.
-    pub(crate) fn of_alarm(id: &str) -> Option<Self> {
+    pub(crate) fn for_alarm(id: &str) -> Option<Self> {
         let (kind, object) = id.split_once(':')?;
         match kind.split('-').next()? {
             "site" | "drain" | "no" | "island" => Some(Self::for_object("site", object)),

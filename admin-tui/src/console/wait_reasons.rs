@@ -9,19 +9,19 @@ use api::explain_contact_response::Exclusion;
 use client::{Client, ClientError};
 use proto::api::v1 as api;
 
-/// The refresh interval.
+/// How often the console queries why contacts are waiting.
 const REFRESH_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Why no agent is offered the first contact in a queue.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct WaitReason {
     pub queue: String,
-    /// The contact's stage.
+    /// The waiting contact's stage: `queued` or `stranded`.
     pub stage: String,
     pub excluded: Vec<Exclusion>,
 }
 
-/// The most recent result and the refresh schedule.
+/// The latest explanation of why contacts are waiting, and the schedule for refreshing it.
 #[derive(Default)]
 pub(crate) struct WaitReasons {
     /// When the next read is due.
@@ -41,7 +41,7 @@ impl WaitReasons {
         is_due
     }
 
-    /// Stores a result, which is `None` if no contact is waiting or the read failed.
+    /// Stores the latest wait reason, which is `None` if no contact is waiting or the read failed.
     pub(crate) fn store(&mut self, reason: Option<WaitReason>) {
         (self.reason, self.in_flight) = (reason, false);
     }

@@ -231,7 +231,7 @@ pub(super) fn run_line(
     let done = match cli.options.output {
         Output::Table => run(),
         // Machine-readable output and documents are always in English.
-        Output::Json | Output::Markdown => Language::English.within(run),
+        Output::Json | Output::Markdown => Language::English.scope(run),
     };
     let text = String::from_utf8_lossy(&out).into_owned();
     match done {

@@ -46,7 +46,7 @@ pub(super) type Settings = BTreeMap<String, String>;
 #[derive(Debug)]
 pub(super) struct Queue {
     pub(super) name: String,
-    /// The effective strategy. Asterisk uses the first if the setting is repeated.
+    /// The effective ring strategy. If the setting is repeated, Asterisk uses the first value.
     pub(super) strategy: Option<String>,
     /// The last strategy in the file, if it differs from the effective one.
     pub(super) ignored_strategy: Option<String>,
@@ -59,7 +59,7 @@ pub(super) struct Queue {
 pub(super) struct Member {
     /// The channel that Asterisk dials, such as `PJSIP/201`.
     pub(super) interface: String,
-    /// Members with penalty 0 are called first.
+    /// The member's Asterisk penalty. Members with penalty 0 are called first.
     pub(super) penalty: u32,
     pub(super) name: Option<String>,
     /// The state interface, if it differs from `interface`.
@@ -76,7 +76,7 @@ pub(super) struct Agent {
     pub(super) interfaces: BTreeSet<String>,
     /// The endpoint name in `pjsip.conf`, or a `+` number dialled through a trunk.
     pub(super) phone: Option<String>,
-    /// Penalty by queue name.
+    /// The agent's Asterisk penalty in each queue, by queue name.
     pub(super) queues: BTreeMap<String, u32>,
     pub(super) notes: Vec<String>,
 }
@@ -106,8 +106,8 @@ impl Asterisk {
         }
         if let Some(config) = Config::read(dir, "extconfig.conf")? {
             let settings = config.sections().flat_map(Section::settings);
-            let kept =
-                settings.filter(|setting| REALTIME_SOURCES.iter().any(|name| setting.is(name)));
+            let kept = settings
+                .filter(|setting| REALTIME_SOURCES.iter().any(|name| setting.has_name(name)));
             let note = |setting: &Setting| {
                 format!("{} is stored in a database, which was not read", setting.name)
             };
@@ -179,8 +179,10 @@ impl Asterisk {
                     self.agents.entry(names::number(&member.interface).to_owned()).or_default();
                 if agent.phone.is_none() {
                     let channels = [Some(&member.interface), member.state_interface.as_ref()];
-                    agent.phone =
-                        channels.into_iter().flatten().find_map(|channel| phone_of(channel));
+                    agent.phone = channels
+                        .into_iter()
+                        .flatten()
+                        .find_map(|channel| phone_for_channel(channel));
                 }
                 agent.interfaces.insert(match &member.state_interface {
                     Some(state) => format!("{} (state from {state})", member.interface),
@@ -255,7 +257,8 @@ impl Queue {
 }
 
 impl Member {
-    /// Parses `interface,penalty,name,state interface,ringinuse,wrapuptime,paused`.
+    /// Parses a queue member definition:
+    /// `interface,penalty,name,state interface,ringinuse,wrapuptime,paused`.
     fn parse(text: &str) -> Option<Self> {
         let mut words = split_arguments(text).into_iter();
         let interface = words.next().filter(|word| !word.is_empty())?;
@@ -275,18 +278,18 @@ impl Member {
 }
 
 impl Phone {
-    /// Parses `"Name" <number>`. Either part may be missing.
+    /// Parses a caller ID of the form `"Name" <number>`. Either part may be missing.
     fn of(caller_id: &str) -> Self {
         let text = unquoted(caller_id);
         let given = |text: &str| (!text.is_empty()).then(|| text.to_owned());
         if let Some((name, number)) = text.rsplit_once('<') {
             let number = number.rsplit_once('>').map_or(number, |(number, _)| number);
-            return Self { name: given(&unescaped(unquoted(name))), number: given(number) };
+            return Self { name: given(&unescape(unquoted(name))), number: given(number) };
         }
         let is_number = text.chars().all(|c| c.is_ascii_digit() || "*#+ ()-.".contains(c));
         match is_number && text == caller_id.trim() {
             true => Self { name: None, number: given(text) },
-            false => Self { name: given(&unescaped(text)), number: None },
+            false => Self { name: given(&unescape(text)), number: None },
         }
     }
 }
@@ -303,7 +306,7 @@ impl fmt::Display for Phone {
 
 /// Returns the phone that a channel reaches, such as 201 for `PJSIP/201`, or `None` if the dial
 /// plan or a trunk resolves it.
-fn phone_of(channel: &str) -> Option<String> {
+fn phone_for_channel(channel: &str) -> Option<String> {
     let (technology, rest) = channel.split_once('/')?;
     let called = rest.split('/').next().filter(|_| technology.eq_ignore_ascii_case("PJSIP"))?;
     match called.split_once('@') {
@@ -360,13 +363,13 @@ fn whole(text: &str) -> Option<u64> {
     Some(if digits == 0 { 0 } else { text[..digits].parse().unwrap_or(u64::MAX) })
 }
 
-/// Returns whether a value is false. An empty value counts as false.
+/// Returns whether Asterisk reads a setting's value as false. An empty value counts as false.
 pub(super) fn is_false(value: &str) -> bool {
     const NO: [&str; 7] = ["", "no", "false", "n", "f", "0", "off"];
     NO.iter().any(|word| word.eq_ignore_ascii_case(value))
 }
 
-/// Returns whether a value is true.
+/// Returns whether Asterisk reads a setting's value as true.
 pub(super) fn is_true(value: &str) -> bool {
     const TRUE_VALUES: [&str; 6] = ["yes", "true", "y", "t", "1", "on"];
     TRUE_VALUES.iter().any(|word| word.eq_ignore_ascii_case(value))
@@ -378,7 +381,7 @@ fn unquoted(text: &str) -> &str {
 }
 
 /// Removes backslash escapes.
-fn unescaped(text: &str) -> String {
+fn unescape(text: &str) -> String {
     let mut letters = text.chars();
     let next = || match letters.next()? {
         '\\' => Some(letters.next().unwrap_or('\\')),

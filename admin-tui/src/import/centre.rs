@@ -16,9 +16,9 @@ use crate::centre_file::{
     SiteEntry, TargetEntry, Text,
 };
 use crate::names;
-use crate::output::plain;
+use crate::output::sanitise;
 
-/// Default site id.
+/// The id of the site that an import creates if none is given.
 const DEFAULT_SITE: &str = "main";
 const GRADE_MAX: u32 = 10;
 /// Wrap width for standalone comments.
@@ -26,10 +26,10 @@ const COLUMNS_MAX: usize = 100;
 /// Maximum characters of a value quoted in a comment.
 const VALUE_CHARS_MAX: usize = 80;
 
-/// Asterisk settings that have an equivalent field.
+/// Asterisk queue settings that have an equivalent field in `centre.toml`.
 const MAPPED_SETTINGS: [&str; 5] = ["timeout", "retry", "wrapuptime", "maxlen", "servicelevel"];
 
-/// A group of Asterisk settings without an equivalent field.
+/// A group of Asterisk settings that have no equivalent field in `centre.toml`.
 struct UnmappedSettings {
     /// Setting names. A trailing `*` matches any suffix.
     settings: &'static [&'static str],
@@ -42,7 +42,8 @@ struct UnmappedSettings {
 const NO_AGENTS: &str =
     "Quorumcall lets callers wait while no agent is logged in, unless the queue is closed";
 
-/// Settings without an equivalent. The first match wins.
+/// Asterisk settings that have no equivalent in `centre.toml`, with explanations. The first match
+/// wins.
 const UNMAPPED_SETTINGS: [UnmappedSettings; 11] = [
     UnmappedSettings {
         settings: &[
@@ -110,36 +111,36 @@ const UNMAPPED_SETTINGS: [UnmappedSettings; 11] = [
     },
 ];
 
-/// Renders `centre.toml`, placing the Asterisk in `site`.
+/// Renders an Asterisk configuration as `centre.toml`, assigning the PBX to `site`.
 pub(super) fn write(
     asterisk: &Asterisk,
     dir: &Path,
     site: Option<&SiteId>,
 ) -> Result<String, CentreFileError> {
-    let queue_ids = ids("queue", asterisk.queues.iter().map(|queue| &*queue.name));
-    let agent_ids = ids("agent", asterisk.agents.keys().map(String::as_str));
+    let queue_ids = assign_ids("queue", asterisk.queues.iter().map(|queue| &*queue.name));
+    let agent_ids = assign_ids("agent", asterisk.agents.keys().map(String::as_str));
     let home = site.map_or(DEFAULT_SITE, SiteId::as_str);
     let mut page = TomlWriter::default();
-    page.comment(&format!(
+    page.write_comment(&format!(
         "Generated from the Asterisk configuration in {}. Comments note differences in behaviour \
          and settings that could not be imported. Compare this file with your cluster, then \
          apply it:",
         dir.display()
     ));
-    page.comment("");
-    page.comment("    quorumcall diff -f centre.toml");
-    page.comment("    quorumcall apply -f centre.toml");
+    page.write_comment("");
+    page.write_comment("    quorumcall diff -f centre.toml");
+    page.write_comment("    quorumcall apply -f centre.toml");
     if !asterisk.notes.is_empty() {
-        page.comment("");
-        page.comment("Not read:");
+        page.write_comment("");
+        page.write_comment("Not read:");
     }
-    asterisk.notes.iter().for_each(|note| page.comment(&format!("- {note}")));
+    asterisk.notes.iter().for_each(|note| page.write_comment(&format!("- {note}")));
     let general = describe_unmapped(&asterisk.general);
     if !general.is_empty() {
-        page.comment("");
-        page.comment("For all queues:");
+        page.write_comment("");
+        page.write_comment("For all queues:");
     }
-    general.iter().for_each(|difference| page.comment(&format!("- {difference}")));
+    general.iter().for_each(|difference| page.write_comment(&format!("- {difference}")));
 
     let entry = SiteEntry {
         id: text(home)?,
@@ -153,7 +154,7 @@ pub(super) fn write(
         Some(_) => String::new(),
         None => "the site of this Asterisk; use --site to choose another id".into(),
     };
-    page.entry(CentreFile { sites: vec![entry], ..Default::default() }, &[("id", comments)])?;
+    page.write_entry(CentreFile { sites: vec![entry], ..Default::default() }, &[("id", comments)])?;
 
     let mut penalties: BTreeMap<&str, BTreeSet<u32>> = BTreeMap::new();
     for (queue, penalty) in asterisk.agents.values().flat_map(|agent| &agent.queues) {
@@ -179,31 +180,31 @@ pub(super) fn write(
         let unserved = queues.split_off(queues.len().min(QUEUES_PER_AGENT_MAX));
         let served = queues.into_iter();
         let served = served.map(|(grade, queue)| Ok::<_, CentreFileError>((text(queue)?, grade)));
-        let (phone, comment) = phone(asterisk, agent);
-        let name = label(agent.name.as_deref().unwrap_or(number), id)?;
+        let (phone, comment) = phone_entry(asterisk, agent);
+        let name = sanitise_label(agent.name.as_deref().unwrap_or(number), id)?;
         let entry = AgentEntry {
             queues: served.collect::<Result<Vec<_>, _>>()?.into_iter().collect(),
             phone,
             ..AgentEntry::new(text(id)?, name, text(home)?)
         };
-        page.entry(CentreFile { agents: vec![entry], ..Default::default() }, &[comment])?;
+        page.write_entry(CentreFile { agents: vec![entry], ..Default::default() }, &[comment])?;
         for (_, queue) in unserved {
             let most = QUEUES_PER_AGENT_MAX;
-            page.comment(&format!("{queue}: an agent can serve at most {most} queues"));
+            page.write_comment(&format!("{queue}: an agent can serve at most {most} queues"));
         }
-        agent.notes.iter().for_each(|note| page.comment(&format!("{note}: not imported")));
+        agent.notes.iter().for_each(|note| page.write_comment(&format!("{note}: not imported")));
     }
 
     let mut phones = asterisk.unassigned_phones().peekable();
     if phones.peek().is_some() {
         page.text.push('\n');
-        page.comment("Phones that are not in any queue:");
+        page.write_comment("Phones that are not in any queue:");
     }
-    phones.for_each(|(name, phone)| page.comment(&format!("- {name}: {phone}")));
+    phones.for_each(|(name, phone)| page.write_comment(&format!("- {name}: {phone}")));
     Ok(page.text)
 }
 
-/// The output written so far.
+/// A builder for the text of a commented `centre.toml`.
 #[derive(Default)]
 struct TomlWriter {
     text: String,
@@ -211,9 +212,9 @@ struct TomlWriter {
 
 impl TomlWriter {
     /// Writes a wrapped standalone comment.
-    fn comment(&mut self, text: &str) {
+    fn write_comment(&mut self, text: &str) {
         let mut line = String::from("#");
-        for word in plain(text).split(' ') {
+        for word in sanitise(text).split(' ') {
             if line.len() > 1 && line.chars().count() + word.chars().count() >= COLUMNS_MAX {
                 self.text.push_str(&line);
                 self.text.push('\n');
@@ -226,8 +227,8 @@ impl TomlWriter {
         self.text.push('\n');
     }
 
-    /// Writes an entry. `beside` maps field names to trailing comments.
-    fn entry(
+    /// Writes the entry in `file` as TOML. `comments` maps field names to trailing comments.
+    fn write_entry(
         &mut self,
         file: CentreFile,
         comments: &[(&str, String)],
@@ -239,7 +240,7 @@ impl TomlWriter {
             self.text.push_str(line);
             if let Some((_, comment)) = comment.filter(|(_, comment)| !comment.is_empty()) {
                 self.text.push_str("  # ");
-                self.text.push_str(&plain(comment));
+                self.text.push_str(&sanitise(comment));
             }
             self.text.push('\n');
         }
@@ -247,7 +248,7 @@ impl TomlWriter {
     }
 
     fn queue(&mut self, queue: &Queue, id: &str, grades: &Grades) -> Result<(), CentreFileError> {
-        let (strategy, how) = strategy(queue);
+        let (strategy, how) = closest_strategy(queue);
         let timeout = queue.number("timeout", 15);
         let length = queue.number("maxlen", 0).min(u64::from(QUEUE_LENGTH_MAX));
         let within = queue.number("servicelevel", 0);
@@ -262,35 +263,37 @@ impl TomlWriter {
             wrap_up: Some(seconds(queue.number("wrapuptime", 0))),
             length_max: u32::try_from(length).ok().filter(|length| *length > 0),
             target: (within > 0).then_some(target),
-            ..QueueEntry::new(text(id)?.0, label(&queue.name, id)?.0)
+            ..QueueEntry::new(text(id)?.0, sanitise_label(&queue.name, id)?.0)
         };
         let file = CentreFile { queues: vec![entry], ..Default::default() };
-        self.entry(
+        self.write_entry(
             file,
             &[("strategy", how), ("percent", "Asterisk has no target percentage".into())],
         )?;
         if timeout == 0 {
-            self.comment(
+            self.write_comment(
                 "timeout = 0: Quorumcall does not ring indefinitely; it stops after \
                  `offer_timeout`",
             );
         }
         if let Some(changed) = grades.mapping_note() {
-            self.comment(&changed);
+            self.write_comment(&changed);
         }
         if queue.members.is_empty() {
-            self.comment(
+            self.write_comment(
                 "No members in queues.conf. Members added by the dial plan (AddQueueMember) \
                  cannot be imported: add this queue to those agents' `queues`",
             );
         }
-        describe_unmapped(&queue.settings).iter().for_each(|difference| self.comment(difference));
+        describe_unmapped(&queue.settings)
+            .iter()
+            .for_each(|difference| self.write_comment(difference));
         Ok(())
     }
 }
 
-/// Returns the closest strategy and a note on how it differs from Asterisk's.
-fn strategy(queue: &Queue) -> (Strategy, String) {
+/// Returns the routing strategy closest to an Asterisk queue's, and a note on how the two differ.
+fn closest_strategy(queue: &Queue) -> (Strategy, String) {
     const RINGALL_NOTE: &str = "ringall: Quorumcall rings one phone at a time, not all at once";
     let written = queue.strategy.as_deref().unwrap_or("ringall");
     let (strategy, how) = match written {
@@ -345,7 +348,7 @@ fn describe_unmapped(settings: &BTreeMap<String, String>) -> Vec<String> {
 }
 
 /// Returns an agent's phone, if known, and a comment with the field to attach it to.
-fn phone(asterisk: &Asterisk, agent: &Agent) -> (Option<PhoneEntry>, (&'static str, String)) {
+fn phone_entry(asterisk: &Asterisk, agent: &Agent) -> (Option<PhoneEntry>, (&'static str, String)) {
     let called =
         agent.interfaces.iter().map(|name| truncate_value(name)).collect::<Vec<_>>().join(", ");
     let Some(phone) = &agent.phone else {
@@ -385,7 +388,8 @@ impl Grades {
         Self { ranked: if has_room { Vec::new() } else { penalties.into_iter().collect() } }
     }
 
-    /// Returns the grade for a penalty. Unless ranked, penalty 0 is grade 1, and so on.
+    /// Returns the grade for an Asterisk penalty. Penalty 0 is grade 1, and so on, unless the
+    /// penalties exceed the grade range and are graded by rank.
     fn grade_for_penalty(&self, penalty: u32) -> u32 {
         let before = match self.ranked.binary_search(&penalty) {
             Ok(rank) => u32::try_from(rank).unwrap_or(GRADE_MAX),
@@ -394,7 +398,7 @@ impl Grades {
         before.saturating_add(1).min(GRADE_MAX)
     }
 
-    /// Returns a comment describing the mapping if it is by rank.
+    /// Returns a comment that lists each penalty's grade, if the penalties are graded by rank.
     fn mapping_note(&self) -> Option<String> {
         let pair =
             |penalty: &u32| format!("{penalty} becomes {}", self.grade_for_penalty(*penalty));
@@ -405,12 +409,15 @@ impl Grades {
 }
 
 /// Assigns an id to each name.
-fn ids<'a>(kind: &str, names: impl Iterator<Item = &'a str> + Clone) -> BTreeMap<&'a str, String> {
+fn assign_ids<'a>(
+    kind: &str,
+    names: impl Iterator<Item = &'a str> + Clone,
+) -> BTreeMap<&'a str, String> {
     names.clone().zip(names::ids(kind, names)).collect()
 }
 
 /// Sanitises a display name, falling back to `id` if nothing remains.
-fn label(name: &str, id: &str) -> Result<Text<Label>, CentreFileError> {
+fn sanitise_label(name: &str, id: &str) -> Result<Text<Label>, CentreFileError> {
     let name: String = name.chars().filter(|c| !c.is_control()).collect();
     let mut end = name.len().min(LABEL_BYTES_MAX);
     while !name.is_char_boundary(end) {

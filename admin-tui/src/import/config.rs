@@ -25,7 +25,7 @@ use language::tr;
 
 use self::reader::Reader;
 
-/// A source location.
+/// A file and line in an Asterisk configuration.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct SourceLocation {
     /// The file, relative to the configuration directory.
@@ -48,7 +48,7 @@ impl fmt::Display for SourceLocation {
     }
 }
 
-/// `name = value`
+/// A `name = value` setting in an Asterisk configuration file.
 #[derive(Clone, Debug)]
 pub(super) struct Setting {
     pub(super) name: String,
@@ -57,7 +57,7 @@ pub(super) struct Setting {
 
 impl Setting {
     /// Returns whether the setting has this name, ignoring case.
-    pub(super) fn is(&self, name: &str) -> bool {
+    pub(super) fn has_name(&self, name: &str) -> bool {
         self.name.eq_ignore_ascii_case(name)
     }
 }
@@ -78,7 +78,7 @@ impl Section {
 
     /// Returns all values of a setting, in order.
     pub(super) fn values<'a>(&'a self, name: &'a str) -> impl DoubleEndedIterator<Item = &'a str> {
-        self.settings().filter(move |setting| setting.is(name)).map(|setting| &*setting.value)
+        self.settings().filter(move |setting| setting.has_name(name)).map(|setting| &*setting.value)
     }
 }
 
@@ -102,7 +102,7 @@ pub(super) struct Config {
 }
 
 impl Config {
-    /// Reads file `name` in `folder`. Returns `None` if it does not exist.
+    /// Reads the Asterisk configuration file `name` in `dir`. Returns `None` if it does not exist.
     pub(super) fn read(dir: &Path, name: &str) -> Result<Option<Self>, ConfigError> {
         let path = dir.join(name);
         let found = fs::metadata(&path).and_then(|found| match found.is_file() {

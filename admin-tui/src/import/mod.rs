@@ -82,7 +82,7 @@ impl Printable for ImportResult {
 }
 
 impl ImportVerb {
-    /// Generates the file and prints or writes it.
+    /// Generates `centre.toml` from the imported configuration, and prints or writes it.
     ///
     /// # Errors
     ///

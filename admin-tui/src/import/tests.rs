@@ -63,7 +63,7 @@ callerid = (0) 299
 "#;
 
 /// Creates a temporary directory with these files.
-pub(super) fn dir(files: &[(&str, &str)]) -> TempDir {
+pub(super) fn create_config_dir(files: &[(&str, &str)]) -> TempDir {
     let dir = TempDir::new().expect("a folder");
     for (name, text) in files {
         let path = dir.path().join(name);
@@ -86,7 +86,7 @@ fn generate(asterisk: &Asterisk) -> (String, CentreFile) {
 }
 
 /// Returns the parsed configuration in the format of a listing from a real Asterisk.
-fn as_listed(asterisk: &Asterisk) -> Value {
+fn to_listing(asterisk: &Asterisk) -> Value {
     let queues = asterisk.queues.iter().map(|queue| {
         let members = queue.members.iter().map(|member| {
             let mut shown = json!({
@@ -131,19 +131,19 @@ fn as_listed(asterisk: &Asterisk) -> Value {
 }
 
 /// Normalises a listing by sorting members and dropping the list of defaults.
-fn in_order(mut listed: Value) -> Value {
-    for queue in listed["queues"].as_object_mut().expect("queues").values_mut() {
+fn in_order(mut listing: Value) -> Value {
+    for queue in listing["queues"].as_object_mut().expect("queues").values_mut() {
         queue.as_object_mut().expect("a queue").remove("by_default");
         let members = queue["members"].as_array_mut().expect("members");
         members.sort_by_key(|member| member["interface"].to_string());
     }
-    listed
+    listing
 }
 
-/// Asserts that `file` has the listed queues and agents, with the same agent precedence in each
-/// queue.
-fn assert_as_listed(file: &CentreFile, listed: &Value) {
-    let queues = listed["queues"].as_object().expect("queues");
+/// Asserts that `file` has the queues and agents of an Asterisk `listing`, with the same agent
+/// precedence in each queue.
+fn assert_matches_listing(file: &CentreFile, listing: &Value) {
+    let queues = listing["queues"].as_object().expect("queues");
     assert_eq!(file.queues.len(), queues.len());
     for entry in &file.queues {
         let queue = &queues[entry.name.0.as_str()];
@@ -154,7 +154,7 @@ fn assert_as_listed(file: &CentreFile, listed: &Value) {
         let within = entry.target.map_or(0, |target| target.within.0.0);
         assert_eq!(within, ms("service_level_s"));
     }
-    let agents = listed["agents"].as_object().expect("agents");
+    let agents = listing["agents"].as_object().expect("agents");
     assert_eq!(file.agents.len(), agents.len());
     let mut grades: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for entry in &file.agents {
@@ -163,7 +163,7 @@ fn assert_as_listed(file: &CentreFile, listed: &Value) {
         assert_eq!(entry.name.0.as_str(), agent["name"].as_str().unwrap_or(number));
         assert_eq!(entry.queues.len(), agent["queues"].as_object().expect("queues").len());
         let phone = entry.phone.as_ref().map(|phone| phone.name.0.as_str());
-        assert_eq!(phone, listed["phones"].get(number).map(|_| number));
+        assert_eq!(phone, listing["phones"].get(number).map(|_| number));
         for (queue, grade) in &entry.queues {
             let name = file.queues.iter().find(|entry| entry.id == *queue).expect("a queue");
             let penalty = agent["queues"][name.name.0.as_str()].as_u64().expect("a penalty");
@@ -180,7 +180,7 @@ fn assert_as_listed(file: &CentreFile, listed: &Value) {
 #[test]
 fn configuration_is_parsed_like_asterisk() {
     let files = [("queues.conf", QUEUES), ("more/1.conf", INCLUDED), ("pjsip.conf", PHONES)];
-    let asterisk = read_asterisk(dir(&files).path());
+    let asterisk = read_asterisk(create_config_dir(&files).path());
     let member = |interface: &str, penalty: u32, name: Option<&str>| json!({ "interface": interface, "penalty": penalty, "name": name });
     let mut lis = member("Local/301@from-queue/n", 0, Some("Lis, Jr."));
     lis["state_from"] = json!("hint:301@ext-local");
@@ -219,9 +219,9 @@ fn configuration_is_parsed_like_asterisk() {
         },
         "phones_of_nobody": ["299"],
     }));
-    assert_eq!(as_listed(&asterisk), expected);
+    assert_eq!(to_listing(&asterisk), expected);
     let (toml, file) = generate(&asterisk);
-    assert_as_listed(&file, &expected);
+    assert_matches_listing(&file, &expected);
     for comment in [
         "# - persistentmembers = yes: members added by the dial plan",
         "# ringall: Quorumcall rings one phone at a time, not all at once (rrmemory was ignored",
@@ -257,8 +257,8 @@ fn real_configurations_match_asterisk_listings() {
         let truth = fs::read(root.join(format!("truth-{name}.json"))).expect("a truth");
         let truth = in_order(serde_json::from_slice(&truth).expect("JSON"));
         let asterisk = read_asterisk(&dir);
-        assert_eq!(as_listed(&asterisk), truth, "{name}");
-        assert_as_listed(&generate(&asterisk).1, &truth);
+        assert_eq!(to_listing(&asterisk), truth, "{name}");
+        assert_matches_listing(&generate(&asterisk).1, &truth);
         tried += 1;
     }
     assert!(tried > 0, "{} has no configurations", root.display());
@@ -271,8 +271,8 @@ fn documented_example_is_accurate() {
         start.split("```").next().expect("the block is terminated")
     };
     let phones = "[201]\ntype=endpoint\ncallerid=Daryna Maz <201>\n[202]\ntype=endpoint\n";
-    let folder = dir(&[("queues.conf", block("ini")), ("pjsip.conf", phones)]);
-    let (toml, _) = generate(&read_asterisk(folder.path()));
+    let directory = create_config_dir(&[("queues.conf", block("ini")), ("pjsip.conf", phones)]);
+    let (toml, _) = generate(&read_asterisk(directory.path()));
     assert_eq!(block("toml"), toml);
 }
 
@@ -284,7 +284,7 @@ fn agents_get_best_available_name() {
         "[t](!)\nackcall=yes\n[1](t)\nfullname=One\n[agents]\nagent => 6,1234,Six\nagent=>7\n";
     let phones = "[3]\ntype=wizard\nendpoint/callerid=Three <3>\n";
     let files = [("queues.conf", queues), ("agents.conf", agents), ("pjsip_wizard.conf", phones)];
-    let (toml, file) = generate(&read_asterisk(dir(&files).path()));
+    let (toml, file) = generate(&read_asterisk(create_config_dir(&files).path()));
     let shown = |entry: &AgentEntry| format!("{} {}", entry.id.0, entry.name.0);
     let expected = [
         "1 One",
@@ -310,7 +310,7 @@ fn agents_are_assigned_their_phones() {
                   member=PJSIP/+380441234567@trunk\nmember=PJSIP/6@trunk\nmember=PJSIP/one two\n";
     let phones = "[1]\ntype=endpoint\n[3]\ntype=endpoint\n[desk-4]\ntype=endpoint\n";
     let files = [("queues.conf", queues), ("pjsip.conf", phones)];
-    let (toml, file) = generate(&read_asterisk(dir(&files).path()));
+    let (toml, file) = generate(&read_asterisk(create_config_dir(&files).path()));
     let phone = |entry: &AgentEntry| {
         entry.phone.as_ref().map(|phone| (entry.id.0.to_string(), phone.name.0.to_string()))
     };
@@ -333,12 +333,12 @@ fn agents_are_assigned_their_phones() {
 fn generated_file_can_be_applied() {
     let node = TestNode::start();
     let files = [("queues.conf", QUEUES), ("more/1.conf", INCLUDED), ("pjsip.conf", PHONES)];
-    let folder = dir(&files);
-    let out = folder.path().join("centre.toml");
+    let directory = create_config_dir(&files);
+    let out = directory.path().join("centre.toml");
     let out = out.to_str().expect("UTF-8");
-    run(folder.path(), &["--site", "kyiv", "--out", out], Output::Table).expect("written");
-    node.run(&["apply", "-f", out, "--yes", "--reason", "from the Asterisk"]).ok();
-    let diff = node.run(&["diff", "-f", out, "--check"]).ok();
+    run(directory.path(), &["--site", "kyiv", "--out", out], Output::Table).expect("written");
+    node.run(&["apply", "-f", out, "--yes", "--reason", "from the Asterisk"]).assert_ok();
+    let diff = node.run(&["diff", "-f", out, "--check"]).assert_ok();
     assert!(!diff.out.contains("phone"), "{}", diff.out);
     let agent = AgentId::new("201").expect("a valid ID");
     let inside = node.state();
@@ -360,7 +360,8 @@ fn each_strategy_maps_to_closest_equivalent() {
     ];
     for (written, expected) in strategies {
         let queues = format!("[a]\nstrategy={written}\n");
-        let (toml, file) = generate(&read_asterisk(dir(&[("queues.conf", &queues)]).path()));
+        let (toml, file) =
+            generate(&read_asterisk(create_config_dir(&[("queues.conf", &queues)]).path()));
         assert_eq!(file.queues[0].strategy, Some(Named(expected)), "{written}");
         let comment = format!("\"  # {}", written.to_ascii_lowercase());
         assert!(toml.contains(&comment), "{toml}");
@@ -371,7 +372,8 @@ fn each_strategy_maps_to_closest_equivalent() {
 fn out_of_range_numbers_are_clamped() {
     let queue = |settings: &str| -> (String, QueueEntry) {
         let queues = format!("[a]\n{settings}\n");
-        let (toml, mut file) = generate(&read_asterisk(dir(&[("queues.conf", &queues)]).path()));
+        let (toml, mut file) =
+            generate(&read_asterisk(create_config_dir(&[("queues.conf", &queues)]).path()));
         (toml, file.queues.remove(0))
     };
     let huge = "99999999999999999999999";
@@ -386,7 +388,8 @@ fn out_of_range_numbers_are_clamped() {
 #[test]
 fn untrusted_input_is_sanitised() {
     let queues = "[x\"\u{1b}[2J]\nstrategy=a\u{202e}b\nfoo=\u{7}\n[[[queue]]\nmember=PJSIP/\"]\n[я я]\n[ЯЯ]\n";
-    let (toml, file) = generate(&read_asterisk(dir(&[("queues.conf", queues)]).path()));
+    let (toml, file) =
+        generate(&read_asterisk(create_config_dir(&[("queues.conf", queues)]).path()));
     assert!(!toml.chars().any(|c| c == '\u{202e}' || (c.is_control() && c != '\n')), "{toml:?}");
     let ids: Vec<_> = file.queues.iter().map(|queue| queue.id.0.as_str()).collect();
     assert_eq!(ids, ["x---2j", "queue", "ia-ia", "iaia"]);
@@ -407,10 +410,10 @@ fn run(dir: &Path, more: &[&str], output: Output) -> Result<String, Failure> {
 
 #[test]
 fn output_is_printed_or_written_without_overwriting() {
-    let folder = dir(&[("queues.conf", "[sales]\nmember=PJSIP/1\n")]);
-    let printed = run(folder.path(), &["--site", "kyiv"], Output::Table).expect("a file");
+    let directory = create_config_dir(&[("queues.conf", "[sales]\nmember=PJSIP/1\n")]);
+    let printed = run(directory.path(), &["--site", "kyiv"], Output::Table).expect("a file");
     assert!(printed.contains("home_site = \"kyiv\""), "{printed}");
-    let json = run(folder.path(), &["--site", "kyiv"], Output::Json).expect("an answer");
+    let json = run(directory.path(), &["--site", "kyiv"], Output::Json).expect("an answer");
     let json: Value = serde_json::from_str(&json).expect("JSON");
     assert_eq!((&json["toml"], &json["file"]), (&json!(printed), &Value::Null));
     assert_eq!(
@@ -418,31 +421,32 @@ fn output_is_printed_or_written_without_overwriting() {
         (&json!(1), &json!(1), &json!(0))
     );
 
-    let out = folder.path().join("centre.toml");
+    let out = directory.path().join("centre.toml");
     let to = out.to_str().expect("UTF-8");
-    let output = run(folder.path(), &["--out", to], Output::Table).expect("written");
+    let output = run(directory.path(), &["--out", to], Output::Table).expect("written");
     assert!(output.starts_with(&format!("{to}: imported queues: 1, agents: 1")), "{output}");
     let written = fs::read_to_string(&out).expect("a file");
     assert!(written.contains("home_site = \"main\""), "{written}");
-    let failure = run(folder.path(), &["--out", to], Output::Table).expect_err("the entry exists");
+    let failure =
+        run(directory.path(), &["--out", to], Output::Table).expect_err("the entry exists");
     assert_eq!(failure.code, ErrorCode::FileExists);
-    run(folder.path(), &["--out", to, "--site", "lviv", "--force"], Output::Table)
+    run(directory.path(), &["--out", to, "--site", "lviv", "--force"], Output::Table)
         .expect("replaced");
     assert!(fs::read_to_string(&out).expect("a file").contains("\"lviv\""));
 }
 
 #[test]
 fn directory_without_valid_configuration_is_rejected() {
-    let code = |folder: &Path| run(folder, &[], Output::Table).expect_err("refused").code;
-    let empty = dir(&[("pjsip.conf", "")]);
+    let code = |directory: &Path| run(directory, &[], Output::Table).expect_err("refused").code;
+    let empty = create_config_dir(&[("pjsip.conf", "")]);
     assert_eq!(code(empty.path()), ErrorCode::FileMissing);
     assert_eq!(code(&empty.path().join("none")), ErrorCode::FileMissing);
     assert_eq!(code(&empty.path().join("pjsip.conf")), ErrorCode::FileMissing);
-    assert_eq!(code(dir(&[("queues.conf", "[a")]).path()), ErrorCode::AsteriskConfig);
-    assert_eq!(code(dir(&[("queues.conf/a", "")]).path()), ErrorCode::FileUnreadable);
+    assert_eq!(code(create_config_dir(&[("queues.conf", "[a")]).path()), ErrorCode::AsteriskConfig);
+    assert_eq!(code(create_config_dir(&[("queues.conf/a", "")]).path()), ErrorCode::FileUnreadable);
 }
 
-/// Generates input from fragments of valid syntax.
+/// Returns a proptest strategy that combines fragments of Asterisk configuration syntax.
 fn syntax_fragments() -> impl Strategy<Value = String> {
     let fragments = [
         "[",
@@ -511,8 +515,8 @@ proptest! {
         has_section in any::<bool>(),
     ) {
         let queues = if has_section { format!("[a]\n{queues}") } else { queues };
-        let folder = dir(&[("queues.conf", &queues), ("pjsip.conf", &phones)]);
-        if let Ok(read) = Asterisk::read(folder.path()) {
+        let directory = create_config_dir(&[("queues.conf", &queues), ("pjsip.conf", &phones)]);
+        if let Ok(read) = Asterisk::read(directory.path()) {
             generate(&read.expect("a queues.conf"));
         }
     }

@@ -43,9 +43,9 @@ impl AgentCounts {
 /// Busy agents by activity, each counted once.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub(crate) struct BusyCounts {
-    /// In a call or chat, or with a customer on hold.
+    /// The number of agents in a call or chat, or with a customer on hold.
     pub talking: u32,
-    /// With a pending offer, or being connected.
+    /// The number of agents with a pending offer, or being connected.
     pub ringing: u32,
     pub wrapping_up: u32,
 }
@@ -154,7 +154,7 @@ impl OutgoingMetrics {
         }
     }
 
-    /// Formats today's counts, as in `12, of them 9 reached`.
+    /// Formats today's outbound call counts, as in `12, of them 9 reached`.
     pub(crate) fn describe(&self) -> String {
         let OutgoingCounters { calls, reached, .. } = self.today;
         tr!("outbound-call-counts", calls, reached)

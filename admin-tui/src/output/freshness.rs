@@ -3,11 +3,11 @@
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use client::CURRENT_MS_MAX;
-use language::{fixed, received, tr};
+use language::{localise_static, received, tr};
 use proto::api::v1 as api;
 use serde::Serialize;
 
-use super::{decimal_mark, duration, plain, time, zone};
+use super::{decimal_mark, duration, sanitise, time, zone};
 use crate::failure::{ErrorCode, Failure};
 
 /// Skew between log time and the local clock above which it is reported.
@@ -56,7 +56,7 @@ impl Freshness {
     /// A response without freshness is rejected, because it could be arbitrarily stale.
     pub(crate) fn of(stored: Option<api::Freshness>) -> Result<Self, Failure> {
         let Some(stored) = stored else {
-            return Err(incomplete(tr!("response-lacks-freshness")));
+            return Err(missing_field_failure(tr!("response-lacks-freshness")));
         };
         zone::set_centre_zone(&stored.time_zone);
         let is_current = stored.age_ms.is_some_and(|age| age <= CURRENT_MS_MAX);
@@ -115,8 +115,8 @@ impl Freshness {
         self.leader.is_some() && self.age_ms.is_some_and(|age| age <= CURRENT_MS_MAX)
     }
 
-    /// Returns how far the present is ahead of `now_ms`, which freezes while the node has no
-    /// quorum.
+    /// Returns how far the present is ahead of the response's log time, which stops advancing while
+    /// the node has no quorum.
     pub(crate) fn frozen_ms(&self) -> u64 {
         self.age_ms.filter(|age| *age > CURRENT_MS_MAX).unwrap_or(0)
     }
@@ -124,7 +124,7 @@ impl Freshness {
     /// Returns the table footer, preceded by a warning if the node has halted or has no leader.
     pub(crate) fn footer(&self) -> String {
         let Self { node, lag, now_ms, read_ms, .. } = self;
-        let site = plain(&self.site);
+        let site = sanitise(&self.site);
         let age = match self.age_ms {
             Some(ms) if ms < 10_000 => {
                 let seconds = format!("{}{}{}", ms / 1_000, decimal_mark(), ms % 1_000 / 100);
@@ -133,7 +133,7 @@ impl Freshness {
             Some(ms) => tr!("freshness-as-of-duration", duration = duration(ms)),
             None => tr!("freshness-age-unknown").into(),
         };
-        let part = fixed(self.part);
+        let part = localise_static(self.part);
         let mut line = tr!("freshness-line", age, lag, part, node, site);
         if now_ms.abs_diff(*read_ms) > CLOCK_SKEW_MS_MIN {
             let (time, by) = (time(*now_ms), duration(now_ms.abs_diff(*read_ms)));
@@ -159,8 +159,8 @@ impl Freshness {
             line = format!("{island}\n{line}");
         }
         if let Some(why) = &self.halted {
-            let why = plain(why);
-            let halted = tr!("freshness-halted", node, site, why = received(&why));
+            let why = sanitise(why);
+            let halted = tr!("freshness-halted", node, site, why = localise_received(&why));
             line = format!("{halted}\n{line}");
         }
         line
@@ -173,11 +173,11 @@ pub(crate) fn incomplete_warning(incomplete: bool) -> Option<&'static str> {
 }
 
 /// Returns the failure for a response that lacks a required field.
-pub(crate) fn incomplete(what: &str) -> Failure {
+pub(crate) fn missing_field_failure(field: &str) -> Failure {
     Failure::new(
         ErrorCode::NodeFailed,
         tr!("response-invalid"),
-        tr!("response-invalid-cause", what),
+        tr!("response-invalid-cause", what = field),
         tr!("response-invalid-remedy"),
     )
 }
@@ -214,7 +214,7 @@ mod tests {
         let now = fresh().now_ms;
         assert_eq!(footer(fresh(), now), "as of 0.2 s ago, lag 14, follower node 1 (kyiv)\n");
         assert_eq!(
-            Language::Ukrainian.within(|| footer(fresh(), now)),
+            Language::Ukrainian.scope(|| footer(fresh(), now)),
             "давність 0,2 с, відставання 14, вузол 1 (kyiv), ведений\n"
         );
         let old = api::Freshness { age_ms: Some(125_000), ..fresh() };

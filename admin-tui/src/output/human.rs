@@ -3,14 +3,15 @@
 use acd::metrics::Ratio;
 use jiff::Timestamp;
 use jiff::tz::Offset;
-use language::{Language, date, fixed, tr};
+use language::{Language, date, localise_static, tr};
 
 use super::zone;
 
 /// Formats a duration in its two largest units: `350ms`, `7.5s`, `1m 23s`, `2h 05m`, `3d 4h`.
 pub(crate) fn duration(ms: u64) -> String {
     let (s, m, h, d) = (ms / 1_000, ms / 60_000, ms / 3_600_000, ms / 86_400_000);
-    let [milliseconds, seconds, minutes, hours, days] = ["ms", "s", "m", "h", "d"].map(fixed);
+    let [milliseconds, seconds, minutes, hours, days] =
+        ["ms", "s", "m", "h", "d"].map(localise_static);
     match ms {
         0 => format!("0{seconds}"),
         1..=999 => format!("{ms}{milliseconds}"),
@@ -45,23 +46,23 @@ pub(crate) fn time(ms: u64) -> String {
     let format_at = |at| {
         let zone = zone::output_zone();
         let (local, offset) = (zone.time_zone().to_datetime(at), zone.time_zone().to_offset(at));
-        let day = date(local.year(), local.month(), local.day());
+        let day = format_date(local.year(), local.month(), local.day());
         let offset = if offset == Offset::UTC { "Z".to_owned() } else { offset.to_string() };
         format!("{day} {}{offset}", local.strftime("%H:%M:%S"))
     };
     // Times beyond the year 9999 do not occur in practice, so show the raw number.
-    at.map_or_else(|| format!("{ms} {}", fixed("ms")), format_at)
+    at.map_or_else(|| format!("{ms} {}", localise_static("ms")), format_at)
 }
 
 /// Formats a past instant: `2027-02-01 10:00:00Z, 1m 23s ago`.
-pub(crate) fn ago(ms: u64, now_ms: u64) -> String {
+pub(crate) fn format_past(ms: u64, now_ms: u64) -> String {
     let (time, duration) = (time(ms), duration(now_ms.saturating_sub(ms)));
     tr!("time-with-age", time, duration)
 }
 
 /// Formats a future instant: `2027-02-01 10:00:00Z, in 1m 23s`. An instant that has passed is shown
 /// as due.
-pub(crate) fn ahead(ms: u64, now_ms: u64) -> String {
+pub(crate) fn format_future(ms: u64, now_ms: u64) -> String {
     let time = time(ms);
     match ms.checked_sub(now_ms) {
         Some(left) if left > 0 => tr!("time-with-remaining", time, duration = duration(left)),
@@ -139,9 +140,15 @@ mod tests {
     fn times_default_to_utc() {
         assert_eq!(time(1_801_476_000_000), "2027-02-01 10:00:00Z");
         assert_eq!(time(u64::MAX), "18446744073709551615 ms");
-        assert_eq!(ago(1_801_476_000_000, 1_801_476_083_000), "2027-02-01 10:00:00Z, 1m 23s ago");
-        assert_eq!(ahead(1_801_476_007_000, 1_801_476_000_000), "2027-02-01 10:00:07Z, in 7s");
-        assert_eq!(ahead(5, 7), "1970-01-01 00:00:00Z, due now");
+        assert_eq!(
+            format_past(1_801_476_000_000, 1_801_476_083_000),
+            "2027-02-01 10:00:00Z, 1m 23s ago"
+        );
+        assert_eq!(
+            format_future(1_801_476_007_000, 1_801_476_000_000),
+            "2027-02-01 10:00:07Z, in 7s"
+        );
+        assert_eq!(format_future(5, 7), "1970-01-01 00:00:00Z, due now");
     }
 
     #[test]

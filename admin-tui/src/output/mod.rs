@@ -23,13 +23,15 @@ use crate::options::Output;
 
 pub(crate) use client::counters::{OutgoingCounters, QueueCounters, share};
 pub(crate) use counters::{AgentCounts, AgentMetrics, BusyCounts, OutgoingMetrics, QueueMetrics};
-pub(crate) use freshness::{Freshness, incomplete, incomplete_warning};
-pub(crate) use human::{ago, ahead, decimal_mark, duration, percent, round_for_display, time};
+pub(crate) use freshness::{Freshness, incomplete_warning, missing_field_failure};
+pub(crate) use human::{
+    decimal_mark, duration, format_future, format_past, percent, round_for_display, time,
+};
 pub use sheet::Separator;
 pub(crate) use sheet::{Cell, ColumnType, CsvStyle, Heading, Sheet, SheetFormat};
 pub use table::set_machine_readable;
 pub(crate) use table::{Column, PropertyList, Table, is_machine_readable, left, right, whole};
-pub(crate) use text::plain;
+pub(crate) use text::sanitise;
 pub(crate) use zone::{
     input_zone as zone_of_people, set_centre_zone as note_zone, set_user_zone as choose_zone,
     user_zone as chosen_zone, with_machine_output,
@@ -46,14 +48,14 @@ pub trait Printable: Serialize {
 /// # Errors
 ///
 /// Fails if the result cannot be serialised as JSON.
-pub fn print(answer: &impl Printable, output: Output) -> Result<String, Failure> {
+pub fn print(result: &impl Printable, output: Output) -> Result<String, Failure> {
     match output {
-        Output::Table | Output::Markdown => Ok(answer.table()),
-        Output::Json => json(answer),
+        Output::Table | Output::Markdown => Ok(result.table()),
+        Output::Json => to_json(result),
     }
 }
 
-/// Formats an unexecuted plan: as `words` for tables, or as its initial `report` for JSON.
+/// Formats an unexecuted plan: as `plan_text` for tables, or as its initial `report` for JSON.
 /// `failure` is the reason it will not be executed, if any.
 pub(crate) fn print_plan(
     plan_text: String,
@@ -63,14 +65,14 @@ pub(crate) fn print_plan(
 ) -> Result<CommandOutput, Failure> {
     let text = match output {
         Output::Table | Output::Markdown => plan_text,
-        Output::Json => json(report)?,
+        Output::Json => to_json(report)?,
     };
     Ok(CommandOutput { text, failure })
 }
 
 /// Formats a result as JSON.
-pub(crate) fn json(answer: &impl Serialize) -> Result<String, Failure> {
-    let text = serde_json::to_string_pretty(answer).map_err(|error| {
+pub(crate) fn to_json(result: &impl Serialize) -> Result<String, Failure> {
+    let text = serde_json::to_string_pretty(result).map_err(|error| {
         Failure::new(
             ErrorCode::Output,
             tr!("output-serialise-failed"),

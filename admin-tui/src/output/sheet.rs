@@ -23,11 +23,11 @@ pub(crate) enum Cell {
     /// `1798296540.10`.
     Id(String),
     Count(u64),
-    /// Milliseconds; written as seconds.
+    /// A duration in milliseconds, exported as seconds.
     Duration(u64),
     /// A ratio from 0 to 1.
     Ratio(f64),
-    /// Milliseconds since the Unix epoch; written in the sheet's zone.
+    /// An instant in milliseconds since the Unix epoch, exported in the sheet's time zone.
     Time(u64),
 }
 
@@ -96,7 +96,7 @@ pub(crate) struct CsvStyle {
 pub(crate) enum SheetFormat {
     Csv,
     Xlsx,
-    /// For DuckDB and other analytics engines.
+    /// Apache Parquet, for DuckDB and other analytics engines.
     Parquet,
 }
 
@@ -395,8 +395,8 @@ mod tests {
     }
 
     /// Extracts one XML part from a workbook's zip archive.
-    fn part(book: &[u8], name: &str) -> String {
-        let mut parts = ZipArchive::new(Cursor::new(book)).expect("a zip file");
+    fn extract_xml_part(workbook: &[u8], name: &str) -> String {
+        let mut parts = ZipArchive::new(Cursor::new(workbook)).expect("a zip file");
         let mut text = String::new();
         parts.by_name(name).expect("a part").read_to_string(&mut text).expect("XML");
         text
@@ -406,7 +406,7 @@ mod tests {
         #![proptest_config(ProptestConfig { cases: 64, failure_persistence: None, ..Default::default() })]
 
         #[test]
-        fn arbitrary_text_stays_in_one_field(text in texts()) {
+        fn arbitrary_text_stays_in_one_field(text in arbitrary_text()) {
             let cells = |text: &str| vec![Cell::Text(text.to_owned()), Cell::Count(7)];
             let table = csv(cells(&text), CsvStyle::default());
             let mut rows = csv::Reader::from_reader(table.as_bytes());
@@ -417,7 +417,7 @@ mod tests {
             prop_assert!(!first.is_some_and(|first| "=+-@\t\r\n".contains(first)), "{table:?}");
 
             let book = sheet(cells(&format!("x{text}"))).to_xlsx().expect("a workbook");
-            let texts = part(&book, "xl/sharedStrings.xml");
+            let texts = extract_xml_part(&book, "xl/sharedStrings.xml");
             // Two headings and the text, with four tags each, plus three tags for the file itself.
             prop_assert_eq!(texts.matches('<').count(), 3 * 4 + 3, "{}", texts);
         }
@@ -426,7 +426,7 @@ mod tests {
     #[test]
     fn workbook_has_text_and_number_cells() {
         let book = sheet(cells()).to_xlsx().expect("a workbook");
-        let rows = part(&book, "xl/worksheets/sheet1.xml");
+        let rows = extract_xml_part(&book, "xl/worksheets/sheet1.xml");
         for cell in [
             // The sixth shared string, after the headings.
             r#"<c r="A2" t="s"><v>5</v></c>"#,
@@ -435,7 +435,7 @@ mod tests {
         ] {
             assert!(rows.contains(cell), "{rows}");
         }
-        let texts = part(&book, "xl/sharedStrings.xml");
+        let texts = extract_xml_part(&book, "xl/sharedStrings.xml");
         assert!(texts.contains("<si><t>Рахунки; \"нові\"</t></si>"), "{texts}");
     }
 
@@ -443,7 +443,7 @@ mod tests {
     fn workbook_is_reproducible() {
         let book = || sheet(cells()).to_xlsx().expect("a workbook");
         assert_eq!(book(), book());
-        let properties = part(&book(), "docProps/core.xml");
+        let properties = extract_xml_part(&book(), "docProps/core.xml");
         assert_eq!(properties.matches(">1980-01-01T00:00:00Z<").count(), 2, "{properties}");
     }
 
@@ -451,7 +451,7 @@ mod tests {
     fn workbook_records_incomplete_flag() {
         for incomplete in [false, true] {
             let book = Sheet { incomplete, ..sheet(cells()) }.to_xlsx().expect("a workbook");
-            let properties = part(&book, "docProps/core.xml");
+            let properties = extract_xml_part(&book, "docProps/core.xml");
             assert_eq!(properties.contains(INCOMPLETE), incomplete, "{properties}");
         }
     }

@@ -5,10 +5,10 @@
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use language::fixed;
+use language::localise_static;
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
-use super::plain;
+use super::sanitise;
 
 /// Maximum column width in cells, enough for any id. Longer text is truncated with `…`.
 const COLUMN_WIDTH_MAX: usize = 64;
@@ -21,8 +21,8 @@ const STANDARD_TABLE_WIDTH: usize = 79;
 static MACHINE_READABLE: AtomicBool = AtomicBool::new(false);
 
 /// Selects machine-readable or human-readable tables for this process.
-pub fn set_machine_readable(are_readers: bool) {
-    MACHINE_READABLE.store(are_readers, Ordering::Relaxed);
+pub fn set_machine_readable(machine_readable: bool) {
+    MACHINE_READABLE.store(machine_readable, Ordering::Relaxed);
 }
 
 /// Returns whether this process writes machine-readable tables.
@@ -105,14 +105,14 @@ impl<const N: usize> Table<N> {
         let mut columns = self.columns.iter();
         self.rows.push(cells.map(|cell| {
             let is_whole = columns.next().is_some_and(|column| column.untruncated);
-            let cell = plain(&cell);
+            let cell = sanitise(&cell);
             if is_whole || is_machine_readable() { cell.into_owned() } else { truncate(&cell) }
         }));
     }
 
-    /// Renders the header and rows, or `nothing` if there are no rows.
-    pub(crate) fn text(&self, nothing: &str) -> String {
-        self.text_for(is_machine_readable(), nothing)
+    /// Renders the header and rows, or `empty_text` if there are no rows.
+    pub(crate) fn text(&self, empty_text: &str) -> String {
+        self.text_for(is_machine_readable(), empty_text)
     }
 
     fn text_for(&self, machine_readable: bool, nothing: &str) -> String {
@@ -121,7 +121,7 @@ impl<const N: usize> Table<N> {
         }
         let widths = self.widths(machine_readable);
         let mut text = String::new();
-        self.write(&mut text, &widths, |at| fixed(self.columns[at].name));
+        self.write(&mut text, &widths, |at| localise_static(self.columns[at].name));
         for row in &self.rows {
             let mut rest: [&str; N] =
                 std::array::from_fn(|at| if widths[at] == 0 { "" } else { row[at].as_str() });
@@ -164,7 +164,7 @@ impl<const N: usize> Table<N> {
     /// Returns the width of a column's widest cell, including its heading.
     fn widest(&self, column: usize, width: fn(&str) -> usize) -> usize {
         let cells = self.rows.iter().map(|row| width(&row[column]));
-        cells.max().unwrap_or(0).max(fixed(self.columns[column].name).width())
+        cells.max().unwrap_or(0).max(localise_static(self.columns[column].name).width())
     }
 
     fn write<'a>(&self, text: &mut String, widths: &[usize; N], cell: impl Fn(usize) -> &'a str) {
@@ -196,8 +196,10 @@ pub(crate) struct PropertyList {
 
 impl PropertyList {
     pub(crate) fn fact(&mut self, name: &str, value: impl Into<String>) -> &mut Self {
-        self.properties
-            .push((plain(&language::text(name)).into_owned(), plain(&value.into()).into_owned()));
+        self.properties.push((
+            sanitise(&language::text(name)).into_owned(),
+            sanitise(&value.into()).into_owned(),
+        ));
         self
     }
 

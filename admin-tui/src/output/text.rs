@@ -6,7 +6,7 @@ use std::borrow::Cow;
 const REPLACEMENT: char = '\u{fffd}';
 
 /// Replaces characters that move the cursor, change colours, break lines or alter text direction.
-pub(crate) fn plain(text: &str) -> Cow<'_, str> {
+pub(crate) fn sanitise(text: &str) -> Cow<'_, str> {
     if text.chars().any(is_terminal_control) {
         text.chars().map(|c| if is_terminal_control(c) { REPLACEMENT } else { c }).collect()
     } else {
@@ -56,9 +56,9 @@ mod tests {
 
     #[test]
     fn terminal_control_characters_are_replaced() {
-        assert_eq!(plain("a\u{1b}[2Jb\n\u{202e}c"), "a\u{fffd}[2Jb\u{fffd}\u{fffd}c");
-        assert_eq!(plain("\u{9b}31m"), "\u{fffd}31m");
-        assert!(matches!(plain("Київ, 電話 🙂"), Cow::Borrowed(_)));
+        assert_eq!(sanitise("a\u{1b}[2Jb\n\u{202e}c"), "a\u{fffd}[2Jb\u{fffd}\u{fffd}c");
+        assert_eq!(sanitise("\u{9b}31m"), "\u{fffd}31m");
+        assert!(matches!(sanitise("Київ, 電話 🙂"), Cow::Borrowed(_)));
     }
 
     #[test]

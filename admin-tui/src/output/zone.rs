@@ -6,7 +6,7 @@ use std::sync::OnceLock;
 
 use hours::Zone;
 
-/// The zone chosen by the user. If unset, the centre's zone applies.
+/// The time zone chosen by the user. If unset, the centre's time zone applies.
 static USER_ZONE: OnceLock<Zone> = OnceLock::new();
 
 thread_local! {
@@ -16,7 +16,7 @@ thread_local! {
     static MACHINE_READABLE: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Sets the process's zone to `asked`, or else to the `TZ` environment variable.
+/// Sets the process's time zone to `requested`, or else to the `TZ` environment variable.
 pub(crate) fn set_user_zone(requested: Option<&Zone>) {
     let of_environment = || -> Option<Zone> {
         let name = std::env::var("TZ").ok()?;

@@ -28,7 +28,7 @@ pub(crate) fn fields_changed(
     at: LogTime,
 ) -> Vec<FieldChange> {
     if let Command::Config(C::PutWebhook { .. } | C::DeleteWebhook { .. }) = command {
-        return diff_fields(webhook(inverse), webhook(command));
+        return diff_fields(webhook_fields(inverse), webhook_fields(command));
     }
     if let Command::Config(C::MoveAgent { .. } | C::EndMove { .. }) = command {
         let (mut before, after) = (move_fields(inverse), move_fields(command));
@@ -40,7 +40,7 @@ pub(crate) fn fields_changed(
         let [before, after] = [closed_until(inverse), closed_until(command)];
         return vec![FieldChange { field: "closed_until".to_owned(), before, after }];
     }
-    let change = match (object_of(inverse), object_of(command)) {
+    let change = match (object_from_command(inverse), object_from_command(command)) {
         (Some(before), Some(after)) => {
             changed(&Object::of(&after), Revision(0), &before, &after, at)
         }
@@ -58,8 +58,8 @@ pub(crate) fn fields_changed(
     change.map(|change| change.fields).unwrap_or_default()
 }
 
-/// Returns the fields of the webhook that a command puts. Empty for a deletion.
-fn webhook(command: &Command) -> Fields {
+/// Returns the fields of the webhook that `command` creates or updates. Empty for a deletion.
+fn webhook_fields(command: &Command) -> Fields {
     let Command::Config(C::PutWebhook { config, .. }) = command else { return Fields::new() };
     let WebhookConfig { id: _, url, events, queues, addresses } = config;
     let lists =
@@ -70,7 +70,8 @@ fn webhook(command: &Command) -> Fields {
     fields.map(|(name, value)| (name.to_owned(), value.to_string())).collect()
 }
 
-/// Returns the agent fields that a move sets. Empty if the command ends a move.
+/// Returns the agent fields that a temporary reassignment sets. Empty if the command ends a
+/// reassignment.
 fn move_fields(command: &Command) -> Fields {
     let Command::Config(C::MoveAgent { queues, home_site, .. }) = command else {
         return Fields::new();
@@ -98,9 +99,9 @@ fn closed_until(command: &Command) -> Option<String> {
     }
 }
 
-/// Returns the object that a command puts, if any, with defaults for the fields it leaves
-/// unchanged.
-fn object_of(command: &Command) -> Option<Whole> {
+/// Returns the configuration object that `command` creates or updates, if any, with defaults for
+/// the fields it leaves unchanged.
+fn object_from_command(command: &Command) -> Option<Whole> {
     let command = match command {
         Command::Site(SiteCommand::Put { config, .. }) => {
             return Some(WholeSite::from(config.clone()).into());

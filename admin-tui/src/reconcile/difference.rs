@@ -11,20 +11,21 @@ use acd::ids::{PrincipalId, Revision};
 use acd::time::LogTime;
 use acd::timetable::Rules;
 use jiff::Timestamp;
-use language::{fixed, tr};
+use language::{localise_static, tr};
 use serde::Serialize;
 
 use super::object::{Object, ObjectKind};
 use super::running::RunningConfig;
 use crate::centre_file::ObjectEntry;
 
-/// Pseudo-field for the rules that generate future opening hours and reporting days.
+/// The name of the diff's pseudo-field for the recurrence rules that generate future opening hours
+/// and reporting days.
 const RECURRENCE_FIELD: &str = "goes on by";
 
-/// Maximum characters of those rules to show.
+/// The maximum number of characters of a recurrence rule shown in a diff.
 const RULE_CHARS_MAX: usize = 60;
 
-/// Maximum instants shown from a changed list. The rest are counted.
+/// The maximum number of instants that a diff shows from a changed list. The rest are counted.
 const INSTANTS_SHOWN: usize = 3;
 
 #[derive(Clone, Debug)]
@@ -48,7 +49,8 @@ pub(super) enum ChangeKind {
     /// The object is new.
     Added,
     Changed,
-    /// Only the horizon of the compiled times is extended; nothing changes before the old horizon.
+    /// Only the horizon of the precomputed opening hours or reporting days is extended; nothing
+    /// changes before the old horizon.
     Renewed,
     Removed,
 }
@@ -68,7 +70,7 @@ impl fmt::Display for FieldChange {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         // Other field names come from the file and are not translated.
         let field = if self.field == RECURRENCE_FIELD {
-            fixed(RECURRENCE_FIELD)
+            localise_static(RECURRENCE_FIELD)
         } else {
             self.field.as_str()
         };
@@ -82,21 +84,22 @@ impl fmt::Display for FieldChange {
     }
 }
 
-/// Returns all differences, sorted by object.
+/// Returns all differences between the `desired` objects and the running configuration, sorted by
+/// object.
 ///
-/// With `prune`, objects missing from the file are removed, except for the principal that `applies`
-/// it.
+/// With `prune`, objects missing from `desired` are removed, except for `caller`, the principal
+/// that applies the file.
 pub(super) fn differences(
-    wanted: Vec<Whole>,
+    desired: Vec<Whole>,
     running: &RunningConfig,
     prune: bool,
-    applies: &PrincipalId,
+    caller: &PrincipalId,
 ) -> Vec<ObjectChange> {
     // A queue with a forward reference appears twice. The last occurrence wins.
-    let wanted: BTreeMap<Object, Whole> =
-        wanted.into_iter().map(|object| (Object::of(&object), object)).collect();
+    let desired: BTreeMap<Object, Whole> =
+        desired.into_iter().map(|object| (Object::of(&object), object)).collect();
     let mut changes = Vec::new();
-    for (object, after) in &wanted {
+    for (object, after) in &desired {
         let change = match running.objects.get(object) {
             None => Some(added(object, after)),
             Some(existing) => {
@@ -107,9 +110,9 @@ pub(super) fn differences(
     }
     if prune {
         let unnamed = running.objects.iter().filter(|(object, _)| {
-            !wanted.contains_key(*object)
+            !desired.contains_key(*object)
                 && object.kind != ObjectKind::Settings
-                && !is_self(object, applies)
+                && !is_self(object, caller)
         });
         changes.extend(unnamed.map(|(object, existing)| ObjectChange {
             object: object.clone(),
@@ -125,15 +128,15 @@ pub(super) fn differences(
 }
 
 /// Returns whether `object` is the principal applying the file.
-pub(super) fn is_self(object: &Object, applies: &PrincipalId) -> bool {
-    object.kind == ObjectKind::Principal && object.id == applies.as_str()
+pub(super) fn is_self(object: &Object, caller: &PrincipalId) -> bool {
+    object.kind == ObjectKind::Principal && object.id == caller.as_str()
 }
 
 /// Mandatory fields, which are shown for every new object.
 const MANDATORY_FIELDS: [&str; 2] = ["home_site", "name"];
 
 pub(super) fn added(object: &Object, after: &Whole) -> ObjectChange {
-    let other = diff_objects(default_of(after).as_ref(), after);
+    let other = diff_objects(with_defaults(after).as_ref(), after);
     let is_shown = |field: &FieldChange| {
         MANDATORY_FIELDS.contains(&&*field.field)
             || other.iter().any(|other| other.field == field.field)
@@ -187,8 +190,8 @@ pub(super) fn changed(
 }
 
 /// Returns the object with all optional fields reset to their defaults.
-fn default_of(after: &Whole) -> Option<Whole> {
-    Some(match after {
+fn with_defaults(object: &Whole) -> Option<Whole> {
+    Some(match object {
         Whole::Site(site) => {
             let SiteConfig { id, name, .. } = &site.config;
             WholeSite::from(SiteConfig::new(id.clone(), name.clone())).into()
@@ -275,13 +278,13 @@ fn extends_horizon(before: &Whole, after: &Whole, now: LogTime) -> bool {
 fn diff_instants(
     before: &Whole,
     after: &Whole,
-    what: ChangeKind,
+    change_kind: ChangeKind,
     now: LogTime,
 ) -> Option<FieldChange> {
     let (field, before, after) = match (before, after) {
         (Whole::Calendar(before), Whole::Calendar(after)) => {
             // The other fields already show the new horizon.
-            if what == ChangeKind::Renewed {
+            if change_kind == ChangeKind::Renewed {
                 return None;
             }
             let hours = |calendar: &WholeCalendar| -> Vec<String> {
@@ -294,7 +297,7 @@ fn diff_instants(
             let days = |settings: &WholeSettings| -> Vec<String> {
                 let days = settings.config.day_starts.iter().copied();
                 let mut days = days.filter(|day| *day > now);
-                match what {
+                match change_kind {
                     ChangeKind::Renewed => days.next_back().map(instant).into_iter().collect(),
                     _ => days.map(instant).collect(),
                 }
@@ -314,9 +317,9 @@ fn diff_instants(
 }
 
 /// Formats the first few items and a count of the rest.
-fn abbreviate_list(all: &[&String]) -> Option<String> {
-    let shown: Vec<_> = all.iter().take(INSTANTS_SHOWN).map(|text| text.as_str()).collect();
-    let more = all.len() - shown.len();
+fn abbreviate_list(items: &[&String]) -> Option<String> {
+    let shown: Vec<_> = items.iter().take(INSTANTS_SHOWN).map(|text| text.as_str()).collect();
+    let more = items.len() - shown.len();
     match (shown.is_empty(), more) {
         (true, _) => None,
         (false, 0) => Some(shown.join(", ")),

@@ -14,9 +14,9 @@ use crate::centre_file::CentreFile;
 /// Default time without a quorum before a site enters island mode.
 const DEFAULT_ISLAND_DELAY: Millis = Millis::seconds(10);
 
-/// Applies the default to sites whose entries omit `island`.
+/// Applies the default island-mode setting to sites whose entries in `file` omit `island`.
 pub(super) fn apply_island_default(
-    wanted: &mut [Whole],
+    desired: &mut [Whole],
     file: &CentreFile,
     running: &RunningConfig,
 ) {
@@ -31,7 +31,7 @@ pub(super) fn apply_island_default(
         None => sites().any(|site| site.options.island.is_some()),
     };
     let is_unsaid = |id: &SiteId| file.sites.iter().any(|it| it.id.0 == *id && it.island.is_none());
-    for object in wanted {
+    for object in desired {
         if let Whole::Site(site) = object
             && is_unsaid(&site.config.id)
             && (is_new || is_on(&site.config.id))

@@ -8,31 +8,33 @@ use proto::api::v1::configured_object::{self as configured, Object as Wire};
 use proto::stored::v1 as stored;
 use stored::config_command::put;
 
-/// Assembles the parts into whole objects, as newer clusters report them.
+/// Combines the configuration objects of an older cluster with the settings that it reports
+/// separately, giving complete objects as newer clusters report them.
 pub(super) fn assemble(
     reported: Vec<api::ConfiguredObject>,
-    parts: api::GetRulesResponse,
+    separate_settings: api::GetRulesResponse,
 ) -> Vec<api::ConfiguredObject> {
-    let timetables = parts.timetables.into_iter().filter(|timetable| !timetable.outdated);
+    let timetables =
+        separate_settings.timetables.into_iter().filter(|timetable| !timetable.outdated);
     let mut timetables: BTreeMap<_, _> = timetables.map(|of| (of.of, of.rules)).collect();
     let mut callbacks: BTreeMap<_, _> =
-        parts.callbacks.into_iter().map(|of| (of.queue, of.rules)).collect();
+        separate_settings.callbacks.into_iter().map(|of| (of.queue, of.rules)).collect();
     let mut recordings: BTreeMap<_, _> =
-        parts.recordings.into_iter().map(|of| (of.queue, of.rules)).collect();
+        separate_settings.recordings.into_iter().map(|of| (of.queue, of.rules)).collect();
     let mut cards: BTreeMap<_, _> =
-        parts.cards.into_iter().map(|of| (of.queue, of.rules)).collect();
+        separate_settings.cards.into_iter().map(|of| (of.queue, of.rules)).collect();
     let mut phones: BTreeMap<_, _> =
-        parts.phones.into_iter().map(|of| (of.agent, of.phone)).collect();
+        separate_settings.phones.into_iter().map(|of| (of.agent, of.phone)).collect();
     let mut teams: BTreeMap<_, _> =
-        parts.teams.into_iter().map(|of| (of.agent, of.teams)).collect();
+        separate_settings.teams.into_iter().map(|of| (of.agent, of.teams)).collect();
     let mut scopes: BTreeMap<_, _> =
-        parts.scopes.into_iter().map(|of| (of.principal, of.scope)).collect();
+        separate_settings.scopes.into_iter().map(|of| (of.principal, of.scope)).collect();
     let mut settings = stored::WholeSettings {
         config: None,
         days: timetables.remove(&None),
-        keep: parts.retention,
-        provider: parts.provider,
-        customer_attributes: parts.customer_attributes,
+        keep: separate_settings.retention,
+        provider: separate_settings.provider,
+        customer_attributes: separate_settings.customer_attributes,
         options: None,
     };
     let whole = |revision, object| {
@@ -88,7 +90,7 @@ pub(super) fn assemble(
         whole(reported.revision, object)
     });
     let mut objects: Vec<_> = objects.collect();
-    objects.extend(parts.choices.into_iter().map(
+    objects.extend(separate_settings.choices.into_iter().map(
         |stored::ChoiceEntry { config, revision, options }| {
             whole(revision, put::Object::Choice(stored::WholeChoice { config, options }))
         },

@@ -40,7 +40,7 @@ pub(crate) use difference::FieldChange;
 use difference::{ObjectChange, differences};
 use language::tr;
 use object::Object;
-use order::{OverflowCycle, Wave, commands, waves};
+use order::{OverflowCycle, Wave, commands, plan_waves};
 use removal::Removal;
 use report::ApplyReport;
 use running::RunningConfig;
@@ -54,10 +54,10 @@ use crate::cli::{
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::{Printable, plain, print};
+use crate::output::{Printable, print, sanitise};
 use crate::terminal::Terminal;
 
-/// Maximum file size in bytes, ample for the maximum number of agents.
+/// The maximum size of a configuration file in bytes, ample for the maximum number of agents.
 const FILE_BYTES_MAX: u64 = 64 << 20;
 
 pub(crate) fn diff(
@@ -125,7 +125,7 @@ pub(crate) fn apply(
             Ok::<_, Failure>(sent)
         })?;
         report.record_outcomes(&outcomes);
-        Ok(failure_of(&changes, &outcomes))
+        Ok(partial_apply_failure(&changes, &outcomes))
     });
     answer.map_err(|failure| match failure.code {
         ErrorCode::NotConfirmed => {
@@ -136,7 +136,7 @@ pub(crate) fn apply(
     })
 }
 
-/// The plan that makes a centre match a file.
+/// The changes that make a running centre match a configuration file.
 struct ApplyPlan {
     report: ApplyReport,
     removal: Removal,
@@ -164,15 +164,17 @@ impl ApplyPlan {
         let named = file.principals.iter().any(|entry| entry.id.0 == *applies);
         let keeps_own = prune && !named && running.objects.contains_key(&own);
         let changes = differences(wanted, &running, prune, applies);
-        let waves =
-            waves(&changes, &running, applies).map_err(|circle| cycle_failure(path, &circle))?;
+        let waves = plan_waves(&changes, &running, applies)
+            .map_err(|circle| cycle_failure(path, &circle))?;
         let kept = keeps_own.then_some(own).into_iter().collect();
         let removal = Removal::of(&changes, &running, applies);
         let file = path.display().to_string();
         let mut consequences = match foretells && !changes.is_empty() {
-            true => {
-                consequences(conversation, &changes, &commands(&changes, feature_level, &waves))
-            }
+            true => preview_consequences(
+                conversation,
+                &changes,
+                &commands(&changes, feature_level, &waves),
+            ),
             false => Vec::new(),
         };
         if feature_level >= level::STRICT_CREDENTIALS {
@@ -186,12 +188,12 @@ impl ApplyPlan {
 
 /// Previews the effect of the changes on customers and agents. A node applies them to a copy of the
 /// state.
-fn consequences(
-    conversation: &ClusterConnection,
+fn preview_consequences(
+    connection: &ClusterConnection,
     changes: &[ObjectChange],
     commands: &[(usize, Command)],
 ) -> Vec<String> {
-    let forecast = Preview::of(conversation, commands.iter().map(|(_, command)| command));
+    let forecast = Preview::request(connection, commands.iter().map(|(_, command)| command));
     let mut lines = forecast.as_ref().map(Preview::describe).unwrap_or_default();
     // A user running `diff` may lack permission to make changes.
     let may = forecast.as_ref().and_then(Preview::refusal) != Some("not-permitted");
@@ -213,11 +215,11 @@ fn revocation_warning(change: &ObjectChange) -> Option<String> {
     is_ingress.then(|| tr!("apply-principal-loses-access", principal = gone.id))
 }
 
-/// Returns the confirmation prompt for a plan. `most` holds its removals if they require more than
-/// a yes.
-fn confirmation(report: &ApplyReport, most: Option<&Removal>) -> Confirmation {
-    let cluster = plain(report.cluster());
-    match most {
+/// Returns the confirmation prompt for a plan. `mass_removal` holds the plan's removals if a simple
+/// yes is not enough to confirm them.
+fn confirmation(report: &ApplyReport, mass_removal: Option<&Removal>) -> Confirmation {
+    let cluster = sanitise(report.cluster());
+    match mass_removal {
         Some(removal) => {
             let phrase = removal.confirmation_phrase();
             let prompt = tr!("apply-confirm-removal", words = phrase, cluster, removal);
@@ -231,7 +233,7 @@ fn confirmation(report: &ApplyReport, most: Option<&Removal>) -> Confirmation {
 }
 
 /// Returns the failure for a partially applied plan, or `None` if it completed.
-fn failure_of(changes: &[ObjectChange], outcomes: &[Outcome]) -> Option<Failure> {
+fn partial_apply_failure(changes: &[ObjectChange], outcomes: &[Outcome]) -> Option<Failure> {
     let failed = outcomes.iter().zip(changes).find_map(|(outcome, change)| match outcome {
         Outcome::Failed { request, error, partly_applied } => {
             Some((*request, error, *partly_applied, change))
@@ -263,8 +265,8 @@ fn failure_of(changes: &[ObjectChange], outcomes: &[Outcome]) -> Option<Failure>
     Some(Failure { code, what, why, remedy, request })
 }
 
-/// Reads a file, rejecting an empty one as a likely mistake. With `prune`, a file with only
-/// settings counts as empty. Prints the file's warnings.
+/// Reads a configuration file, rejecting an empty one as a likely mistake. With `prune`, a file
+/// with only settings counts as empty. Prints the file's warnings.
 fn read_file(path: &Path, prune: bool, terminal: &mut dyn Terminal) -> Result<CentreFile, Failure> {
     let read = match path == Path::new(STANDARD_INPUT) {
         true => proto::text_file::read_from(io::stdin().lock(), FILE_BYTES_MAX),
@@ -275,7 +277,7 @@ fn read_file(path: &Path, prune: bool, terminal: &mut dyn Terminal) -> Result<Ce
             code: ErrorCode::CentreRefused,
             why: tr!("file-not-utf8-cause").into(),
             remedy: tr!("file-not-utf8-remedy").into(),
-            ..Failure::unreadable(path, &error)
+            ..Failure::read_failed(path, &error)
         },
         io::ErrorKind::FileTooLarge => Failure::new(
             ErrorCode::CentreRefused,
@@ -283,7 +285,7 @@ fn read_file(path: &Path, prune: bool, terminal: &mut dyn Terminal) -> Result<Ce
             tr!("file-exceeds-size", bytes = FILE_BYTES_MAX),
             tr!("config-wrong-file-remedy"),
         ),
-        _ => Failure::unreadable(path, &error),
+        _ => Failure::read_failed(path, &error),
     })?;
     let file = CentreFile::parse(&text).map_err(|error| refused(path, &error))?;
     if file.has_no_objects() && (prune || file.settings.is_none()) {

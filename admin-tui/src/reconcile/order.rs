@@ -25,7 +25,7 @@ use super::object::ObjectKind;
 use super::running::RunningConfig;
 use crate::centre_file::{next_command, referenced_queues, without_queue_references};
 
-/// A step of a plan.
+/// One object's creation, update or deletion within a configuration plan.
 #[derive(Clone, Debug)]
 pub(super) struct Step {
     /// Index of the change that this step belongs to.
@@ -35,9 +35,9 @@ pub(super) struct Step {
 }
 
 impl Step {
-    /// Returns the step's next command at feature level `rules` and the resulting object, or `None`
-    /// if the step is complete.
-    pub(super) fn next(
+    /// Returns the step's next command at `feature_level` and the resulting object, or `None` if
+    /// the step is complete.
+    pub(super) fn next_command(
         &self,
         feature_level: u32,
         existing: Option<&Object>,
@@ -51,24 +51,25 @@ impl Step {
     }
 }
 
-/// Mutually independent steps.
+/// A batch of mutually independent steps of a configuration plan.
 pub(super) type Wave = Vec<Step>;
 
 /// Queues that form an overflow cycle.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct OverflowCycle(pub Vec<String>);
 
-/// Groups a plan's steps into waves to be sent in sequence.
-pub(super) fn waves(
+/// Groups the steps of a configuration plan into batches of independent steps, to be sent in
+/// sequence.
+pub(super) fn plan_waves(
     changes: &[ObjectChange],
     running: &RunningConfig,
-    applies: &PrincipalId,
+    caller: &PrincipalId,
 ) -> Result<Vec<Wave>, OverflowCycle> {
     let of = |kinds: &[ObjectKind], removed: bool| -> Wave {
         let wanted = |(_, change): &(usize, &ObjectChange)| {
             kinds.contains(&change.object.kind)
                 && (change.kind == ChangeKind::Removed) == removed
-                && !is_self(&change.object, applies)
+                && !is_self(&change.object, caller)
         };
         let changes = changes.iter().enumerate().filter(wanted);
         changes.map(|(change, of)| Step { change, wanted: of.after.clone() }).collect()
@@ -88,7 +89,7 @@ pub(super) fn waves(
     waves.extend(queue_deletions(of(&[ObjectKind::Queue], true), changes));
     waves.push(of(&[ObjectKind::Calendar, ObjectKind::Skill], true));
     waves.push(of(&[ObjectKind::Site], true));
-    let own = changes.iter().enumerate().filter(|(_, change)| is_self(&change.object, applies));
+    let own = changes.iter().enumerate().filter(|(_, change)| is_self(&change.object, caller));
     waves.push(own.map(|(change, own)| Step { change, wanted: own.after.clone() }).collect());
     waves.retain(|wave| !wave.is_empty());
     Ok(waves)
@@ -104,7 +105,7 @@ pub(super) fn commands(
     let mut commands = Vec::new();
     for step in waves.iter().flatten() {
         let object = &mut objects[step.change];
-        while let Some((command, left)) = step.next(feature_level, object.as_ref(), None) {
+        while let Some((command, left)) = step.next_command(feature_level, object.as_ref(), None) {
             commands.push((step.change, command));
             *object = left;
         }
@@ -123,13 +124,14 @@ fn config_in(object: Option<&Object>) -> Option<&QueueConfig> {
     queue_in(object).map(|queue| &queue.config)
 }
 
-/// Returns waves that first create new queues and then put all queues in their final form.
+/// Returns batches of steps that first create new queues and then update all queues to their final
+/// configuration.
 fn queue_waves(
     puts: Wave,
     changes: &[ObjectChange],
     running: &RunningConfig,
 ) -> Result<Vec<Wave>, OverflowCycle> {
-    let depths = depths(changes, running)?;
+    let depths = overflow_depths(changes, running)?;
     let is_new = |step: &Step| changes[step.change].kind == ChangeKind::Added;
     let new: BTreeSet<_> = puts
         .iter()
@@ -157,7 +159,7 @@ fn queue_waves(
 }
 
 /// Returns the length of each queue's overflow chain in the final configuration.
-fn depths(
+fn overflow_depths(
     changes: &[ObjectChange],
     running: &RunningConfig,
 ) -> Result<BTreeMap<String, usize>, OverflowCycle> {

@@ -25,12 +25,12 @@ pub(super) struct Removal {
 }
 
 impl Removal {
-    /// Counts the removals in a plan. The principal that `applies` it is never removed and is not
-    /// counted.
+    /// Counts the removals in a plan. `caller`, the principal that applies the plan, is never
+    /// removed and is not counted.
     pub(super) fn of(
         changes: &[ObjectChange],
         running: &RunningConfig,
-        applies: &PrincipalId,
+        caller: &PrincipalId,
     ) -> Self {
         let mut removed: BTreeMap<ObjectKind, usize> = BTreeMap::new();
         for change in changes.iter().filter(|change| change.kind == ChangeKind::Removed) {
@@ -38,14 +38,15 @@ impl Removal {
         }
         let count = removed.values().sum();
         let most = removed.into_iter().filter_map(|(kind, gone)| {
-            let others = running.objects.keys().filter(|object| !is_self(object, applies));
+            let others = running.objects.keys().filter(|object| !is_self(object, caller));
             let all = others.filter(|object| object.kind == kind).count();
             (gone * 2 > all).then_some((kind, gone, all))
         });
         Self { count, mostly_removed: most.collect() }
     }
 
-    /// Returns whether the plan needs more than a yes to confirm.
+    /// Returns whether the plan removes more than half of the objects of some kind, so that a
+    /// simple yes does not confirm it.
     pub(super) fn is_mass_removal(&self) -> bool {
         !self.mostly_removed.is_empty()
     }

@@ -1,6 +1,6 @@
 //! The output of `diff` and `apply`.
 
-use language::{fixed, tr};
+use language::{localise_static, tr};
 use serde::Serialize;
 
 use super::difference::{ChangeKind, FieldChange, ObjectChange};
@@ -8,7 +8,7 @@ use super::object::{Object, ObjectKind};
 use super::removal::Removal;
 use super::send;
 use crate::cli::{Outcome, OutcomeError};
-use crate::output::{Freshness, Printable, plain};
+use crate::output::{Freshness, Printable, sanitise};
 
 /// Width of the outcome column.
 const OUTCOME_WIDTH: usize = 12;
@@ -19,13 +19,14 @@ pub(super) struct ApplyReport {
     freshness: Freshness,
     file: String,
     summary: Summary,
-    /// Sorted by object.
+    /// The changes, sorted by object.
     changes: Vec<ChangeRow>,
     /// Human-readable effects of the plan on customers and agents.
     consequences: Vec<String>,
     /// Objects that `--prune` does not remove.
     kept: Vec<Object>,
-    /// Describes the kinds that lose most of their objects. Empty if there are none.
+    /// A description of the object kinds of which the plan removes the majority. Empty if there are
+    /// none.
     #[serde(skip)]
     most_go: String,
 }
@@ -102,7 +103,8 @@ impl ApplyReport {
         }
     }
 
-    /// Returns whether the centre differs from the file, ignoring mere renewals of compiled times.
+    /// Returns whether the centre differs from the file, ignoring changes that only extend the
+    /// horizon of precomputed times.
     pub(super) fn has_drifted(&self) -> bool {
         self.changes.iter().any(|row| row.change != ChangeKind::Renewed)
     }
@@ -133,7 +135,7 @@ impl ChangeRow {
             "planned" => String::new(),
             "done" => tr!("word-done").to_owned(),
             "not-tried" => tr!("apply-outcome-skipped").to_owned(),
-            outcome => fixed(outcome).to_uppercase(),
+            outcome => localise_static(outcome).to_uppercase(),
         }
     }
 
@@ -151,17 +153,17 @@ impl ChangeRow {
             _ => format!(" ({})", tr!("revision-numbered", revision = self.revision)),
         };
         let outcome = self.outcome();
-        *text += &format!("{outcome:<width$}{sign} {}{at}\n", plain(&object.to_string()));
+        *text += &format!("{outcome:<width$}{sign} {}{at}\n", sanitise(&object.to_string()));
         if let Some(OutcomeError { code, told, .. }) = self.outcome.error() {
             let code = if code.is_empty() { String::new() } else { format!("{code}: ") };
-            *text += &format!("    {}{told}\n", plain(&code));
+            *text += &format!("    {}{told}\n", sanitise(&code));
         }
         // Fields are shown only in a plan.
         if self.outcome.as_str() != "planned" {
             return;
         }
         for field in &self.fields {
-            *text += &format!("    {}\n", plain(&field.to_string()));
+            *text += &format!("    {}\n", sanitise(&field.to_string()));
         }
     }
 }
@@ -178,7 +180,7 @@ impl Printable for ApplyReport {
         let Summary { done, not_done, .. } = self.summary;
         text += &match (self.changes.is_empty(), planned) {
             (true, _) => {
-                let file = plain(&self.file);
+                let file = sanitise(&self.file);
                 format!("{}\n", tr!("apply-no-changes", file))
             }
             (false, true) if self.most_go.is_empty() => format!("\n{}\n", self.summary()),
@@ -197,7 +199,7 @@ impl Printable for ApplyReport {
         };
         if planned {
             text.extend(
-                self.consequences.iter().map(|consequence| format!("{}\n", plain(consequence))),
+                self.consequences.iter().map(|consequence| format!("{}\n", sanitise(consequence))),
             );
         }
         for object in &self.kept {

@@ -16,7 +16,7 @@ use tonic::{Response, Status};
 use super::legacy;
 use super::object::Object;
 use crate::failure::Failure;
-use crate::output::{Freshness, incomplete};
+use crate::output::{Freshness, missing_field_failure};
 
 /// Maximum number of objects in a centre.
 const OBJECTS_MAX: usize = limits::SITES_MAX
@@ -29,7 +29,7 @@ const OBJECTS_MAX: usize = limits::SITES_MAX
     + 2;
 
 pub(super) struct RunningConfig {
-    /// The freshness of the data.
+    /// The age of the configuration data and the state of the node that served it.
     pub freshness: Freshness,
     /// The reference time for compiling local opening hours.
     pub now: LogTime,
@@ -84,12 +84,13 @@ impl RunningConfig {
                 Some(Wire::Whole(put)) => put_from_stored(put).ok(),
                 _ => None,
             };
-            let put = put.ok_or_else(|| incomplete(tr!("response-unknown-object")))?;
+            let put = put.ok_or_else(|| missing_field_failure(tr!("response-unknown-object")))?;
             feature_level.get_or_insert(put.rules);
             let (name, whole) = (Object::of(&put.object), put.object);
             objects.insert(name, VersionedObject { revision: Revision(revision), whole });
         }
-        let freshness = freshness.ok_or_else(|| incomplete(tr!("response-lacks-freshness")))?;
+        let freshness =
+            freshness.ok_or_else(|| missing_field_failure(tr!("response-lacks-freshness")))?;
         let now = LogTime(freshness.now_ms);
         Ok(Self { freshness, now, feature_level: feature_level.unwrap_or_default(), objects })
     }

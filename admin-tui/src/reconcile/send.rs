@@ -33,8 +33,8 @@ pub(super) enum Outcome {
         /// The object's new revision. `None` if it was deleted.
         revision: Option<Revision>,
     },
-    /// The change was partly applied: a new queue lacks its references, or an older cluster lacks
-    /// part of the object.
+    /// The change was partly applied: a new queue lacks its references, or an older cluster has
+    /// received only some of the object's settings.
     Partial {
         /// The last request sent for the change.
         request: RequestId,
@@ -65,10 +65,9 @@ pub(super) fn check_size(feature_level: u32, changes: usize) -> Result<(), Failu
     ))
 }
 
-/// Sends a plan wave by wave, stopping at the first failure.
+/// Sends a plan's batches of independent steps in sequence, stopping at the first failure.
 ///
-/// Calls `progress` with the completed and total counts after each batch. `rules` is the cluster's
-/// feature level.
+/// Calls `progress` with the completed and total counts after each batch.
 pub(super) async fn send(
     client: Client,
     changes: &[ObjectChange],
@@ -88,7 +87,7 @@ pub(super) async fn send(
         // reply cannot mask a rejection.
         loop {
             let steps: Vec<&Step> =
-                steps.iter().filter(|step| sender.next(step).is_some()).collect();
+                steps.iter().filter(|step| sender.next_command(step).is_some()).collect();
             if steps.is_empty() {
                 break;
             }
@@ -131,15 +130,15 @@ struct PlanSender<'a> {
 
 impl PlanSender<'_> {
     /// Returns a step's next command and the resulting object, or `None` if the step is complete.
-    fn next(&self, step: &Step) -> Option<(Command, Option<Object>)> {
+    fn next_command(&self, step: &Step) -> Option<(Command, Option<Object>)> {
         let existing = self.objects[step.change].as_ref();
-        step.next(self.feature_level, existing, Some(self.revisions[step.change]))
+        step.next_command(self.feature_level, existing, Some(self.revisions[step.change]))
     }
 
     /// Records that a step's next command was applied.
     fn record_applied(&mut self, step: &Step, reply: &Reply, request: RequestId) -> Outcome {
         let change = step.change;
-        if let Some((_, left)) = self.next(step) {
+        if let Some((_, left)) = self.next_command(step) {
             self.objects[change] = left;
         }
         if let Reply::Revised { revision } = reply {
@@ -188,7 +187,7 @@ impl PlanSender<'_> {
     /// Sends each command with a new request id, since a different revision makes it a different
     /// command.
     async fn send_once<'s>(&self, steps: impl Iterator<Item = &'s Step>) -> Vec<SentCommand> {
-        let commands: Vec<_> = steps.filter_map(|step| Some(self.next(step)?.0)).collect();
+        let commands: Vec<_> = steps.filter_map(|step| Some(self.next_command(step)?.0)).collect();
         let sent = commands
             .iter()
             .map(|command| SentCommand::send_concurrent(&self.client, command, self.reason));

@@ -48,7 +48,7 @@ home_site = "kyiv"
 queues = { a = 1 }
 "#;
 
-/// Replaces the centre with a new one at feature level `rules`.
+/// Replaces the node's centre with a new one at `feature_level`.
 fn reset_centre(node: &TestNode, feature_level: u32) {
     node.state().centre = Centre::new();
     let cluster = Label::new("Old").expect("a label");
@@ -71,7 +71,7 @@ fn diff_file(node: &TestNode, content: &str, args: &[&str]) -> CliRun {
 
 /// Applies a file with `--prune`, confirming any number of removals.
 fn prune(node: &TestNode, content: &str, args: &[&str]) -> CliRun {
-    let plan = diff_file(node, content, &["--prune", "-o", "json"]).ok().json();
+    let plan = diff_file(node, content, &["--prune", "-o", "json"]).assert_ok().json();
     let removes = plan["summary"]["removed"].to_string();
     apply_file(node, content, &[&["--prune", "--removes", &removes], args].concat())
 }
@@ -85,7 +85,7 @@ fn overflow_of(node: &TestNode, queue: &str) -> Overflow {
 #[test]
 fn apply_is_idempotent() {
     let node = TestNode::start();
-    let plan = diff_file(&node, &example(), &[]).ok();
+    let plan = diff_file(&node, &example(), &[]).assert_ok();
     assert!(plan.out.contains("+ queue billing\n"), "{}", plan.out);
     assert!(
         plan.out.contains("\n    wrap_up: \"0s\"\n"),
@@ -101,16 +101,16 @@ fn apply_is_idempotent() {
     );
     assert!(node.state().commands.is_empty(), "a diff changes nothing");
 
-    let applied = apply_file(&node, &example(), &["--reason", "spring"]).ok();
+    let applied = apply_file(&node, &example(), &["--reason", "spring"]).assert_ok();
     assert!(applied.out.contains("changes applied"), "{}", applied.out);
     assert_eq!(node.state().centre.counts(), (0, 1, 3, 3));
     let reasons: Vec<_> = node.state().commands.iter().map(|(_, reason)| reason.clone()).collect();
     assert!(reasons.iter().all(|r| r.as_ref().is_some_and(|r| r.as_str() == "spring")));
     let sent = reasons.len();
 
-    let again = apply_file(&node, &example(), &[]).ok();
+    let again = apply_file(&node, &example(), &[]).assert_ok();
     assert!(again.out.starts_with("no changes: "), "{}", again.out);
-    let plan = diff_file(&node, &example(), &["--check"]).ok();
+    let plan = diff_file(&node, &example(), &["--check"]).assert_ok();
     assert!(plan.out.starts_with("no changes: "), "{}", plan.out);
     assert_eq!(node.state().commands.len(), sent);
 }
@@ -125,14 +125,14 @@ fn island_mode_defaults_on_only_for_new_centres() {
             inside.centre.site(&SiteId::new(site).expect("a slug")).expect("there").options.island
         };
         reset_centre(&node, feature_level);
-        apply_file(&node, TWO_QUEUES, &[]).ok();
+        apply_file(&node, TWO_QUEUES, &[]).assert_ok();
         if feature_level < 4 {
             node.state().configure(ClusterCommand::RaiseVersion { to: 4 }).expect("upgraded");
         }
-        diff_file(&node, TWO_QUEUES, &["--check"]).ok();
-        apply_file(&node, &more, &[]).ok();
+        diff_file(&node, TWO_QUEUES, &["--check"]).assert_ok();
+        apply_file(&node, &more, &[]).assert_ok();
         assert_eq!((island("kyiv"), island("lviv")), (after, after));
-        apply_file(&node, &format!("{more}island = \"never\"\n"), &[]).ok();
+        apply_file(&node, &format!("{more}island = \"never\"\n"), &[]).assert_ok();
         assert_eq!((island("kyiv"), island("lviv")), (after, None));
     }
 }
@@ -140,14 +140,14 @@ fn island_mode_defaults_on_only_for_new_centres() {
 #[test]
 fn changes_are_reported_field_by_field() {
     let node = TestNode::start();
-    apply_file(&node, &example(), &[]).ok();
+    apply_file(&node, &example(), &[]).assert_ok();
     let changed = example()
         .replace("wait_max = \"30m\"", "wait_max = \"45m\"\nauto_answer = true")
         .replace("head_starts = { 2 = \"90s\", 9 = \"strict\" }", "head_starts = { 2 = \"90s\" }")
         .replace("skills = { english = 9 }", "skills = { english = 10 }")
         .replace("after = \"20s\"", "after = \"30s\"")
         .replace("\"14:00-18:00\"]", "\"14:00-17:00\"]");
-    let plan = diff_file(&node, &changed, &["-o", "json"]).ok().json();
+    let plan = diff_file(&node, &changed, &["-o", "json"]).assert_ok().json();
     let fields = |kind: &str, id: &str| {
         let changes = plan["changes"].as_array().expect("changes");
         let change = changes.iter().find(|c| c["kind"] == kind && c["id"] == id);
@@ -189,32 +189,32 @@ fn changes_are_reported_field_by_field() {
 #[test]
 fn unlisted_objects_remain_unless_pruned() {
     let node = TestNode::start();
-    apply_file(&node, &example(), &[]).ok();
-    apply_file(&node, TWO_QUEUES, &[]).ok();
+    apply_file(&node, &example(), &[]).assert_ok();
+    apply_file(&node, TWO_QUEUES, &[]).assert_ok();
     assert_eq!(node.state().centre.counts(), (0, 1, 5, 3), "nothing was deleted");
 
-    let plan = diff_file(&node, TWO_QUEUES, &["--prune"]).ok();
+    let plan = diff_file(&node, TWO_QUEUES, &["--prune"]).assert_ok();
     assert!(plan.out.contains("- queue billing (revision 2)\n"), "{}", plan.out);
     assert!(
         plan.out.contains("kept principal olena: you cannot remove your own principal\n"),
         "{}",
         plan.out
     );
-    let pruned = prune(&node, TWO_QUEUES, &["-o", "json"]).ok().json();
+    let pruned = prune(&node, TWO_QUEUES, &["-o", "json"]).assert_ok().json();
     assert_eq!(pruned["summary"]["not_done"], 0);
     assert_eq!(node.state().centre.counts(), (0, 1, 2, 1));
     assert!(node.state().centre.principal(&principal(ADMIN)).is_some());
     assert!(node.state().centre.principal(&principal("edge-kyiv")).is_none());
-    let again = apply_file(&node, TWO_QUEUES, &["--prune"]).ok();
+    let again = apply_file(&node, TWO_QUEUES, &["--prune"]).assert_ok();
     assert!(again.out.starts_with("no changes"), "{}", again.out);
 }
 
 #[test]
 fn mutually_referencing_queues_can_be_pruned() {
     let node = TestNode::start();
-    apply_file(&node, TWO_QUEUES, &[]).ok();
+    apply_file(&node, TWO_QUEUES, &[]).assert_ok();
     let nothing = "[[site]]\nid = \"kyiv\"\nname = \"Київ\"\n";
-    prune(&node, nothing, &[]).ok();
+    prune(&node, nothing, &[]).assert_ok();
     assert_eq!(node.state().centre.counts(), (0, 0, 0, 1));
 }
 
@@ -228,7 +228,7 @@ fn with_agents(count: usize) -> String {
 #[test]
 fn empty_file_is_rejected_before_connecting() {
     let node = TestNode::start();
-    apply_file(&node, TWO_QUEUES, &[]).ok();
+    apply_file(&node, TWO_QUEUES, &[]).assert_ok();
     let settings = "[settings]\norphan_after = \"9m\"\n";
     for (content, args) in [
         ("", &[][..]),
@@ -242,15 +242,15 @@ fn empty_file_is_rejected_before_connecting() {
     }
     assert_eq!(diff_file(&node, "", &["--prune"]).error(), "E-CENTRE-REFUSED");
     assert_eq!(node.state().centre.counts(), (0, 1, 2, 1));
-    apply_file(&node, settings, &[]).ok();
+    apply_file(&node, settings, &[]).assert_ok();
 }
 
 #[test]
 fn mass_removal_needs_more_than_yes() {
     let node = TestNode::start();
-    apply_file(&node, &with_agents(7), &[]).ok();
+    apply_file(&node, &with_agents(7), &[]).assert_ok();
     // Simulates a file truncated by a full disk.
-    let plan = diff_file(&node, TWO_QUEUES, &["--prune"]).ok();
+    let plan = diff_file(&node, TWO_QUEUES, &["--prune"]).assert_ok();
     assert!(plan.out.contains("\n7 removed: REMOVES 7 of 8 agents\n"), "{}", plan.out);
     let refused = apply_file(&node, TWO_QUEUES, &["--prune", "--reason", "weekly"]);
     assert_eq!(refused.error(), "E-REMOVALS");
@@ -262,19 +262,19 @@ fn mass_removal_needs_more_than_yes() {
     assert_eq!(node.state().centre.counts(), (0, 8, 2, 1));
 
     // First a routine removal of less than half, then a mass removal with the right count.
-    apply_file(&node, &with_agents(4), &["--prune"]).ok();
+    apply_file(&node, &with_agents(4), &["--prune"]).assert_ok();
     assert_eq!(node.state().centre.counts(), (0, 5, 2, 1));
-    apply_file(&node, TWO_QUEUES, &["--prune", "--removes", "4"]).ok();
+    apply_file(&node, TWO_QUEUES, &["--prune", "--removes", "4"]).assert_ok();
     assert_eq!(node.state().centre.counts(), (0, 1, 2, 1));
 }
 
 #[test]
 fn truncated_file_cannot_prune_small_centre() {
     let node = TestNode::start();
-    apply_file(&node, &with_agents(2), &[]).ok();
+    apply_file(&node, &with_agents(2), &[]).assert_ok();
     assert_eq!(node.state().centre.counts(), (0, 3, 2, 1));
     // Removing one of three is normal.
-    apply_file(&node, &with_agents(1), &["--prune"]).ok();
+    apply_file(&node, &with_agents(1), &["--prune"]).assert_ok();
     let (truncated, _) = TWO_QUEUES.split_once("[[queue]]").expect("a site comes first");
     let refused = apply_file(&node, truncated, &["--prune"]);
     assert_eq!(refused.error(), "E-REMOVALS");
@@ -286,7 +286,7 @@ fn truncated_file_cannot_prune_small_centre() {
 fn removing_only_ingress_needs_more_than_yes() {
     let node = TestNode::start();
     let edge = "[[principal]]\nid = \"edge-kyiv\"\nroles = [\"ingress\"]\nsite = \"kyiv\"\n";
-    apply_file(&node, &format!("{TWO_QUEUES}\n{edge}"), &[]).ok();
+    apply_file(&node, &format!("{TWO_QUEUES}\n{edge}"), &[]).assert_ok();
     // The file lacks its last section. The applying principal is always kept.
     let refused = apply_file(&node, TWO_QUEUES, &["--prune"]);
     assert_eq!(refused.error(), "E-REMOVALS");
@@ -313,8 +313,8 @@ fn interactive_mass_removal_requires_typing_count() {
     }
 
     let node = TestNode::start();
-    apply_file(&node, &with_agents(7), &[]).ok();
-    let (options, args) = arguments(&node, TWO_QUEUES);
+    apply_file(&node, &with_agents(7), &[]).assert_ok();
+    let (options, args) = parse_apply_args(&node, TWO_QUEUES);
     let args = ApplyArgs { prune: true, ..args };
     let mut terminal = ScriptedAnswer("yes", String::new());
     let refused = apply(&options, &args, &mut terminal).expect_err("a plain yes is not sufficient");
@@ -332,7 +332,7 @@ fn interactive_mass_removal_requires_typing_count() {
 fn object_in_use_is_not_pruned_and_user_is_named() {
     let node = TestNode::start();
     let add = SiteCommand::AddNode { site: SiteId::new("lviv").expect("a slug") };
-    apply_file(&node, &example(), &[]).ok();
+    apply_file(&node, &example(), &[]).assert_ok();
     node.state().configure(add).expect("the operator role suffices");
     let refused = prune(&node, TWO_QUEUES, &[]);
     assert_eq!(refused.error(), "E-REFUSED");
@@ -349,13 +349,13 @@ fn object_in_use_is_not_pruned_and_user_is_named() {
 #[test]
 fn overflow_chain_is_reordered_without_transient_cycle() {
     let node = TestNode::start();
-    apply_file(&node, TWO_QUEUES, &[]).ok();
+    apply_file(&node, TWO_QUEUES, &[]).assert_ok();
     assert_eq!(overflow_of(&node, "a"), Overflow::Queue(QueueId::new("b").expect("a slug")));
     let turned = TWO_QUEUES
         .replace("overflow = { queue = \"b\" }\n", "")
         .replace("name = \"B\"\n", "name = \"B\"\noverflow = { queue = \"c\" }\n")
         + "[[queue]]\nid = \"c\"\nname = \"C\"\noverflow = { queue = \"a\" }\n";
-    apply_file(&node, &turned, &[]).ok();
+    apply_file(&node, &turned, &[]).assert_ok();
     assert_eq!(overflow_of(&node, "a"), Overflow::Reject);
     assert_eq!(overflow_of(&node, "b"), Overflow::Queue(QueueId::new("c").expect("a slug")));
     assert_eq!(overflow_of(&node, "c"), Overflow::Queue(QueueId::new("a").expect("a slug")));
@@ -367,7 +367,7 @@ fn overflow_chain_is_reordered_without_transient_cycle() {
 }
 
 /// Returns the parsed arguments of `quorumcall apply -f FILE`.
-fn arguments(node: &TestNode, content: &str) -> (Options, ApplyArgs) {
+fn parse_apply_args(node: &TestNode, content: &str) -> (Options, ApplyArgs) {
     use clap::Parser;
     let path = node.write_file("centre.toml", content);
     let identity = node.identity(ADMIN, &[node.address]);
@@ -400,7 +400,7 @@ fn nothing_changes_without_confirmation() {
     }
 
     let node = TestNode::start();
-    let (options, args) = arguments(&node, TWO_QUEUES);
+    let (options, args) = parse_apply_args(&node, TWO_QUEUES);
     for (mut terminal, code) in [
         (ConfirmingTerminal { attended: true, answer: false }, ErrorCode::NotConfirmed),
         (ConfirmingTerminal { attended: false, answer: true }, ErrorCode::NeedsYes),
@@ -419,7 +419,7 @@ fn nothing_changes_without_confirmation() {
 fn apply_stops_at_first_unauthorised_change() {
     let node = TestNode::start();
     let supervisor = "[[principal]]\nid = \"petro\"\nroles = [\"supervisor\"]\n";
-    apply_file(&node, supervisor, &[]).ok();
+    apply_file(&node, supervisor, &[]).assert_ok();
     let identity = node.identity("petro", &[node.address]);
     let file = TWO_QUEUES.to_owned()
         + "[[principal]]\nid = \"petro\"\nroles = [\"admin\"]\n[settings]\norphan_after = \"9m\"\n";
@@ -436,7 +436,7 @@ fn applying_principal_changes_own_roles_last() {
     let file = TWO_QUEUES.to_owned()
         + "[[principal]]\nid = \"olena\"\nroles = [\"viewer\"]\n\
            [[principal]]\nid = \"zoya\"\nroles = [\"admin\"]\n[settings]\norphan_after = \"9m\"\n";
-    apply_file(&node, &file, &[]).ok();
+    apply_file(&node, &file, &[]).assert_ok();
     let inside = node.state();
     let last = &inside.commands.last().expect("commands").0;
     let Command::Config(ConfigCommand::Put(put)) = last else { panic!("{last:?}") };
@@ -447,7 +447,7 @@ fn applying_principal_changes_own_roles_last() {
 fn command_with_lost_reply_is_applied_once() {
     let node = TestNode::start();
     node.state().fault = Fault::LosesFirstReplies;
-    let applied = apply_file(&node, TWO_QUEUES, &["-o", "json"]).ok().json();
+    let applied = apply_file(&node, TWO_QUEUES, &["-o", "json"]).assert_ok().json();
     assert_eq!(applied["summary"]["not_done"], 0);
     let inside = node.state();
     let a = inside.centre.queue(&QueueId::new("a").expect("a slug")).expect("there");
@@ -461,7 +461,7 @@ fn command_with_lost_reply_is_applied_once() {
 fn unknown_outcome_is_reported() {
     let node = TestNode::start();
     node.state().fault = Fault::UnknownOutcome;
-    let (options, args) = arguments(&node, TWO_QUEUES);
+    let (options, args) = parse_apply_args(&node, TWO_QUEUES);
     let (timeout, output) = (std::time::Duration::from_secs(2), crate::Output::Json);
     let options = Options { timeout, output, ..options };
     let args = ApplyArgs { yes: true, ..args };
@@ -504,6 +504,6 @@ fn invalid_file_is_rejected_before_connecting() {
 #[test]
 fn objects_of_one_kind_are_sent_concurrently() {
     let node = TestNode::start();
-    apply_file(&node, &with_agents(150), &[]).ok();
+    apply_file(&node, &with_agents(150), &[]).assert_ok();
     assert_eq!(node.state().centre.counts(), (0, 151, 2, 1));
 }

@@ -60,8 +60,9 @@ impl TestNode {
 
 impl TestNodeState {
     /// Applies a command that must succeed.
-    pub fn must_apply(&mut self, who: &str, command: impl Into<Command>) -> Reply {
-        self.apply(Submission::new(principal(who), command.into())).expect("the command is applied")
+    pub fn must_apply(&mut self, principal_name: &str, command: impl Into<Command>) -> Reply {
+        self.apply(Submission::new(principal(principal_name), command.into()))
+            .expect("the command is applied")
     }
 
     fn open(&mut self) {

@@ -6,7 +6,7 @@ use acd::ids::PrincipalId;
 use acd::sign_in::SignInSession;
 use api::identities_server::Identities;
 use api::issue_certificate_response::Result as Outcome;
-use node::identity::{KeyKind, SigningRequest, Subject, fingerprint, serial};
+use node::identity::{KeyKind, SigningRequest, Subject, fingerprint, to_serial_number};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use stored::identity_command::{Command, Issue};
@@ -40,7 +40,7 @@ impl Identities for TestService {
             let refused = Some(api::answer::Answer::Refused(refused));
             return answer(Outcome::Answer(api::Answer { answer: refused }));
         }
-        let number = serial(fingerprint(&[&payload.request.as_ref().expect("there").id]));
+        let number = to_serial_number(fingerprint(&[&payload.request.as_ref().expect("there").id]));
         let number_bytes = number.to_be_bytes().to_vec();
         let asked_ms = payload.request.as_ref().expect("there").issued_at_ms;
         let expires_ms = asked_ms + u64::from(payload.days) * 86_400_000;

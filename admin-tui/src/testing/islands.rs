@@ -11,7 +11,7 @@ use tonic::{Request, Response, Status};
 
 use super::server::TestService;
 
-/// The epoch of an island started on this node.
+/// The epoch of an island started on the test node.
 const EPOCH: u64 = 0xfeed;
 
 #[tonic::async_trait]

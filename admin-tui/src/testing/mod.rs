@@ -43,7 +43,7 @@ use crate::cli::Cli;
 pub const ADMIN: &str = "olena";
 const CLUSTER: ClusterId = ClusterId(0xfeed);
 
-/// Canned read responses set by a test. Reads of missing parts are rejected.
+/// Canned responses to read requests, set by a test. A read with no canned response is rejected.
 #[derive(Default)]
 pub struct CannedReads {
     pub cluster: Option<api::ClusterStatus>,
@@ -69,7 +69,8 @@ pub struct CannedReads {
     pub states: api::ListAgentStatesResponse,
     /// Whether reports, closed contacts and the audit log are flagged as incomplete.
     pub incomplete: bool,
-    /// The time before which requested contacts have been deleted.
+    /// The retention cut-off reported to contact queries: contacts before this time have been
+    /// deleted.
     pub deleted_before_ms: Option<u64>,
     /// The island status. `None` emulates an older node without island support.
     pub island: Option<api::GetIslandResponse>,
@@ -94,7 +95,7 @@ pub enum Fault {
     NoP256,
     /// Signs certificates but responds to other identity commands with an unknown outcome.
     SignsOnly,
-    /// Does not support previews, like older releases.
+    /// Does not support dry-run previews, like older releases.
     NoPreviews,
     /// Advances each object's revision just before its command arrives.
     BumpsRevisions,
@@ -157,7 +158,7 @@ impl TestNodeState {
 }
 
 /// Returns the impact of losing a moderately busy site in a three-site cluster.
-fn impact() -> api::SiteImpact {
+fn sample_impact() -> api::SiteImpact {
     let counts = |free, busy| Some(api::AgentCounts { free, busy, ..api::AgentCounts::default() });
     let queue = api::site_impact::QueueImpact {
         queue: "billing".into(),
@@ -250,7 +251,7 @@ impl TestNode {
         let ca = Arc::new(ca);
         let mut state = TestNodeState {
             centre: Centre::new(),
-            canned: CannedReads { impact: impact(), ..CannedReads::default() },
+            canned: CannedReads { impact: sample_impact(), ..CannedReads::default() },
             freshness: api::Freshness {
                 cluster: "Three cities".into(),
                 node: number,
@@ -357,7 +358,7 @@ impl CliRun {
     }
 
     /// Asserts that the run succeeded.
-    pub fn ok(self) -> Self {
+    pub fn assert_ok(self) -> Self {
         assert_eq!(self.code, ExitCode::SUCCESS, "{self:?}");
         assert_eq!(self.err, "", "{self:?}");
         self

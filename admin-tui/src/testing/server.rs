@@ -31,7 +31,7 @@ use super::{CLUSTER, Fault, TestNodeState};
 /// Starts serving the API and returns its address.
 pub(super) fn serve(
     runtime: &Runtime,
-    inside: Arc<Mutex<TestNodeState>>,
+    state: Arc<Mutex<TestNodeState>>,
     identity: &Path,
 ) -> SocketAddr {
     let text = std::fs::read_to_string(identity).expect("the file was just written");
@@ -43,7 +43,7 @@ pub(super) fn serve(
     let _inside = runtime.enter();
     let incoming = TcpIncoming::bind((std::net::Ipv4Addr::LOCALHOST, 0).into()).expect("a port");
     let address = incoming.local_addr().expect("bound");
-    let service = TestService(inside);
+    let service = TestService(state);
     let server = Server::builder()
         .tls_config(tls)
         .expect("an identity")

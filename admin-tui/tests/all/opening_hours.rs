@@ -55,7 +55,7 @@ impl Fixture {
         reply.unwrap_or_else(|rejection| panic!("{who}: {rejection}"))
     }
 
-    /// Creates the centre from the file, compiled at `now`.
+    /// Creates a centre from the test's `centre.toml`, with its opening hours compiled at `now`.
     fn open(now: LogTime) -> Self {
         let mut scene = Self { centre: Centre::new(), index: 0 };
         let init = ClusterCommand::Init {
@@ -81,9 +81,9 @@ impl Fixture {
     }
 
     /// Returns whether the queue accepts a call at the given time.
-    fn accepts_call_at(&mut self, text: &str) -> bool {
+    fn accepts_call_at(&mut self, time: &str) -> bool {
         let call = Enqueue {
-            contact: ContactId::new(text).unwrap(),
+            contact: ContactId::new(time).unwrap(),
             queue: QueueId::new("billing").unwrap(),
             channel: Channel::Voice,
             priority: Priority::new(0).unwrap(),
@@ -95,9 +95,9 @@ impl Fixture {
             attributes: Attributes::default(),
             asked_for: None,
         };
-        match self.must_apply(at(text), "edge", ContactCommand::Enqueue(call).into()) {
+        match self.must_apply(at(time), "edge", ContactCommand::Enqueue(call).into()) {
             Reply::TurnedAway { why: RejectReason::Closed } => false,
-            Reply::TurnedAway { why } => panic!("{text}: {why:?}"),
+            Reply::TurnedAway { why } => panic!("{time}: {why:?}"),
             _ => true,
         }
     }

@@ -29,7 +29,7 @@ const LOAD: f64 = 10.0;
 const TARGET_S: f64 = 20.0;
 const SITES: usize = 3;
 const CALLS: usize = 30_000;
-/// Warm-up calls before the queue reaches steady state.
+/// The number of calls left out of the results while the queue reaches steady state.
 const WARM_UP: usize = 2_000;
 
 /// Returns the service level and mean wait, derived from the Erlang C waiting probability (Erlang

@@ -14,7 +14,8 @@ use super::ledger::{self, Ledger};
 use super::{Findings, Verdict, records};
 use crate::history::{AgreedLog, AppliedEntry, ContactPlace, Contacts, History, Outcome};
 
-/// Checks I1.
+/// Checks that every acknowledged contact is in exactly one place, and that none is lost or
+/// invented (invariant I1).
 pub(super) fn check_one_place(history: &History, log: &AgreedLog) -> Verdict {
     let mut findings = Findings::default();
     let ledger = ledger::replay(log, |ledger, entry, event| {
@@ -42,17 +43,17 @@ pub(super) fn check_one_place(history: &History, log: &AgreedLog) -> Verdict {
     findings.verdict()
 }
 
-/// Checks that events refer only to contacts that exist.
+/// Checks that a contact event refers to a contact that exists.
 fn check_lifecycle(
     findings: &mut Findings,
     ledger: &Ledger,
     entry: &AppliedEntry,
     id: &ContactId,
-    what: &ContactEvent,
+    event: &ContactEvent,
 ) {
     let index = entry.index;
     let live = ledger.contacts.contains_key(id);
-    match what {
+    match event {
         // Surveys, recordings and playback can be reported after a contact has closed.
         ContactEvent::CsatReceived { .. }
         | ContactEvent::RecordingSet { .. }
@@ -71,7 +72,7 @@ fn check_lifecycle(
                 findings
                     .report_at_index(index, || format!("{id} came in again after it was closed"));
             }
-            let mut answers = entry.submissions.iter().zip(&entry.answers);
+            let mut answers = entry.submissions.iter().zip(&entry.results);
             let requested = answers.any(|(submission, answer)| {
                 answer.as_ref().is_ok_and(|reply| enqueued_contact(submission, reply) == Some(id))
             });
@@ -81,7 +82,7 @@ fn check_lifecycle(
         }
         _ if !live => {
             findings.report_at_index(index, || {
-                format!("{what:?} happened to {id}, which is not there")
+                format!("{event:?} happened to {id}, which is not there")
             });
         }
         ContactEvent::Closed(record) if record.contact != *id => {
@@ -110,7 +111,8 @@ pub(super) fn enqueued_contact<'a>(
     }
 }
 
-/// Checks that the log contains no submission that was reported to its client only as unavailable.
+/// Checks that a submission is absent from the log if every attempt to send it was reported as
+/// unavailable.
 fn check_unavailable_not_logged(history: &History, log: &AgreedLog, findings: &mut Findings) {
     let mut possible: BTreeMap<Vec<u8>, bool> = BTreeMap::new();
     for operation in &history.operations {
@@ -158,7 +160,7 @@ pub(super) fn check_same_contacts(ledger: &Ledger, contacts: &Contacts) -> Resul
     }
 }
 
-/// Checks I2.
+/// Checks that each contact has at most one live offer or connection (invariant I2).
 pub(super) fn check_one_engagement(log: &AgreedLog) -> Verdict {
     let mut findings = Findings::default();
     let mut last_token = 0;

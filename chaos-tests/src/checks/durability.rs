@@ -8,7 +8,8 @@ use acd::command::Submission;
 use super::{Findings, Verdict, records};
 use crate::history::{AgreedLog, Conflict, History, Outcome};
 
-/// Checks I5.
+/// Checks that acknowledged operations and the records of closed contacts are durable (invariant
+/// I5).
 pub(super) fn check_durability(history: &History, log: &AgreedLog) -> Verdict {
     let mut findings = Findings::default();
     report_conflicts(log, &mut findings, Conflict::is_log_divergence);
@@ -31,7 +32,7 @@ pub(super) fn check_durability(history: &History, log: &AgreedLog) -> Verdict {
             findings.at(|| format!("{command:?} was acknowledged, and nobody applied it"), place);
             continue;
         };
-        let answers = entry.submissions.iter().zip(&entry.answers);
+        let answers = entry.submissions.iter().zip(&entry.results);
         let mut same =
             answers.filter(|(found, _)| is_same_submission(found, &operation.submission));
         if !same.any(|(_, answer)| Outcome::of(index, answer) == operation.outcome) {
@@ -59,7 +60,7 @@ fn is_same_submission(found: &Submission, sent: &Submission) -> bool {
         && *command == sent.command
 }
 
-/// Checks I9.
+/// Checks that replicas at the same applied index have the same state hash (invariant I9).
 pub(super) fn check_replicas_agree(history: &History, log: &AgreedLog) -> Verdict {
     let mut findings = Findings::default();
     report_conflicts(log, &mut findings, |conflict| !conflict.is_log_divergence());

@@ -66,15 +66,15 @@ pub(crate) struct TransferWrapUp {
     pub(crate) contact: ContactId,
     pub(crate) agent: AgentId,
     pub(crate) medium: Medium,
-    /// Deadline, in attended time.
+    /// Deadline of the wrap-up, in attended time (log time without the periods that had no quorum).
     pub(crate) due: u64,
-    /// Index of the entry that ended the wrap-up.
+    /// Index of the log entry that ended the wrap-up, if it has ended.
     pub(crate) ended_index: Option<u64>,
 }
 
 #[derive(Clone, Debug)]
 pub(crate) struct Contact {
-    /// Sequence number, as reported to the client.
+    /// The contact's sequence number, as reported to the client.
     pub(crate) seq: u64,
     pub(crate) queue: QueueId,
     /// The queue from which the contact was last transferred.
@@ -95,7 +95,8 @@ pub(crate) struct Contact {
 }
 
 impl Contact {
-    /// Returns the sort key among contacts with the same demand.
+    /// Returns the key that orders waiting contacts of one demand class: effective arrival, then
+    /// sequence number.
     pub(crate) fn sort_key(&self) -> (i64, u64) {
         (self.effective, self.seq)
     }
@@ -129,8 +130,8 @@ pub(crate) struct Agent {
     pub(crate) break_pending: bool,
     pub(crate) closed_media: Media,
     pub(crate) load: [u8; Medium::COUNT],
-    /// Earliest time at which an unreachable agent may go offline.
-    pub(crate) due: u64,
+    /// Earliest time at which the agent may be set offline while unreachable.
+    pub(crate) offline_due: u64,
 }
 
 impl Agent {
@@ -147,7 +148,7 @@ impl Agent {
             break_pending: false,
             closed_media: Media::NONE,
             load: [0; Medium::COUNT],
-            due: 0,
+            offline_due: 0,
         }
     }
 }

@@ -15,7 +15,7 @@ use crate::history::AgreedLog;
 #[derive(Default)]
 pub(super) struct Erasures {
     key: u128,
-    /// Index of the last erasure of each customer, keyed by customer hash.
+    /// Log index of each customer's last erasure, keyed by customer hash.
     customers: BTreeMap<u128, u64>,
     /// Contacts of erased customers, with the arrival time and the index of the erasure.
     contacts: BTreeMap<ContactId, (LogTime, u64)>,
@@ -23,7 +23,7 @@ pub(super) struct Erasures {
     record_positions: Vec<Position>,
     /// Arrival time of every contact that has a record.
     recorded: BTreeMap<ContactId, LogTime>,
-    /// Amendments to any contact, with their times.
+    /// Position, log time and contact ID of every record that amends a contact record.
     amendments: Vec<(Position, LogTime, ContactId)>,
 }
 
@@ -31,7 +31,7 @@ impl Erasures {
     pub(super) fn collect_from(log: &AgreedLog) -> Self {
         let mut erased = Self::default();
         for entry in log.entries.values() {
-            for (submission, answer) in entry.submissions.iter().zip(&entry.answers) {
+            for (submission, answer) in entry.submissions.iter().zip(&entry.results) {
                 if let Command::Cluster(ClusterCommand::Erase { key, customers, .. }) =
                     &submission.command
                     && answer.is_ok()
@@ -44,8 +44,8 @@ impl Erasures {
         erased
     }
 
-    /// Adds a record produced by the log.
-    pub(super) fn add_record(&mut self, at: Position, stamp: LogTime, record: &Record) {
+    /// Registers a record produced by the log, so that it can be matched against customer erasures.
+    pub(super) fn add_record(&mut self, position: Position, stamp: LogTime, record: &Record) {
         if self.customers.is_empty() {
             return;
         }
@@ -55,21 +55,22 @@ impl Erasures {
                 let names = contact.customers();
                 let erased = names.iter().filter_map(|name| {
                     let by = self.customers.get(&hashed(self.key, name)).copied();
-                    by.filter(|by| at.0 < *by)
+                    by.filter(|by| position.0 < *by)
                 });
                 if let Some(by) = erased.max() {
-                    self.record_positions.push(at);
+                    self.record_positions.push(position);
                     self.contacts.insert(contact.contact.clone(), (contact.arrived, by));
                 }
             }
             Record::Amendment(amendment) => {
-                self.amendments.push((at, stamp, amendment.contact.clone()));
+                self.amendments.push((position, stamp, amendment.contact.clone()));
             }
             _ => {}
         }
     }
 
-    /// Returns the records that may be deleted, each with whether it must be.
+    /// Returns the positions of the records that an erasure may delete, each with `true` if
+    /// deletion is mandatory.
     ///
     /// Deletion is optional for amendments made after the erasure and for those that belong to no
     /// recorded contact.
@@ -88,11 +89,11 @@ impl Erasures {
     /// not been erased.
     pub(super) fn must_delete(
         &self,
-        at: Position,
+        position: Position,
         stamp: LogTime,
         contact: &ContactId,
     ) -> Option<bool> {
         let (arrived, by) = self.contacts.get(contact)?;
-        Some(stamp >= *arrived && at.0 < *by)
+        Some(stamp >= *arrived && position.0 < *by)
     }
 }

@@ -16,13 +16,13 @@ use super::ledger::{self, Ledger};
 use super::{Findings, Verdict};
 use crate::history::{AgreedLog, AppliedEntry};
 
-/// Checks I8.
+/// Checks that stale offer tokens and session epochs have no effect (invariant I8).
 pub(super) fn check_fencing(log: &AgreedLog) -> Verdict {
     let mut findings = Findings::default();
     ledger::replay(log, |ledger, entry, event| match event {
         None => {
             let fresh = EntryChanges::of(entry);
-            for (submission, answer) in entry.submissions.iter().zip(&entry.answers) {
+            for (submission, answer) in entry.submissions.iter().zip(&entry.results) {
                 if answer.is_ok()
                     && let Err(why) = check_executed(ledger, &fresh, submission)
                 {
@@ -41,8 +41,8 @@ pub(super) fn check_fencing(log: &AgreedLog) -> Verdict {
     findings.verdict()
 }
 
-/// Fencing tokens issued within an entry, and other mid-entry changes that the state before the
-/// entry does not reflect.
+/// Changes made within one log entry, such as newly issued fencing tokens, that the state before
+/// that entry does not reflect.
 struct EntryChanges {
     entry: u64,
     offers: BTreeSet<(ContactId, OfferToken)>,
@@ -75,25 +75,26 @@ impl EntryChanges {
 /// Checks that a successful command carried a current fencing token or repeats an earlier success.
 fn check_executed(
     ledger: &Ledger,
-    fresh: &EntryChanges,
+    changes: &EntryChanges,
     submission: &Submission,
 ) -> Result<(), String> {
     let stale = || Err(format!("{:?} was carried out under an old fence", submission.command));
     match &submission.command {
         Command::Work(work) => {
             let (contact, token) = work.subject();
-            if let Some(wrap_up) = transfer_wrap_up(ledger, fresh, work) {
-                let is_old = |epoch| is_stale_session(ledger, fresh, &wrap_up.agent, epoch, false);
+            if let Some(wrap_up) = transfer_wrap_up(ledger, changes, work) {
+                let is_old =
+                    |epoch| is_stale_session(ledger, changes, &wrap_up.agent, epoch, false);
                 return if submission.session.is_some_and(is_old) { stale() } else { Ok(()) };
             }
-            if is_stale_offer(ledger, fresh, contact, token) {
+            if is_stale_offer(ledger, changes, contact, token) {
                 let repeats = repeats_work(ledger, work);
                 return if repeats { Ok(()) } else { stale() };
             }
             let owner = ledger.contacts.get(contact).and_then(|c| c.stage.offer());
             match (owner, submission.session) {
-                (Some(with), Some(epoch)) if !fresh.closed.contains(contact) => {
-                    let is_stale = is_stale_session(ledger, fresh, &with.agent, epoch, false);
+                (Some(with), Some(epoch)) if !changes.closed.contains(contact) => {
+                    let is_stale = is_stale_session(ledger, changes, &with.agent, epoch, false);
                     if is_stale { stale() } else { Ok(()) }
                 }
                 _ => Ok(()),
@@ -103,7 +104,7 @@ fn check_executed(
             ContactCommand::Bridged { contact, token }
             | ContactCommand::BridgeFailed { contact, token }
             | ContactCommand::BridgeFailedBecause { contact, token, .. },
-        ) if is_stale_offer(ledger, fresh, contact, *token) => {
+        ) if is_stale_offer(ledger, changes, contact, *token) => {
             // A bridge failure may be reported after the connect timeout.
             let is_failure =
                 !matches!(submission.command, Command::Contact(ContactCommand::Bridged { .. }));
@@ -121,7 +122,9 @@ fn check_executed(
             Ok(())
         }
         Command::Agent(command) => match fence_of(command) {
-            Some((agent, epoch)) if is_stale_session(ledger, fresh, agent, epoch, true) => stale(),
+            Some((agent, epoch)) if is_stale_session(ledger, changes, agent, epoch, true) => {
+                stale()
+            }
             _ => Ok(()),
         },
         _ => Ok(()),
@@ -131,7 +134,7 @@ fn check_executed(
 /// Returns the post-transfer wrap-up that `work` refers to, if any.
 fn transfer_wrap_up<'a>(
     ledger: &'a Ledger,
-    fresh: &EntryChanges,
+    changes: &EntryChanges,
     work: &WorkCommand,
 ) -> Option<&'a TransferWrapUp> {
     let (WorkCommand::End { contact, token }
@@ -142,20 +145,21 @@ fn transfer_wrap_up<'a>(
         return None;
     };
     let wrap_up = ledger.transfer_wrap_ups.get(token)?;
-    let is_present = wrap_up.ended_index.is_none_or(|entry| entry == fresh.entry);
+    let is_present = wrap_up.ended_index.is_none_or(|entry| entry == changes.entry);
     (is_present && wrap_up.contact == *contact).then_some(wrap_up)
 }
 
-/// Returns whether an offer ended before the entry or never existed.
+/// Returns whether the offer with `token` never existed, or ended before the log entry being
+/// checked.
 fn is_stale_offer(
     ledger: &Ledger,
-    fresh: &EntryChanges,
+    changes: &EntryChanges,
     contact: &ContactId,
     token: OfferToken,
 ) -> bool {
     let with = ledger.contacts.get(contact).and_then(|c| c.stage.offer());
     let is_present = with.is_some_and(|with| with.token == token);
-    !is_present && !fresh.offers.contains(&(contact.clone(), token))
+    !is_present && !changes.offers.contains(&(contact.clone(), token))
 }
 
 /// Returns whether `command` is an ingress's report that the agent did not answer the phone. For
@@ -214,22 +218,22 @@ fn repeats_work(ledger: &Ledger, work: &WorkCommand) -> bool {
     }
 }
 
-/// Returns whether a session ended before the entry. If `connected` is set, a lost session counts
-/// as ended.
+/// Returns whether the agent's session `epoch` ended before the log entry being checked. If
+/// `must_be_connected` is set, a lost session counts as ended.
 fn is_stale_session(
     ledger: &Ledger,
-    fresh: &EntryChanges,
+    changes: &EntryChanges,
     agent: &AgentId,
     epoch: SessionEpoch,
-    connected: bool,
+    must_be_connected: bool,
 ) -> bool {
     let ledger_agent = ledger.agents.get(agent);
     let is_lost = ledger_agent.is_none_or(|agent| {
-        connected && matches!(agent.presence, Presence::Offline | Presence::Unreachable)
+        must_be_connected && matches!(agent.presence, Presence::Offline | Presence::Unreachable)
     });
     let session = ledger_agent.and_then(|agent| agent.session.as_ref());
     let is_present = session.is_some_and(|session| session.epoch == epoch) && !is_lost;
-    !is_present && !fresh.sessions.contains(&(agent.clone(), epoch))
+    !is_present && !changes.sessions.contains(&(agent.clone(), epoch))
 }
 
 fn fence_of(command: &AgentCommand) -> Option<(&AgentId, SessionEpoch)> {
@@ -249,10 +253,10 @@ fn fence_of(command: &AgentCommand) -> Option<(&AgentId, SessionEpoch)> {
     }
 }
 
-/// Returns whether a successful command in this entry caused `event`, using the fencing token that
-/// was current at the time.
+/// Returns whether a successful command in `entry` caused `event`, using the fencing token that was
+/// current at the time.
 fn has_cause(ledger: &Ledger, entry: &AppliedEntry, event: &Event) -> bool {
-    let mut executed = entry.submissions.iter().zip(&entry.answers).filter(|(_, a)| a.is_ok());
+    let mut executed = entry.submissions.iter().zip(&entry.results).filter(|(_, a)| a.is_ok());
     match event {
         Event::Contact { contact: id, what } => {
             let contact = ledger.contacts.get(id);
@@ -379,18 +383,19 @@ fn has_cause(ledger: &Ledger, entry: &AppliedEntry, event: &Event) -> bool {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum FencedRequest {
     Accept,
-    /// Bridged, or accepted where no bridge is needed.
+    /// Connects the contact: the call is bridged, or the offer is accepted if no bridge is needed.
     Connect,
     Decline,
     BridgeFailed,
     Transfer,
     Hold,
     Retrieve,
-    /// Ended by the agent, with or without wrap-up, or by the customer, who needs no token.
+    /// Ends the conversation, at the request of the agent (with or without wrap-up) or of the
+    /// customer, who needs no token.
     End,
 }
 
-type SubmissionResult<'a> = (&'a Submission, &'a crate::history::Answer);
+type SubmissionResult<'a> = (&'a Submission, &'a crate::history::CommandResult);
 
 fn matches_request<'a>(
     what: FencedRequest,

@@ -13,7 +13,8 @@ use super::entities::Stage;
 use super::{Bounds, Findings, Verdict, ledger};
 use crate::history::{AgreedLog, History, Outcome};
 
-/// Checks I10.
+/// Checks that, within `bounds` after all faults heal, there is one leader, the queues drain and
+/// new writes commit (invariant I10).
 pub(super) fn check_recovery(history: &History, log: &AgreedLog, bounds: Bounds) -> Verdict {
     let Some(ending) = &history.final_state else {
         return Verdict::Unknown { why: "nobody looked in the end".into() };
@@ -62,9 +63,11 @@ pub(super) fn check_recovery(history: &History, log: &AgreedLog, bounds: Bounds)
     findings.verdict()
 }
 
-/// Checks that no callback stays scheduled past its time, since every entry fires the due timers.
+/// Checks that no callback stays scheduled past its due time, since every log entry fires the
+/// timers that are due.
 ///
-/// The final state cannot reveal this, because customers cancel their callbacks at the end.
+/// The final state cannot reveal an overdue callback, because customers cancel their callbacks at
+/// the end of a run.
 fn check_callbacks_due(findings: &mut Findings, log: &AgreedLog) {
     let mut due: BTreeSet<(ContactId, LogTime)> = BTreeSet::new();
     ledger::replay(log, |ledger, entry, event| {

@@ -12,10 +12,10 @@ use acd::limits;
 use super::entities::PastOffer;
 use super::ledger::{self, Ledger};
 use super::{Findings, Verdict};
-use crate::history::{AgreedLog, Answer, AppliedEntry};
+use crate::history::{AgreedLog, AppliedEntry, CommandResult};
 
 /// A submission and its first reply.
-type FirstReply = (Submission, Answer);
+type FirstReply = (Submission, CommandResult);
 
 #[derive(Default)]
 struct FirstReplies {
@@ -24,7 +24,8 @@ struct FirstReplies {
     work: BTreeMap<(ContactId, OfferToken, PrincipalId, &'static str), FirstReply>,
 }
 
-/// Checks I6.
+/// Checks that a repeated request gets its original reply within the deduplication window
+/// (invariant I6).
 pub(super) fn check_idempotency(log: &AgreedLog) -> Verdict {
     let mut findings = Findings::default();
     let mut firsts = FirstReplies::default();
@@ -32,7 +33,7 @@ pub(super) fn check_idempotency(log: &AgreedLog) -> Verdict {
         if event.is_some() {
             return; // Check once per entry, against the state before it.
         }
-        for (submission, answer) in entry.submissions.iter().zip(&entry.answers) {
+        for (submission, answer) in entry.submissions.iter().zip(&entry.results) {
             if let Err(why) = firsts.check(ledger, entry, submission, answer) {
                 findings.report_at_index(entry.index, || why);
             }
@@ -47,7 +48,7 @@ impl FirstReplies {
         ledger: &Ledger,
         entry: &AppliedEntry,
         submission: &Submission,
-        answer: &Answer,
+        answer: &CommandResult,
     ) -> Result<(), String> {
         if let Some(request) = submission.request {
             return self.check_request(ledger, request, submission, answer);
@@ -66,7 +67,7 @@ impl FirstReplies {
         ledger: &Ledger,
         contact: &ContactId,
         submission: &Submission,
-        answer: &Answer,
+        answer: &CommandResult,
     ) -> Result<(), String> {
         let Some((first, first_answer)) = self.enqueues.get(contact) else {
             if answer.is_ok() {
@@ -91,10 +92,10 @@ impl FirstReplies {
         ledger: &Ledger,
         request: acd::command::Request,
         submission: &Submission,
-        answer: &Answer,
+        answer: &CommandResult,
     ) -> Result<(), String> {
         // Rejections that precede the request lookup do not count as the first reply.
-        let is_no_answer = |answer: &Answer| {
+        let is_no_answer = |answer: &CommandResult| {
             answer.as_ref().is_err_and(|rejection| {
                 matches!(
                     rejection.code(),
@@ -127,7 +128,7 @@ impl FirstReplies {
         entry: &AppliedEntry,
         work: &WorkCommand,
         submission: &Submission,
-        answer: &Answer,
+        answer: &CommandResult,
     ) -> Result<(), String> {
         let kind = match work {
             WorkCommand::Accept { .. } => "accept",
@@ -163,7 +164,12 @@ impl FirstReplies {
     }
 }
 
-fn check_same_reply(what: &str, id: &str, first: &Answer, answer: &Answer) -> Result<(), String> {
+fn check_same_reply(
+    what: &str,
+    id: &str,
+    first: &CommandResult,
+    answer: &CommandResult,
+) -> Result<(), String> {
     let is_same = match (first, answer) {
         (Ok(first), Ok(reply)) => first == reply,
         (Err(first), Err(rejection)) => {
@@ -177,7 +183,7 @@ fn check_same_reply(what: &str, id: &str, first: &Answer, answer: &Answer) -> Re
     Err(format!("{what} {id} was first answered {first:?}, then {answer:?}"))
 }
 
-/// Returns whether a contact is live, or closed recently enough to be remembered.
+/// Returns whether a contact is live, or closed so recently that its ID is still deduplicated.
 fn is_remembered(ledger: &Ledger, contact: &ContactId) -> bool {
     let closed = ledger.closed.get(contact);
     let ago = closed.map(|record| ledger.clocks.now.since(record.closed));
@@ -192,8 +198,8 @@ fn was_closed_with(ledger: &Ledger, contact: &ContactId, token: OfferToken) -> b
         && closed.is_some_and(|record| record.token == Some(token))
 }
 
-/// Returns whether the contact stays assigned under `token`, in the sender's session, throughout
-/// the entry.
+/// Returns whether `contact` stays assigned under `token`, in the session that sent `submission`,
+/// throughout `entry`.
 fn stays_assigned(
     ledger: &Ledger,
     entry: &AppliedEntry,
@@ -219,8 +225,8 @@ fn stays_assigned(
     with.token == token && in_session && !disturbed
 }
 
-/// Returns whether the offer ended with `end` before the entry, and the contact is still live after
-/// it.
+/// Returns whether the offer with `token` ended with outcome `end` before `entry`, and `contact` is
+/// still live after `entry`.
 fn offer_ended_with(
     ledger: &Ledger,
     entry: &AppliedEntry,

@@ -97,7 +97,7 @@ fn agent_of(tables: Tables<'_>, source: &agent::Agent) -> Agent {
         capacity: *source.capacity(),
         ..AgentConfig::new(id, source.name().clone(), source.home_site().clone())
     };
-    let (presence, due) = match &source.presence {
+    let (presence, offline_due) = match &source.presence {
         agent::Presence::Offline => (Presence::Offline, 0),
         agent::Presence::Ready => (Presence::Ready, 0),
         agent::Presence::NotReady(_) => (Presence::NotReady, 0),
@@ -117,7 +117,7 @@ fn agent_of(tables: Tables<'_>, source: &agent::Agent) -> Agent {
         break_pending: source.pending.is_some(),
         closed_media: source.closed_media,
         load,
-        due,
+        offline_due,
         ..Agent::new(config)
     }
 }

@@ -26,40 +26,40 @@ use v1::snapshot_item::Item;
 use super::{Bounds, Findings, Invariant, Verdict, contacts, fencing, idempotency, offers};
 use crate::history::{AgreedLog, AppliedEntry, History, InitialState};
 
-/// Agent time, in milliseconds, that both sides may count: a site loss is not recorded immediately
-/// while there is no leader.
+/// Maximum agent time, in milliseconds, that both the cluster and an island may count. The overlap
+/// arises because a site loss is not recorded while there is no leader.
 const DOUBLE_COUNT_MS_MAX: u64 = 5_000;
 
-/// Observations of all sides of a partitioned cluster.
+/// Observations of both sides of a network partition: the main cluster and its islands.
 #[derive(Default)]
 pub struct PartitionSides {
-    /// The cluster's log entries.
+    /// The log entries applied by the main cluster.
     cluster: Vec<Arc<AppliedEntry>>,
-    /// The cluster's records.
+    /// The reporting records produced by the main cluster's log.
     records: Vec<Record>,
-    /// Islands, by epoch.
+    /// Observations of each island, keyed by island epoch.
     islands: BTreeMap<u64, ObservedIsland>,
     /// Violations in calls that moved between the cluster and an island.
     call_findings: Findings,
     /// Changes that a merge made to state outside its island.
     isolation_findings: Findings,
-    /// Entries that were applied differently after a restart.
+    /// Violations in which a log entry was applied differently after a restart.
     restart_findings: Findings,
 }
 
-/// Observations of one island.
+/// The log and state observed on one island (a partitioned site that serves its own callers).
 struct ObservedIsland {
     site: SiteId,
     /// Index of the island's first entry.
     first_index: u64,
-    /// State after the first entry.
+    /// The island's state after its first log entry.
     initial: InitialState,
     entries: BTreeMap<u64, Arc<AppliedEntry>>,
     /// The island's calls when it ended, or `None` while it is serving.
     final_calls: Option<BTreeMap<ContactId, CallPosition>>,
 }
 
-/// The properties of a call that must be preserved when it changes sides.
+/// The properties of a call that must be preserved when it moves between the cluster and an island.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct CallPosition {
     arrived: LogTime,
@@ -96,7 +96,7 @@ impl PartitionSides {
     ) {
         self.records.extend(record::of_entry(after, &entry.events));
         if let Some(before) = before
-            && entry.submissions.iter().any(|submission| merge_part(submission).is_some())
+            && entry.submissions.iter().any(|submission| merge_chunk(submission).is_some())
         {
             self.check_merged_calls(before, &entry, after);
             self.check_merge_isolation(before, &entry, after);
@@ -104,8 +104,9 @@ impl PartitionSides {
         self.cluster.push(entry);
     }
 
-    /// Records an entry applied by an island, with the state `after` it. Entries are repeated after
-    /// a restart. For the first entry, `before` is the state from which the island started.
+    /// Records a log entry applied by an island, with the state `after` it. Entries are applied
+    /// again after a restart. For the first entry, `initial` is the state from which the island
+    /// started.
     pub fn record_island_entry(
         &mut self,
         initial: Option<&Centre>,
@@ -119,7 +120,7 @@ impl PartitionSides {
             if let Some(initial) = initial {
                 check_island_start(&mut self.call_findings, &site, (initial, after), entry);
             }
-            let initial = InitialState { centre: after.clone(), closed: self.closed() };
+            let initial = InitialState { centre: after.clone(), closed: self.closed_contacts() };
             let entries = BTreeMap::new();
             let seen =
                 ObservedIsland { site, first_index: index, initial, entries, final_calls: None };
@@ -143,23 +144,24 @@ impl PartitionSides {
         }
     }
 
-    /// Records that a connector disconnected a customer from an agent on the verdict of its side.
-    /// This is a violation unless the agent has transferred the contact.
-    pub fn record_disconnect(&mut self, held: &HeldContact, why: impl Debug, at: LogTime) {
+    /// Records that a connector disconnected a customer from an agent because the cluster or island
+    /// told it to. This is a violation unless the agent has transferred the contact.
+    pub fn record_disconnect(&mut self, held: &HeldContact, reason: impl Debug, time: LogTime) {
         if !self.entries().any(|entry| has_transfer(entry, held)) {
-            let why = || format!("{} talked with an agent; its side says {why:?}", held.contact);
-            self.call_findings.at(why, || format!("log time {at}"));
+            let reason =
+                || format!("{} talked with an agent; its side says {reason:?}", held.contact);
+            self.call_findings.at(reason, || format!("log time {time}"));
         }
     }
 
-    /// Returns the entries applied so far on all sides.
+    /// Returns the log entries applied so far by the cluster and all islands.
     fn entries(&self) -> impl Iterator<Item = &Arc<AppliedEntry>> {
         let of_islands = self.islands.values().flat_map(|seen| seen.entries.values());
         self.cluster.iter().chain(of_islands)
     }
 
-    /// Returns the contacts closed so far on all sides.
-    fn closed(&self) -> BTreeMap<ContactId, Box<ContactRecord>> {
+    /// Returns the records of the contacts closed so far by the cluster and all islands.
+    fn closed_contacts(&self) -> BTreeMap<ContactId, Box<ContactRecord>> {
         let events = self.entries().flat_map(|entry| &entry.events);
         let records = events.filter_map(|event| match event {
             Event::Contact { contact, what: ContactEvent::Closed(record) } => {
@@ -170,10 +172,11 @@ impl PartitionSides {
         records.collect()
     }
 
-    /// J3: checks that live calls are merged into the cluster as they were when the island ended.
+    /// Checks that live calls are merged into the cluster as they were when their island ended
+    /// (invariant J3).
     fn check_merged_calls(&mut self, before: &Centre, entry: &AppliedEntry, after: &Centre) {
-        for (submission, answer) in entry.submissions.iter().zip(&entry.answers) {
-            let Some((island, part, items)) = merge_part(submission) else { continue };
+        for (submission, answer) in entry.submissions.iter().zip(&entry.results) {
+            let Some((island, part, items)) = merge_chunk(submission) else { continue };
             let next = before.merge_of(island.epoch).map_or(0, |existing| existing.next);
             let ended = self.islands.get(&island.epoch).and_then(|seen| seen.final_calls.as_ref());
             let Some(ended) = ended.filter(|_| answer.is_ok() && part == next) else { continue };
@@ -193,15 +196,15 @@ impl PartitionSides {
         }
     }
 
-    /// J4: checks that applying the entry without its merge commands gives the same state outside
-    /// the island.
+    /// Checks that applying `entry` without its merge commands gives the same state outside the
+    /// island (invariant J4).
     fn check_merge_isolation(&mut self, before: &Centre, entry: &AppliedEntry, after: &Centre) {
-        let islands = entry.submissions.iter().filter_map(merge_part);
+        let islands = entry.submissions.iter().filter_map(merge_chunk);
         let sites: BTreeSet<&SiteId> = islands.map(|(island, ..)| &island.site).collect();
         let (mut without, mut events) = (before.clone(), Vec::new());
         without.begin(entry.index, entry.stamp);
         for submission in &entry.submissions {
-            let instead = match merge_part(submission) {
+            let instead = match merge_chunk(submission) {
                 Some(_) => {
                     Submission::new(submission.principal.clone(), ClusterCommand::Tick.into())
                 }
@@ -230,8 +233,9 @@ impl PartitionSides {
         }
     }
 
-    /// Returns the verdicts. `end` is the cluster's state after its last entry.
-    pub fn verdicts(self, end: &Centre) -> BTreeMap<Invariant, Verdict> {
+    /// Returns the verdict on each island invariant. `final_state` is the cluster's state after its
+    /// last log entry.
+    pub fn verdicts(self, final_state: &Centre) -> BTreeMap<Invariant, Verdict> {
         let Self {
             cluster,
             records,
@@ -241,9 +245,9 @@ impl PartitionSides {
             restart_findings,
         } = self;
         let mut once = Findings::default();
-        check_all_merged(&mut once, &islands, end);
-        check_closed_once(&mut once, &cluster, &islands, end);
-        check_counted_once(&mut once, &cluster, records, end);
+        check_all_merged(&mut once, &islands, final_state);
+        check_closed_once(&mut once, &cluster, &islands, final_state);
+        check_counted_once(&mut once, &cluster, records, final_state);
         check_unique_tokens(&mut call_findings, &cluster, &islands);
         BTreeMap::from([
             (Invariant::J2, once.verdict()),
@@ -272,12 +276,13 @@ fn check_all_merged(
     }
 }
 
-/// Checks that every contact acknowledged by any side is either live or was closed exactly once.
+/// Checks that every contact acknowledged by the cluster or an island is either live or was closed
+/// exactly once.
 fn check_closed_once(
     findings: &mut Findings,
     cluster: &[Arc<AppliedEntry>],
     islands: &BTreeMap<u64, ObservedIsland>,
-    end: &Centre,
+    final_state: &Centre,
 ) {
     let mut closed = BTreeSet::new();
     for entry in cluster {
@@ -291,13 +296,13 @@ fn check_closed_once(
     }
     let of_islands = islands.values().flat_map(|seen| seen.entries.values());
     for entry in cluster.iter().chain(of_islands) {
-        for (submission, answer) in entry.submissions.iter().zip(&entry.answers) {
+        for (submission, answer) in entry.submissions.iter().zip(&entry.results) {
             let reply = answer.as_ref().ok();
             let Some(id) = reply.and_then(|reply| contacts::enqueued_contact(submission, reply))
             else {
                 continue;
             };
-            if closed.contains(id) == end.contact(id).is_some() {
+            if closed.contains(id) == final_state.contact(id).is_some() {
                 let is = if closed.contains(id) { "closed, and live" } else { "nowhere" };
                 findings
                     .report_at_index(entry.index, || format!("{id} was acknowledged, and is {is}"));
@@ -312,11 +317,11 @@ fn check_counted_once(
     findings: &mut Findings,
     cluster: &[Arc<AppliedEntry>],
     records: Vec<Record>,
-    end: &Centre,
+    final_state: &Centre,
 ) {
     let is_stats = |record: &Record| matches!(record, Record::Tally(_));
     let (mut tallies, from_records): (Vec<_>, Vec<_>) = records.into_iter().partition(is_stats);
-    tallies.push(Record::Tally(Box::new((**end.interval_stats()).clone())));
+    tallies.push(Record::Tally(Box::new((**final_state.interval_stats()).clone())));
     let (counted, from_records) =
         (wait_outcome_counts(&tallies), wait_outcome_counts(&from_records));
     if counted != from_records {
@@ -341,7 +346,7 @@ fn check_counted_once(
         }
     }
     for (agent, spent) in spent {
-        let original = since.get(agent).map_or(0, |since| end.now().since(*since).0);
+        let original = since.get(agent).map_or(0, |since| final_state.now().since(*since).0);
         if spent > original + DOUBLE_COUNT_MS_MAX {
             let why =
                 || format!("{agent} was there for {original} ms, of which {spent} are counted");
@@ -407,7 +412,7 @@ fn check_island_start(
 
 /// Returns whether `entry` contains a successful transfer of `held` by its agent.
 fn has_transfer(entry: &AppliedEntry, held: &HeldContact) -> bool {
-    let mut answered = entry.submissions.iter().zip(&entry.answers);
+    let mut answered = entry.submissions.iter().zip(&entry.results);
     answered.any(|(submission, answer)| match &submission.command {
         Command::Work(WorkCommand::Transfer { contact, token, .. }) => {
             answer.is_ok() && *contact == held.contact && Some(*token) == held.token
@@ -416,7 +421,7 @@ fn has_transfer(entry: &AppliedEntry, held: &HeldContact) -> bool {
     })
 }
 
-/// Checks that offer tokens and session epochs are unique across all sides.
+/// Checks that offer tokens and session epochs are unique across the cluster and all islands.
 fn check_unique_tokens(
     findings: &mut Findings,
     cluster: &[Arc<AppliedEntry>],
@@ -439,8 +444,8 @@ fn check_unique_tokens(
     }
 }
 
-/// Returns the island, part number and items of a merge command.
-fn merge_part(submission: &Submission) -> Option<(&Island, u32, &[Bytes])> {
+/// Returns the island, chunk number and items of a merge command, or `None` for any other command.
+fn merge_chunk(submission: &Submission) -> Option<(&Island, u32, &[Bytes])> {
     match &submission.command {
         Command::Cluster(ClusterCommand::Adopt { island, part, items, .. }) => {
             Some((island, *part, items.as_slice()))
@@ -449,7 +454,7 @@ fn merge_part(submission: &Submission) -> Option<(&Island, u32, &[Bytes])> {
     }
 }
 
-/// Returns the live contacts in a merge part.
+/// Returns the IDs of the live contacts among the encoded `items` of an island merge command.
 fn live_contacts(items: &[Bytes]) -> impl Iterator<Item = ContactId> {
     let items = items.iter().filter_map(|item| v1::IslandItem::decode(item.clone()).ok()?.item);
     items.filter_map(|item| match item {
@@ -541,9 +546,9 @@ fn check_island_logs(islands: BTreeMap<u64, ObservedIsland>) -> Option<Verdict> 
             ),
         ];
         verdicts.into_iter().find_map(|(which, verdict)| match verdict {
-            Verdict::False { why, at } => Some(Verdict::False {
+            Verdict::False { why, location } => Some(Verdict::False {
                 why: format!("{which}: {why}"),
-                at: format!("{at} of island {epoch:016x}"),
+                location: format!("{location} of island {epoch:016x}"),
             }),
             _ => None,
         })

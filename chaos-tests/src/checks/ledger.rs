@@ -26,9 +26,9 @@ use crate::history::{AgreedLog, AppliedEntry};
 #[derive(Default)]
 pub(crate) struct Ledger {
     pub(crate) clocks: Clocks,
-    /// Log time of the previous entry.
+    /// Log time of the previously replayed log entry.
     pub(crate) previous_time: LogTime,
-    /// Index of the current entry.
+    /// Index of the log entry being replayed.
     index: u64,
     pub(crate) contacts: BTreeMap<ContactId, Contact>,
     pub(crate) closed: BTreeMap<ContactId, Box<ContactRecord>>,
@@ -37,9 +37,9 @@ pub(crate) struct Ledger {
     closed_queues: BTreeSet<QueueId>,
     pub(crate) sites: BTreeMap<SiteId, SiteState>,
     pub(crate) settings: Settings,
-    /// Agents that were requested by name, by contact.
+    /// The specific agents that each contact requested.
     pub(crate) preferred_agents: BTreeMap<ContactId, BTreeSet<AgentId>>,
-    /// The customer's contact of each consultation.
+    /// Maps each consultation to the customer contact that it concerns.
     pub(crate) consults: BTreeMap<ContactId, ContactId>,
     /// Consultations with an external number, which the agent dials.
     external_consults: BTreeSet<ContactId>,
@@ -47,13 +47,15 @@ pub(crate) struct Ledger {
     pub(crate) conferences: BTreeSet<ContactId>,
     /// Post-transfer wrap-ups, keyed by the transferring agent's offer token.
     pub(crate) transfer_wrap_ups: BTreeMap<OfferToken, TransferWrapUp>,
-    /// Sequence numbers and requirements of the contacts that arrive in the current entry.
+    /// Sequence numbers and routing requirements of the contacts enqueued by the log entry being
+    /// replayed.
     arriving: BTreeMap<ContactId, (u64, Requirements)>,
 }
 
 /// Replays a log and returns the final ledger.
 ///
-/// `look` is called with `None` at the start of each entry, and then before each event is applied.
+/// `visit` is called with `None` at the start of each entry, and then with each event before it is
+/// applied.
 pub(crate) fn replay(
     log: &AgreedLog,
     mut visit: impl FnMut(&Ledger, &AppliedEntry, Option<&Event>),
@@ -97,7 +99,7 @@ impl Ledger {
         }
         self.end_wrap_up(entry);
         self.arriving.clear();
-        for (submission, answer) in entry.submissions.iter().zip(&entry.answers) {
+        for (submission, answer) in entry.submissions.iter().zip(&entry.results) {
             if let Ok(reply) = answer {
                 self.record_arrival(submission, reply);
             }
@@ -106,7 +108,7 @@ impl Ledger {
 
     /// Ends the post-transfer wrap-ups that the agent has completed or that have timed out.
     fn end_wrap_up(&mut self, entry: &AppliedEntry) {
-        let answered = entry.submissions.iter().zip(&entry.answers).filter(|(_, a)| a.is_ok());
+        let answered = entry.submissions.iter().zip(&entry.results).filter(|(_, a)| a.is_ok());
         let completed: BTreeSet<OfferToken> = answered
             .filter_map(|(submission, _)| match &submission.command {
                 Command::Work(WorkCommand::Complete { token, .. }) => Some(*token),
@@ -123,7 +125,7 @@ impl Ledger {
         }
     }
 
-    /// Returns whether this entry completes a transfer to the consulted colleague: the consultation
+    /// Returns whether `entry` completes a transfer to the consulted colleague: the consultation
     /// closes, and the colleague gets the customer without an offer.
     pub(crate) fn completes_transfer(
         &self,
@@ -412,7 +414,7 @@ impl Ledger {
             }
             AgentEvent::Unreachable => {
                 agent.presence = Presence::Unreachable;
-                (agent.break_pending, agent.due) = (false, unreachable_due);
+                (agent.break_pending, agent.offline_due) = (false, unreachable_due);
             }
             AgentEvent::Ready => (agent.presence, agent.break_pending) = (Presence::Ready, false),
             AgentEvent::NotReady { .. } => {
@@ -459,10 +461,10 @@ fn adjust_load(agents: &mut BTreeMap<AgentId, Agent>, agent: &AgentId, medium: M
     }
 }
 
-/// Returns whether, in this entry, the contact's agent transfers it, leaves it to a colleague in a
-/// conference, or loses it after a long absence.
+/// Returns whether, in `entry`, the agent of contact `id` transfers it, leaves it to a colleague in
+/// a conference, or loses it after a long absence.
 pub(super) fn is_transferred(entry: &AppliedEntry, id: &ContactId) -> bool {
-    let mut answered = entry.submissions.iter().zip(&entry.answers);
+    let mut answered = entry.submissions.iter().zip(&entry.results);
     has_event(entry, id, |what| matches!(what, ContactEvent::Transferred { .. }))
         || answered.any(|(submission, answer)| match &submission.command {
             Command::Work(WorkCommand::Transfer { contact, .. }) => contact == id && answer.is_ok(),
@@ -470,14 +472,14 @@ pub(super) fn is_transferred(entry: &AppliedEntry, id: &ContactId) -> bool {
         })
 }
 
-/// Returns whether `entry` has an event for contact `id` that matches `is`.
+/// Returns whether `entry` has an event for contact `id` that matches `predicate`.
 pub(super) fn has_event(
     entry: &AppliedEntry,
     id: &ContactId,
-    is: impl Fn(&ContactEvent) -> bool,
+    predicate: impl Fn(&ContactEvent) -> bool,
 ) -> bool {
     entry.events.iter().any(|event| match event {
-        Event::Contact { contact, what } => contact == id && is(what),
+        Event::Contact { contact, what } => contact == id && predicate(what),
         _ => false,
     })
 }
@@ -489,7 +491,8 @@ fn target_agent(to: &TransferTarget) -> Option<&AgentId> {
     }
 }
 
-/// Returns whether this offer outcome temporarily excludes the agent from the contact.
+/// Returns whether an offer that ends with `end` temporarily excludes its agent from further offers
+/// of that contact.
 fn excludes_agent(end: OfferEnd) -> bool {
     matches!(
         end,

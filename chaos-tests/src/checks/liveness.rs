@@ -9,10 +9,12 @@ use acd::ids::SiteId;
 
 use super::{Findings, Verdict};
 
-/// The longest time that a probe call may wait without a change of the network or a node restart, in ms.
+/// Maximum time, in milliseconds, that a probe call may wait while the network is stable and no
+/// node restarts.
 pub const PROBE_WAIT_MS_MAX: u64 = 15_000;
 
-/// The observations by which J7 is judged. Times are virtual, in ms.
+/// Observations for checking that every site connects waiting callers once the network is stable
+/// (invariant J7). Times are virtual, in milliseconds.
 #[derive(Debug, Default)]
 pub struct Liveness {
     changes: Vec<u64>,
@@ -21,8 +23,8 @@ pub struct Liveness {
 
 impl Liveness {
     /// Records that a link failed or healed, or that a node stopped or started.
-    pub fn record_change(&mut self, at: u64) {
-        self.changes.push(at);
+    pub fn record_change(&mut self, time: u64) {
+        self.changes.push(time);
     }
 
     /// Records a probe call's wait, from dialling until it was connected or the run ended.
@@ -30,7 +32,8 @@ impl Liveness {
         self.waits.push((site.clone(), wait));
     }
 
-    /// Judges J7.
+    /// Returns whether every site connected its probe calls in time once the network was stable
+    /// (invariant J7).
     pub fn verdict(mut self) -> Verdict {
         if self.waits.is_empty() {
             return Verdict::Unknown { why: "no probe call was placed".into() };

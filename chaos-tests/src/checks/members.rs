@@ -17,18 +17,18 @@ use crate::history::{
 const VOTERS_MAX: usize = 5;
 /// Minimum number of voters that can survive the loss of any one site.
 const VOTERS_MIN: usize = 3;
-/// Maximum lag, in entries, of a learner at promotion. The leader promotes at a lag of 64, but has
-/// advanced by a few batches by then.
+/// Maximum lag, in log entries, of a learner when it is promoted. The leader decides at a lag of
+/// 64, but appends a few more batches before the promotion is logged.
 const PROMOTION_LAG_MAX: u64 = 64 + 64;
 
-/// The intended state of a node.
+/// A node's intended membership, as declared in the log.
 struct NodeIntent {
     site: SiteId,
     votes: bool,
     leaving: bool,
 }
 
-/// Membership state up to a log position.
+/// A model of the cluster membership, built by replaying the log up to some index.
 #[derive(Default)]
 struct MembershipModel {
     intents: BTreeMap<u64, NodeIntent>,
@@ -37,12 +37,13 @@ struct MembershipModel {
     removed: BTreeSet<u64>,
     incarnations: BTreeMap<u64, u128>,
     membership: Membership,
-    /// Minimum intended number of voters since the last voter change. The leader may have decided
-    /// at any point in that period.
+    /// The lowest intended voter count since the voters last changed. The leader may have decided
+    /// on the next change at any point in that period.
     min_intended_voters: Option<usize>,
 }
 
-/// Checks I12. Returns `None` if the run has no planned membership changes.
+/// Checks that membership changes one step at a time and converges to the intent in the log
+/// (invariant I12). Returns `None` if the run has no planned membership changes.
 pub(super) fn check_membership(history: &History, log: &AgreedLog) -> Option<Verdict> {
     let members = history.members.as_ref()?;
     let (account, mut findings) = check_changes(members, log);
@@ -54,13 +55,14 @@ pub(super) fn check_membership(history: &History, log: &AgreedLog) -> Option<Ver
     })
 }
 
-/// Checks I12 for an unfinished run: the changes so far, but not the final membership.
+/// Checks the membership changes of an unfinished run (invariant I12), without checking the final
+/// membership.
 pub(super) fn check_membership_so_far(history: &History, log: &AgreedLog) -> Option<Verdict> {
     let (_, findings) = check_changes(history.members.as_ref()?, log);
     Some(findings.verdict())
 }
 
-/// Checks each membership change.
+/// Checks each membership change in the log, and returns the resulting model with any violation.
 fn check_changes(members: &MembershipHistory, log: &AgreedLog) -> (MembershipModel, Findings) {
     let mut findings = Findings::default();
     for index in &members.conflicts {
@@ -83,7 +85,7 @@ fn check_changes(members: &MembershipHistory, log: &AgreedLog) -> (MembershipMod
 impl MembershipModel {
     fn apply_entry(&mut self, entry: &AppliedEntry, findings: &mut Findings) {
         let index = entry.index;
-        for (submission, answer) in entry.submissions.iter().zip(&entry.answers) {
+        for (submission, answer) in entry.submissions.iter().zip(&entry.results) {
             let number = submission.principal.as_str().strip_prefix("node-");
             let number = number.and_then(|number| number.parse().ok());
             if let Some(node) = number.filter(|node| self.removed.contains(node))
@@ -197,7 +199,7 @@ impl MembershipModel {
         }
     }
 
-    /// Checks and records a new voter set.
+    /// Checks a change to the voter set at log index `index`, and applies it to the model.
     fn apply_voters(
         &mut self,
         index: u64,
@@ -228,7 +230,7 @@ impl MembershipModel {
         }
     }
 
-    /// Checks the final membership.
+    /// Checks that the membership at the end of the run matches the intended membership.
     fn check_final(&self, history: &History, members: &MembershipHistory, findings: &mut Findings) {
         let at_end = || "the end".to_owned();
         let intended: BTreeSet<_> = self.intents.keys().collect();
@@ -249,10 +251,10 @@ impl MembershipModel {
             }
             configs => findings.at(|| format!("a change is not over: {configs:?}"), at_end),
         }
-        if members.settled.is_none() {
+        if members.converged.is_none() {
             findings.at(|| "it took longer than it may".into(), at_end);
         }
-        for (node, at) in &members.dismissed {
+        for (node, at) in &members.removed {
             if !self.removed.contains(node) {
                 let why = || format!("node {node} ended as one that was removed, and was not");
                 findings.at(why, || format!("{at} ms"));
@@ -274,8 +276,8 @@ impl MembershipModel {
     }
 }
 
-/// Returns whether a single entry may make this voter change: entering or leaving a joint
-/// configuration.
+/// Returns whether a single log entry may change the voter sets from `from` to `to`. Voters may
+/// change only by entering or leaving a joint configuration.
 fn is_valid_transition(from: &[BTreeSet<u64>], to: &[BTreeSet<u64>]) -> bool {
     match (from, to) {
         ([a], [b]) => a == b,
@@ -294,8 +296,8 @@ mod tests {
 
     const SITES: [&str; 4] = ["kyiv", "lviv", "dnipro", "odesa"];
 
-    /// Returns four nodes at four sites, three of them voters.
-    fn model() -> MembershipModel {
+    /// Returns a membership model with four nodes at four sites, three of them voters.
+    fn four_site_model() -> MembershipModel {
         let mut account = MembershipModel::default();
         let events = (1..).zip(SITES).map(|(node, site)| Event::NodeAdded {
             node: acd::ids::NodeId(node),
@@ -318,7 +320,7 @@ mod tests {
             index,
             stamp: acd::time::LogTime(index),
             submissions: Vec::new(),
-            answers: Vec::new(),
+            results: Vec::new(),
             events,
             hash: None,
         };
@@ -348,7 +350,7 @@ mod tests {
 
     #[test]
     fn replacing_retired_voter_is_accepted() {
-        let mut account = model();
+        let mut account = four_site_model();
         retire(&mut account, 2);
         let all = [1, 2, 3, 4];
         assert_eq!(change_membership(&mut account, 6, &[&[1, 2, 3], &[1, 3, 4]], &all), None);
@@ -363,13 +365,13 @@ mod tests {
     #[test]
     fn detects_two_changes_at_once() {
         let all = [1, 2, 3, 4];
-        let found = change_membership(&mut model(), 6, &[&[1, 3, 4]], &all).unwrap();
+        let found = change_membership(&mut four_site_model(), 6, &[&[1, 3, 4]], &all).unwrap();
         assert!(found.contains("in one change"), "{found}");
     }
 
     #[test]
     fn detects_unrequested_loss_of_voters() {
-        let mut account = model();
+        let mut account = four_site_model();
         let all = [1, 2, 3, 4];
         assert_eq!(change_membership(&mut account, 6, &[&[1, 2, 3], &[1]], &all), None);
         let found = change_membership(&mut account, 7, &[&[1]], &all).unwrap();
@@ -378,7 +380,7 @@ mod tests {
 
     #[test]
     fn detects_promotion_of_lagging_learner() {
-        let mut account = model();
+        let mut account = four_site_model();
         let mut findings = Findings::default();
         let all = [1, 2, 3, 4];
         let last_indexes =
@@ -401,7 +403,7 @@ mod tests {
             site: SiteId::new("kyiv").unwrap(),
             role: NodeRole::Voter,
         };
-        let found = apply_events(&mut model(), 6, vec![again]).unwrap();
+        let found = apply_events(&mut four_site_model(), 6, vec![again]).unwrap();
         assert!(found.contains("given twice"), "{found}");
     }
 }

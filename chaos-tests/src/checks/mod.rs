@@ -92,7 +92,8 @@ pub enum Invariant {
     J3,
     /// An island changes only its own calls and its agents' states.
     J4,
-    /// Each island's log satisfies I2, I3, I6, I8 and I11.
+    /// Each island's log satisfies the cluster's invariants on single offers, capacity,
+    /// idempotency, fencing and routing (I2, I3, I6, I8 and I11).
     J6,
     /// Once the network stops changing, every site connects a waiting caller to an eligible local agent within a bound.
     J7,
@@ -130,7 +131,7 @@ pub enum Verdict {
     False {
         why: String,
         /// Location of the violation: a log index, operation or watch.
-        at: String,
+        location: String,
     },
     /// The invariant cannot be evaluated.
     Unknown {
@@ -143,7 +144,7 @@ impl Verdict {
         *self == Self::True
     }
 
-    /// Returns "true", "false" or "unknown".
+    /// Returns the verdict as text: "true", "false" or "unknown".
     pub fn label(&self) -> &'static str {
         match self {
             Self::True => "true",
@@ -159,8 +160,8 @@ struct Findings(Option<(String, String)>);
 
 impl Findings {
     /// Records a violation at a log index.
-    fn report_at_index(&mut self, index: u64, why: impl FnOnce() -> String) {
-        self.at(why, || format!("index {index}"));
+    fn report_at_index(&mut self, index: u64, describe: impl FnOnce() -> String) {
+        self.at(describe, || format!("index {index}"));
     }
 
     fn at(&mut self, why: impl FnOnce() -> String, place: impl FnOnce() -> String) {
@@ -170,22 +171,25 @@ impl Findings {
     }
 
     fn verdict(self) -> Verdict {
-        self.0.map_or(Verdict::True, |(why, at)| Verdict::False { why, at })
+        self.0.map_or(Verdict::True, |(why, location)| Verdict::False { why, location })
     }
 }
 
-/// Default limit from healing to quiescence, in milliseconds. A run must wait longer than this for
-/// an overrun to be visible.
+/// Default time limit, in milliseconds, for the cluster to become quiescent after all faults heal.
+/// A run must wait longer than this to detect an overrun.
 pub const DRAINED_MS_MAX: u64 = 45_000;
 
-/// Recovery time limits, in milliseconds.
+/// Time limits for the cluster's recovery from faults, in milliseconds.
 #[derive(Clone, Copy, Debug)]
 pub struct Bounds {
-    /// Limit from healing to the first newly acknowledged write.
+    /// Maximum time from the healing of all faults to the first newly acknowledged write, in
+    /// milliseconds.
     pub fresh_write: u64,
-    /// Limit from healing until all contacts are served and all nodes are at the same index.
+    /// Maximum time from the healing of all faults until all contacts are served and all nodes are
+    /// at the same log index, in milliseconds.
     pub drained: u64,
-    /// Longest leaderless period that the log need not announce as a gap.
+    /// Longest period without a leader, in milliseconds, that need not be recorded in the log as a
+    /// gap.
     pub leaderless: u64,
 }
 
@@ -213,7 +217,7 @@ pub fn check_so_far(invariant: Invariant, history: &History, bounds: Bounds) -> 
 }
 
 fn verdict(invariant: Invariant, history: &History, log: &AgreedLog, bounds: Bounds) -> Verdict {
-    if history.acknowledged() == 0 || log.entries.is_empty() {
+    if history.acknowledged_count() == 0 || log.entries.is_empty() {
         return Verdict::Unknown { why: "nothing was acknowledged and applied".into() };
     }
     match invariant {

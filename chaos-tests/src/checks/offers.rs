@@ -14,7 +14,7 @@ use super::ledger::{self, Ledger};
 use super::{Bounds, Findings, Verdict};
 use crate::history::{AgreedLog, AppliedEntry, History};
 
-/// Checks I3.
+/// Checks that no offer exceeds an agent's capacity (invariant I3).
 pub(super) fn check_capacity(log: &AgreedLog) -> Verdict {
     let mut findings = Findings::default();
     ledger::replay(log, |ledger, entry, event| {
@@ -47,7 +47,7 @@ fn has_capacity(capacity: &Capacity, medium: Medium, load: [u8; Medium::COUNT]) 
         && busy.all(|other| capacity.interruptible_by[other.index()].contains(medium))
 }
 
-/// Checks I11.
+/// Checks that no offer starts or times out in violation of the routing rules (invariant I11).
 pub(super) fn check_routing_rules(history: &History, log: &AgreedLog, bounds: Bounds) -> Verdict {
     let mut findings = Findings::default();
     let mut before = None;
@@ -83,20 +83,20 @@ pub(super) fn check_routing_rules(history: &History, log: &AgreedLog, bounds: Bo
     findings.verdict()
 }
 
-/// Returns the part of `passed`, the log time between two entries, during which no node could lead.
-/// That time must not count towards timeouts.
+/// Returns how much of `elapsed`, the log time between the entries at indexes `before` and `after`,
+/// had no possible leader. That time must not count towards timeouts.
 ///
 /// Entries are stamped when written, so the interval lies between the two writes, regardless of
 /// when or where they commit. Log time may run slower than real time (a slow clock) or stop (the
-/// whole cluster is down), so the result is scaled to the log time that passed. Log time never runs
-/// faster for long: a jump means that it was set, and counts as a gap.
-fn leaderless_time(history: &History, (before, after): (u64, u64), passed: u64) -> u64 {
+/// whole cluster is down), so the result is scaled to `elapsed`. Log time never runs faster for
+/// long: a jump means that the clock was set, and counts as a gap.
+fn leaderless_time(history: &History, (before, after): (u64, u64), elapsed: u64) -> u64 {
     let written = |index| history.written_at.get(&index).copied();
     let (Some(start), Some(ended)) = (written(before), written(after)) else { return 0 };
     let within = |(from, to): &(u64, u64)| (*to).min(ended).saturating_sub((*from).max(start));
     let leaderless: u64 = history.leaderless.iter().map(within).sum();
     let all = ended.saturating_sub(start);
-    if passed >= all { leaderless } else { leaderless * passed / all }
+    if elapsed >= all { leaderless } else { leaderless * elapsed / all }
 }
 
 fn check_offer(
@@ -190,19 +190,19 @@ fn is_eligible(
         && (!local || contact.spilled || contact.site == *site)
 }
 
-/// Checks that a timeout did not fire early.
+/// Checks that a contact event caused by a timeout did not occur before its deadline.
 fn check_timeout(
     ledger: &Ledger,
     entry: &AppliedEntry,
     id: &ContactId,
-    what: &ContactEvent,
+    event: &ContactEvent,
 ) -> Result<(), String> {
     let Some(contact) = ledger.contacts.get(id) else { return Ok(()) };
     let is_reported = |token| {
-        let mut answered = entry.submissions.iter().zip(&entry.answers).filter(|(_, a)| a.is_ok());
+        let mut answered = entry.submissions.iter().zip(&entry.results).filter(|(_, a)| a.is_ok());
         answered.any(|(submission, _)| is_no_answer_report(&submission.command, id, token))
     };
-    let due = match what {
+    let due = match event {
         ContactEvent::OfferEnded { token, end: OfferEnd::Rona, .. } if is_reported(*token) => {
             return Ok(());
         }
@@ -227,7 +227,7 @@ fn check_timeout(
     if attended < due {
         let early = due - attended;
         return Err(format!(
-            "{what:?} happened to {id} {early} ms before its time, gaps taken off"
+            "{event:?} happened to {id} {early} ms before its time, gaps taken off"
         ));
     }
     Ok(())
@@ -251,7 +251,7 @@ fn is_claimed_connected(contact: &Contact, entry: &AppliedEntry, id: &ContactId)
 }
 
 fn check_offline(ledger: &Ledger, agent: &AgentId) -> Result<(), String> {
-    let due = ledger.agents.get(agent).map_or(0, |agent| agent.due);
+    let due = ledger.agents.get(agent).map_or(0, |agent| agent.offline_due);
     if ledger.attended() < due {
         return Err(format!("{agent} counts as offline before there was time to come back"));
     }

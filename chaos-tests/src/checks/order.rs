@@ -12,7 +12,8 @@ use super::ledger::{self, Ledger};
 use super::{Findings, Verdict};
 use crate::history::{AgreedLog, AppliedEntry};
 
-/// Checks I4.
+/// Checks that contacts of one demand class are offered in order of effective arrival (invariant
+/// I4).
 pub(super) fn in_order(log: &AgreedLog) -> Verdict {
     let mut findings = Findings::default();
     ledger::replay(log, |ledger, entry, event| {
@@ -34,12 +35,13 @@ pub(super) fn in_order(log: &AgreedLog) -> Verdict {
     findings.verdict()
 }
 
-/// Checks that no contact with the same demand has an earlier queue position.
+/// Checks that no contact of the same demand class is queued ahead of contact `id` when it is
+/// offered to `agent`.
 ///
 /// Contacts that may legitimately be overtaken are ignored: those that request a specific agent,
 /// and those for which an available agent is in cool-down. Such an agent may trigger matching for a
-/// later contact, which then goes to its best agent. A cool-down that ends within the entry still
-/// counts, because deadlines fire in time order.
+/// later contact, which then goes to its best agent. A cool-down that ends within the same log
+/// entry still counts, because deadlines fire in time order.
 fn check_first_in_queue(ledger: &Ledger, id: &ContactId, agent: &AgentId) -> Result<(), String> {
     let Some(contact) = ledger.contacts.get(id) else { return Ok(()) };
     let Some(config) = ledger.queues.get(&contact.queue) else { return Ok(()) };
@@ -62,13 +64,14 @@ fn check_first_in_queue(ledger: &Ledger, id: &ContactId, agent: &AgentId) -> Res
     Ok(())
 }
 
-/// Returns whether the contact's site is returning or lost. That site's agents take this contact, but not
-/// those of other sites.
+/// Returns whether the contact's site is returning or lost, in which case the site's agents take
+/// only local contacts.
 fn is_at_local_only_site(ledger: &Ledger, contact: &Contact) -> bool {
     matches!(ledger.sites.get(&contact.site), Some(SiteState::Returning { .. } | SiteState::Lost))
 }
 
-/// Returns whether an agent with spare capacity is in cool-down for this contact.
+/// Returns whether an agent with spare capacity is temporarily excluded from `contact` after an
+/// unsuccessful offer.
 fn has_agent_in_cool_down(ledger: &Ledger, contact: &Contact) -> bool {
     let excluded =
         contact.past_offers.iter().filter(|past| ledger.previous_time < past.excluded_until);
@@ -95,9 +98,9 @@ fn check_initial_position(
     ledger: &Ledger,
     entry: &AppliedEntry,
     id: &ContactId,
-    what: &ContactEvent,
+    event: &ContactEvent,
 ) -> Result<(), String> {
-    let ContactEvent::Enqueued { queue, priority, effective, .. } = what else { return Ok(()) };
+    let ContactEvent::Enqueued { queue, priority, effective, .. } = event else { return Ok(()) };
     let parent = entry.submissions.iter().find_map(|submission| match &submission.command {
         Command::Work(WorkCommand::Consult { contact, consult, .. }) if consult == id => {
             ledger.contacts.get(contact)

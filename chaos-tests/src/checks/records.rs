@@ -15,14 +15,16 @@ use super::erasures::Erasures;
 use super::{Findings, Verdict, ledger};
 use crate::history::{AgreedLog, FinalNode, FinalRecords, History};
 
-/// Index of the entry that produced a record, and the record's ordinal within it.
+/// A record's position: the index of the log entry that produced it, and its ordinal within that
+/// entry.
 pub(super) type Position = (u64, u32);
 
 /// Encoded records by position. Encoding keeps only the code and message of a rejection.
 type Records = BTreeMap<Position, (LogTime, Vec<u8>)>;
 
-/// I1: up to the end of a node's segments, each closed contact and each audited action has exactly
-/// one record, and there are no others. Erased customers have none.
+/// Checks that each closed contact and each audited action has exactly one record in a node's
+/// segment files, as far as they extend, and that there are no other records (invariant I1). Erased
+/// customers must have none.
 pub(super) fn check_recorded_once(history: &History, log: &AgreedLog, findings: &mut Findings) {
     let (made, erasures) = expected_records(log);
     let erased = erasures.records();
@@ -75,7 +77,8 @@ pub(super) fn check_recorded_once(history: &History, log: &AgreedLog, findings: 
         }
         // I5 covers missing and damaged segments.
         let is_readable = |index: u64| {
-            stored.damaged.is_none() && !stored.missing.iter().any(|range| range.contains(&index))
+            stored.read_error.is_none()
+                && !stored.missing.iter().any(|range| range.contains(&index))
         };
         let expected = made.range(..=(covered_to, u32::MAX)).map(|(key, _)| *key);
         let is_present = |key: &Position| seen.contains_key(key) || erased.contains_key(key);
@@ -86,11 +89,12 @@ pub(super) fn check_recorded_once(history: &History, log: &AgreedLog, findings: 
     }
 }
 
-/// I5: a node's segments are readable, have no gaps, and cover everything purged from its log.
+/// Checks that each node's record segments are readable, have no gaps, and cover everything purged
+/// from its log (invariant I5).
 pub(super) fn check_purged_coverage(history: &History, findings: &mut Findings) {
     for (node, stored) in stored_records(history) {
         let place = || format!("the records of node {} in the end", node.node);
-        if let Some(why) = &stored.damaged {
+        if let Some(why) = &stored.read_error {
             findings.at(|| why.clone(), place);
         }
         if let Some(missing) = stored.missing.first() {

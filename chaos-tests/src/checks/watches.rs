@@ -11,7 +11,8 @@ use crate::history::{AgreedLog, Contacts, History, ResumeToken, WatchHistory, Wa
 /// milliseconds.
 const DELIVERY_MS_MAX: u64 = 1_000;
 
-/// Checks I7.
+/// Checks that watches deliver log entries in order, exactly once and atomically, with no
+/// unreported gaps (invariant I7).
 pub(super) fn check_delivery(history: &History, log: &AgreedLog) -> Verdict {
     let mut findings = Findings::default();
     let mut received_any = false;
@@ -34,11 +35,11 @@ pub(super) fn check_delivery(history: &History, log: &AgreedLog) -> Verdict {
     verdict
 }
 
-/// The position of a watch.
+/// A watch's position in the log.
 enum Cursor {
-    /// The watch must list before it can receive entries.
+    /// The watch must fetch a full state listing before it can receive log entries.
     NeedsList,
-    /// The watch has received everything up to this token.
+    /// The watch has received every log entry up to this resume token.
     At(ResumeToken),
 }
 
@@ -120,7 +121,8 @@ fn replay_watch(
     WatchState { cursor, received_any, is_closed }
 }
 
-/// Checks that each list matches the state at its index.
+/// Checks that each state listing that a watch received matches the cluster's state at the
+/// listing's log index.
 fn check_lists(history: &History, log: &AgreedLog, findings: &mut Findings) {
     let mut lists: BTreeMap<u64, Vec<(&str, &Contacts)>> = BTreeMap::new();
     for (name, watched) in &history.watches {

@@ -10,7 +10,7 @@ use node::storage::SnapshotStore;
 
 use crate::sim::{Host, SimDisk, SimIslands, SimKeeper, SimLog, World};
 
-/// A node's machine: everything that outlives its process.
+/// The parts of a simulated node that outlive its process, such as its disk and log.
 pub(super) struct Machine {
     pub(super) disk: SimDisk,
     pub(super) log: SimLog,
@@ -41,7 +41,7 @@ impl Machine {
         Some(membership.nodes().map(|(node, member)| (*node, member.clone())).collect())
     }
 
-    /// Returns the last log time in the log.
+    /// Returns the latest timestamp in the machine's Raft log.
     pub(super) fn last_stamp(&self) -> LogTime {
         let entries = self.log.entries();
         let stamp = entries.iter().rev().find_map(|entry| match &entry.payload {

@@ -28,9 +28,9 @@ impl Write for HistoryHasher {
 impl HistoryHasher {
     /// Hashes an item's `Debug` output and a separator. The output is deterministic: it contains no
     /// addresses, and maps are ordered by key.
-    fn write_item(&mut self, what: &dyn fmt::Debug) {
+    fn write_item(&mut self, item: &dyn fmt::Debug) {
         // Writing to a hasher cannot fail.
-        let _ = write!(self, "{what:?}\0");
+        let _ = write!(self, "{item:?}\0");
     }
 
     fn write_submission(&mut self, submission: &acd::command::Submission) {
@@ -41,10 +41,10 @@ impl HistoryHasher {
     }
 
     /// Hashes a shared value, reusing the cached hash if there is one.
-    fn write_shared<T>(&mut self, what: &Arc<T>, write: impl FnOnce(&mut Self, &T)) {
-        let hash = self.shared.entry(Arc::as_ptr(what) as usize).or_insert_with(|| {
+    fn write_shared<T>(&mut self, value: &Arc<T>, write: impl FnOnce(&mut Self, &T)) {
+        let hash = self.shared.entry(Arc::as_ptr(value) as usize).or_insert_with(|| {
             let mut own = Self::default();
-            write(&mut own, what);
+            write(&mut own, value);
             own.state.digest128()
         });
         self.state.update(&hash.to_le_bytes());
@@ -84,7 +84,7 @@ pub(super) fn of(history: &History) -> u128 {
                         entry.hash,
                     ));
                     entry.submissions.iter().for_each(|s| out.write_submission(s));
-                    out.write_item(&(&entry.answers, &entry.events));
+                    out.write_item(&(&entry.results, &entry.events));
                 }),
             }
         }

@@ -16,7 +16,7 @@ pub enum Conflict {
     /// The replicas applied different entries at the same index.
     Content {
         index: u64,
-        /// The replica that differs from an earlier one.
+        /// The replica whose entry differs from the one that another replica applied earlier.
         node: u64,
     },
     /// A replica skipped an entry that another applied.
@@ -24,7 +24,7 @@ pub enum Conflict {
     /// The replicas applied the same entry with different results.
     Effect {
         index: u64,
-        /// The replica that differs from an earlier one.
+        /// The replica whose result differs from the one that another replica produced earlier.
         node: u64,
         /// What differs: replies, events or state hash.
         what: &'static str,
@@ -46,7 +46,7 @@ impl Conflict {
     }
 }
 
-/// The initial state of a log.
+/// The state from which a log starts, if it does not start at bootstrap.
 #[derive(Clone)]
 pub struct InitialState {
     pub centre: Centre,
@@ -60,7 +60,7 @@ impl fmt::Debug for InitialState {
     }
 }
 
-/// The log that replicas agree on, and their conflicts.
+/// The log entries that the replicas agree on, together with any conflicts between replicas.
 #[derive(Clone, Debug, Default)]
 pub struct AgreedLog {
     /// The initial state, or `None` if the log starts at bootstrap. An island's log starts from its
@@ -81,7 +81,7 @@ impl AgreedLog {
         log
     }
 
-    /// Returns the index of the last entry.
+    /// Returns the index of the last log entry, or 0 if the log is empty.
     pub fn last_index(&self) -> u64 {
         self.entries.last_key_value().map_or(0, |(index, _)| *index)
     }
@@ -129,7 +129,7 @@ impl AgreedLog {
             return;
         }
         let differs = [
-            ("answers", chosen.answers != entry.answers),
+            ("answers", chosen.results != entry.results),
             ("events", chosen.events != entry.events),
             ("state hash", chosen.hash != entry.hash),
         ];

@@ -13,19 +13,20 @@ pub struct Membership {
     pub last_indexes: BTreeMap<u64, u64>,
 }
 
-/// Recorded membership changes.
+/// The Raft membership changes recorded during a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MembershipHistory {
     /// Memberships by the index of their entry, as replicas applied them.
     pub applied: BTreeMap<u64, Membership>,
     /// Indexes at which two replicas applied different memberships.
     pub conflicts: Vec<u64>,
-    /// Nodes that exited on learning of their removal, with the time.
-    pub dismissed: Vec<(u64, u64)>,
-    /// Nodes that lost their disk and restarted with the same ID, with the time.
+    /// Nodes that exited on learning of their removal, each with the time of its exit.
+    pub removed: Vec<(u64, u64)>,
+    /// Nodes that lost their disk and restarted with the same ID, each with the time of the loss.
     pub wiped: Vec<(u64, u64)>,
-    /// Nodes that were running at the end.
+    /// Nodes that were running at the end of the run.
     pub running: BTreeSet<u64>,
-    /// Time after the faults at which the membership matched the intent, or `None` if it never did.
-    pub settled: Option<u64>,
+    /// Time after the faults at which the membership first matched the intended one, or `None` if
+    /// it never did.
+    pub converged: Option<u64>,
 }

@@ -46,13 +46,13 @@ pub use recorder::Recorder;
 pub enum Outcome {
     /// The command is in the log and was executed.
     Committed {
-        /// Index of the command's entry.
+        /// Log index of the executed command.
         index: u64,
         reply: Reply,
     },
     /// The command is in the log and was rejected.
     Rejected {
-        /// Index of the command's entry.
+        /// Log index of the rejected command.
         index: u64,
         code: String,
         message: String,
@@ -66,8 +66,8 @@ pub enum Outcome {
 
 impl Outcome {
     /// Converts a state machine result into an outcome.
-    pub fn of(index: u64, answer: &Answer) -> Self {
-        match answer {
+    pub fn of(index: u64, result: &CommandResult) -> Self {
+        match result {
             Ok(reply) => Self::Committed { index, reply: reply.clone() },
             Err(rejection) => Self::Rejected {
                 index,
@@ -78,8 +78,8 @@ impl Outcome {
     }
 
     /// Converts a node's response into an outcome.
-    pub fn of_response(answer: submit::Answer) -> Self {
-        match answer {
+    pub fn of_response(response: submit::Answer) -> Self {
+        match response {
             submit::Answer::Committed { index, reply } => Self::Committed { index, reply },
             // Rejected locally by the node.
             submit::Answer::Rejected { index: 0, .. } => Self::Unavailable,
@@ -100,13 +100,13 @@ impl Outcome {
     }
 }
 
-/// A client operation.
+/// A command that a client submitted, with its timing and outcome.
 #[derive(Clone, Debug)]
 pub struct Operation {
     pub client: String,
     /// The node to which the operation was sent.
     pub node: u64,
-    /// Invocation time.
+    /// Time at which the client sent the operation.
     pub invoked: u64,
     /// Completion time, or `None` if the operation never returned.
     pub returned: Option<u64>,
@@ -115,35 +115,35 @@ pub struct Operation {
     pub outcome: Outcome,
 }
 
-/// The result of a command.
-pub type Answer = Result<Reply, Rejection>;
+/// The state machine's result for a command: a reply or a rejection.
+pub type CommandResult = Result<Reply, Rejection>;
 
-/// Returns the state hash for every eighth entry, and `None` otherwise.
+/// Returns the state hash if `index` is a multiple of eight, and `None` otherwise.
 ///
-/// Hashing after every entry would take about 40% of the simulation time, and replicas that diverge
-/// stay diverged.
+/// Hashing after every log entry would take about 40% of the simulation time, and replicas that
+/// diverge stay diverged.
 pub fn hash_after(index: u64, centre: &Centre) -> Option<u128> {
     index.is_multiple_of(8).then(|| centre.state_hash())
 }
 
-/// An entry as applied by a replica.
+/// A log entry as applied by a replica, with its results and events.
 #[derive(Clone, Debug, PartialEq)]
 pub struct AppliedEntry {
     /// Raft log index.
     pub index: u64,
     pub stamp: LogTime,
     pub submissions: Vec<Submission>,
-    /// Results of the submissions, in the same order.
-    pub answers: Vec<Answer>,
+    /// The result of each submission in the log entry, in submission order.
+    pub results: Vec<CommandResult>,
     pub events: Vec<Event>,
-    /// The state hash after this entry, or `None` if it was not computed.
+    /// The state hash after applying the log entry, or `None` if it was not computed.
     pub hash: Option<u128>,
 }
 
 #[derive(Clone, Debug)]
 pub enum ReplicaAction {
     Restored {
-        /// Index of the snapshot.
+        /// Log index of the restored snapshot.
         index: u64,
         /// Hash of the restored state.
         hash: u128,
@@ -151,22 +151,23 @@ pub enum ReplicaAction {
     Applied(Arc<AppliedEntry>),
 }
 
-/// What a replica did between two starts. The first action may be a restore.
+/// The actions of a replica from one start to the next: the log entries that it applied, possibly
+/// after restoring a snapshot.
 #[derive(Clone, Debug)]
 pub struct ReplicaRun {
     pub node: u64,
-    /// Ordinal of this start, from 0.
+    /// Number of times that the replica had started before this run.
     pub run: u32,
     pub started: u64,
     pub actions: Vec<ReplicaAction>,
 }
 
-/// The position from which a watch resumes.
+/// The log position from which a watch resumes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ResumeToken {
     /// The cluster epoch, which changes when the whole cluster is restored.
     pub epoch: u64,
-    /// Index of the last entry seen.
+    /// Index of the last log entry that the watch received.
     pub index: u64,
 }
 
@@ -176,7 +177,7 @@ pub enum ContactPlace {
     /// A callback that is not due yet.
     Scheduled,
     Queued,
-    /// The contact's ingress is lost.
+    /// Waiting, but not offered because the contact's ingress is disconnected.
     Stranded,
     /// Assigned to an agent: offered, connecting, connected, on hold or in wrap-up.
     WithAgent {
@@ -187,7 +188,8 @@ pub enum ContactPlace {
     },
 }
 
-/// All live contacts and where they are.
+/// All live contacts by ID, each with its place: scheduled, waiting, stranded or assigned to an
+/// agent.
 pub type Contacts = BTreeMap<ContactId, ContactPlace>;
 
 pub fn contacts_of(centre: &Centre) -> Contacts {
@@ -215,24 +217,25 @@ pub enum WatchMessage {
     /// The watch subscribed at a node.
     Subscribed {
         node: u64,
-        /// The position to resume from, or `None` to request a list.
+        /// The log position to resume from, or `None` to request a full state listing.
         from: Option<ResumeToken>,
     },
-    /// The complete list as of the token's index.
+    /// The watch received a full listing of the live contacts as of the token's log index.
     Listed {
-        /// The position to resume from.
+        /// The log position from which the watch can resume after this listing.
         token: ResumeToken,
         contacts: Contacts,
     },
-    /// All events of one entry.
+    /// The watch received all events of one log entry.
     Entry {
-        /// The position to resume from.
+        /// The log position from which the watch can resume after these events.
         token: ResumeToken,
         events: Arc<Vec<Event>>,
     },
-    /// The node has compacted the watch's position, so the watch must list again.
+    /// The node has compacted its log past the watch's position, so the watch must fetch a full
+    /// state listing again.
     Compacted,
-    /// The connection was lost.
+    /// The watch lost its connection.
     Ended,
     /// The client closed the watch.
     Closed,
@@ -241,16 +244,16 @@ pub enum WatchMessage {
 /// All messages of one watch in order, with their times.
 pub type WatchHistory = Vec<(u64, WatchMessage)>;
 
-/// A node's state after healing.
+/// A node's state at the end of a run, after all faults have healed.
 #[derive(Clone, Debug)]
 pub struct FinalNode {
     pub node: u64,
     pub leader: Option<u64>,
-    /// Index of the last applied entry.
+    /// Index of the last log entry that the node applied.
     pub applied: u64,
-    /// The state hash at that index.
+    /// The node's state hash at its last applied log index.
     pub hash: u128,
-    /// The live contacts at that index.
+    /// The live contacts at the node's last applied log index.
     pub contacts: Contacts,
     /// Index of the last entry purged from the log, or `None` if the log is complete.
     pub purged: Option<u64>,
@@ -258,39 +261,41 @@ pub struct FinalNode {
     pub records: Option<FinalRecords>,
 }
 
-/// The records on a node's disk after healing.
+/// The reporting records on a node's disk at the end of a run, after all faults have healed.
 #[derive(Clone, Debug, Default)]
 pub struct FinalRecords {
-    /// Index of the last entry that the segments cover, or `None` if there are no segments.
+    /// Index of the last log entry that the record segments cover, or `None` if there are no
+    /// segments.
     pub covered_to: Option<u64>,
-    /// Index ranges up to `covered_to` that no segment covers.
+    /// Log index ranges up to `covered_to` that no record segment covers.
     pub missing: Vec<RangeInclusive<u64>>,
     /// The error that prevented reading the records, if any.
-    pub damaged: Option<String>,
-    /// Whether every erasure in the node's state has been applied to the records.
+    pub read_error: Option<String>,
+    /// Whether every customer erasure in the node's state has been applied to the records.
     pub has_erased: bool,
     pub records: Vec<LoggedRecord>,
 }
 
-/// The state at the end of a run.
+/// The state of the cluster at the end of a run.
 #[derive(Clone, Debug, Default)]
 pub struct FinalState {
     /// Time at which the last fault ended.
     pub healed: u64,
-    /// Time at which this was recorded.
+    /// Time at which the final state was recorded.
     pub recorded_at: u64,
-    /// All nodes that should be running.
+    /// The final state of every node that should be running.
     pub nodes: Vec<FinalNode>,
 }
 
-/// The complete history of a run.
+/// The complete history of a test run: client operations, applied log entries, watch messages and
+/// the final state.
 #[derive(Clone, Debug, Default)]
 pub struct History {
     /// Approximate log time at virtual time 0.
     pub start_time: LogTime,
     /// Client operations, in invocation order.
     pub operations: Vec<Operation>,
-    /// Replica runs, in start order.
+    /// The actions of each replica from one start to the next, in start order.
     pub runs: Vec<ReplicaRun>,
     /// Watch messages, by watch name.
     pub watches: BTreeMap<String, WatchHistory>,
@@ -298,18 +303,18 @@ pub struct History {
     pub leaderless: Vec<(u64, u64)>,
     /// Intervals of virtual time in which slow disks were the only fault.
     pub slow_disks: Vec<(u64, u64)>,
-    /// Virtual time at which each entry first appeared in any log. The entry is stamped at that
-    /// moment, however long the commit takes.
+    /// Virtual time at which each log entry first appeared in any node's log, by index. An entry is
+    /// stamped at that moment, however long its commit takes.
     pub written_at: BTreeMap<u64, u64>,
     /// Membership changes, or `None` if the membership was static.
     pub members: Option<MembershipHistory>,
-    /// The final state, or `None` if it was never recorded.
+    /// The cluster's state at the end of the run, or `None` if it was never recorded.
     pub final_state: Option<FinalState>,
 }
 
 impl History {
     /// Returns the number of operations that were executed and acknowledged.
-    pub fn acknowledged(&self) -> usize {
+    pub fn acknowledged_count(&self) -> usize {
         self.operations
             .iter()
             .filter(|operation| matches!(operation.outcome, Outcome::Committed { .. }))

@@ -38,9 +38,9 @@ impl fmt::Debug for Recorder {
 }
 
 impl Recorder {
-    /// Creates a recorder that uses the runtime's clock. `began` is the approximate current log
-    /// time.
-    pub fn on<RT: AsyncRuntime>(start_time: LogTime) -> Self {
+    /// Creates a recorder that uses the clock of runtime `RT`. `start_time` is the approximate
+    /// current log time.
+    pub fn with_runtime_clock<RT: AsyncRuntime>(start_time: LogTime) -> Self {
         let start = <RT::Instant as Instant>::now();
         Self::with_clock(start_time, move || {
             let elapsed = <RT::Instant as Instant>::now() - start;
@@ -76,8 +76,8 @@ impl Recorder {
 
     // -- Clients ----------------------------------------------------------------------------------
 
-    /// Records an invocation and returns its ID for [`Self::record_return`]. Until then, its outcome is
-    /// unknown.
+    /// Records that a client sent a submission, and returns the operation's ID for
+    /// [`Self::record_return`]. The outcome is unknown until the return is recorded.
     pub fn record_invocation(&self, client: &str, node: u64, submission: Submission) -> usize {
         let invoked = self.now();
         let (client, outcome) = (client.to_owned(), Outcome::Unknown);
@@ -112,10 +112,10 @@ impl Recorder {
         self.inner().history.runs[run].actions.push(ReplicaAction::Restored { index, hash });
     }
 
-    /// Records when an entry first appeared in any log. Defaults to the time at which it was first
-    /// applied.
-    pub fn record_write(&self, index: u64, at: u64) {
-        self.inner().history.written_at.entry(index).or_insert(at);
+    /// Records when the log entry at `index` first appeared in any node's log. If this is never
+    /// called, the time at which the entry was first applied is used.
+    pub fn record_write(&self, index: u64, time: u64) {
+        self.inner().history.written_at.entry(index).or_insert(time);
     }
 
     /// Records that a replica applied an entry.
@@ -151,7 +151,7 @@ impl Recorder {
         }
     }
 
-    /// Records that a replica applied a membership.
+    /// Records that a replica applied the Raft membership in the log entry at `index`.
     pub fn record_membership(&self, index: u64, membership: Membership) {
         self.members(|members, _| {
             let interned = members.applied.entry(index).or_insert_with(|| membership.clone());
@@ -162,8 +162,8 @@ impl Recorder {
     }
 
     /// Records that a node exited after its peers reported its removal.
-    pub fn record_dismissal(&self, node: u64) {
-        self.members(|members, now| members.dismissed.push((node, now)));
+    pub fn record_removal_exit(&self, node: u64) {
+        self.members(|members, now| members.removed.push((node, now)));
     }
 
     /// Records that a node lost its disk and restarts with the same ID.
@@ -171,12 +171,12 @@ impl Recorder {
         self.members(|members, now| members.wiped.push((node, now)));
     }
 
-    /// Records that the membership matches the intent.
-    pub fn record_settled(&self) {
-        self.members(|members, now| members.settled = Some(now));
+    /// Records that the Raft membership now matches the intended membership.
+    pub fn record_converged(&self) {
+        self.members(|members, now| members.converged = Some(now));
     }
 
-    /// Records the nodes that are running at the end.
+    /// Records the nodes that are running at the end of the run.
     pub fn record_running(&self, nodes: impl IntoIterator<Item = u64>) {
         self.members(|members, _| members.running = nodes.into_iter().collect());
     }
@@ -191,17 +191,17 @@ impl Recorder {
     }
 
     /// Records that a watch subscribed at a node.
-    pub fn watch_subscribed(&self, watch: &str, node: u64, from: Option<ResumeToken>) {
+    pub fn record_watch_subscribed(&self, watch: &str, node: u64, from: Option<ResumeToken>) {
         self.record_watch_message(watch, WatchMessage::Subscribed { node, from });
     }
 
-    /// Records a list that a watch received.
-    pub fn watch_listed(&self, watch: &str, token: ResumeToken, contacts: Contacts) {
+    /// Records that a watch received a full listing of the live contacts.
+    pub fn record_watch_listing(&self, watch: &str, token: ResumeToken, contacts: Contacts) {
         self.record_watch_message(watch, WatchMessage::Listed { token, contacts });
     }
 
-    /// Records the events of one entry that a watch received.
-    pub fn watch_entry(&self, watch: &str, token: ResumeToken, events: &[Event]) {
+    /// Records that a watch received the events of one log entry.
+    pub fn record_watch_entry(&self, watch: &str, token: ResumeToken, events: &[Event]) {
         let events = {
             let mut inner = self.inner();
             let interned =
@@ -211,18 +211,19 @@ impl Recorder {
         self.record_watch_message(watch, WatchMessage::Entry { token, events });
     }
 
-    /// Records that a watch's position was compacted, so it must list again.
-    pub fn watch_compacted(&self, watch: &str) {
+    /// Records that a watch's log position was compacted, so the watch must fetch a full state
+    /// listing again.
+    pub fn record_watch_compacted(&self, watch: &str) {
         self.record_watch_message(watch, WatchMessage::Compacted);
     }
 
     /// Records that a watch lost its connection.
-    pub fn watch_ended(&self, watch: &str) {
+    pub fn record_watch_ended(&self, watch: &str) {
         self.record_watch_message(watch, WatchMessage::Ended);
     }
 
     /// Records that the client closed a watch.
-    pub fn watch_closed(&self, watch: &str) {
+    pub fn record_watch_closed(&self, watch: &str) {
         self.record_watch_message(watch, WatchMessage::Closed);
     }
 

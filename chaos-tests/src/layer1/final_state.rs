@@ -21,7 +21,7 @@ pub(super) fn nodes_agree(cluster: &Cluster) -> bool {
 
 pub(super) fn inspect_node(cluster: &Cluster, number: u64) -> FinalNode {
     let node = cluster.node(number).expect("every node is running after the faults end");
-    let unrecorded = node.state().unrecorded();
+    let unrecorded = node.state().unrecorded_contacts();
     let view = node.state().view();
     let erased = ErasedCustomers::by(view.centre());
     FinalNode {
@@ -31,24 +31,24 @@ pub(super) fn inspect_node(cluster: &Cluster, number: u64) -> FinalNode {
         hash: view.centre().state_hash(),
         contacts: contacts_of(view.centre()),
         purged: cluster.log(number).purged().map(|purged| purged.index),
-        records: Some(records_of(cluster, number, &erased, &unrecorded)),
+        records: Some(read_final_records(cluster, number, &erased, &unrecorded)),
     }
 }
 
-/// Reads the records from a node's disk rather than its memory.
+/// Reads a node's records from its disk rather than its memory.
 ///
-/// Nodes process erasures only once a minute, so this first completes any that are pending or were
-/// interrupted by a crash.
-fn records_of(
+/// Nodes process customer erasures only once a minute, so this first completes any that are pending
+/// or were interrupted by a crash.
+fn read_final_records(
     cluster: &Cluster,
-    number: u64,
+    node_id: u64,
     erased: &ErasedCustomers,
     unrecorded: &UnrecordedContacts,
 ) -> FinalRecords {
-    let store = match cluster.records(number) {
+    let store = match cluster.records(node_id) {
         Ok(store) => store,
         Err(error) => {
-            return FinalRecords { damaged: Some(error.to_string()), ..Default::default() };
+            return FinalRecords { read_error: Some(error.to_string()), ..Default::default() };
         }
     };
     while store.erase_step(erased, || unrecorded.clone()).is_ok_and(|is_more| is_more) {}
@@ -62,7 +62,7 @@ fn records_of(
     for segment in segments {
         match store.records(segment.from..=segment.to) {
             Ok(mut records) => found.records.append(&mut records),
-            Err(error) => found.damaged = Some(error.to_string()),
+            Err(error) => found.read_error = Some(error.to_string()),
         }
     }
     found

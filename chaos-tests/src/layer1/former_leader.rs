@@ -32,15 +32,17 @@ use crate::cluster::{ADMIN, Cluster};
 use crate::sim::faults::FaultTarget;
 use crate::sim::{Host, Network, NodeRuntime, World};
 
-/// Time limit for each step. Without faults, a step takes a second or two.
+/// Time limit for each step of the former-leader scenario. Without faults, a step takes a second or
+/// two.
 const STEP_TIMEOUT: Duration = Duration::from_secs(20);
-/// Number of entries to overwrite, equal to the number that a new leader writes.
+/// Number of log entries that the former-leader scenario overwrites, equal to the number that a new
+/// leader writes.
 const OVERWRITTEN: usize = 2;
 
-/// Delivers a former leader's delayed request to a follower, and returns whether the follower
-/// accepted it.
+/// Delivers a former leader's delayed append request to a follower, and returns whether the
+/// follower accepted it.
 ///
-/// Requires five nodes, so that the other three can elect a leader.
+/// Requires five nodes, so that the three uninvolved nodes can elect a leader.
 pub(super) async fn deliver_stale_append(
     world: &World,
     network: &Network,
@@ -92,9 +94,10 @@ pub(super) async fn deliver_stale_append(
         committed: applied().as_ref().map(log_id_to_stored),
     };
     // The request was in flight all along, so it bypasses the current partition.
-    let (peers, member) = cluster.peers_of(former, late, Host::Outside);
+    let (peers, member) = cluster.impersonate_peer(former, late, Host::Outside);
     let answer = async {
-        let answers = peers.urgent(late, &member).append(stream::iter([request])).await.ok()?;
+        let answers =
+            peers.urgent_client(late, &member).append(stream::iter([request])).await.ok()?;
         answers.into_inner().message().await.ok()??.result
     };
     let answer = NodeRuntime::timeout(STEP_TIMEOUT, answer).await;

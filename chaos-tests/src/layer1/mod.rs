@@ -39,33 +39,33 @@ use crate::mutation::Mutation;
 use crate::report::Report;
 use crate::sim::{Host, NodeRuntime, World, run};
 
-/// Interval between checks in a run that stops as soon as its bug is detected.
+/// Interval between invariant checks in a run that stops as soon as its injected bug is detected.
 const CHECK_INTERVAL: Duration = Duration::from_secs(5);
 
-/// A run's recorder, set when the run starts.
+/// A shared slot for a run's history recorder, filled when the run starts.
 type SharedRecorder = Arc<OnceLock<Recorder>>;
 
-/// The result of a seed.
+/// The report and recorded history of the test run for one seed.
 pub struct SeedOutcome {
-    /// The human- and machine-readable report.
+    /// The run's report, which can be printed in human- or machine-readable form.
     pub report: Report,
     pub verdicts: BTreeMap<Invariant, Verdict>,
     /// The complete recorded history.
     pub history: History,
 }
 
-/// Whether the membership changes during a run.
+/// Whether the cluster membership changes during a simulation run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Mode {
     /// The membership stays as bootstrapped.
     #[default]
     StaticMembership,
-    /// Nodes join, are promoted, demoted, retired, and lose their disks.
+    /// Nodes join, are promoted, demoted and retired, and lose their disks.
     DynamicMembership,
 }
 
 impl Mode {
-    /// Returns the virtual time up to which a repeated run is compared with the first.
+    /// Returns how much virtual time of a run is repeated to check determinism.
     ///
     /// By then faults are being injected, all clients are active and nodes have joined; the rest of
     /// the run adds nothing new.
@@ -81,7 +81,7 @@ pub fn run_seed(seed: u64) -> SeedOutcome {
     run_mutated(seed, Mode::StaticMembership, None)
 }
 
-/// Runs a seed, and repeats its beginning in parallel to check determinism.
+/// Runs the simulation for `seed`, and repeats its beginning in parallel to check determinism.
 ///
 /// # Panics
 ///
@@ -104,7 +104,7 @@ pub fn run_repeated(seed: u64, mode: Mode) -> SeedOutcome {
     outcome
 }
 
-/// Runs a seed with an injected bug.
+/// Runs the simulation for `seed`, optionally with an injected bug.
 ///
 /// Any panic, including that of a node that fails to restart, ends and fails the run. The history
 /// up to that point is still checked.
@@ -112,14 +112,15 @@ pub fn run_mutated(seed: u64, mode: Mode, mutation: Option<Mutation>) -> SeedOut
     run_and_check(seed, mode, mutation, &SharedRecorder::default(), None)
 }
 
-/// Like [`run_mutated`], but stops as soon as the history shows the bug.
+/// Runs the simulation for `seed` with an injected bug, and stops as soon as the invariant checks
+/// detect the bug.
 pub fn run_until_caught(seed: u64, mode: Mode, mutation: Mutation) -> SeedOutcome {
     let recorder = SharedRecorder::default();
     let watched = end_when_caught(recorder.clone(), mutation, bounds(seed));
     run_and_check(seed, mode, Some(mutation), &recorder, Some(watched.boxed()))
 }
 
-/// Runs a seed and checks its history.
+/// Runs the simulation for `seed` and checks the invariants on its history.
 fn run_and_check(
     seed: u64,
     mode: Mode,
@@ -138,8 +139,8 @@ fn run_and_check(
     SeedOutcome { report, verdicts, history }
 }
 
-/// Runs a seed, with the task `beside` running next to the cluster. Returns the fault counts by
-/// name, or the panic that ended the run.
+/// Runs the simulation for `seed`, with `side_task` running alongside the cluster. Returns the
+/// fault counts by name, or the panic that ended the run.
 fn run_simulation(
     seed: u64,
     mode: Mode,
@@ -159,26 +160,28 @@ fn run_simulation(
     catch_unwind(AssertUnwindSafe(|| run(seed, test)))
 }
 
-/// Stores the history's hash once `after` has elapsed, then ends the run if `ends` is set.
+/// Stores the history's hash in `hash` once `delay` has elapsed, then ends the run if `end_run` is
+/// set.
 async fn record_hash(
     recorder: SharedRecorder,
-    after: Duration,
+    delay: Duration,
     hash: Arc<OnceLock<u128>>,
-    ends: bool,
+    end_run: bool,
 ) {
-    NodeRuntime::sleep(after).await;
+    NodeRuntime::sleep(delay).await;
     let history = recorder.get().expect("the recorder is set at the start of a run").history();
     hash.set(history.hash()).expect("the hash is set once");
-    assert!(!ends, "the second run is stopped early on purpose");
+    assert!(!end_run, "the second run is stopped early on purpose");
 }
 
-/// Returns the stored hash, or that of the whole history if the run ended earlier.
+/// Returns the stored hash of the history's beginning, or the hash of the whole history if the run
+/// ended before one was stored.
 fn prefix_hash(recorder: &SharedRecorder, stored_hash: &OnceLock<u128>) -> u128 {
     let whole = || recorder.get().map(Recorder::history).unwrap_or_default().hash();
     stored_hash.get().copied().unwrap_or_else(whole)
 }
 
-/// Ends the run with a panic once its history shows the bug.
+/// Ends the run with a panic once the invariant checks detect the injected bug.
 async fn end_when_caught(recorder: SharedRecorder, mutation: Mutation, bounds: Bounds) {
     loop {
         NodeRuntime::sleep(CHECK_INTERVAL).await;
@@ -187,13 +190,13 @@ async fn end_when_caught(recorder: SharedRecorder, mutation: Mutation, bounds: B
     }
 }
 
-/// Returns the time limits for a seed's cluster.
+/// Returns the recovery time limits for the cluster that `seed` simulates.
 ///
 /// A leader that is unreachable for at most the maximum election timeout and then continues need
-/// not announce a gap, since no other node could have been elected in that time. All longer gaps
-/// are in the log, exact to the millisecond of the stamping clock. Two margins are added: the
-/// simulation's delay in noticing the end of a gap, and the same again between stamping an entry
-/// and appending it.
+/// not log a gap in leadership, since no other node could have been elected in that time. All
+/// longer gaps are in the log, exact to the millisecond of the stamping clock. Two equal margins
+/// are added: one for the simulation's delay in noticing the end of a gap, and one for the delay
+/// between stamping an entry and appending it.
 fn bounds(seed: u64) -> Bounds {
     let (_, election_max) = profile(seed).timing().election_ms;
     let late = 2 * POLL_INTERVAL.as_millis() as u64;

@@ -10,12 +10,13 @@ use crate::mutation::Mutation;
 use crate::sim::Host;
 use crate::sim::log::Appends;
 
-/// Records what a replica does during one run.
+/// Records the log entries that a replica applies and the snapshots that it restores, from one
+/// start to the next.
 pub(super) struct ReplicaObserver {
     pub(super) recorder: Recorder,
     pub(super) run: usize,
     pub(super) appends: Appends,
-    /// The injected bug and the node ID.
+    /// The injected bug, if any, and the ID of the observed node.
     #[cfg(any(debug_assertions, feature = "mutations"))]
     pub(super) mutation: Option<(Mutation, u64)>,
 }
@@ -42,7 +43,7 @@ impl Observer for ReplicaObserver {
                 index,
                 stamp: entry.timestamp,
                 submissions: decoded.collect(),
-                answers: entry.results.0.clone(),
+                results: entry.results.0.clone(),
                 events: entry.events.to_vec(),
                 hash: history::hash_after(index, entry.centre),
             },

@@ -13,7 +13,7 @@ use openraft_rt::AsyncRuntime;
 
 use super::final_state::{inspect_node, nodes_agree};
 use super::observer::ReplicaObserver;
-use super::plan::{FAULT_PHASE, faults, initial_sites, profile};
+use super::plan::{FAULT_PHASE, initial_sites, plan_faults, profile};
 use super::{Mode, former_leader};
 use crate::checks::DRAINED_MS_MAX;
 use crate::cluster::{ADMIN, Cluster};
@@ -28,11 +28,11 @@ use crate::sim::{Host, Link, Network, NodeRuntime, Rate, World};
 use crate::transport::SimTransport;
 use crate::workload::{Plan, Workload};
 
-/// Time limit for bootstrap and configuration, without faults.
+/// Time limit for bootstrapping and configuring the cluster, before any faults are injected.
 const SETUP_TIMEOUT: Duration = Duration::from_secs(20);
-/// Time limit for serving all contacts after healing.
+/// Time limit for serving all contacts after the faults have healed.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(45);
-/// Additional time for the nodes to agree.
+/// Time limit for the nodes to converge on the same state after the queues have drained.
 const CONVERGE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Time for a new leader to settle before all disks become slow.
@@ -40,16 +40,17 @@ const LEADER_SETTLE_DELAY: Duration = Duration::from_secs(1);
 /// Time for in-flight commands to finish once the disks are slow. Those commands do not count as
 /// progress.
 const IN_FLIGHT_GRACE: Duration = Duration::from_secs(2);
-/// Duration of an fsync on slow disks: longer than a heartbeat, shorter than any election timeout.
+/// Duration of an fsync on slow disks: longer than a heartbeat interval, shorter than any election
+/// timeout.
 ///
 /// Slower disks are tested for safety only. They cannot sustain a leader, because an election needs
-/// an fsync on each side.
+/// an fsync on both the candidate and the voters.
 const SLOW_FSYNC: Range<Duration> = Duration::from_millis(40)..Duration::from_millis(90);
-/// Duration of the measured slow-disk phase.
+/// Duration of the phase in which all disks are slow and the cluster must still make progress.
 const SLOW_DISK_PHASE: Duration = Duration::from_secs(8);
 
-/// Time limit after the faults for the membership to converge. A failed step is retried within a
-/// minute.
+/// Time limit for the membership to converge after the faults have healed. A failed membership
+/// change is retried within a minute.
 const MEMBERSHIP_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// Interval at which the simulation checks for a leader.
@@ -100,7 +101,7 @@ pub(super) async fn simulate(
         recorder.track_membership();
     }
     if let Some(mutation) = mutation {
-        cluster.mutate(mutation);
+        cluster.inject_mutation(mutation);
         if let Some(bytes_per_second) = mutation.joiner_bandwidth() {
             throttle_joiners(&network, bytes_per_second, sites.len() as u64, more);
         }
@@ -138,7 +139,7 @@ pub(super) async fn simulate(
         has_five && former_leader::deliver_stale_append(&world, &network, &cluster).await;
 
     let numbers = cluster.machines();
-    let faults = faults(seed, mode, mutation, busy_phase, &numbers);
+    let faults = plan_faults(seed, mode, mutation, busy_phase, &numbers);
     let membership_task = (mode == Mode::DynamicMembership).then(|| {
         cluster.discard_bootstrap();
         MembershipScenario::new(seed, &cluster, recorder, floor.administrator())
@@ -152,11 +153,11 @@ pub(super) async fn simulate(
             }
         };
         let (injected, (), ()) =
-            futures::join!(injected, floor.serve::<NodeRuntime>(), membership_task);
+            futures::join!(injected, floor.run_busy_phase::<NodeRuntime>(), membership_task);
         if mode == Mode::DynamicMembership {
             wait_until(&world, MEMBERSHIP_TIMEOUT, || has_converged(&cluster)).await;
             if has_converged(&cluster) {
-                recorder.record_settled();
+                recorder.record_converged();
             }
         }
         slow_all_disks(&cluster, &world, recorder).await;
@@ -178,10 +179,15 @@ pub(super) async fn simulate(
 }
 
 /// Puts the joining nodes behind slow links, so that they lag by many entries when they join.
-fn throttle_joiners(network: &Network, bytes_per_second: u64, founders: u64, more: u64) {
+fn throttle_joiners(
+    network: &Network,
+    bytes_per_second: u64,
+    initial_nodes: u64,
+    joining_nodes: u64,
+) {
     let rate = Rate { bytes_per_second, queue: Duration::from_millis(450) };
-    for newcomer in founders + 1..=founders + more {
-        for other in (1..=founders + more).filter(|other| *other != newcomer) {
+    for newcomer in initial_nodes + 1..=initial_nodes + joining_nodes {
+        for other in (1..=initial_nodes + joining_nodes).filter(|other| *other != newcomer) {
             let link = Link { rate: Some(rate), ..Link::default() };
             network.set_link(Host::Node(other), Host::Node(newcomer), link);
         }
@@ -209,8 +215,8 @@ async fn slow_all_disks(cluster: &Arc<Cluster>, world: &World, recorder: &Record
     set_fsync(&**cluster, &nodes, FSYNC);
 }
 
-/// Ends the run when a replica halts, which no fault justifies. Otherwise its watch would retry for
-/// the rest of the run.
+/// Ends the run when a replica halts, which no injected fault justifies. Otherwise that replica's
+/// watch would retry for the rest of the run.
 ///
 /// A replica that halts because it was removed exits as its process would; the checks verify that
 /// it really was removed.
@@ -222,7 +228,7 @@ async fn end_on_halt(cluster: Arc<Cluster>, recorder: Recorder) {
             {
                 if halt == HaltReason::Removed {
                     drop(node);
-                    recorder.record_dismissal(number);
+                    recorder.record_removal_exit(number);
                     cluster.kill_process(number);
                     continue;
                 }
@@ -242,13 +248,13 @@ async fn record_leaderless(
     cluster: &Cluster,
     network: &Network,
     recorder: &Recorder,
-    over: &Cell<bool>,
+    is_run_over: &Cell<bool>,
 ) {
     let mut since = None;
     let mut last = Vec::new();
     loop {
         let leaders = cluster.leaders();
-        match (since, leaders.is_empty() && !over.get()) {
+        match (since, leaders.is_empty() && !is_run_over.get()) {
             (None, true) => since = Some(recorder.now()),
             (Some(from), false) => {
                 let sent_by = Duration::from_millis(from);
@@ -265,18 +271,22 @@ async fn record_leaderless(
         if !leaders.is_empty() {
             last = leaders;
         }
-        if over.get() {
+        if is_run_over.get() {
             return;
         }
         NodeRuntime::sleep(POLL_INTERVAL).await;
     }
 }
 
-/// Polls `done` every 50 ms. Gives up silently after `at_most`, leaving the checks to report the
-/// cause.
-pub(super) async fn wait_until(world: &World, at_most: Duration, mut done: impl FnMut() -> bool) {
-    let until = world.now() + at_most;
-    while !done() && world.now() < until {
+/// Polls `condition` every 50 ms until it holds. Gives up silently after `timeout`, leaving the
+/// invariant checks to report the cause.
+pub(super) async fn wait_until(
+    world: &World,
+    timeout: Duration,
+    mut condition: impl FnMut() -> bool,
+) {
+    let until = world.now() + timeout;
+    while !condition() && world.now() < until {
         NodeRuntime::sleep(Duration::from_millis(50)).await;
     }
 }

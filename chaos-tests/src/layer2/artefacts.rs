@@ -8,10 +8,10 @@ use std::path::{Path, PathBuf};
 use crate::checks::{Invariant, Verdict};
 use crate::history::{History, ReplicaAction};
 
-/// A run's directory, removed on drop unless it is kept.
+/// The directory for a run's artefacts, removed on drop unless it is kept.
 pub(super) struct RunDir {
     kept: Option<PathBuf>,
-    /// The temporary directory, or `None` if the directory is always kept.
+    /// The temporary directory, or `None` if the user chose a directory, which is always kept.
     temporary: Option<tempfile::TempDir>,
 }
 
@@ -39,22 +39,23 @@ impl RunDir {
         }
     }
 
-    /// Writes the history if it was requested or the run failed, and returns its path.
-    pub(super) fn keep(
+    /// Writes the history to the run's directory if it was requested or the run failed, and returns
+    /// its path.
+    pub(super) fn save_history(
         self,
         history: &History,
-        chronicle: &[(u64, String)],
+        timeline: &[(u64, String)],
         verdicts: &BTreeMap<Invariant, Verdict>,
-        passes: bool,
+        passed: bool,
     ) -> io::Result<Option<PathBuf>> {
         let dir = match (self.kept, self.temporary) {
             (Some(path), _) => path,
-            (None, Some(temporary)) if !passes => temporary.keep(),
+            (None, Some(temporary)) if !passed => temporary.keep(),
             (None, _) => return Ok(None),
         };
         let path = dir.join("history.txt");
         let mut out = BufWriter::new(File::create(&path)?);
-        for (at, what) in chronicle {
+        for (at, what) in timeline {
             writeln!(out, "{at} ms: {what}")?;
         }
         write_history(history, verdicts, &mut out)?;

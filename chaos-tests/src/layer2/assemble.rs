@@ -12,8 +12,8 @@ use super::net::nodes;
 use super::{RunError, downtime_margin_ms};
 use crate::history::{AgreedLog, History, ReplicaAction, WatchMessage};
 
-/// Number of neighbouring entries on each side used to date an entry. They span a few seconds, over
-/// which stamps drift by at most a few hundredths of a second.
+/// Number of log entries before and after an entry that are used to estimate its write time. They
+/// span a few seconds, over which timestamps drift by at most a few hundredths of a second.
 const NEIGHBOUR_ENTRIES: usize = 64;
 
 /// Adds the stopped nodes' logs and records to `history`, up to the last observed index. Then
@@ -21,7 +21,7 @@ const NEIGHBOUR_ENTRIES: usize = 64;
 pub(super) async fn complete_history(
     history: &mut History,
     cluster: &Cluster,
-    silences: &[Downtime],
+    downtimes: &[Downtime],
     rtt_ms: u64,
 ) -> Result<(), RunError> {
     let Some(ending) = &mut history.final_state else {
@@ -43,16 +43,17 @@ pub(super) async fn complete_history(
     history.runs.extend(runs);
     truncate_history(history, upto);
     estimate_write_times(history);
-    history.leaderless = leaderless(history, silences, rtt_ms);
+    history.leaderless = leaderless_intervals(history, downtimes, rtt_ms);
     Ok(())
 }
 
-/// Drops events after index `upto`. Watches keep running while the nodes are inspected and stopped.
-fn truncate_history(history: &mut History, upto: u64) {
+/// Removes everything after log index `last_index` from `history`. Needed because watches keep
+/// running while the nodes are inspected and stopped.
+fn truncate_history(history: &mut History, last_index: u64) {
     for messages in history.watches.values_mut() {
         let is_later = |(_, messages): &(u64, WatchMessage)| match messages {
             WatchMessage::Entry { token, .. } | WatchMessage::Listed { token, .. } => {
-                token.index > upto
+                token.index > last_index
             }
             _ => false,
         };
@@ -62,8 +63,8 @@ fn truncate_history(history: &mut History, upto: u64) {
     }
     for run in &mut history.runs {
         run.actions.retain(|action| match action {
-            ReplicaAction::Restored { index, .. } => *index <= upto,
-            ReplicaAction::Applied(entry) => entry.index <= upto,
+            ReplicaAction::Restored { index, .. } => *index <= last_index,
+            ReplicaAction::Applied(entry) => entry.index <= last_index,
         });
     }
 }
@@ -111,7 +112,7 @@ fn estimate_write_times(history: &mut History) {
 
 /// Returns the leaderless intervals: from the arrival of a stopped leader's last messages until the
 /// next leader starts its term. The log identifies the leaders.
-fn leaderless(history: &History, silences: &[Downtime], rtt_ms: u64) -> Vec<(u64, u64)> {
+fn leaderless_intervals(history: &History, downtimes: &[Downtime], rtt_ms: u64) -> Vec<(u64, u64)> {
     let terms: Vec<(u64, u64)> = AgreedLog::of(history)
         .entries
         .values()
@@ -124,7 +125,7 @@ fn leaderless(history: &History, silences: &[Downtime], rtt_ms: u64) -> Vec<(u64
         })
         .collect();
     let mut all = Vec::new();
-    for Downtime { nodes, from, until } in silences {
+    for Downtime { nodes, from, until } in downtimes {
         let nodes: BTreeSet<_> = nodes.iter().collect();
         let led = terms.iter().rfind(|(at, _)| at <= from).map(|(_, leader)| leader);
         let next = terms.iter().find(|(at, _)| at > from).map(|(at, _)| *at);
@@ -155,15 +156,15 @@ mod tests {
             index,
             stamp: LogTime(stamp),
             submissions: Vec::new(),
-            answers: Vec::new(),
+            results: Vec::new(),
             events: leader.map(term).into_iter().collect(),
             hash: None,
         }))
     }
 
-    /// Returns a history in which leader 1 is killed at 3,000. Node 2 starts its term at 8,000,
-    /// with log time having stopped, and commits node 1's entry 4.
-    fn history() -> History {
+    /// Returns a history in which leader 1 is killed at 3,000 ms. Node 2 starts its term at 8,000
+    /// ms, with log time having stopped, and commits node 1's entry 4.
+    fn failover_history() -> History {
         let actions = vec![
             entry(1, 1_000, Some(1)),
             entry(2, 2_000, None),
@@ -184,7 +185,7 @@ mod tests {
 
     #[test]
     fn entry_write_time_is_estimated_from_neighbours() {
-        let written: Vec<_> = history().written_at.into_iter().collect();
+        let written: Vec<_> = failover_history().written_at.into_iter().collect();
         let expected = [(1, 1_020), (2, 2_020), (3, 2_520), (4, 2_920), (5, 8_010), (6, 8_510)];
         assert_eq!(written, expected);
     }
@@ -192,7 +193,7 @@ mod tests {
     #[test]
     fn leaderless_interval_runs_from_leader_loss_to_next_term() {
         let silence = |node, from, until| Downtime { nodes: vec![node], from, until };
-        let lead = |silence| leaderless(&history(), &[silence], 20);
+        let lead = |silence| leaderless_intervals(&failover_history(), &[silence], 20);
         let from = 3_000 + 10 + downtime_margin_ms();
         assert_eq!(lead(silence(1, 3_000, None)), [(from, 8_010)]);
         assert_eq!(
@@ -206,7 +207,7 @@ mod tests {
 
     #[test]
     fn events_after_final_inspection_are_dropped() {
-        let mut history = history();
+        let mut history = failover_history();
         let token = |index| crate::history::ResumeToken { epoch: 1, index };
         let messages = |index| WatchMessage::Entry { token: token(index), events: Arc::default() };
         let messages = vec![(9, messages(4)), (9, messages(5)), (9, WatchMessage::Ended)];

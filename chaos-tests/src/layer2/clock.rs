@@ -8,14 +8,16 @@ use std::process::Command;
 
 const SOURCE: &str = include_str!("clock.c");
 
-/// Adjustable wall clocks. Requires a C compiler.
+/// Adjustable wall clocks for the node processes, used to simulate clock skew. Requires a C
+/// compiler.
 pub struct Clocks {
     dir: PathBuf,
     library: Option<PathBuf>,
 }
 
 impl Clocks {
-    /// Builds the library and writes an offset of 0 for each node.
+    /// Builds the preloaded library that offsets the wall clock, and writes an offset of 0 for each
+    /// node.
     ///
     /// # Errors
     ///
@@ -31,7 +33,7 @@ impl Clocks {
             cfg!(target_os = "linux") && compiler.output().is_ok_and(|o| o.status.success());
         let clocks = Self { dir: dir.to_owned(), library: built.then_some(library) };
         for node in nodes {
-            clocks.set(node, 0)?;
+            clocks.set_offset(node, 0)?;
         }
         Ok(clocks)
     }
@@ -56,10 +58,10 @@ impl Clocks {
     /// # Errors
     ///
     /// Returns an error if the file cannot be written.
-    pub fn set(&self, node: u64, off_by_ms: i64) -> io::Result<()> {
+    pub fn set_offset(&self, node: u64, offset_ms: i64) -> io::Result<()> {
         let mut open = OpenOptions::new();
         // Overwrite without truncating, because the process has the file mapped.
         let mut file = open.write(true).create(true).truncate(false).open(self.file(node))?;
-        file.write_all(&off_by_ms.to_ne_bytes())
+        file.write_all(&offset_ms.to_ne_bytes())
     }
 }

@@ -13,7 +13,7 @@ use super::RunError;
 use super::clock::Clocks;
 use super::net::{SITES, listen_address, nodes, proxy_address, site_of};
 
-/// Principal of the first operator.
+/// Principal ID of the operator created when the cluster is bootstrapped.
 pub const ADMIN: &str = "admin";
 /// Time limit for a node to stop.
 const STOP_TIMEOUT: Duration = Duration::from_secs(30);
@@ -29,7 +29,7 @@ struct Process {
     log_writer: JoinHandle<()>,
 }
 
-/// A cluster of processes, which are killed on drop.
+/// A cluster of real node processes, which are killed on drop.
 pub struct Cluster {
     daemon: PathBuf,
     dir: PathBuf,
@@ -99,7 +99,7 @@ impl Cluster {
         self.dir.join(format!("node-{node}.log"))
     }
 
-    /// Returns a node's output from all of its runs.
+    /// Returns everything that a node's process has printed, across all restarts.
     pub fn output(&self, node: u64) -> String {
         // The file may not exist yet.
         fs::read_to_string(self.log_path(node)).unwrap_or_default()
@@ -175,18 +175,18 @@ impl Cluster {
         self.run_with_pid(node, kill)
     }
 
-    /// Runs `program` with the node's process ID as its last argument.
-    fn run_with_pid(&self, node: u64, mut program: Command) -> Result<(), RunError> {
+    /// Runs `command` with the node's process ID as its last argument.
+    fn run_with_pid(&self, node: u64, mut command: Command) -> Result<(), RunError> {
         let pid = match &self.processes()[node as usize - 1] {
             Some(process) => process.child.id().to_string(),
             None => return Err(RunError(format!("node {node} does not run"))),
         };
-        let done = program.arg(pid).output()?;
+        let done = command.arg(pid).output()?;
         if done.status.success() {
             return Ok(());
         }
         let stderr = String::from_utf8_lossy(&done.stderr);
-        Err(RunError(format!("{program:?}: {stderr}")))
+        Err(RunError(format!("{command:?}: {stderr}")))
     }
 
     /// Pauses a node with SIGSTOP, which it cannot intercept.
@@ -220,8 +220,8 @@ impl Cluster {
 
     /// Waits for a node to exit and returns its exit code, or `None` if it is still running or was
     /// killed.
-    pub async fn wait_for_exit(&self, node: u64, within: Duration) -> Option<i32> {
-        let until = Instant::now() + within;
+    pub async fn wait_for_exit(&self, node: u64, timeout: Duration) -> Option<i32> {
+        let until = Instant::now() + timeout;
         loop {
             let ended = {
                 let mut processes = self.processes();
@@ -240,18 +240,19 @@ impl Cluster {
         }
     }
 
-    /// Waits until every node has printed `words`.
+    /// Waits until every node has printed `expected`.
     ///
     /// # Errors
     ///
-    /// Returns an error that names the first node that did not, with its last output.
-    pub async fn wait_for_output(&self, output: &str, within: Duration) -> Result<(), RunError> {
-        let until = Instant::now() + within;
+    /// Returns an error that names the first node that did not do so within `timeout`, with its
+    /// last output.
+    pub async fn wait_for_output(&self, expected: &str, timeout: Duration) -> Result<(), RunError> {
+        let until = Instant::now() + timeout;
         for node in nodes() {
-            while !self.output(node).contains(output) {
+            while !self.output(node).contains(expected) {
                 if Instant::now() > until || !self.is_running(node) {
                     let last = self.output_tail(node);
-                    return Err(RunError(format!("node {node} does not say `{output}`: {last}")));
+                    return Err(RunError(format!("node {node} does not say `{expected}`: {last}")));
                 }
                 tokio::time::sleep(POLL_INTERVAL).await;
             }

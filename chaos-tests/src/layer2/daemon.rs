@@ -11,12 +11,12 @@ use node::program::STANDALONE_NAME;
 
 use super::RunError;
 
-/// Returns a path that runs the daemon.
+/// Returns the path of a link to the `chaos-tests` binary that runs as the node daemon.
 ///
 /// # Errors
 ///
-/// Returns an error if the `chaos-tests` binary is missing or cannot be linked.
-pub fn daemon() -> Result<PathBuf, RunError> {
+/// Returns an error if the binary is missing or cannot be linked.
+pub fn daemon_path() -> Result<PathBuf, RunError> {
     let myself = env::current_exe()?;
     // target/PROFILE/chaos-tests, or target/PROFILE/deps/processes-0123456789abcdef.
     let mut dir = myself.parent().unwrap_or(Path::new("."));
@@ -37,15 +37,15 @@ pub fn daemon() -> Result<PathBuf, RunError> {
     }
 }
 
-/// Creates a link in `folder` that runs the daemon of `program`: a `quorumcall`, or an earlier
-/// release's `quorumcall-node`.
+/// Creates a link in `dir` that runs `binary` as the node daemon. `binary` is `quorumcall`, or an
+/// earlier release's `quorumcall-node`.
 ///
 /// # Errors
 ///
-/// Returns an error if `program` is missing or cannot be linked.
-pub(super) fn link_daemon(program: &Path, dir: &Path) -> Result<PathBuf, RunError> {
-    let found = program.canonicalize();
-    let found = found.map_err(|error| RunError(format!("{}: {error}", program.display())))?;
+/// Returns an error if `binary` is missing or cannot be linked.
+pub(super) fn link_daemon(binary: &Path, dir: &Path) -> Result<PathBuf, RunError> {
+    let found = binary.canonicalize();
+    let found = found.map_err(|error| RunError(format!("{}: {error}", binary.display())))?;
     let link = dir.join(STANDALONE_NAME);
     symlink(found, &link)?;
     Ok(link)

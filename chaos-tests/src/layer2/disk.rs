@@ -22,7 +22,7 @@ use openraft_rt_tokio::TokioRuntime;
 use super::RunError;
 use crate::history::{AppliedEntry, FinalRecords, ReplicaAction, ReplicaRun};
 
-/// Number of entries per read.
+/// Number of log entries read from disk at a time.
 const READ_BATCH_SIZE: u64 = 1_024;
 
 /// Applied entries by index, interned so that agreeing nodes share one copy.
@@ -36,19 +36,19 @@ pub(super) struct LogFile {
 
 impl LogFile {
     /// Opens the log of a stopped node.
-    pub(super) async fn open(data: &Path) -> Result<Self, RunError> {
-        let trouble = |why: String| RunError(format!("{}: {why}", data.display()));
-        let log = FileLog::<TokioRuntime>::open(&RealDisk::new(data), LogSettings::default());
+    pub(super) async fn open(data_dir: &Path) -> Result<Self, RunError> {
+        let trouble = |why: String| RunError(format!("{}: {why}", data_dir.display()));
+        let log = FileLog::<TokioRuntime>::open(&RealDisk::new(data_dir), LogSettings::default());
         let mut log = log.map_err(|error| trouble(error.to_string()))?;
         let state = log.get_log_state().await.map_err(|error| trouble(error.to_string()))?;
         Ok(Self { log, purged: state.last_purged_log_id.map(|id| id.index) })
     }
 
-    /// Replays the log up to index `upto`, as the node must have applied it.
+    /// Replays the log up to `last_index`, reproducing what the node must have applied.
     pub(super) async fn replay(
         &mut self,
         node: u64,
-        upto: u64,
+        last_index: u64,
         interned: &mut InternedEntries,
     ) -> Result<ReplicaRun, RunError> {
         let trouble = |why: String| RunError(format!("the log of node {node}: {why}"));
@@ -58,8 +58,8 @@ impl LogFile {
         let mut centre = Centre::new();
         let mut actions = Vec::new();
         let mut from = 0;
-        while from <= upto {
-            let to = upto.min(from + READ_BATCH_SIZE - 1);
+        while from <= last_index {
+            let to = last_index.min(from + READ_BATCH_SIZE - 1);
             let read = self.log.try_get_log_entries(from..to + 1).await;
             for entry in read.map_err(|error| trouble(error.to_string()))? {
                 let index = entry.log_id.index;
@@ -83,31 +83,31 @@ fn apply(
 ) -> Result<AppliedEntry, acd::rejection::Rejection> {
     let entry = decode_entry(bytes)?;
     let mut events = Vec::new();
-    let (mut submissions, mut answers) = (Vec::new(), Vec::new());
+    let (mut submissions, mut results) = (Vec::new(), Vec::new());
     centre.begin(index, entry.stamp);
     for submission in &entry.submissions {
         let submission = decode_submission(submission)?;
         submissions.push(submission.clone());
-        answers.push(centre.execute(submission, &mut events));
+        results.push(centre.execute(submission, &mut events));
     }
     centre.end(&mut events);
     // Convert to the form that clients receive, in which a rejection has only its code and message.
     let round_tripped = events.iter().map(|event| event_from_stored(event_to_stored(event)));
     let events = round_tripped.collect::<Result<Vec<Event>, _>>()?;
     let hash = Some(centre.state_hash());
-    Ok(AppliedEntry { index, stamp: entry.stamp, submissions, answers, events, hash })
+    Ok(AppliedEntry { index, stamp: entry.stamp, submissions, results, events, hash })
 }
 
-/// Returns the records on a node's disk for entries up to `upto`.
-pub(super) fn records(data: &Path, upto: u64) -> FinalRecords {
-    let disk = Arc::new(RealDisk::new(data));
+/// Reads the records in a node's data directory for the log entries up to `last_index`.
+pub(super) fn records(data_dir: &Path, last_index: u64) -> FinalRecords {
+    let disk = Arc::new(RealDisk::new(data_dir));
     let store = match RecordStore::open(disk, Box::new(MemoryIndex::default())) {
         Ok(store) => store,
         Err(error) => {
-            return FinalRecords { damaged: Some(error.to_string()), ..Default::default() };
+            return FinalRecords { read_error: Some(error.to_string()), ..Default::default() };
         }
     };
-    let covered_to = store.covered_to().map(|to| to.min(upto));
+    let covered_to = store.covered_to().map(|to| to.min(last_index));
     let mut found = FinalRecords { covered_to, missing: store.missing(), ..Default::default() };
     let segments = store.segments();
     if let Some(first) = segments.first().map(|segment| segment.from).filter(|first| *first > 1) {
@@ -115,8 +115,10 @@ pub(super) fn records(data: &Path, upto: u64) -> FinalRecords {
     }
     for segment in segments {
         match store.records(segment.from..=segment.to) {
-            Ok(records) => found.records.extend(records.into_iter().filter(|r| r.index <= upto)),
-            Err(error) => found.damaged = Some(error.to_string()),
+            Ok(records) => {
+                found.records.extend(records.into_iter().filter(|r| r.index <= last_index))
+            }
+            Err(error) => found.read_error = Some(error.to_string()),
         }
     }
     found

@@ -40,7 +40,7 @@ impl Fault {
         Self::ClockJump { ahead: true },
     ];
 
-    /// Returns the name used in reports.
+    /// Returns the fault's name, as used in reports.
     pub fn name(self) -> &'static str {
         match self {
             Self::KillSite => "kill_city",
@@ -61,13 +61,14 @@ pub struct PlannedFault {
     /// leader.
     pub delay: Duration,
     pub fault: Fault,
-    /// Duration of the fault.
+    /// How long the fault lasts before it is healed.
     pub duration: Duration,
 }
 
-/// Returns a seed's infinite fault sequence. Each round contains every kind once, in a new order.
+/// Returns the infinite fault sequence for `seed`. Each round contains every kind of fault once, in
+/// a new order.
 ///
-/// `election_max` is the maximum election timeout. Faults last longer than a lease plus an
+/// `election_max` is the maximum election timeout. Faults last longer than a leader lease plus an
 /// election.
 pub fn plan(seed: u64, election_max: Duration) -> impl Iterator<Item = PlannedFault> {
     let mut rng = SplitMix64::new(seed, "faults");

@@ -19,8 +19,9 @@ use super::transport::admin;
 use crate::history::Outcome;
 use crate::workload::Transport;
 
-/// Number of calendars to write, each with 3,200 intervals (50 KiB). Together they exceed the
-/// snapshot threshold, and a snapshot writes the records of all earlier entries.
+/// Number of filler calendars submitted to force a snapshot, which writes the records of all
+/// earlier log entries to disk. Each has 3,200 intervals (50 KiB), so together they exceed the
+/// snapshot threshold.
 const CALENDARS: u64 = 3;
 /// Time limit for a healthy cluster to write its records.
 const WRITE_TIMEOUT: Duration = Duration::from_secs(30);
@@ -46,7 +47,7 @@ fn segments(injector: &Injector, node: u64) -> Vec<std::ffi::OsString> {
     names
 }
 
-/// Appends to the log until every node has written records.
+/// Appends filler entries to the log until every node has written its records to disk.
 pub(super) async fn write_records(injector: &Injector) -> Result<(), RunError> {
     let before: Vec<_> = nodes().map(|node| segments(injector, node)).collect();
     let until = Instant::now() + WRITE_TIMEOUT;

@@ -28,7 +28,7 @@ const CLOCK_SKEW_LOG: &str = "clock skew detected";
 const FULL_DISK_LOG: &str = "E-NODE-ENDED";
 /// Log message of a node that was paused.
 const STALLED_LOG: &str = "node stalled";
-/// Log messages of a leader that cannot reach a site.
+/// Messages that a leader logs when it cannot reach a site.
 const SITE_UNREACHABLE_LOG: [&str; 3] = [
     "all nodes at the site are unreachable",
     "cannot reach any node at the site",
@@ -42,9 +42,9 @@ const BUG_LOG: &str = "this is a bug";
 #[derive(Clone, Debug)]
 pub(super) struct Downtime {
     pub(super) nodes: Vec<u64>,
-    /// Start, in milliseconds since the history began.
+    /// Start of the downtime, in milliseconds since the history began.
     pub(super) from: u64,
-    /// End, or `None` if the interval lasts until another node leads.
+    /// End of the downtime, or `None` if it lasts until another node becomes leader.
     pub(super) until: Option<u64>,
 }
 
@@ -102,7 +102,7 @@ impl Injector {
         }
     }
 
-    /// Executes `plan` for the duration `within`. All faults are healed on return.
+    /// Injects the faults of `plan` until `within` has elapsed. All faults are healed on return.
     pub(super) async fn execute(
         &self,
         plan: impl Iterator<Item = PlannedFault>,
@@ -154,9 +154,13 @@ impl Injector {
                 sleep(duration).await;
                 self.start(all)?;
             }
-            Fault::BlackHole => self.cut(site, duration, |net| net.partition(site)).await?,
-            Fault::DropOutbound => self.cut(site, duration, |net| net.drop_outbound(site)).await?,
-            Fault::DropInbound => self.cut(site, duration, |net| net.drop_inbound(site)).await?,
+            Fault::BlackHole => self.cut_links(site, duration, |net| net.partition(site)).await?,
+            Fault::DropOutbound => {
+                self.cut_links(site, duration, |net| net.drop_outbound(site)).await?
+            }
+            Fault::DropInbound => {
+                self.cut_links(site, duration, |net| net.drop_inbound(site)).await?
+            }
             Fault::PauseLeader => {
                 let before = count(&self.cluster.output(leader), STALLED_LOG);
                 self.cluster.pause(leader)?;
@@ -189,34 +193,36 @@ impl Injector {
                 self.start(vec![leader])?;
             }
             Fault::ClockJump { ahead } => {
-                self.cluster.clocks().set(leader, if ahead { HOUR_MS } else { -HOUR_MS })?;
+                self.cluster.clocks().set_offset(leader, if ahead { HOUR_MS } else { -HOUR_MS })?;
                 let noticed = self.wait_for_skew_handover(leader).await;
                 sleep(duration).await;
-                self.cluster.clocks().set(leader, 0)?;
+                self.cluster.clocks().set_offset(leader, 0)?;
                 noticed?;
             }
         }
         Ok(())
     }
 
-    /// Kills nodes, the leader first.
-    pub(super) fn kill(&self, leader: u64, all: Vec<u64>) -> Downtime {
+    /// Kills `leader` and then the rest of `victims`, and returns the resulting downtime.
+    pub(super) fn kill(&self, leader: u64, victims: Vec<u64>) -> Downtime {
         self.cluster.kill(leader);
         let from = self.recorder.now();
-        for node in all.iter().filter(|node| **node != leader) {
+        for node in victims.iter().filter(|node| **node != leader) {
             self.cluster.kill(*node);
         }
-        Downtime { nodes: all, from, until: None }
+        Downtime { nodes: victims, from, until: None }
     }
 
-    /// Freezes nodes, the leader first.
-    pub(super) fn freeze(&self, leader: u64, all: Vec<u64>) -> Result<Downtime, RunError> {
+    /// Pauses the process of `leader` and then the rest of `victims`, and returns the resulting
+    /// downtime.
+    pub(super) fn freeze(&self, leader: u64, victims: Vec<u64>) -> Result<Downtime, RunError> {
         self.cluster.pause(leader)?;
         let from = self.recorder.now();
-        all.iter()
+        victims
+            .iter()
             .filter(|node| **node != leader)
             .try_for_each(|node| self.cluster.pause(*node))?;
-        Ok(Downtime { nodes: all, from, until: None })
+        Ok(Downtime { nodes: victims, from, until: None })
     }
 
     pub(super) fn thaw(&self, all: Vec<u64>) -> Result<(), RunError> {
@@ -227,15 +233,15 @@ impl Injector {
         all.into_iter().try_for_each(|node| self.cluster.start(node))
     }
 
-    /// Cuts a site's links for at least `lasts`, and until a node has logged the site as
-    /// unreachable.
-    async fn cut(
+    /// Cuts a site's links by calling `cut_links`. The fault lasts for at least `duration`, and
+    /// until a node has logged the site as unreachable.
+    async fn cut_links(
         &self,
-        city: usize,
+        site_index: usize,
         duration: Duration,
         cut: impl FnOnce(&Net),
     ) -> Result<(), RunError> {
-        let site = format!("\"site\":\"{}\"", SITES[city]);
+        let site = format!("\"site\":\"{}\"", SITES[site_index]);
         let is_unreachable_line = |line: &&str| {
             SITE_UNREACHABLE_LOG.iter().any(|text| line.contains(text)) && line.contains(&site)
         };
@@ -251,7 +257,9 @@ impl Injector {
         self.net.heal();
         match is_logged {
             true => Ok(()),
-            false => Err(RunError(format!("nobody says that {} does not answer", SITES[city]))),
+            false => {
+                Err(RunError(format!("nobody says that {} does not answer", SITES[site_index])))
+            }
         }
     }
 

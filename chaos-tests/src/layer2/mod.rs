@@ -50,12 +50,12 @@ use crate::layer1::SeedOutcome;
 use crate::report::Report;
 use crate::workload::{Plan, Workload};
 
-pub use self::daemon::daemon;
+pub use self::daemon::daemon_path;
 pub use self::faults::Fault;
 
 /// Time limit for five nodes to bootstrap on a busy machine.
 const BOOTSTRAP_TIMEOUT: Duration = Duration::from_secs(60);
-/// Time limit from healing until all contacts are served and the nodes agree.
+/// Time limit from the healing of all faults until all contacts are served and the nodes agree.
 ///
 /// Nine agents handle at most four contacts per second, and the backlog is larger than in the
 /// simulation, whose faults are shorter.
@@ -63,9 +63,9 @@ const DRAIN_BOUND: Duration = Duration::from_secs(90);
 /// How long the run waits for the queues to drain. Together with [`CONVERGE_TIMEOUT`] this exceeds `DRAIN_BOUND`,
 /// so that an overrun is visible.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(90);
-/// Additional time for the nodes to agree.
+/// Time limit for the nodes to converge on the same state after the queues have drained.
 const CONVERGE_TIMEOUT: Duration = Duration::from_secs(20);
-/// Shutdown timeout for detached tasks.
+/// Time limit for detached tasks to finish when the async runtime shuts down.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(5);
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
@@ -101,9 +101,9 @@ impl From<io::Error> for RunError {
 
 #[derive(Clone, Debug)]
 pub struct Settings {
-    /// Seed for the fault plan.
+    /// Random seed from which the fault plan is generated.
     pub seed: u64,
-    /// Duration of the fault phase.
+    /// Duration of the phase in which faults are injected.
     pub fault_phase: Duration,
     /// Round-trip time between sites, in milliseconds, at most 80. If `None`, the seed chooses 0,
     /// 20 or 80.
@@ -121,7 +121,7 @@ impl Settings {
     }
 }
 
-/// Returns the timing profile for a round-trip time.
+/// Returns the nodes' timing profile for an inter-site round-trip time of `rtt_ms`.
 fn profile(rtt_ms: u64) -> Profile {
     match rtt_ms {
         0..=5 => Profile::City,
@@ -130,16 +130,16 @@ fn profile(rtt_ms: u64) -> Profile {
     }
 }
 
-/// Returns the possible delay, in milliseconds, between the recorded time of an action and its
-/// effect on a process.
+/// Returns the maximum delay, in milliseconds, between the recorded time of a fault and its effect
+/// on a node's process.
 fn downtime_margin_ms() -> u64 {
     50
 }
 
-/// Returns the time limits for a run.
+/// Returns the recovery time limits for a run with an inter-site round-trip time of `rtt_ms`.
 ///
-/// The log may omit a gap as long as the maximum election timeout (as in the simulation), plus an
-/// entry's transit time, plus a margin for a busy machine.
+/// The log may omit a gap in leadership as long as the maximum election timeout, plus an entry's
+/// transit time, plus a margin for a busy machine.
 fn bounds(rtt_ms: u64) -> Bounds {
     let (_, election_max) = profile(rtt_ms).timing().election_ms;
     Bounds {
@@ -149,7 +149,7 @@ fn bounds(rtt_ms: u64) -> Bounds {
     }
 }
 
-/// Runs a seed.
+/// Runs the chaos test for one seed against real node processes.
 ///
 /// # Errors
 ///
@@ -157,7 +157,7 @@ fn bounds(rtt_ms: u64) -> Bounds {
 /// are reported in the outcome.
 pub fn run(settings: &Settings) -> Result<SeedOutcome, RunError> {
     let dir = artefacts::RunDir::new(settings.history_dir.as_deref())?;
-    let daemon = daemon()?;
+    let daemon = daemon_path()?;
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
     let result = runtime.block_on(simulate(settings, daemon, dir.path()));
     // Open watches never end on their own.
@@ -166,7 +166,7 @@ pub fn run(settings: &Settings) -> Result<SeedOutcome, RunError> {
     let verdicts = check_all(&history, bounds(settings.rtt_ms()));
     let mut report = Report::new(settings.seed, 2, faults, &history, &verdicts);
     report.stopped = error.map(|trouble| trouble.0);
-    report.history = dir.keep(&history, &timeline, &verdicts, report.passes())?;
+    report.history = dir.save_history(&history, &timeline, &verdicts, report.passes())?;
     Ok(SeedOutcome { report, verdicts, history })
 }
 
@@ -211,7 +211,7 @@ async fn simulate(settings: &Settings, daemon: PathBuf, dir: &Path) -> Result<Ru
     let Deployment { cluster, net, transport } =
         Deployment::start(rtt_ms, daemon, dir, SETTINGS).await?;
     let start_time = LogTime(SystemClock.now_ms());
-    let recorder = Recorder::on::<TokioRuntime>(start_time);
+    let recorder = Recorder::with_runtime_clock::<TokioRuntime>(start_time);
     let site = |node| SiteId::new(SITES[site_of(node)]).expect("a valid name");
     let plan = Plan {
         busy_phase: settings.fault_phase,
@@ -228,11 +228,13 @@ async fn simulate(settings: &Settings, daemon: PathBuf, dir: &Path) -> Result<Ru
     let floor = Workload::open(plan, transport.clone(), recorder.clone());
     floor.set_up::<TokioRuntime>().await.map_err(RunError)?;
 
-    let observers = observe::observe(&transport, &recorder);
+    let observers = observe::spawn_observers(&transport, &recorder);
     let (_, election_max) = profile(rtt_ms).timing().election_ms;
     let faults = faults::plan(settings.seed, Duration::from_millis(election_max));
-    let (injected, ()) =
-        tokio::join!(injector.execute(faults, settings.fault_phase), floor.serve::<TokioRuntime>());
+    let (injected, ()) = tokio::join!(
+        injector.execute(faults, settings.fault_phase),
+        floor.run_busy_phase::<TokioRuntime>()
+    );
     injector.net.heal();
     recorder.record_healed();
     let (injected, mut stopped) = match injected {
@@ -264,7 +266,7 @@ async fn simulate(settings: &Settings, daemon: PathBuf, dir: &Path) -> Result<Ru
     Ok(RunResult { history, faults, timeline, error: stopped })
 }
 
-/// Returns the state of all nodes once they agree or the time limit expires.
+/// Returns the state of every node, once all nodes agree or `CONVERGE_TIMEOUT` expires.
 async fn inspect_nodes(injector: &Injector) -> Vec<FinalNode> {
     let until = Instant::now() + CONVERGE_TIMEOUT;
     loop {
@@ -283,9 +285,9 @@ async fn inspect_nodes(injector: &Injector) -> Vec<FinalNode> {
 ///
 /// On a busy machine, the leader may change during the inspection. Nothing is written during an
 /// election, so comparing indexes alone is not enough.
-fn nodes_agree(all: &[FinalNode]) -> bool {
+fn nodes_agree(states: &[FinalNode]) -> bool {
     let state = |node: &FinalNode| (node.leader, node.applied);
-    all.iter().all(|node| node.leader.is_some() && state(node) == state(&all[0]))
+    states.iter().all(|node| node.leader.is_some() && state(node) == state(&states[0]))
 }
 
 /// Returns a node's state, or `None` if the node does not respond or its state changes during the

@@ -15,10 +15,10 @@ use std::time::Duration;
 use crate::proxy::{Proxy, Wire};
 
 pub const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
-/// Site of each node, starting with node 1. With two, two and one nodes, no site holds a quorum and
-/// any one site may be lost.
+/// Site index of each node, starting with node 1. With two, two and one nodes per site, no site
+/// holds a quorum and any one site may be lost.
 pub const NODES: [usize; 5] = [0, 1, 2, 0, 1];
-/// Port of the nodes and their proxy addresses.
+/// TCP port on which the nodes and their proxies listen.
 const PORT: u16 = 7400;
 
 pub fn nodes() -> std::ops::RangeInclusive<u64> {
@@ -44,7 +44,8 @@ pub fn listen_address(node: u64) -> SocketAddr {
     SocketAddr::new(host(node), PORT)
 }
 
-/// Returns a node's proxy address, which all other hosts use.
+/// Returns the address of a node's fault-injecting proxy, through which all other hosts connect to
+/// the node.
 pub fn proxy_address(node: u64) -> SocketAddr {
     SocketAddr::new(host(50 + node), PORT)
 }
@@ -61,7 +62,7 @@ fn hosts_of(site: usize) -> Vec<IpAddr> {
     hosts
 }
 
-/// The links between the sites.
+/// The network links between the sites, emulated by a proxy that can delay or drop traffic.
 pub struct Net {
     proxy: Proxy,
 }
@@ -80,19 +81,19 @@ impl Net {
         let net = Self { proxy };
         for site in 0..SITES.len() {
             net.for_each_link(site, |from, to| {
-                net.proxy.delay(from, to, round_trip / 2);
-                net.proxy.delay(to, from, round_trip / 2);
+                net.proxy.set_delay(from, to, round_trip / 2);
+                net.proxy.set_delay(to, from, round_trip / 2);
             });
         }
         Ok(net)
     }
 
-    /// Calls `each` for every pair of a host at `city` and a host at another site.
-    fn for_each_link(&self, site: usize, mut each: impl FnMut(IpAddr, IpAddr)) {
+    /// Calls `visit` for every pair of a host at `site` and a host at another site.
+    fn for_each_link(&self, site: usize, mut visit: impl FnMut(IpAddr, IpAddr)) {
         for inside in hosts_of(site) {
             for other in (0..SITES.len()).filter(|other| *other != site) {
                 for outside in hosts_of(other) {
-                    each(inside, outside);
+                    visit(inside, outside);
                 }
             }
         }
@@ -101,14 +102,14 @@ impl Net {
     /// Drops a site's outbound traffic.
     pub fn drop_outbound(&self, site: usize) {
         self.for_each_link(site, |inside, outside| {
-            self.proxy.set(inside, outside, Wire::BlackHole);
+            self.proxy.set_wire(inside, outside, Wire::BlackHole);
         });
     }
 
     /// Drops a site's inbound traffic.
     pub fn drop_inbound(&self, site: usize) {
         self.for_each_link(site, |inside, outside| {
-            self.proxy.set(outside, inside, Wire::BlackHole);
+            self.proxy.set_wire(outside, inside, Wire::BlackHole);
         });
     }
 

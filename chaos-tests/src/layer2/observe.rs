@@ -18,8 +18,12 @@ const RETRY_DELAY: Duration = Duration::from_millis(200);
 /// Interval at which a node's state hash is read.
 const HASH_INTERVAL: Duration = Duration::from_millis(500);
 
-/// Observes all nodes until the returned set is dropped.
-pub(super) fn observe(transport: &Arc<ProcessTransport>, recorder: &Recorder) -> JoinSet<()> {
+/// Starts tasks that record every node's events and state hashes. The tasks stop when the returned
+/// set is dropped.
+pub(super) fn spawn_observers(
+    transport: &Arc<ProcessTransport>,
+    recorder: &Recorder,
+) -> JoinSet<()> {
     let mut observers = JoinSet::new();
     for node in nodes() {
         observers.spawn(watch(node, transport.clone(), recorder.clone()));
@@ -32,30 +36,30 @@ async fn watch(node: u64, transport: Arc<ProcessTransport>, recorder: Recorder) 
     let name = format!("node-{node}");
     let mut token = None;
     loop {
-        recorder.watch_subscribed(&name, node, token);
+        recorder.record_watch_subscribed(&name, node, token);
         let Ok(Some(mut watch)) = timeout(WATCH_TIMEOUT, transport.watch(node, token)).await else {
-            recorder.watch_ended(&name);
+            recorder.record_watch_ended(&name);
             sleep(RETRY_DELAY).await;
             continue;
         };
         loop {
             match watch.next().await {
                 WatchUpdate::Listed { token: at, contacts } => {
-                    recorder.watch_listed(&name, at, contacts);
+                    recorder.record_watch_listing(&name, at, contacts);
                     token = Some(at);
                 }
                 WatchUpdate::Entry { token: at, events } => {
                     recorder.record_write(at.index, recorder.now());
-                    recorder.watch_entry(&name, at, &events);
+                    recorder.record_watch_entry(&name, at, &events);
                     token = Some(at);
                 }
                 WatchUpdate::Compacted => {
-                    recorder.watch_compacted(&name);
+                    recorder.record_watch_compacted(&name);
                     token = None;
                     break;
                 }
                 WatchUpdate::Ended => {
-                    recorder.watch_ended(&name);
+                    recorder.record_watch_ended(&name);
                     sleep(RETRY_DELAY).await;
                     break;
                 }
@@ -64,7 +68,8 @@ async fn watch(node: u64, transport: Arc<ProcessTransport>, recorder: Recorder) 
     }
 }
 
-/// Records the state hashes that a node reports, in the same way as restored snapshots.
+/// Periodically records the state hash that a node reports. Each hash is recorded as a snapshot
+/// restore, so that it is compared with the other replicas.
 async fn record_hashes(node: u64, transport: Arc<ProcessTransport>, recorder: Recorder) {
     let run = recorder.record_start(node);
     loop {

@@ -31,11 +31,11 @@ use super::{Deployment, RunError, SHUTDOWN_TIMEOUT, artefacts, daemon, profile};
 use crate::history::{Outcome, Recorder};
 use crate::workload::Transport;
 
-/// Commands in flight per stream: half of a node's limit.
+/// Number of commands kept in flight on each stream: half of a node's limit.
 const IN_FLIGHT_PER_STREAM: u32 = 2_048;
-/// Warm-up time before the measurement.
+/// Time under load before the throughput measurement starts.
 const WARM_UP: Duration = Duration::from_secs(3);
-/// Timeout for a command.
+/// Timeout for each command in the throughput test.
 const COMMAND_TIMEOUT: Duration = Duration::from_secs(30);
 const CONFIGURE_TIMEOUT: Duration = Duration::from_secs(30);
 const QUEUE: &str = "service";
@@ -69,7 +69,7 @@ pub struct ThroughputMeasurement {
     pub p99_ms: f64,
 }
 
-/// Measures throughput.
+/// Measures the command throughput and latency of a cluster of real node processes.
 ///
 /// # Errors
 ///
@@ -77,7 +77,7 @@ pub struct ThroughputMeasurement {
 /// rejected or times out.
 pub fn measure(settings: &Settings) -> Result<ThroughputMeasurement, RunError> {
     let dir = artefacts::RunDir::new(None)?;
-    let daemon = daemon()?;
+    let daemon = daemon_path()?;
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
     let measured = runtime.block_on(run(settings, daemon, dir.path()));
     runtime.shutdown_timeout(SHUTDOWN_TIMEOUT);
@@ -147,12 +147,12 @@ async fn run(
 async fn configure(
     transport: &ProcessTransport,
     ingress: &PrincipalId,
-    city: &str,
+    site_name: &str,
 ) -> Result<(), RunError> {
     let commands = || -> Result<Vec<Command>, Rejection> {
         let mut queue = QueueConfig::new(QueueId::new(QUEUE)?, Label::new(QUEUE)?);
         queue.channels = Channels::of(&[Channel::Voice]);
-        let (roles, site) = (Roles::of(&[Role::Ingress]), Some(SiteId::new(city)?));
+        let (roles, site) = (Roles::of(&[Role::Ingress]), Some(SiteId::new(site_name)?));
         let principal = ingress.clone();
         Ok(vec![
             ConfigCommand::PutQueue { config: queue, expected: None }.into(),
@@ -193,7 +193,7 @@ struct Stream {
 /// State of one in-flight command. The command's tag is the slot index.
 struct Slot {
     sent: Instant,
-    /// Number of contacts that this slot has completed.
+    /// Number of contacts that have been enqueued and hung up through this slot.
     contacts: u64,
     /// Whether the current contact is enqueued, so that the next command is a hang-up.
     is_enqueued: bool,
@@ -247,7 +247,7 @@ impl Stream {
             let Some(response) = response else {
                 return Err(trouble("the node closed it".to_owned()));
             };
-            let commands = self.next(response, &mut slots, &mut counted)?;
+            let commands = self.on_response(response, &mut slots, &mut counted)?;
             let request = SubmitRequest { commands };
             requests.send(request).await.map_err(|error| trouble(error.to_string()))?;
         }
@@ -255,11 +255,11 @@ impl Stream {
     }
 
     /// Processes a batch of replies and returns the next commands.
-    fn next(
+    fn on_response(
         &self,
         response: SubmitResponse,
         slots: &mut [Slot],
-        counted: &mut StreamStats,
+        stats: &mut StreamStats,
     ) -> Result<Vec<Wire>, RunError> {
         let now = Instant::now();
         let mut commands = Vec::with_capacity(response.outcomes.len());
@@ -271,13 +271,13 @@ impl Stream {
                 Answer::Committed { .. } => {
                     if now >= self.start {
                         let micros = now.duration_since(slot.sent).as_micros();
-                        counted.latencies_us.push(u32::try_from(micros).unwrap_or(u32::MAX));
+                        stats.latencies_us.push(u32::try_from(micros).unwrap_or(u32::MAX));
                     }
                     slot.contacts += u64::from(slot.is_enqueued);
                     slot.is_enqueued = !slot.is_enqueued;
                 }
                 // Resend unchanged: contact IDs make retries idempotent.
-                Answer::Unavailable { .. } | Answer::Unknown { .. } => counted.unavailable += 1,
+                Answer::Unavailable { .. } | Answer::Unknown { .. } => stats.unavailable += 1,
                 Answer::Rejected { code, message, .. } => {
                     return Err(RunError(format!("{code}: {message}")));
                 }

@@ -39,7 +39,7 @@ pub type Connection = Channel<TokioRuntime>;
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 /// Idle time before a keep-alive ping, and the timeout for its reply.
 const KEEP_ALIVE: Duration = Duration::from_secs(2);
-/// Timeout for a node's status.
+/// Timeout for querying a node's status.
 const STATUS_TIMEOUT: Duration = Duration::from_millis(700);
 /// Page size for listing contacts. Exceeds the workload's maximum number of live contacts.
 const PAGE_SIZE: u32 = 1_000;
@@ -47,7 +47,7 @@ const YEAR_MS: u64 = 365 * 86_400_000;
 /// Maximum size of a message to a client, in bytes.
 const MESSAGE_BYTES_MAX: usize = 32 << 20;
 
-/// A transport that calls any node as any principal.
+/// A gRPC transport that can call any node process as any principal.
 pub struct ProcessTransport {
     operator: Identity,
     ca: CertificateAuthority,
@@ -63,7 +63,7 @@ pub fn origin() -> Uri {
 }
 
 impl ProcessTransport {
-    /// Creates a transport that uses the CA that `found` wrote to the cluster's directory.
+    /// Creates a transport that uses the CA written to the cluster's directory at bootstrap.
     ///
     /// # Errors
     ///
@@ -99,7 +99,7 @@ impl ProcessTransport {
         Ok(connection)
     }
 
-    /// Creates a dedicated connection.
+    /// Creates a dedicated connection from `principal` to `node`.
     ///
     /// # Errors
     ///
@@ -135,7 +135,7 @@ impl ProcessTransport {
         issued.map_err(|error| RunError(error.to_string()))
     }
 
-    /// Returns endpoints for `nodes`, as used by an agent's desktop at `city`.
+    /// Returns endpoints for `nodes`, as used by an agent's desktop at `site`.
     ///
     /// # Errors
     ///
@@ -143,14 +143,14 @@ impl ProcessTransport {
     pub fn endpoints(
         &self,
         agent: &PrincipalId,
-        city: usize,
+        site_name: usize,
         nodes: &[u64],
     ) -> Result<Vec<client::Endpoint>, RunError> {
         let path = self.dir.join(format!("{agent}.identity"));
         self.issue(agent)?.save(&path).map_err(|error| RunError(error.to_string()))?;
         let identity =
             client::Identity::load(&path).map_err(|error| RunError(error.to_string()))?;
-        let identity = identity.from_address(client_address(city));
+        let identity = identity.from_address(client_address(site_name));
         let addresses: Vec<_> = nodes.iter().map(|node| proxy_address(*node).to_string()).collect();
         let client = client::Client::new(&identity, &addresses, CONNECT_TIMEOUT);
         let client = client.map_err(|error| RunError(error.to_string()))?;
@@ -183,8 +183,8 @@ impl ProcessTransport {
         })
     }
 
-    /// Returns a node's live contacts and their freshness, or `None` if the node does not respond
-    /// or the contacts exceed one page.
+    /// Returns a node's live contacts, with metadata on how current the node's state is. Returns
+    /// `None` if the node does not respond or the contacts exceed one page.
     pub async fn contacts(&self, node: u64) -> Option<(api::Freshness, Contacts)> {
         let mut reads = ReadsClient::with_origin(self.admin(node)?, origin())
             .max_decoding_message_size(MESSAGE_BYTES_MAX);
@@ -211,7 +211,7 @@ fn contact(status: api::ContactStatus) -> Option<(ContactId, ContactPlace)> {
     Some((ContactId::new(&status.id).ok()?, place))
 }
 
-/// Maps a stage name to its static string.
+/// Returns the `'static` copy of a contact stage name, or `None` if the stage is unknown.
 fn static_stage_name(stage: &str) -> Option<&'static str> {
     ["offered", "accepted", "connected", "held", "wrap-up"].into_iter().find(|word| *word == stage)
 }
@@ -251,7 +251,7 @@ impl Transport for ProcessTransport {
         let token = api::Token { epoch: after.epoch, index: after.index };
         let request = api::WatchRequest { after: Some(token), filter: None };
         let stream = watches.watch(request).await.ok()?.into_inner();
-        Some(ProcessWatch { stream, listed, entry: Vec::new() })
+        Some(ProcessWatch { stream, listed, partial_entry: Vec::new() })
     }
 }
 
@@ -259,12 +259,12 @@ fn resume_token(token: api::Token) -> ResumeToken {
     ResumeToken { epoch: token.epoch, index: token.index }
 }
 
-/// A watch over the network.
+/// An event watch on a real node process, over gRPC.
 pub struct ProcessWatch {
     stream: tonic::Streaming<api::WatchResponse>,
     listed: Option<WatchUpdate>,
-    /// Events received so far for an entry that spans several messages.
-    entry: Vec<Event>,
+    /// Events received so far for a log entry that spans several stream messages.
+    partial_entry: Vec<Event>,
 }
 
 impl Watch for ProcessWatch {
@@ -281,10 +281,10 @@ impl Watch for ProcessWatch {
                     for event in entry.events {
                         // Nodes of the same version send only events that this binary can decode.
                         let Ok(event) = event_from_stored(event) else { return WatchUpdate::Ended };
-                        self.entry.push(event);
+                        self.partial_entry.push(event);
                     }
                     if !entry.more {
-                        let events = Arc::new(std::mem::take(&mut self.entry));
+                        let events = Arc::new(std::mem::take(&mut self.partial_entry));
                         return WatchUpdate::Entry { token, events };
                     }
                 }

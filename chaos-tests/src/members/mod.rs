@@ -31,19 +31,19 @@ use crate::sim::faults::FaultTarget;
 use crate::sim::{Host, NodeRuntime};
 use crate::workload::{Administrator, SplitMix64, Transport};
 
-/// Sites of the initial nodes.
+/// The site of each node with which the cluster is bootstrapped.
 pub(crate) const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
-/// Number of nodes that join later.
+/// Number of nodes that join the cluster after bootstrap.
 pub(crate) const JOINING_NODES: u64 = 3;
 /// A site that is configured for agents and ingresses before it has a node.
 const KNOWN_SITE: &str = "odesa";
 /// A site that is created along with its first node.
 const NEW_SITE: &str = "kharkiv";
 
-/// Validity of join tokens.
+/// How long a join token remains valid.
 const TOKEN_TTL: Millis = Millis::hours(1);
 
-/// The administrator who changes the membership.
+/// A scenario in which a simulated administrator changes the cluster membership.
 pub(crate) struct MembershipScenario<T: Transport> {
     cluster: Arc<Cluster>,
     recorder: Recorder,
@@ -83,13 +83,13 @@ impl<T: Transport> MembershipScenario<T> {
 
         let mut founders = vec![1, 2, 3];
         self.pause(0, 4_000).await;
-        let retired = self.choose(&mut founders);
+        let retired = self.take_random_node(&mut founders);
         self.retire(retired).await;
         self.pause(0, 2_000).await;
         self.join(6, SITES[retired as usize - 1], NodeRole::Voter).await;
 
         self.pause(0, 4_000).await;
-        let wiped = self.choose(&mut founders);
+        let wiped = self.take_random_node(&mut founders);
         let incarnation = self.random();
         self.recorder.record_wipe(wiped);
         self.cluster.wipe(wiped, incarnation);
@@ -109,13 +109,13 @@ impl<T: Transport> MembershipScenario<T> {
         u128::from(self.rng.next()) << 64 | u128::from(self.rng.next())
     }
 
-    /// Removes and returns a node from `among`. If the leader is among them, it is chosen at least
-    /// half the time.
-    fn choose(&mut self, among: &mut Vec<u64>) -> u64 {
-        let any = self.rng.below(among.len() as u64) as usize;
+    /// Removes a random node from `candidates` and returns it. If the leader is a candidate, it is
+    /// chosen at least half the time.
+    fn take_random_node(&mut self, candidates: &mut Vec<u64>) -> u64 {
+        let any = self.rng.below(candidates.len() as u64) as usize;
         let leader = self.cluster.leader().filter(|_| self.rng.percent(50));
-        let leads = among.iter().position(|node| Some(*node) == leader);
-        among.remove(leads.unwrap_or(any))
+        let leads = candidates.iter().position(|node| Some(*node) == leader);
+        candidates.remove(leads.unwrap_or(any))
     }
 
     /// Retries a command until it commits. There is no competing administrator, so a rejection is a
@@ -141,8 +141,8 @@ impl<T: Transport> MembershipScenario<T> {
         self.must_commit(SiteCommand::RetireNode { node, fewer: true, expected: None }).await;
     }
 
-    /// Joins a node and starts it after a random pause.
-    async fn join(&mut self, number: u64, site: &str, role: NodeRole) {
+    /// Joins a new node to the cluster, and starts it after a random pause.
+    async fn join(&mut self, node_id: u64, site: &str, role: NodeRole) {
         let mut secret = [0; 32];
         secret[..16].copy_from_slice(&self.random().to_be_bytes());
         let hash = TokenKey::from_secret(&secret).hash();
@@ -159,16 +159,16 @@ impl<T: Transport> MembershipScenario<T> {
             site,
         };
         let (key, incarnation) = (self.random(), self.random());
-        let setup = join::join(&self.cluster, token, number, key, incarnation).await;
+        let setup = join::join(&self.cluster, token, node_id, key, incarnation).await;
         // In production, too, a new node may be started some time after joining.
         self.pause(0, 5_000).await;
-        self.cluster.install(number, setup, incarnation);
-        self.cluster.start(number).await;
+        self.cluster.install(node_id, setup, incarnation);
+        self.cluster.start(node_id).await;
     }
 }
 
-/// Returns whether the Raft membership matches the intent in the leader's state and no removed node
-/// is still running.
+/// Returns whether the Raft membership matches the intended membership in the leader's state, and
+/// no removed node is still running.
 pub(crate) fn has_converged(cluster: &Cluster) -> bool {
     let Some(leader) = cluster.leader().and_then(|leader| cluster.node(leader)) else {
         return false;

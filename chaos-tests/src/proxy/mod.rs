@@ -17,7 +17,7 @@
 //! Differences from a real network:
 //!
 //! - Order is preserved and bandwidth is unlimited, but the bytes in flight are bounded
-//!   ([`BYTES_MAX`]).
+//!   ([`IN_FLIGHT_BYTES_MAX`]).
 //! - Opening a connection takes one round trip. Delays are rounded up to tokio's millisecond
 //!   resolution.
 //! - A [black hole](Wire::BlackHole) silently drops data and closes. Real TCP would retransmit once
@@ -39,11 +39,11 @@ use tokio::time::{Instant, sleep};
 
 use relay::{discard, relay};
 
-/// Maximum bytes in flight per direction of a connection, including overhead. Beyond it, the sender
-/// gets backpressure. At a delay of 40 ms this allows 400 MB/s.
-pub const BYTES_MAX: u32 = 16 << 20;
-/// Maximum concurrent connections per front. A node has three to each of its four peers; a client
-/// has one.
+/// Maximum bytes buffered per direction of a proxied connection, including overhead. Beyond this
+/// limit, the sender gets backpressure. At a delay of 40 ms this allows 400 MB/s.
+pub const IN_FLIGHT_BYTES_MAX: u32 = 16 << 20;
+/// Maximum concurrent connections per proxy listener. A node has three to each of its four peers; a
+/// client has one.
 const CONNECTIONS_MAX: usize = 4_096;
 /// Back-off after `accept` fails for lack of file descriptors.
 const ACCEPT_BACKOFF: Duration = Duration::from_millis(50);
@@ -51,14 +51,14 @@ const ACCEPT_BACKOFF: Duration = Duration::from_millis(50);
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Wire {
     Open,
-    /// Data and closes are silently dropped.
+    /// Data and connection closes are silently dropped.
     BlackHole,
     /// Data is delivered, but new connections are refused.
     Refusing,
 }
 
-/// A wire's state, packed for lock-free reads: the kind in the two lowest bits and the delay in
-/// microseconds above them.
+/// The state of a one-way link between two hosts, packed for lock-free reads: the `Wire` variant in
+/// the two lowest bits, and the delay in microseconds above them.
 #[derive(Debug, Default)]
 struct WireState(AtomicU64);
 
@@ -87,10 +87,10 @@ impl WireState {
     }
 }
 
-/// Wires, keyed by source and destination.
+/// The state of each one-way link, keyed by source and destination address.
 type WireMap = BTreeMap<(IpAddr, IpAddr), Arc<WireState>>;
 
-/// Shared handle to the wires between all hosts.
+/// Shared handle to the states of the one-way links between all hosts.
 #[derive(Clone, Debug, Default)]
 struct Wires(Arc<Mutex<WireMap>>);
 
@@ -110,35 +110,40 @@ pub struct Proxy {
 }
 
 impl Proxy {
-    /// Creates a proxy with no fronts. All wires are open and have no delay.
+    /// Creates a proxy with no listeners. All links are open and have no delay.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Forwards connections accepted at `front` to `host`.
+    /// Listens on `listen_address` and forwards each connection to `upstream`.
     ///
     /// # Errors
     ///
-    /// Returns an error if `front` cannot be bound.
-    pub async fn forward(&mut self, front: SocketAddr, host: SocketAddr) -> io::Result<()> {
-        let listener = TcpListener::bind(front).await?;
-        self.listeners.push(tokio::spawn(serve(listener, host, self.wires.clone())));
+    /// Returns an error if `listen_address` cannot be bound.
+    pub async fn forward(
+        &mut self,
+        listen_address: SocketAddr,
+        upstream: SocketAddr,
+    ) -> io::Result<()> {
+        let listener = TcpListener::bind(listen_address).await?;
+        self.listeners.push(tokio::spawn(serve(listener, upstream, self.wires.clone())));
         Ok(())
     }
 
-    /// Sets the delay from one host to another. Byte order is preserved across changes.
-    pub fn delay(&self, from: IpAddr, to: IpAddr, delay: Duration) {
+    /// Sets the delay of traffic from one host to another. Data stays in order when the delay
+    /// changes.
+    pub fn set_delay(&self, from: IpAddr, to: IpAddr, delay: Duration) {
         let state = self.wires.between(from, to);
         state.store((state.wire(), delay));
     }
 
-    /// Sets the state of the wire from one host to another.
-    pub fn set(&self, from: IpAddr, to: IpAddr, wire: Wire) {
+    /// Sets whether traffic from one host to another is delivered, dropped or refused.
+    pub fn set_wire(&self, from: IpAddr, to: IpAddr, wire: Wire) {
         let state = self.wires.between(from, to);
         state.store((wire, state.delay()));
     }
 
-    /// Reopens all wires, keeping their delays.
+    /// Restores traffic on all links, keeping their delays.
     pub fn heal(&self) {
         let wires = self.wires.0.lock().unwrap_or_else(PoisonError::into_inner);
         for state in wires.values() {
@@ -155,8 +160,8 @@ impl Drop for Proxy {
     }
 }
 
-/// Accepts connections until the task is aborted.
-async fn serve(listener: TcpListener, host: SocketAddr, wires: Wires) {
+/// Accepts connections and relays them to `upstream` until the task is aborted.
+async fn serve(listener: TcpListener, upstream: SocketAddr, wires: Wires) {
     // Dropping the set closes the connections along with this task.
     let mut connections = JoinSet::new();
     loop {
@@ -169,42 +174,43 @@ async fn serve(listener: TcpListener, host: SocketAddr, wires: Wires) {
             refuse(stream);
             continue;
         }
-        let outbound = wires.between(from.ip(), host.ip());
-        let back = wires.between(host.ip(), from.ip());
-        connections.spawn(connect(stream, from.ip(), host, outbound, back));
+        let outbound = wires.between(from.ip(), upstream.ip());
+        let back = wires.between(upstream.ip(), from.ip());
+        connections.spawn(connect(stream, from.ip(), upstream, outbound, back));
     }
 }
 
-/// Connects to the host, if the wires allow it, and relays the connection.
+/// Connects to `upstream`, if the link states allow it, and relays the `client` connection to it.
 async fn connect(
-    dialler: TcpStream,
+    client: TcpStream,
     from: IpAddr,
-    host: SocketAddr,
+    upstream: SocketAddr,
     outbound: Arc<WireState>,
-    back: Arc<WireState>,
+    inbound: Arc<WireState>,
 ) {
     if outbound.wire() == Wire::Refusing {
-        return refuse(dialler);
+        return refuse(client);
     }
-    if outbound.wire() == Wire::BlackHole || back.wire() == Wire::BlackHole {
-        return discard(dialler).await;
+    if outbound.wire() == Wire::BlackHole || inbound.wire() == Wire::BlackHole {
+        return discard(client).await;
     }
-    let opened = Instant::now() + outbound.delay() + back.delay();
-    let Ok(stream) = dial(from, host).await else {
+    let opened = Instant::now() + outbound.delay() + inbound.delay();
+    let Ok(stream) = dial(from, upstream).await else {
         tokio::time::sleep_until(opened).await;
-        return refuse(dialler);
+        return refuse(client);
     };
     // Only the configured delay should apply. A failure here merely slows the relay.
-    let _ = dialler.set_nodelay(true);
+    let _ = client.set_nodelay(true);
     let _ = stream.set_nodelay(true);
-    relay(dialler, stream, outbound, back, opened).await;
+    relay(client, stream, outbound, inbound, opened).await;
 }
 
-/// Dials `host` from the caller's own address, so that the host sees its real peer.
-async fn dial(from: IpAddr, host: SocketAddr) -> io::Result<TcpStream> {
-    let socket = if from.is_ipv4() { TcpSocket::new_v4()? } else { TcpSocket::new_v6()? };
-    socket.bind(SocketAddr::new(from, 0))?;
-    socket.connect(host).await
+/// Connects to `upstream` from the proxied client's own address, so that the server sees its real
+/// peer.
+async fn dial(source: IpAddr, upstream: SocketAddr) -> io::Result<TcpStream> {
+    let socket = if source.is_ipv4() { TcpSocket::new_v4()? } else { TcpSocket::new_v6()? };
+    socket.bind(SocketAddr::new(source, 0))?;
+    socket.connect(upstream).await
 }
 
 /// Resets a connection, as a port without a listener does.

@@ -10,36 +10,36 @@ use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
 use tokio::time::{Instant, sleep_until};
 
-use super::{BYTES_MAX, Wire, WireState};
+use super::{IN_FLIGHT_BYTES_MAX, Wire, WireState};
 
-/// Size of the read buffer.
+/// Size of the relay's read buffer, in bytes.
 const CHUNK_BYTES: usize = 64 << 10;
-/// Approximate per-piece memory overhead, in bytes.
+/// Approximate memory overhead of each chunk in flight, in bytes.
 const CHUNK_OVERHEAD: u32 = 256;
 
 /// Data or end-of-stream in flight, with its delivery time.
 struct Chunk {
     due: Instant,
     bytes: Option<Bytes>,
-    /// The piece's share of [`BYTES_MAX`], released on drop.
+    /// The chunk's share of the connection's in-flight byte limit, released on drop.
     _permit: Option<OwnedSemaphorePermit>,
 }
 
 /// Relays data in both directions until both ends have closed. Nothing is delivered before
-/// `opened`.
+/// `opened_at`.
 pub(super) async fn relay(
-    a: TcpStream,
-    b: TcpStream,
+    client: TcpStream,
+    upstream: TcpStream,
     outbound: Arc<WireState>,
-    back: Arc<WireState>,
-    opened: Instant,
+    inbound: Arc<WireState>,
+    opened_at: Instant,
 ) {
-    let (from_a, to_a) = a.into_split();
-    let (from_b, to_b) = b.into_split();
+    let (from_a, to_a) = client.into_split();
+    let (from_b, to_b) = upstream.into_split();
     // Keep both write halves until the end, since dropping one would close its connection.
     let _held = tokio::join!(
-        relay_one_way(from_a, to_b, outbound, opened),
-        relay_one_way(from_b, to_a, back, opened)
+        relay_one_way(from_a, to_b, outbound, opened_at),
+        relay_one_way(from_b, to_a, inbound, opened_at)
     );
 }
 
@@ -55,12 +55,12 @@ async fn relay_one_way(
     from: OwnedReadHalf,
     to: OwnedWriteHalf,
     wire: Arc<WireState>,
-    opened: Instant,
+    opened_at: Instant,
 ) -> OwnedWriteHalf {
     let (pieces, in_flight) = mpsc::unbounded_channel();
     let mute = AtomicBool::new(false);
     let ((), to) = tokio::join!(
-        read_chunks(from, pieces, &wire, &mute, opened),
+        read_chunks(from, pieces, &wire, &mute, opened_at),
         deliver(in_flight, to, &wire, &mute)
     );
     to
@@ -69,14 +69,14 @@ async fn relay_one_way(
 /// Reads data from the sender and schedules its delivery.
 async fn read_chunks(
     mut from: OwnedReadHalf,
-    pieces: mpsc::UnboundedSender<Chunk>,
+    chunks: mpsc::UnboundedSender<Chunk>,
     wire: &WireState,
     mute: &AtomicBool,
-    opened: Instant,
+    opened_at: Instant,
 ) {
-    let room = Arc::new(Semaphore::new(BYTES_MAX as usize));
+    let room = Arc::new(Semaphore::new(IN_FLIGHT_BYTES_MAX as usize));
     let mut buffer = vec![0; CHUNK_BYTES];
-    let mut due = opened;
+    let mut due = opened_at;
     loop {
         // A killed sender resets the connection; treat that as end-of-stream.
         let read = from.read(&mut buffer).await.unwrap_or(0);
@@ -85,7 +85,7 @@ async fn read_chunks(
             mute.store(true, Ordering::Relaxed);
         }
         // Preserve order when the delay shrinks.
-        due = due.max(Instant::now() + delay).max(opened + delay);
+        due = due.max(Instant::now() + delay).max(opened_at + delay);
         let (bytes, _permit) = if read == 0 {
             (None, None)
         } else {
@@ -95,15 +95,15 @@ async fn read_chunks(
             (Some(Bytes::copy_from_slice(&buffer[..read])), Some(room))
         };
         // Cannot fail: the receiver runs until this sender is dropped.
-        let _ = pieces.send(Chunk { due, bytes, _permit });
+        let _ = chunks.send(Chunk { due, bytes, _permit });
         if read == 0 {
             return;
         }
     }
 }
 
-/// Writes pieces when they are due. A lost receiver is not reported to the sender here, but through
-/// the opposite direction.
+/// Writes each in-flight chunk to the receiver when it is due. If the receiver is gone, the sender
+/// learns of it only through the opposite direction of the connection.
 async fn deliver(
     mut in_flight: mpsc::UnboundedReceiver<Chunk>,
     mut to: OwnedWriteHalf,

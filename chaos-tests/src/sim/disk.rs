@@ -21,13 +21,13 @@ use rand::rngs::SmallRng;
 
 use super::{Crash, Host, HostLifetime, World, lock};
 
-/// Default duration of an fsync.
+/// Default range for the duration of a simulated fsync.
 pub const FSYNC: Range<Duration> = Duration::from_micros(150)..Duration::from_micros(600);
 
 /// Space reported by every disk: 1 TiB, half of it free.
 const DISK_SPACE: DiskSpace = DiskSpace { free: 1 << 39, size: 1 << 40 };
 
-/// A host's data directory. Cheap to clone, and outlives the host's crashes.
+/// A simulated host's data directory. Cheap to clone, and outlives the host's crashes.
 #[derive(Clone)]
 pub struct SimDisk {
     state: Arc<Mutex<DiskState>>,
@@ -51,7 +51,7 @@ struct DiskState {
     fsync: Range<Duration>,
     capacity: u64,
     write_error: Option<io::ErrorKind>,
-    /// Number of changes so far: writes, syncs, creations, renames and removals.
+    /// Number of disk operations so far: writes, syncs, creations, renames and removals.
     changes: u64,
     crash_at_change: Option<u64>,
 }
@@ -147,10 +147,10 @@ impl SimDisk {
         self.state().fsync = duration;
     }
 
-    /// Makes every write, sync, creation, rename and removal fail with `with`. `None` clears the
+    /// Makes every write, sync, creation, rename and removal fail with `error`. `None` clears the
     /// fault.
-    pub fn fail_writes(&self, with: Option<io::ErrorKind>) {
-        self.state().write_error = with;
+    pub fn fail_writes(&self, error: Option<io::ErrorKind>) {
+        self.state().write_error = error;
     }
 
     /// Sets the total capacity of the disk, in bytes.
@@ -176,7 +176,7 @@ impl SimDisk {
 
     /// Returns a copy of the durable state: what a power cut would leave if it lost everything
     /// unsynced.
-    pub fn copy(&self) -> DiskCopy {
+    pub fn durable_copy(&self) -> DiskCopy {
         let state = self.state();
         let file = |inode| Some(state.files.get(inode)?.durable.clone());
         let files = state.durable_names.iter().filter_map(|(path, inode)| {
@@ -204,8 +204,9 @@ impl SimDisk {
         lock(&self.state)
     }
 
-    /// Locks the state for writing. Fails if `life` has ended or a write error is injected.
-    fn writable(&self, lifetime: HostLifetime) -> io::Result<MutexGuard<'_, DiskState>> {
+    /// Locks the disk state for writing. Fails if the host has crashed since `lifetime` began, or
+    /// if a write error is injected.
+    fn lock_for_write(&self, lifetime: HostLifetime) -> io::Result<MutexGuard<'_, DiskState>> {
         self.check_alive(lifetime)?;
         let state = self.state();
         match state.write_error {
@@ -222,7 +223,7 @@ impl SimDisk {
         }
     }
 
-    /// Counts a change, and crashes the host if a crash is scheduled for it.
+    /// Counts a disk operation, and crashes the host if a crash is scheduled for that operation.
     fn count_change(&self) -> io::Result<()> {
         let crashes = {
             let mut state = self.state();
@@ -330,7 +331,7 @@ impl Disk for SimDisk {
     }
 
     fn create(&self, path: &str) -> io::Result<Box<dyn DiskFile>> {
-        let mut state = self.writable(self.lifetime())?;
+        let mut state = self.lock_for_write(self.lifetime())?;
         let inode = match state.names.get(path).copied() {
             Some(inode) => {
                 let file = state.file(inode)?;
@@ -357,7 +358,7 @@ impl Disk for SimDisk {
     }
 
     fn rename(&self, from: &str, to: &str) -> io::Result<()> {
-        let mut state = self.writable(self.lifetime())?;
+        let mut state = self.lock_for_write(self.lifetime())?;
         if !state.names.contains_key(from) {
             return Err(io::ErrorKind::NotFound.into());
         }
@@ -368,7 +369,7 @@ impl Disk for SimDisk {
     }
 
     fn remove(&self, path: &str) -> io::Result<()> {
-        let mut state = self.writable(self.lifetime())?;
+        let mut state = self.lock_for_write(self.lifetime())?;
         if !state.names.contains_key(path) {
             return Err(io::ErrorKind::NotFound.into());
         }
@@ -379,7 +380,7 @@ impl Disk for SimDisk {
 
     fn sync_dir(&self, dir: &str) -> io::Result<()> {
         self.charge_fsync();
-        let mut state = self.writable(self.lifetime())?;
+        let mut state = self.lock_for_write(self.lifetime())?;
         let changes = std::mem::take(&mut state.name_changes);
         let (synced, others) =
             changes.into_iter().partition::<Vec<_>, _>(|change| change.dir() == dir);
@@ -391,7 +392,7 @@ impl Disk for SimDisk {
         self.count_change()
     }
 
-    /// Returns a constant, since nodes only report this value.
+    /// Returns a fixed disk size and free space, since nodes only report these values.
     fn space(&self) -> io::Result<DiskSpace> {
         Ok(DISK_SPACE)
     }
@@ -400,7 +401,7 @@ impl Disk for SimDisk {
 struct SimFile {
     disk: SimDisk,
     inode: Inode,
-    /// The life that opened the file. Handles are invalid after a crash.
+    /// The host incarnation that opened the file. Handles are invalid after a crash.
     lifetime: HostLifetime,
     writable: bool,
 }
@@ -410,7 +411,7 @@ impl DiskFile for SimFile {
         if !self.writable {
             return Err(io::ErrorKind::PermissionDenied.into());
         }
-        let mut state = self.disk.writable(self.lifetime)?;
+        let mut state = self.disk.lock_for_write(self.lifetime)?;
         let end = offset.saturating_add(bytes.len() as u64);
         let room = state.capacity.saturating_sub(state.used());
         let file = state.file(self.inode)?;
@@ -442,7 +443,7 @@ impl DiskFile for SimFile {
 
     fn sync(&mut self) -> io::Result<()> {
         self.disk.charge_fsync();
-        let mut state = self.disk.writable(self.lifetime)?;
+        let mut state = self.disk.lock_for_write(self.lifetime)?;
         let file = state.file(self.inode)?;
         file.durable.clone_from(&file.bytes);
         file.changes.clear();

@@ -18,27 +18,28 @@ use rand::seq::SliceRandom;
 use rand::{RngExt, SeedableRng};
 
 use super::disk::FSYNC;
-use super::{Host, Link, Network, NodeRuntime, Rate, SimDisk, SimLog, World, lock, mix};
+use super::{Host, Link, Network, NodeRuntime, Rate, SimDisk, SimLog, World, derive_seed, lock};
 
-/// Time between the starts of consecutive faults.
-const GAP: Range<Duration> = Duration::from_millis(300)..Duration::from_millis(3_000);
+/// Range of the interval between the starts of consecutive faults.
+const FAULT_INTERVAL: Range<Duration> = Duration::from_millis(300)..Duration::from_millis(3_000);
 /// Minimum useful duration of a fault.
 const DURATION_MIN: Duration = Duration::from_millis(100);
 
-/// Time for the nodes to re-establish contact after other faults.
+/// Time allowed before a disk rollback for the nodes to reconnect, once all earlier faults have
+/// ended.
 const RECONNECT_DELAY: Duration = Duration::from_secs(2);
 
-/// Duration of an fsync while all disks are slow: longer than the `city` profile's lease, and at
-/// least about as long as the `metro` lease.
+/// Duration of an fsync while all disks are slow: longer than the leader lease of the `city` timing
+/// profile, and at least about as long as that of `metro`.
 const SLOW_DISK_FSYNC: Range<Duration> = Duration::from_millis(400)..Duration::from_millis(800);
 
-/// Bandwidth range of a narrow link, in bytes per second: 1 to 4 Mbit/s, of which 200 agents
-/// need 2.
+/// Bandwidth range of a rate-limited link, in bytes per second: 1 to 4 Mbit/s. For comparison, 200
+/// agents need 2 Mbit/s.
 const BANDWIDTHS: Range<u64> = 125_000..500_000;
-/// Length of the router queue in front of a narrow link.
+/// Length of the router queue in front of a rate-limited link, expressed as queueing delay.
 const ROUTER_QUEUE: Duration = Duration::from_millis(450);
 
-/// A temporary fault.
+/// A temporary fault that can be injected into the simulated cluster.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Fault {
     /// A node loses power and restarts.
@@ -47,7 +48,7 @@ pub enum Fault {
     /// at the latest. Random timing would rarely hit that window.
     CrashAtAppend {
         node: u64,
-        /// Which append from now, counting from 1.
+        /// The log append at which the node crashes, counting from 1 at the start of the fault.
         nth: u64,
     },
     /// A node's process is killed and restarted.
@@ -55,12 +56,12 @@ pub enum Fault {
     /// Several nodes lose power at once.
     PowerCut {
         nodes: Vec<u64>,
-        /// The append at which the power fails, or `None` to cut it immediately.
+        /// The log append at which the power fails, or `None` to cut it immediately.
         at_append: Option<CrashPoint>,
     },
     /// A node freezes and later resumes.
     Pause { node: u64 },
-    /// These nodes are partitioned from the rest.
+    /// `nodes` are partitioned from the rest of the cluster.
     Partition { nodes: Vec<u64> },
     /// Traffic from one node to another is dropped; the reverse direction works.
     OneWayCut {
@@ -76,21 +77,21 @@ pub enum Fault {
     SlowLink { from: u64, to: u64, delay: Duration },
     /// All connections between a node and its peers share a link with this bandwidth.
     NarrowLink { node: u64, bytes_per_second: u64 },
-    /// All links lose segments.
+    /// All links drop a random fraction of their TCP segments.
     Loss {
-        /// One segment in this many is lost.
+        /// Inverse loss rate: on average, one in `one_in` TCP segments is dropped.
         one_in: u32,
     },
     /// A node's clocks run fast or slow.
     Drift {
         node: u64,
-        /// Drift in parts per million; negative if slow.
+        /// Clock drift in parts per million; negative if the clocks run slow.
         ppm: i64,
     },
     /// A node's wall clock jumps, and jumps back when the fault ends.
     WallJump {
         node: u64,
-        /// Size of the jump; negative for a jump backwards.
+        /// Size of the wall clock jump in milliseconds; negative for a jump backwards.
         by_ms: i64,
     },
     /// A node's disk is slow to sync.
@@ -109,13 +110,14 @@ pub enum Fault {
     DiskRollback { node: u64 },
 }
 
-/// A crash point at which nodes have many unsynced entries.
+/// The log append at which a power cut strikes, chosen so that nodes have many unsynced entries.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct CrashPoint {
-    /// Which append of the first node triggers the crash, counting from 1.
+    /// The number of the log append that triggers the crash, counting from 1 on the first affected
+    /// node.
     pub nth: u64,
-    /// Duration of an fsync until the crash. With fast disks, hardly any client would have a reply
-    /// for the lost entries yet.
+    /// Duration of each fsync before the crash. With fast disks, hardly any client would have
+    /// received a reply for the lost entries.
     pub fsync: Duration,
 }
 
@@ -227,29 +229,29 @@ impl Fault {
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct PlannedFault {
-    /// Start time, relative to the start of the window.
-    pub at: Duration,
-    /// Duration, for which a crashed node stays down. Ignored by instantaneous faults such as a
-    /// leadership transfer.
+    /// Start time of the fault, relative to the start of the fault phase.
+    pub start: Duration,
+    /// How long the fault lasts; a crashed node stays down for this long. Ignored by instantaneous
+    /// faults such as a leadership transfer.
     pub duration: Duration,
     pub fault: Fault,
 }
 
-/// Plans the faults for a time window, in order. Faults may overlap and all end within the window.
-/// Every kind is equally likely.
+/// Plans random faults for a time window, in start order. Faults may overlap, and all end within
+/// the window. Every kind of fault is equally likely.
 pub fn plan(seed: u64, window: Duration, nodes: &[u64]) -> Vec<PlannedFault> {
     plan_kinds(&Fault::NAMES, seed, window, nodes)
 }
 
-/// Like [`plan`], restricted to the given kinds of fault.
+/// Plans random faults like [`plan`], but only of the kinds listed in `names`.
 pub fn plan_kinds(names: &[&str], seed: u64, window: Duration, nodes: &[u64]) -> Vec<PlannedFault> {
     assert!(!nodes.is_empty() && !names.is_empty(), "no nodes or no fault kinds to inject");
-    let mut rng = SmallRng::seed_from_u64(mix(seed, 0xfa17));
+    let mut rng = SmallRng::seed_from_u64(derive_seed(seed, 0xfa17));
     let mut plan = Vec::new();
-    let mut at = Duration::ZERO;
+    let mut start = Duration::ZERO;
     loop {
-        at += rng.random_range(GAP);
-        let longest = window.saturating_sub(at).min(Duration::from_secs(8));
+        start += rng.random_range(FAULT_INTERVAL);
+        let longest = window.saturating_sub(start).min(Duration::from_secs(8));
         if longest <= DURATION_MIN {
             return plan;
         }
@@ -262,31 +264,31 @@ pub fn plan_kinds(names: &[&str], seed: u64, window: Duration, nodes: &[u64]) ->
             // Favour short faults, because little can happen during long ones.
             _ => one.min(other),
         };
-        plan.push(PlannedFault { at, duration, fault });
+        plan.push(PlannedFault { start, duration, fault });
     }
 }
 
-/// Range of a long disk rollback, as on a restored machine. Occurs once per window, after the peers
-/// have learned what the node had.
+/// Range of the time by which a disk is set back in a long rollback, as on a machine restored from
+/// a backup. Occurs once per fault window, after the peers have learned which entries the node had.
 const LONG_ROLLBACK: Range<Duration> = Duration::from_secs(1)..Duration::from_secs(60);
-/// Range of a short rollback, in which a power cut loses the disk's last writes. Used for half of
-/// the seeds. The peers then know only their own state.
+/// Range of the time by which a disk is set back in a short rollback, as when a power cut loses its
+/// last writes. Used for half of the seeds. The peers then know only their own state.
 const SHORT_ROLLBACK: Range<Duration> = Duration::from_millis(50)..Duration::from_millis(900);
 
 /// Plans a disk rollback. It occurs within the window, or after it if the rollback is longer than
 /// the window.
 pub fn plan_disk_rollback(seed: u64, window: Duration, nodes: &[u64]) -> Option<PlannedFault> {
-    let mut rng = SmallRng::seed_from_u64(mix(seed, 0xbac4));
+    let mut rng = SmallRng::seed_from_u64(derive_seed(seed, 0xbac4));
     let latest = (window / 2).checked_sub(LONG_ROLLBACK.start)?;
     let by = if rng.random_bool(0.5) { SHORT_ROLLBACK } else { LONG_ROLLBACK };
     let duration = rng.random_range(by);
-    let at = rng.random_range(Duration::ZERO..latest).min(window.saturating_sub(duration));
+    let start = rng.random_range(Duration::ZERO..latest).min(window.saturating_sub(duration));
     let node = nodes[rng.random_range(0..nodes.len())];
-    Some(PlannedFault { at, duration, fault: Fault::DiskRollback { node } })
+    Some(PlannedFault { start, duration, fault: Fault::DiskRollback { node } })
 }
 
 /// Counts the faults in a plan by name.
-pub fn counts(plan: &[PlannedFault]) -> BTreeMap<&'static str, usize> {
+pub fn count_by_name(plan: &[PlannedFault]) -> BTreeMap<&'static str, usize> {
     let mut counts = BTreeMap::new();
     for planned in plan {
         *counts.entry(planned.fault.name()).or_default() += 1;
@@ -308,16 +310,17 @@ pub trait FaultTarget: Send + Sync + 'static {
 }
 
 /// Sets the fsync duration of the nodes' logs and disks.
-pub fn set_fsync<S: FaultTarget>(subject: &S, nodes: &[u64], duration: Range<Duration>) {
+pub fn set_fsync<S: FaultTarget>(target: &S, nodes: &[u64], duration: Range<Duration>) {
     for node in nodes {
-        subject.log(*node).set_fsync(duration.clone());
-        if let Some(disk) = subject.disk(*node) {
+        target.log(*node).set_fsync(duration.clone());
+        if let Some(disk) = target.disk(*node) {
             disk.set_fsync(duration.clone());
         }
     }
 }
 
-/// Executes a plan and returns the fault counts by name once the last fault has ended.
+/// Injects the faults of `plan`, and returns the fault counts by name once the last fault has
+/// ended.
 ///
 /// A fault is skipped if it would crash a node that is already down or about to be. A power cut
 /// just leaves out such nodes.
@@ -325,14 +328,14 @@ pub async fn inject<S: FaultTarget>(
     world: &World,
     network: &Network,
     nodes: &[u64],
-    subject: &Arc<S>,
+    target: &Arc<S>,
     plan: Vec<PlannedFault>,
 ) -> BTreeMap<&'static str, usize> {
     let injector = Arc::new(Injector {
         world: world.clone(),
         network: network.clone(),
         nodes: nodes.to_vec(),
-        target: subject.clone(),
+        target: target.clone(),
         down: Mutex::new(BTreeSet::new()),
         active: Mutex::default(),
         counts: Mutex::new(BTreeMap::new()),
@@ -358,7 +361,7 @@ struct Injector<S> {
     counts: Mutex<BTreeMap<&'static str, usize>>,
 }
 
-/// The active faults.
+/// Tracks the faults in progress, so that none overlaps a disk rollback.
 #[derive(Default)]
 struct ActiveFaults {
     faults: usize,
@@ -368,8 +371,8 @@ struct ActiveFaults {
 
 impl<S: FaultTarget> Injector<S> {
     async fn inject(&self, planned: PlannedFault) {
-        let PlannedFault { at, duration, fault } = planned;
-        self.world.sleep(at).await;
+        let PlannedFault { start, duration, fault } = planned;
+        self.world.sleep(start).await;
         if let Fault::DiskRollback { node } = fault {
             return self.roll_back_disk(node, duration).await;
         }
@@ -382,15 +385,15 @@ impl<S: FaultTarget> Injector<S> {
         lock(&self.active).faults -= 1;
     }
 
-    /// Copies a node's disk and later rolls the disk back to that copy.
-    async fn roll_back_disk(&self, node: u64, by: Duration) {
+    /// Copies a node's disk, and rolls the disk back to that copy after `duration`.
+    async fn roll_back_disk(&self, node: u64, duration: Duration) {
         let Self { world, target, .. } = self;
         let (log, disk) = (target.log(node), target.disk(node));
-        let copy = || (log.copy(), disk.as_ref().map(SimDisk::copy));
+        let copy = || (log.durable_copy(), disk.as_ref().map(SimDisk::durable_copy));
         let mut copies = copy();
-        let is_short = by < LONG_ROLLBACK.start;
+        let is_short = duration < LONG_ROLLBACK.start;
         if !is_short {
-            world.sleep(by).await;
+            world.sleep(duration).await;
         }
         lock(&self.active).is_rolling_back = true;
         while lock(&self.active).faults > 0 {
@@ -400,9 +403,9 @@ impl<S: FaultTarget> Injector<S> {
         world.sleep(RECONNECT_DELAY).await;
         if is_short {
             copies = copy();
-            world.sleep(by).await;
+            world.sleep(duration).await;
         }
-        world.record_event(format_args!("the disk of node {node} goes back by {by:?}"));
+        world.record_event(format_args!("the disk of node {node} goes back by {duration:?}"));
         world.crash(Host::Node(node));
         let (last_durable, _) = log.durable_state();
         log.roll_back(copies.0);
@@ -571,7 +574,7 @@ impl<S: FaultTarget> Injector<S> {
         self.world.power_cut(&hosts);
     }
 
-    /// Crashes the first node at an append, and the others with it.
+    /// Crashes all of `nodes` at once, at the `nth` log append of the first node in the list.
     async fn crash_at_append(&self, nodes: &[u64], nth: u64, duration: Duration) {
         let Some((first, others)) = nodes.split_first() else { return };
         let start = self.world.now();
@@ -598,7 +601,7 @@ mod tests {
     struct StubNodes {
         world: World,
         logs: BTreeMap<u64, SimLog>,
-        /// Nodes that are down.
+        /// The stub nodes that are currently down.
         down: Arc<Mutex<BTreeSet<Host>>>,
     }
 
@@ -669,8 +672,8 @@ mod tests {
         for seed in 0..200 {
             let plan = plan(seed, WINDOW, &[1, 2, 3]);
             assert!(plan.len() > 15);
-            assert!(plan.is_sorted_by_key(|planned| planned.at));
-            assert!(plan.iter().all(|planned| planned.at + planned.duration <= WINDOW));
+            assert!(plan.is_sorted_by_key(|planned| planned.start));
+            assert!(plan.iter().all(|planned| planned.start + planned.duration <= WINDOW));
         }
     }
 
@@ -684,7 +687,7 @@ mod tests {
     #[test]
     fn twenty_seeds_cover_every_fault() {
         let plans: Vec<_> = (0..20).flat_map(|seed| plan(seed, WINDOW, &[1, 2, 3])).collect();
-        let counts = counts(&plans);
+        let counts = count_by_name(&plans);
         assert!(Fault::NAMES.iter().all(|name| counts.get(name).is_some_and(|n| *n > 5)));
     }
 

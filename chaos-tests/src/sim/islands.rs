@@ -10,7 +10,8 @@ use node::{IslandDir, IslandDirs};
 
 use super::{Host, SimDisk, SimLog, World, lock};
 
-/// A node's island storage, which survives crashes like its main disk.
+/// Simulated storage for a node's island-mode state, which survives crashes like the node's main
+/// disk.
 pub struct SimIslands {
     world: World,
     host: Host,
@@ -20,9 +21,9 @@ pub struct SimIslands {
 
 #[derive(Default)]
 struct Dirs {
-    /// The directory being created.
+    /// The island directory that is being created and is not yet committed, if any.
     new: Option<Dir>,
-    /// Committed directories, by epoch.
+    /// Committed island directories, by island epoch.
     committed: BTreeMap<u64, Dir>,
 }
 

@@ -6,7 +6,7 @@ use std::sync::{Mutex, PoisonError};
 
 use node::identity::{CertificateAuthority, Identity, IdentityError, SecretStore};
 
-/// Stores the CA key, if the node has it.
+/// In-memory secret store for a simulated node. Holds the CA key, if the node has it.
 #[derive(Default)]
 pub struct SimKeeper {
     ca_key: Mutex<Option<String>>,

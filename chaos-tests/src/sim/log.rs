@@ -30,20 +30,21 @@ pub use appends::Appends;
 /// Raft type configuration for the simulated runtime.
 pub type SimTypes = Types<NodeRuntime>;
 
-/// Default payload limit of a limited read, in bytes.
+/// Default maximum payload, in bytes, that a size-limited read of log entries returns.
 pub const READ_LIMIT_BYTES: usize = 1 << 20;
 
-/// A host's log, which is also its own reader. Cheap to clone, and outlives the host's crashes.
+/// A simulated host's in-memory Raft log, which also serves as its log reader. Cheap to clone, and
+/// outlives the host's crashes.
 #[derive(Clone)]
 pub struct SimLog {
     log: Arc<Mutex<Log>>,
-    /// Notified when a stall ends.
+    /// Wakes waiting tasks when a simulated disk stall ends.
     stall_ended: Arc<Notify>,
     world: World,
     host: Host,
 }
 
-/// Injectable log bugs that verify that the checks detect them.
+/// Bugs that can be injected into the Raft log, to verify that the invariant checks detect them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Mutations {
     /// Appends are reported as durable before the fsync.
@@ -54,13 +55,13 @@ pub struct Mutations {
 
 struct Log {
     rng: SmallRng,
-    /// The contents visible to readers.
+    /// The log contents that readers see, including unsynced writes.
     current: Contents,
-    /// The contents that survive a power cut.
+    /// The log contents that survive a power cut.
     durable: Contents,
-    /// Operations applied to `now` but not yet to `durable`, in order.
+    /// Operations applied to `current` but not yet to `durable`, in order.
     unsynced: VecDeque<Operation>,
-    /// Number of operations so far, which is also the sequence number of the last one.
+    /// Number of write operations so far, which is also the sequence number of the latest one.
     written: u64,
     synced: u64,
     syncing: bool,
@@ -203,32 +204,32 @@ impl SimLog {
         self.log().fsync = duration;
     }
 
-    /// Sets the payload limit of a limited read, in bytes.
+    /// Sets the maximum payload, in bytes, that a size-limited read of log entries returns.
     pub fn set_read_limit(&self, bytes: usize) {
         self.log().read_limit_bytes = bytes;
     }
 
-    /// Sets the injected bugs.
+    /// Sets the bugs injected into this log.
     pub fn set_mutations(&self, mutations: Mutations) {
         self.log().mutations = mutations;
     }
 
-    /// Records the time of each append from now on.
-    pub fn record_appends(&self, into: Appends) {
-        self.log().append_times = into;
+    /// Records the time of every later append in `appends`.
+    pub fn record_appends(&self, appends: Appends) {
+        self.log().append_times = appends;
     }
 
-    /// Makes every write fail with `with`. `None` clears the fault.
-    pub fn fail_writes(&self, with: Option<io::ErrorKind>) {
-        self.log().write_error = with;
+    /// Makes every write fail with `error`. `None` clears the fault.
+    pub fn fail_writes(&self, error: Option<io::ErrorKind>) {
+        self.log().write_error = error;
     }
 
     /// Starts or ends a disk stall.
     ///
     /// During a stall, writes are accepted but fsyncs and entry reads do not complete. The
     /// file-based Raft log behaves the same way if it stalls while starting a new file.
-    pub fn stall(&self, stalls: bool) {
-        self.log().is_stalled = stalls;
+    pub fn set_stalled(&self, is_stalled: bool) {
+        self.log().is_stalled = is_stalled;
         self.stall_ended.notify_waiters();
     }
 
@@ -251,7 +252,7 @@ impl SimLog {
     }
 
     /// Returns the number of appends so far.
-    pub fn appends(&self) -> u64 {
+    pub fn append_count(&self) -> u64 {
         self.log().appends
     }
 
@@ -266,7 +267,7 @@ impl SimLog {
 
     /// Returns a copy of the durable state: what a power cut would leave if it lost everything
     /// unsynced.
-    pub fn copy(&self) -> LogCopy {
+    pub fn durable_copy(&self) -> LogCopy {
         LogCopy(self.log().durable.clone())
     }
 
@@ -278,7 +279,7 @@ impl SimLog {
         log.synced = log.written;
     }
 
-    /// Returns the last entry and the last purged entry of the durable state.
+    /// Returns the IDs of the last durable log entry and of the last durably purged entry.
     pub fn durable_state(&self) -> (Option<LogId>, Option<LogId>) {
         let log = self.log();
         (log.durable.last(), log.durable.purged)

@@ -70,8 +70,9 @@ pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Derives independent streams from one seed, using SplitMix64.
-pub(crate) fn mix(seed: u64, stream: u64) -> u64 {
+/// Derives the seed of an independent random stream from `seed` and a stream number, using
+/// SplitMix64.
+pub(crate) fn derive_seed(seed: u64, stream: u64) -> u64 {
     let z = (seed ^ stream.wrapping_mul(0x2545_f491_4f6c_dd1d)).wrapping_add(0x9e37_79b9_7f4a_7c15);
     let z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
     let z = (z ^ (z >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);

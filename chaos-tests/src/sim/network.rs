@@ -35,9 +35,9 @@ mod ends;
 
 pub use ends::{SimConnector, SimListener};
 
-/// Initial retransmission timeout, doubled after each attempt.
+/// Initial TCP retransmission timeout, doubled after each attempt.
 pub const RETRANSMIT_FIRST: Duration = Duration::from_millis(200);
-/// Maximum retransmission timeout.
+/// Maximum TCP retransmission timeout.
 pub const RETRANSMIT_MAX: Duration = Duration::from_secs(120);
 /// Initial connection retry delay, doubled after each attempt.
 pub const CONNECT_RETRY: Duration = Duration::from_secs(1);
@@ -45,16 +45,17 @@ pub const CONNECT_RETRY: Duration = Duration::from_secs(1);
 pub const WINDOW_BYTES: usize = 1 << 20;
 /// Maximum number of connections that a listener has not yet accepted.
 pub const BACKLOG: usize = 128;
-/// Maximum size of a segment that can enter a full queue, since other senders occasionally leave
-/// room for one packet.
+/// Size of one network packet, in bytes. A segment up to this size can enter a full router queue,
+/// since other senders occasionally leave room for one packet.
 const PACKET_BYTES: usize = 1_500;
-/// Maximum transit time without faults. Slower segments are recorded as late.
+/// Maximum transit time of a TCP segment in the absence of faults. Slower segments are recorded as
+/// late.
 const LATE_THRESHOLD: Duration = Duration::from_millis(20);
 
 /// One direction of the link between two hosts.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Link {
-    /// Minimum transit time of a segment.
+    /// Minimum transit time of a TCP segment on this link.
     pub delay: Duration,
     /// Maximum random delay added to `delay`.
     pub jitter: Duration,
@@ -67,10 +68,10 @@ pub struct Link {
 /// The bandwidth of a link, and the queue in front of it.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Rate {
-    /// Bandwidth shared by all connections.
+    /// The link's bandwidth, shared by all of its connections.
     pub bytes_per_second: u64,
-    /// Queue length, expressed as time. Data that does not fit waits at its sender and blocks only
-    /// its own connection.
+    /// Length of the router queue, expressed as queueing delay. Data that does not fit waits at its
+    /// sender and blocks only its own connection.
     pub queue: Duration,
 }
 
@@ -82,7 +83,7 @@ impl Default for Link {
     }
 }
 
-/// The network between all hosts. Cheap to clone.
+/// The simulated TCP network between all hosts. Cheap to clone.
 #[derive(Clone)]
 pub struct Network {
     net: Arc<Mutex<Net>>,
@@ -101,11 +102,11 @@ struct Net {
     connections: BTreeMap<u64, Connection>,
     next_connection: u64,
     next_port: u16,
-    /// Segments that arrived late.
+    /// TCP segments whose transit time exceeded `LATE_THRESHOLD`.
     late: Vec<LateSegment>,
 }
 
-/// A segment that was read long after it was sent.
+/// A TCP segment that was read more than `LATE_THRESHOLD` after it was sent.
 struct LateSegment {
     from: Host,
     sent_at: Duration,
@@ -118,7 +119,7 @@ struct Backlog {
     waker: Option<Waker>,
 }
 
-/// A connection whose handshake completes at `at`.
+/// A connection that a listener can accept once its handshake completes.
 struct PendingConnection {
     at: Duration,
     connection: u64,
@@ -128,14 +129,14 @@ struct PendingConnection {
 /// The two ends of a connection and the segments between them; `ends[0]` opened it.
 struct Connection {
     ends: [ConnectionEnd; 2],
-    /// `pipes[i]` carries what `ends[i]` writes.
+    /// The two directions of the connection: `pipes[i]` carries the data that `ends[i]` writes.
     pipes: [Pipe; 2],
 }
 
 struct ConnectionEnd {
     lifetime: HostLifetime,
     close_reason: Option<CloseReason>,
-    /// The time at which this end observes a reset.
+    /// The time at which this end of the connection observes a reset, if one is scheduled.
     reset_at: Option<Duration>,
     read_waker: Option<Waker>,
     write_waker: Option<Waker>,
@@ -143,7 +144,7 @@ struct ConnectionEnd {
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum CloseReason {
-    /// The application closed this end.
+    /// The application closed this end of the connection.
     Closed,
     Crashed,
 }
@@ -152,14 +153,14 @@ enum CloseReason {
 struct Pipe {
     segments: VecDeque<Segment>,
     bytes: usize,
-    /// The time at which a rate-limited link will have sent the last segment.
+    /// The time at which a rate-limited link will have finished sending this pipe's latest segment.
     sent_until: Duration,
     /// Bytes read while the reverse direction was cut, for which the writer has no acknowledgement.
     unacknowledged: usize,
     /// Whether the writer has closed the stream.
-    finished: bool,
-    /// Whether the reader has seen the close.
-    ended: bool,
+    is_write_closed: bool,
+    /// Whether the reader has reached the end of the stream.
+    is_eof_read: bool,
 }
 
 struct Segment {
@@ -168,7 +169,7 @@ struct Segment {
     read: usize,
     sent_at: Duration,
     delay: Duration,
-    /// `None` while the link is cut.
+    /// The time at which the segment reaches the receiver, or `None` while the link is cut.
     arrives_at: Option<Duration>,
 }
 
@@ -195,7 +196,7 @@ impl Net {
     }
 
     /// Returns the transit time of a segment, including retransmissions.
-    fn transit(&mut self, from: Host, to: Host) -> Duration {
+    fn transit_time(&mut self, from: Host, to: Host) -> Duration {
         let mut transit = self.delay(from, to);
         let mut wait = RETRANSMIT_FIRST;
         while self.is_lost(from, to) {
@@ -205,13 +206,13 @@ impl Net {
         transit
     }
 
-    /// Returns the time at which the link will have sent a segment. `sent_until` is that time for
-    /// the connection's previous segment.
+    /// Queues a segment of `bytes` on a link, and returns the time at which it will have been sent.
+    /// `previous_sent_at` is that time for the connection's previous segment.
     fn transmit(
         &mut self,
         (from, to): (Host, Host),
         bytes: usize,
-        carried_at: Duration,
+        previous_sent_at: Duration,
         now: Duration,
     ) -> Duration {
         let Some(Rate { bytes_per_second, queue }) = self.link(from, to).rate else { return now };
@@ -222,13 +223,14 @@ impl Net {
             _ => *busy_until,
         };
         *busy_until = now.max(*busy_until) + duration;
-        now.max(waits_until).max(carried_at) + duration
+        now.max(waits_until).max(previous_sent_at) + duration
     }
 
-    /// Appends a segment to a pipe.
+    /// Sends `bytes`, or end-of-stream if `None`, from one end of connection `id`. Returns the
+    /// tasks to wake.
     fn send(&mut self, id: u64, end: usize, bytes: Option<Vec<u8>>, now: Duration) -> Vec<Waker> {
         let Some((from, to)) = self.direction(id, end) else { return Vec::new() };
-        let delay = self.transit(from, to);
+        let delay = self.transit_time(from, to);
         let cut = self.is_cut(from, to);
         let carried_at = self.connections.get(&id).map_or(now, |c| c.pipes[end].sent_until);
         let length = bytes.as_ref().map_or(0, Vec::len);
@@ -240,7 +242,7 @@ impl Net {
         let after = pipe.segments.back().and_then(|last| last.arrives_at).unwrap_or(now);
         let arrives_at = (!cut && !held).then(|| after.max(carried_at + delay));
         pipe.bytes += length;
-        pipe.finished |= bytes.is_none();
+        pipe.is_write_closed |= bytes.is_none();
         pipe.segments.push_back(Segment { bytes, read: 0, sent_at: now, delay, arrives_at });
         let mut wakers: Vec<_> = connection.ends[1 - end].read_waker.take().into_iter().collect();
         wakers.extend(self.schedule_resets(id, now));
@@ -252,7 +254,8 @@ impl Net {
         Some((ends[end].lifetime.host, ends[1 - end].lifetime.host))
     }
 
-    /// Schedules a reset for any end whose data reaches a closed or crashed peer.
+    /// Schedules a reset for each end of connection `id` whose data reaches a closed or crashed
+    /// peer. Returns the tasks to wake.
     fn schedule_resets(&mut self, id: u64, now: Duration) -> Vec<Waker> {
         let mut wakers = Vec::new();
         for end in 0..2 {
@@ -280,7 +283,7 @@ impl Net {
     }
 
     /// Marks the segments in flight on a newly cut link for retransmission.
-    fn hold(&mut self, from: Host, to: Host, now: Duration) {
+    fn hold_segments(&mut self, from: Host, to: Host, now: Duration) {
         for connection in self.connections.values_mut() {
             for end in 0..2 {
                 if connection.ends[end].lifetime.host != from
@@ -307,8 +310,9 @@ impl Net {
         }
     }
 
-    /// Retransmits the held segments on a newly healed link.
-    fn release(&mut self, from: Host, to: Host, now: Duration) -> Vec<Waker> {
+    /// Retransmits the segments that were held back while a link was cut, now that it has healed.
+    /// Returns the tasks to wake.
+    fn release_segments(&mut self, from: Host, to: Host, now: Duration) -> Vec<Waker> {
         let mut wakers = Vec::new();
         let ids: Vec<_> = self.connections.keys().copied().collect();
         for id in ids {

@@ -21,7 +21,7 @@ use rand::SeedableRng;
 use rand::rngs::SmallRng;
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
-use super::{lock, mix, system};
+use super::{derive_seed, lock, system};
 
 mod async_runtime;
 mod host;
@@ -37,7 +37,7 @@ use task::{BoxedTask, Task, TaskWrapper};
 /// from the current instant.
 const CLOCK_START_NANOS: u64 = 86_400 * 1_000_000_000;
 
-/// Maximum time that blocking work waits for a thread.
+/// Maximum simulated delay before a `spawn_blocking` closure gets a thread.
 const BLOCKING_DELAY_MAX: Duration = Duration::from_micros(200);
 
 /// Stack size of the simulation thread, which polls all futures, possibly unoptimised.
@@ -45,15 +45,15 @@ const STACK_BYTES: usize = 16 << 20;
 
 const PPM: i128 = 1_000_000;
 
-/// One lifetime of a host, from a start to a crash.
+/// One incarnation of a simulated host, from a start to the next crash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct HostLifetime {
     pub host: Host,
-    /// Number of earlier crashes.
+    /// Number of times that the host crashed before this incarnation.
     pub generation: u64,
 }
 
-/// How a life ended.
+/// How a simulated host crashed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Crash {
     /// The machine lost power, so unsynced writes may be lost.
@@ -64,7 +64,7 @@ pub enum Crash {
 
 type CrashHook = Arc<dyn Fn(Host, Crash) + Send + Sync>;
 
-/// The hosts of a run. Cheap to clone.
+/// The simulated hosts of a run, with their tasks and clocks. Cheap to clone.
 #[derive(Clone)]
 pub struct World {
     shared: Arc<Shared>,
@@ -84,7 +84,7 @@ struct State {
     crash_hooks: Vec<CrashHook>,
     events: Option<Vec<String>>,
     fingerprint: u64,
-    /// Simulated duration of the current blocking work, excluding its wait for a thread.
+    /// Simulated duration of the running `spawn_blocking` closure, excluding its wait for a thread.
     blocking_cost: Duration,
     streams: u64,
     /// Whether the run has ended, after which no task is polled.
@@ -100,12 +100,14 @@ struct HostState {
     crash_waiters: Vec<Waker>,
 }
 
-/// A clock that showed `base_local` at virtual time `base_virtual` and drifts by `ppm`.
+/// A host's drifting clock, which showed `base_local` at virtual time `base_virtual` and drifts by
+/// `ppm` parts per million.
 struct Clock {
     base_virtual: u64,
     base_local: u64,
     ppm: i64,
-    /// Incremented on each rate change, so that sleeps recompute their deadline.
+    /// Counter that is incremented whenever the clock's drift changes, so that pending sleeps
+    /// recompute their deadlines.
     version: u64,
     wall_offset_ms: i64,
 }
@@ -126,7 +128,7 @@ impl Clock {
     }
 }
 
-/// The thread's world and the life that is currently running.
+/// The thread-local simulation context: the world and the host incarnation whose code is running.
 struct Current {
     world: World,
     lifetime: HostLifetime,
@@ -136,7 +138,7 @@ thread_local! {
     static CURRENT: RefCell<Option<Current>> = const { RefCell::new(None) };
 }
 
-/// Guard that sets the running life until dropped.
+/// Guard that makes a host incarnation the running one, and restores the previous context on drop.
 struct EnterGuard(Option<Current>);
 
 impl EnterGuard {
@@ -179,7 +181,7 @@ impl World {
         Self { shared: Arc::new(Shared { seed, state: Mutex::new(state) }) }
     }
 
-    /// Returns this thread's world.
+    /// Returns the simulated world that runs on this thread.
     ///
     /// # Panics
     ///
@@ -191,7 +193,7 @@ impl World {
             .expect("this must be called inside a simulation")
     }
 
-    /// Returns the life that is currently running.
+    /// Returns the host incarnation whose code is currently running.
     ///
     /// # Panics
     ///
@@ -207,11 +209,12 @@ impl World {
         self.shared.seed
     }
 
-    /// Returns a new random number generator, whose seed depends on the order of calls.
+    /// Returns a new random number generator, seeded from the run's seed and the number of earlier
+    /// calls.
     pub fn rng(&self) -> SmallRng {
         let mut state = self.state();
         state.streams += 1;
-        SmallRng::seed_from_u64(mix(mix(self.shared.seed, 3), state.streams))
+        SmallRng::seed_from_u64(derive_seed(derive_seed(self.shared.seed, 3), state.streams))
     }
 
     /// Returns the virtual time since the start of the run, without drift.
@@ -224,25 +227,27 @@ impl World {
         SimRuntime::sleep(duration)
     }
 
-    /// Returns a host's current life.
+    /// Returns the current incarnation of `host`.
     pub fn lifetime(&self, host: Host) -> HostLifetime {
         let generation = self.with_host(host, |h| h.generation);
         HostLifetime { host, generation }
     }
 
-    /// Returns the life to which an operation on `host` belongs: the running life if it is that
-    /// host's, even if it ended during this poll, and otherwise the host's current life.
+    /// Returns the incarnation to which an operation on `host` belongs. If that host's code is
+    /// running, this is the running incarnation, even if it crashed during this poll. Otherwise it
+    /// is the host's current incarnation.
     pub(super) fn lifetime_for(&self, host: Host) -> HostLifetime {
         let running = CURRENT.with(|c| c.borrow().as_ref().map(|c| c.lifetime));
         running.filter(|lifetime| lifetime.host == host).unwrap_or_else(|| self.lifetime(host))
     }
 
-    /// Returns whether `life` is still its host's current life.
+    /// Returns whether `lifetime` is still its host's current incarnation, that is, the host has
+    /// not crashed since.
     pub fn is_alive(&self, lifetime: HostLifetime) -> bool {
         self.lifetime(lifetime.host) == lifetime
     }
 
-    /// Spawns a task in a host's current life.
+    /// Spawns a task on `host`. The task is dropped if the host crashes.
     pub fn spawn_on<F>(&self, host: Host, future: F) -> NodeJoinHandle<F::Output>
     where
         F: Future + Send + 'static,
@@ -252,14 +257,15 @@ impl World {
         NodeRuntime::spawn(future)
     }
 
-    /// Runs a closure in a host's current life. Tasks that it spawns belong to that host.
+    /// Runs a closure as code of `host`, so that the tasks it spawns belong to that host's current
+    /// incarnation.
     pub fn run_on<T>(&self, host: Host, f: impl FnOnce() -> T) -> T {
         let _entered = EnterGuard::new(self, self.lifetime(host));
         f()
     }
 
-    /// Cuts a host's power: its life ends, its tasks are dropped, its connections are reset, and
-    /// unsynced writes may be lost. The host may be restarted immediately.
+    /// Cuts a host's power: its tasks are dropped, its connections are reset, and unsynced writes
+    /// may be lost. The host may be restarted immediately.
     pub fn crash(&self, host: Host) {
         self.end_lifetime(host, Crash::Power);
     }
@@ -305,8 +311,8 @@ impl World {
         }
     }
 
-    /// Drops a task's future in the context of its life. A task that is being polled is dropped
-    /// after the poll.
+    /// Drops a task's future in the context of the host incarnation that owns it. A task that is
+    /// being polled is dropped after the poll.
     fn drop_future(&self, lifetime: HostLifetime, task: &Task) {
         let future = lock(&task.future).take();
         if let Some(future) = future {
@@ -317,7 +323,8 @@ impl World {
         }
     }
 
-    /// Waits until `life` ends, for any reason.
+    /// Waits until the host incarnation `lifetime` ends, whether by power loss or by a killed
+    /// process.
     pub async fn wait_for_end(&self, lifetime: HostLifetime) {
         poll_fn(|cx| {
             self.with_host(lifetime.host, |h| {
@@ -349,7 +356,7 @@ impl World {
             h.tasks.values().cloned().collect()
         });
         for task in tasks {
-            if std::mem::take(&mut *lock(&task.held)) {
+            if std::mem::take(&mut *lock(&task.woken_while_paused)) {
                 Self::wake(&task);
             }
         }
@@ -403,11 +410,11 @@ impl World {
         })
     }
 
-    /// Records an event with its virtual time and the running host. Identical runs have identical
-    /// events.
-    pub fn record_event(&self, what: impl fmt::Display) {
+    /// Records a simulation trace event, with its virtual time and the running host. Identical runs
+    /// have identical events.
+    pub fn record_event(&self, event: impl fmt::Display) {
         let host = CURRENT.with(|c| c.borrow().as_ref().map_or(Host::Outside, |c| c.lifetime.host));
-        let line = format!("{:>13.6} {host}: {what}", self.now().as_secs_f64());
+        let line = format!("{:>13.6} {host}: {event}", self.now().as_secs_f64());
         let mut state = self.state();
         state.fingerprint = xxh3_64_with_seed(line.as_bytes(), state.fingerprint);
         if let Some(events) = &mut state.events {
@@ -415,12 +422,12 @@ impl World {
         }
     }
 
-    /// Starts retaining events for [`take_events`](Self::take_events).
+    /// Starts retaining trace events for [`take_events`](Self::take_events).
     pub fn retain_events(&self) {
         self.state().events.get_or_insert_default();
     }
 
-    /// Returns the events retained since the last call.
+    /// Removes and returns the trace events retained since the last call.
     pub fn take_events(&self) -> Vec<String> {
         self.state().events.as_mut().map(std::mem::take).unwrap_or_default()
     }
@@ -430,12 +437,13 @@ impl World {
         self.state().fingerprint
     }
 
-    /// Registers a hook that runs whenever a life ends, after its tasks have been dropped.
+    /// Registers a hook that runs whenever a host crashes or is killed, after its tasks have been
+    /// dropped.
     pub(super) fn on_crash(&self, hook: impl Fn(Host, Crash) + Send + Sync + 'static) {
         self.state().crash_hooks.push(Arc::new(hook));
     }
 
-    /// Adds `cost` to the simulated duration of the current blocking work.
+    /// Adds `cost` to the simulated duration of the running `spawn_blocking` closure.
     pub(super) fn charge_blocking(&self, cost: Duration) {
         self.state().blocking_cost += cost;
     }
@@ -487,7 +495,7 @@ impl fmt::Debug for World {
 /// Returns the initial value of a host's monotonic clock. Hosts differ by up to an hour, so that
 /// their instants are not comparable, as on real machines.
 fn clock_start(seed: u64, host: Host) -> u64 {
-    CLOCK_START_NANOS + mix(seed, host.stream()) % (3_600 * 1_000_000_000)
+    CLOCK_START_NANOS + derive_seed(seed, host.stream()) % (3_600 * 1_000_000_000)
 }
 
 fn panic_message(payload: &(dyn Any + Send)) -> String {
@@ -500,7 +508,7 @@ fn panic_message(payload: &(dyn Any + Send)) -> String {
     }
 }
 
-/// Runs a test in a world created from `seed` and returns its result.
+/// Runs `test` in a deterministic simulation seeded with `seed`, and returns its result.
 ///
 /// # Panics
 ///

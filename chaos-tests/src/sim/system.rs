@@ -11,23 +11,25 @@
 
 use std::cell::Cell;
 
-use super::mix;
+use super::derive_seed;
 
 thread_local! {
-    /// State of the random byte stream.
-    static STREAM: Cell<Option<u64>> = const { Cell::new(None) };
-    /// Nanoseconds since the start of the run.
+    /// State of this thread's seeded entropy source, or `None` if the thread runs no simulation.
+    static ENTROPY_STATE: Cell<Option<u64>> = const { Cell::new(None) };
+    /// This thread's virtual time in nanoseconds since the start of the run, or `None` if the
+    /// thread runs no simulation.
     static NOW: Cell<Option<u64>> = const { Cell::new(None) };
 }
 
 /// Seeds this thread's entropy and freezes its clocks, for the rest of the thread's lifetime.
 pub(super) fn seed_thread(seed: u64) {
-    STREAM.set(Some(mix(seed, 0x0e77)));
+    ENTROPY_STATE.set(Some(derive_seed(seed, 0x0e77)));
     NOW.set(Some(0));
 }
 
-/// Sets the clocks of a simulation thread. They cannot be read from the runtime on demand, because
-/// the allocator also reads the clock while the runtime is locked.
+/// Sets the time that the interposed system clocks report on this thread. The time cannot be read
+/// from the runtime on demand, because the allocator also reads the clock while the runtime is
+/// locked.
 pub(super) fn set_time(nanos: u64) {
     NOW.set(Some(nanos));
 }
@@ -41,10 +43,11 @@ mod linux {
     use std::ptr::null_mut;
     use std::sync::atomic::{AtomicPtr, Ordering::Relaxed};
 
-    use super::{NOW, STREAM, mix};
+    use super::{ENTROPY_STATE, NOW, derive_seed};
     use crate::sim::clock::START_MS;
 
-    /// Initial value of the monotonic clock, large enough for code to subtract from it.
+    /// Initial value of the simulated monotonic clock, in nanoseconds. Large enough for code to
+    /// subtract a timeout from the current instant.
     const MONOTONIC_START: u64 = 86_400 * SECOND;
     const SECOND: u64 = 1_000_000_000;
 
@@ -59,8 +62,8 @@ mod linux {
             Self { name, address: AtomicPtr::new(null_mut()) }
         }
 
-        /// Returns the function's address. Concurrent lookups are harmless, since they yield the
-        /// same result.
+        /// Returns the address of the C library's original function. Concurrent lookups are
+        /// harmless, since they yield the same result.
         fn get(&self) -> *mut c_void {
             let found = self.address.load(Relaxed);
             if !found.is_null() {
@@ -81,26 +84,26 @@ mod linux {
     static SYSCALL: Original = Original::new(c"syscall");
     static CLOCK_GETTIME: Original = Original::new(c"clock_gettime");
 
-    /// Returns this thread's stream state, or `None` if the thread runs no simulation or its
-    /// thread-locals have been destroyed.
-    fn stream() -> Option<u64> {
-        STREAM.try_with(Cell::get).ok().flatten()
+    /// Returns the state of this thread's seeded entropy source, or `None` if the thread runs no
+    /// simulation or its thread-locals have been destroyed.
+    fn entropy_state() -> Option<u64> {
+        ENTROPY_STATE.try_with(Cell::get).ok().flatten()
     }
 
-    /// Replaces `getrandom(2)`.
+    /// Interposes `getrandom(2)`, so that simulation threads get deterministic entropy.
     ///
     /// # Safety
     ///
-    /// As for the original: `length` bytes from `buffer` on must be writable.
+    /// `buffer` must be valid for writes of `length` bytes.
     #[unsafe(no_mangle)]
     unsafe extern "C" fn getrandom(buffer: *mut c_void, length: usize, flags: c_uint) -> isize {
-        let Some(mut state) = stream() else {
+        let Some(mut state) = entropy_state() else {
             // SAFETY: the caller upholds the same contract.
             return unsafe { real_syscall()(libc::SYS_getrandom, buffer, length, flags) as isize };
         };
         let bytes = buffer.cast::<u8>();
         for from in (0..length).step_by(8) {
-            state = mix(state, 1);
+            state = derive_seed(state, 1);
             let chunk = state.to_le_bytes();
             // SAFETY: the caller guarantees `length` writable bytes, which cannot overlap `chunk`
             // on this stack.
@@ -111,7 +114,7 @@ mod linux {
             }
         }
         // A zero-length call only probes for the function and leaves the state unchanged.
-        STREAM.set(Some(state));
+        ENTROPY_STATE.set(Some(state));
         // Cannot overflow: no buffer is larger than `isize::MAX`.
         length as isize
     }
@@ -121,7 +124,9 @@ mod linux {
         unsafe { transmute::<*mut c_void, Syscall>(SYSCALL.get()) }
     }
 
-    /// Replaces `syscall(2)`. The original is variadic; this version always forwards six arguments.
+    /// Interposes `syscall(2)`, so that simulation threads get deterministic entropy from
+    /// `SYS_getrandom`. The C library's function is variadic; this version always forwards six
+    /// arguments.
     ///
     /// # Safety
     ///
@@ -136,7 +141,7 @@ mod linux {
         e: c_long,
         f: c_long,
     ) -> c_long {
-        if number == libc::SYS_getrandom && stream().is_some() {
+        if number == libc::SYS_getrandom && entropy_state().is_some() {
             // SAFETY: the caller guarantees that these are valid arguments of `getrandom`.
             return unsafe { getrandom(a as *mut c_void, b as usize, c as c_uint) as c_long };
         }
@@ -144,11 +149,11 @@ mod linux {
         unsafe { real_syscall()(number, a, b, c, d, e, f) }
     }
 
-    /// Replaces `clock_gettime(2)`.
+    /// Interposes `clock_gettime(2)`, so that simulation threads see virtual time.
     ///
     /// # Safety
     ///
-    /// As for the original: `time` must be writable.
+    /// `time` must be valid for writes.
     #[unsafe(no_mangle)]
     unsafe extern "C" fn clock_gettime(clock: libc::clockid_t, time: *mut libc::timespec) -> c_int {
         let start = match clock {
@@ -199,7 +204,7 @@ mod tests {
 
     #[test]
     fn keys_are_determined_by_seed() {
-        let key = |seed| run(seed, |_| async { NewKey::generate().unwrap().serialized().to_vec() });
+        let key = |seed| run(seed, |_| async { NewKey::generate().unwrap().pkcs8_der().to_vec() });
         assert_eq!(key(1), key(1));
         assert_ne!(key(1), key(2));
     }

@@ -15,7 +15,8 @@ use super::{Phase, Transport, setup};
 /// Key for the hashes that identify erased customers.
 const KEY: u128 = 7;
 
-/// Runs until the end of the busy phase.
+/// Simulates an archivist who plays recordings, erases customers and sets retention periods, for as
+/// long as new contacts arrive.
 pub(super) async fn run_archivist<T: Transport, RT: AsyncRuntime>(mut client: Client<T>) {
     // Nodes erase only what their record files cover, so leave plenty of activity after the last
     // erasure.
@@ -40,18 +41,18 @@ fn random_command<T: Transport>(
     let admin = client.plan.admin.clone();
     let roll = client.rng.below(100);
     if roll < 60 && may_erase {
-        let customers = vec![hashed(KEY, &setup::repeat_customer(&mut client.rng))];
-        let recordings = vec![setup::recording(&contact(client)?).ok()?];
+        let customers = vec![hashed(KEY, &setup::repeat_customer_number(&mut client.rng))];
+        let recordings = vec![setup::recording_reference(&random_contact_id(client)?).ok()?];
         let erase = ClusterCommand::Erase { key: KEY, customers, recordings, contacts: Vec::new() };
         return Some((admin, erase.into()));
     }
     if roll < 80 {
-        let contact = contact(client)?;
-        let recording = setup::recording(&contact).ok()?;
+        let contact = random_contact_id(client)?;
+        let recording = setup::recording_reference(&contact).ok()?;
         let desks = setup::agents(&client.plan);
-        let phone = setup::phone(&client.rng.pick(&desks)?.config);
+        let phone = setup::desk_phone(&client.rng.pick(&desks)?.config);
         let play = ContactCommand::PlayRecording { contact, recording, phone };
-        return Some((PrincipalId::new(setup::LISTENER).ok()?, play.into()));
+        return Some((PrincipalId::new(setup::RECORDING_LISTENER).ok()?, play.into()));
     }
     // No run lasts a day, so this retention never deletes anything.
     let days = client.rng.between(1, 30);
@@ -61,7 +62,7 @@ fn random_command<T: Transport>(
 }
 
 /// Returns the ID of a random contact that should have arrived by now.
-fn contact<T: Transport>(client: &mut Client<T>) -> Option<ContactId> {
+fn random_contact_id<T: Transport>(client: &mut Client<T>) -> Option<ContactId> {
     let sites = setup::sites(&client.plan);
     let (site, _) = client.rng.pick(&sites)?;
     let arrived = client.now() / client.plan.arrival_interval_ms.max(1);

@@ -58,9 +58,9 @@ impl<T: Transport> Client<T> {
         self.recorder.now()
     }
 
-    /// Returns the node at index `at` in the plan, wrapping around.
-    pub(crate) fn node(&self, at: usize) -> u64 {
-        self.plan.nodes[at % self.plan.nodes.len()].0.0
+    /// Returns the ID of the node at `node_index` in the workload plan, wrapping around.
+    pub(crate) fn node_id(&self, node_index: usize) -> u64 {
+        self.plan.nodes[node_index % self.plan.nodes.len()].0.0
     }
 
     pub(crate) async fn pause<RT: AsyncRuntime>(&mut self, low: u64, high: u64) {
@@ -71,10 +71,10 @@ impl<T: Transport> Client<T> {
     /// Submits a command to one node, without retrying.
     pub(crate) async fn submit_once<RT: AsyncRuntime>(
         &self,
-        at: usize,
+        node_index: usize,
         submission: Submission,
     ) -> Outcome {
-        let node = self.node(at);
+        let node = self.node_id(node_index);
         let operation = self.recorder.record_invocation(&self.name, node, submission.clone());
         let answer = self.transport.submit(node, submission);
         let outcome = RT::timeout(self.plan.timeout, answer).await.unwrap_or(Outcome::Unknown);
@@ -82,17 +82,19 @@ impl<T: Transport> Client<T> {
         outcome
     }
 
-    /// Tries each node in turn until one replies. Returns `None` if it gives up.
+    /// Submits a command to each node in turn, starting at `node_index`, until one replies. Returns
+    /// `None` if the attempts run out or the run ends.
     pub(crate) async fn submit_with_retry<RT: AsyncRuntime>(
         &mut self,
-        at: usize,
+        node_index: usize,
         submission: &Submission,
     ) -> Option<Outcome> {
         for turn in 0..ATTEMPTS_MAX {
             if self.phase() == Phase::Over {
                 return None;
             }
-            let outcome = self.submit_once::<RT>(at + turn as usize, submission.clone()).await;
+            let outcome =
+                self.submit_once::<RT>(node_index + turn as usize, submission.clone()).await;
             if outcome.index().is_some() {
                 return Some(outcome);
             }
@@ -101,16 +103,17 @@ impl<T: Transport> Client<T> {
         None
     }
 
-    /// Like [`submit_with_retry`](Self::submit_with_retry), but in a background task.
+    /// Spawns a background task that submits a command with
+    /// [`submit_with_retry`](Self::submit_with_retry).
     pub(crate) fn submit_in_background<RT: AsyncRuntime>(
         &mut self,
-        at: usize,
+        node_index: usize,
         submission: Submission,
     ) {
         let mut client = self.fork();
         let _detached = RT::spawn(async move {
             // The outcome is observed through the watch.
-            let _ = client.submit_with_retry::<RT>(at, &submission).await;
+            let _ = client.submit_with_retry::<RT>(node_index, &submission).await;
         });
     }
 

@@ -5,7 +5,7 @@ use std::fmt;
 
 use acd::event::{ContactEvent, Event};
 
-use crate::history::{AgreedLog, Answer};
+use crate::history::{AgreedLog, CommandResult};
 
 /// Counts of each kind of command, rejection and event.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -19,13 +19,13 @@ pub struct Coverage {
 }
 
 impl Coverage {
-    /// Adds the contents of a log to the counts.
+    /// Counts the commands, rejections and events in `log`.
     pub fn add(&mut self, log: &AgreedLog) {
         for entry in log.entries.values() {
             for submission in &entry.submissions {
-                count(&mut self.commands, kind(&submission.command, 2));
+                count(&mut self.commands, kind_name(&submission.command, 2));
             }
-            for answer in &entry.answers {
+            for answer in &entry.results {
                 self.add_result(answer);
             }
             for event in &entry.events {
@@ -36,16 +36,16 @@ impl Coverage {
                     Event::Contact { what: ContactEvent::Closed(record), .. } => {
                         format!("Closed({:?})", record.outcome)
                     }
-                    Event::Contact { what, .. } => kind(what, 1),
-                    Event::Agent { what, .. } => format!("Agent{}", kind(what, 1)),
-                    other => kind(other, 1),
+                    Event::Contact { what, .. } => kind_name(what, 1),
+                    Event::Agent { what, .. } => format!("Agent{}", kind_name(what, 1)),
+                    other => kind_name(other, 1),
                 };
                 count(&mut self.events, name);
             }
         }
     }
 
-    fn add_result(&mut self, answer: &Answer) {
+    fn add_result(&mut self, answer: &CommandResult) {
         if let Err(rejection) = answer {
             count(&mut self.rejections, rejection.code().to_owned());
         }
@@ -56,12 +56,12 @@ fn count(counts: &mut BTreeMap<String, u64>, name: String) {
     *counts.entry(name).or_default() += 1;
 }
 
-/// Returns the first `names` identifiers in a value's `Debug` output, such as a command's group and
+/// Returns the first `depth` identifiers in a value's `Debug` output, such as a command's group and
 /// kind.
-fn kind(value: &dyn fmt::Debug, names: usize) -> String {
+fn kind_name(value: &dyn fmt::Debug, depth: usize) -> String {
     let text = format!("{value:?}");
     let words = text.split(['(', ' ', '{']).filter(|word| !word.is_empty());
-    words.take(names).collect::<Vec<_>>().join("::").trim_end_matches(')').to_owned()
+    words.take(depth).collect::<Vec<_>>().join("::").trim_end_matches(')').to_owned()
 }
 
 impl fmt::Display for Coverage {

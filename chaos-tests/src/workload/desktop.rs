@@ -22,7 +22,8 @@ use super::timeline::{Next, Timeline};
 use super::{Phase, Transport, WatchUpdate};
 use crate::history::{ContactPlace, Outcome};
 
-/// Number of recent commands kept for replaying.
+/// Maximum number of recent commands that a simulated desktop keeps for resending as stale or
+/// duplicate commands.
 const REPLAY_BUFFER_MAX: usize = 64;
 
 #[derive(Clone, Debug)]
@@ -32,7 +33,7 @@ enum DesktopAction {
     Open(Medium),
     /// Selects the phone to ring, and whether picking it up accepts offers.
     UsePhone,
-    /// Starts or ends a call that is not a contact.
+    /// Starts or ends a phone call that the contact centre does not route.
     OtherCall(bool),
     Accept(ContactId, OfferToken),
     Decline(ContactId, OfferToken),
@@ -46,7 +47,8 @@ enum DesktopAction {
     Join(ContactId, OfferToken, ContactId),
     /// Sends a stale or duplicate command.
     SendStale,
-    /// Logs in elsewhere or, at the end of the run, logs in again to check for remaining contacts.
+    /// Logs in on another node or, at the end of the run, logs in again to check for remaining
+    /// contacts.
     LogIn,
 }
 
@@ -55,26 +57,28 @@ struct Desktop<T: Transport> {
     principal: PrincipalId,
     agent: AgentId,
     phone: Phone,
-    /// Whether a gateway acts for the agent. The gateway separates sessions itself.
+    /// Whether a gateway submits the agent's commands. If so, the commands carry no session epoch,
+    /// because the gateway keeps sessions apart itself.
     via_gateway: bool,
     view: ResumingWatch<T>,
     epoch: Option<SessionEpoch>,
     jobs: BTreeMap<ContactId, OfferToken>,
     timeline: Timeline<DesktopAction>,
-    /// Number of contacts that the agent has derived from other contacts.
+    /// Number of related contacts, such as consultations and callbacks, that the agent has created.
+    /// Used to generate unique IDs.
     derived_contacts: u64,
     calls: u64,
     recent_commands: Vec<Submission>,
     is_finishing: bool,
 }
 
-/// Runs the desktop until the run ends.
+/// Simulates an agent's desktop, including human errors, until the run ends.
 pub(super) async fn run_desktop<T: Transport, RT: AsyncRuntime>(
     client: Client<T>,
     AgentPlacement { config, node: at }: AgentPlacement,
     via_gateway: bool,
 ) {
-    let (agent, phone) = (config.id.clone(), setup::phone(&config));
+    let (agent, phone) = (config.id.clone(), setup::desk_phone(&config));
     let who = if via_gateway { "desk" } else { agent.as_str() };
     // Cannot fail: agent IDs are slugs, and every slug is a valid principal name.
     let principal = PrincipalId::new(who).expect("an agent's name is a slug");
@@ -143,14 +147,14 @@ impl<T: Transport> Desktop<T> {
         Submission { session, ..Submission::new(self.principal.clone(), command) }
     }
 
-    /// Retries a command until it gets a reply.
+    /// Submits a command, retrying until it gets a reply. Returns `None` if the client gives up.
     async fn send<RT: AsyncRuntime>(&mut self, command: impl Into<Command>) -> Option<Outcome> {
         let submission = self.submission(command);
         if self.recent_commands.len() == REPLAY_BUFFER_MAX {
             self.recent_commands.remove(0);
         }
         self.recent_commands.push(submission.clone());
-        let outcome = self.client.submit_with_retry::<RT>(self.view.at, &submission).await;
+        let outcome = self.client.submit_with_retry::<RT>(self.view.node_index, &submission).await;
         if let Some(Outcome::Rejected { code, .. }) = &outcome
             && code == "stale-session"
         {
@@ -159,14 +163,15 @@ impl<T: Transport> Desktop<T> {
         outcome
     }
 
-    /// Opens a session on the watch's node and returns whether that succeeded.
+    /// Opens an agent session on the node that the desktop is watching, and returns whether that
+    /// succeeded.
     async fn log_in<RT: AsyncRuntime>(&mut self) -> bool {
-        let node = NodeId(self.client.node(self.view.at));
+        let node = NodeId(self.client.node_id(self.view.node_index));
         let agent = self.agent.clone();
         let outcome = self.send::<RT>(AgentCommand::LogIn { agent, node }).await;
         let Some(Outcome::Committed { reply: Reply::LoggedIn { epoch, work }, .. }) = outcome
         else {
-            self.view.move_to(self.view.at + 1);
+            self.view.move_to(self.view.node_index + 1);
             return false;
         };
         self.epoch = Some(epoch);
@@ -241,7 +246,8 @@ impl<T: Transport> Desktop<T> {
             DesktopAction::OtherCall(in_use) => {
                 // Not kept for replay: after a duplicate, nothing would report the end of the call.
                 let submission = self.submission(AgentCommand::PhoneInUse { agent, in_use });
-                let _ = self.client.submit_with_retry::<RT>(self.view.at, &submission).await;
+                let _ =
+                    self.client.submit_with_retry::<RT>(self.view.node_index, &submission).await;
                 if in_use {
                     self.schedule_between(500, 2_500, DesktopAction::OtherCall(false));
                 } else if !self.is_finishing {
@@ -255,7 +261,7 @@ impl<T: Transport> Desktop<T> {
                 let _ = self.send::<RT>(WorkCommand::Decline { contact, token }).await;
             }
             DesktopAction::Talk(contact, token) if self.is_assigned(&contact, token) => {
-                self.talk::<RT>(contact, token).await;
+                self.advance_conversation::<RT>(contact, token).await;
             }
             DesktopAction::Retrieve(contact, token) if self.is_assigned(&contact, token) => {
                 let command = WorkCommand::Retrieve { contact: contact.clone(), token };
@@ -266,7 +272,7 @@ impl<T: Transport> Desktop<T> {
                 self.complete::<RT>(contact, token).await;
             }
             DesktopAction::Call => {
-                self.call::<RT>(agent, epoch).await;
+                self.dial_customer::<RT>(agent, epoch).await;
                 self.schedule_between(6_000, 15_000, DesktopAction::Call);
             }
             DesktopAction::CancelCall(contact, token) if self.is_assigned(&contact, token) => {
@@ -292,7 +298,7 @@ impl<T: Transport> Desktop<T> {
             }
             DesktopAction::LogIn => {
                 if self.client.rng.percent(60) {
-                    self.view.move_to(self.view.at + 1);
+                    self.view.move_to(self.view.node_index + 1);
                 }
                 if !self.log_in::<RT>().await {
                     self.schedule_between(200, 900, DesktopAction::LogIn);
@@ -304,7 +310,7 @@ impl<T: Transport> Desktop<T> {
     }
 
     /// Dials a customer through the ingress at the site of the agent's phone.
-    async fn call<RT: AsyncRuntime>(&mut self, agent: AgentId, epoch: SessionEpoch) {
+    async fn dial_customer<RT: AsyncRuntime>(&mut self, agent: AgentId, epoch: SessionEpoch) {
         let site = &self.phone.site;
         self.calls += 1;
         let id = format!("edge-{site}:{agent}.{}", self.calls);
@@ -325,7 +331,11 @@ impl<T: Transport> Desktop<T> {
     }
 
     /// Continues the conversation, transfers it, or ends it.
-    async fn talk<RT: AsyncRuntime>(&mut self, contact: ContactId, token: OfferToken) {
+    async fn advance_conversation<RT: AsyncRuntime>(
+        &mut self,
+        contact: ContactId,
+        token: OfferToken,
+    ) {
         let roll = if self.is_finishing { 0 } else { self.client.rng.below(100) };
         match roll {
             0..40 => self.complete::<RT>(contact, token).await,
@@ -403,12 +413,16 @@ impl<T: Transport> Desktop<T> {
         ContactId::new(&format!("{contact}+{}.{}", self.agent, self.derived_contacts)).ok()
     }
 
-    /// Schedules an imminent callback, possibly to another number. A callback to the current number
-    /// is delayed, since that number is in use.
+    /// Schedules a callback to the customer for the near future, possibly to another number. A
+    /// callback to the current number is delayed, since that number is in use.
     async fn schedule_callback<RT: AsyncRuntime>(&mut self, contact: ContactId, token: OfferToken) {
         let Some(callback) = self.related_contact_id(&contact) else { return };
         let at = self.client.recorder.log_time().plus(Millis(2_000));
-        let other = self.client.rng.percent(50).then(|| setup::customer(&mut self.client.rng));
+        let other = self
+            .client
+            .rng
+            .percent(50)
+            .then(|| setup::random_customer_number(&mut self.client.rng));
         let number = other.and_then(|number| PhoneNumber::new(&number).ok());
         let command = WorkCommand::CallBackAt { contact, token, callback, at, number };
         let _ = self.send::<RT>(command).await;
@@ -423,7 +437,7 @@ impl<T: Transport> Desktop<T> {
         let supervisor = self.client.plan.admin.clone();
         let listen = ContactCommand::Overhear { contact, phone, how };
         let listen = self.client.admin_submission(&supervisor, listen);
-        self.client.submit_in_background::<RT>(self.view.at, listen);
+        self.client.submit_in_background::<RT>(self.view.node_index, listen);
     }
 
     /// Picks a consultation target: an external number or any transfer target.
@@ -447,7 +461,7 @@ impl<T: Transport> Desktop<T> {
 
     /// Replays an earlier command whose session or token may have expired.
     async fn replay_stale_command<RT: AsyncRuntime>(&mut self, epoch: SessionEpoch) {
-        let at = self.view.at + self.client.rng.below(3) as usize;
+        let at = self.view.node_index + self.client.rng.below(3) as usize;
         let agent = self.agent.clone();
         let Some(mut past) = self.client.rng.pick(&self.recent_commands).cloned() else { return };
         if self.client.rng.percent(30) {

@@ -21,9 +21,10 @@ use super::timeline::{Next, Timeline};
 use super::{Phase, Transport, WatchUpdate, setup};
 use crate::history::ContactPlace;
 
-/// Bridge failure reasons. Omits those after which the cluster waits a minute before retrying the
-/// same route, since those contacts would not be served before the run ends.
-const REASONS: [BridgeFailure; 5] = [
+/// The reasons for which the simulated ingress reports a failed bridge. Omits those after which the
+/// cluster waits a minute before retrying the same route, since those contacts would not be served
+/// before the run ends.
+const BRIDGE_FAILURES: [BridgeFailure; 5] = [
     BridgeFailure::CustomerNoAnswer,
     BridgeFailure::CustomerBusy,
     BridgeFailure::CustomerWrongNumber,
@@ -43,7 +44,7 @@ enum IngressAction {
     Bridge(ContactId, OfferToken),
     BridgeFails(ContactId, OfferToken),
     Survey(ContactId),
-    /// Breaks or moves the stream.
+    /// Drops the ingress's stream, or moves it to another node.
     Detach,
     Attach,
     /// At the end of the run, checks which contacts are left.
@@ -63,10 +64,13 @@ struct SimIngress<T: Transport> {
 }
 
 /// Runs the ingress until the run ends.
-pub(super) async fn run_ingress<T: Transport, RT: AsyncRuntime>(client: Client<T>, at: usize) {
+pub(super) async fn run_ingress<T: Transport, RT: AsyncRuntime>(
+    client: Client<T>,
+    node_index: usize,
+) {
     // Cannot fail: ingresses are named after sites, which are slugs.
     let principal = PrincipalId::new(&client.name).expect("an ingress name is a slug");
-    let view = ResumingWatch::new(&client, &client.name, at);
+    let view = ResumingWatch::new(&client, &client.name, node_index);
     let mut ingress = SimIngress {
         client,
         principal,
@@ -91,9 +95,9 @@ impl<T: Transport> SimIngress<T> {
         self.timeline.schedule(self.client.now() + after, action);
     }
 
-    /// Schedules an action after a random delay between `low` and `high`.
-    fn schedule_between(&mut self, low: u64, high: u64, action: IngressAction) {
-        let after = self.client.rng.between(low, high);
+    /// Schedules an action after a random delay between `min_ms` and `max_ms` milliseconds.
+    fn schedule_between(&mut self, min_ms: u64, max_ms: u64, action: IngressAction) {
+        let after = self.client.rng.between(min_ms, max_ms);
         self.schedule(after, action);
     }
 
@@ -120,7 +124,7 @@ impl<T: Transport> SimIngress<T> {
     fn send<RT: AsyncRuntime>(&mut self, command: impl Into<Command>) {
         let submission = Submission::new(self.principal.clone(), command.into());
         self.recent_commands.push(submission.clone());
-        self.client.submit_in_background::<RT>(self.view.at, submission);
+        self.client.submit_in_background::<RT>(self.view.node_index, submission);
     }
 
     fn perform<RT: AsyncRuntime>(&mut self, action: IngressAction) {
@@ -150,7 +154,7 @@ impl<T: Transport> SimIngress<T> {
                 self.send::<RT>(ContactCommand::Bridged { contact, token });
             }
             IngressAction::BridgeFails(contact, token) => {
-                let command = match self.client.rng.pick(&REASONS) {
+                let command = match self.client.rng.pick(&BRIDGE_FAILURES) {
                     Some(why) if self.client.rng.percent(80) => {
                         ContactCommand::BridgeFailedBecause { contact, token, why: *why }
                     }
@@ -161,7 +165,7 @@ impl<T: Transport> SimIngress<T> {
             IngressAction::Survey(contact) => {
                 let score = self.client.rng.below(101) as u8;
                 self.send::<RT>(ContactCommand::RecordCsat { contact: contact.clone(), score });
-                if let Ok(reference) = setup::recording(&contact) {
+                if let Ok(reference) = setup::recording_reference(&contact) {
                     self.send::<RT>(ContactCommand::SetRecording { contact, reference });
                 }
             }
@@ -173,19 +177,20 @@ impl<T: Transport> SimIngress<T> {
             }
             IngressAction::Attach => {
                 if self.client.rng.percent(50) {
-                    self.view.move_to(self.view.at + 1);
+                    self.view.move_to(self.view.node_index + 1);
                 }
                 self.attach::<RT>();
             }
             IngressAction::Recheck => {
-                self.view = ResumingWatch::new(&self.client, &self.client.name, self.view.at);
+                self.view =
+                    ResumingWatch::new(&self.client, &self.client.name, self.view.node_index);
                 self.schedule(1_500, IngressAction::Recheck);
             }
         }
     }
 
     fn node(&self) -> NodeId {
-        NodeId(self.client.node(self.view.at))
+        NodeId(self.client.node_id(self.view.node_index))
     }
 
     /// Opens a stream and claims the contacts that the ingress still holds.
@@ -204,7 +209,7 @@ impl<T: Transport> SimIngress<T> {
         if self.client.rng.percent(12)
             && let Some(past) = self.client.rng.pick(&self.recent_commands).cloned()
         {
-            self.client.submit_in_background::<RT>(self.view.at + 1, past);
+            self.client.submit_in_background::<RT>(self.view.node_index + 1, past);
         }
         let Some(enqueue) = self.contact() else { return };
         let contact = enqueue.contact.clone();
@@ -243,8 +248,9 @@ impl<T: Transport> SimIngress<T> {
         let desks = setup::agents(&self.client.plan);
         let named = rng.percent(8).then(|| rng.pick(&desks)).flatten();
         let preferred: Option<AgentId> = named.map(|desk| desk.config.id.clone());
-        let attributes =
-            Attributes::default().with_prepended("from", &setup::customer(rng)).ok()?;
+        let attributes = Attributes::default()
+            .with_prepended("from", &setup::random_customer_number(rng))
+            .ok()?;
         Some(Enqueue {
             contact,
             queue: QueueId::new(queue).ok()?,

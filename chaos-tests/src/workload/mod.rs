@@ -42,25 +42,27 @@ pub(crate) use rng::SplitMix64;
 /// A message from a watch.
 #[derive(Clone, Debug)]
 pub enum WatchUpdate {
-    /// The complete list as of `token`. A watch opened without a token starts with this message.
+    /// A full listing of the live contacts as of `token`. A watch opened without a resume token
+    /// starts with this message.
     Listed {
-        /// The position to resume from.
+        /// The log position from which the watch can resume after this listing.
         token: ResumeToken,
         contacts: Contacts,
     },
-    /// All events of one entry.
+    /// All events of one log entry.
     Entry {
-        /// The position to resume from.
+        /// The log position from which the watch can resume after these events.
         token: ResumeToken,
         events: Arc<Vec<Event>>,
     },
-    /// The node has compacted the requested position, so the client must list again.
+    /// The node has compacted its log past the requested position, so the client must fetch a full
+    /// listing again.
     Compacted,
-    /// The connection was lost.
+    /// The watch lost its connection.
     Ended,
 }
 
-/// An open watch, closed on drop.
+/// An open subscription to a node's events, closed on drop.
 pub trait Watch: Send + 'static {
     /// Receives the next message. This method is cancel safe.
     fn next(&mut self) -> impl Future<Output = WatchUpdate> + Send;
@@ -84,23 +86,23 @@ pub trait Transport: Send + Sync + 'static {
 
 #[derive(Clone, Debug)]
 pub struct Plan {
-    /// Seed for all random choices.
+    /// Seed for all random choices in the workload.
     pub seed: u64,
     /// The nodes that clients may call, with their sites. These must already exist in the cluster.
     pub nodes: Vec<(NodeId, SiteId)>,
     /// A principal with the roles admin, operator and supervisor.
     pub admin: PrincipalId,
-    /// Duration of the busy phase.
+    /// Duration of the phase in which new contacts arrive.
     pub busy_phase: Duration,
     /// Mean interval between arrivals at an ingress, in milliseconds. Each interval is between 0.5
     /// and 1.5 times this.
     pub arrival_interval_ms: u64,
-    /// Request timeout.
+    /// Timeout for each request that a simulated client sends.
     pub timeout: Duration,
 }
 
 impl Plan {
-    /// Creates a plan with a 40 s busy phase and about 2,000 commands.
+    /// Creates a workload plan in which contacts arrive for 40 s, producing about 2,000 commands.
     pub fn new(seed: u64, nodes: Vec<(NodeId, SiteId)>, admin: PrincipalId) -> Self {
         let (busy_phase, timeout) = (Duration::from_secs(40), Duration::from_secs(2));
         Self { seed, nodes, admin, busy_phase, arrival_interval_ms: 550, timeout }
@@ -114,7 +116,7 @@ enum Phase {
     Over = 2,
 }
 
-/// The current phase, shared by all clients.
+/// The workload's current phase, shared by all simulated clients.
 #[derive(Clone, Debug, Default)]
 struct SharedPhase(Arc<AtomicU8>);
 
@@ -155,17 +157,17 @@ impl<T: Transport> Workload<T> {
         Administrator::new(self.client("membership"))
     }
 
-    /// Configures the centre.
+    /// Configures the contact centre's sites, queues and agents.
     ///
     /// # Errors
     ///
-    /// Returns a description of the command that was rejected or never answered.
+    /// Returns a description of the command that was rejected or got no reply.
     pub async fn set_up<RT: AsyncRuntime>(&self) -> Result<(), String> {
         setup::configure::<T, RT>(&mut self.client("administrator")).await
     }
 
     /// Starts all clients and runs them for [`Plan::busy_phase`].
-    pub async fn serve<RT: AsyncRuntime>(&self) {
+    pub async fn run_busy_phase<RT: AsyncRuntime>(&self) {
         for (at, (_, site)) in self.plan.nodes.iter().enumerate() {
             let name = format!("edge-{site}");
             // Each site has one ingress, at its first node.
@@ -185,14 +187,14 @@ impl<T: Transport> Workload<T> {
     }
 
     /// Stops arrivals and serves the remaining contacts. Returns whether they all closed within
-    /// `within`.
+    /// `timeout`.
     ///
     /// Afterwards, clients send no more commands, but their watches continue until the run ends.
-    pub async fn finish<RT: AsyncRuntime>(&self, within: Duration) -> bool {
+    pub async fn finish<RT: AsyncRuntime>(&self, timeout: Duration) -> bool {
         self.phases.enter(Phase::Finishing);
         let mut client = self.client("closer");
         setup::reopen::<T, RT>(&mut client).await;
-        let until = self.recorder.now() + u64::try_from(within.as_millis()).unwrap_or(u64::MAX);
+        let until = self.recorder.now() + u64::try_from(timeout.as_millis()).unwrap_or(u64::MAX);
         let mut emptied = false;
         while !emptied && self.recorder.now() < until {
             RT::sleep(Duration::from_millis(500)).await;

@@ -18,28 +18,29 @@ pub(crate) struct ResumingWatch<T: Transport> {
     transport: Arc<T>,
     recorder: Recorder,
     nodes: Vec<u64>,
-    /// Plan index of the current node, or of the next node after a disconnect.
-    pub(crate) at: usize,
+    /// Index, among the workload's nodes, of the node being watched, or of the next node to try
+    /// after a disconnect.
+    pub(crate) node_index: usize,
     token: Option<ResumeToken>,
     open: Option<T::Watch>,
 }
 
 impl<T: Transport> ResumingWatch<T> {
-    pub(crate) fn new(client: &Client<T>, name: &str, at: usize) -> Self {
+    pub(crate) fn new(client: &Client<T>, name: &str, node_index: usize) -> Self {
         Self {
             name: name.to_owned(),
             transport: client.transport.clone(),
             recorder: client.recorder.clone(),
             nodes: client.plan.nodes.iter().map(|(node, _)| node.0).collect(),
-            at,
+            node_index,
             token: None,
             open: None,
         }
     }
 
     /// Moves the watch to another node.
-    pub(crate) fn move_to(&mut self, at: usize) {
-        (self.at, self.open) = (at, None);
+    pub(crate) fn move_to(&mut self, node_index: usize) {
+        (self.node_index, self.open) = (node_index, None);
     }
 
     /// Opens the watch if necessary and returns whether it is open. On failure, the next attempt
@@ -48,8 +49,8 @@ impl<T: Transport> ResumingWatch<T> {
         if self.open.is_some() {
             return true;
         }
-        let node = self.nodes[self.at % self.nodes.len()];
-        self.recorder.watch_subscribed(&self.name, node, self.token);
+        let node = self.nodes[self.node_index % self.nodes.len()];
+        self.recorder.record_watch_subscribed(&self.name, node, self.token);
         let opening = self.transport.watch(node, self.token);
         self.open = RT::timeout(timeout, opening).await.ok().flatten();
         if self.open.is_none() {
@@ -71,12 +72,12 @@ impl<T: Transport> ResumingWatch<T> {
 
     /// Closes the watch permanently.
     pub(crate) fn close(self) {
-        self.recorder.watch_closed(&self.name);
+        self.recorder.record_watch_closed(&self.name);
     }
 
     fn end(&mut self) {
-        self.recorder.watch_ended(&self.name);
-        (self.at, self.open) = (self.at + 1, None);
+        self.recorder.record_watch_ended(&self.name);
+        (self.node_index, self.open) = (self.node_index + 1, None);
     }
 
     /// Receives the next message.
@@ -90,15 +91,15 @@ impl<T: Transport> ResumingWatch<T> {
         };
         match &seen {
             WatchUpdate::Listed { token, contacts } => {
-                self.recorder.watch_listed(&self.name, *token, contacts.clone());
+                self.recorder.record_watch_listing(&self.name, *token, contacts.clone());
                 self.token = Some(*token);
             }
             WatchUpdate::Entry { token, events } => {
-                self.recorder.watch_entry(&self.name, *token, events);
+                self.recorder.record_watch_entry(&self.name, *token, events);
                 self.token = Some(*token);
             }
             WatchUpdate::Compacted => {
-                self.recorder.watch_compacted(&self.name);
+                self.recorder.record_watch_compacted(&self.name);
                 (self.token, self.open) = (None, None);
             }
             WatchUpdate::Ended => self.end(),

@@ -1,12 +1,12 @@
 //! Seeded SplitMix64 generator (Steele, Lea, Flood 2014). Implemented here so that a library
 //! upgrade cannot change its output.
 
-/// A stream of random numbers.
+/// A seeded SplitMix64 pseudo-random number generator.
 #[derive(Clone, Debug)]
 pub(crate) struct SplitMix64(u64);
 
 impl SplitMix64 {
-    /// Creates the stream `name` for `seed`.
+    /// Creates a generator from `seed`. Each `name` yields an independent stream of numbers.
     pub(crate) fn new(seed: u64, name: &str) -> Self {
         Self(seed ^ xxhash_rust::xxh3::xxh3_64(name.as_bytes()))
     }
@@ -19,12 +19,12 @@ impl SplitMix64 {
         z ^ (z >> 31)
     }
 
-    /// Returns a number in `0..n`, or 0 if `n` is 0.
+    /// Returns a random number in `0..n`, or 0 if `n` is 0.
     pub(crate) fn below(&mut self, n: u64) -> u64 {
         self.next() % n.max(1)
     }
 
-    /// Returns a number in `low..=high`.
+    /// Returns a random number in `low..=high`.
     pub(crate) fn between(&mut self, low: u64, high: u64) -> u64 {
         low + self.below(high - low + 1)
     }

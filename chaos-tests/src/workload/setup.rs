@@ -20,12 +20,12 @@ use super::{Plan, Transport};
 use crate::history::Outcome;
 
 const AGENTS_PER_SITE: usize = 3;
-/// Number of repeat customers.
+/// Number of distinct customers who call repeatedly during a run.
 const REPEAT_CUSTOMERS: u64 = 8;
-/// Principal that plays recordings.
-pub(super) const LISTENER: &str = "listener";
+/// ID of the principal that plays back call recordings.
+pub(super) const RECORDING_LISTENER: &str = "listener";
 
-/// An agent, with the plan index of the node that they use first.
+/// An agent's configuration, with the index of the node to which the agent first connects.
 pub(super) struct AgentPlacement {
     pub(super) config: AgentConfig,
     pub(super) node: usize,
@@ -77,28 +77,28 @@ fn agent(site: &SiteId, number: usize) -> Result<AgentConfig, Rejection> {
 }
 
 /// Returns an agent's desk phone.
-pub(super) fn phone(agent: &AgentConfig) -> Phone {
+pub(super) fn desk_phone(agent: &AgentConfig) -> Phone {
     // Cannot fail: every slug is a valid phone name.
     let name = PhoneName::new(agent.id.as_str()).expect("an agent's name is a slug");
     Phone { name, site: agent.home_site.clone() }
 }
 
-/// Returns the number of a repeat customer.
-pub(super) fn repeat_customer(rng: &mut SplitMix64) -> String {
+/// Returns the phone number of a random repeat customer.
+pub(super) fn repeat_customer_number(rng: &mut SplitMix64) -> String {
     format!("+38044100000{}", rng.below(REPEAT_CUSTOMERS))
 }
 
-/// Returns a random customer's number. Most customers call only once, because one who is always on
-/// a call is never called back.
-pub(super) fn customer(rng: &mut SplitMix64) -> String {
+/// Returns a random customer's phone number. Most customers call only once, because a customer who
+/// is always on a call is never called back.
+pub(super) fn random_customer_number(rng: &mut SplitMix64) -> String {
     match rng.percent(35) {
-        true => repeat_customer(rng),
+        true => repeat_customer_number(rng),
         false => format!("+38050{:07}", rng.below(10_000_000)),
     }
 }
 
 /// Returns the reference to a contact's recording, which starts with the site that stores it.
-pub(super) fn recording(contact: &ContactId) -> Result<Label, Rejection> {
+pub(super) fn recording_reference(contact: &ContactId) -> Result<Label, Rejection> {
     Label::new(contact.as_str().trim_start_matches("edge-"))
 }
 
@@ -122,7 +122,8 @@ fn queue(id: &str, channels: &[Channel]) -> Result<QueueConfig, Rejection> {
     Ok(config)
 }
 
-/// Returns the queues. Each refers only to earlier ones.
+/// Returns the configurations of the workload's queues, ordered so that each refers only to earlier
+/// queues.
 pub(super) fn queues(plan: &Plan) -> Result<Vec<QueueConfig>, Rejection> {
     use Channel::{Callback, Chat, Email, Message, Voice};
     let mut service = queue("service", &[Voice, Chat, Callback])?;
@@ -165,7 +166,7 @@ pub(super) fn queues(plan: &Plan) -> Result<Vec<QueueConfig>, Rejection> {
     Ok(vec![service, sales, vip, mail])
 }
 
-/// Returns settings with timeouts short enough to expire within a minute.
+/// Returns contact centre settings whose timeouts are short enough to expire within a minute.
 fn settings() -> Settings {
     Settings {
         unreachable_for: Millis(5_000),
@@ -177,7 +178,7 @@ fn settings() -> Settings {
 }
 
 /// Returns the commands that configure the centre, in order.
-fn commands(plan: &Plan) -> Result<Vec<Command>, Rejection> {
+fn setup_commands(plan: &Plan) -> Result<Vec<Command>, Rejection> {
     let mut all: Vec<Command> = Vec::new();
     all.push(ConfigCommand::PutSettings { settings: settings(), expected: None }.into());
     for (site, _) in sites(plan) {
@@ -187,7 +188,7 @@ fn commands(plan: &Plan) -> Result<Vec<Command>, Rejection> {
         all.push(grant(&format!("edge-{site}"), &[Role::Ingress, Role::Gateway], Some(site))?);
     }
     all.push(grant("desk", &[Role::Gateway], None)?);
-    all.push(grant(LISTENER, &[Role::Listener], None)?);
+    all.push(grant(RECORDING_LISTENER, &[Role::Listener], None)?);
     let (skill, name) = (SkillId::new("ukrainian")?, Label::new("Ukrainian")?);
     all.push(ConfigCommand::PutSkill { skill, name, expected: None }.into());
     let rules = CallbackRules { attempts: 3, pause: Millis(1_200) };
@@ -197,7 +198,7 @@ fn commands(plan: &Plan) -> Result<Vec<Command>, Rejection> {
         all.push(ConfigCommand::PutCallbacks { queue, rules, expected: None }.into());
     }
     for (number, AgentPlacement { config, .. }) in agents(plan).into_iter().enumerate() {
-        let (agent, phone) = (config.id.clone(), phone(&config));
+        let (agent, phone) = (config.id.clone(), desk_phone(&config));
         all.push(ConfigCommand::PutAgent { config, expected: None }.into());
         // One agent per site has no configured phone and selects one per session.
         if number % AGENTS_PER_SITE != 1 {
@@ -218,7 +219,7 @@ fn grant(who: &str, roles: &[Role], site: Option<SiteId>) -> Result<Command, Rej
 pub(super) async fn configure<T: Transport, RT: AsyncRuntime>(
     client: &mut Client<T>,
 ) -> Result<(), String> {
-    let commands = commands(&client.plan).map_err(|rejection| rejection.to_string())?;
+    let commands = setup_commands(&client.plan).map_err(|rejection| rejection.to_string())?;
     let admin = client.plan.admin.clone();
     for command in commands {
         let submission = client.admin_submission(&admin, command);

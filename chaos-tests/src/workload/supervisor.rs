@@ -11,7 +11,8 @@ use openraft_rt::AsyncRuntime;
 use super::client::Client;
 use super::{Phase, Transport, setup};
 
-/// Runs until the end of the busy phase.
+/// Simulates a supervisor who moves agents, closes queues and drains sites, for as long as new
+/// contacts arrive.
 pub(super) async fn run_supervisor<T: Transport, RT: AsyncRuntime>(mut client: Client<T>) {
     let admin = client.plan.admin.clone();
     while client.phase() == Phase::Busy {
@@ -29,7 +30,7 @@ pub(super) async fn run_supervisor<T: Transport, RT: AsyncRuntime>(mut client: C
     }
 }
 
-/// Returns a random command, optionally followed by its inverse.
+/// Returns a random supervisor command, optionally followed by the command that reverts it.
 fn random_commands<T: Transport>(client: &mut Client<T>) -> Vec<Command> {
     let desks = setup::agents(&client.plan);
     let sites = setup::sites(&client.plan);
@@ -97,7 +98,7 @@ fn random_commands<T: Transport>(client: &mut Client<T>) -> Vec<Command> {
             all
         }
         48..52 => {
-            let phone = client.rng.percent(70).then(|| setup::phone(&desk.config));
+            let phone = client.rng.percent(70).then(|| setup::desk_phone(&desk.config));
             vec![ConfigCommand::PutPhone { agent, phone, expected }.into()]
         }
         52..58 => {

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-/// Runs a program in `folder` and returns its output.
+/// Runs `program` in `dir` and returns its output.
 fn run(dir: &Path, program: &str, arguments: &[&str]) -> String {
     let mut command = Command::new(program);
     // Variables set by a git hook would point git at another repository.

@@ -24,7 +24,7 @@ use crate::cluster::Cluster;
 
 const YEAR_MS: u64 = 365 * 86_400_000;
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
-/// Call timeout, longer than a node's own command timeout.
+/// Timeout for an RPC, longer than a node's own command timeout.
 const CALL_TIMEOUT: Duration = Duration::from_secs(15);
 const PAUSE: Duration = Duration::from_millis(25);
 
@@ -40,8 +40,8 @@ pub struct Clients {
 }
 
 impl Clients {
-    /// Creates clients that use the CA that `found` wrote to the cluster's directory.
-    pub fn of(cluster: &Cluster) -> Self {
+    /// Creates clients that use the CA written to the cluster's directory at bootstrap.
+    pub fn for_cluster(cluster: &Cluster) -> Self {
         let operator = Identity::load(&cluster.bootstrap_path().join("operator.identity"));
         let operator = operator.expect("the first operator's identity");
         let ca = CertificateAuthority::load(&cluster.bootstrap_path().join("ca.pem"));
@@ -110,8 +110,9 @@ impl Clients {
         }
     }
 
-    /// Returns whether a node has applied entry `upto` and has the records of all earlier entries.
-    pub async fn is_complete(&self, node: u64, upto: u64) -> bool {
+    /// Returns whether a node has applied the log entry at `last_index` and has the records of all
+    /// earlier entries.
+    pub async fn has_records_up_to(&self, node: u64, last_index: u64) -> bool {
         let origin = hyper::Uri::from_static("https://quorumcall");
         let channel = self.connection(self.operator.principal(), node);
         let mut reads = ReadsClient::with_origin(channel, origin);
@@ -120,7 +121,7 @@ impl Clients {
         cluster.is_some_and(|cluster| {
             cluster.nodes.iter().any(|status| {
                 status.node == node
-                    && status.applied >= Some(upto)
+                    && status.applied >= Some(last_index)
                     && status.records_missing_from_ms.is_none()
             })
         })
@@ -140,10 +141,11 @@ impl Clients {
         CommandStream { to, responses: responses.boxed(), tag: 0 }
     }
 
-    /// Tries each node in turn, with the same IDs, until one reports the outcome.
-    pub async fn submit_with_retry(&self, first: u64, submission: &Submission) -> Answer {
+    /// Submits a command to each node in turn, starting with `first_node`, until one reports the
+    /// outcome. Retries reuse the command's IDs, so they are idempotent.
+    pub async fn submit_with_retry(&self, first_node: u64, submission: &Submission) -> Answer {
         let nodes = self.addresses.len() as u64;
-        let mut node = first;
+        let mut node = first_node;
         loop {
             node = match self.submit(node, submission).await {
                 Answer::Unavailable { leader: Some(leader), .. } if leader != node => leader,
@@ -154,11 +156,11 @@ impl Clients {
         }
     }
 
-    /// Like [`submit_with_retry`](Self::submit_with_retry), but asserts that the command commits.
-    pub async fn must_commit(&self, first: u64, submission: &Submission) -> u64 {
+    /// Submits a command with retries, asserts that it commits, and returns its log index.
+    pub async fn must_commit(&self, first_node: u64, submission: &Submission) -> u64 {
         let result = tokio::time::timeout(
             crate::cluster::WAIT_TIMEOUT,
-            self.submit_with_retry(first, submission),
+            self.submit_with_retry(first_node, submission),
         );
         match result.await.expect("an answer") {
             Answer::Committed { index, .. } => index,

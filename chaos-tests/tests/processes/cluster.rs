@@ -8,22 +8,22 @@ use std::time::{Duration, Instant};
 
 use serde_json::Value;
 
-/// Timeout for every wait. Nothing should need more than a tenth of it.
+/// Timeout for every wait in the process tests. No wait should need more than a tenth of it.
 pub const WAIT_TIMEOUT: Duration = Duration::from_secs(60);
-/// Polling interval.
+/// Interval between checks while waiting for a node process.
 pub const POLL_INTERVAL: Duration = Duration::from_millis(20);
 pub const ADMIN: &str = "olena";
 const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 
 pub fn daemon() -> Command {
-    let program = chaos_tests::layer2::daemon().unwrap_or_else(|error| panic!("{error}"));
+    let program = chaos_tests::layer2::daemon_path().unwrap_or_else(|error| panic!("{error}"));
     let mut command = Command::new(program);
     command.env_remove("QUORUMCALL_LOG").env_remove("MIMALLOC_ALLOW_THP");
     command
 }
 
 /// Returns an unused loopback address. Each test process has its own IP address.
-fn address() -> String {
+fn unused_address() -> String {
     let host = if cfg!(target_os = "linux") {
         let [_, _, high, low] = std::process::id().to_be_bytes();
         Ipv4Addr::new(127, 77, high, low)
@@ -33,7 +33,7 @@ fn address() -> String {
     test_support::address(host).to_string()
 }
 
-/// A cluster and its processes, which are killed on drop.
+/// A test cluster of real node processes, which are killed on drop.
 pub struct Cluster {
     dir: tempfile::TempDir,
     pub addresses: Vec<String>,
@@ -51,7 +51,7 @@ impl Cluster {
     /// Bootstraps a cluster of one or three nodes and adds `settings` to each `node.toml`.
     pub fn bootstrap_with(nodes: usize, settings: &str) -> Self {
         let dir = tempfile::tempdir().expect("a temporary directory");
-        let addresses: Vec<String> = (0..nodes).map(|_| address()).collect();
+        let addresses: Vec<String> = (0..nodes).map(|_| unused_address()).collect();
         let mut plan = format!("cluster = \"Real\"\nadmin = \"{ADMIN}\"\nprofile = \"city\"\n");
         for (site, address) in SITES.iter().zip(&addresses) {
             plan += &format!("[[nodes]]\nsite = \"{site}\"\naddress = \"{address}\"\n");
@@ -76,7 +76,7 @@ impl Cluster {
         1..=self.addresses.len() as u64
     }
 
-    /// Returns the directory that `found` wrote.
+    /// Returns the directory to which the cluster's bootstrap files were written.
     pub fn bootstrap_path(&self) -> PathBuf {
         self.dir.path().join("cluster")
     }
@@ -89,7 +89,7 @@ impl Cluster {
         self.dir.path().join(format!("node-{node}.log"))
     }
 
-    /// Returns a node's log output from all of its runs.
+    /// Returns everything that a node's process has logged, across all restarts.
     pub fn log(&self, node: u64) -> String {
         fs::read_to_string(self.log_path(node)).unwrap_or_default()
     }
@@ -118,12 +118,12 @@ impl Cluster {
     }
 
     /// Starts all nodes and waits until the cluster is bootstrapped.
-    pub fn run(&mut self) {
+    pub fn start_all(&mut self) {
         for node in self.nodes() {
             self.start(node);
         }
         for node in self.nodes() {
-            self.wait_for(node, "cluster bootstrap complete");
+            self.wait_for_log(node, "cluster bootstrap complete");
         }
     }
 
@@ -230,8 +230,8 @@ impl Cluster {
         self.wait(node);
     }
 
-    /// Waits until a node's log contains `words`.
-    pub fn wait_for(&self, node: u64, text: &str) {
+    /// Waits until a node's log output contains `text`.
+    pub fn wait_for_log(&self, node: u64, text: &str) {
         let deadline = Instant::now() + WAIT_TIMEOUT;
         while !self.log(node).contains(text) {
             let log = || tail(&self.log(node));

@@ -8,7 +8,7 @@ use std::time::Instant;
 use acd::time::LogTime;
 use node::environment::RealDisk;
 use node::storage::records::{
-    By, PAGE_MAX, RecordQuery, RecordStore, SORTED_INDEX_DIR, SortedIndex,
+    PAGE_MAX, RecordQuery, RecordStore, SORTED_INDEX_DIR, SearchKey, SortedIndex,
 };
 use test_support::ClusterPermit;
 
@@ -17,9 +17,10 @@ use crate::cluster::{Cluster, copy_dir};
 use crate::load::{self, Load, put_skill};
 use crate::{POLL_INTERVAL, SMALL_LOG_SETTINGS, WAIT_TIMEOUT, wait_for_contacts};
 
-/// Number of segments written before the corruption.
+/// Number of record segment files that a node writes before its disk is corrupted.
 const SEGMENTS: usize = 3;
-/// Number of contacts after the segments, so that the log extends past the snapshot.
+/// Number of contacts enqueued after the record segments are written, so that the log extends past
+/// the snapshot.
 const CONTACTS: usize = 100;
 
 /// A stopped node, with a pristine copy of its data directory.
@@ -31,10 +32,10 @@ struct StoppedNode {
 impl StoppedNode {
     async fn stopped() -> Self {
         let mut cluster = Cluster::bootstrap_with(1, SMALL_LOG_SETTINGS);
-        cluster.run();
-        let clients = Arc::new(Clients::of(&cluster));
+        cluster.start_all();
+        let clients = Arc::new(Clients::for_cluster(&cluster));
         load::configure(&clients).await;
-        let load = Load::start_filling(&clients, 1);
+        let load = Load::start_with_large_contacts(&clients, 1);
         wait_for_segments(&load, &cluster).await;
         load.stop_load().await;
         cluster.stop(1);
@@ -51,7 +52,8 @@ impl StoppedNode {
         data
     }
 
-    /// Asserts that the node fails to start, with exit code `code` and `words` in its output.
+    /// Asserts that the node fails to start, with exit code `code` and every string of `expected`
+    /// in its output.
     fn assert_start_fails(&self, code: i32, expected: &[&str]) {
         let (exit, output) = self.cluster.refused(1);
         assert_eq!(exit, code, "{output}");
@@ -60,11 +62,11 @@ impl StoppedNode {
         }
     }
 
-    /// Asserts that the node starts, logs `words`, and accepts a command.
+    /// Asserts that the node starts, logs `expected`, and accepts a command.
     async fn assert_starts(&mut self, expected: &str) {
         let before = self.cluster.log(1).len();
         self.cluster.start(1);
-        let clients = Clients::of(&self.cluster);
+        let clients = Clients::for_cluster(&self.cluster);
         clients.must_commit(1, &put_skill("afterwards")).await;
         self.cluster.stop(1);
         let output = self.cluster.log(1).split_off(before);
@@ -72,20 +74,20 @@ impl StoppedNode {
     }
 }
 
-/// Waits until every node has written several segments and more log after them.
+/// Waits until every node has written several record segments, followed by further log entries.
 async fn wait_for_segments(load: &Load, cluster: &Cluster) {
     let deadline = Instant::now() + WAIT_TIMEOUT;
-    let count = |node| files(&cluster.data_path(node).join("records"), ".seg").len();
+    let count = |node| list_files(&cluster.data_path(node).join("records"), ".seg").len();
     while !cluster.nodes().all(|node| count(node) >= SEGMENTS) {
         assert!(Instant::now() < deadline, "no segments are written");
         tokio::time::sleep(POLL_INTERVAL).await;
     }
-    wait_for_contacts(load, cluster, load.contacts() + CONTACTS).await;
+    wait_for_contacts(load, cluster, load.contact_count() + CONTACTS).await;
 }
 
-/// Returns the sorted files in `folder` that end with `suffix`, or none if the directory does not
-/// exist.
-fn files(dir: &Path, suffix: &str) -> Vec<PathBuf> {
+/// Returns the files in `dir` whose names end with `suffix`, sorted, or an empty list if the
+/// directory does not exist.
+fn list_files(dir: &Path, suffix: &str) -> Vec<PathBuf> {
     let Ok(files) = fs::read_dir(dir) else { return Vec::new() };
     let files = files.map(|file| file.expect("a file").path());
     let mut files: Vec<_> = files.filter(|file| file.to_string_lossy().ends_with(suffix)).collect();
@@ -93,13 +95,14 @@ fn files(dir: &Path, suffix: &str) -> Vec<PathBuf> {
     files
 }
 
-/// Returns the number of records found through the index, and the number that exist.
-fn records(data: &Path) -> (u64, u64) {
-    let disk = RealDisk::new(data);
+/// Counts the records in a node's data directory. Returns the number found through the record
+/// index, and the total number.
+fn count_records(data_dir: &Path) -> (u64, u64) {
+    let disk = RealDisk::new(data_dir);
     let index = SortedIndex::open(disk.clone()).expect("an index");
     let store = RecordStore::open(Arc::new(disk), Box::new(index)).expect("valid records");
     let (from, to) = (LogTime(0), LogTime(u64::MAX));
-    let mut query = RecordQuery { by: By::Time, from, to, limit: PAGE_MAX, after: None };
+    let mut query = RecordQuery { by: SearchKey::Time, from, to, limit: PAGE_MAX, after: None };
     let mut found = 0;
     loop {
         let page = store.find(&query).expect("a valid index");
@@ -126,23 +129,23 @@ fn name(file: &Path) -> &str {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn damaged_data_is_rejected_or_repaired() {
-    let _turn = ClusterPermit::loaded();
+    let _turn = ClusterPermit::acquire_loaded();
     let mut node = StoppedNode::stopped().await;
 
     // The log: only an incomplete record is truncated.
-    let chunk = files(&node.reset_data_dir().join("log"), ".wal").pop().expect("a chunk");
+    let chunk = list_files(&node.reset_data_dir().join("log"), ".wal").pop().expect("a chunk");
     let mut bytes = fs::read(&chunk).expect("a chunk");
     bytes.extend([0, 0, 0, 1]);
     fs::write(&chunk, bytes).expect("a chunk");
     node.assert_starts("discarding incomplete log record").await;
     for per_mille in [100, 500, 990, 1_000] {
-        let chunk = files(&node.reset_data_dir().join("log"), ".wal").pop().expect("a chunk");
+        let chunk = list_files(&node.reset_data_dir().join("log"), ".wal").pop().expect("a chunk");
         flip_bit(&chunk, per_mille);
         let expected =
             ["E-LOG-DAMAGED", name(&chunk), "rejoin the cluster with an empty directory"];
         node.assert_start_fails(1, &expected);
     }
-    let chunk = files(&node.reset_data_dir().join("log"), ".wal").pop().expect("a chunk");
+    let chunk = list_files(&node.reset_data_dir().join("log"), ".wal").pop().expect("a chunk");
     let length = fs::metadata(&chunk).expect("a chunk").len();
     let shorter = fs::OpenOptions::new().write(true).open(&chunk).expect("a chunk");
     shorter.set_len(length - 100).expect("the file can be truncated");
@@ -154,15 +157,16 @@ async fn damaged_data_is_rejected_or_repaired() {
 
     // A snapshot, which is the only copy of the log before it.
     for per_mille in [1, 500, 1_000] {
-        let snapshot =
-            files(&node.reset_data_dir().join("snapshots"), ".snap").pop().expect("a snapshot");
+        let snapshot = list_files(&node.reset_data_dir().join("snapshots"), ".snap")
+            .pop()
+            .expect("a snapshot");
         flip_bit(&snapshot, per_mille);
         node.assert_start_fails(1, &["E-SNAPSHOT-DAMAGED", name(&snapshot), "rejoin the cluster"]);
     }
 
     // Records: the node runs without them.
     for per_mille in [1, 700] {
-        let segment = files(&node.reset_data_dir().join("records"), ".seg").remove(0);
+        let segment = list_files(&node.reset_data_dir().join("records"), ".seg").remove(0);
         flip_bit(&segment, per_mille);
         // Without its index, the node reads every segment.
         fs::remove_dir_all(node.cluster.data_path(1).join(SORTED_INDEX_DIR)).expect("an index");
@@ -178,10 +182,10 @@ async fn damaged_data_is_rejected_or_repaired() {
 
     // The record index is rebuilt.
     for per_mille in [0, 500, 1_000] {
-        let index = files(&node.reset_data_dir().join(SORTED_INDEX_DIR), ".index").remove(0);
+        let index = list_files(&node.reset_data_dir().join(SORTED_INDEX_DIR), ".index").remove(0);
         flip_bit(&index, per_mille);
         node.assert_starts("the node runs").await;
-        let (found, existing) = records(&node.cluster.data_path(1));
+        let (found, existing) = count_records(&node.cluster.data_path(1));
         assert_eq!(found, existing, "{per_mille}");
     }
 
@@ -230,7 +234,7 @@ async fn second_process_on_dir_is_rejected(node: StoppedNode) {
     node.reset_data_dir();
     let StoppedNode { mut cluster, .. } = node;
     cluster.start(1);
-    Clients::of(&cluster).must_commit(1, &put_skill("there")).await;
+    Clients::for_cluster(&cluster).must_commit(1, &put_skill("there")).await;
     let (code, output) = cluster.refused(1);
     assert_eq!(code, 3, "{output}");
     assert!(output.contains("E-LISTEN-IN-USE"), "{output}");
@@ -249,17 +253,17 @@ async fn second_process_on_dir_is_rejected(node: StoppedNode) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn missing_segment_is_fetched_from_peer() {
-    let _turn = ClusterPermit::loaded();
+    let _turn = ClusterPermit::acquire_loaded();
     let mut cluster = Cluster::bootstrap_with(3, SMALL_LOG_SETTINGS);
-    cluster.run();
-    let clients = Arc::new(Clients::of(&cluster));
+    cluster.start_all();
+    let clients = Arc::new(Clients::for_cluster(&cluster));
     load::configure(&clients).await;
-    let load = Load::start_filling(&clients, 3);
+    let load = Load::start_with_large_contacts(&clients, 3);
     wait_for_segments(&load, &cluster).await;
     load.stop_load().await;
     cluster.stop(1);
     let dir = cluster.data_path(1).join("records");
-    let segments = files(&dir, ".seg");
+    let segments = list_files(&dir, ".seg");
     assert!(segments.len() >= 3, "{segments:?}");
     let range = segment_range(&segments[1]);
     let read = |data: PathBuf| {
@@ -273,7 +277,8 @@ async fn missing_segment_is_fetched_from_peer() {
     let deadline = Instant::now() + WAIT_TIMEOUT;
     // Nodes cut segments at different entries, so the range may come back as several files.
     let is_covered = || {
-        let present: Vec<_> = files(&dir, ".seg").iter().map(|file| segment_range(file)).collect();
+        let present: Vec<_> =
+            list_files(&dir, ".seg").iter().map(|file| segment_range(file)).collect();
         range.clone().all(|index| present.iter().any(|segment| segment.contains(&index)))
     };
     while !is_covered() {

@@ -10,11 +10,11 @@ use crate::cluster::Cluster;
 use crate::load::{self, Load};
 use crate::{
     CONTACTS_BETWEEN_KILLS, check_nodes, stop_all, wait_for_contacts, wait_for_leader_after,
-    wait_until_complete,
+    wait_for_records,
 };
 
 /// File size limit for the leader, in 512-byte blocks: enough for a log of a few hundred commands.
-const BLOCKS: u32 = 512;
+const FILE_SIZE_LIMIT_BLOCKS: u32 = 512;
 
 /// Starts a node with a file size limit, beyond which writes fail as on a full disk.
 fn start_limited(cluster: &mut Cluster, node: u64) {
@@ -22,7 +22,7 @@ fn start_limited(cluster: &mut Cluster, node: u64) {
     let mut limited = Command::new("sh");
     // With SIGXFSZ ignored, exceeding the limit fails the write.
     limited.args(["-c", "trap '' XFSZ; ulimit -f \"$0\" && exec \"$@\""]);
-    limited.arg(BLOCKS.to_string()).arg(run.get_program()).args(run.get_args());
+    limited.arg(FILE_SIZE_LIMIT_BLOCKS.to_string()).arg(run.get_program()).args(run.get_args());
     limited.env_remove("QUORUMCALL_LOG").env_remove("MIMALLOC_ALLOW_THP");
     limited.stdin(Stdio::null()).stdout(Stdio::null()).stderr(cluster.log_file(node));
     let child = limited.spawn().expect("a shell is available");
@@ -31,18 +31,18 @@ fn start_limited(cluster: &mut Cluster, node: u64) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn full_disk_stops_node_without_losing_acknowledged_writes() {
-    let _turn = ClusterPermit::loaded();
+    let _turn = ClusterPermit::acquire_loaded();
     let mut cluster = Cluster::bootstrap_with(3, "");
     start_limited(&mut cluster, 1);
     for node in [2, 3] {
         cluster.start(node);
     }
     for node in cluster.nodes() {
-        cluster.wait_for(node, "cluster bootstrap complete");
+        cluster.wait_for_log(node, "cluster bootstrap complete");
     }
-    let clients = Arc::new(Clients::of(&cluster));
+    let clients = Arc::new(Clients::for_cluster(&cluster));
     load::configure(&clients).await;
-    let load = Load::start_filling(&clients, 3);
+    let load = Load::start_with_large_contacts(&clients, 3);
     let status = cluster.wait(1);
     let log = cluster.log(1);
     assert_eq!(status.code(), Some(1), "{log}");
@@ -52,11 +52,11 @@ async fn full_disk_stops_node_without_losing_acknowledged_writes() {
 
     // The other nodes continue, and this one rejoins once it has space.
     wait_for_leader_after(&cluster, 0).await;
-    wait_for_contacts(&load, &cluster, load.contacts() + CONTACTS_BETWEEN_KILLS).await;
+    wait_for_contacts(&load, &cluster, load.contact_count() + CONTACTS_BETWEEN_KILLS).await;
     cluster.start(1);
-    wait_for_contacts(&load, &cluster, load.contacts() + CONTACTS_BETWEEN_KILLS).await;
+    wait_for_contacts(&load, &cluster, load.contact_count() + CONTACTS_BETWEEN_KILLS).await;
     let acknowledged = load.stop_load().await;
-    wait_until_complete(&clients, &cluster, acknowledged.last_index).await;
+    wait_for_records(&clients, &cluster, acknowledged.last_index).await;
     let stopped = stop_all(&mut cluster, acknowledged.last_index);
     check_nodes(&cluster, &stopped, &acknowledged).await;
 }

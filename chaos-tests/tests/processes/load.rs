@@ -19,23 +19,23 @@ use crate::cluster::ADMIN;
 
 const QUEUE: &str = "service";
 const INGRESS: &str = "edge";
-/// Number of commands in flight.
+/// Number of concurrent load workers, each with one command in flight.
 const WORKERS: u64 = 32;
-/// Number of contacts per operator command.
-const CONTACTS_PER_SKILL: u64 = 20;
+/// Number of contacts that the load enqueues for each skill that the operator writes.
+const CONTACTS_PER_SKILL_WRITE: u64 = 20;
 
 /// The operations that the cluster acknowledged.
 #[derive(Default)]
 pub struct Acknowledged {
-    /// Contacts and their sequence numbers.
+    /// The sequence number of each contact whose enqueue was acknowledged.
     pub contacts: BTreeMap<ContactId, u64>,
-    /// Contacts that hung up.
+    /// Contacts whose hang-up was acknowledged.
     pub ended: BTreeSet<ContactId>,
-    /// Highest log index of these operations.
+    /// Highest log index of any acknowledged operation.
     pub last_index: u64,
 }
 
-/// A running client load.
+/// A running load generator, which enqueues contacts, hangs some up and writes skills.
 pub struct Load {
     shared: Arc<Shared>,
     workers: Vec<tokio::task::JoinHandle<()>>,
@@ -89,13 +89,13 @@ fn enqueue(contact: ContactId, attributes: Attributes) -> Submission {
 }
 
 impl Load {
-    /// Starts the load on a [`configured`](configure) centre.
+    /// Starts the load generator on a contact centre that `configure` has set up.
     pub fn start_load(clients: &Arc<Clients>, nodes: u64) -> Self {
         Self::start_with(clients, nodes, Attributes::default())
     }
 
-    /// Like `begin`, with large contacts that fill logs and disks sooner.
-    pub fn start_filling(clients: &Arc<Clients>, nodes: u64) -> Self {
+    /// Starts the load generator with large contacts, which fill logs and disks sooner.
+    pub fn start_with_large_contacts(clients: &Arc<Clients>, nodes: u64) -> Self {
         let attributes = Attributes::default().with_prepended("notes", &"x".repeat(1_000));
         Self::start_with(clients, nodes, attributes.expect("the value is within the length limit"))
     }
@@ -115,11 +115,11 @@ impl Load {
     }
 
     /// Returns the number of contacts acknowledged so far.
-    pub fn contacts(&self) -> usize {
+    pub fn contact_count(&self) -> usize {
         self.shared.acknowledged.lock().expect("the lock is not poisoned").contacts.len()
     }
 
-    /// Stops the load and waits for the commands in flight.
+    /// Stops the load, waits for the commands in flight, and returns the acknowledged operations.
     pub async fn stop_load(self) -> Acknowledged {
         self.shared.is_over.store(true, Ordering::Relaxed);
         for worker in self.workers {
@@ -152,8 +152,8 @@ impl Shared {
                     other => panic!("{contact}: {other:?}"),
                 }
             }
-            if number.is_multiple_of(CONTACTS_PER_SKILL) {
-                let name = format!("skill-{}", number / CONTACTS_PER_SKILL % 500);
+            if number.is_multiple_of(CONTACTS_PER_SKILL_WRITE) {
+                let name = format!("skill-{}", number / CONTACTS_PER_SKILL_WRITE % 500);
                 let index = self.clients.must_commit(node, &put_skill(&name)).await;
                 self.record(index, |_| ());
             }

@@ -26,12 +26,12 @@ use offline::OfflineState;
 use test_support::ClusterPermit;
 
 /// Environment variable that sets the number of leaders to kill.
-const KILLS: &str = "QUORUMCALL_KILLS";
+const KILLS_ENV_VAR: &str = "QUORUMCALL_KILLS";
 const KILLS_DEFAULT: u64 = 4;
-/// Number of contacts that must be acknowledged between two kills.
+/// Number of contacts that the cluster must acknowledge between two leader kills.
 const CONTACTS_BETWEEN_KILLS: usize = 200;
-/// Settings for a snapshot about every second, and logs too short for an absent node to catch up
-/// from.
+/// Node settings that trigger a snapshot about every second, and retain too few log entries for a
+/// restarted node to catch up without one.
 const SMALL_LOG_SETTINGS: &str = "[log]\nsnapshot_after_bytes = 65536\nkept_entries = 64\n";
 
 /// Waits until there is a leader in a term later than `term`.
@@ -46,7 +46,7 @@ async fn wait_for_leader_after(cluster: &Cluster, term: u64) {
 /// Waits until `count` contacts are acknowledged.
 async fn wait_for_contacts(load: &Load, cluster: &Cluster, count: usize) {
     let deadline = Instant::now() + WAIT_TIMEOUT;
-    while load.contacts() < count {
+    while load.contact_count() < count {
         let logs = || cluster.nodes().map(|node| tail(&cluster.log(node))).collect::<Vec<_>>();
         assert!(Instant::now() < deadline, "the load has stalled: {:#?}", logs());
         tokio::time::sleep(POLL_INTERVAL).await;
@@ -71,18 +71,19 @@ fn stop_all(cluster: &mut Cluster, last_acknowledged: u64) -> Vec<StoppedState> 
         assert!(Instant::now() < deadline, "a node does not catch up: {stopped:?}");
         for node in cluster.nodes() {
             cluster.start(node);
-            cluster.wait_for(node, "the node runs");
+            cluster.wait_for_log(node, "the node runs");
         }
         // Wait for a leader to be elected and the followers to catch up.
         std::thread::sleep(100 * POLL_INTERVAL);
     }
 }
 
-/// Waits until every node has applied entry `upto` and fetched any missing records.
-async fn wait_until_complete(clients: &Clients, cluster: &Cluster, upto: u64) {
+/// Waits until every node has applied the log entry at `last_index` and fetched any missing
+/// records.
+async fn wait_for_records(clients: &Clients, cluster: &Cluster, last_index: u64) {
     let deadline = Instant::now() + WAIT_TIMEOUT;
     for node in cluster.nodes() {
-        while !clients.is_complete(node, upto).await {
+        while !clients.has_records_up_to(node, last_index).await {
             assert!(Instant::now() < deadline, "node {node} does not catch up");
             tokio::time::sleep(POLL_INTERVAL).await;
         }
@@ -127,7 +128,7 @@ async fn check_nodes(
 ) -> (u64, usize) {
     let mut upto = stopped.iter().map(|stopped| stopped.applied).min().expect("nodes");
     for node in cluster.nodes() {
-        let extent = offline::extent(&cluster.data_path(node)).await;
+        let extent = offline::read_stored_indexes(&cluster.data_path(node)).await;
         // The snapshot may be newer than the rest of a node's log.
         upto = upto.max(extent.snapshot);
         assert!(extent.last >= upto, "node {node}: {extent:?} of {upto}");
@@ -148,11 +149,12 @@ async fn check_nodes(
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn killing_leaders_under_load_loses_nothing_acknowledged() {
-    let _turn = ClusterPermit::loaded();
-    let kills = std::env::var(KILLS).map_or(KILLS_DEFAULT, |text| text.parse().expect("a number"));
+    let _turn = ClusterPermit::acquire_loaded();
+    let kills =
+        std::env::var(KILLS_ENV_VAR).map_or(KILLS_DEFAULT, |text| text.parse().expect("a number"));
     let mut cluster = Cluster::bootstrap_with(3, SMALL_LOG_SETTINGS);
-    cluster.run();
-    let clients = Arc::new(Clients::of(&cluster));
+    cluster.start_all();
+    let clients = Arc::new(Clients::for_cluster(&cluster));
     load::configure(&clients).await;
     let load = Load::start_load(&clients, 3);
 
@@ -160,21 +162,21 @@ async fn killing_leaders_under_load_loses_nothing_acknowledged() {
     for kill in 0..kills {
         // Once contacts are acknowledged, the leader has logged its role. A leader that returns
         // before it is missed continues its term.
-        wait_for_contacts(&load, &cluster, load.contacts() + CONTACTS_BETWEEN_KILLS).await;
+        wait_for_contacts(&load, &cluster, load.contact_count() + CONTACTS_BETWEEN_KILLS).await;
         let (leader, term) = cluster.leader().expect("contacts are acknowledged");
         cluster.kill(leader);
         // Alternate between restarting before the node is missed and after the others have moved
         // on.
         if kill % 2 == 1 {
             wait_for_leader_after(&cluster, term).await;
-            wait_for_contacts(&load, &cluster, load.contacts() + CONTACTS_BETWEEN_KILLS).await;
+            wait_for_contacts(&load, &cluster, load.contact_count() + CONTACTS_BETWEEN_KILLS).await;
         }
         cluster.start(leader);
     }
-    wait_for_contacts(&load, &cluster, load.contacts() + CONTACTS_BETWEEN_KILLS).await;
+    wait_for_contacts(&load, &cluster, load.contact_count() + CONTACTS_BETWEEN_KILLS).await;
     let acknowledged = load.stop_load().await;
     let took = start.elapsed();
-    wait_until_complete(&clients, &cluster, acknowledged.last_index).await;
+    wait_for_records(&clients, &cluster, acknowledged.last_index).await;
     let stopped = stop_all(&mut cluster, acknowledged.last_index);
 
     let (upto, in_segments) = check_nodes(&cluster, &stopped, &acknowledged).await;

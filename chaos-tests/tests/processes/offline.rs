@@ -18,21 +18,23 @@ use node::storage::{FileLog, LogSettings, SnapshotStore, StorageError};
 use openraft::storage::{RaftLogReader, RaftLogStorage};
 use openraft_rt_tokio::TokioRuntime;
 
-/// The index range of a node's files.
+/// The last log indexes stored in a node's snapshot and in its log.
 #[derive(Clone, Copy, Debug)]
-pub struct Extent {
-    /// Last index in the latest snapshot.
+pub struct StoredIndexes {
+    /// Last log index covered by the latest snapshot.
     pub snapshot: u64,
-    /// Last index in the log.
+    /// Index of the last entry in the node's log.
     pub last: u64,
 }
 
-/// A node's state at an index, and its records up to that index.
+/// A stopped node's state as of some log index, and its records up to that index, rebuilt from its
+/// files.
 pub struct OfflineState {
     pub centre: Centre,
-    /// Records from segments, plus those regenerated from the log.
+    /// The records of each contact: those in the segment files, plus those regenerated from the
+    /// log.
     pub records: BTreeMap<ContactId, Vec<ContactRecord>>,
-    /// Number of records from segments.
+    /// Number of records that were read from segment files rather than regenerated from the log.
     pub in_segments: usize,
 }
 
@@ -42,19 +44,22 @@ fn open(data: &Path) -> (RealDisk, FileLog<TokioRuntime>) {
     (disk, log.unwrap_or_else(|error| panic!("{}: {error}", data.display())))
 }
 
-/// Reads the extent of a node's files.
-pub async fn extent(data: &Path) -> Extent {
-    let (disk, mut log) = open(data);
+/// Reads the last log indexes in a stopped node's snapshot and log.
+pub async fn read_stored_indexes(data_dir: &Path) -> StoredIndexes {
+    let (disk, mut log) = open(data_dir);
     let snapshots = SnapshotStore::open(Arc::new(disk)).expect("snapshots");
     let snapshot = snapshots.latest().expect("a valid snapshot");
     let snapshot = snapshot.and_then(|snapshot| snapshot.meta.last_log_id);
     let last = log.get_log_state().await.expect("a log").last_log_id;
-    Extent { snapshot: snapshot.map_or(0, |id| id.index), last: last.map_or(0, |id| id.index) }
+    StoredIndexes {
+        snapshot: snapshot.map_or(0, |id| id.index),
+        last: last.map_or(0, |id| id.index),
+    }
 }
 
-/// Restores a node's state as of entry `upto`.
-pub async fn restore(data: &Path, upto: u64) -> OfflineState {
-    let (disk, mut log) = open(data);
+/// Rebuilds a stopped node's state as of the log entry at `last_index`.
+pub async fn restore(data_dir: &Path, last_index: u64) -> OfflineState {
+    let (disk, mut log) = open(data_dir);
     let snapshots = SnapshotStore::open(Arc::new(disk.clone())).expect("snapshots");
     let (mut centre, covered) = match snapshots.latest().expect("a valid snapshot") {
         None => (Centre::new(), 0),
@@ -79,7 +84,7 @@ pub async fn restore(data: &Path, upto: u64) -> OfflineState {
             records.entry(record.contact.clone()).or_default().push(*record);
         }
     };
-    assert_eq!(store.missing(), [], "{}", data.display());
+    assert_eq!(store.missing(), [], "{}", data_dir.display());
     let mut in_segments = 0;
     for segment in store.segments() {
         for logged in store.records(segment.from..=segment.to).expect("a valid segment") {
@@ -88,14 +93,14 @@ pub async fn restore(data: &Path, upto: u64) -> OfflineState {
         }
     }
     if let (Some(first), Some(to)) = (store.segments().first(), store.covered_to()) {
-        assert!(first.from <= 1, "{}: records from {}", data.display(), first.from);
-        assert!(to >= covered, "{}: records up to {to} of {covered}", data.display());
+        assert!(first.from <= 1, "{}: records from {}", data_dir.display(), first.from);
+        assert!(to >= covered, "{}: records up to {to} of {covered}", data_dir.display());
     } else {
-        assert_eq!(covered, 0, "{}: a snapshot without records", data.display());
+        assert_eq!(covered, 0, "{}: a snapshot without records", data_dir.display());
     }
     let recorded = store.covered_to().unwrap_or(0);
 
-    let range = covered + u64::from(covered > 0)..upto + 1;
+    let range = covered + u64::from(covered > 0)..last_index + 1;
     for entry in log.try_get_log_entries(range).await.expect("entries") {
         let Payload::Normal(bytes) = entry.payload else { continue };
         let index = entry.log_id.index;

@@ -3,20 +3,21 @@
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::time::{Duration, Instant};
 
-use chaos_tests::proxy::{BYTES_MAX, Proxy, Wire};
+use chaos_tests::proxy::{IN_FLIGHT_BYTES_MAX, Proxy, Wire};
 use node::environment::{BoxByteStream, Connector, TcpConnectorFrom};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::timeout;
 
 const PORT: u16 = 7400;
-/// Timeout, longer than any step should take.
+/// Timeout for each step of a proxy test, longer than any step should take.
 const STEP_TIMEOUT: Duration = Duration::from_secs(20);
-/// Period during which nothing may arrive. A slow machine may hide a bug, but cannot fail a correct
-/// proxy.
+/// How long a test waits to confirm that no data arrives. A slow machine may hide a bug, but cannot
+/// make a correct proxy fail.
 const QUIET_PERIOD: Duration = Duration::from_millis(200);
 
-/// Fixture: dialling host A, listening host B, and B's front.
+/// A proxy test fixture: a client host A, a server host B, and the proxy address that forwards to
+/// B.
 struct Fixture {
     proxy: Proxy,
     a: IpAddr,
@@ -26,10 +27,10 @@ struct Fixture {
 }
 
 impl Fixture {
-    /// Creates hosts with addresses unique to `test`.
-    async fn new(test: u8) -> Self {
+    /// Creates a fixture whose loopback addresses are unique to `test_number`.
+    async fn new(test_number: u8) -> Self {
         let [_, _, high, low] = std::process::id().to_be_bytes();
-        let host = |n| IpAddr::V4(Ipv4Addr::new(127, 64 | high & 31, low, test * 8 + n));
+        let host = |n| IpAddr::V4(Ipv4Addr::new(127, 64 | high & 31, low, test_number * 8 + n));
         let (a, b) = (host(1), host(2));
         let listener = TcpListener::bind((b, PORT)).await.expect("a free address");
         let front = SocketAddr::new(host(3), PORT);
@@ -50,7 +51,8 @@ impl Fixture {
             .expect("a connection")
     }
 
-    /// Opens a connection from A to B and delivers one byte over it.
+    /// Opens a connection from the client host to the server host through the proxy, and delivers
+    /// one byte over it.
     async fn connect(&self) -> (BoxByteStream, TcpStream) {
         let mut dialled = self.dial().await;
         let (mut accepted, from) = self.accept().await;
@@ -76,8 +78,8 @@ async fn receives_nothing(stream: &mut (impl AsyncReadExt + Unpin)) -> bool {
 async fn bytes_arrive_in_order_after_per_direction_delay() {
     let scene = Fixture::new(0).await;
     let (outbound, back) = (Duration::from_millis(60), Duration::from_millis(20));
-    scene.proxy.delay(scene.a, scene.b, outbound);
-    scene.proxy.delay(scene.b, scene.a, back);
+    scene.proxy.set_delay(scene.a, scene.b, outbound);
+    scene.proxy.set_delay(scene.b, scene.a, back);
     let dialled = Instant::now();
     let (mut a, mut b) = scene.connect().await;
     assert!(dialled.elapsed() >= back + 2 * outbound, "the connection takes a round trip");
@@ -90,7 +92,7 @@ async fn bytes_arrive_in_order_after_per_direction_delay() {
 
     // Shortening the delay preserves order.
     a.write_all(&bytes).await.unwrap();
-    scene.proxy.delay(scene.a, scene.b, Duration::ZERO);
+    scene.proxy.set_delay(scene.a, scene.b, Duration::ZERO);
     a.write_all(b"end").await.unwrap();
     assert_eq!(receive(&mut b, bytes.len()).await, bytes);
     assert_eq!(receive(&mut b, 3).await, b"end");
@@ -123,7 +125,7 @@ async fn black_hole_drops_data_and_eof_without_closing() {
     let (mut a, mut b) = scene.connect().await;
     let (gone, mut left) = scene.connect().await;
     for (from, to) in [(scene.a, scene.b), (scene.b, scene.a)] {
-        scene.proxy.set(from, to, Wire::BlackHole);
+        scene.proxy.set_wire(from, to, Wire::BlackHole);
     }
     a.write_all(b"lost").await.expect("the sender gets no error");
     b.write_all(b"lost").await.expect("the sender gets no error");
@@ -147,7 +149,7 @@ async fn black_hole_drops_data_and_eof_without_closing() {
 async fn one_way_cut_leaves_reverse_direction_open() {
     let scene = Fixture::new(3).await;
     let (mut a, mut b) = scene.connect().await;
-    scene.proxy.set(scene.a, scene.b, Wire::BlackHole);
+    scene.proxy.set_wire(scene.a, scene.b, Wire::BlackHole);
     a.write_all(b"lost").await.expect("the sender gets no error");
     b.write_all(b"heard").await.unwrap();
     assert_eq!(receive(&mut a, 5).await, b"heard");
@@ -158,7 +160,7 @@ async fn one_way_cut_leaves_reverse_direction_open() {
 async fn refusing_wire_or_missing_listener_refuses_connections() {
     let scene = Fixture::new(4).await;
     let (mut a, mut b) = scene.connect().await;
-    scene.proxy.set(scene.a, scene.b, Wire::Refusing);
+    scene.proxy.set_wire(scene.a, scene.b, Wire::Refusing);
     let mut refused = scene.dial().await;
     let end = timeout(STEP_TIMEOUT, refused.read(&mut [0; 1])).await.expect("no timeout");
     assert!(matches!(end, Err(_) | Ok(0)));
@@ -188,6 +190,6 @@ async fn sender_blocks_at_in_flight_limit() {
     while let Ok(written) = timeout(STEP_TIMEOUT.min(Duration::from_secs(1)), a.write(&piece)).await
     {
         sent += written.expect("the item is open");
-        assert!(sent < 4 * BYTES_MAX as usize, "the proxy applies no backpressure");
+        assert!(sent < 4 * IN_FLIGHT_BYTES_MAX as usize, "the proxy applies no backpressure");
     }
 }

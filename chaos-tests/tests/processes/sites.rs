@@ -10,8 +10,8 @@ use chaos_tests::layer2::failover::{self, FailoverTimes, LossKind};
 use chaos_tests::layer2::{self, Settings};
 use test_support::ClusterPermit;
 
-/// Serialises the tests, since each process has only one set of cluster addresses.
-static ADDRESSES: Mutex<()> = Mutex::new(());
+/// Lock that serialises the tests, since each test process has only one set of cluster addresses.
+static ADDRESS_LOCK: Mutex<()> = Mutex::new(());
 
 fn check(outcome: &SeedOutcome) {
     let SeedOutcome { report, verdicts, .. } = outcome;
@@ -20,8 +20,8 @@ fn check(outcome: &SeedOutcome) {
 
 #[test]
 fn invariants_hold_under_faults_at_leaders_site() {
-    let _addresses = ADDRESSES.lock().unwrap_or_else(PoisonError::into_inner);
-    let _turn = ClusterPermit::loaded();
+    let _addresses = ADDRESS_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
+    let _turn = ClusterPermit::acquire_loaded();
     // With this seed, the leader's site is soon killed, then loses outbound traffic, and is then
     // partitioned.
     let fault_phase = Duration::from_secs(15);
@@ -33,14 +33,16 @@ fn invariants_hold_under_faults_at_leaders_site() {
     assert!(outcome.report.faults.values().sum::<u64>() > 0, "no error occurred");
 }
 
-/// The target is 15 s, of which desktops spend 8 s waiting for their local nodes. The rest is work,
-/// which takes longer on a machine where the initial logins were slow. Background load only adds
-/// time, so the best of three runs counts.
+/// Checks that a frozen site fails over within 15 s.
+///
+/// Desktops spend 8 s of that waiting for their local nodes. The rest is processing, which takes
+/// longer on a machine where the initial logins were slow. Background load only adds time, so the
+/// best of three runs counts.
 #[test]
 #[ignore = "it measures a time: `chaos-tests/before-release` runs it"]
 fn frozen_site_fails_over_within_15_s() {
-    let _addresses = ADDRESSES.lock().unwrap_or_else(PoisonError::into_inner);
-    let _turn = ClusterPermit::loaded();
+    let _addresses = ADDRESS_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
+    let _turn = ClusterPermit::acquire_loaded();
     let settings = failover::Settings {
         seed: 4,
         repetitions: 1,

@@ -15,16 +15,16 @@ use crate::cluster::{ADMIN, Cluster};
 use crate::load::by_admin;
 
 const COMMANDS: usize = 40;
-/// Minimum size in bytes of a write that may be a reply. Encrypted HTTP/2 control frames are
-/// shorter: 39 bytes for a ping and 35 for a window update.
+/// Minimum size, in bytes, of a socket write that may be a reply to the client. Encrypted HTTP/2
+/// control frames are shorter: 39 bytes for a ping and 35 for a window update.
 const REPLY_BYTES_MIN: u64 = 45;
 
-/// The relevant system calls.
+/// A traced system call that matters for checking that the log is synced before a reply is sent.
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Syscall {
     /// A command's entry is written to the log.
     Write(usize),
-    /// A sync of the log has returned.
+    /// An fsync of the Raft log has returned.
     Synced,
     /// Data that may be a reply is sent to the client.
     Send,
@@ -34,11 +34,12 @@ fn text(number: usize) -> String {
     format!("evidence-number-{number:04}")
 }
 
-/// Parses the relevant calls from a trace. A write is ordered by its start, a sync by its end.
-fn calls(lines: &str) -> Vec<Syscall> {
+/// Parses the log writes, syncs and socket sends in `strace` output. A write is ordered by its
+/// start, a sync by its end.
+fn calls(trace: &str) -> Vec<Syscall> {
     let mut calls = Vec::new();
     let mut syncing: Vec<&str> = Vec::new();
-    for line in lines.lines() {
+    for line in trace.lines() {
         let Some((process, call)) = line.split_once(' ') else { continue };
         let call = call.trim_start();
         let of_log = call.contains("/log/r-");
@@ -68,7 +69,7 @@ fn calls(lines: &str) -> Vec<Syscall> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn reply_is_sent_only_after_log_sync() {
-    let _turn = ClusterPermit::loaded();
+    let _turn = ClusterPermit::acquire_loaded();
     let mut cluster = Cluster::bootstrap_with(1, "");
     let trace = cluster.bootstrap_path().join("strace.out");
     let daemon = cluster.command(1);
@@ -89,8 +90,8 @@ async fn reply_is_sent_only_after_log_sync() {
     if !may_trace {
         return skip(format_args!("strace cannot trace here: {}", cluster.log(1)));
     }
-    cluster.wait_for(1, "cluster bootstrap complete");
-    let clients = Clients::of(&cluster);
+    cluster.wait_for_log(1, "cluster bootstrap complete");
+    let clients = Clients::for_cluster(&cluster);
     let operator = PrincipalId::new(ADMIN).expect("a valid name");
     let mut conversation = clients.open_stream(1, &operator).await;
     for number in 0..COMMANDS {

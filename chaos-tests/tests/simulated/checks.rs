@@ -4,8 +4,8 @@ mod deadlines;
 mod records;
 
 use crate::history_builder::{
-    HistoryBuilder, MORNING, agent, assert_all_hold, assert_violated, contact, label, modify_entry,
-    offer_in, request, verdict,
+    HistoryBuilder, MORNING_MS, agent, assert_all_hold, assert_violated, contact, find_offer_event,
+    label, modify_entry, request_submission, verdict,
 };
 use acd::channel::Channel;
 use acd::command::{
@@ -81,7 +81,7 @@ fn detects_second_live_offer() {
     let mut history = builder.finish();
     let mut second = None;
     modify_entry(&mut history, offered, &BOTH_REPLICAS[..1], |entry| {
-        offer_in(entry, "c-1");
+        find_offer_event(entry, "c-1");
     });
     if let ReplicaAction::Applied(entry) = &history.runs[0].actions[offered as usize - 1] {
         second = entry.events.iter().find(|e| is_offer(e)).cloned();
@@ -121,7 +121,7 @@ fn detects_lost_queue_position_after_requeue() {
     assert_all_hold(&history);
     // With its arrival time reset, the first caller would come after the second.
     modify_entry(&mut history, offered, &BOTH_REPLICAS, |entry| {
-        if let Event::Contact { contact: id, .. } = offer_in(entry, "c-1") {
+        if let Event::Contact { contact: id, .. } = find_offer_event(entry, "c-1") {
             *id = contact("c-2");
         }
     });
@@ -175,14 +175,14 @@ fn detects_two_leaders_in_one_term() {
 
 /// Returns a history in which a contact is enqueued and abandoned, and after a restart both the
 /// enqueue and an administrative request are retried.
-fn repeat_after_restart() -> (HistoryBuilder, u64, u64) {
+fn retry_after_restart_history() -> (HistoryBuilder, u64, u64) {
     let mut builder = HistoryBuilder::new();
     builder.call("c-1");
     builder.must_execute("edge", ContactCommand::HangUp { contact: contact("c-1") });
     let skill = SkillId::new("polish").expect("a slug");
     let expected = Some(acd::ids::Revision(0));
     let command = ConfigCommand::PutSkill { skill, name: label("Polish"), expected };
-    let submission = request(&builder, 1, command);
+    let submission = request_submission(&builder, 1, command);
     builder.submit(submission.clone()).expect("the command is applied");
     builder.restart();
     builder.call("c-1");
@@ -194,13 +194,13 @@ fn repeat_after_restart() -> (HistoryBuilder, u64, u64) {
 
 #[test]
 fn detects_state_missing_from_snapshot() {
-    let (builder, repeated, asked_again) = repeat_after_restart();
+    let (builder, repeated, asked_again) = retry_after_restart_history();
     let history = builder.finish();
     assert_all_hold(&history);
 
     let mut forgotten = history.clone();
     modify_entry(&mut forgotten, repeated, &BOTH_REPLICAS, |entry| {
-        entry.answers = vec![Ok(Reply::Enqueued { seq: Seq(99), arrived: entry.stamp })];
+        entry.results = vec![Ok(Reply::Enqueued { seq: Seq(99), arrived: entry.stamp })];
     });
     assert_violated(&forgotten, Invariant::I6);
 
@@ -216,7 +216,7 @@ fn detects_state_missing_from_snapshot() {
         let revision = acd::ids::Revision(0);
         let (id, actual) = ("polish".to_owned(), acd::ids::Revision(1));
         let stale = acd::rejection::Rejection::StaleRevision { id, expected: revision, actual };
-        entry.answers = vec![Err(stale)];
+        entry.results = vec![Err(stale)];
     });
     assert_violated(&refused, Invariant::I6);
 
@@ -305,12 +305,12 @@ fn detects_accepted_stale_token() {
     let mut history = builder.finish();
     assert_all_hold(&history);
     modify_entry(&mut history, refused, &BOTH_REPLICAS, |entry| {
-        entry.answers = vec![Ok(Reply::Accepted { bridging: true })];
+        entry.results = vec![Ok(Reply::Accepted { bridging: true })];
     });
     assert_violated(&history, Invariant::I8);
     // It is also detected if only the command's effect is visible.
     modify_entry(&mut history, refused, &BOTH_REPLICAS, |entry| {
-        entry.answers = vec![Ok(Reply::Done)];
+        entry.results = vec![Ok(Reply::Done)];
         entry.submissions[0].command = ClusterCommand::Tick.into();
         let what = ContactEvent::Accepted { token: present, agent: agent("ada") };
         entry.events.push(Event::Contact { contact: id.clone(), what });
@@ -329,7 +329,7 @@ fn detects_accepted_stale_session() {
     let mut history = builder.finish();
     assert_all_hold(&history);
     modify_entry(&mut history, refused, &BOTH_REPLICAS, |entry| {
-        entry.answers = vec![Ok(Reply::Done)]
+        entry.results = vec![Ok(Reply::Done)]
     });
     assert_violated(&history, Invariant::I8);
 }
@@ -388,7 +388,7 @@ fn detects_forgotten_callback() {
     let mut builder = HistoryBuilder::new();
     let sales = QueueId::new("sales").expect("a slug");
     let callback = Enqueue::new(contact("c-1"), sales, Channel::Callback);
-    let not_before = Some(LogTime(MORNING + 5_000));
+    let not_before = Some(LogTime(MORNING_MS + 5_000));
     builder.must_execute("edge", ContactCommand::Enqueue(Enqueue { not_before, ..callback }));
     builder.advance_time(5_000);
     builder.tick();
@@ -425,7 +425,7 @@ fn detects_offer_to_ineligible_agent() {
     let mut history = builder.finish();
     modify_entry(&mut history, offered, &BOTH_REPLICAS, |entry| {
         if let Event::Contact { what: ContactEvent::Offered { agent: to, .. }, .. } =
-            offer_in(entry, "c-1")
+            find_offer_event(entry, "c-1")
         {
             *to = agent("bo"); // This agent is not logged in.
         }

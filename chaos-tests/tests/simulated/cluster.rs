@@ -41,8 +41,9 @@ pub(super) fn noop_observers() -> ObserverFactory {
     Arc::new(|_| Arc::new(NoopObserver))
 }
 
-/// Creates a cluster and waits until it is bootstrapped.
-pub(super) async fn bootstrapped(world: &World, sites: &[&str]) -> Arc<Cluster> {
+/// Creates a simulated cluster with one node per element of `sites`, and waits until it is
+/// bootstrapped.
+pub(super) async fn bootstrap_cluster(world: &World, sites: &[&str]) -> Arc<Cluster> {
     let network = Network::new(world);
     start_all(Cluster::found(world, &network, sites, Profile::Metro, noop_observers())).await
 }
@@ -73,7 +74,7 @@ pub(super) fn put_skill(name: &str) -> Submission {
 #[test]
 fn any_node_accepts_commands() {
     run(1, |world: World| async move {
-        let cluster = bootstrapped(&world, &["kyiv", "lviv", "dnipro"]).await;
+        let cluster = bootstrap_cluster(&world, &["kyiv", "lviv", "dnipro"]).await;
         for number in cluster.nodes() {
             let node = cluster.node(number).unwrap();
             let put = put_skill(&format!("skill-{number}"));
@@ -90,7 +91,7 @@ fn any_node_accepts_commands() {
 #[test]
 fn read_after_catching_up_sees_all_prior_commits() {
     run(2, |world: World| async move {
-        let cluster = bootstrapped(&world, &["kyiv", "lviv", "dnipro"]).await;
+        let cluster = bootstrap_cluster(&world, &["kyiv", "lviv", "dnipro"]).await;
         for number in [1, 2, 3, 2, 1] {
             let writer = cluster.node(number).unwrap();
             let put = put_skill("skill");
@@ -111,7 +112,7 @@ fn read_after_catching_up_sees_all_prior_commits() {
 #[test]
 fn single_node_cluster_commits() {
     run(3, |world: World| async move {
-        let cluster = bootstrapped(&world, &["kyiv"]).await;
+        let cluster = bootstrap_cluster(&world, &["kyiv"]).await;
         let node = cluster.node(1).unwrap();
         let put = put_skill("skill");
         let call = world.spawn_on(Host::Node(1), async move { node.call(&put).await });
@@ -119,15 +120,15 @@ fn single_node_cluster_commits() {
     });
 }
 
-/// Submits a command from the first operator to a node.
+/// Submits a command to a node as the cluster's initial operator.
 pub(super) async fn submit_as_operator(
     world: &World,
     cluster: &Arc<Cluster>,
-    number: u64,
+    node_id: u64,
     command: Submission,
 ) -> Answer {
-    let node = cluster.node(number).unwrap();
-    let call = world.spawn_on(Host::Node(number), async move { node.call(&command).await });
+    let node = cluster.node(node_id).unwrap();
+    let call = world.spawn_on(Host::Node(node_id), async move { node.call(&command).await });
     call.await.unwrap()
 }
 
@@ -138,7 +139,7 @@ fn now(cluster: &Cluster, number: u64) -> u64 {
 #[test]
 fn log_time_is_set_once_after_full_cluster_outage() {
     run(4, |world: World| async move {
-        let cluster = bootstrapped(&world, &["kyiv", "lviv", "dnipro"]).await;
+        let cluster = bootstrap_cluster(&world, &["kyiv", "lviv", "dnipro"]).await;
         let hosts = [Host::Node(1), Host::Node(2), Host::Node(3)];
         world.power_cut(&hosts);
         Runtime::sleep(Duration::from_secs(600)).await;
@@ -169,7 +170,7 @@ fn log_time_is_set_once_after_full_cluster_outage() {
 #[test]
 fn follower_outage_is_gap_even_within_one_term() {
     run(5, |world: World| async move {
-        let cluster = bootstrapped(&world, &["kyiv", "lviv", "dnipro"]).await;
+        let cluster = bootstrap_cluster(&world, &["kyiv", "lviv", "dnipro"]).await;
         let leader = cluster.leader().unwrap();
         let gaps = || cluster.read(leader, |centre| centre.clocks().gaps.0).unwrap();
         Runtime::sleep(Duration::from_secs(5)).await;
@@ -190,10 +191,14 @@ fn follower_outage_is_gap_even_within_one_term() {
     });
 }
 
-/// Waits until the leader satisfies `by`, and returns the elapsed time.
-async fn wait_for_leader(world: &World, cluster: &Cluster, by: impl Fn(u64) -> bool) -> Duration {
+/// Waits until there is a leader whose node ID satisfies `predicate`, and returns the elapsed time.
+async fn wait_for_leader(
+    world: &World,
+    cluster: &Cluster,
+    predicate: impl Fn(u64) -> bool,
+) -> Duration {
     let start = world.now();
-    while !cluster.leader().is_some_and(&by) {
+    while !cluster.leader().is_some_and(&predicate) {
         assert!(world.now() - start < Duration::from_secs(3_600), "the node never became leader");
         Runtime::sleep(Duration::from_millis(100)).await;
     }
@@ -236,15 +241,15 @@ fn preferred_site_takes_leadership_with_back_off() {
     });
 }
 
-/// Round-trip time between any two sites.
+/// Simulated round-trip time between any two distant sites.
 const ROUND_TRIP: Duration = Duration::from_millis(80);
 
-/// Log length. Searching this many entries for the end of a follower's log would take far more
-/// round trips than a new leader is allowed.
+/// Number of log entries written before a leader change. Searching this many entries for the end of
+/// a follower's log would take far more round trips than a new leader is allowed.
 const ENTRIES: usize = 60;
 
-/// Creates three distant sites whose logs retain all entries.
-async fn distant_sites(world: &World) -> (Network, Arc<Cluster>) {
+/// Creates a cluster of three sites with high-latency links, whose logs retain all entries.
+async fn bootstrap_distant_sites(world: &World) -> (Network, Arc<Cluster>) {
     let network = Network::new(world);
     network.set_default_link(Link { delay: ROUND_TRIP / 2, ..Link::default() });
     let sites = ["kyiv", "lviv", "dnipro"];
@@ -263,11 +268,12 @@ async fn fill_log(world: &World, cluster: &Arc<Cluster>, leader: u64, entries: u
     }
 }
 
-/// Waits until a node other than `last` leads. The old leader may not know yet.
-async fn wait_for_new_leader(cluster: &Cluster, last: u64) -> u64 {
+/// Waits until a node other than `old_leader` leads, and returns it. The old leader may not yet
+/// know that it was deposed.
+async fn wait_for_new_leader(cluster: &Cluster, old_leader: u64) -> u64 {
     loop {
         Runtime::sleep(Duration::from_millis(1)).await;
-        if let Some(next) = cluster.leaders().into_iter().find(|node| *node != last) {
+        if let Some(next) = cluster.leaders().into_iter().find(|node| *node != old_leader) {
             return next;
         }
     }
@@ -290,7 +296,7 @@ async fn time_to_first_commit(world: &World, cluster: &Cluster, leader: u64) -> 
 #[test]
 fn new_leader_commits_in_one_round_trip() {
     run(7, |world: World| async move {
-        let (_, cluster) = distant_sites(&world).await;
+        let (_, cluster) = bootstrap_distant_sites(&world).await;
         let first = cluster.leader().unwrap();
         world.crash(Host::Node(first));
         let next = wait_for_new_leader(&cluster, first).await;
@@ -302,7 +308,7 @@ fn new_leader_commits_in_one_round_trip() {
 #[test]
 fn voter_that_missed_previous_term_does_not_slow_leader() {
     run(8, |world: World| async move {
-        let (network, cluster) = distant_sites(&world).await;
+        let (network, cluster) = bootstrap_distant_sites(&world).await;
         let first = cluster.leader().unwrap();
         let others: Vec<_> = cluster.nodes().into_iter().filter(|node| *node != first).collect();
         let hosts: Vec<_> = others.iter().copied().map(Host::Node).collect();
@@ -351,7 +357,7 @@ fn spare_follower_batches_entries_until_needed_for_quorum() {
             fill_log(&world, &cluster, leader, commands).await;
             world.now() - start
         };
-        let appends = || [needed, spare].map(|node| cluster.log(node).appends());
+        let appends = || [needed, spare].map(|node| cluster.log(node).append_count());
         let one_by_one = took(50).await;
         took(150).await;
         let before = appends();
@@ -373,7 +379,7 @@ fn spare_follower_batches_entries_until_needed_for_quorum() {
 fn new_leader_makes_no_offers_to_unresponsive_site() {
     run(10, |world: World| async move {
         let sites = ["kyiv", "lviv", "dnipro"];
-        let cluster = bootstrapped(&world, &sites).await;
+        let cluster = bootstrap_cluster(&world, &sites).await;
         let first = cluster.leader().unwrap();
         world.crash(Host::Node(first));
         let next = wait_for_new_leader(&cluster, first).await;
@@ -395,7 +401,7 @@ fn new_leader_makes_no_offers_to_unresponsive_site() {
 #[test]
 fn new_leader_catches_up_follower_behind_purged_log() {
     run(9, |world: World| async move {
-        let cluster = bootstrapped(&world, &["kyiv", "lviv", "dnipro"]).await;
+        let cluster = bootstrap_cluster(&world, &["kyiv", "lviv", "dnipro"]).await;
         let first = cluster.leader().unwrap();
         let lagging = first % 3 + 1;
         world.crash(Host::Node(lagging));
@@ -419,11 +425,11 @@ fn new_leader_catches_up_follower_behind_purged_log() {
 #[test]
 fn leader_with_stalled_disk_steps_down_once_replaceable() {
     run(12, |world: World| async move {
-        let cluster = bootstrapped(&world, &["kyiv", "lviv", "dnipro"]).await;
+        let cluster = bootstrap_cluster(&world, &["kyiv", "lviv", "dnipro"]).await;
         let first = cluster.leader().unwrap();
         let down = first % 3 + 1;
         world.crash(Host::Node(down));
-        cluster.log(first).stall(true);
+        cluster.log(first).set_stalled(true);
         let stalled = cluster.node(first).unwrap();
         world.spawn_on(Host::Node(first), async move { stalled.call(&put_skill("lost")).await });
         Runtime::sleep(Duration::from_secs(10)).await;
@@ -436,7 +442,7 @@ fn leader_with_stalled_disk_steps_down_once_replaceable() {
         let answer = submit_as_operator(&world, &cluster, next, put_skill("after")).await;
         assert!(matches!(answer, Answer::Committed { .. }), "{answer:?}");
 
-        cluster.log(first).stall(false);
+        cluster.log(first).set_stalled(false);
         wait_for_leader(&world, &cluster, |node| node == next).await;
     });
 }
@@ -444,7 +450,7 @@ fn leader_with_stalled_disk_steps_down_once_replaceable() {
 /// Writes a skill through the administration RPC.
 async fn put_skill_by_rpc(
     transport: &SimTransport,
-    who: &PrincipalId,
+    principal: &PrincipalId,
     node: u64,
     skill: &str,
     now_ms: u64,
@@ -458,7 +464,7 @@ async fn put_skill_by_rpc(
         command: Some(stored::ConfigCommand { command: Some(Command::PutSkill(put)) }),
     };
     let origin = hyper::Uri::from_static("https://quorumcall");
-    let mut client = AdministrationClient::with_origin(transport.channel(who, node), origin);
+    let mut client = AdministrationClient::with_origin(transport.channel(principal, node), origin);
     Ok(client.configure(request).await?.into_inner().answer.expect("an answer"))
 }
 

@@ -18,7 +18,7 @@ use node::submit::Answer;
 use openraft_rt::AsyncRuntime;
 use proto::erased::hashed;
 
-use crate::cluster::{bootstrapped, submit_as_operator};
+use crate::cluster::{bootstrap_cluster, submit_as_operator};
 
 const EDGE: &str = "edge";
 const KEY: u128 = 7;
@@ -34,10 +34,10 @@ async fn must_commit(
     assert!(matches!(answer, Answer::Committed { .. }), "{answer:?}");
 }
 
-/// Creates a single node with record files of three contacts each. Anna and Bohdan call
+/// Creates a single-node cluster whose record files hold three contacts each. Two customers call
 /// alternately; each leaves a survey score and abandons.
-async fn with_records(world: &World) -> Arc<Cluster> {
-    let cluster = bootstrapped(world, &["kyiv"]).await;
+async fn cluster_with_records(world: &World) -> Arc<Cluster> {
+    let cluster = bootstrap_cluster(world, &["kyiv"]).await;
     let edge = ConfigCommand::PutPrincipal {
         principal: PrincipalId::new(EDGE).unwrap(),
         roles: Roles::of(&[Role::Ingress]),
@@ -65,7 +65,7 @@ async fn with_records(world: &World) -> Arc<Cluster> {
     cluster
 }
 
-/// Makes the node write the records of all entries so far.
+/// Makes the cluster's only node write the records of all log entries so far to disk.
 async fn write_records(cluster: &Arc<Cluster>) {
     let last = cluster.node(1).unwrap().state().last_applied();
     for _ in 0..100 {
@@ -78,8 +78,8 @@ async fn write_records(cluster: &Arc<Cluster>) {
     panic!("the node wrote no records");
 }
 
-/// Returns the records on the node's disk.
-fn records(cluster: &Cluster) -> Vec<Record> {
+/// Reads the records on the disk of the cluster's only node.
+fn read_records(cluster: &Cluster) -> Vec<Record> {
     let store = cluster.records(1).unwrap();
     let segments = store.segments().into_iter();
     let logged = segments.flat_map(|it| store.records(it.from..=it.to).unwrap());
@@ -87,7 +87,7 @@ fn records(cluster: &Cluster) -> Vec<Record> {
 }
 
 /// Returns the contact to which a record refers.
-fn contact(record: &Record) -> Option<&str> {
+fn record_contact_id(record: &Record) -> Option<&str> {
     match record {
         Record::Contact(contact) => Some(contact.contact.as_str()),
         Record::Amendment(amendment) => Some(amendment.contact.as_str()),
@@ -98,14 +98,16 @@ fn contact(record: &Record) -> Option<&str> {
 #[test]
 fn erasure_completes_despite_repeated_crashes() {
     run(21, |world: World| async move {
-        let cluster = with_records(&world).await;
+        let cluster = cluster_with_records(&world).await;
         let customers = vec![hashed(KEY, "anna")];
         let (recordings, contacts) = (Vec::new(), Vec::new());
         let erase = ClusterCommand::Erase { key: KEY, customers, recordings, contacts };
         must_commit(&world, &cluster, ADMIN, erase).await;
         write_records(&cluster).await;
-        let mut expected = records(&cluster);
-        expected.retain(|record| contact(record).is_none_or(|contact| !contact.contains("anna")));
+        let mut expected = read_records(&cluster);
+        expected.retain(|record| {
+            record_contact_id(record).is_none_or(|contact| !contact.contains("anna"))
+        });
 
         // A node checks for pending erasures at startup, and gets one step further each time.
         let mut stops = 0;
@@ -117,25 +119,25 @@ fn erasure_completes_despite_repeated_crashes() {
             NodeRuntime::sleep(Duration::from_secs(1)).await;
         }
         assert!(stops > 5, "the node stopped only {stops} times");
-        assert_eq!(records(&cluster), expected);
+        assert_eq!(read_records(&cluster), expected);
     });
 }
 
 #[test]
 fn retention_deletes_contacts_but_keeps_audit_entries() {
     run(22, |world: World| async move {
-        let cluster = with_records(&world).await;
+        let cluster = cluster_with_records(&world).await;
         let keep = Retention { contacts: Some(Millis::days(1)), ..Retention::default() };
         must_commit(&world, &cluster, ADMIN, ConfigCommand::PutRetention { keep, expected: None })
             .await;
         write_records(&cluster).await;
-        let mut expected = records(&cluster);
-        expected.retain(|record| contact(record).is_none());
+        let mut expected = read_records(&cluster);
+        expected.retain(|record| record_contact_id(record).is_none());
 
         // On a single node, log time follows the wall clock. Retention is checked once a minute.
         world.jump_wall_ms(Host::Node(1), 3 * Millis::days(1).0 as i64);
         NodeRuntime::sleep(Duration::from_secs(70)).await;
         assert!(!expected.is_empty());
-        assert_eq!(records(&cluster), expected);
+        assert_eq!(read_records(&cluster), expected);
     });
 }

@@ -22,18 +22,21 @@ use proto::peer::v1::VoteRequest;
 use crate::cluster::{noop_observers, put_skill, start_all, submit_as_operator};
 
 const MOMENT: Duration = Duration::from_millis(1);
-/// Maximum wait, in virtual time.
+/// Maximum virtual time that a disk rollback test waits for a condition.
 const WAIT_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Waits until a condition is true.
-async fn wait_until(world: &World, what: &str, condition: impl Fn() -> bool) {
+/// Waits until `condition` holds. Panics with `description` on timeout.
+async fn wait_until(world: &World, description: &str, condition: impl Fn() -> bool) {
     let start = world.now();
     while !condition() {
-        assert!(world.now() - start < WAIT_TIMEOUT, "timed out: {what}");
+        assert!(world.now() - start < WAIT_TIMEOUT, "timed out: {description}");
         NodeRuntime::sleep(MOMENT).await;
     }
 }
 
+/// Checks that a node whose disk was rolled back does not vote for a candidate that lacks entries
+/// which the node had acknowledged.
+///
 /// The leader and one follower have an entry that the other follower lacks, because its link to the
 /// leader is cut. The first follower's disk is rolled back, and the leader is lost as soon as the
 /// peers have reported what that follower had.
@@ -50,7 +53,7 @@ fn rolled_back_node_rejects_candidate_missing_its_entries() {
         let leads = cluster.leader().unwrap();
         let (back, lagging) = (leads % 3 + 1, (leads + 1) % 3 + 1);
         let (log, disk) = (cluster.log(back), cluster.disk(back).unwrap());
-        let older = (log.copy(), disk.copy());
+        let older = (log.durable_copy(), disk.durable_copy());
 
         let (leader, other) = (Host::Node(leads), Host::Node(lagging));
         network.cut(leader, other);
@@ -87,7 +90,8 @@ fn rolled_back_node_rejects_candidate_missing_its_entries() {
     });
 }
 
-/// After the power cut, only the rolled-back node and one node with the complete log return.
+/// Checks that a quorum forms when, after a cluster-wide power cut, only a node with a rolled-back
+/// disk and one node with the complete log return.
 #[test]
 fn rolled_back_node_forms_quorum_with_complete_peer() {
     run(12, |world: World| async move {
@@ -98,7 +102,7 @@ fn rolled_back_node_forms_quorum_with_complete_peer() {
         cluster.retain_all_entries();
         let cluster = start_all(cluster).await;
         let (log, disk) = (cluster.log(1), cluster.disk(1).unwrap());
-        let older = (log.copy(), disk.copy());
+        let older = (log.durable_copy(), disk.durable_copy());
         let answer = submit_as_operator(&world, &cluster, 2, put_skill("acknowledged")).await;
         let Answer::Committed { index, .. } = answer else { panic!("{answer:?}") };
         wait_until(&world, "all have it", || {
@@ -132,20 +136,21 @@ struct NodeBackup(LogCopy, DiskCopy);
 
 impl NodeBackup {
     fn of(cluster: &Cluster, node: u64) -> Self {
-        Self(cluster.log(node).copy(), cluster.disk(node).unwrap().copy())
+        Self(cluster.log(node).durable_copy(), cluster.disk(node).unwrap().durable_copy())
     }
 
-    /// Restarts a crashed node from these copies.
-    async fn start(self, cluster: &Cluster, node: u64) {
+    /// Rolls a crashed node's log and disk back to this backup, and restarts the node.
+    async fn restore_and_start(self, cluster: &Cluster, node: u64) {
         cluster.log(node).roll_back(self.0);
         cluster.disk(node).unwrap().roll_back(self.1);
         FaultTarget::start(cluster, node).await;
     }
 }
 
-/// Submits a command, asserts that it commits, and returns its index.
-async fn must_commit(world: &World, cluster: &Arc<Cluster>, at: u64, name: &str) -> u64 {
-    let answer = submit_as_operator(world, cluster, at, put_skill(name)).await;
+/// Submits a command that writes the skill `name`, asserts that it commits, and returns its log
+/// index.
+async fn must_commit(world: &World, cluster: &Arc<Cluster>, node_id: u64, name: &str) -> u64 {
+    let answer = submit_as_operator(world, cluster, node_id, put_skill(name)).await;
     let Answer::Committed { index, .. } = answer else { panic!("{answer:?}") };
     index
 }
@@ -159,9 +164,12 @@ fn entry(cluster: &Cluster, node: u64, index: u64) -> Option<LogId> {
     entries.into_iter().map(|entry| entry.log_id).find(|id| id.index == index)
 }
 
+/// Checks that a leader whose disk was rolled back does not lead again while it lacks committed
+/// entries.
+///
 /// A new leader commits an entry with one of two followers. Its disk is then rolled back to before
 /// its election, and no peer remembers that it had the entry, since only leaders track their peers'
-/// logs immediately. Then that follower is lost.
+/// logs immediately. The follower with the entry is then lost.
 #[test]
 fn rolled_back_leader_does_not_lead_with_missing_entries() {
     run(13, |world: World| async move {
@@ -188,7 +196,7 @@ fn rolled_back_leader_does_not_lead_with_missing_entries() {
 
         world.crash(Host::Node(leads));
         network.heal_partition(&apart);
-        older.start(&cluster, leads).await;
+        older.restore_and_start(&cluster, leads).await;
         let remembers = || cluster.log(leads).durable_vote().unwrap().leader_id > before;
         wait_until(&world, "it is told of the vote that it forgot", remembers).await;
         world.crash(Host::Node(other));
@@ -203,8 +211,10 @@ fn rolled_back_leader_does_not_lead_with_missing_entries() {
     });
 }
 
-/// A machine that is restored with its memory does not query its peers for what it had. A node that
-/// starts without a network is equivalent, once its query has timed out.
+/// Checks that the leader detects a disk rollback on a node that skipped its startup check.
+///
+/// A virtual machine that is restored with its memory does not query its peers for the entries that
+/// it had. A node that starts without a network is equivalent, once its query has timed out.
 #[test]
 fn leader_detects_rollback_of_node_that_skipped_check() {
     for leader_changes in [false, true] {
@@ -231,7 +241,7 @@ fn leader_detects_rollback_of_node_that_skipped_check() {
             if leader_changes {
                 transfer_leadership(&world, &cluster, other).await;
             }
-            older.start(&cluster, back).await;
+            older.restore_and_start(&cluster, back).await;
             NodeRuntime::sleep(Duration::from_secs(10)).await;
             let went_back = || cluster.node(back).unwrap().vitals().rollback;
             assert_eq!((went_back(), entry(&cluster, back, index)), (None, None));
@@ -257,8 +267,8 @@ async fn transfer_leadership(world: &World, cluster: &Cluster, to: u64) {
     wait_until(world, "it leads", || cluster.leader() == Some(to)).await;
 }
 
-/// A node votes for a leader, and its disk is rolled back to before that vote. A request from
-/// another candidate in the same term then arrives.
+/// Checks that a node does not vote for a second candidate in the same term after its disk is
+/// rolled back to before its first vote.
 #[test]
 fn rolled_back_node_does_not_vote_twice_in_term() {
     run(16, |world: World| async move {
@@ -277,7 +287,7 @@ fn rolled_back_node_does_not_vote_twice_in_term() {
 
         world.crash(Host::Node(back));
         network.partition(&[&[Host::Node(back)], &[Host::Node(leads)]]);
-        older.start(&cluster, back).await;
+        older.restore_and_start(&cluster, back).await;
         assert!(vote(back) < given, "the node has lost its vote");
         let candidate = LeaderId { node_id: other, ..given };
         let request = VoteRequest {
@@ -286,13 +296,14 @@ fn rolled_back_node_does_not_vote_twice_in_term() {
             last: Some(log_id_to_stored(&LogId::new(given, u64::MAX))),
             leadership_transfer: true,
         };
-        let (peers, member) = cluster.peers_of(other, back, Host::Outside);
-        let answer = peers.urgent(back, &member).vote(request).await.unwrap().into_inner();
+        let (peers, member) = cluster.impersonate_peer(other, back, Host::Outside);
+        let answer = peers.urgent_client(back, &member).vote(request).await.unwrap().into_inner();
         assert!(!answer.granted, "{answer:?}");
     });
 }
 
-/// Of two nodes, only one votes, so no leader can resend what its disk has lost.
+/// Checks that the only voter of a two-node cluster does not overwrite the learner's entries after
+/// a disk rollback. No other leader can resend what the voter's disk has lost.
 #[test]
 fn rolled_back_sole_voter_does_not_overwrite_learners_entries() {
     run(14, |world: World| async move {
@@ -317,7 +328,7 @@ fn rolled_back_sole_voter_does_not_overwrite_learners_entries() {
         wait_until(&world, "the learner has it", || has_applied(&cluster, learner, index)).await;
 
         world.crash(Host::Node(voter));
-        older.start(&cluster, voter).await;
+        older.restore_and_start(&cluster, voter).await;
         let notices = || {
             cluster.node(voter).unwrap().vitals().rollback == Some(RollbackState::MissingEntries)
         };
@@ -331,8 +342,9 @@ fn rolled_back_sole_voter_does_not_overwrite_learners_entries() {
     });
 }
 
-/// The leader reports an entry to a rolled-back node, and is lost before any other node receives
-/// that entry.
+/// Checks that a node with a rolled-back disk does not wait for an entry that it never
+/// acknowledged. The leader reports such an entry to the node, and is lost before any other node
+/// receives it.
 #[test]
 fn rolled_back_node_waits_only_for_acknowledged_entries() {
     run(15, |world: World| async move {
@@ -359,7 +371,7 @@ fn rolled_back_node_waits_only_for_acknowledged_entries() {
         drop(world.spawn_on(Host::Node(leads), async move { node.call(&put).await }));
         let end = |node| cluster.log(node).durable_state().0;
         wait_until(&world, "only the leader has it", || end(leads) > end(other)).await;
-        older.start(&cluster, back).await;
+        older.restore_and_start(&cluster, back).await;
         let notices =
             || cluster.node(back).unwrap().vitals().rollback == Some(RollbackState::MissingEntries);
         wait_until(&world, "the node notices it", notices).await;

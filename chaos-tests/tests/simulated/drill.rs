@@ -19,7 +19,7 @@ use crate::cluster::{noop_observers, start_all, submit_as_operator};
 use crate::slow_link::put_long_name;
 
 const SITES: [&str; 4] = ["kyiv", "lviv", "dnipro", "kyiv"];
-/// The node that stays a learner, since otherwise its site would hold half the votes.
+/// ID of the node that stays a learner, since otherwise its site would hold half the votes.
 const LEARNER: u64 = 4;
 
 async fn wait_until(world: &World, what: &str, condition: impl Fn() -> bool) {

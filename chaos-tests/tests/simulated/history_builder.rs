@@ -17,10 +17,10 @@ use acd::roles::{Role, Roles};
 use acd::time::{LogTime, Millis};
 use chaos_tests::checks::{Bounds, Invariant, Verdict, check_all};
 use chaos_tests::history::{
-    Answer, AppliedEntry, FinalNode, History, Outcome, Recorder, ReplicaAction, ResumeToken,
+    AppliedEntry, CommandResult, FinalNode, History, Outcome, Recorder, ReplicaAction, ResumeToken,
     contacts_of,
 };
-pub use test_support::{MORNING, label, principal};
+pub use test_support::{MORNING_MS, label, principal};
 
 pub fn contact(id: &str) -> ContactId {
     ContactId::new(id).expect("printable")
@@ -28,13 +28,13 @@ pub fn contact(id: &str) -> ContactId {
 pub fn agent(id: &str) -> AgentId {
     AgentId::new(id).expect("a slug")
 }
-/// A history under construction.
+/// Builds a short, hand-written test history with two replicas, a client and a manual clock.
 pub struct HistoryBuilder {
     clock: Arc<AtomicU64>,
     recorder: Recorder,
     centre: Centre,
     runs: [usize; 2],
-    /// Index of the last entry.
+    /// Index of the last log entry added to the history.
     pub index: u64,
 }
 
@@ -44,7 +44,7 @@ impl HistoryBuilder {
         let clock = Arc::new(AtomicU64::new(0));
         let read = clock.clone();
         let now = move || read.load(Ordering::Relaxed);
-        let recorder = Recorder::with_clock(LogTime(MORNING), now);
+        let recorder = Recorder::with_clock(LogTime(MORNING_MS), now);
         let runs = [recorder.record_start(1), recorder.record_start(2)];
         let mut builder = Self { clock, recorder, centre: Centre::new(), runs, index: 0 };
         let site = SiteId::new("kyiv").expect("a slug");
@@ -93,23 +93,28 @@ impl HistoryBuilder {
     }
 
     /// Submits a command and applies it on both replicas.
-    pub fn submit(&mut self, submission: Submission) -> Answer {
-        let stamp = LogTime(MORNING + self.recorder.now());
+    pub fn submit(&mut self, submission: Submission) -> CommandResult {
+        let stamp = LogTime(MORNING_MS + self.recorder.now());
         self.apply(submission, stamp)
     }
 
-    /// Writes and stamps a command, which the next leader commits after `silence_ms` without a
-    /// leader.
-    pub fn in_flight(&mut self, who: &str, command: impl Into<Command>, silence_ms: u64) {
+    /// Writes a command to the log just before the leader is lost. The next leader commits it after
+    /// `leaderless_ms` without a leader.
+    pub fn submit_across_election(
+        &mut self,
+        who: &str,
+        command: impl Into<Command>,
+        leaderless_ms: u64,
+    ) {
         let from = self.recorder.now();
         self.recorder.record_write(self.index + 1, from);
-        self.advance_time(silence_ms);
+        self.advance_time(leaderless_ms);
         self.recorder.record_leaderless(from, self.recorder.now());
         let submission = Submission::new(principal(who), command.into());
-        self.apply(submission, LogTime(MORNING + from)).expect("the command is applied");
+        self.apply(submission, LogTime(MORNING_MS + from)).expect("the command is applied");
     }
 
-    fn apply(&mut self, submission: Submission, stamp: LogTime) -> Answer {
+    fn apply(&mut self, submission: Submission, stamp: LogTime) -> CommandResult {
         self.index += 1;
         let index = self.index;
         let operation = self.recorder.record_invocation("client", 1, submission.clone());
@@ -118,23 +123,23 @@ impl HistoryBuilder {
         let hash = Some(self.centre.state_hash());
         let watch_events = events.clone();
         for run in self.runs {
-            let (submissions, answers) = (vec![submission.clone()], vec![answer.clone()]);
+            let (submissions, results) = (vec![submission.clone()], vec![answer.clone()]);
             let events = events.clone();
-            let entry = AppliedEntry { index, stamp, submissions, answers, events, hash };
+            let entry = AppliedEntry { index, stamp, submissions, results, events, hash };
             self.recorder.record_apply(run, entry);
         }
         self.recorder.record_return(operation, Outcome::of(index, &answer));
         let token = ResumeToken { epoch: 1, index };
         if index == 1 {
-            self.recorder.watch_subscribed("board", 1, None);
+            self.recorder.record_watch_subscribed("board", 1, None);
             let start = ResumeToken { epoch: 1, index: 0 };
-            self.recorder.watch_listed("board", start, Default::default());
+            self.recorder.record_watch_listing("board", start, Default::default());
         }
-        self.recorder.watch_entry("board", token, &watch_events);
+        self.recorder.record_watch_entry("board", token, &watch_events);
         answer
     }
 
-    pub fn submit_as(&mut self, who: &str, command: impl Into<Command>) -> Answer {
+    pub fn submit_as(&mut self, who: &str, command: impl Into<Command>) -> CommandResult {
         self.submit(Submission::new(principal(who), command.into()))
     }
 
@@ -181,7 +186,7 @@ impl HistoryBuilder {
         }
     }
 
-    /// Starts a new term that announces a gap of `gap_ms`.
+    /// Starts a new Raft term whose leader logs that there was no leader for `gap_ms` milliseconds.
     pub fn start_term(&mut self, gap_ms: u64) {
         let (leader, gap) = (NodeId(1), Millis(gap_ms));
         self.must_execute("node-1", ClusterCommand::TermStarted { leader, gap });
@@ -218,33 +223,38 @@ pub fn call(id: &str) -> ContactCommand {
     ))
 }
 
-/// Builds a submission with request ID `number`.
-pub fn request(builder: &HistoryBuilder, number: u128, command: impl Into<Command>) -> Submission {
-    let issued_at = LogTime(MORNING + builder.recorder().now());
-    let request = Some(acd::command::Request { id: RequestId(number), issued_at, elevation: None });
+/// Builds a submission with `request_id`, issued at the builder's current time.
+pub fn request_submission(
+    builder: &HistoryBuilder,
+    request_id: u128,
+    command: impl Into<Command>,
+) -> Submission {
+    let issued_at = LogTime(MORNING_MS + builder.recorder().now());
+    let request =
+        Some(acd::command::Request { id: RequestId(request_id), issued_at, elevation: None });
     Submission { request, ..Submission::new(principal("olena"), command.into()) }
 }
 
-/// Modifies the entry at `index` as applied by `nodes`.
+/// Calls `modify` on the log entry at `index`, as applied by each of `nodes`.
 pub fn modify_entry(
     history: &mut History,
     index: u64,
     nodes: &[u64],
-    with: impl Fn(&mut AppliedEntry),
+    modify: impl Fn(&mut AppliedEntry),
 ) {
     for run in history.runs.iter_mut().filter(|run| nodes.contains(&run.node)) {
         for action in &mut run.actions {
             if let ReplicaAction::Applied(entry) = action
                 && entry.index == index
             {
-                with(Arc::make_mut(entry));
+                modify(Arc::make_mut(entry));
             }
         }
     }
 }
 
 /// Returns the event in `entry` that offers contact `id`.
-pub fn offer_in<'a>(entry: &'a mut AppliedEntry, id: &str) -> &'a mut Event {
+pub fn find_offer_event<'a>(entry: &'a mut AppliedEntry, id: &str) -> &'a mut Event {
     let is_match = |event: &&mut Event| match event {
         Event::Contact { contact, what: ContactEvent::Offered { .. } } => contact.as_str() == id,
         _ => false,

@@ -15,9 +15,10 @@ use chaos_tests::history::AppliedEntry;
 use chaos_tests::layer1::SeedOutcome;
 use chaos_tests::layer1::islands::{run, run_full_nodes};
 
-use crate::history_builder::{MORNING, contact, principal};
+use crate::history_builder::{MORNING_MS, contact, principal};
 
-/// Faults that these seeds must cover: node crashes at every step, and lost and late merge parts.
+/// Names of the faults that the island test seeds must cover between them: node crashes at every
+/// step, and lost and delayed merge chunks.
 const FAULTS: [&str; 13] = [
     "island",
     "node_falls_before_it_has_an_island",
@@ -61,7 +62,8 @@ fn island_calls_merge_exactly_once_without_disconnects() {
     }
 }
 
-/// Runs only one seed, since it takes as long as the other full-node simulations.
+/// Checks with complete nodes that a partitioned site serves its callers and then merges. Runs only
+/// one seed, since a run takes as long as any other full-node simulation.
 #[test]
 fn whole_nodes_serve_partitioned_site_and_merge() {
     let SeedOutcome { report, verdicts, .. } = run_full_nodes(0, None);
@@ -90,9 +92,9 @@ fn transferred_customer_does_not_count_as_disconnected() {
     let transfer = WorkCommand::Transfer { contact: contact("c-1"), token: transferred, to };
     let entry = Arc::new(AppliedEntry {
         index: 1,
-        stamp: LogTime(MORNING),
+        stamp: LogTime(MORNING_MS),
         submissions: vec![Submission::new(principal("lesia"), transfer.into())],
-        answers: vec![Ok(Reply::Done)],
+        results: vec![Ok(Reply::Done)],
         events: Vec::new(),
         hash: None,
     });
@@ -100,7 +102,7 @@ fn transferred_customer_does_not_count_as_disconnected() {
         let (mut sides, centre) = (PartitionSides::default(), Centre::new());
         sides.record_cluster_entry(None, entry.clone(), &centre);
         let held = HeldContact { contact: contact("c-1"), token: Some(token) };
-        sides.record_disconnect(&held, Verdict::Waiting, LogTime(MORNING));
+        sides.record_disconnect(&held, Verdict::Waiting, LogTime(MORNING_MS));
         let verdicts = sides.verdicts(&centre);
         assert_eq!(verdicts[&Invariant::J3].holds(), token == transferred, "{verdicts:?}");
     }

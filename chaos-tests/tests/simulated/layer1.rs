@@ -8,11 +8,12 @@ use chaos_tests::layer1::{Mode, SeedOutcome, planned_fault_counts, run_repeated,
 use chaos_tests::report::Report;
 use chaos_tests::sim::faults::Fault;
 
-/// Seed classes modulo four, which determine the number of nodes and their profile.
+/// The values of `seed % 4` to test, in order. Each gives a different combination of node count and
+/// timing profile.
 const SEED_CLASSES: [u64; 4] = [3, 0, 1, 2];
 
 /// Asserts that a run passed and returns its report.
-fn check(outcome: SeedOutcome) -> Report {
+fn assert_passes(outcome: SeedOutcome) -> Report {
     let SeedOutcome { report, verdicts, .. } = outcome;
     assert!(
         report.passes(),
@@ -22,18 +23,20 @@ fn check(outcome: SeedOutcome) -> Report {
     report
 }
 
-/// Returns the unused seed of class `kind` whose plan covers the most `missing` faults, breaking
-/// ties by their frequency.
-fn next_seed(kind: u64, missing: &BTreeSet<&str>, run: &[u64]) -> u64 {
+/// Returns an unused seed with `seed % 4 == class` whose plan covers the most `missing` faults,
+/// breaking ties by their frequency.
+fn next_seed(class: u64, missing: &BTreeSet<&str>, used_seeds: &[u64]) -> u64 {
     let new = |seed: &u64| {
         let planned =
             planned_fault_counts(*seed).into_iter().filter(|(name, _)| missing.contains(name));
         planned.fold((0, 0), |(names, times), (_, more)| (names + 1, times + more))
     };
-    let seeds = (0..2_000_u64).filter(|seed| seed % 4 == kind && !run.contains(seed));
+    let seeds = (0..2_000_u64).filter(|seed| seed % 4 == class && !used_seeds.contains(seed));
     seeds.max_by_key(new).expect("a seed")
 }
 
+/// Checks that the invariants hold under every kind of fault, and that runs are deterministic.
+///
 /// A seed takes half a minute of CPU time in a debug build, so only a few are run. A planned fault
 /// is skipped if its node is already down, and another seed must then cover it.
 #[test]
@@ -42,7 +45,7 @@ fn invariants_hold_under_every_fault_and_runs_are_deterministic() {
     let mut seeds = Vec::new();
     for kind in SEED_CLASSES.into_iter().chain(SEED_CLASSES) {
         let seed = next_seed(kind, &missing, &seeds);
-        let report = check(match seeds.is_empty() {
+        let report = assert_passes(match seeds.is_empty() {
             true => run_repeated(seed, Mode::StaticMembership),
             false => run_seed(seed),
         });

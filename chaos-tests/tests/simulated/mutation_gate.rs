@@ -11,8 +11,9 @@ use chaos_tests::report::Report;
 
 use crate::one_centre::{InjectedBug, run_seed, verdicts};
 
-/// Seeds to try after the recorded one, in case a code change has altered its execution.
-const MORE_SEEDS: std::ops::Range<u64> = 0..16;
+/// Fallback seeds to try if a bug's usual seed no longer detects it, as can happen after a code
+/// change.
+const FALLBACK_SEEDS: std::ops::Range<u64> = 0..16;
 
 /// Returns whether a state machine bug is detected without simulating nodes, which is much faster.
 fn is_caught_without_nodes(mutation: Mutation) -> bool {
@@ -28,7 +29,7 @@ fn is_caught_without_nodes(mutation: Mutation) -> bool {
         })
 }
 
-/// The simulation that detects a bug.
+/// The kind of simulation that detects an injected bug.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Shown {
     StaticMembership,
@@ -50,15 +51,15 @@ fn assert_caught(mutation: Mutation, shown: Shown, recorded: u64) {
         println!("{mutation:?}, seed {seed}: {:?} {:?}", report.stopped, report.invariants);
         mutation.is_caught(&report)
     };
-    let others = MORE_SEEDS.filter(|seed| *seed != recorded);
+    let others = FALLBACK_SEEDS.filter(|seed| *seed != recorded);
     let caught = std::iter::once(recorded).chain(others).find(is_caught);
-    assert!(caught.is_some(), "{mutation:?} is caught by none of the seeds {MORE_SEEDS:?}");
+    assert!(caught.is_some(), "{mutation:?} is caught by none of the seeds {FALLBACK_SEEDS:?}");
 }
 
-/// Defines a test for each bug, with the simulation and seed that detect it soonest. A bug without
-/// a test is a compile error.
+/// Defines a test for each injected bug, with the simulation and seed that detect it soonest. A bug
+/// without a test is a compile error.
 macro_rules! gate {
-    ($($(#[$attribute:meta])? $test:ident: $mutation:ident in $shown:ident, $seed:literal;)*) => {
+    ($($(#[$attribute:meta])? $test:ident: $mutation:ident in $shown:ident, $seed:parse_string_literal;)*) => {
         $(
             #[test]
             $(#[$attribute])?

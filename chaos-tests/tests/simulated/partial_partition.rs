@@ -31,7 +31,7 @@ use proto::api::v1::{BeginIslandRequest, GetIslandRequest};
 
 use crate::cluster::{noop_observers, start_all, submit_as_operator};
 
-/// The documented time within which a site is served again.
+/// The documented time within which a site is served again after a partial partition.
 const RECOVERY_BOUND: Duration = Duration::from_secs(15);
 
 fn site_config(id: &str) -> SiteConfig {
@@ -160,7 +160,8 @@ fn one_failed_probe_after_enabling_island_mode_starts_no_island() {
     });
 }
 
-/// The reason why the only node that a site reaches cannot host its sessions.
+/// The reason why the relay node, the only remote node that a site can reach, cannot host that
+/// site's sessions.
 #[derive(Clone, Copy)]
 enum Relay {
     Witness,
@@ -169,17 +170,19 @@ enum Relay {
 
 #[test]
 fn site_is_served_through_a_witness() {
-    site_is_served_through(Relay::Witness);
+    assert_served_through_relay(Relay::Witness);
 }
 
 #[test]
 fn site_is_served_through_a_drained_site() {
-    site_is_served_through(Relay::Drained);
+    assert_served_through_relay(Relay::Drained);
 }
 
-/// Fails four links of five sites: one site reaches only the relay, and the relay does not reach a third site. No voter reaches
-/// all sites, so leadership stays where it is.
-fn site_is_served_through(kind: Relay) {
+/// Asserts that a site is still served when it can reach only a relay node of the given `kind`.
+///
+/// Four links between five sites fail, so that the relay also cannot reach a third site. No voter
+/// reaches all sites, so leadership does not move.
+fn assert_served_through_relay(kind: Relay) {
     const SITES: [&str; 5] = ["kyiv", "lviv", "dnipro", "odesa", "kharkiv"];
     run(1, move |world: World| async move {
         let network = Network::new(&world);

@@ -44,7 +44,7 @@ fn lock<T>(mutex: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
 #[derive(Clone, Default)]
 struct StateMachine {
     state: Arc<Mutex<State>>,
-    /// The snapshot, which survives crashes.
+    /// The latest snapshot, which survives crashes.
     snapshot: Arc<Mutex<Option<Snapshot>>>,
 }
 
@@ -57,7 +57,7 @@ struct State {
 
 impl StateMachine {
     /// Returns the state machine as it would be after a restart.
-    fn reopened(&self) -> Self {
+    fn reopen(&self) -> Self {
         let state = match &*lock(&self.snapshot) {
             Some((meta, seen)) => State {
                 applied: meta.last_log_id,
@@ -123,7 +123,7 @@ impl RaftStateMachine<SimTypes> for StateMachine {
         snapshot: Vec<Bytes>,
     ) -> Result<(), io::Error> {
         *lock(&self.snapshot) = Some((meta.clone(), snapshot));
-        let installed = lock(&self.reopened().state).clone();
+        let installed = lock(&self.reopen().state).clone();
         *lock(&self.state) = installed;
         Ok(())
     }
@@ -182,7 +182,7 @@ impl FaultTarget for Cluster {
             ..Config::default()
         };
         let config = Arc::new(config.validate().expect("a valid configuration"));
-        let machine = self.machines[&node].reopened();
+        let machine = self.machines[&node].reopen();
         let peers = Peers {
             me: node,
             world: self.world.clone(),
@@ -338,11 +338,11 @@ impl RaftNetworkV2<SimTypes> for Peer {
     }
 }
 
-/// Writes consecutive numbers, submitting each once to one node. Returns those that were
-/// acknowledged.
-async fn write(cluster: Arc<Cluster>, from: u64, until: Duration) -> Vec<Bytes> {
+/// Writes consecutive numbers to the Raft log, starting at `first`, and submits each only once.
+/// Returns the writes that were acknowledged.
+async fn write_numbers(cluster: Arc<Cluster>, first: u64, until: Duration) -> Vec<Bytes> {
     let mut acknowledged = Vec::new();
-    let mut number = from;
+    let mut number = first;
     let mut node = 1;
     while cluster.world.now() < until {
         number += 1;
@@ -361,7 +361,7 @@ async fn write(cluster: Arc<Cluster>, from: u64, until: Duration) -> Vec<Bytes> 
 
 /// Returns whether repeated cluster-wide power cuts lose acknowledged writes or make nodes diverge.
 /// With `leader_restore`, a restarted leader resumes its old term.
-fn fails(seed: u64, leader_restore: bool) -> bool {
+fn loses_data_on_power_cuts(seed: u64, leader_restore: bool) -> bool {
     let ended = catch_unwind(|| {
         run(seed, move |world| async move {
             let nodes = [1, 2, 3];
@@ -373,14 +373,14 @@ fn fails(seed: u64, leader_restore: bool) -> bool {
             let first = cluster.raft(1).expect("the process was started");
             first.initialize(members).await.expect("a new cluster");
 
-            let writer = world.spawn_on(Host::Client(1), write(cluster.clone(), 0, WINDOW));
+            let writer = world.spawn_on(Host::Client(1), write_numbers(cluster.clone(), 0, WINDOW));
             let cuts = plan_kinds(&["power_cut"], seed, WINDOW, &nodes);
             inject(&world, &cluster.network, &nodes, &cluster, cuts).await;
             let acknowledged = writer.await.expect("clients do not crash");
 
             // After healing, writes succeed and reach all nodes.
             let until = world.now() + Duration::from_secs(5);
-            let after = write(cluster.clone(), 1 << 32, until).await;
+            let after = write_numbers(cluster.clone(), 1 << 32, until).await;
             NodeRuntime::sleep(Duration::from_secs(2)).await;
             let seen = nodes.map(|node| cluster.applied_entries(node));
             let are_there = acknowledged.iter().all(|number| seen[0].contains(number));
@@ -391,14 +391,19 @@ fn fails(seed: u64, leader_restore: bool) -> bool {
     !ended.unwrap_or(false)
 }
 
+/// Shows why a restarted leader must be re-elected instead of resuming its old term.
+///
 /// A leader replicates entries while it is still writing them, so followers may have an entry that
 /// the leader loses in a power cut. If the leader resumes its old term, it writes a different entry
-/// with the same log ID, and no node can distinguish the two. A restarted leader must therefore be
-/// re-elected.
+/// with the same log ID, and no node can distinguish the two.
 #[test]
 fn resuming_old_term_after_power_cut_forks_log() {
     // Seed 1 shows the fork. The others are fallbacks in case a code change alters its execution.
-    assert!((1..40).any(|seed| fails(seed, true) && !fails(seed, false)));
+    assert!(
+        (1..40)
+            .any(|seed| loses_data_on_power_cuts(seed, true)
+                && !loses_data_on_power_cuts(seed, false))
+    );
 }
 
 struct Stores {

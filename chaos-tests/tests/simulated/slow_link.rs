@@ -20,7 +20,7 @@ use tonic::Code;
 
 use crate::cluster::{noop_observers, put_skill, start_all, submit_as_operator};
 
-/// 2 Mbit/s, with about half a second of router queue.
+/// The slow link's bandwidth: 2 Mbit/s, with about half a second of router queue.
 const SLOW_RATE: Rate = Rate { bytes_per_second: 250_000, queue: Duration::from_millis(450) };
 
 const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
@@ -37,9 +37,9 @@ fn applied(cluster: &Cluster, node: u64) -> u64 {
     cluster.node(node).map_or(0, |node| node.state().last_applied())
 }
 
-/// Has every node outside a minimal quorum catch up over slow links, and checks that the leader
+/// Makes every node outside a minimal quorum catch up over slow links, and checks that the leader
 /// keeps its term and accepts commands meanwhile.
-async fn catch_up(world: &World, network: &Network, sites: &[&'static str], keeps_log: bool) {
+async fn check_catch_up(world: &World, network: &Network, sites: &[&'static str], keeps_log: bool) {
     let mut cluster = Cluster::found(world, network, sites, Profile::Metro, noop_observers());
     if keeps_log {
         cluster.retain_all_entries();
@@ -82,7 +82,7 @@ async fn catch_up(world: &World, network: &Network, sites: &[&'static str], keep
 fn catch_up_over_slow_link_does_not_block_commands() {
     run(1, |world: World| async move {
         let network = Network::new(&world);
-        catch_up(&world, &network, &SITES, true).await;
+        check_catch_up(&world, &network, &SITES, true).await;
     });
 }
 
@@ -90,7 +90,7 @@ fn catch_up_over_slow_link_does_not_block_commands() {
 fn snapshot_over_slow_link_does_not_block_commands() {
     run(2, |world: World| async move {
         let network = Network::new(&world);
-        catch_up(&world, &network, &SITES, false).await;
+        check_catch_up(&world, &network, &SITES, false).await;
     });
 }
 
@@ -99,7 +99,7 @@ fn two_nodes_sharing_slow_link_do_not_block_commands() {
     run(3, |world: World| async move {
         let network = Network::new(&world);
         let sites = ["kyiv", "lviv", "dnipro", "kyiv", "lviv"];
-        catch_up(&world, &network, &sites, true).await;
+        check_catch_up(&world, &network, &sites, true).await;
     });
 }
 

@@ -8,10 +8,10 @@ use chaos_tests::history::{AgreedLog, History};
 use chaos_tests::report::Report;
 use chaos_tests::workload::Coverage;
 
-/// Returns the number of seeds: `QUORUMCALL_SEEDS` if set, otherwise `usual`.
-fn seeds(usual: u64) -> u64 {
+/// Returns the number of seeds to run: `QUORUMCALL_SEEDS` if set, otherwise `default`.
+fn seeds(default: u64) -> u64 {
     let requested = std::env::var("QUORUMCALL_SEEDS").ok();
-    requested.and_then(|text| text.parse().ok()).unwrap_or(usual)
+    requested.and_then(|text| text.parse().ok()).unwrap_or(default)
 }
 
 #[test]
@@ -37,15 +37,15 @@ fn every_invariant_holds_without_bugs_and_runs_are_deterministic() {
     );
 }
 
-/// Runs seeds until a check fails, and returns the violated invariants.
-fn violated_invariants(broken: InjectedBug) -> Vec<Invariant> {
+/// Runs seeds with `bug` injected until a check fails, and returns the violated invariants.
+fn violated_invariants(bug: InjectedBug) -> Vec<Invariant> {
     for seed in 1..=4 {
-        let history: History = run_seed(seed, broken);
+        let history: History = run_seed(seed, bug);
         let failed: Vec<Invariant> = verdicts(&history)
             .into_iter()
             .filter(|(_, verdict)| matches!(verdict, Verdict::False { .. }))
             .map(|(invariant, verdict)| {
-                println!("{broken:?}, seed {seed}: {invariant} {verdict:?}");
+                println!("{bug:?}, seed {seed}: {invariant} {verdict:?}");
                 invariant
             })
             .collect();

@@ -29,7 +29,7 @@ const OPEN_TIMEOUT: Duration = Duration::from_secs(12);
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct EventCursor {
     pub index: u64,
-    /// Number of events seen from that entry.
+    /// Number of events already seen from the cursor's log entry.
     pub events: u32,
 }
 

@@ -21,19 +21,21 @@ use acd::island::{Island, IslandMerge};
 use proto::api::v1 as api;
 use proto::api::v1::island_status::State;
 
-/// A node that saw a leader with a quorum this recently may still have one. This is also the
-/// minimum wait before an island starts.
+/// The time in ms for which a node that saw a leader with a quorum is assumed to possibly still
+/// have one. This is also the minimum wait before an island starts.
 pub(super) const QUORUM_RECENT_MS: u64 = 3_000;
-/// A node that started this recently may not have opened its island yet.
+/// Grace period in ms after a node starts, during which it may not have opened its island yet.
 const ISLAND_OPEN_GRACE_MS: u64 = 3_000;
-/// If an island has not started this long after it was due, stop waiting for it.
+/// Time in ms to wait for an island to start after it was due, before giving up on it.
 const ISLAND_START_TIMEOUT_MS: u64 = 15_000;
-/// A node that is unreachable for this long is not merely restarting, so its island is abandoned.
+/// Time in ms after which an unreachable node is considered gone rather than restarting, so that
+/// its island is abandoned.
 const NODE_GONE_TIMEOUT_MS: u64 = 20_000;
-/// An ended island is also abandoned if it is not fully merged within this time, because its
-/// callers are unserved meanwhile.
+/// Time in ms within which an ended island must be fully merged. Otherwise it is abandoned, because
+/// its callers are unserved meanwhile.
 const MERGE_TIMEOUT_MS: u64 = 60_000;
-/// Backlog of finished items above which an island keeps serving while it is being merged.
+/// Number of finished but unmerged items above which an island keeps serving while it is being
+/// merged.
 ///
 /// An ended island's callers are unserved until the merge completes, and merging handles only a few
 /// hundred calls per second between distant sites.
@@ -42,10 +44,10 @@ const MERGE_BACKLOG_THRESHOLD: u32 = 2_000;
 /// soon afterwards anyway.
 const EXTENDED_SERVICE_MS_MAX: u64 = 120_000;
 
-/// The side that an ingress works with.
+/// The side of a partition that an ingress works with: the cluster or an island.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Side {
-    /// The cluster.
+    /// The main cluster, rather than an island.
     #[default]
     Cluster,
     /// A site in island mode.
@@ -59,10 +61,10 @@ pub enum Side {
     },
 }
 
-/// The next action of an ingress.
+/// The next action of an ingress in choosing between the cluster and an island.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Decision {
-    /// Stay on the current side.
+    /// Keep working with the current cluster or island.
     Stay,
     /// Start an island on this node and switch to it.
     Begin(String),
@@ -82,13 +84,13 @@ pub struct ObservedCluster {
     pub front_end: String,
     /// The ingress's site.
     pub site: String,
-    /// Whether the ingress terminates calls. Other ingresses never start an island.
+    /// Whether the ingress is an endpoint for telephone calls. If not, it never starts an island.
     pub has_callers: bool,
     /// Whether the ingress has just started, so that its existing calls may belong to a running
     /// island.
     pub is_new: bool,
-    /// Whether the ingress is still waiting for the first response from a local node, which may
-    /// host that island.
+    /// Whether the ingress is still waiting for the first response from a node at its site, which
+    /// may host a running island.
     pub awaits_city: bool,
     /// Time since the cluster last applied one of the ingress's commands, or `None` if not
     /// recently.
@@ -102,7 +104,7 @@ pub struct ObservedCluster {
 pub struct ObservedNode {
     /// The node's endpoint.
     pub address: String,
-    /// The node's last response.
+    /// The node's last response to the island status poll.
     pub says: api::GetIslandResponse,
     /// How long the node has responded to every poll.
     pub answers_for_ms: u64,
@@ -110,7 +112,7 @@ pub struct ObservedNode {
     pub silent_ms: u64,
     /// How long the node's site has been back in the cluster.
     pub back_ms: u64,
-    /// How long the node's island has been ended and able to merge.
+    /// Time since the node's island ended and became able to merge.
     pub gives_back_ms: u64,
 }
 
@@ -163,17 +165,18 @@ pub(super) fn has_rejoined(status: &api::GetIslandResponse) -> bool {
     status.in_service && status.heard_ms.is_some_and(|ago| ago <= QUORUM_RECENT_MS)
 }
 
-/// Returns the epoch of a node's island if the island is in state `is`.
-pub(super) fn island_epoch_in_state(status: &api::GetIslandResponse, is: State) -> Option<u64> {
-    let island = status.island.as_ref().filter(|island| island.state() == is)?;
+/// Returns the epoch of a node's island if the island is in `state`.
+pub(super) fn island_epoch_in_state(status: &api::GetIslandResponse, state: State) -> Option<u64> {
+    let island = status.island.as_ref().filter(|island| island.state() == state)?;
     Some(island.island.as_ref()?.epoch)
 }
 
-/// Decides which side an ingress should work with next.
-pub fn decide(now: &ObservedCluster, side: &Side) -> Decision {
+/// Decides whether an ingress that currently works with `side` should next work with the cluster or
+/// an island.
+pub fn decide(observed: &ObservedCluster, side: &Side) -> Decision {
     match side {
-        Side::Cluster => now.decide_at_cluster(),
-        Side::Island { epoch, address, .. } => now.decide_at_island(*epoch, address),
+        Side::Cluster => observed.decide_at_cluster(),
+        Side::Island { epoch, address, .. } => observed.decide_at_island(*epoch, address),
     }
 }
 
@@ -202,16 +205,16 @@ impl ObservedCluster {
         node.island().is_some_and(predicate)
     }
 
-    /// Chooses a local island that is serving, or also one that has ended if `may_be_over`. Prefers
-    /// the latest island that this ingress has worked on.
-    fn go(&self, may_be_over: bool) -> Option<Decision> {
+    /// Chooses a local island that is serving, or also one that has ended if `include_ended` is
+    /// set. Prefers the latest island that this ingress has worked on.
+    fn choose_local_island(&self, include_ended: bool) -> Option<Decision> {
         let islands =
             self.local_nodes().filter(|node| !self.is_out_of_date(node)).filter_map(|node| {
                 let (island, serves) =
                     (node.island()?, island_epoch_in_state(&node.says, State::Serves).is_some());
                 let is_own = island.has(&self.front_end);
                 let rank = (is_own, is_own || serves, island.began);
-                (serves || may_be_over).then_some((rank, island.epoch, node))
+                (serves || include_ended).then_some((rank, island.epoch, node))
             });
         let (_, epoch, node) = islands.max_by_key(|(rank, ..)| *rank)?;
         Some(Decision::Go(epoch, node.address.clone()))
@@ -254,7 +257,9 @@ impl ObservedCluster {
         let left =
             back.find_map(|node| Some((island_epoch_in_state(&node.says, State::Serves)?, node)));
         let end = left.map(|(epoch, node)| Decision::End(epoch, node.address.clone()));
-        let go = self.go(self.is_new).filter(|_| self.is_new || !self.has_recent_quorum());
+        let go = self
+            .choose_local_island(self.is_new)
+            .filter(|_| self.is_new || !self.has_recent_quorum());
         go.or(end).unwrap_or_else(|| self.choose_island_node(self.local_nodes()))
     }
 
@@ -279,7 +284,7 @@ impl ObservedCluster {
             (false, false) if node.answers_for_ms < ISLAND_OPEN_GRACE_MS => Decision::Stay,
             (false, false) => {
                 let next = serves.map(|next| Decision::Go(next, address.to_owned()));
-                next.or_else(|| self.go(false)).unwrap_or(Decision::Leave)
+                next.or_else(|| self.choose_local_island(false)).unwrap_or(Decision::Leave)
             }
             _ if node.gives_back_ms > MERGE_TIMEOUT_MS => Decision::Leave,
             _ if has_rejoined(&node.says) && !node.is_serving_during_merge() => {

@@ -7,7 +7,7 @@ use proto::api::v1::island_status::State;
 
 use super::decision::{ObservedCluster, ObservedNode, has_rejoined, island_epoch_in_state};
 
-/// An ingress that started this recently may have found calls that belong to an island.
+/// How long after startup an ingress may still find existing calls that belong to an island, in ms.
 const INGRESS_STARTUP_MS: u64 = 5_000;
 /// How long a new ingress waits for its local nodes, which may have started at the same time.
 const LOCAL_NODES_WAIT_MS: u64 = 3_000;
@@ -18,17 +18,17 @@ pub struct PollHistory {
     ingress: String,
     site: String,
     has_callers: bool,
-    /// Times of the first and last poll, or `None` before the first.
+    /// The time of the first poll in ms, or `None` if there has been none.
     first_ms: Option<u64>,
     last_ms: Option<u64>,
     /// The endpoints of the local nodes. Empty if unknown.
     local_endpoints: Vec<String>,
-    /// Keyed by endpoint.
+    /// The latest observation of each node, keyed by endpoint.
     nodes: BTreeMap<String, NodeObservation>,
 }
 
-/// A node's last response and its time, with the times since which the node has been responding,
-/// its site has been back, and its ended island has been able to merge.
+/// A node's last response and its time. Also records since when the node has been responding, its
+/// site has been reconnected, and its ended island has been able to merge.
 #[derive(Debug)]
 struct NodeObservation {
     status: api::GetIslandResponse,
@@ -65,14 +65,14 @@ impl PollHistory {
         !self.has_all_local_responses() && waited_ms < LOCAL_NODES_WAIT_MS
     }
 
-    /// Returns whether no further response from the `nodes` nodes could reveal where existing calls
-    /// belong.
+    /// Returns whether no further response from the `node_count` nodes could reveal where existing
+    /// calls belong.
     ///
     /// This holds once the wait for local nodes is over or all nodes have responded. It also holds
     /// if none has responded: then either there is no quorum that the calls could wrongly move to,
     /// or the nodes do not support islands.
-    pub fn are_complete(&self, nodes: usize) -> bool {
-        !self.is_awaiting_local_node() || self.nodes.is_empty() || self.nodes.len() >= nodes
+    pub fn are_complete(&self, node_count: usize) -> bool {
+        !self.is_awaiting_local_node() || self.nodes.is_empty() || self.nodes.len() >= node_count
     }
 
     /// Adds the responses of one poll ([`Client::islands`](crate::Client::islands)) and returns the
@@ -81,14 +81,14 @@ impl PollHistory {
     pub fn take(
         &mut self,
         now_ms: u64,
-        answers: Vec<(String, api::GetIslandResponse)>,
+        responses: Vec<(String, api::GetIslandResponse)>,
         carried_out_ms: Option<u64>,
     ) -> ObservedCluster {
         let (first_ms, last_ms) =
             (*self.first_ms.get_or_insert(now_ms), self.last_ms.replace(now_ms));
         let is_new = !self.has_all_local_responses()
             && now_ms.saturating_sub(first_ms) <= INGRESS_STARTUP_MS;
-        for (address, status) in answers {
+        for (address, status) in responses {
             let before =
                 self.nodes.get(&address).filter(|observation| Some(observation.at_ms) == last_ms);
             let since_ms = before.map_or(now_ms, |observation| observation.since_ms);

@@ -18,7 +18,8 @@ const STALL_THRESHOLD_MS: u64 = 3_000;
 pub enum NodeAdvice {
     /// Open new sessions at this node first.
     Preferred,
-    /// Like `Preferred`, for a node that relays sessions. Sessions that it had before get no offers, so reopen them.
+    /// Open new sessions at this node first; it relays them. Its earlier sessions get no offers, so
+    /// reopen them.
     Relay,
     /// Keep open sessions and streams.
     #[default]
@@ -36,7 +37,8 @@ impl NodeAdvice {
     }
 }
 
-/// Advice for each node, by endpoint. The default gives none.
+/// Advice on which nodes should carry sessions and streams, keyed by endpoint. The default value
+/// has no advice.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Placement(BTreeMap<String, NodeAdvice>);
 
@@ -63,9 +65,9 @@ pub struct PlacementTracker {
 impl PlacementTracker {
     /// Records a poll at `now_ms`, by a monotonic clock, and returns the placement. The placement is empty unless some node
     /// can take over the sessions.
-    pub fn update(&mut self, now_ms: u64, seen: &ObservedCluster) -> Placement {
-        let quorum_exists = seen.nodes.iter().any(has_quorum);
-        let lagging = seen.nodes.iter().filter(|node| quorum_exists && !has_quorum(node));
+    pub fn update(&mut self, now_ms: u64, observed: &ObservedCluster) -> Placement {
+        let quorum_exists = observed.nodes.iter().any(has_quorum);
+        let lagging = observed.nodes.iter().filter(|node| quorum_exists && !has_quorum(node));
         let since = |node: &ObservedNode| {
             let since_ms = self.lagging_since_ms.get(&node.address).copied();
             (node.address.clone(), since_ms.unwrap_or(now_ms))
@@ -76,9 +78,9 @@ impl PlacementTracker {
             let since_ms = self.lagging_since_ms.get(&node.address);
             since_ms.is_some_and(|since_ms| now_ms.saturating_sub(*since_ms) >= STALL_THRESHOLD_MS)
         };
-        let is_local = |node: &ObservedNode| node.says.site == seen.site;
+        let is_local = |node: &ObservedNode| node.says.site == observed.site;
         // Sessions never leave a working local node, as that would bypass a drain or the hold of a returning site.
-        let has_local_node = seen
+        let has_local_node = observed
             .nodes
             .iter()
             .any(|node| is_local(node) && accepts_sessions(node) && !is_stalled(node));
@@ -87,12 +89,12 @@ impl PlacementTracker {
             let is_suitable = if has_local_node { is_local(node) } else { is_site_active(node) };
             is_suitable && is_working(node) && accepts_sessions(node)
         };
-        let needs_relay = !has_local_node && !seen.nodes.iter().any(is_host);
+        let needs_relay = !has_local_node && !observed.nodes.iter().any(is_host);
         let is_preferred = |node: &ObservedNode| match needs_relay {
             true => node.says.relays_streams && is_working(node),
             false => is_host(node),
         };
-        let Some(target) = seen.nodes.iter().find(|node| is_preferred(node)) else {
+        let Some(target) = observed.nodes.iter().find(|node| is_preferred(node)) else {
             return Placement::default();
         };
         let should_vacate = |node: &ObservedNode| {
@@ -106,7 +108,7 @@ impl PlacementTracker {
             _ if should_vacate(node) => NodeAdvice::Vacate,
             _ => NodeAdvice::Neutral,
         };
-        seen.nodes.iter().map(|node| (node.address.clone(), advice(node))).collect()
+        observed.nodes.iter().map(|node| (node.address.clone(), advice(node))).collect()
     }
 }
 
@@ -131,8 +133,8 @@ mod tests {
 
     const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 
-    /// A healthy cluster with one node per site, as Kyiv's gateway sees it.
-    fn healthy() -> ObservedCluster {
+    /// Returns a healthy cluster with one node per site, as Kyiv's gateway sees it.
+    fn healthy_cluster() -> ObservedCluster {
         let node = |site: &str| ObservedNode {
             address: site.to_owned(),
             says: api::GetIslandResponse {
@@ -151,9 +153,9 @@ mod tests {
         }
     }
 
-    /// The link between Kyiv and the leader in Lviv is down.
-    fn partitioned() -> ObservedCluster {
-        let mut seen = healthy();
+    /// Returns a cluster in which the link between Kyiv and the leader in Lviv is down.
+    fn partitioned_cluster() -> ObservedCluster {
+        let mut seen = healthy_cluster();
         seen.nodes[0].says.heard_ms = Some(4_000);
         seen.nodes[1].silent_ms = 4_000;
         seen
@@ -168,8 +170,8 @@ mod tests {
 
     #[test]
     fn sessions_leave_a_stalled_node_after_the_delay() {
-        assert_eq!(advice_after(2_999, &partitioned()), [Neutral; 3]);
-        assert_eq!(advice_after(3_000, &partitioned()), [Stalled, Stalled, Preferred]);
+        assert_eq!(advice_after(2_999, &partitioned_cluster()), [Neutral; 3]);
+        assert_eq!(advice_after(3_000, &partitioned_cluster()), [Stalled, Stalled, Preferred]);
     }
 
     #[test]
@@ -180,7 +182,7 @@ mod tests {
             |node| node.site_active = Some(false),
         ];
         for change in changes {
-            let mut seen = partitioned();
+            let mut seen = partitioned_cluster();
             change(&mut seen.nodes[2].says);
             assert_eq!(advice_after(60_000, &seen), [Neutral; 3]);
         }
@@ -188,7 +190,7 @@ mod tests {
 
     #[test]
     fn relay_is_used_only_without_a_node_at_an_active_site() {
-        let mut seen = partitioned();
+        let mut seen = partitioned_cluster();
         let witness = &mut seen.nodes[2].says;
         (witness.accepts_sessions, witness.relays_streams) = (Some(false), true);
         assert_eq!(advice_after(2_999, &seen), [Neutral; 3]);
@@ -201,14 +203,15 @@ mod tests {
 
     #[test]
     fn second_local_node_is_preferred_to_other_sites() {
-        let mut seen = partitioned();
-        seen.nodes[1] = ObservedNode { address: "lviv".to_owned(), ..healthy().nodes.remove(0) };
+        let mut seen = partitioned_cluster();
+        seen.nodes[1] =
+            ObservedNode { address: "lviv".to_owned(), ..healthy_cluster().nodes.remove(0) };
         assert_eq!(advice_after(3_000, &seen), [Stalled, Preferred, Vacate]);
     }
 
     #[test]
     fn sessions_move_back_once_their_site_is_active() {
-        let mut seen = healthy();
+        let mut seen = healthy_cluster();
         assert_eq!(advice_after(0, &seen), [Preferred, Vacate, Vacate]);
         seen.nodes[0].says.site_active = Some(false);
         assert_eq!(advice_after(0, &seen), [Preferred, Neutral, Neutral]);
@@ -218,9 +221,9 @@ mod tests {
 
     #[test]
     fn cluster_wide_outage_does_not_count_towards_the_delay() {
-        let (mut tracker, mut outage) = (PlacementTracker::default(), partitioned());
+        let (mut tracker, mut outage) = (PlacementTracker::default(), partitioned_cluster());
         outage.nodes[2].says.heard_ms = Some(4_000);
         tracker.update(0, &outage);
-        assert_eq!(tracker.update(60_000, &partitioned()), Placement::default());
+        assert_eq!(tracker.update(60_000, &partitioned_cluster()), Placement::default());
     }
 }

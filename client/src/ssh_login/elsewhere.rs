@@ -25,8 +25,8 @@ use crate::{Client, ClientError, Identity};
 
 /// Timeout for the local node when ending a session.
 const LOCAL_NODE_TIMEOUT: Duration = Duration::from_secs(1);
-/// Timeout for the other nodes. Longer because the list includes the local node and may include
-/// others at its site.
+/// Timeout for ending an SSH session through remote nodes. Longer than the local timeout, because
+/// the nodes tried include the local node and may include others at its site.
 const REMOTE_NODES_TIMEOUT: Duration = Duration::from_secs(8);
 
 impl SshSession {

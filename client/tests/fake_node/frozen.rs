@@ -20,7 +20,7 @@ use tonic::transport::{Channel, Endpoint, Server};
 
 use super::Shared;
 
-/// The client's keep-alive settings.
+/// The client's HTTP/2 keep-alive interval.
 const KEEP_ALIVE_INTERVAL: Duration = Duration::from_secs(1);
 const KEEP_ALIVE_TIMEOUT: Duration = Duration::from_secs(5);
 const BUFFER_BYTES: usize = 64 << 10;
@@ -87,7 +87,7 @@ impl Service<Uri> for FreezingNode {
 
 /// Forwards bytes between a client and the node's process, except while the process is frozen.
 async fn forward(
-    mut system: DuplexStream,
+    mut client: DuplexStream,
     mut process: DuplexStream,
     mut frozen: watch::Receiver<bool>,
 ) {
@@ -99,7 +99,7 @@ async fn forward(
                     return;
                 }
             }
-            _ = copy_bidirectional(&mut system, &mut process) => return,
+            _ = copy_bidirectional(&mut client, &mut process) => return,
         }
         if frozen.wait_for(|frozen| !*frozen).await.is_err() {
             return;

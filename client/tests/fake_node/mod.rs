@@ -60,7 +60,7 @@ pub struct FakeNode {
 }
 
 /// Returns a bound socket that is not yet listening. Several such sockets can share an address.
-fn bound(address: SocketAddr) -> TcpSocket {
+fn bind_socket(address: SocketAddr) -> TcpSocket {
     let socket = TcpSocket::new_v4().expect("a socket");
     socket.set_reuseaddr(true).expect("a new object has no previous value");
     socket.bind(address).expect("the address is free");
@@ -68,14 +68,14 @@ fn bound(address: SocketAddr) -> TcpSocket {
 }
 
 fn listen(address: SocketAddr) -> TcpListener {
-    bound(address).listen(128).expect("the address has no other listener")
+    bind_socket(address).listen(128).expect("the address has no other listener")
 }
 
 impl FakeNode {
     /// Starts a node with its log at `index`.
     pub fn start(index: u64) -> Self {
         let shared = Shared::new(index);
-        let port = bound((Ipv4Addr::LOCALHOST, 0).into());
+        let port = bind_socket((Ipv4Addr::LOCALHOST, 0).into());
         let address = port.local_addr().expect("a valid address");
         // Outside Linux, the reservation would prevent listening on the port.
         let port = cfg!(target_os = "linux").then_some(port);
@@ -123,8 +123,8 @@ impl FakeNode {
     }
 
     /// Sets whether the node leaves all requests unanswered.
-    pub fn set_unresponsive(&self, mute: bool) {
-        self.state().unresponsive = mute;
+    pub fn set_unresponsive(&self, unresponsive: bool) {
+        self.state().unresponsive = unresponsive;
     }
 
     /// Sets whether the node is partitioned and accepts no commands.
@@ -164,10 +164,10 @@ impl FakeNode {
     }
 
     /// Ends all desktop sessions.
-    pub fn end_sessions(&self, why: Why) {
+    pub fn end_sessions(&self, reason: Why) {
         for session in self.state().sessions.drain(..) {
-            let why = why.into();
-            let event = Some(Shown::Ended(api::desktop_event::Ended { why, by: None }));
+            let reason = reason.into();
+            let event = Some(Shown::Ended(api::desktop_event::Ended { why: reason, by: None }));
             session.try_send(Ok(api::DesktopEvent { index: 1, event })).expect("room");
         }
     }
@@ -189,7 +189,7 @@ impl Shared {
     }
 
     /// Returns the response to a command.
-    fn answer(&self) -> api::Answer {
+    fn command_response(&self) -> api::Answer {
         if self.state().partitioned {
             let words = "no leader is known just now".to_owned();
             return api::Answer {
@@ -270,7 +270,7 @@ impl Ingress for Shared {
                         if mute {
                             continue;
                         }
-                        let answer = Some(node.answer());
+                        let answer = Some(node.command_response());
                         Event::Answered(api::ingress_event::Answered { tag: request.tag, answer })
                     }
                     None => continue,
@@ -312,7 +312,7 @@ impl Desktop for Shared {
                         if mute {
                             continue;
                         }
-                        let answer = Some(node.answer());
+                        let answer = Some(node.command_response());
                         Shown::Answered(api::desktop_event::Answered { tag: request.tag, answer })
                     }
                     None => continue,

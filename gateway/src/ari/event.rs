@@ -36,7 +36,7 @@ pub enum Event {
     /// A channel was destroyed.
     ChannelDestroyed {
         channel: Channel,
-        /// The cause (Q.850).
+        /// The Q.850 hang-up cause.
         cause: u32,
     },
     /// A phone put the other side on hold.
@@ -52,7 +52,7 @@ pub enum Event {
     /// A DTMF digit was received.
     ChannelDtmfReceived {
         channel: Channel,
-        /// The digit.
+        /// The DTMF digit that was pressed.
         digit: String,
         /// The duration of the tone, as reported by the phone.
         #[serde(default)]
@@ -64,32 +64,33 @@ pub enum Event {
         refer_to: Box<ReferTo>,
         /// The transferring phone.
         referred_by: Box<ReferredBy>,
-        /// The outcome reported to the phone, or `None` for the initial request.
+        /// The transfer outcome reported to the phone, or `None` for the initial request.
         #[serde(default)]
         state: Option<String>,
     },
     /// Asterisk itself performed a phone's attended transfer, connecting the peers of the phone's
     /// two channels.
     BridgeAttendedTransfer {
-        /// `Success`, or the reason for the failure.
+        /// `Success`, or the reason why the attended transfer failed.
         result: String,
         /// The channel on which the phone requested the transfer.
         transferer_first_leg: Box<Channel>,
         transferer_second_leg: Box<Channel>,
-        /// The peer of the first channel.
+        /// The peer of the channel on which the phone requested the transfer.
         transferee: Option<Box<Channel>>,
-        /// The peer of the second channel.
+        /// The peer of the transferring phone's consultation channel.
         transfer_target: Option<Box<Channel>>,
     },
     /// Asterisk itself performed a phone's blind transfer.
     BridgeBlindTransfer {
-        /// `Success`, or the reason for the failure.
+        /// `Success`, or the reason why the blind transfer failed.
         result: String,
-        /// The phone's channel.
+        /// The transferring phone's channel.
         channel: Box<Channel>,
         /// The dialled number.
         exten: String,
-        /// The channel that replaces the phone's, or `None` if the peer itself was redirected.
+        /// The channel that replaces the transferring phone's channel, or `None` if its peer was
+        /// redirected instead.
         replace_channel: Option<Box<Channel>>,
     },
     /// A phone or trunk stopped or resumed responding to Asterisk's probes.
@@ -108,7 +109,7 @@ pub enum Event {
     ChannelUserevent {},
     /// Another connector took over the application. This connector receives no more events.
     ApplicationReplaced {},
-    /// The response to a request.
+    /// Asterisk's response to a REST request sent over the websocket.
     #[serde(rename = "RESTResponse")]
     Answer {
         /// The id of the request.
@@ -120,7 +121,7 @@ pub enum Event {
         #[serde(default)]
         message_body: String,
     },
-    /// Anything else.
+    /// An event type that the connector does not use.
     #[serde(other)]
     Other,
 }
@@ -174,16 +175,16 @@ pub fn phone_of(channel: &str) -> Option<&str> {
 }
 
 /// Returns whether the channel connects an agent to a customer.
-pub fn is_customer_channel(line: &Channel) -> bool {
-    line.variable("QC_TOKEN").is_some() && !is_monitor_channel(line)
+pub fn is_customer_channel(channel: &Channel) -> bool {
+    channel.variable("QC_TOKEN").is_some() && !is_monitor_channel(channel)
 }
 
 /// The `QC_TOKEN` value of a channel on which another site rings a monitoring supervisor.
-pub const LISTENER: &str = "listener";
+pub const MONITOR_TOKEN: &str = "listener";
 
 /// Returns whether another site is ringing a monitoring supervisor on this channel.
-pub fn is_monitor_channel(line: &Channel) -> bool {
-    line.variable("QC_TOKEN") == Some(LISTENER)
+pub fn is_monitor_channel(channel: &Channel) -> bool {
+    channel.variable("QC_TOKEN") == Some(MONITOR_TOKEN)
 }
 
 #[derive(Clone, Debug, Default, Deserialize, PartialEq)]
@@ -217,7 +218,7 @@ pub struct Dialplan {
 pub struct Endpoint {
     /// The endpoint's name in `pjsip.conf`.
     pub resource: String,
-    /// `online`, `offline` or `unknown`.
+    /// The endpoint's state: `online`, `offline` or `unknown`.
     #[serde(default)]
     pub state: String,
     /// The ids of the endpoint's channels.
@@ -257,7 +258,7 @@ pub struct Playback {
 pub struct Recording {
     /// The recording's name, without the file extension.
     pub name: String,
-    /// The reason for a failure.
+    /// The reason why the recording failed, if it did.
     #[serde(default)]
     pub cause: String,
 }
@@ -277,7 +278,7 @@ pub struct ReferTo {
 /// A dialled destination.
 #[derive(Clone, Debug, Default, Deserialize, PartialEq)]
 pub struct Destination {
-    /// The number, or the name that the phone uses for it.
+    /// The dialled number, or the name that the phone uses for it.
     #[serde(default)]
     pub destination: String,
 }
@@ -292,8 +293,8 @@ pub struct ReferredBy {
 /// A transfer initiated from a phone.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Transfer {
-    /// The phone's channel.
-    pub by: Channel,
+    /// The transferring phone's channel.
+    pub source_channel: Channel,
     /// The dialled number.
     pub to: String,
     /// The consulted phone, or the trunk to it.
@@ -303,7 +304,7 @@ pub struct Transfer {
 }
 
 impl Transfer {
-    /// Creates a transfer from the two parts of a `ChannelTransfer` event.
+    /// Creates a transfer from the target and the originator of a `ChannelTransfer` event.
     pub fn new(refer_to: ReferTo, referred_by: ReferredBy) -> Self {
         let ReferTo { requested_destination, destination_channel, connected_channel } = refer_to;
         let mut to = requested_destination.destination;
@@ -313,23 +314,32 @@ impl Transfer {
         }
         let consulted = connected_channel.as_ref().and_then(Channel::phone).map(str::to_owned);
         let consult_channel = destination_channel.map(|own| own.id);
-        Self { by: referred_by.source_channel, to, consulted, consult_channel }
+        Self { source_channel: referred_by.source_channel, to, consulted, consult_channel }
     }
 
-    /// Creates a transfer that Asterisk has already performed. `lines` holds the phone's two
+    /// Creates a transfer that Asterisk has already performed. `channels` holds the phone's two
     /// channels, each with its peer. Returns `None` unless exactly one of them has a customer.
-    pub fn completed(lines: [(Channel, Option<Channel>); 2]) -> Option<Self> {
-        let (by, (consult, consulted)) = match lines {
-            [(by, _), other] if is_customer_channel(&by) && !is_customer_channel(&other.0) => {
-                (by, other)
+    pub fn completed(channels: [(Channel, Option<Channel>); 2]) -> Option<Self> {
+        let (source_channel, (consult, consulted)) = match channels {
+            [(source_channel, _), other]
+                if is_customer_channel(&source_channel) && !is_customer_channel(&other.0) =>
+            {
+                (source_channel, other)
             }
-            [other, (by, _)] if is_customer_channel(&by) && !is_customer_channel(&other.0) => {
-                (by, other)
+            [other, (source_channel, _)]
+                if is_customer_channel(&source_channel) && !is_customer_channel(&other.0) =>
+            {
+                (source_channel, other)
             }
             _ => return None,
         };
         let consulted = consulted.as_ref().and_then(Channel::phone).map(str::to_owned);
-        Some(Self { by, to: consult.dialplan.exten, consulted, consult_channel: Some(consult.id) })
+        Some(Self {
+            source_channel,
+            to: consult.dialplan.exten,
+            consulted,
+            consult_channel: Some(consult.id),
+        })
     }
 }
 
@@ -363,7 +373,7 @@ mod tests {
         // This caller has been in a queue before.
         assert!(!is_customer_channel(&line("QC_CONTACT")));
         let listens =
-            Channel { channelvars: [("QC_TOKEN".into(), LISTENER.into())].into(), ..line("") };
+            Channel { channelvars: [("QC_TOKEN".into(), MONITOR_TOKEN.into())].into(), ..line("") };
         assert!(is_monitor_channel(&listens) && !is_customer_channel(&listens));
     }
 
@@ -428,7 +438,10 @@ mod tests {
             [[first_leg.clone(), second_leg.clone()], [second_leg.clone(), first_leg.clone()]]
         {
             let transfer = Transfer::completed(lines).expect("a customer");
-            assert_eq!((transfer.by.id.as_str(), transfer.to.as_str()), ("talks", "302"));
+            assert_eq!(
+                (transfer.source_channel.id.as_str(), transfer.to.as_str()),
+                ("talks", "302")
+            );
             assert_eq!(transfer.consulted.as_deref(), Some("marko"));
             assert_eq!(transfer.consult_channel.as_deref(), Some("asks"));
         }

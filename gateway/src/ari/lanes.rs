@@ -6,9 +6,9 @@ use std::collections::{BTreeMap, HashMap};
 pub(super) struct Lanes {
     /// Number of in-flight requests per websocket.
     load: Vec<usize>,
-    /// Websocket and subject, by request number.
+    /// The websocket and subject (channel or bridge) of each in-flight request, by request number.
     in_flight: BTreeMap<u64, (usize, String)>,
-    /// Websocket and number of in-flight requests, by subject.
+    /// The websocket and number of in-flight requests for each subject (channel or bridge).
     subjects: HashMap<String, (usize, usize)>,
 }
 
@@ -20,20 +20,20 @@ impl Lanes {
 
     /// Chooses the websocket for a request. While a request about the same subject is in flight,
     /// its websocket is reused to preserve order.
-    pub fn choose(&mut self, number: u64, about: &str) -> usize {
-        let lane = match self.subjects.get_mut(about) {
+    pub fn choose(&mut self, number: u64, request_subject: &str) -> usize {
+        let lane = match self.subjects.get_mut(request_subject) {
             Some((lane, count)) => {
                 *count += 1;
                 *lane
             }
             None => {
                 let lane = (0..self.load.len()).min_by_key(|lane| self.load[*lane]).unwrap_or(0);
-                self.subjects.insert(about.to_owned(), (lane, 1));
+                self.subjects.insert(request_subject.to_owned(), (lane, 1));
                 lane
             }
         };
         self.load[lane] += 1;
-        self.in_flight.insert(number, (lane, about.to_owned()));
+        self.in_flight.insert(number, (lane, request_subject.to_owned()));
         lane
     }
 

@@ -44,11 +44,11 @@ const TIMEOUTS: AriTimeouts = AriTimeouts {
     silence: Duration::from_secs(10),
     response: Duration::from_secs(30),
 };
-/// Initial and maximum backoff between connection attempts.
+/// Initial backoff between attempts to connect to Asterisk.
 const BACKOFF_MIN: Duration = Duration::from_millis(100);
 const BACKOFF_MAX: Duration = Duration::from_secs(2);
-/// Maximum message size. A channel list takes 0.45 kB per channel, so this fits two channels for
-/// every contact that a cluster can hold. No other message comes close.
+/// Maximum size of an ARI websocket message in bytes. A channel list takes 0.45 kB per channel, so
+/// this fits two channels for every contact that a cluster can hold. No other message comes close.
 const MESSAGE_BYTES_MAX: usize = 256 << 20;
 /// Capacity of the connector's event queue. When it is full, the link stops reading, applying
 /// backpressure to Asterisk.
@@ -76,7 +76,7 @@ pub enum AriMessage {
     Connected,
     /// The connection was lost. Unanswered requests may or may not have been executed.
     Disconnected {
-        /// The reason.
+        /// The reason why the connection was lost.
         why: String,
         /// Whether the connection was refused, which means that Asterisk has exited and all its
         /// calls have ended.
@@ -84,7 +84,7 @@ pub enum AriMessage {
     },
     /// Asterisk rejected the connection because the user, password or address is wrong.
     Rejected {
-        /// The reason given by Asterisk.
+        /// Asterisk's reason for rejecting the connection.
         why: String,
     },
     Event(Box<Event>),
@@ -130,10 +130,10 @@ impl AriLink {
     }
 
     /// Sends a request and returns the number that its response will carry. Requests about the same
-    /// subject run in order, others in parallel. A request made while disconnected gets no
-    /// response.
-    pub fn request(&mut self, about: &str, request: Request) -> u64 {
-        self.send(Some(about.to_owned()), request)
+    /// subject (a channel or bridge) run in order; requests about different subjects run in
+    /// parallel. A request made while disconnected gets no response.
+    pub fn request(&mut self, subject: &str, request: Request) -> u64 {
+        self.send(Some(subject.to_owned()), request)
     }
 
     /// Like [`request`](Self::request), but waits for all earlier requests, so that the response reflects
@@ -219,18 +219,18 @@ enum ConnectError {
     TimedOut,
 }
 
-/// A new connection.
+/// The websockets and capabilities of a newly opened connection to Asterisk.
 struct NewConnection {
     events: Socket,
     /// The websockets for call requests.
     lanes: Vec<Socket>,
-    /// Whether Asterisk has the function `EXPORT`.
+    /// Whether Asterisk has the dial plan function `EXPORT`.
     has_export: bool,
 }
 
-/// Opens the event websocket and the request websockets. Each step times out after `patience`.
-async fn open(login: &AriLogin, timeouts: Duration) -> Result<NewConnection, ConnectError> {
-    let events = match timeout(timeouts, connect(login, &login.application)).await {
+/// Opens the event websocket and the request websockets. Each step times out after `step_timeout`.
+async fn open(login: &AriLogin, step_timeout: Duration) -> Result<NewConnection, ConnectError> {
+    let events = match timeout(step_timeout, connect(login, &login.application)).await {
         Ok(Ok(events)) => events,
         // Asterisk answers 503 while it boots.
         Ok(Err(SocketError::Http(answer))) if answer.status().is_client_error() => {
@@ -242,10 +242,10 @@ async fn open(login: &AriLogin, timeouts: Duration) -> Result<NewConnection, Con
         Ok(Err(error)) => return Err(ConnectError::Failed(error)),
         Err(_) => return Err(ConnectError::TimedOut),
     };
-    let mut lanes = connect_lanes(login, timeouts).await;
+    let mut lanes = connect_lanes(login, step_timeout).await;
     let mut has_export = false;
     if let Some(lane) = lanes.first_mut() {
-        let mut probe = async |pending| timeout(timeouts, exists(lane, pending)).await;
+        let mut probe = async |pending| timeout(step_timeout, exists(lane, pending)).await;
         match probe(Request::application(&login.application)).await {
             Ok(true) => {}
             Ok(false) => return Err(ConnectError::ApplicationDropped),
@@ -270,11 +270,11 @@ fn is_refused(error: &SocketError) -> bool {
 
 /// Opens the websockets for call requests. If none opens, the event websocket carries these
 /// requests too.
-async fn connect_lanes(login: &AriLogin, timeouts: Duration) -> Vec<Socket> {
+async fn connect_lanes(login: &AriLogin, step_timeout: Duration) -> Vec<Socket> {
     let new: u16 = rand::random();
     let lanes = (1..=LANES).map(|lane| async move {
         let application = format!("{}-{lane}-{new:04x}", login.application);
-        timeout(timeouts, connect(login, &application)).await.ok()?.ok()
+        timeout(step_timeout, connect(login, &application)).await.ok()?.ok()
     });
     let lanes: Vec<_> = join_all(lanes).await.into_iter().flatten().collect();
     if lanes.len() < LANES {
@@ -288,10 +288,10 @@ async fn connect_lanes(login: &AriLogin, timeouts: Duration) -> Vec<Socket> {
     lanes
 }
 
-/// Returns whether the application or module that `asked` queries exists. Asterisk sends events
+/// Returns whether the application or module that `query` requests exists. Asterisk sends events
 /// only for an application that exists.
-async fn exists(lane: &mut Socket, pending: Request) -> bool {
-    let encoded = Utf8Bytes::from(pending.encode(0));
+async fn exists(lane: &mut Socket, query: Request) -> bool {
+    let encoded = Utf8Bytes::from(query.encode(0));
     if lane.send(Message::Text(encoded)).await.is_err() {
         return false;
     }

@@ -17,11 +17,12 @@ mod sockets;
 mod version;
 
 pub use event::{
-    Bridge, Caller, Channel, Endpoint, Event, LISTENER, Transfer, is_customer_channel,
+    Bridge, Caller, Channel, Endpoint, Event, MONITOR_TOKEN, Transfer, is_customer_channel,
     is_monitor_channel, phone_of,
 };
 pub use link::{AriLink, AriLogin, AriMessage};
 pub use request::{
-    Request, address_of_record, bridges, channels, lamps, phone, phones, system_info,
+    Request, address_of_record, list_bridges, list_channels, list_device_states, list_endpoints,
+    phone, system_info,
 };
 pub use version::{has_transfer_fix, is_unsupported};

@@ -20,17 +20,17 @@ pub struct Request {
 }
 
 /// Lists all channels.
-pub fn channels() -> Request {
+pub fn list_channels() -> Request {
     Request::new("GET", "channels".to_owned())
 }
 
 /// Lists all bridges.
-pub fn bridges() -> Request {
+pub fn list_bridges() -> Request {
     Request::new("GET", "bridges".to_owned())
 }
 
 /// Lists the states of all phones and trunks.
-pub fn phones() -> Request {
+pub fn list_endpoints() -> Request {
     Request::new("GET", "endpoints/PJSIP".to_owned())
 }
 
@@ -57,7 +57,7 @@ const TRANSFER_HANDLING: &str = "PJSIP_TRANSFER_HANDLING()";
 const TRANSFER_CONTEXT: &str = "TRANSFER_CONTEXT";
 
 /// Lists all device states (BLF lamps) that have been set.
-pub fn lamps() -> Request {
+pub fn list_device_states() -> Request {
     Request::new("GET", "deviceStates".to_owned())
 }
 
@@ -104,13 +104,13 @@ impl Request {
     }
 
     /// Creates a channel to a phone without ringing it. The channel is in the application from the
-    /// start, so it survives the loss of the websocket. `of` is the originating channel.
+    /// start, so it survives the loss of the websocket. `originator` is the originating channel.
     pub fn create(
         channel: &str,
         endpoint: &str,
         application: &str,
         args: &str,
-        of: Option<&str>,
+        originator: Option<&str>,
         variables: &[(&str, String)],
     ) -> Self {
         let mut given = serde_json::Map::new();
@@ -122,17 +122,17 @@ impl Request {
             "channelId": channel,
             "variables": given,
         });
-        if let Some(of) = of {
-            body["originator"] = json!(of);
+        if let Some(originator) = originator {
+            body["originator"] = json!(originator);
         }
         let request = Self::new("POST", "channels/create".to_owned());
         Self { body: Some(body), ..request }.with_channel(channel)
     }
 
     /// Rings a phone.
-    pub fn dial(channel: &str, for_at_most: Duration) -> Self {
+    pub fn dial(channel: &str, ring_timeout: Duration) -> Self {
         Self::new("POST", format!("channels/{}/dial", encode_segment(channel)))
-            .with("timeout", for_at_most.as_secs().to_string())
+            .with("timeout", ring_timeout.as_secs().to_string())
             .with_channel(channel)
     }
 
@@ -195,7 +195,7 @@ impl Request {
     /// does not set a variable. Requires `EXPORT_MODULE`.
     ///
     /// A thread that sets a variable for ARI is permanently barred from functions such as `DB` and
-    /// `SHELL` (Asterisk 20.20.1, 22.10.1, 23.4.1 and later), and a caller's thread goes on to run
+    /// `PIPE_WRAPPER_SCRIPT` (Asterisk 20.20.1, 22.10.1, 23.4.1 and later), and a caller's thread goes on to run
     /// the dial plan. `EXPORT` can set any channel's variables, and runs on the websocket's thread
     /// here.
     pub fn via_export(&self) -> Option<Self> {
@@ -339,7 +339,7 @@ impl Request {
         .with("appArgs", "snoop")
     }
 
-    /// Sets the lamp that phones subscribe to as `Stasis:NAME`.
+    /// Sets the device state (BLF lamp) that phones subscribe to as `Stasis:NAME`.
     pub fn set_lamp(name: &str, is_lit: bool) -> Self {
         Self::new("PUT", format!("deviceStates/{}", encode_segment(&format!("Stasis:{name}"))))
             .with("deviceState", if is_lit { "INUSE" } else { "NOT_INUSE" })

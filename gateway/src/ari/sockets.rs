@@ -29,7 +29,7 @@ const UNAUTHORIZED: u16 = 401;
 /// The request number of echo requests. The connector's numbers start at 1.
 const ECHO_REQUEST_ID: u64 = 0;
 /// Time within which an Asterisk that resumes from a hang processes all pending connection
-/// attempts.
+/// attempts, any of which may take over the Stasis application.
 const TAKEOVER_WINDOW: Duration = Duration::from_secs(10);
 
 pub(super) type Socket = WebSocketStream<TcpStream>;
@@ -43,7 +43,8 @@ pub(super) struct AriTimeouts {
     pub ping: Duration,
     /// Maximum silence on the event websocket, and timeout for sending on any websocket.
     pub silence: Duration,
-    /// Timeout for a list or an echo, both of which queue behind all earlier events.
+    /// Timeout for the response to a list or echo request, both of which queue behind all earlier
+    /// events.
     pub response: Duration,
 }
 
@@ -53,7 +54,7 @@ pub(super) struct ConnectionHistory {
     /// Whether a connection attempt timed out. A hung Asterisk processes that attempt when it
     /// resumes, and may hand it the application.
     pub has_timed_out: bool,
-    /// Whether this Asterisk has ever returned an echo.
+    /// Whether this Asterisk has ever returned an echo, the user event that checks event delivery.
     pub has_echoed: bool,
 }
 
@@ -61,8 +62,8 @@ pub(super) struct ConnectionHistory {
 pub(super) struct QueuedRequest {
     pub number: u64,
     pub request: Request,
-    /// The subject, within which requests keep their order. If `None`, the request waits for all
-    /// earlier ones.
+    /// The channel or bridge that the request is about. Requests with the same subject keep their
+    /// order. If `None`, the request waits for all earlier requests.
     pub subject: Option<String>,
 }
 
@@ -80,7 +81,7 @@ pub(super) struct Sockets {
     deferred: VecDeque<QueuedRequest>,
     /// Unanswered list requests, with the time at which each was queued.
     lists: BTreeMap<u64, Instant>,
-    /// When the outstanding echo was requested.
+    /// When the outstanding echo, a user event that checks event delivery, was requested.
     echo: Option<Instant>,
     /// Whether Asterisk has the `EXPORT` function, which sets variables without using a channel's
     /// thread.
@@ -115,8 +116,8 @@ impl Sockets {
     }
 
     /// Sets whether variables are set through `EXPORT`.
-    pub fn with_export(self, has_it: bool) -> Self {
-        Self { has_export: has_it, ..self }
+    pub fn with_export(self, has_export: bool) -> Self {
+        Self { has_export, ..self }
     }
 
     /// Forwards requests and events until a websocket fails. Returns the reason, or `None` if the
@@ -125,9 +126,9 @@ impl Sockets {
         mut self,
         requests: &mut mpsc::UnboundedReceiver<QueuedRequest>,
         incoming_tx: &mpsc::Sender<AriMessage>,
-        earlier: &mut ConnectionHistory,
+        history: &mut ConnectionHistory,
     ) -> Option<String> {
-        let may_be_our_own = std::mem::take(&mut earlier.has_timed_out);
+        let may_be_our_own = std::mem::take(&mut history.has_timed_out);
         let opened = Instant::now();
         let mut ping = interval_at(opened + self.timeouts.ping, self.timeouts.ping);
         let mut last_received = opened;
@@ -151,7 +152,7 @@ impl Sockets {
                             Some(AriMessage::Event(event))
                                 if matches!(*event, Event::ChannelUserevent {}) =>
                             {
-                                (self.echo, earlier.has_echoed) = (None, true);
+                                (self.echo, history.has_echoed) = (None, true);
                                 Ok(())
                             }
                             Some(AriMessage::Event(event))
@@ -176,7 +177,7 @@ impl Sockets {
                         Some(Err(error)) => return Some(error.to_string()),
                     }
                 }
-                _ = ping.tick() => match self.hang_reason(last_received, earlier.has_echoed) {
+                _ = ping.tick() => match self.hang_reason(last_received, history.has_echoed) {
                     Some(why) => return Some(why),
                     None => self.ping().await,
                 },
@@ -251,8 +252,8 @@ impl Sockets {
     }
 
     /// Sends a message, with a timeout in case Asterisk has stopped reading.
-    async fn send(&mut self, at: usize, message: Message) -> Result<(), SocketError> {
-        match timeout(self.timeouts.silence, self.sinks[at].send(message)).await {
+    async fn send(&mut self, socket_index: usize, message: Message) -> Result<(), SocketError> {
+        match timeout(self.timeouts.silence, self.sinks[socket_index].send(message)).await {
             Ok(sent) => sent,
             Err(_) => Err(SocketError::Io(ErrorKind::TimedOut.into())),
         }

@@ -1,8 +1,8 @@
 //! Parsing of Asterisk version strings from releases and distributions.
 
-/// Returns whether this version has the fix for asterisk/asterisk#2021, which
-/// `connector/transfer_fault.rs` works around. Certified releases are numbered independently and
-/// source builds have no number, so both count as unfixed.
+/// Returns whether this Asterisk version has the fix for the transfer bug asterisk/asterisk#2021,
+/// which `connector/transfer_fault.rs` works around. Certified releases are numbered independently
+/// and source builds have no number, so both count as unfixed.
 pub fn has_transfer_fix(version: &str) -> bool {
     match parse_release(version) {
         Some((20, minor)) => minor >= 21,

@@ -13,12 +13,12 @@ use crate::ari::Request;
 /// An action that a call requests from the connector.
 #[derive(Clone, Debug, PartialEq)]
 pub enum CallAction {
-    /// Send a request to Asterisk and pass the response to [`Call::answered`].
+    /// Send a request to Asterisk and pass the response to `Call::on_response`.
     SendRequest(Request, RequestPurpose),
     /// Submit a contact command to the cluster and pass the outcome back to the call.
     Submit(Command),
     /// Submit a command on behalf of an agent who acted on the phone, and pass the outcome to
-    /// [`Call::worked`].
+    /// `Call::on_work_result`.
     SubmitWork(WorkCommand),
     /// Call `Call::on_timer` after this delay.
     SetTimer(Duration, CallTimer),
@@ -33,8 +33,8 @@ pub enum CallAction {
     /// Look up whether to dial the customer for this offer, and at which number, for
     /// [`Call::on_callback_number`] or [`Call::drop_callback`].
     LookUpNumber(u64),
-    /// Look up the intended handling of a customer whose agent, for this offer, has no channel
-    /// here, for [`Call::on_agentless_customer`].
+    /// Look up how to handle a customer whose agent for this offer has no channel on this Asterisk.
+    /// The result goes to [`Call::on_agentless_customer`].
     LookUpAgentlessHandling(u64),
     /// Query whether the agent's or customer's phone on this channel has its peer on hold, for
     /// [`Call::on_phone_hold_state`].
@@ -45,10 +45,11 @@ pub enum CallAction {
     /// hanging up ends both channels.
     Pair {
         bridge: String,
-        /// The two channels.
+        /// The customer's and the external party's channels.
         channels: [String; 2],
     },
-    /// Look up whether to record this part, for [`Call::ruled`].
+    /// Look up whether to record this part of the conversation. The result goes to
+    /// `Call::on_recording_decision`.
     LookUpRecording(NewPart),
     /// The recording with this name has ended.
     RecordingEnded(String),
@@ -79,7 +80,7 @@ pub enum RequestPurpose {
     Bridging(u64),
     /// Creation of the customer's channel for a callback.
     CustomerChannel,
-    /// Creation of the channel to the phone of the supervisor with this number.
+    /// Creation of the channel to the phone of the monitoring supervisor with this id.
     ListenerChannel(u32),
     /// The start of a conversation's recording.
     Recording,
@@ -88,7 +89,7 @@ pub enum RequestPurpose {
 /// A call's timers. Each is checked when it fires, since the call may have moved on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CallTimer {
-    /// The cluster has not responded yet, so the caller should hear audio.
+    /// The cluster has not responded to the enqueue yet, so music should start for the caller.
     EnqueuePending,
     /// An announcement is due. The counter identifies stale timers.
     Announce(u32),
@@ -96,16 +97,18 @@ pub enum CallTimer {
     NoRing(u64),
     /// The event that names the phone for this offer should have arrived.
     NoPhoneEvent(u64),
-    /// The cluster should have completed the transfer by the phone that had this offer.
+    /// The cluster should by now have completed the transfer requested by the phone that had this
+    /// offer.
     TransferPending(u64),
     /// The phone that had this offer should have hung up, unless it is waiting for the outcome of
     /// its rejected transfer.
     TransferRejected(u64),
-    /// The cluster should have reported what follows the end of a conversation.
+    /// The cluster should by now have reported the contact's next step after its conversation
+    /// ended.
     AfterConversation,
     /// Music should have stopped for a party in a conversation.
     MusicStopped,
-    /// The agent's DTMF tone should have ended, so beeps can follow. The key count identifies the
-    /// timer.
+    /// The agent's DTMF tone should have ended, so confirmation beeps can play. Holds the agent's
+    /// digit count, which identifies stale timers.
     Beep(u32),
 }

@@ -11,7 +11,7 @@ use proto::stored::v1 as stored;
 use proto::stored::v1::contact_command::{BridgeFailed, Command};
 use proto::stored::v1::work_command as work;
 
-use super::customer::{By, Customer};
+use super::customer::{Customer, CustomerOrigin};
 use super::there::ChannelAudio;
 use super::{Call, CallAction, CallContext, CallKind, CallTimer, ContactState};
 use crate::ari::cause::ANSWERED_ELSEWHERE;
@@ -24,19 +24,19 @@ const RINGBACK_DURATION: Duration = Duration::from_secs(1);
 /// Channel variables reserved for the connector. All other `QC_…` variables become contact
 /// attributes.
 const RESERVED_VARIABLES: [&str; 4] = ["QC_CONTACT", "QC_TOKEN", "QC_OUTCOME", "QC_RECORDING"];
-/// The cluster's limits on the number and total size of attributes, less room for the connector's
-/// own.
+/// Maximum number of contact attributes taken from a call: the cluster's limit, less room for the
+/// connector's own attributes.
 const ATTRIBUTES_MAX: usize = 28;
 const ATTRIBUTES_BYTES_MAX: usize = 3_500;
 /// Maximum size of each attribute that the connector adds, which keeps the total below the
 /// cluster's limit of 4,096 bytes.
 const OWN_ATTRIBUTE_BYTES_MAX: usize = 180;
-/// The longest attribute name in bytes.
+/// Maximum length of a contact attribute's name, in bytes.
 const NAME_BYTES_MAX: usize = 64;
 /// The extension of calls whose trunk does not report the dialled number.
 const DEFAULT_EXTENSION: &str = "s";
-/// Replaces a digit string that a provider uses to mean "withheld", which agents would otherwise
-/// call back.
+/// The caller number that replaces a provider's placeholder digits for "withheld", which agents
+/// would otherwise call back.
 const WITHHELD: &str = "anonymous";
 
 /// The details of an inbound call.
@@ -64,9 +64,9 @@ pub struct Arrival {
 impl Arrival {
     /// Reads the details of a channel in `Stasis(quorumcall,call,QUEUE[,NAME=VALUE…])`. Returns
     /// `None` if the arguments name no queue.
-    pub fn new(shared: &CallContext, args: &[String], channel: &Channel) -> Option<Self> {
+    pub fn new(context: &CallContext, args: &[String], channel: &Channel) -> Option<Self> {
         let queue = args.get(1).filter(|queue| !queue.is_empty())?.clone();
-        let numbers = &shared.config.numbers;
+        let numbers = &context.config.numbers;
         let called = Some(&channel.dialplan.exten).filter(|called| *called != DEFAULT_EXTENSION);
         let shown = channel.caller.number.as_str();
         let number = match is_keypad_number(shown) && is_withheld(shown) {
@@ -161,13 +161,14 @@ impl Arrival {
 impl Call {
     /// Creates a call for a newly arrived channel and enqueues it.
     pub fn inbound(
-        shared: Arc<CallContext>,
+        context: Arc<CallContext>,
         contact: &str,
         channel: &Channel,
         arrival: Arrival,
     ) -> Self {
-        let customer = Customer::OnLine { channel: channel.id.clone(), by: By::Inbound };
-        let mut call = Self::new(shared, contact, arrival, customer);
+        let customer =
+            Customer::OnLine { channel: channel.id.clone(), by: CustomerOrigin::Inbound };
+        let mut call = Self::new(context, contact, arrival, customer);
         if !channel.is_up() {
             call.pbx.line(&channel.id).audio = ChannelAudio::Ringback;
         }

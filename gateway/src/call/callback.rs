@@ -5,7 +5,7 @@ use std::time::Duration;
 use proto::stored::v1 as stored;
 use proto::stored::v1::contact_command::{Command, RequestCallback, WithdrawCallback};
 
-use super::customer::{By, Customer};
+use super::customer::{Customer, CustomerOrigin};
 use super::leg::AcceptStage;
 use super::outbound::hang_up_cause;
 use super::there::ChannelAudio;
@@ -16,11 +16,11 @@ use crate::numbers::is_callback_number;
 
 impl Call {
     /// Handles a DTMF digit from a caller or an agent.
-    pub fn on_dtmf(&mut self, channel: &str, key: &str, duration: Duration) {
+    pub fn on_dtmf(&mut self, channel: &str, digit: &str, duration: Duration) {
         if self.leg.as_ref().is_some_and(|leg| leg.channel == channel) {
-            return self.on_agent_dtmf(key, duration);
+            return self.on_agent_dtmf(digit, duration);
         }
-        let is_callback_key = self.context.config.waiting.callback_key.as_deref() == Some(key);
+        let is_callback_key = self.context.config.waiting.callback_key.as_deref() == Some(digit);
         if is_callback_key
             && self.has_customer_channel(channel)
             && self.is_unanswered()
@@ -132,10 +132,11 @@ impl Call {
         self.call_customer();
     }
 
-    /// Returns the number to dial, preferring `named` from the cluster.
-    pub fn number_to_call(&self, named: Option<&str>) -> String {
-        let named = named.map(|number| self.context.config.numbers.normalise_caller_id(number));
-        named.unwrap_or_else(|| self.arrival.callback_number().to_owned())
+    /// Returns the number to dial, preferring `cluster_number`, the one stored in the cluster.
+    pub fn number_to_call(&self, cluster_number: Option<&str>) -> String {
+        let cluster_number =
+            cluster_number.map(|number| self.context.config.numbers.normalise_caller_id(number));
+        cluster_number.unwrap_or_else(|| self.arrival.callback_number().to_owned())
     }
 
     /// Records the callback number sent to the cluster, which may come from a CRM. `None` if the
@@ -181,17 +182,18 @@ impl Call {
     /// Handles the dialled customer answering.
     pub(super) fn on_customer_answered(&mut self) {
         if let Customer::Ringing { channel } = &self.customer {
-            self.customer = Customer::OnLine { channel: channel.clone(), by: By::Outbound };
+            self.customer =
+                Customer::OnLine { channel: channel.clone(), by: CustomerOrigin::Outbound };
         }
     }
 
     /// Handles a failure to reach the customer.
-    pub(super) fn on_customer_unreachable(&mut self, why: stored::BridgeFailure) {
+    pub(super) fn on_customer_unreachable(&mut self, failure: stored::BridgeFailure) {
         self.customer = Customer::Absent;
         if let Some(leg) = self.leg.take() {
             let contact = self.contact.clone();
-            self.report_offer_failure(&contact, leg.token, why);
-            self.hang_up_leg(leg, hang_up_cause(why));
+            self.report_offer_failure(&contact, leg.token, failure);
+            self.hang_up_leg(leg, hang_up_cause(failure));
         }
     }
 }

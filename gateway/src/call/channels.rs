@@ -15,9 +15,9 @@ const RING_TIME_MAX: Duration = Duration::from_secs(600);
 
 impl Call {
     /// Handles the response to a request.
-    pub fn on_response(&mut self, pending: RequestPurpose, status: u16) {
+    pub fn on_response(&mut self, purpose: RequestPurpose, status: u16) {
         let is_done = (200..300).contains(&status);
-        match pending {
+        match purpose {
             RequestPurpose::Ignored => {}
             RequestPurpose::Recording => self.on_record_response(status),
             // The channel was created before a restart, or requested twice.
@@ -31,7 +31,7 @@ impl Call {
             }
             RequestPurpose::Bridging(token) => self.on_bridged(token, is_done),
             RequestPurpose::ListenerChannel(number) if !is_done => {
-                self.on_listener_dial_failed(number)
+                self.on_monitor_dial_failed(number)
             }
             RequestPurpose::AgentChannel(_)
             | RequestPurpose::CustomerChannel
@@ -49,7 +49,7 @@ impl Call {
             let ring_timeout = self.context.config.phones.customer_ring_timeout;
             return self.request(Request::dial(channel, ring_timeout));
         }
-        if self.on_listener_started(channel) {
+        if self.on_monitor_started(channel) {
             return;
         }
         let phones = &self.context.config.phones;
@@ -80,8 +80,8 @@ impl Call {
             }
             return;
         }
-        self.on_listener_ringing(channel);
-        if is_up && self.on_listener_answered(channel) {
+        self.on_monitor_ringing(channel);
+        if is_up && self.on_monitor_answered(channel) {
             return;
         }
         let Some(leg) = self.leg_mut(channel) else { return };
@@ -102,14 +102,15 @@ impl Call {
     pub fn on_channel_gone(&mut self, channel: &str, cause: u32) {
         if self.customer.channel() == Some(channel) {
             self.on_customer_gone(cause);
-        } else if !self.on_listener_gone(channel, cause) {
+        } else if !self.on_monitor_gone(channel, cause) {
             self.on_leg_gone(channel, cause);
         }
         self.pbx.remove(channel);
     }
 
     /// Handles a hang-up request or a channel leaving the application. This is the last event for a
-    /// customer; for a phone, the cause follows with [`on_channel_gone`](Self::on_channel_gone).
+    /// customer's channel; for an agent's phone, the cause follows with
+    /// [`on_channel_gone`](Self::on_channel_gone).
     pub fn left(&mut self, channel: &str) {
         if self.has_customer_channel(channel) {
             self.on_channel_gone(channel, NORMAL);

@@ -199,9 +199,9 @@ impl Call {
 
     // -- Transfer to the consulted colleague ------------------------------------------------------
 
-    /// Keeps the consulted colleague's leg as the spare during a transfer, since that colleague may
+    /// Keeps the consulted colleague's leg on standby during a transfer, since that colleague may
     /// get the customer.
-    pub(super) fn keep_spare_leg(&mut self) {
+    pub(super) fn keep_standby_leg(&mut self) {
         let is_talking =
             |leg: &Leg| leg.stage == LegStage::Talking && leg.external_number().is_none();
         let mut consults =
@@ -216,8 +216,9 @@ impl Call {
         self.standby_leg = consult.leg.take().map(|leg| Leg { stage, ..leg });
     }
 
-    /// Hangs up the spare leg, as when the customer goes to another agent.
-    pub(super) fn drop_spare_leg(&mut self) {
+    /// Hangs up the consulted colleague's standby leg, for example when the customer goes to
+    /// another agent.
+    pub(super) fn drop_standby_leg(&mut self) {
         if let Some(spare) = self.standby_leg.take() {
             self.hang_up_leg(spare, NORMAL);
         }

@@ -22,12 +22,12 @@ pub(super) enum Customer {
         channel: String,
     },
     /// The customer is on the line.
-    OnLine { channel: String, by: By },
+    OnLine { channel: String, by: CustomerOrigin },
 }
 
 /// How the customer came to be on the line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum By {
+pub(super) enum CustomerOrigin {
     /// The customer called in, and returns to the originating dial plan afterwards.
     Inbound,
     /// A third party called on the customer's behalf and then connected them.
@@ -47,12 +47,12 @@ impl Customer {
 
     /// Returns whether the connector dialled the customer.
     pub fn was_dialled(&self) -> bool {
-        matches!(self, Self::Ringing { .. } | Self::OnLine { by: By::Outbound, .. })
+        matches!(self, Self::Ringing { .. } | Self::OnLine { by: CustomerOrigin::Outbound, .. })
     }
 
-    /// Returns whether `line` is ringing the customer's phone.
-    pub fn is_ringing_on(&self, line: &str) -> bool {
-        matches!(self, Self::Ringing { channel } if channel == line)
+    /// Returns whether `channel_id` is ringing the customer's phone.
+    pub fn is_ringing_on(&self, channel_id: &str) -> bool {
+        matches!(self, Self::Ringing { channel } if channel == channel_id)
     }
 }
 
@@ -65,21 +65,21 @@ impl Call {
         }
     }
 
-    /// Switches to `line`, which replaces the caller's channel when the caller connects the person
-    /// on whose behalf they called.
-    pub fn replace_caller_channel(&mut self, line: &str) {
+    /// Switches to `new_channel`, which replaces the caller's channel when the caller connects the
+    /// person on whose behalf they called.
+    pub fn replace_caller_channel(&mut self, new_channel: &str) {
         let Customer::OnLine { channel, by } = &mut self.customer else { return };
-        self.pbx.replace(channel, line);
+        self.pbx.replace(channel, new_channel);
         // Any hold was by the original caller's phone.
-        self.pbx.line(line).is_holding = Some(false);
-        line.clone_into(channel);
-        if *by == By::Inbound {
-            *by = By::ThirdParty;
+        self.pbx.line(new_channel).is_holding = Some(false);
+        new_channel.clone_into(channel);
+        if *by == CustomerOrigin::Inbound {
+            *by = CustomerOrigin::ThirdParty;
         }
-        self.actions.push(CallAction::OwnChannel(line.to_owned()));
+        self.actions.push(CallAction::OwnChannel(new_channel.to_owned()));
         // After a restart, the connector finds the contact by this variable.
         let contact = self.contact.clone();
-        self.request(Request::set_variable(line, "QC_CONTACT", &contact));
+        self.request(Request::set_variable(new_channel, "QC_CONTACT", &contact));
     }
 
     /// Returns whether the call may be answered to play music: it is queued, or has waited long
@@ -101,10 +101,10 @@ impl Call {
 
     /// Renews the time limit for which the call survives without a connector. Waiting callers also
     /// depend on the cluster, so their limit is not renewed while it is unreachable.
-    pub fn renew_time_limit(&mut self, cluster_answers: bool) {
+    pub fn renew_time_limit(&mut self, is_cluster_reachable: bool) {
         if self.line().is_some_and(|line| self.pbx.bridge_of(&line).is_some()) {
             self.set_time_limit(UNATTENDED_TALK_MAX);
-        } else if cluster_answers && self.is_playing_queue_music() {
+        } else if is_cluster_reachable && self.is_playing_queue_music() {
             self.set_time_limit(UNATTENDED_WAIT_MAX);
         }
     }
@@ -131,8 +131,8 @@ impl Call {
                     Request::end_after(&channel, UNATTENDED_TALK_MAX),
                     Request::set_variable(&channel, "QC_OUTCOME", outcome),
                     match by {
-                        By::Inbound => Request::return_to_dialplan(&channel),
-                        By::ThirdParty | By::Outbound => {
+                        CustomerOrigin::Inbound => Request::return_to_dialplan(&channel),
+                        CustomerOrigin::ThirdParty | CustomerOrigin::Outbound => {
                             Request::continue_in_dialplan(&channel, OUTCOME_CONTEXT, outcome)
                         }
                     },
@@ -184,7 +184,8 @@ impl Call {
         self.report_hang_up();
     }
 
-    /// Starts the timeout for the cluster to report what follows a conversation.
+    /// Starts the timeout for the cluster to report the contact's next step after its conversation
+    /// ends.
     pub(super) fn start_release_timer(&mut self) {
         self.set_timer(RELEASE_TIMEOUT, CallTimer::AfterConversation);
     }
@@ -194,13 +195,13 @@ impl Call {
         &mut self,
         contact: &str,
         token: u64,
-        why: stored::BridgeFailure,
+        failure: stored::BridgeFailure,
     ) {
-        let (contact, why) = (contact.to_owned(), why.into());
+        let (contact, failure) = (contact.to_owned(), failure.into());
         self.submit(Command::BridgeFailedBecause(stored::contact_command::BridgeFailedBecause {
             contact,
             token,
-            why,
+            why: failure,
         }));
     }
 }
@@ -212,6 +213,6 @@ pub(super) const UNATTENDED_WAIT_MAX: Duration = Duration::from_secs(600);
 pub(super) const UNATTENDED_TALK_MAX: Duration = Duration::from_secs(43_200);
 /// The dial-plan context with one extension for each outcome.
 const OUTCOME_CONTEXT: &str = "quorumcall-outcome";
-/// Timeout for the cluster to report what follows a conversation. Long enough for a leader
-/// election.
+/// Timeout for the cluster to report a contact's next step after its conversation ends. Long enough
+/// for a leader election.
 const RELEASE_TIMEOUT: Duration = Duration::from_secs(2);

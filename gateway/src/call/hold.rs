@@ -18,7 +18,8 @@ use super::there::ChannelAudio;
 use super::{Call, CallAction, CallTimer};
 use crate::ari::Request;
 
-/// Delay after which even a loaded Asterisk has finished sending its current frame of music.
+/// Delay before a request to stop music is repeated. By then even a loaded Asterisk has finished
+/// sending its current frame of music.
 const MUSIC_STOP_RETRY_DELAY: Duration = Duration::from_millis(250);
 
 /// The customer's hold state.
@@ -44,7 +45,7 @@ impl Hold {
 
 impl Call {
     /// Handles a phone holding or retrieving the other party.
-    pub fn on_phone_hold(&mut self, channel: &str, holds: bool) {
+    pub fn on_phone_hold(&mut self, channel: &str, is_holding: bool) {
         let is_customers = self.has_customer_channel(channel);
         let is_agents = |leg: &&mut Leg| leg.channel == channel && leg.was_connected();
         let leg = self.leg.as_mut().filter(is_agents);
@@ -53,28 +54,28 @@ impl Call {
         }
         // Asterisk sends this event twice. Also, a previous connector may have seen the start of
         // this hold.
-        let is_known = self.pbx.line(channel).is_holding.replace(holds) == Some(holds);
+        let is_known = self.pbx.line(channel).is_holding.replace(is_holding) == Some(is_holding);
         // A hold by the customer's phone is not reported: to the cluster, the conversation
         // continues.
         let Some(leg) = leg.filter(|_| !is_known) else { return };
         leg.hold = match leg.hold {
-            Hold::No if holds => Hold::Requested,
+            Hold::No if is_holding => Hold::Requested,
             // No further event will come from the cluster.
-            Hold::LeftToPhone if !holds => Hold::No,
+            Hold::LeftToPhone if !is_holding => Hold::No,
             hold => hold,
         };
         let (contact, token) = (self.contact.clone(), leg.token);
-        self.actions.push(CallAction::SubmitWork(match holds {
+        self.actions.push(CallAction::SubmitWork(match is_holding {
             true => work::Command::Hold(work::Hold { contact, token }),
             false => work::Command::Retrieve(work::Retrieve { contact, token }),
         }));
     }
 
-    /// Returns what `line` should play, given the hold state of `phone`. Returns `None`, for no
-    /// change, until Asterisk has reported that state.
-    pub(super) fn audio_for_hold(&self, phone: &str, line: &str) -> Option<ChannelAudio> {
+    /// Returns the audio that `channel_id` should play, given the hold state of `phone`. Returns
+    /// `None`, for no change, until Asterisk has reported that state.
+    pub(super) fn audio_for_hold(&self, phone: &str, channel_id: &str) -> Option<ChannelAudio> {
         match self.pbx.hold_state(phone) {
-            None if self.pbx.is_bridged_with(phone, line) => None,
+            None if self.pbx.is_bridged_with(phone, channel_id) => None,
             Some(true) if self.needs_hold_music() => Some(ChannelAudio::HoldMusic),
             _ => Some(ChannelAudio::Silence),
         }
@@ -124,11 +125,11 @@ impl Call {
     }
 
     /// Handles Asterisk's response on whether the phone on `channel` has the other party on hold.
-    pub fn on_phone_hold_state(&mut self, channel: &str, holds: bool) {
+    pub fn on_phone_hold_state(&mut self, channel: &str, is_holding: bool) {
         // A newer event from the phone takes precedence, and the response must not end a desktop
         // hold.
         if self.pbx.hold_state(channel).is_none() && self.talk_bridge().is_some() {
-            self.on_phone_hold(channel, holds);
+            self.on_phone_hold(channel, is_holding);
         }
     }
 

@@ -53,7 +53,7 @@ pub(super) enum PhoneTransfer {
     No,
     /// The phone is waiting for the outcome.
     Requested,
-    /// The transfer was just rejected.
+    /// The cluster has just rejected the transfer.
     Rejected,
     /// The phone was notified of success, and will hang up.
     Notified,

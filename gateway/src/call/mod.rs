@@ -92,7 +92,7 @@ enum ContactState {
     EventsSeen,
     /// The cluster has the contact.
     In,
-    /// The cluster has given up on the contact, but the conversation continues.
+    /// The cluster no longer tracks the contact, but the conversation continues.
     Untracked,
 }
 
@@ -142,9 +142,10 @@ impl CallKind {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum PendingConfirmation {
     Nothing,
-    /// A verdict: the cluster was unreachable and may have given up on the contact.
+    /// The cluster's verdict on the contact: the cluster was unreachable and may have closed the
+    /// contact meanwhile.
     Verdict,
-    /// A verdict, and the agent hung up while no connector was running.
+    /// The cluster's verdict on a contact whose agent hung up while no connector was running.
     VerdictAgentGone,
 }
 
@@ -172,12 +173,13 @@ pub struct Call {
     leg: Option<Leg>,
     /// The token, agent and site of the latest offer, for agents without a phone on the roster.
     last_offer: Option<(u64, String, String)>,
-    /// Offers named by the cluster whose events have not arrived yet, with their contacts.
+    /// The contact ids of offers that a cluster verdict named but whose events have not arrived
+    /// yet, by offer token.
     expected_offers: BTreeMap<u64, String>,
     /// Consultations, by contact id.
     consults: BTreeMap<String, Consult>,
-    /// The leg of a consulted colleague who may get the customer. After a conference, the two are
-    /// already talking.
+    /// The leg of a consulted colleague who may get the customer. After a conference, that
+    /// colleague is already talking to the customer.
     standby_leg: Option<Leg>,
     /// Monitoring supervisors.
     monitors: Vec<Monitor>,
@@ -239,20 +241,20 @@ impl Call {
         self.leg.as_ref().filter(|leg| leg.was_connected()).map(|leg| leg.token)
     }
 
-    /// Returns whether the conversation ends with `line`: it is the connected agent's channel, and
-    /// no transfer is in progress.
-    pub fn ends_with(&self, line: &str) -> bool {
-        let has_customer = |leg: &Leg| leg.channel == line && leg.was_connected();
+    /// Returns whether the conversation ends when `channel_id` does: it is the connected agent's
+    /// channel, and no transfer is in progress.
+    pub fn ends_with(&self, channel_id: &str) -> bool {
+        let has_customer = |leg: &Leg| leg.channel == channel_id && leg.was_connected();
         let is_transferring =
             |leg: &Leg| !matches!(leg.transfer, PhoneTransfer::Requested | PhoneTransfer::Rejected);
         self.leg.as_ref().is_some_and(|leg| has_customer(leg) && is_transferring(leg))
     }
 
-    /// Returns whether `line` leads to an agent's phone on another site's PBX.
-    pub fn is_remote_phone(&self, line: &str) -> bool {
+    /// Returns whether `channel_id` leads to an agent's phone on another site's PBX.
+    pub fn is_remote_phone(&self, channel_id: &str) -> bool {
         self.leg
             .as_ref()
-            .is_some_and(|leg| leg.channel == line && leg.location == PhoneLocation::Remote)
+            .is_some_and(|leg| leg.channel == channel_id && leg.location == PhoneLocation::Remote)
     }
 
     /// Returns whether the caller is on the line from this phone or trunk.
@@ -278,9 +280,9 @@ impl Call {
 
     /// Returns a fresh bridge or playback id. Reused ids can crash Asterisk
     /// (asterisk/asterisk#211).
-    fn new_id(&mut self, what: &str) -> String {
+    fn new_id(&mut self, kind: &str) -> String {
         self.id_counter += 1;
-        format!("qc-{what}-{}-{}", self.contact, self.id_counter)
+        format!("qc-{kind}-{}-{}", self.contact, self.id_counter)
     }
 
     // -- Cluster events ---------------------------------------------------------------------------
@@ -311,7 +313,7 @@ impl Call {
                 self.on_offer_ended(ended.token, causes::hang_up_cause(ended.end()))
             }
             Happened::Queued(_) => {
-                self.drop_spare_leg();
+                self.drop_standby_leg();
                 self.end_consultations();
             }
             Happened::Connected(_) => self.mark_served_confirmed(),
@@ -372,13 +374,13 @@ impl Call {
     /// colleague, takes over.
     fn on_transferred(&mut self) {
         self.notify_transfer_outcome(true);
-        self.keep_spare_leg();
+        self.keep_standby_leg();
         self.drop_leg(NORMAL);
     }
 
     /// Hangs up on all agents and monitoring supervisors.
     fn drop_agents(&mut self) {
-        self.drop_spare_leg();
+        self.drop_standby_leg();
         self.drop_leg(ANSWERED_ELSEWHERE);
         self.end_consultations();
         self.drop_monitors();
@@ -411,8 +413,8 @@ impl Call {
     }
 
     /// Handles an expired timer.
-    pub fn on_timer(&mut self, alarm: CallTimer) {
-        match alarm {
+    pub fn on_timer(&mut self, timer: CallTimer) {
+        match timer {
             CallTimer::EnqueuePending => self.on_arrival_timeout(),
             CallTimer::Announce(count) => self.on_announcement_due(count),
             CallTimer::NoRing(token) => self.on_ring_timeout(token),

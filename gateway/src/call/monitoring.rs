@@ -10,7 +10,7 @@ use crate::ari::cause::NORMAL;
 /// A supervisor's leg.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Monitor {
-    /// An id that is unique within the call.
+    /// The monitor's id, which is unique within the call.
     id: u32,
     requester: ListenRequester,
     channel: String,
@@ -33,9 +33,9 @@ impl Monitor {
 
 impl Call {
     /// Rings the phone of a supervisor who has requested monitoring.
-    pub(super) fn on_monitor_requested(&mut self, overheard: Overheard) {
-        let mode = overheard.how();
-        let Some(phone) = overheard.phone.filter(|_| self.bridged_token().is_some()) else {
+    pub(super) fn on_monitor_requested(&mut self, monitor_event: Overheard) {
+        let mode = monitor_event.how();
+        let Some(phone) = monitor_event.phone.filter(|_| self.bridged_token().is_some()) else {
             return;
         };
         let config = &self.context.config;
@@ -63,15 +63,15 @@ impl Call {
     }
 
     /// Handles a failure to create the channel to a supervisor's phone.
-    pub(super) fn on_listener_dial_failed(&mut self, number: u32) {
-        let found = self.monitors.iter().find(|listener| listener.id == number);
+    pub(super) fn on_monitor_dial_failed(&mut self, monitor_id: u32) {
+        let found = self.monitors.iter().find(|listener| listener.id == monitor_id);
         if let Some(channel) = found.map(|listener| listener.channel.clone()) {
-            self.on_listener_gone(&channel, CAUSE_UNOBSERVED);
+            self.on_monitor_gone(&channel, CAUSE_UNOBSERVED);
         }
     }
 
     /// Handles a supervisor's phone starting to ring.
-    pub(super) fn on_listener_ringing(&mut self, channel: &str) {
+    pub(super) fn on_monitor_ringing(&mut self, channel: &str) {
         let listener = self.monitors.iter_mut().find(|listener| listener.channel == channel);
         if let Some(report) = listener.and_then(|listener| listener.requester.on_ringing()) {
             self.submit(report);
@@ -96,7 +96,7 @@ impl Call {
 
     /// Handles a supervisor's channel entering the application. Returns `false` for any other
     /// channel.
-    pub(super) fn on_listener_started(&mut self, channel: &str) -> bool {
+    pub(super) fn on_monitor_started(&mut self, channel: &str) -> bool {
         let is_this = |l: &&Monitor| l.channel == channel || l.snoop.as_deref() == Some(channel);
         let Some(listener) = self.monitors.iter().find(is_this).cloned() else { return false };
         if listener.channel == channel {
@@ -154,7 +154,7 @@ impl Call {
     }
 
     /// Handles a supervisor answering. Returns `false` if `channel` is not a supervisor's.
-    pub(super) fn on_listener_answered(&mut self, channel: &str) -> bool {
+    pub(super) fn on_monitor_answered(&mut self, channel: &str) -> bool {
         let Some(at) = self.monitors.iter().position(|l| l.channel == channel) else {
             return false;
         };
@@ -184,7 +184,7 @@ impl Call {
     }
 
     /// Handles the end of a supervisor's channel. Returns `false` for any other channel.
-    pub(super) fn on_listener_gone(&mut self, channel: &str, cause: u32) -> bool {
+    pub(super) fn on_monitor_gone(&mut self, channel: &str, cause: u32) -> bool {
         let is_this = |l: &Monitor| l.channel == channel || l.snoop.as_deref() == Some(channel);
         let Some(at) = self.monitors.iter().position(is_this) else { return false };
         let mut listener = self.monitors.remove(at);

@@ -22,8 +22,8 @@ pub(super) enum OutboundOrigin {
 
 impl Call {
     /// Creates an outbound call started from the desktop.
-    pub fn desktop_outbound(shared: Arc<CallContext>, contact: &str) -> Self {
-        let mut call = Self::restore_callback(shared, contact);
+    pub fn desktop_outbound(context: Arc<CallContext>, contact: &str) -> Self {
+        let mut call = Self::restore_callback(context, contact);
         call.kind = CallKind::Outbound(OutboundOrigin::Desktop);
         call
     }
@@ -31,22 +31,26 @@ impl Call {
     /// Creates an outbound call dialled on an agent's phone, which hears ringback until the
     /// customer answers.
     pub fn phone_outbound(
-        shared: Arc<CallContext>,
-        line: &Channel,
+        context: Arc<CallContext>,
+        phone_channel: &Channel,
         agent: &str,
         queue: &str,
         number: &str,
     ) -> Self {
-        let mut call = Self::desktop_outbound(shared, &line.id);
+        let mut call = Self::desktop_outbound(context, &phone_channel.id);
         call.kind = CallKind::Outbound(OutboundOrigin::Phone);
         let (queue, number) = (queue.to_owned(), number.to_owned());
         call.arrival = Arrival { queue, number, ..Arrival::default() };
-        call.actions.push(CallAction::OwnChannel(line.id.clone()));
+        call.actions.push(CallAction::OwnChannel(phone_channel.id.clone()));
         // Have Asterisk leave the phone's transfers to the connector, as on channels that the
         // connector creates.
-        call.request(Request::set_variable(&line.id, "PJSIP_TRANSFER_HANDLING()", "ari-only"));
-        let endpoint = line.phone().unwrap_or_default().to_owned();
-        let leg = Leg { endpoint, ..Leg::new(0, agent, &line.id) };
+        call.request(Request::set_variable(
+            &phone_channel.id,
+            "PJSIP_TRANSFER_HANDLING()",
+            "ari-only",
+        ));
+        let endpoint = phone_channel.phone().unwrap_or_default().to_owned();
+        let leg = Leg { endpoint, ..Leg::new(0, agent, &phone_channel.id) };
         call.standby_leg =
             Some(Leg { acceptance: AcceptStage::Confirmed, stage: LegStage::Dialling, ..leg });
         call
@@ -81,8 +85,8 @@ impl Call {
 }
 
 /// Returns the Q.850 cause that shows a failure on the dialling phone.
-pub(super) fn hang_up_cause(why: stored::BridgeFailure) -> u32 {
-    match why {
+pub(super) fn hang_up_cause(failure: stored::BridgeFailure) -> u32 {
+    match failure {
         stored::BridgeFailure::CustomerBusy => BUSY,
         stored::BridgeFailure::CustomerWrongNumber => 1,
         stored::BridgeFailure::CustomerNoAnswer => 19,

@@ -1,6 +1,6 @@
 //! Queries about which phones a call occupies, used before ringing them for other calls.
 
-use super::customer::{By, Customer};
+use super::customer::{Customer, CustomerOrigin};
 use super::leg::{Leg, LegStage, PhoneLocation};
 use super::{Call, ContactState, PendingConfirmation};
 use crate::numbers::is_callback_number;
@@ -13,25 +13,27 @@ impl Call {
         legs.map(|leg| [&leg.channel, &leg.endpoint, &leg.agent].map(String::clone)).collect()
     }
 
-    /// Returns whether `line` keeps its phone's agent busy outside the cluster's knowledge: in a
-    /// conversation that the cluster has given up on, as a supervisor, or as an internal caller.
-    pub fn is_other_call(&self, line: &str) -> bool {
-        self.contact_state == ContactState::Untracked && self.legs().any(|leg| leg.channel == line)
-            || self.is_monitor_channel(line)
-            || self.has_customer_channel(line)
+    /// Returns whether `channel_id` keeps its phone's agent busy without the cluster's knowledge:
+    /// in a conversation that the cluster no longer tracks, as a supervisor, or as an internal
+    /// caller.
+    pub fn is_other_call(&self, channel_id: &str) -> bool {
+        self.contact_state == ContactState::Untracked
+            && self.legs().any(|leg| leg.channel == channel_id)
+            || self.is_monitor_channel(channel_id)
+            || self.has_customer_channel(channel_id)
                 && self.has_original_channel()
                 && !is_callback_number(&self.arrival.number)
     }
 
-    /// Returns whether the cluster knows, through this contact, that the customer is on `line` or
-    /// being dialled on it.
-    pub fn is_customer_channel(&self, line: &str) -> bool {
-        self.contact_state != ContactState::Untracked && self.customer.channel() == Some(line)
+    /// Returns whether the cluster knows, through this contact, that the customer is on
+    /// `channel_id` or being dialled on it.
+    pub fn is_customer_channel(&self, channel_id: &str) -> bool {
+        self.contact_state != ContactState::Untracked && self.customer.channel() == Some(channel_id)
     }
 
     /// Returns whether the caller is still on the channel that arrived.
     fn has_original_channel(&self) -> bool {
-        matches!(self.customer, Customer::OnLine { by: By::Inbound, .. })
+        matches!(self.customer, Customer::OnLine { by: CustomerOrigin::Inbound, .. })
     }
 
     /// Returns the channel, contact and offer token of each leg that is ringing, or about to ring,
@@ -48,8 +50,8 @@ impl Call {
         self.has_untracked_conversation(|leg| leg.endpoint == phone)
     }
 
-    /// Like `is_untracked_at_phone`, for an agent at another site, where the leg does not carry the phone's
-    /// name.
+    /// Returns whether `agent`, at another site, is in a conversation that the cluster no longer
+    /// tracks or may have dropped. A remote leg does not carry the phone's name.
     pub fn is_untracked_remote(&self, agent: &str) -> bool {
         self.has_untracked_conversation(|leg| {
             leg.location == PhoneLocation::Remote && leg.agent == agent
@@ -79,7 +81,7 @@ impl Call {
     }
 
     /// Returns whether `agent` is already on the line, and can get the customer without being rung.
-    pub fn has_spare_leg(&self, agent: &str) -> bool {
+    pub fn has_standby_leg(&self, agent: &str) -> bool {
         self.standby_leg.as_ref().is_some_and(|spare| spare.agent == agent)
     }
 

@@ -26,12 +26,12 @@ use crate::ari::{Bridge, Channel, Request};
 /// Whom a consulted colleague hears.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum ConsultAudio {
-    /// Only the agent.
+    /// The colleague hears only the agent.
     #[default]
     Agent,
-    /// The customer and the agent.
+    /// The colleague hears both the customer and the agent.
     Both,
-    /// Neither: the agent has the colleague on hold.
+    /// The colleague hears nobody, because the agent has put them on hold.
     Nobody,
 }
 
@@ -51,8 +51,8 @@ impl Call {
         self.line().filter(|_| self.is_customer_talking()).into_iter().chain(agents).collect()
     }
 
-    /// Returns whether the customer should be in the room. After the agent hangs up, the customer
-    /// stays until the cluster reports the next step.
+    /// Returns whether the customer should be in the conversation's bridge. After the agent hangs
+    /// up, the customer stays until the cluster reports the next step.
     fn is_customer_talking(&self) -> bool {
         let is_ready = |leg: &Leg| leg.is_ready() || leg.stage == LegStage::HungUp;
         let Some(leg) = self.leg.as_ref().filter(|leg| is_ready(leg)) else {
@@ -68,11 +68,11 @@ impl Call {
     }
 
     /// Returns the audio that each channel should play. Omitted channels are left unchanged.
-    fn desired_audio(&self, room: &[String]) -> Vec<(String, ChannelAudio)> {
+    fn desired_audio(&self, talking_channels: &[String]) -> Vec<(String, ChannelAudio)> {
         let agent = self.leg.as_ref().map(|leg| leg.channel.clone());
         let mut sounds = Vec::new();
         if let Some(line) = self.line() {
-            let is_talking = room.contains(&line);
+            let is_talking = talking_channels.contains(&line);
             let customers = match &agent {
                 _ if !is_talking => self.can_play_music().then_some(ChannelAudio::Music),
                 Some(agent) => self.audio_for_hold(agent, &line),
@@ -130,16 +130,18 @@ impl Call {
         self.schedule_announcement();
     }
 
-    /// Bridges the channels in `room`.
+    /// Bridges `talking_channels` together.
     ///
-    /// Each pair gets a new bridge, since each bridge is one part of the recording. Old bridges are
+    /// Each pair gets a new bridge, since each bridge is recorded to its own file. Old bridges are
     /// destroyed last, so that Asterisk moves the channels itself. Otherwise it would report a
     /// channel as being in the new bridge while still leaving the old one.
-    fn bridge_channels(&mut self, room: &[String]) {
-        if self.recording_name().is_some() && self.line().is_none_or(|line| !room.contains(&line)) {
+    fn bridge_channels(&mut self, talking_channels: &[String]) {
+        if self.recording_name().is_some()
+            && self.line().is_none_or(|line| !talking_channels.contains(&line))
+        {
             self.stop_recording();
         }
-        let core = &room[..room.len().min(2)];
+        let core = &talking_channels[..talking_channels.len().min(2)];
         let has_core = |bridge: &Bridge| core.iter().all(|line| bridge.contains(line));
         let mut before = std::mem::take(&mut self.pbx.bridges);
         match before.iter().position(has_core).filter(|_| !core.is_empty()) {
@@ -148,7 +150,8 @@ impl Call {
             None => {}
         }
         if let Some(Bridge { id, channels }) = self.pbx.bridges.pop() {
-            let members: Vec<_> = room.iter().cloned().chain(self.barging_channels()).collect();
+            let members: Vec<_> =
+                talking_channels.iter().cloned().chain(self.barging_channels()).collect();
             for line in channels.iter().filter(|line| !members.contains(line)) {
                 self.request(Request::leave(&id, line));
             }
@@ -164,16 +167,16 @@ impl Call {
     }
 
     /// Connects two parties in a new bridge.
-    fn open_bridge(&mut self, core: &[String]) {
+    fn open_bridge(&mut self, parties: &[String]) {
         let dials = self.leg.as_ref().filter(|leg| leg.stage == LegStage::Dialling);
         if let Some(phone) = dials.map(|leg| leg.channel.clone()) {
             self.request(Request::answer(&phone));
         }
-        let has_customer = self.line().is_some_and(|line| core.contains(&line));
+        let has_customer = self.line().is_some_and(|line| parties.contains(&line));
         let id = self.new_id(if has_customer { "talk" } else { "ask" });
         self.request(Request::create_bridge(&id));
-        let asked = self.join(&id, core);
-        self.pbx.bridges.push(Bridge { id, channels: core.to_vec() });
+        let asked = self.join(&id, parties);
+        self.pbx.bridges.push(Bridge { id, channels: parties.to_vec() });
         if asked == RequestPurpose::Ignored {
             self.request_recording();
         }
@@ -181,21 +184,22 @@ impl Call {
 
     /// Adds channels to a bridge, either all or none. If this connects an agent for the first time,
     /// the outcome is reported to the cluster.
-    fn join(&mut self, bridge: &str, lines: &[String]) -> RequestPurpose {
-        let is_new = |leg: &&mut Leg| leg.stage < LegStage::Talking && lines.contains(&leg.channel);
+    fn join(&mut self, bridge: &str, channel_ids: &[String]) -> RequestPurpose {
+        let is_new =
+            |leg: &&mut Leg| leg.stage < LegStage::Talking && channel_ids.contains(&leg.channel);
         let mut asked = RequestPurpose::Ignored;
         for leg in self.legs_mut().filter(is_new) {
             leg.stage = LegStage::Talking;
             asked = RequestPurpose::Bridging(leg.token);
         }
-        let lines: Vec<&str> = lines.iter().map(String::as_str).collect();
-        self.request_with_reply(Request::join(bridge, &lines), asked);
+        let channel_ids: Vec<&str> = channel_ids.iter().map(String::as_str).collect();
+        self.request_with_reply(Request::join(bridge, &channel_ids), asked);
         asked
     }
 
     /// Stops a channel's current audio if it differs from `wanted`.
-    pub(super) fn stop_audio(&mut self, line: &str, wanted: &ChannelAudio) {
-        let plays = self.pbx.audio(line);
+    pub(super) fn stop_audio(&mut self, channel_id: &str, wanted: &ChannelAudio) {
+        let plays = self.pbx.audio(channel_id);
         match (&plays, wanted) {
             (plays, wanted) if plays == wanted => return,
             (ChannelAudio::Silence, _) | (ChannelAudio::Announcement(_), ChannelAudio::Music) => {
@@ -204,20 +208,20 @@ impl Call {
             // Starting music replaces whatever may be playing.
             (ChannelAudio::Unknown, ChannelAudio::Music | ChannelAudio::HoldMusic) => {}
             // An unanswered channel hears nothing in a bridge.
-            (ChannelAudio::Ringback, _) => self.request(Request::answer(line)),
+            (ChannelAudio::Ringback, _) => self.request(Request::answer(channel_id)),
             (ChannelAudio::Tone(playback), _) => self.request(Request::stop_playing(playback)),
             (ChannelAudio::Announcement(playback), _) => {
                 self.request(Request::stop_playing(playback));
-                self.request(Request::stop_music(line));
+                self.request(Request::stop_music(channel_id));
             }
             (ChannelAudio::Music | ChannelAudio::HoldMusic | ChannelAudio::Unknown, _) => {
-                self.request(Request::stop_music(line));
-                if !self.pbx.is_alone(line) {
+                self.request(Request::stop_music(channel_id));
+                if !self.pbx.is_alone(channel_id) {
                     self.schedule_music_stop_retry();
                 }
             }
         }
-        self.pbx.line(line).audio = ChannelAudio::Silence;
+        self.pbx.line(channel_id).audio = ChannelAudio::Silence;
     }
 
     fn start_audio(&mut self, line: &str, sound: ChannelAudio) {
@@ -237,7 +241,7 @@ impl Call {
 
     /// Updates bridge membership from Asterisk's inventory, which does not show which channels play
     /// music.
-    pub(super) fn sync_bridges(&mut self, list: &Inventory) {
+    pub(super) fn sync_bridges(&mut self, inventory: &Inventory) {
         let own: Vec<_> =
             self.expected_channels().into_iter().chain(self.barging_channels()).collect();
         let of_call = |bridge: &Bridge| {
@@ -245,7 +249,7 @@ impl Call {
                 own.iter().filter(|line| bridge.contains(line)).cloned().collect();
             (!channels.is_empty()).then(|| Bridge { id: bridge.id.clone(), channels })
         };
-        self.pbx.bridges = list.bridges.iter().filter_map(of_call).collect();
+        self.pbx.bridges = inventory.bridges.iter().filter_map(of_call).collect();
         self.pbx.is_uncertain = false;
         let held = self.consults.values().filter(|consult| consult.audio == ConsultAudio::Nobody);
         let held = held.filter_map(|consult| Some(consult.leg.as_ref()?.channel.clone()));
@@ -258,13 +262,13 @@ impl Call {
         if let ChannelAudio::Announcement(_) = self.pbx.audio(&line) {
             return self.stop_audio(&line, &ChannelAudio::Silence);
         }
-        let is_up = list.channels.get(&line).is_some_and(Channel::is_up);
+        let is_up = inventory.channels.get(&line).is_some_and(Channel::is_up);
         self.pbx.line(&line).audio =
             if is_up { ChannelAudio::Unknown } else { ChannelAudio::Ringback };
     }
 
-    /// Resets agents who should be in the room but whose join request was lost, so that they are
-    /// bridged as if for the first time.
+    /// Resets agents who should be in the conversation's bridge but whose join request was lost, so
+    /// that they are bridged as if for the first time.
     pub(super) fn reset_lost_joins(&mut self) {
         let room = self.talking_channels();
         let previous = std::mem::take(&mut self.pbx);

@@ -18,7 +18,7 @@ use crate::ari::Request;
 const DTMF_DIGITS_MAX: usize = 8;
 /// The beep that the agent hears: once when recording starts, twice when it stops.
 const BEEP: &str = "sound:beep";
-/// Bounds on how long beeps wait for the last DTMF tone to end.
+/// Minimum time that confirmation beeps wait for the last DTMF tone to end.
 ///
 /// Asterisk may report a digit before it has forwarded the end of the tone: it stretches short
 /// tones to 80 ms, and plays out digits that arrived in a single message (`__ast_read` in
@@ -28,16 +28,18 @@ const DTMF_DURATION_MIN: Duration = Duration::from_millis(80);
 const DTMF_DURATION_MAX: Duration = Duration::from_secs(2);
 /// Extra delay before beeps, to allow for a loaded Asterisk.
 const BEEP_DELAY: Duration = Duration::from_millis(70);
-/// The agent's choices, as written in the channel variable.
-const WANTED: &str = "wanted";
+/// The flag, in the saved recording state's channel variable, that shows that the agent requested
+/// recording.
+const RECORDING_REQUESTED_FLAG: &str = "wanted";
 const PAUSED: &str = "paused";
 
 /// The recording state of a call.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Recording {
-    /// The part that is being recorded.
+    /// The part of the conversation that is being recorded. Each bridge is recorded as a separate
+    /// part.
     current_part: Option<ActivePart>,
-    /// The name of the last part, or `None` if nothing has been recorded yet.
+    /// The name of the latest recording file, or `None` if nothing has been recorded yet.
     last_part: Option<String>,
     /// Whether the agent requested recording, regardless of the queue's sampling rate.
     is_wanted: bool,
@@ -56,19 +58,20 @@ pub(super) struct Recording {
 }
 
 impl Recording {
-    /// Returns the name prefix shared by all parts.
+    /// Returns the name prefix shared by all of the call's recording files.
     fn prefix(&self) -> Option<String> {
         self.last_part.as_deref().and_then(split_part_name).map(|(place, _)| place.to_owned())
     }
 }
 
-/// Splits a part's name into the shared prefix and the part's number.
+/// Splits the name of a recording file into the call's shared prefix and the file's sequence
+/// number.
 fn split_part_name(name: &str) -> Option<(&str, &str)> {
     let (name, _queue) = name.rsplit_once('@')?;
     name.rsplit_once('-')
 }
 
-/// A part that is being recorded.
+/// The part of a conversation, in one bridge, that is being recorded.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct ActivePart {
     bridge: String,
@@ -76,7 +79,7 @@ struct ActivePart {
     recorder: RecorderState,
 }
 
-/// Whether Asterisk has started recording a part.
+/// Whether Asterisk has started recording the current part of a conversation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum RecorderState {
     Requested,
@@ -86,11 +89,11 @@ enum RecorderState {
 /// A new part of a conversation, which may have to be recorded.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NewPart {
-    /// The queue whose rules apply.
+    /// The queue whose recording settings apply.
     pub queue: String,
     /// The bridge of customer and agent.
     pub bridge: String,
-    /// The name prefix of earlier parts.
+    /// The name prefix of the call's earlier recording files, if any.
     pub prefix: Option<String>,
     /// Whether the agent requested recording. The queue must also allow it.
     pub is_wanted: bool,
@@ -108,7 +111,7 @@ impl Call {
         self.recording.current_part.as_ref().filter(|part| self.talk_bridge() == Some(&part.bridge))
     }
 
-    /// Returns the recording name of the current part.
+    /// Returns the name of the recording in progress, if any.
     pub(super) fn recording_name(&self) -> Option<String> {
         self.active_part().map(|part| part.name.clone())
     }
@@ -118,7 +121,8 @@ impl Call {
         self.active_part().is_some_and(|part| part.recorder == RecorderState::Running)
     }
 
-    /// Requests recording of the current part, at its start or on the agent's request.
+    /// Requests recording of the current part of the conversation, at its start or on the agent's
+    /// request.
     pub(super) fn request_recording(&mut self) {
         let Some(bridge) = self.talk_bridge().map(str::to_owned) else { return };
         if !self.recording.is_paused {
@@ -144,9 +148,9 @@ impl Call {
         }
     }
 
-    /// Applies the recording decision for a part. `place` is the name prefix, or `None` if the part
-    /// is not to be recorded.
-    pub fn on_recording_decision(&mut self, part: NewPart, place: Option<String>) {
+    /// Applies the decision whether to record a part of the conversation. `name_prefix` is `None`
+    /// if the part is not to be recorded.
+    pub fn on_recording_decision(&mut self, part: NewPart, name_prefix: Option<String>) {
         let NewPart { queue, bridge, is_wanted, .. } = part;
         // The part may have ended in the meantime.
         if self.talk_bridge() != Some(&bridge)
@@ -155,7 +159,7 @@ impl Call {
         {
             return;
         }
-        let Some(place) = place else {
+        let Some(name_prefix) = name_prefix else {
             // The agent may have pressed keys since.
             if is_wanted == self.recording.is_wanted {
                 self.recording.is_wanted = false;
@@ -164,7 +168,7 @@ impl Call {
             return;
         };
         let number = bridge.rsplit('-').next().unwrap_or_default();
-        let name = format!("{place}-{number}@{queue}");
+        let name = format!("{name_prefix}-{number}@{queue}");
         self.request_with_reply(Request::record(&bridge, &name), RequestPurpose::Recording);
         self.report_part_end();
         self.recording.last_part = Some(name.clone());
@@ -173,10 +177,14 @@ impl Call {
         self.save_recording_state();
     }
 
-    /// Stores the last part and the agent's choices in a channel variable, for the next connector.
+    /// Stores the latest recording's name and the agent's record and pause requests in a channel
+    /// variable, for the next connector.
     fn save_recording_state(&mut self) {
         let Some(phone) = self.leg.as_ref().map(|leg| leg.channel.clone()) else { return };
-        let choices = [(self.recording.is_wanted, WANTED), (self.recording.is_paused, PAUSED)];
+        let choices = [
+            (self.recording.is_wanted, RECORDING_REQUESTED_FLAG),
+            (self.recording.is_paused, PAUSED),
+        ];
         let choices = choices.into_iter().filter(|(is_made, _)| *is_made).map(|(_, word)| word);
         let choices: Vec<_> = choices.collect();
         let last = self.recording.last_part.as_deref().unwrap_or_default();
@@ -233,7 +241,7 @@ impl Call {
         let choices = choices.unwrap_or(if is_new { PAUSED } else { "" });
         let has_choice = |choice: &str| choices.split(' ').any(|word| word == choice);
         (self.recording.is_wanted, self.recording.is_paused) =
-            (has_choice(WANTED), has_choice(PAUSED));
+            (has_choice(RECORDING_REQUESTED_FLAG), has_choice(PAUSED));
         self.recording.last_part = part.map(|_| name.to_owned());
         let recorder = RecorderState::Running;
         self.recording.current_part = talk_bridge.filter(|_| !is_new).map(|bridge| {
@@ -252,15 +260,15 @@ impl Call {
         }
     }
 
-    /// Reports the end of a part. Asterisk sends no events for a recording once its bridge is
-    /// destroyed.
+    /// Reports the end of the recording in progress. Asterisk sends no events for a recording once
+    /// its bridge is destroyed.
     fn report_part_end(&mut self) {
         if let Some(ActivePart { name, .. }) = self.recording.current_part.take() {
             self.actions.push(CallAction::RecordingEnded(name));
         }
     }
 
-    /// Resets the agent's choices for the next agent.
+    /// Clears the agent's record and pause requests, for the next agent.
     pub(super) fn reset_recording_choices(&mut self) {
         self.report_part_end();
         let last_part = self.recording.last_part.take();
@@ -268,14 +276,14 @@ impl Call {
     }
 
     /// Handles a DTMF digit from the current agent.
-    pub(super) fn on_agent_dtmf(&mut self, key: &str, duration: Duration) {
+    pub(super) fn on_agent_dtmf(&mut self, digit: &str, duration: Duration) {
         self.recording.digit_count = self.recording.digit_count.wrapping_add(1);
         self.recording.digit_duration = duration;
         self.schedule_beeps();
         if self.recording.digits.len() >= DTMF_DIGITS_MAX {
             self.recording.digits.remove(0);
         }
-        self.recording.digits.push_str(key);
+        self.recording.digits.push_str(digit);
         let keys = &self.context.config.recordings;
         let is = |sequence: &str| !sequence.is_empty() && self.recording.digits.ends_with(sequence);
         let (records, pauses) = (is(&keys.record_key), is(&keys.pause_key));
@@ -291,8 +299,8 @@ impl Call {
     }
 
     /// Handles a request from the agent workspace to record or pause.
-    pub(super) fn on_record_request(&mut self, on: bool) {
-        if on { self.resume_recording(true) } else { self.pause_recording() }
+    pub(super) fn on_record_request(&mut self, should_record: bool) {
+        if should_record { self.resume_recording(true) } else { self.pause_recording() }
     }
 
     fn pause_recording(&mut self) {
@@ -322,7 +330,7 @@ impl Call {
         }
     }
 
-    /// Confirms the agent's pending request, if any, with beeps.
+    /// Confirms the agent's pending record or pause request, if any, with beeps.
     fn beep(&mut self, is_recorded: bool) {
         if std::mem::take(&mut self.recording.awaits_beep) {
             self.recording.pending_beeps = if is_recorded { 1 } else { 2 };
@@ -339,8 +347,8 @@ impl Call {
     }
 
     /// Plays the pending beeps, unless the agent has pressed another key since the timer was set.
-    pub(super) fn play_pending_beeps(&mut self, pressed: u32) {
-        if pressed != self.recording.digit_count || self.recording.pending_beeps == 0 {
+    pub(super) fn play_pending_beeps(&mut self, digit_count: u32) {
+        if digit_count != self.recording.digit_count || self.recording.pending_beeps == 0 {
             return;
         }
         let Some(phone) = self.leg.as_ref().map(|leg| leg.channel.clone()) else { return };

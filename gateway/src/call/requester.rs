@@ -4,7 +4,7 @@
 use proto::stored::v1 as stored;
 use proto::stored::v1::contact_command::{Command, ListenerCalled};
 
-use crate::ari::LISTENER;
+use crate::ari::MONITOR_TOKEN;
 use crate::ari::cause::BUSY;
 
 /// A user who has asked to listen to a contact or its recording.
@@ -17,7 +17,7 @@ pub struct ListenRequester {
     awaited_report: PhoneReport,
 }
 
-/// The phone status that may still need reporting.
+/// Which outcomes of ringing a listener's phone may still need reporting to the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum PhoneReport {
     /// Any outcome: the phone has not rung yet.
@@ -28,17 +28,17 @@ enum PhoneReport {
 }
 
 impl ListenRequester {
-    /// Creates the listener state for a connector at the site `city`.
+    /// Creates the state of a listen request, as seen by the connector at `site`.
     pub fn new(contact: &str, phone: stored::Phone, site: &str) -> Self {
         let is_remote = phone.site != site && !phone.name.starts_with('+');
         Self { contact: contact.to_owned(), phone, is_remote, awaited_report: PhoneReport::Any }
     }
 
-    /// Returns the variables for the channel to the listener's phone, which displays `shown`.
-    pub fn variables(&self, shown: String) -> Vec<(&'static str, String)> {
-        let header = ("PJSIP_HEADER(add,X-QC-Token)", LISTENER.to_owned());
+    /// Returns the variables for the channel to the listener's phone, which displays `caller_id`.
+    pub fn variables(&self, caller_id: String) -> Vec<(&'static str, String)> {
+        let header = ("PJSIP_HEADER(add,X-QC-Token)", MONITOR_TOKEN.to_owned());
         let header = Some(header).filter(|_| self.is_remote);
-        [("CONNECTEDLINE(all)", shown)].into_iter().chain(header).collect()
+        [("CONNECTEDLINE(all)", caller_id)].into_iter().chain(header).collect()
     }
 
     /// Handles the phone ringing and returns the report to submit. Returns `None` if an outcome was

@@ -7,7 +7,7 @@ use proto::stored::v1::contact_command::{Bridged, Command};
 
 use super::arrival::Arrival;
 use super::callback::ringback_playback_id;
-use super::customer::{By, Customer};
+use super::customer::{Customer, CustomerOrigin};
 use super::hold::Hold;
 use super::leg::{AcceptStage, Leg, LegStage, PhoneLocation};
 use super::reconcile::ConsultAudio;
@@ -35,7 +35,7 @@ impl Inventory {
 impl Call {
     /// Restores a call from a previous connector. Returns `None` if `channel` is not a customer's.
     pub fn restore(
-        shared: Arc<CallContext>,
+        context: Arc<CallContext>,
         channel: &Channel,
         inventory: &Inventory,
     ) -> Option<Self> {
@@ -50,7 +50,7 @@ impl Call {
             Some("call") if is_on_new_line && channel.variable("QC_TOKEN").is_some() => {
                 return None;
             }
-            Some("call") => (Arrival::new(&shared, &args, channel)?, false),
+            Some("call") => (Arrival::new(&context, &args, channel)?, false),
             // This channel replaced a caller's, and did not inherit its arguments.
             None => (Arrival::default(), false),
             // A callback to the customer's own number.
@@ -62,16 +62,16 @@ impl Call {
         };
         let id = channel.id.clone();
         let by = match is_on_new_line {
-            _ if was_called => By::Outbound,
-            true => By::ThirdParty,
-            false => By::Inbound,
+            _ if was_called => CustomerOrigin::Outbound,
+            true => CustomerOrigin::ThirdParty,
+            false => CustomerOrigin::Inbound,
         };
         let customer = match channel.is_up() {
             // The customer's phone is ringing.
             false if was_called => Customer::Ringing { channel: id },
             _ => Customer::OnLine { channel: id, by },
         };
-        let mut call = Self::new(shared, contact, arrival, customer);
+        let mut call = Self::new(context, contact, arrival, customer);
         if was_called {
             call.kind = CallKind::Callback;
         }
@@ -114,28 +114,30 @@ impl Call {
 
     /// Creates a call for a customer awaiting a callback, whose original call ended before this
     /// connector started.
-    pub fn restore_callback(shared: Arc<CallContext>, contact: &str) -> Self {
-        let mut call = Self::new(shared, contact, Arrival::default(), Customer::Absent);
+    pub fn restore_callback(context: Arc<CallContext>, contact: &str) -> Self {
+        let mut call = Self::new(context, contact, Arrival::default(), Customer::Absent);
         (call.contact_state, call.kind) = (ContactState::In, CallKind::Callback);
         call.id_counter = call.context.started_at;
         call
     }
 
-    /// Like [`restore_callback`](Self::restore_callback), when the calling agent's phone is already ringing or up.
+    /// Restores a call whose customer is yet to be dialled and whose agent's phone is already
+    /// ringing or answered.
     pub fn recover_with_caller(
-        shared: Arc<CallContext>,
-        line: &Channel,
+        context: Arc<CallContext>,
+        agent_channel: &Channel,
         inventory: &Inventory,
     ) -> Option<Self> {
-        let is_free = inventory.bridge_of(&line.id).is_none();
-        let phone =
-            RecoveredLeg::of(line).filter(|phone| phone.parent_contact.is_none() && is_free)?;
-        let mut call = Self::restore_callback(shared, &phone.contact);
+        let is_free = inventory.bridge_of(&agent_channel.id).is_none();
+        let phone = RecoveredLeg::of(agent_channel)
+            .filter(|phone| phone.parent_contact.is_none() && is_free)?;
+        let mut call = Self::restore_callback(context, &phone.contact);
         call.adopt_queue(&phone);
-        let leg = call.recover_leg(line, &phone, inventory)?;
+        let leg = call.recover_leg(agent_channel, &phone, inventory)?;
         if leg.is_on_line() {
             // The phone may be playing ringback, which will be restarted.
-            call.pbx.line(&line.id).audio = ChannelAudio::Tone(ringback_playback_id(leg.token));
+            call.pbx.line(&agent_channel.id).audio =
+                ChannelAudio::Tone(ringback_playback_id(leg.token));
         }
         call.leg = Some(leg);
         Some(call)
@@ -206,10 +208,10 @@ impl Call {
             || self.is_monitor_channel(channel)
     }
 
-    /// Applies missed events by comparing with Asterisk's inventory. `lines` are the channels that
-    /// the call had when the inventory was requested.
-    pub fn catch_up(&mut self, lines: &[String], inventory: &Inventory) {
-        for line in lines {
+    /// Applies missed events by comparing with Asterisk's inventory. `channel_ids` are the channels
+    /// that the call had when the inventory was requested.
+    pub fn catch_up(&mut self, channel_ids: &[String], inventory: &Inventory) {
+        for line in channel_ids {
             match inventory.channels.get(line) {
                 None => self.on_channel_gone(line, CAUSE_UNOBSERVED),
                 Some(channel) if channel.is_up() => self.on_channel_state(line, true),
@@ -238,11 +240,11 @@ impl Call {
 
     /// Starts the no-ring timer for an undialled leg. A channel is dialled when Asterisk reports
     /// it, so the phone never rings if that event was lost.
-    fn check_dialled(&mut self, line: &str) {
+    fn check_dialled(&mut self, channel_id: &str) {
         let is_made = |leg: &&mut Leg| {
             leg.stage == LegStage::Creating && leg.location != PhoneLocation::External
         };
-        if let Some(token) = self.leg_mut(line).filter(is_made).map(|leg| leg.token) {
+        if let Some(token) = self.leg_mut(channel_id).filter(is_made).map(|leg| leg.token) {
             self.set_timer(NO_RING_TIMEOUT, CallTimer::NoRing(token));
         }
     }
@@ -259,11 +261,11 @@ struct RecoveredLeg {
     /// The contact that the leg currently serves.
     contact: String,
     token: u64,
-    /// Empty if unknown.
+    /// The agent's id, or empty if unknown.
     agent: String,
     /// For a consultation, the customer's contact.
     parent_contact: Option<String>,
-    /// Empty if the connector that created the channel did not record it.
+    /// The contact's queue, or empty if the connector that created the channel did not record it.
     queue: String,
     has_dialled: bool,
 }

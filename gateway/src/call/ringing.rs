@@ -12,7 +12,13 @@ use crate::ari::cause::{ANSWERED_ELSEWHERE, NORMAL};
 
 impl Call {
     /// Rings an agent's phone for an offer.
-    pub(super) fn ring(&mut self, token: u64, agent: &str, phone: &stored::Phone, answers: bool) {
+    pub(super) fn ring(
+        &mut self,
+        token: u64,
+        agent: &str,
+        phone: &stored::Phone,
+        accept_on_answer: bool,
+    ) {
         if self.leg.as_ref().is_some_and(|leg| leg.token == token) {
             return; // Duplicate event.
         }
@@ -47,7 +53,7 @@ impl Call {
             }
             return;
         }
-        self.leg = self.create_leg(&contact, token, agent, phone, answers);
+        self.leg = self.create_leg(&contact, token, agent, phone, accept_on_answer);
     }
 
     /// Creates the leg to a phone. If there is no route to it, reports the failure and returns
@@ -58,7 +64,7 @@ impl Call {
         token: u64,
         agent: &str,
         phone: &stored::Phone,
-        answers: bool,
+        accept_on_answer: bool,
     ) -> Option<Leg> {
         let config = &self.context.config;
         let own = config.site.as_str();
@@ -89,7 +95,7 @@ impl Call {
             variables.push(("PJSIP_HEADER(add,X-QC-Contact)", contact.to_owned()));
             variables.push(("PJSIP_HEADER(add,X-QC-Token)", token.to_string()));
         }
-        if !answers {
+        if !accept_on_answer {
             // The agent has accepted on the desktop, so ask the phone to auto-answer.
             let header = match location {
                 PhoneLocation::Remote => ("PJSIP_HEADER(add,X-QC-Answer)", "now".to_owned()),
@@ -110,7 +116,8 @@ impl Call {
         self.actions.push(CallAction::OwnChannel(channel.clone()));
         self.request_with_reply(request, RequestPurpose::AgentChannel(token));
         let endpoint = endpoint_of(&endpoint).to_owned();
-        let acceptance = if answers { AcceptStage::NotAccepted } else { AcceptStage::Unconfirmed };
+        let acceptance =
+            if accept_on_answer { AcceptStage::NotAccepted } else { AcceptStage::Unconfirmed };
         Some(Leg { acceptance, location, endpoint, ..Leg::new(token, agent, &channel) })
     }
 
@@ -138,7 +145,7 @@ impl Call {
             return self.on_bridged(token, true);
         }
         // A previously consulted colleague is not getting the customer.
-        self.drop_spare_leg();
+        self.drop_standby_leg();
         self.call_customer();
     }
 
@@ -201,10 +208,10 @@ impl Call {
         }
     }
 
-    /// Fails the offer ringing on `line` because its agent is in another call. Returns the offer's
-    /// token, or `None` if the phone has been answered or is no longer ringing.
-    pub fn fail_busy_offer(&mut self, line: &str) -> Option<u64> {
-        let rings = |leg: &Leg| leg.channel == line && leg.stage <= LegStage::Ringing;
+    /// Fails the offer ringing on `channel_id` because its agent is in another call. Returns the
+    /// offer's token, or `None` if the phone has been answered or is no longer ringing.
+    pub fn fail_busy_offer(&mut self, channel_id: &str) -> Option<u64> {
+        let rings = |leg: &Leg| leg.channel == channel_id && leg.stage <= LegStage::Ringing;
         let token = self.offers().find(|(_, leg)| rings(leg))?.1.token;
         self.fail_offer(token, |_| stored::BridgeFailure::NoLine);
         Some(token)

@@ -122,11 +122,12 @@ impl Scenario {
     }
 
     /// Sends DTMF digits from the agent.
-    fn press(&mut self, keys: &str) {
-        keys.chars().for_each(|key| self.call.on_dtmf("qc-7", &key.to_string(), Duration::ZERO));
+    fn press(&mut self, digits: &str) {
+        digits.chars().for_each(|key| self.call.on_dtmf("qc-7", &key.to_string(), Duration::ZERO));
     }
 
-    /// Returns the new part for which the call requests a recording decision, if any.
+    /// Returns the new part of the conversation for which the call requests a recording decision,
+    /// if any.
     fn take_new_part(&mut self) -> Option<NewPart> {
         self.call.take_actions().into_iter().find_map(|action| match action {
             CallAction::LookUpRecording(part) => Some(part),

@@ -31,8 +31,8 @@ pub(super) enum ChannelAudio {
 #[derive(Debug, Default)]
 pub(super) struct ChannelState {
     pub audio: ChannelAudio,
-    /// Whether the phone has the other party on hold, or `None` if it has not reported since the
-    /// last connection to Asterisk.
+    /// Whether the phone has the other party on hold, or `None` if Asterisk has not reported this
+    /// since the connector last connected.
     pub is_holding: Option<bool>,
     /// The time limit last set for the call, or `None` if the dial plan's limit applies.
     pub time_limit: Option<Duration>,
@@ -83,12 +83,12 @@ impl PbxState {
         }
     }
 
-    /// Records that Asterisk replaced the channel `before` with `line`.
-    pub fn replace(&mut self, before: &str, line: &str) {
-        self.channels.remove(before);
+    /// Records that Asterisk replaced `old_channel` with `new_channel`.
+    pub fn replace(&mut self, old_channel: &str, new_channel: &str) {
+        self.channels.remove(old_channel);
         for channel in self.bridges.iter_mut().flat_map(|bridge| &mut bridge.channels) {
-            if channel == before {
-                line.clone_into(channel);
+            if channel == old_channel {
+                new_channel.clone_into(channel);
             }
         }
     }

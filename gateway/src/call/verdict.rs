@@ -37,7 +37,7 @@ impl Call {
                 if self.withdraw_if_served() {
                     return;
                 }
-                self.drop_spare_leg();
+                self.drop_standby_leg();
                 self.end_consultations();
                 self.drop_leg(ANSWERED_ELSEWHERE);
             }
@@ -72,14 +72,14 @@ impl Call {
     }
 
     /// Handles a customer whom the cluster has assigned under this offer, but whose agent has no
-    /// channel here. `to` is the transfer target, or `None` if the phone has yet to ring or the
+    /// channel on this Asterisk. `transfer_target` is `None` if the phone has yet to ring or the
     /// agent has hung up.
-    pub fn on_agentless_customer(&mut self, token: u64, to: Option<Target>) {
+    pub fn on_agentless_customer(&mut self, token: u64, transfer_target: Option<Target>) {
         if self.leg.as_ref().is_some_and(|leg| leg.token != token) {
             return; // The customer has since been offered to another agent, who may be talking.
         }
-        match to.filter(|_| self.is_customer_alone(&self.contact)) {
-            Some(to) => self.transfer_to(to, token),
+        match transfer_target.filter(|_| self.is_customer_alone(&self.contact)) {
+            Some(transfer_target) => self.transfer_to(transfer_target, token),
             None => self.on_assigned_verdict(token),
         }
     }

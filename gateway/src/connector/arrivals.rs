@@ -52,19 +52,29 @@ impl Connector {
     }
 
     /// Enqueues a waiting caller again after their contact was closed.
-    pub(super) fn re_enqueue(&mut self, before: &str, line: String, arrival: Arrival) {
-        let contact = next_contact_id(&line, before);
-        let channel = Channel { id: line, state: "Up".to_owned(), ..Channel::default() };
-        tracing::info!(contact, before, "re-enqueuing a waiting caller whose contact was closed");
+    pub(super) fn re_enqueue(
+        &mut self,
+        previous_contact: &str,
+        channel_id: String,
+        arrival: Arrival,
+    ) {
+        let contact = next_contact_id(&channel_id, previous_contact);
+        let channel = Channel { id: channel_id, state: "Up".to_owned(), ..Channel::default() };
+        tracing::info!(
+            contact,
+            previous_contact,
+            "re-enqueuing a waiting caller whose contact was closed"
+        );
         self.add_call(Call::inbound(self.context.clone(), &contact, &channel, arrival));
     }
 }
 
 /// Returns the contact id for a call that re-enters a queue: the channel id plus a visit number.
 /// Reusing the old id would only replay the closed contact's responses.
-fn next_contact_id(channel: &str, before: &str) -> String {
-    let visit =
-        before.strip_prefix(channel).and_then(|rest| rest.strip_prefix(".v")?.parse::<u32>().ok());
+fn next_contact_id(channel: &str, previous_contact: &str) -> String {
+    let visit = previous_contact
+        .strip_prefix(channel)
+        .and_then(|rest| rest.strip_prefix(".v")?.parse::<u32>().ok());
     format!("{channel}.v{}", visit.unwrap_or(1).saturating_add(1))
 }
 

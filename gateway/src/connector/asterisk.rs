@@ -218,7 +218,12 @@ impl Connector {
             }
             Event::ChannelTransfer { refer_to, referred_by, state } => {
                 let transfer = crate::ari::Transfer::new(*refer_to, *referred_by);
-                tracing::debug!(line = transfer.by.id, to = transfer.to, state, "a transfer");
+                tracing::debug!(
+                    line = transfer.source_channel.id,
+                    to = transfer.to,
+                    state,
+                    "a transfer"
+                );
                 if state.is_none() {
                     self.on_phone_transfer(transfer);
                 }

@@ -26,34 +26,38 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(1);
 
 impl Connector {
     /// Checks whether a ringing phone is already in a call.
-    pub(super) fn check_phone_busy(&mut self, line: &Channel) {
-        let Some(phone) = line.phone().filter(|_| line.is_ringing() && !self.is_hosted_here(line))
+    pub(super) fn check_phone_busy(&mut self, ringing_channel: &Channel) {
+        let Some(phone) = ringing_channel
+            .phone()
+            .filter(|_| ringing_channel.is_ringing() && !self.is_hosted_here(ringing_channel))
         else {
             return;
         };
-        match Conversation::of(line) {
-            Some(conversation) => self.check_remote_offer(&line.id, phone, &conversation),
+        match Conversation::of(ringing_channel) {
+            Some(conversation) => {
+                self.check_remote_offer(&ringing_channel.id, phone, &conversation)
+            }
             // A monitoring request is waiting for the outcome, and does not affect the agent's
             // state.
-            None if is_monitor_channel(line) && self.is_in_call(phone) => {
+            None if is_monitor_channel(ringing_channel) && self.is_in_call(phone) => {
                 tracing::info!(phone, "monitoring rejected: the phone is in a call");
-                self.request(Request::hang_up(&line.id, BUSY));
+                self.request(Request::hang_up(&ringing_channel.id, BUSY));
             }
             None => {}
         }
     }
 
-    /// Checks the other channels ringing the phone whose agent is in a call on `line`.
-    pub(super) fn check_ringing_channels(&mut self, line: &str) {
-        let Some(phone) = self.phones.other_calls.busy_phone_on(line) else { return };
-        self.phones
-            .remote
-            .ringing_channels(phone)
-            .for_each(|(line, conversation)| self.check_remote_offer(line, phone, conversation));
-        for (line, contact, token) in self.calls.values().flat_map(|call| call.ringing_legs(phone))
+    /// Checks the other channels that ring the phone whose agent is in a call on `channel_id`.
+    pub(super) fn check_ringing_channels(&mut self, channel_id: &str) {
+        let Some(phone) = self.phones.other_calls.busy_phone_on(channel_id) else { return };
+        self.phones.remote.ringing_channels(phone).for_each(|(channel_id, conversation)| {
+            self.check_remote_offer(channel_id, phone, conversation)
+        });
+        for (channel_id, contact, token) in
+            self.calls.values().flat_map(|call| call.ringing_legs(phone))
         {
             self.check_remote_offer(
-                line,
+                channel_id,
                 phone,
                 &Conversation { contact: contact.to_owned(), token },
             );
@@ -97,13 +101,21 @@ impl Connector {
     /// Hangs up a channel to a phone that is in another call, unless the agent has answered or that
     /// call has ended. The cluster is notified of the end of that call even if the phone is no
     /// longer ringing.
-    pub(super) fn refuse(&mut self, line: &str, phone: String, contact: &str, is_reported: bool) {
+    pub(super) fn refuse(
+        &mut self,
+        channel_id: &str,
+        phone: String,
+        contact: &str,
+        is_reported: bool,
+    ) {
         let is_busy = self.has_other_call(&phone, contact);
-        if is_busy && self.phones.remote.is_ringing(line) {
-            self.request(Request::hang_up(line, BUSY));
+        if is_busy && self.phones.remote.is_ringing(channel_id) {
+            self.request(Request::hang_up(channel_id, BUSY));
         } else if is_busy {
             let mut failed_offer = None;
-            self.with_owner(line, |call, line| failed_offer = call.fail_busy_offer(line));
+            self.with_owner(channel_id, |call, channel_id| {
+                failed_offer = call.fail_busy_offer(channel_id)
+            });
             // The agent may have accepted on a desktop, so keep the phone from ringing again.
             self.phones.busy_offers.extend(failed_offer);
         }

@@ -27,7 +27,8 @@ struct OffHold {
     has_ended: bool,
 }
 
-/// Channels that Asterisk may be about to join with others.
+/// Tracks channels that Asterisk may be about to connect in a transfer, so that their ends are not
+/// mistaken for hang-ups.
 #[derive(Debug, Default)]
 pub(super) struct ChannelEnds {
     channels: HashMap<String, OffHold>,
@@ -35,78 +36,80 @@ pub(super) struct ChannelEnds {
 
 impl ChannelEnds {
     /// Records the end of a hold.
-    fn record_unhold(&mut self, line: &str, now: Instant) {
-        self.channels
-            .retain(|_, line| line.has_ended || now < line.since + TRANSFER_REPORT_TIMEOUT);
-        if !self.is_withheld(line) {
-            self.channels.insert(line.to_owned(), OffHold { since: now, has_ended: false });
+    fn record_unhold(&mut self, channel_id: &str, now: Instant) {
+        self.channels.retain(|_, channel_id| {
+            channel_id.has_ended || now < channel_id.since + TRANSFER_REPORT_TIMEOUT
+        });
+        if !self.is_withheld(channel_id) {
+            self.channels.insert(channel_id.to_owned(), OffHold { since: now, has_ended: false });
         }
     }
 
     /// Records the end of a channel. Returns the time until which to withhold the event, if any.
-    fn withhold(&mut self, line: &str, now: Instant) -> Option<Instant> {
-        let line = self.channels.get_mut(line)?;
-        let until = line.since + TRANSFER_REPORT_TIMEOUT;
-        line.has_ended |= now < until;
-        line.has_ended.then_some(until)
+    fn withhold(&mut self, channel_id: &str, now: Instant) -> Option<Instant> {
+        let channel_id = self.channels.get_mut(channel_id)?;
+        let until = channel_id.since + TRANSFER_REPORT_TIMEOUT;
+        channel_id.has_ended |= now < until;
+        channel_id.has_ended.then_some(until)
     }
 
-    /// Returns whether the end of `line` is being withheld from its call.
-    pub fn is_withheld(&self, line: &str) -> bool {
-        self.channels.get(line).is_some_and(|line| line.has_ended)
+    /// Returns whether the end of a channel is being withheld from its call.
+    pub fn is_withheld(&self, channel_id: &str) -> bool {
+        self.channels.get(channel_id).is_some_and(|channel_id| channel_id.has_ended)
     }
 
     /// Stops tracking a channel. Returns `true` if its end was being withheld.
-    fn release(&mut self, line: &str) -> bool {
-        self.channels.remove(line).is_some_and(|line| line.has_ended)
+    fn release(&mut self, channel_id: &str) -> bool {
+        self.channels.remove(channel_id).is_some_and(|channel_id| channel_id.has_ended)
     }
 }
 
 impl Connector {
-    /// Treats every agent channel in `lines` as just taken off hold, since that event may have been
-    /// missed while Asterisk was unreachable.
-    pub(super) fn assume_unheld<'a>(&mut self, lines: impl Iterator<Item = &'a Channel>) {
-        lines.filter(|line| is_customer_channel(line)).for_each(|line| self.on_unhold(line));
+    /// Treats every agent channel in `channels` as just taken off hold, since that event may have
+    /// been missed while Asterisk was unreachable.
+    pub(super) fn assume_unheld<'a>(&mut self, channels: impl Iterator<Item = &'a Channel>) {
+        channels.filter(|line| is_customer_channel(line)).for_each(|line| self.on_unhold(line));
     }
 
     /// Handles the end of a hold.
-    pub(super) fn on_unhold(&mut self, line: &Channel) {
-        if self.can_be_joined(line) {
-            self.transfers.channel_ends.record_unhold(&line.id, Instant::now());
+    pub(super) fn on_unhold(&mut self, agent_channel: &Channel) {
+        if self.can_be_joined(agent_channel) {
+            self.transfers.channel_ends.record_unhold(&agent_channel.id, Instant::now());
         }
     }
 
-    /// Returns whether the channel's phone may have a second channel. Assumed for a phone at
-    /// another site, where only the local connector knows.
-    fn can_be_joined(&self, line: &Channel) -> bool {
-        let call = self.call_for_channel(&line.id);
-        let (Some(call), Some(phone)) = (call, line.phone()) else { return false };
-        call.is_remote_phone(&line.id)
+    /// Returns whether the channel's phone may have a second channel, which a transfer could
+    /// connect it to. Assumed for a phone at another site, where only that site's connector knows.
+    fn can_be_joined(&self, agent_channel: &Channel) -> bool {
+        let call = self.call_for_channel(&agent_channel.id);
+        let (Some(call), Some(phone)) = (call, agent_channel.phone()) else { return false };
+        call.is_remote_phone(&agent_channel.id)
             || self.phones.other_calls.has_phone(phone)
             || self.calls.values().any(|call| call.is_from_endpoint(phone))
     }
 
     /// Handles the end of a channel.
-    pub(super) fn on_channel_ended(&mut self, line: &str, cause: u32) {
-        let call = self.call_for_channel(line);
-        let looks_like_goodbye = cause == NORMAL && call.is_some_and(|call| call.ends_with(line));
+    pub(super) fn on_channel_ended(&mut self, channel_id: &str, cause: u32) {
+        let call = self.call_for_channel(channel_id);
+        let looks_like_goodbye =
+            cause == NORMAL && call.is_some_and(|call| call.ends_with(channel_id));
         let withheld_until = match looks_like_goodbye {
-            true => self.transfers.channel_ends.withhold(line, Instant::now()),
+            true => self.transfers.channel_ends.withhold(channel_id, Instant::now()),
             false => None,
         };
         match withheld_until {
             Some(until) => {
-                self.timeline.schedule(until, Scheduled::DeliverChannelEnd(line.to_owned()))
+                self.timeline.schedule(until, Scheduled::DeliverChannelEnd(channel_id.to_owned()))
             }
-            None => self.dispatch_channel_end(line, cause),
+            None => self.dispatch_channel_end(channel_id, cause),
         }
     }
 
     /// Delivers a withheld channel end to its call, once the transfer is known or has been ruled
     /// out.
-    pub(super) fn deliver_withheld_end(&mut self, line: &str) {
-        if self.transfers.channel_ends.release(line) {
-            self.dispatch_channel_end(line, NORMAL);
+    pub(super) fn deliver_withheld_end(&mut self, channel_id: &str) {
+        if self.transfers.channel_ends.release(channel_id) {
+            self.dispatch_channel_end(channel_id, NORMAL);
         }
     }
 

@@ -60,7 +60,7 @@ impl Connector {
 
     fn on_cluster_response(&mut self, command: Command, result: Result<Committed, ClientError>) {
         if result.is_ok() {
-            self.sides.note_executed();
+            self.sides.record_executed();
             self.reconciliation.note_quorum();
         }
         if let Command::HangUp(HangUp { contact }) = &command

@@ -11,7 +11,7 @@ use tokio::time::Instant;
 use super::errands::BackgroundResult;
 use super::{Connector, Scheduled};
 use crate::config::ConnectorConfig;
-use crate::contact::{CALLBACK_ATTRIBUTE, attributes};
+use crate::contact::{CALLBACK_ATTRIBUTE, decode_attributes};
 use crate::crm::{Crm, EnrichedContact};
 
 /// Callers that the cluster has not accepted yet.
@@ -41,7 +41,7 @@ impl Connector {
 
     pub(super) fn enqueue_after_lookup(&mut self, looked_up: EnrichedContact) {
         let EnrichedContact { contact, original } = looked_up;
-        let number = attributes(&contact.attributes).remove(CALLBACK_ATTRIBUTE);
+        let number = decode_attributes(&contact.attributes).remove(CALLBACK_ATTRIBUTE);
         self.with_call(&contact.contact, |call| call.set_callback_number(number));
         self.new_callers
             .originals
@@ -49,8 +49,8 @@ impl Connector {
         self.submit(Command::Enqueue(contact));
     }
 
-    /// Retries a rejected enqueue without the invalid part of the CRM's response, such as an
-    /// unknown agent. Returns `false` if this is not the rejection of an enriched enqueue.
+    /// Retries a rejected enqueue without the invalid data from the CRM lookup, such as an unknown
+    /// agent. Returns `false` if `result` is not the rejection of an enqueue that the CRM enriched.
     pub(super) fn retry_corrected_enqueue(
         &mut self,
         command: &Command,
@@ -65,7 +65,7 @@ impl Connector {
         true
     }
 
-    /// Reads the queues' CRM rules, and schedules the next refresh.
+    /// Reads the queues' CRM lookup settings, and schedules the next refresh.
     pub(super) fn refresh_crm_rules(&mut self) {
         self.timeline.schedule(
             Instant::now() + self.new_callers.crm.refresh_delay(),

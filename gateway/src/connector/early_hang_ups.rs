@@ -82,7 +82,7 @@ impl EarlyHangUps {
     fn on_hang_up(
         &mut self,
         conversation: &Conversation,
-        line: &str,
+        channel_id: &str,
         now: Instant,
     ) -> ChannelAction {
         let is_early =
@@ -93,7 +93,7 @@ impl EarlyHangUps {
                 ChannelAction::NeedsAgent
             }
             Some(requested) => {
-                requested.stage = HangUpStage::HungUp(line.to_owned());
+                requested.stage = HangUpStage::HungUp(channel_id.to_owned());
                 ChannelAction::Wait
             }
         }
@@ -102,19 +102,25 @@ impl EarlyHangUps {
 
 impl Connector {
     /// Handles the inter-site channel of a local phone that has hung up.
-    pub(super) fn on_local_phone_gone(&mut self, line: &Channel) {
+    pub(super) fn on_local_phone_gone(&mut self, inter_site_channel: &Channel) {
         let now = Instant::now();
-        let conversation = Conversation::of(line);
+        let conversation = Conversation::of(inter_site_channel);
         let action = conversation.map(|conversation| {
-            self.transfers.early_hang_ups.on_hang_up(&conversation, &line.id, now)
+            self.transfers.early_hang_ups.on_hang_up(&conversation, &inter_site_channel.id, now)
         });
         match action.unwrap_or(ChannelAction::EndConversation) {
-            ChannelAction::EndConversation => self.request(Request::return_to_dialplan(&line.id)),
-            ChannelAction::Wait => {
-                self.timeline
-                    .schedule(now + TRANSFER_TIMEOUT, Scheduled::HangUpUnattended(line.id.clone()));
+            ChannelAction::EndConversation => {
+                self.request(Request::return_to_dialplan(&inter_site_channel.id))
             }
-            ChannelAction::NeedsAgent => self.schedule_requeue_hang_up(line.id.clone()),
+            ChannelAction::Wait => {
+                self.timeline.schedule(
+                    now + TRANSFER_TIMEOUT,
+                    Scheduled::HangUpUnattended(inter_site_channel.id.clone()),
+                );
+            }
+            ChannelAction::NeedsAgent => {
+                self.schedule_requeue_hang_up(inter_site_channel.id.clone())
+            }
         }
     }
 
@@ -131,8 +137,8 @@ impl Connector {
 
     /// Hangs up a channel so that the other site requeues the customer. The channel may have ended
     /// already.
-    pub(super) fn hang_up_for_requeue(&mut self, line: &str) {
-        self.request(Request::hang_up(line, REQUEUE_CAUSE));
+    pub(super) fn hang_up_for_requeue(&mut self, channel_id: &str) {
+        self.request(Request::hang_up(channel_id, REQUEUE_CAUSE));
     }
 }
 

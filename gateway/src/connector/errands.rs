@@ -41,7 +41,8 @@ pub(super) enum BackgroundResult {
     DialDenied { contact: String, token: u64 },
     /// What to do with a customer whose agent has no channel here.
     Orphan { contact: String, token: u64, action: OrphanAction },
-    /// The target for such a customer, if the agent was transferring them.
+    /// The transfer target for a customer whose agent has no channel on this Asterisk, if the agent
+    /// was transferring them.
     TransferTarget { contact: String, token: u64, to: Option<Target> },
     /// The second call of an agent's phone, as stored on the customer's channel.
     SecondCall { line: String, customer: String, saved: String },
@@ -49,9 +50,10 @@ pub(super) enum BackgroundResult {
     PhoneHold { contact: String, phone: String, is_holding: bool },
     /// The number of a consulted external party.
     ExternalNumber { contact: String, consultation: String, number: Option<String> },
-    /// The name prefix for a part of a conversation, or `None` if it is not to be recorded.
+    /// The recording name prefix for a part of a conversation, or `None` if that part is not to be
+    /// recorded.
     RecordingDecision { contact: String, part: NewPart, prefix: Option<String> },
-    /// The parts of a recording to play on this channel.
+    /// The recording files to play on this channel.
     PlaybackParts { line: String, parts: Vec<String> },
     /// An outbound call that an agent dialled on the phone.
     AgentDialled(super::dial::DialledCall),
@@ -175,7 +177,7 @@ impl Connector {
                 self.with_call(&contact, Call::on_outbound_rejected)
             }
             BackgroundResult::Nodes(nodes) => self.update_nodes(nodes),
-            BackgroundResult::Retention(keep) => self.archive.review(keep),
+            BackgroundResult::Retention(keep) => self.archive.sweep(keep),
             BackgroundResult::ErasedRecordings(places) => self.archive.delete(places),
             BackgroundResult::ExpiredRecordings(names) => {
                 for name in names {
@@ -280,21 +282,22 @@ impl Connector {
 }
 
 /// Sends a command on an agent's behalf to one node.
-pub(super) async fn send(
+pub(super) async fn send_work_command(
     channel: tonic::transport::Channel,
     command: WorkCommand,
 ) -> Result<tonic::Response<proto::api::v1::Answer>, tonic::Status> {
     send_with_age(channel, command, Instant::now()).await
 }
 
-/// Like [`send`], but attaches the age of the event that the command reports.
+/// Sends a command on an agent's behalf to one node, with the age of the event that the command
+/// reports.
 async fn send_with_age(
     channel: tonic::transport::Channel,
     command: WorkCommand,
-    happened: Instant,
+    occurred_at: Instant,
 ) -> Result<tonic::Response<proto::api::v1::Answer>, tonic::Status> {
     let mut work = WorkClient::with_interceptor(channel, move |mut request: tonic::Request<()>| {
-        if let Some(age) = event_age_ms(happened) {
+        if let Some(age) = event_age_ms(occurred_at) {
             request.metadata_mut().insert(EVENT_AGE, age.into());
         }
         Ok(request)

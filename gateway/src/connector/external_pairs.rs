@@ -8,10 +8,10 @@ use super::Connector;
 use crate::ari::cause::NORMAL;
 use crate::ari::{Bridge, Request};
 
-/// The id prefix of the pairs' bridges.
+/// The id prefix of bridges that connect a customer with an external party.
 const PAIR_BRIDGE_PREFIX: &str = "qc-pair-";
 
-/// Pairs of channels that end together.
+/// Pairs of a customer's and an external party's channel, where the end of either hangs up both.
 #[derive(Debug, Default)]
 pub(super) struct ChannelPairs {
     /// Maps each channel to its peer and their bridge.
@@ -38,13 +38,13 @@ impl ChannelPairs {
     }
 
     /// Removes the pairs in these bridges.
-    fn remove_bridges(&mut self, known: &[String]) {
-        self.peers.retain(|_, (_, bridge)| !known.contains(bridge));
+    fn remove_bridges(&mut self, bridge_ids: &[String]) {
+        self.peers.retain(|_, (_, bridge)| !bridge_ids.contains(bridge));
     }
 
     /// Removes the pair of an ended channel, and returns the peer and the bridge.
-    fn remove_pair(&mut self, line: &str) -> Option<(String, String)> {
-        let (other, bridge) = self.peers.remove(line)?;
+    fn remove_pair(&mut self, channel_id: &str) -> Option<(String, String)> {
+        let (other, bridge) = self.peers.remove(channel_id)?;
         self.peers.remove(&other);
         Some((other, bridge))
     }
@@ -52,8 +52,8 @@ impl ChannelPairs {
 
 impl Connector {
     /// Handles the end of a channel by hanging up its peer.
-    pub(super) fn on_pair_channel_ended(&mut self, line: &str) {
-        if let Some((other, bridge)) = self.unowned.pairs.remove_pair(line) {
+    pub(super) fn on_pair_channel_ended(&mut self, channel_id: &str) {
+        if let Some((other, bridge)) = self.unowned.pairs.remove_pair(channel_id) {
             self.request(Request::hang_up(&other, NORMAL));
             self.request(Request::destroy_bridge(&bridge));
         }

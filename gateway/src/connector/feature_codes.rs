@@ -138,32 +138,32 @@ impl Connector {
         &mut self,
         agent: &str,
         phone: String,
-        line: Option<String>,
+        channel_id: Option<String>,
         request: KeypadRequest,
     ) {
         let site = self.context.config.site.as_str().to_owned();
         let phone = stored::Phone { name: phone, site };
-        let is_taken = self.phones.agents.submit(agent, phone, request, line.clone());
-        if let Some(line) = line.filter(|_| !is_taken) {
-            self.answer_feature_code(line, false);
+        let is_taken = self.phones.agents.submit(agent, phone, request, channel_id.clone());
+        if let Some(channel_id) = channel_id.filter(|_| !is_taken) {
+            self.answer_feature_code(channel_id, false);
         }
     }
 
     /// Confirms a feature code with a tone, or rejects it with busy.
-    pub(super) fn answer_feature_code(&mut self, line: String, is_done: bool) {
-        if !self.unowned.feature_codes.contains(&line) {
+    pub(super) fn answer_feature_code(&mut self, channel_id: String, succeeded: bool) {
+        if !self.unowned.feature_codes.contains(&channel_id) {
             return; // The phone has hung up.
         }
-        if !is_done {
-            return self.request(Request::hang_up(&line, BUSY));
+        if !succeeded {
+            return self.request(Request::hang_up(&channel_id, BUSY));
         }
-        self.request(Request::answer(&line));
+        self.request(Request::answer(&channel_id));
         self.request(Request::play(
-            &line,
-            &format!("qc-key-{line}"),
+            &channel_id,
+            &format!("qc-key-{channel_id}"),
             &[CONFIRMATION_TONE.to_owned()],
         ));
-        self.timeline.schedule(Instant::now() + TONE_DURATION, Scheduled::HangUp(line));
+        self.timeline.schedule(Instant::now() + TONE_DURATION, Scheduled::HangUp(channel_id));
     }
 
     /// Handles a customer's rating from 1 (worst) to 5 (best):

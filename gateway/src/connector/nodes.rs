@@ -26,7 +26,7 @@ const STREAM_SITES: usize = 2;
 #[derive(Clone)]
 pub(super) struct ClusterAccess {
     identity: Arc<Identity>,
-    /// The principal's name.
+    /// The name of the connector's principal.
     pub name: String,
     /// The nodes of the cluster.
     nodes: Vec<NodeAddress>,
@@ -70,7 +70,8 @@ impl ClusterAccess {
         Ok(())
     }
 
-    /// Switches to the cluster's current nodes. Returns `false` if it keeps the known ones.
+    /// Switches to the cluster's current list of nodes. Returns `false` if the previous list is
+    /// kept.
     fn update_nodes(&mut self, site: &str, nodes: Vec<NodeAddress>) -> bool {
         let are_same =
             nodes.iter().collect::<BTreeSet<_>>() == self.nodes.iter().collect::<BTreeSet<_>>();
@@ -150,13 +151,13 @@ impl Connector {
         }
     }
 
-    /// Switches to the successor streams once one of them is attached.
-    pub(super) fn on_successor_event(&mut self, news: IngressUpdate) {
-        let IngressUpdate::Attached { .. } = news else { return };
+    /// Switches to the replacement cluster streams once one of them is attached.
+    pub(super) fn on_successor_event(&mut self, update: IngressUpdate) {
+        let IngressUpdate::Attached { .. } = update else { return };
         let Some(mut streams) = self.streams.successor.take() else { return };
         // More calls may have arrived since the streams were opened.
         self.claim_calls(&mut streams);
         self.streams.hand_over(streams);
-        self.on_cluster_event(news);
+        self.on_cluster_event(update);
     }
 }

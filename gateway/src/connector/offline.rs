@@ -24,11 +24,13 @@ use tokio::time::Instant;
 
 use super::errands::BackgroundResult;
 use super::{Connector, Scheduled};
-use crate::ari::{Endpoint, Request, address_of_record, phones};
+use crate::ari::{Endpoint, Request, address_of_record, list_endpoints};
 
-/// The probe interval assumed if Asterisk reports none or does not probe.
+/// The interval at which Asterisk is assumed to probe a phone or trunk, if it reports none or does
+/// not probe.
 const DEFAULT_PROBE_INTERVAL: Duration = Duration::from_secs(60);
-/// The probe timeout assumed if Asterisk reports none. This is Asterisk's own default.
+/// The timeout assumed for Asterisk's probes of a phone or trunk, if it reports none. This is
+/// Asterisk's own default.
 const DEFAULT_PROBE_TIMEOUT: Duration = Duration::from_secs(3);
 /// Upper bound for the probe interval and timeout, in seconds.
 const PROBE_S_MAX: f64 = 86_400.0;
@@ -39,10 +41,10 @@ const MEDIA_TIMEOUT_CAUSE: u32 = 44;
 #[derive(Debug)]
 struct OfflineEndpoint {
     since: Instant,
-    /// Whether Asterisk reported the change, as opposed to the endpoint being offline on
-    /// connection.
+    /// Whether Asterisk reported the endpoint going offline, as opposed to it being offline already
+    /// when the connector connected.
     is_reported: bool,
-    /// The time it takes to miss one more probe.
+    /// The time that the endpoint takes to miss one more of Asterisk's probes.
     probe_period: Duration,
     /// The channels of the customers on hold at the last check.
     on_hold: Vec<String>,
@@ -80,9 +82,9 @@ impl OfflineEndpoints {
     /// Applies the AOR settings of an endpoint that has been offline since `since`. Returns `false`
     /// if it has come back or Asterisk never probes it. An endpoint without an AOR also shows as
     /// offline, but can be dialled by URI.
-    fn apply_aor_settings(&mut self, endpoint: &str, since: Instant, addresses: &str) -> bool {
+    fn apply_aor_settings(&mut self, endpoint: &str, since: Instant, aor_settings: &str) -> bool {
         let Some(silence) = self.offline_since(endpoint, since) else { return false };
-        match probe_period(addresses) {
+        match probe_period(aor_settings) {
             Some(time) => silence.probe_period = time,
             // The endpoint's AOR has a different name.
             None if silence.is_reported => {}
@@ -124,8 +126,8 @@ fn offline_endpoints(states: &str) -> Vec<String> {
 
 /// Returns the time it takes to miss one more probe, given an endpoint's AOR settings, or `None` if
 /// there is no such AOR.
-fn probe_period(addresses: &str) -> Option<Duration> {
-    let settings: Vec<Value> = serde_json::from_str(addresses).ok()?;
+fn probe_period(aor_settings: &str) -> Option<Duration> {
+    let settings: Vec<Value> = serde_json::from_str(aor_settings).ok()?;
     let time = |name: &str| {
         let setting = settings.iter().find(|setting| setting["attribute"] == name)?;
         let seconds = setting["value"].as_str()?.parse::<f64>().ok()?.min(PROBE_S_MAX);
@@ -140,7 +142,7 @@ impl Connector {
     /// Requests the states of all phones and trunks.
     pub(super) fn request_endpoint_states(&mut self) {
         self.phones.offline.states_request =
-            Some(self.asterisk.link.request_after_pending(phones()));
+            Some(self.asterisk.link.request_after_pending(list_endpoints()));
     }
 
     /// Handles the list of endpoint states. Returns `false` for any other response.
@@ -206,9 +208,14 @@ impl Connector {
 
     /// Ends the conversations of an offline endpoint that missed a probe while their customers were
     /// on hold.
-    pub(super) fn end_offline_holds(&mut self, endpoint: &str, since: Instant, lines: Vec<String>) {
+    pub(super) fn end_offline_holds(
+        &mut self,
+        endpoint: &str,
+        since: Instant,
+        channel_ids: Vec<String>,
+    ) {
         let Some(silence) = self.phones.offline.offline_since(endpoint, since) else { return };
-        for line in silence.update_held(lines) {
+        for line in silence.update_held(channel_ids) {
             tracing::info!(
                 endpoint,
                 line,

@@ -14,14 +14,15 @@ use super::{Connector, Scheduled};
 use crate::ari::Channel;
 use crate::numbers::is_callback_number;
 
-/// The dial plan usually hangs up right after a contact. A channel still up after this delay is
-/// reported.
+/// Delay after a contact ends before a customer's channel that is still up is reported to the
+/// cluster. The dial plan usually hangs up sooner.
 const REPORT_DELAY: Duration = Duration::from_millis(500);
 
-/// The channels of customers.
+/// Tracks customers' channels, including those that belong to no call, such as in an IVR menu or a
+/// survey.
 #[derive(Debug, Default)]
 pub(super) struct CustomerChannels {
-    /// By channel id.
+    /// The tracked customer channels, by channel id.
     channels: HashMap<String, OpenChannel>,
     /// Channels that have ended since Asterisk's channel list was requested, and may still appear
     /// in it.
@@ -33,7 +34,8 @@ struct OpenChannel {
     number: String,
     /// The channel's current or last contact.
     contact: Option<String>,
-    /// The report sent to the cluster, which must be withdrawn when the channel ends.
+    /// The report to the cluster that the customer is still connected, which must be withdrawn when
+    /// the channel ends.
     report: Option<OnTheLine>,
 }
 
@@ -56,7 +58,7 @@ impl CustomerChannels {
     }
 
     /// Returns the command that reports the customer as still on this channel.
-    fn report_on_line(&mut self, channel: &str) -> Option<OnTheLine> {
+    fn report_still_connected(&mut self, channel: &str) -> Option<OnTheLine> {
         let OpenChannel { number, contact, report } = self.channels.get_mut(channel)?;
         let contact = contact.as_deref().unwrap_or(channel).to_owned();
         Some(
@@ -131,7 +133,9 @@ impl Connector {
         if self.call_for_channel(channel).is_some_and(|call| call.is_customer_channel(channel)) {
             return false;
         }
-        let Some(report) = self.customer_channels.report_on_line(channel) else { return false };
+        let Some(report) = self.customer_channels.report_still_connected(channel) else {
+            return false;
+        };
         tracing::debug!(line = report.contact, "customer is still connected without a contact");
         self.submit(Command::OnTheLine(report));
         true
@@ -155,13 +159,13 @@ mod tests {
         lines.track("1", "+380441234567".into(), None);
         assert_eq!(lines.remove("1"), None, "the cluster never knew the channel");
         lines.track("2", "+380441234567".into(), None);
-        let report = lines.report_on_line("2").unwrap();
+        let report = lines.report_still_connected("2").unwrap();
         lines.track("2", "+380447654321".into(), Some("later"));
-        assert_eq!(lines.report_on_line("2").as_ref(), Some(&report));
+        assert_eq!(lines.report_still_connected("2").as_ref(), Some(&report));
         assert_eq!(lines.remove("2"), Some(OnTheLine { stays: false, ..report }));
         lines.track("2", "+380447654321".into(), Some("later"));
         assert_eq!(
-            lines.report_on_line("2"),
+            lines.report_still_connected("2"),
             None,
             "a response from before the channel ended still lists it"
         );

@@ -20,9 +20,9 @@ use super::errands::BackgroundResult;
 use crate::ari::{Channel, Request, is_customer_channel, phone_of};
 use crate::call::{Call, Inventory};
 
-/// The variable on the customer's channel. `7,202,borys` means that the agent of offer 7 dialled
-/// 202 and the phone `borys` answered. The last two fields are empty if the second call was
-/// inbound.
+/// The variable on the customer's channel that stores the agent's second call. `7,202,borys` means
+/// that the agent of offer 7 dialled 202 and the phone `borys` answered. The last two fields are
+/// empty if the second call was inbound.
 const SECOND_CALL_VARIABLE: &str = "QC_ASKED";
 /// The Asterisk variable that holds the peer of a dialled call.
 const DIALLED_PEER_VARIABLE: &str = "DIALEDPEERNAME";
@@ -39,7 +39,8 @@ pub(super) struct SecondCall {
 }
 
 impl SecondCall {
-    /// Parses the variable. Returns `None` if the agent of this offer had no second call.
+    /// Parses the channel variable that stores an agent's second call. Returns `None` if the agent
+    /// of this offer had no second call.
     fn parse(saved: &str, token: u64) -> Option<Self> {
         let (of, call) = saved.split_once(',')?;
         let (to, answered_by) = call.split_once(',').filter(|_| of == token.to_string())?;
@@ -76,53 +77,63 @@ impl OrphanAction {
 }
 
 impl Connector {
-    /// Returns the customer's call if `line` is a second call on its agent's phone.
-    fn primary_call_for(&self, line: &Channel) -> Option<&Call> {
-        let phone = line.phone().filter(|_| !is_customer_channel(line))?;
-        let is_at =
-            |call: &&Call| call.agent_phone() == Some(phone) && !call.owns_channel(&line.id);
+    /// Returns the customer's call if `phone_channel` is a second call on its agent's phone.
+    fn primary_call_for(&self, phone_channel: &Channel) -> Option<&Call> {
+        let phone = phone_channel.phone().filter(|_| !is_customer_channel(phone_channel))?;
+        let is_at = |call: &&Call| {
+            call.agent_phone() == Some(phone) && !call.owns_channel(&phone_channel.id)
+        };
         self.calls.values().find(is_at)
     }
 
     /// Records a phone's answered second call, if its agent has a customer.
-    pub(super) fn record_second_call(&mut self, line: &Channel) {
-        let Some(call) = self.primary_call_for(line) else { return };
+    pub(super) fn record_second_call(&mut self, phone_channel: &Channel) {
+        let Some(call) = self.primary_call_for(phone_channel) else { return };
         let (Some(customer), Some((agent, token))) = (call.line(), call.agent()) else { return };
         // After a restart, a trunk to another site is indistinguishable from a phone.
-        let (agent, there) = (agent.to_owned(), self.agent_of(line.phone().unwrap_or_default()));
-        let was_called = line.dialplan.app_name == DIALLED_APPLICATION;
-        let to = if was_called { String::new() } else { line.dialplan.exten.clone() };
-        let answered_by =
-            self.read_variable(&line.id, Request::get_variable(&line.id, DIALLED_PEER_VARIABLE));
-        let line = line.id.clone();
+        let (agent, there) =
+            (agent.to_owned(), self.agent_of(phone_channel.phone().unwrap_or_default()));
+        let was_called = phone_channel.dialplan.app_name == DIALLED_APPLICATION;
+        let to = if was_called { String::new() } else { phone_channel.dialplan.exten.clone() };
+        let answered_by = self.read_variable(
+            &phone_channel.id,
+            Request::get_variable(&phone_channel.id, DIALLED_PEER_VARIABLE),
+        );
+        let phone_channel = phone_channel.id.clone();
         self.spawn_request(async move {
             if there.await.ok().flatten() != Some(agent) {
                 return None;
             }
             let answered_by = answered_by.await.unwrap_or_default();
             let saved = format!("{token},{to},{}", phone_of(&answered_by).unwrap_or_default());
-            Some(BackgroundResult::SecondCall { line, customer, saved })
+            Some(BackgroundResult::SecondCall { line: phone_channel, customer, saved })
         });
     }
 
     /// Stores the second call's target once it is known, unless that call has already ended.
-    pub(super) fn store_second_call_target(&mut self, line: &str, customer: &str, saved: &str) {
-        if self.phones.other_calls.has_channel(line) || self.owners.get(line).is_some() {
+    pub(super) fn store_second_call_target(
+        &mut self,
+        channel_id: &str,
+        customer: &str,
+        saved: &str,
+    ) {
+        if self.phones.other_calls.has_channel(channel_id) || self.owners.get(channel_id).is_some()
+        {
             self.request(Request::set_variable(customer, SECOND_CALL_VARIABLE, saved));
         }
     }
 
     /// Clears the stored second call when its channel ends, since the agent may return to the
     /// customer.
-    pub(super) fn clear_second_call(&mut self, line: &Channel) {
-        if let Some(customer) = self.primary_call_for(line).and_then(Call::line) {
+    pub(super) fn clear_second_call(&mut self, phone_channel: &Channel) {
+        if let Some(customer) = self.primary_call_for(phone_channel).and_then(Call::line) {
             self.request(Request::set_variable(&customer, SECOND_CALL_VARIABLE, ""));
         }
     }
 
     /// Clears the stored second calls that ended unobserved.
-    pub(super) fn clear_ended_second_calls(&mut self, there: &Inventory) {
-        let others = there.channels.values().filter(|line| !is_customer_channel(line));
+    pub(super) fn clear_ended_second_calls(&mut self, inventory: &Inventory) {
+        let others = inventory.channels.values().filter(|line| !is_customer_channel(line));
         let phones: HashSet<&str> = others.filter_map(Channel::phone).collect();
         let has_one = |call: &&Call| call.agent_phone().is_some_and(|at| !phones.contains(at));
         let customers: Vec<_> =

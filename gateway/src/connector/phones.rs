@@ -26,7 +26,8 @@ use crate::elsewhere::OtherCalls;
 use crate::island::SharedSide;
 use crate::phone_agents::{PhoneAgentEvent, PhoneAgents};
 
-/// Shorter calls, such as feature codes and wrong numbers, do not make an agent unavailable.
+/// Minimum duration for another call on a phone to make its agent unavailable. Shorter calls, such
+/// as feature codes and wrong numbers, are ignored.
 const BUSY_CALL_MIN: Duration = Duration::from_secs(1);
 
 /// The state of this site's phones, apart from the connector's own calls.
@@ -92,11 +93,11 @@ impl Connector {
     }
 
     /// Handles another call on a phone that has lasted long enough to count.
-    pub(super) fn on_other_call_confirmed(&mut self, line: &str) {
-        if let Some(phone) = self.phones.other_calls.confirm(line) {
+    pub(super) fn on_other_call_confirmed(&mut self, channel_id: &str) {
+        if let Some(phone) = self.phones.other_calls.confirm(channel_id) {
             self.spawn_phone_report(phone, true);
         }
-        self.check_ringing_channels(line);
+        self.check_ringing_channels(channel_id);
     }
 
     /// Returns whether this connector hosts the channel.
@@ -108,9 +109,12 @@ impl Connector {
 
     /// Returns whether a channel hosted by this connector counts as another call for its phone's
     /// agent.
-    pub(super) fn is_other_call(&self, line: &str) -> bool {
-        let call = self.call_for_channel(line);
-        call.map_or_else(|| self.unowned.playbacks.contains(line), |call| call.is_other_call(line))
+    pub(super) fn is_other_call(&self, channel_id: &str) -> bool {
+        let call = self.call_for_channel(channel_id);
+        call.map_or_else(
+            || self.unowned.playbacks.contains(channel_id),
+            |call| call.is_other_call(channel_id),
+        )
     }
 
     /// Handles a conversation that the cluster has given up on. The cluster must learn that the
@@ -160,7 +164,8 @@ impl Connector {
         });
     }
 
-    /// Like `spawn_phone_report`, but returns a future that completes once the report has been submitted.
+    /// Returns a future that reports to the cluster whether an agent's phone is in another call,
+    /// and completes once the report has been submitted.
     pub(super) fn report_phone_in_use(
         &self,
         phone: String,
@@ -199,8 +204,8 @@ impl Connector {
 
     /// Returns whether a phone must not be rung because this connector sees it in another call. For
     /// an offer, also reports the phone as in use and then returns the contact to the cluster.
-    pub(super) fn reject_if_busy(&mut self, contact: &str, what: &Happened) -> bool {
-        let (token, agent, phone) = match what {
+    pub(super) fn reject_if_busy(&mut self, contact: &str, event: &Happened) -> bool {
+        let (token, agent, phone) = match event {
             Happened::Ring(Ring { token, agent, phone: Some(phone), .. }) => {
                 (token, agent, phone.clone())
             }
@@ -232,7 +237,7 @@ impl Connector {
             }
             _ => return false,
         };
-        if self.calls.get(contact).is_some_and(|call| call.has_spare_leg(agent)) {
+        if self.calls.get(contact).is_some_and(|call| call.has_standby_leg(agent)) {
             return false;
         }
         let talks_afar = |call: &Call| call.contact() != contact && call.is_untracked_remote(agent);
@@ -254,8 +259,8 @@ impl Connector {
         true
     }
 
-    /// Returns whether a local phone is in a call, other than that of `contact`, which the cluster
-    /// may not know of.
+    /// Returns whether a local phone is in a call that the cluster may not know of. The call of
+    /// `contact` itself does not count.
     pub(super) fn has_other_call(&self, phone: &str, contact: &str) -> bool {
         self.has_local_call(phone, contact)
             || self
@@ -265,7 +270,8 @@ impl Connector {
                 .any(|conversation| conversation.contact != contact)
     }
 
-    /// Like `has_other_call`, ignoring calls hosted by other sites.
+    /// Returns whether a local phone is in a call other than that of `contact`, ignoring calls
+    /// hosted by other sites.
     pub(super) fn has_local_call(&self, phone: &str, contact: &str) -> bool {
         let is_in = |call: &Call| {
             call.is_originated_by(phone)
@@ -289,10 +295,10 @@ impl Connector {
 
     /// Returns whether a phone's other call is hosted by this connector, or monitors a call at
     /// another site.
-    fn is_local_or_monitoring(&self, line: &str) -> bool {
-        self.owners.get(line).is_some()
-            || self.unowned.playbacks.contains(line)
-            || self.phones.other_calls.is_monitoring(line)
+    fn is_local_or_monitoring(&self, channel_id: &str) -> bool {
+        self.owners.get(channel_id).is_some()
+            || self.unowned.playbacks.contains(channel_id)
+            || self.phones.other_calls.is_monitoring(channel_id)
     }
 
     /// Returns the channels ringing a local phone for monitoring or playback, the only purposes for
@@ -317,14 +323,14 @@ impl Connector {
     /// connection is lost, and once a minute.
     pub(super) fn reconcile_phone_states(&self) {
         let site = self.context.config.site.as_str().to_owned();
-        let (cluster, city) = (self.cluster.clone(), site.clone());
+        let (cluster, site_name) = (self.cluster.clone(), site.clone());
         self.spawn_request(async move {
-            let phones = cluster.directory.on_other_calls(&city).await;
+            let phones = cluster.directory.agents_on_other_calls(&site_name).await;
             phones.ok().map(BackgroundResult::OnOtherCalls)
         });
         let cluster = self.cluster.clone();
         self.spawn_request(async move {
-            cluster.directory.ready_at(&site).await.ok().map(BackgroundResult::ReadyAgents)
+            cluster.directory.ready_agents_at(&site).await.ok().map(BackgroundResult::ReadyAgents)
         });
     }
 

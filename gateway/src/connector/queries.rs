@@ -8,18 +8,18 @@ use tokio::sync::oneshot;
 use super::Connector;
 use crate::ari::Request;
 
-/// The pending queries.
+/// The queries to Asterisk that are awaiting a response.
 #[derive(Debug, Default)]
 pub(super) struct PendingQueries {
     /// Response senders, by request number.
     open: HashMap<u64, oneshot::Sender<QueryResponse>>,
 }
 
-/// The response to a query.
+/// Asterisk's response to a query.
 #[derive(Debug)]
 struct QueryResponse {
     is_found: bool,
-    /// The value of a variable.
+    /// The value returned, if the query read a variable.
     value: Option<String>,
 }
 
@@ -61,30 +61,30 @@ impl Connector {
     /// Queries whether something exists in Asterisk. No response counts as `false`.
     pub(super) fn query_exists(
         &mut self,
-        about: &str,
+        subject: &str,
         request: Request,
     ) -> impl Future<Output = bool> + Send + use<> {
-        let answer = self.query_bool(about, request);
+        let answer = self.query_bool(subject, request);
         async move { answer.await.unwrap_or(false) }
     }
 
     /// Sends a yes-or-no query. Yields `None` if the connection is lost first.
     pub(super) fn query_bool(
         &mut self,
-        about: &str,
+        subject: &str,
         request: Request,
     ) -> impl Future<Output = Option<bool>> + Send + use<> {
-        let response = self.query_asterisk(about, request);
+        let response = self.query_asterisk(subject, request);
         async move { Some(response.await?.is_true()) }
     }
 
     /// Reads a variable. Yields `None` if it is empty or the connection is lost first.
     pub(super) fn read_variable(
         &mut self,
-        about: &str,
+        subject: &str,
         request: Request,
     ) -> impl Future<Output = Option<String>> + Send + use<> {
-        let response = self.query_asterisk(about, request);
+        let response = self.query_asterisk(subject, request);
         async move { response.await?.value.filter(|value| !value.is_empty()) }
     }
 

@@ -8,14 +8,17 @@ use tokio::time::Instant;
 use super::errands::BackgroundResult;
 use super::{Connector, RECONCILE_INTERVAL, Scheduled};
 use crate::ari::cause::NORMAL;
-use crate::ari::{Bridge, Channel, Request, bridges, channels, is_customer_channel, lamps};
+use crate::ari::{
+    Bridge, Channel, Request, is_customer_channel, list_bridges, list_channels, list_device_states,
+};
 use crate::call::{Call, CallAction, Inventory};
 use crate::phone_agents::{KeypadRequest, Lamp};
 
 /// The first Stasis argument of channels that connectors create.
 const OWN_CHANNEL_KINDS: [&str; 6] = ["agent", "customer", "dial", "listener", "player", "snoop"];
 
-/// The state of reconciliation.
+/// The state of the periodic reconciliation of the connector's calls with Asterisk's channels and
+/// bridges.
 #[derive(Default)]
 pub(super) struct Reconciliation {
     request: Option<InventoryRequest>,
@@ -70,7 +73,7 @@ impl Reconciliation {
         self.completed > 0
     }
 
-    /// Returns whether exactly one reconciliation has completed.
+    /// Returns whether exactly one reconciliation with Asterisk has completed.
     pub fn is_first(&self) -> bool {
         self.completed == 1
     }
@@ -122,9 +125,9 @@ impl Connector {
             customers: self.customer_channels.on_inventory_requested(),
         };
         self.reconciliation.request = Some(InventoryRequest {
-            bridges: self.asterisk.link.request_after_pending(bridges()),
-            channels: self.asterisk.link.request_after_pending(channels()),
-            device_states: self.asterisk.link.request_after_pending(lamps()),
+            bridges: self.asterisk.link.request_after_pending(list_bridges()),
+            channels: self.asterisk.link.request_after_pending(list_channels()),
+            device_states: self.asterisk.link.request_after_pending(list_device_states()),
             state_at_request,
             received_bridges: None,
         });

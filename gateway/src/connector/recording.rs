@@ -12,7 +12,7 @@ use crate::call::NewPart;
 use crate::config::ConnectorConfig;
 use crate::recordings::{Archive, is_sampled, name_prefix};
 
-/// Interval between reviews of all files, of which a network share may hold 100,000.
+/// Interval between reviews of all recording files, of which a network share may hold 100,000.
 const REVIEW_INTERVAL: Duration = Duration::from_secs(600);
 
 /// Opens the archive, which copies recordings and reports those due for deletion.

@@ -16,7 +16,7 @@ use crate::call::ListenRequester;
 #[derive(Default)]
 pub(super) struct PlaybackChannels {
     requests: HashMap<String, PlaybackRequest>,
-    /// The channel being created, by request number.
+    /// The ids of playback channels being created, by request number.
     creating: HashMap<u64, String>,
     id_counter: u32,
 }
@@ -41,8 +41,8 @@ impl PlaybackChannels {
         self.requests.contains_key(line)
     }
 
-    /// Drops all playbacks after Asterisk was unreachable, since the end of a channel or of the
-    /// last part may have been missed.
+    /// Drops all recording playbacks after Asterisk was unreachable, since the end of a channel or
+    /// of the last file may have been missed.
     pub fn on_asterisk_lost(&mut self) {
         self.requests.clear();
         self.creating.clear();
@@ -92,15 +92,15 @@ impl Connector {
     }
 
     /// Handles a listener's phone starting to ring.
-    pub(super) fn on_player_ringing(&mut self, line: &str) {
-        let player = self.unowned.playbacks.requests.get_mut(line);
+    pub(super) fn on_player_ringing(&mut self, channel_id: &str) {
+        let player = self.unowned.playbacks.requests.get_mut(channel_id);
         let report = player.and_then(|wanted| wanted.requester.on_ringing());
         self.submit_phone_report(report);
     }
 
     /// Handles the end of a listener's channel.
-    pub(super) fn on_player_ended(&mut self, line: &str, cause: u32) {
-        let player = self.unowned.playbacks.requests.remove(line);
+    pub(super) fn on_player_ended(&mut self, channel_id: &str, cause: u32) {
+        let player = self.unowned.playbacks.requests.remove(channel_id);
         self.submit_phone_report(
             player.and_then(|mut wanted| wanted.requester.on_channel_ended(cause)),
         );
@@ -113,7 +113,7 @@ impl Connector {
         }
     }
 
-    /// Rings the phone once its channel exists.
+    /// Rings a listener's phone once its playback channel exists.
     pub(super) fn on_player_started(&mut self, channel: &Channel) {
         let ring_for = self.context.config.phones.agent_ring_timeout;
         self.request(match self.unowned.playbacks.contains(&channel.id) {
@@ -123,28 +123,32 @@ impl Connector {
         });
     }
 
-    /// Looks up the recording's parts once the phone is answered.
-    pub(super) fn on_player_answered(&mut self, line: &str) {
-        let Some(wanted) = self.unowned.playbacks.requests.get_mut(line) else { return };
+    /// Looks up the recording's files once the listener answers the phone.
+    pub(super) fn on_player_answered(&mut self, channel_id: &str) {
+        let Some(wanted) = self.unowned.playbacks.requests.get_mut(channel_id) else { return };
         let place = std::mem::take(&mut wanted.recording);
         if place.is_empty() {
             return; // Duplicate event.
         }
-        let (recordings, line) = (self.context.config.recordings.clone(), line.to_owned());
+        let (recordings, channel_id) =
+            (self.context.config.recordings.clone(), channel_id.to_owned());
         self.spawn_request(async move {
-            let found = tokio::task::spawn_blocking(move || recordings.parts(&place)).await;
-            Some(BackgroundResult::PlaybackParts { line, parts: found.unwrap_or_default() })
+            let found = tokio::task::spawn_blocking(move || recordings.segment_names(&place)).await;
+            Some(BackgroundResult::PlaybackParts {
+                line: channel_id,
+                parts: found.unwrap_or_default(),
+            })
         });
     }
 
-    /// Plays the parts, and then ends the call.
-    pub(super) fn play_parts(&mut self, line: &str, parts: &[String]) {
+    /// Plays a recording's files in sequence, and then ends the call.
+    pub(super) fn play_parts(&mut self, channel_id: &str, parts: &[String]) {
         if parts.is_empty() {
-            tracing::warn!(line, "the recording no longer exists");
-            return self.request(Request::hang_up(line, NORMAL));
+            tracing::warn!(channel_id, "the recording no longer exists");
+            return self.request(Request::hang_up(channel_id, NORMAL));
         }
         let media: Vec<String> = parts.iter().map(|part| format!("recording:{part}")).collect();
-        self.request(Request::play(line, line, &media));
+        self.request(Request::play(channel_id, channel_id, &media));
     }
 
     /// Hangs up after a playback, whose id is that of its channel.

@@ -19,17 +19,17 @@ use proto::stored::v1::moment::What;
 use proto::stored::v1::work_command::{Command, End};
 use tokio::time::Instant;
 
-use super::errands::{BackgroundResult, send};
+use super::errands::{BackgroundResult, send_work_command};
 use super::nodes::ClusterAccess;
 use super::{Connector, Scheduled};
 use crate::ari::Channel;
 use crate::call::Call;
 
-/// Time allowed for the other connector to report the end of a channel, and the interval between
-/// further checks.
+/// Time allowed for the connector at the hosting site to report the end of a channel, and the
+/// interval between further checks.
 const REMOTE_REPORT_TIMEOUT: Duration = Duration::from_secs(2);
-/// Time allowed for the cluster to detect the loss of the other connector. Nodes detect a power
-/// failure of its machine after 20 s.
+/// Time allowed for the cluster to detect the loss of another site's connector. Nodes detect a
+/// power failure of its machine after 20 s.
 const LOSS_DETECTION_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// A contact, and the offer under which a local agent has it.
@@ -106,13 +106,14 @@ fn has_timed_out(history: &[stored::Moment]) -> bool {
 #[derive(Debug, Default)]
 pub(super) struct RemoteCalls {
     channels: HashMap<String, RemoteCallChannel>,
-    /// Conversations subscribed to for more than channel state events.
+    /// Conversations for which the connector has subscribed to more Asterisk events than channel
+    /// state changes.
     subscribed: HashSet<Conversation>,
     cluster: ClusterConnection,
 }
 
-/// The connection to the cluster, with the last known epoch. Recovery and restore start a new
-/// epoch.
+/// The state of the connection to the cluster, with the last known epoch. Recovery and restore
+/// start a new epoch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum ClusterConnection {
     Connected(Option<u64>),
@@ -155,8 +156,8 @@ impl RemoteCalls {
     }
 
     /// Handles the end of a channel. Returns its conversation if this was the last local channel.
-    pub fn on_channel_ended(&mut self, line: &str) -> Option<Conversation> {
-        let RemoteCallChannel { conversation, .. } = self.channels.remove(line)?;
+    pub fn on_channel_ended(&mut self, channel_id: &str) -> Option<Conversation> {
+        let RemoteCallChannel { conversation, .. } = self.channels.remove(channel_id)?;
         if self.channels.values().any(|other| other.conversation == conversation) {
             return None;
         }
@@ -169,9 +170,9 @@ impl RemoteCalls {
         self.channels.values().any(|line| line.endpoint == phone)
     }
 
-    /// Returns whether `line` is ringing, rather than answered or ended.
-    pub fn is_ringing(&self, line: &str) -> bool {
-        self.channels.get(line).is_some_and(|line| !line.is_up)
+    /// Returns whether a channel is ringing, rather than answered or ended.
+    pub fn is_ringing(&self, channel_id: &str) -> bool {
+        self.channels.get(channel_id).is_some_and(|channel_id| !channel_id.is_up)
     }
 
     /// Returns the channels that are ringing `phone`.
@@ -187,7 +188,7 @@ impl RemoteCalls {
         epoch
     }
 
-    /// Records that the cluster knows of the conversation in epoch `life`.
+    /// Records that the cluster knows of the conversation in `epoch`.
     pub fn mark_known(&mut self, conversation: &Conversation, epoch: Option<u64>) {
         self.channels
             .values_mut()
@@ -195,7 +196,7 @@ impl RemoteCalls {
             .for_each(|line| line.epoch = epoch);
     }
 
-    /// Records a connection to the cluster in epoch `life`.
+    /// Records a connection to the cluster in `epoch`.
     pub fn on_cluster_connected(&mut self, epoch: Option<u64>) {
         self.cluster = ClusterConnection::Connected(epoch);
     }
@@ -255,13 +256,13 @@ impl Connector {
         }
     }
 
-    /// Handles the end of each of `lines` that no longer exists.
+    /// Handles the end of each channel in `channel_ids` that no longer exists.
     pub(super) fn reconcile_remote_channels(
         &mut self,
-        lines: &[String],
+        channel_ids: &[String],
         exists: impl Fn(&str) -> bool,
     ) {
-        for line in lines.iter().filter(|line| !exists(line)) {
+        for line in channel_ids.iter().filter(|line| !exists(line)) {
             self.on_remote_channel_gone(line);
         }
     }
@@ -380,7 +381,7 @@ impl ClusterAccess {
     /// Ends a conversation on its agent's behalf. The next check verifies the outcome.
     async fn end_conversation(&self, contact: String, token: u64) {
         let end = Command::End(End { contact, token });
-        let _ = self.client.command(|channel| send(channel, end.clone())).await;
+        let _ = self.client.command(|channel| send_work_command(channel, end.clone())).await;
     }
 
     /// Reports that a callback has lost its channel, so that another site places it. Otherwise the

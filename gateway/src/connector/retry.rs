@@ -4,7 +4,8 @@
 
 use tokio::time::Instant;
 
-/// The command whose answer is being handled, and the time of its event.
+/// The command whose response is being handled, with the time of the event that it reports, which a
+/// retry keeps.
 #[derive(Debug)]
 pub(super) struct Retry<C>(Option<(C, Instant)>);
 

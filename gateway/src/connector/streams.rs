@@ -8,10 +8,10 @@ use tokio::time::Instant;
 
 use super::retry::Retry;
 
-/// The streams, with their delivery position and in-flight commands.
+/// The connector's streams to the cluster, with their delivery position and in-flight commands.
 pub(super) struct Streams {
     pub current: Ingress,
-    /// Streams to other nodes, which replace the current ones once they are open.
+    /// Streams to a new set of nodes, which replace the current streams once they are open.
     pub successor: Option<Ingress>,
     delivered: DeliveredIndexes,
     /// In-flight commands by tag, each with the time of its event.
@@ -75,7 +75,8 @@ impl Streams {
         self.delivered.current = index;
     }
 
-    /// Returns whether the previous streams already delivered this log index.
+    /// Returns whether the streams in use before the last handover already delivered this log
+    /// index.
     pub fn is_repeated(&self, index: u64) -> bool {
         index < self.delivered.previous
     }

@@ -32,16 +32,17 @@ const TRANSFER_HANDLING_VARIABLE: &str = "QC_TRANSFERS";
 /// Whether the connected Asterisk has the transfer bug.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) enum TransferFault {
-    /// Unknown, so assumed present.
+    /// It is unknown whether Asterisk has the transfer bug, so it is assumed to.
     #[default]
     Unknown,
-    /// Assumed present until the version request with this number is answered.
+    /// The transfer bug is assumed present until the version request with this number is answered.
     Checking(u64),
-    /// Asterisk can leave transfers to the connector.
+    /// The transfer bug is absent, so Asterisk can leave transfers to the connector.
     Absent,
-    /// Present, and existing channels may still use the unsafe handling.
+    /// The transfer bug is present, and existing channels may still use the unsafe transfer
+    /// handling.
     Present,
-    /// Present, and no channel uses the unsafe handling any more.
+    /// The transfer bug is present, but no channel uses the unsafe transfer handling any more.
     Mitigated,
 }
 
@@ -56,8 +57,8 @@ struct AsteriskSystemInfo {
 }
 
 impl Connector {
-    /// Requests the version of a newly connected Asterisk, which is assumed to have the bug until
-    /// it responds.
+    /// Requests the version of a newly connected Asterisk, which is assumed to have the transfer
+    /// bug until it responds.
     pub(super) fn request_version(&mut self) {
         self.asterisk.transfer_fault =
             TransferFault::Checking(self.asterisk.link.request("version", system_info()));
@@ -96,7 +97,7 @@ impl Connector {
     }
 
     /// Rewrites a request so that Asterisk performs a new channel's transfers itself, if it may
-    /// have the bug.
+    /// have the bug that crashes it on transfers left to the application.
     pub(super) fn apply_transfer_workaround(&self, request: Request) -> Request {
         match self.asterisk.transfer_fault {
             TransferFault::Absent => request,
@@ -104,59 +105,69 @@ impl Connector {
         }
     }
 
-    /// Like `protect`, for an existing phone channel: one rung by another site, or created by a
-    /// previous connector.
-    pub(super) fn protect_channel(&mut self, line: &Channel) {
+    /// Applies the workaround for Asterisk's transfer bug to an existing phone channel: one rung by
+    /// another site, or created by a previous connector.
+    pub(super) fn protect_channel(&mut self, phone_channel: &Channel) {
         let may_fail = self.asterisk.transfer_fault != TransferFault::Absent;
-        if may_fail && is_customer_channel(line) && line.phone().is_some() {
-            for request in Request::set_native_transfers(&line.id, &self.app_context()) {
+        if may_fail && is_customer_channel(phone_channel) && phone_channel.phone().is_some() {
+            for request in Request::set_native_transfers(&phone_channel.id, &self.app_context()) {
                 self.request(request);
             }
         }
     }
 
-    /// Protects all existing channels, once per connection to Asterisk.
-    pub(super) fn protect_channels<'a>(&mut self, lines: impl Iterator<Item = &'a Channel>) {
+    /// Applies the workaround for Asterisk's transfer bug to all existing channels, once per
+    /// connection to Asterisk.
+    pub(super) fn protect_channels<'a>(&mut self, channels: impl Iterator<Item = &'a Channel>) {
         if self.asterisk.transfer_fault == TransferFault::Present {
             self.asterisk.transfer_fault = TransferFault::Mitigated;
-            lines.for_each(|line| self.protect_channel(line));
+            channels.for_each(|line| self.protect_channel(line));
         }
     }
 
-    /// Returns the context that Asterisk created for this application.
+    /// Returns the dial plan context that Asterisk created for this Stasis application.
     fn app_context(&self) -> String {
         format!("stasis-{}", self.context.config.asterisk.application)
     }
 
     /// Returns whether Asterisk sent this channel here because of a phone's transfer.
-    pub(super) fn is_transferred_here(&self, line: &Channel) -> bool {
-        line.dialplan.context == self.app_context()
+    pub(super) fn is_transferred_here(&self, channel: &Channel) -> bool {
+        channel.dialplan.context == self.app_context()
     }
 
-    /// Handles a blind transfer that Asterisk has performed. `by` is the phone's channel.
-    pub(super) fn on_blind_transfer(&mut self, by: Channel, to: String) {
-        if is_customer_channel(&by) {
+    /// Handles a blind transfer that Asterisk has performed. `phone_channel` is the transferring
+    /// phone's channel.
+    pub(super) fn on_blind_transfer(&mut self, phone_channel: Channel, destination: String) {
+        if is_customer_channel(&phone_channel) {
             // The phone has been notified of success.
-            self.timeline
-                .schedule(Instant::now() + HANG_UP_TIMEOUT, Scheduled::HangUp(by.id.clone()));
+            self.timeline.schedule(
+                Instant::now() + HANG_UP_TIMEOUT,
+                Scheduled::HangUp(phone_channel.id.clone()),
+            );
             self.on_native_transfer(
-                Transfer { by, to, consulted: None, consult_channel: None },
+                Transfer {
+                    source_channel: phone_channel,
+                    to: destination,
+                    consulted: None,
+                    consult_channel: None,
+                },
                 true,
             );
         }
     }
 
-    /// Handles a channel that Asterisk sent here for a transfer. Either it leads to another site
-    /// whose customer a local phone is transferring, or it stands in for a phone whose customer is
-    /// local and ends with its other half.
-    pub(super) fn on_channel_transferred(&mut self, line: &Channel) {
-        if is_customer_channel(line) {
-            let (by, to) = (line.clone(), line.dialplan.exten.clone());
+    /// Handles a channel that Asterisk sent to this application for a transfer. Either it leads to
+    /// another site whose customer a local phone is transferring, or it stands in for a phone whose
+    /// customer is local and ends with its other half.
+    pub(super) fn on_channel_transferred(&mut self, transferred_channel: &Channel) {
+        if is_customer_channel(transferred_channel) {
+            let (source_channel, to) =
+                (transferred_channel.clone(), transferred_channel.dialplan.exten.clone());
             self.on_native_transfer(
-                Transfer { by, to, consulted: None, consult_channel: None },
+                Transfer { source_channel, to, consulted: None, consult_channel: None },
                 true,
             );
-            self.on_local_phone_gone(line);
+            self.on_local_phone_gone(transferred_channel);
         }
     }
 }

@@ -28,7 +28,7 @@ use tokio::time::{Instant, sleep, timeout};
 
 use super::channel_ends::ChannelEnds;
 use super::early_hang_ups::EarlyHangUps;
-use super::errands::{BackgroundResult, send};
+use super::errands::{BackgroundResult, send_work_command};
 use super::remote::Conversation;
 use super::{Connector, Scheduled};
 use crate::ari::cause::NORMAL;
@@ -39,10 +39,10 @@ use crate::numbers::{is_dialable, is_keypad_number};
 const DUPLICATE_EVENT_WINDOW: Duration = Duration::from_millis(500);
 /// Time allowed for a phone to hang up and for Asterisk to end a call.
 const CALL_END_TIMEOUT: Duration = Duration::from_secs(2);
-/// Time allowed for a phone to hang up after being notified.
+/// Time allowed for a phone to hang up after being notified of its transfer's outcome.
 pub(super) const HANG_UP_TIMEOUT: Duration = Duration::from_millis(500);
-/// Time allowed for phone-only agents to be restored after the connector starts, and the polling
-/// interval. Shorter than the transfer timeout.
+/// Time allowed for phone-only agents to be restored after the connector starts. Shorter than the
+/// transfer timeout.
 const AGENT_RESTORE_TIMEOUT: Duration = Duration::from_secs(3);
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// Time allowed for Asterisk to join a phone's two channels.
@@ -51,10 +51,10 @@ const JOIN_TIMEOUT: Duration = Duration::from_millis(500);
 /// The outcome of a phone's transfer.
 pub(super) struct TransferOutcome {
     /// The agent's channel.
-    by: String,
+    agent_channel: String,
     /// The call's contact, or `None` if another site hosts the call.
     call: Option<String>,
-    /// The conversation.
+    /// The contact and offer being transferred.
     conversation: Conversation,
     /// An external number that the cluster does not handle, or `None` if the cluster knows the
     /// target.
@@ -74,7 +74,7 @@ struct PendingTransfer {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum TransferStage {
-    /// Not rejected, or rejected only a moment ago.
+    /// The transfer has not been rejected, or was rejected only a moment ago.
     Requested,
     /// Rejected; the phone may request the same transfer again.
     Rejected,
@@ -90,7 +90,8 @@ pub(super) struct Transfers {
     pending: HashMap<String, PendingTransfer>,
     /// The phone's consultation channel, by the channel being transferred.
     consult_channels: HashMap<String, String>,
-    /// The phone channel to notify once a consultation channel has ended, by consultation channel.
+    /// Maps each consultation channel to the phone channel that is notified of its transfer once
+    /// the consultation channel has ended.
     to_notify: HashMap<String, String>,
     /// Channels of phones that were notified and have not hung up yet.
     notified: HashSet<String>,
@@ -105,60 +106,69 @@ pub(super) struct Transfers {
 impl Transfers {
     /// Registers a transfer. Returns `false` for a duplicate: Asterisk reports each one for the
     /// application and for the phone, milliseconds apart.
-    fn begin(&mut self, by: &str, to: &str, second: Option<&String>) -> bool {
+    fn begin(
+        &mut self,
+        phone_channel: &str,
+        destination: &str,
+        consult_channel: Option<&String>,
+    ) -> bool {
         let is_known = |pending: &PendingTransfer| match pending.stage {
-            TransferStage::Requested => pending.to == to,
+            TransferStage::Requested => pending.to == destination,
             TransferStage::Rejected => false,
             TransferStage::ChannelEnded => true,
         };
-        if self.pending.get(by).is_some_and(is_known) {
+        if self.pending.get(phone_channel).is_some_and(is_known) {
             return false;
         }
         self.pending.insert(
-            by.to_owned(),
-            PendingTransfer { to: to.to_owned(), stage: TransferStage::Requested },
+            phone_channel.to_owned(),
+            PendingTransfer { to: destination.to_owned(), stage: TransferStage::Requested },
         );
-        match second {
-            Some(second) => drop(self.consult_channels.insert(by.to_owned(), second.clone())),
+        match consult_channel {
+            Some(consult_channel) => drop(
+                self.consult_channels.insert(phone_channel.to_owned(), consult_channel.clone()),
+            ),
             // An earlier attended transfer was rejected.
-            None => drop(self.consult_channels.remove(by)),
+            None => drop(self.consult_channels.remove(phone_channel)),
         }
         true
     }
 
     /// Returns the phone's consultation channel, if any, and defers notifying the phone until it
     /// ends.
-    fn defer_until_consultation_ends(&mut self, by: &str) -> Option<String> {
-        let second = self.consult_channels.remove(by)?;
-        self.to_notify.insert(second.clone(), by.to_owned());
+    fn defer_until_consultation_ends(&mut self, phone_channel: &str) -> Option<String> {
+        let second = self.consult_channels.remove(phone_channel)?;
+        self.to_notify.insert(second.clone(), phone_channel.to_owned());
         Some(second)
     }
 
     /// Handles the end of a consultation channel, and returns the phone channel that was waiting
     /// for it.
-    fn on_consult_channel_ended(&mut self, second: &str) -> Option<String> {
-        self.consult_channels.retain(|_, channel| channel != second);
-        self.to_notify.remove(second)
+    fn on_consult_channel_ended(&mut self, consult_channel: &str) -> Option<String> {
+        self.consult_channels.retain(|_, channel| channel != consult_channel);
+        self.to_notify.remove(consult_channel)
     }
 
     /// Returns whether the channel will end by itself, because its phone has been or is about to be
     /// notified.
-    pub fn is_ending(&self, line: &str) -> bool {
-        self.notified.contains(line) || self.to_notify.values().any(|by| by == line)
+    pub fn is_ending(&self, channel_id: &str) -> bool {
+        self.notified.contains(channel_id) || self.to_notify.values().any(|by| by == channel_id)
     }
 
-    /// Allows the phone to retry the transfer, or discards the entry if its channel has ended.
-    pub fn remove(&mut self, by: &str) {
-        self.pending
-            .retain(|line, pending| line != by || pending.stage != TransferStage::ChannelEnded);
-        if let Some(pending) = self.pending.get_mut(by) {
+    /// Allows the phone to retry its transfer, or forgets the transfer if the phone's channel has
+    /// ended.
+    pub fn remove(&mut self, phone_channel: &str) {
+        self.pending.retain(|line, pending| {
+            line != phone_channel || pending.stage != TransferStage::ChannelEnded
+        });
+        if let Some(pending) = self.pending.get_mut(phone_channel) {
             pending.stage = TransferStage::Rejected;
         }
     }
 
     /// Records that a phone's channel is about to end.
-    pub fn on_hang_up(&mut self, line: &str) {
-        if let Some(pending) = self.pending.get_mut(line) {
+    pub fn on_hang_up(&mut self, channel_id: &str) {
+        if let Some(pending) = self.pending.get_mut(channel_id) {
             pending.stage = TransferStage::ChannelEnded;
         }
     }
@@ -172,39 +182,46 @@ impl Transfers {
     }
 
     /// Handles the end of a channel. Returns `true` if its phone had requested a transfer.
-    fn on_channel_ended(&mut self, line: &str) -> bool {
-        self.on_hang_up(line);
-        self.consult_channels.remove(line);
-        self.to_notify.retain(|_, by| by != line);
-        self.notified.remove(line);
-        self.connected.retain(|_, caller| caller != line);
-        self.pending.contains_key(line)
+    fn on_channel_ended(&mut self, channel_id: &str) -> bool {
+        self.on_hang_up(channel_id);
+        self.consult_channels.remove(channel_id);
+        self.to_notify.retain(|_, by| by != channel_id);
+        self.notified.remove(channel_id);
+        self.connected.retain(|_, caller| caller != channel_id);
+        self.pending.contains_key(channel_id)
     }
 }
 
 impl Connector {
     /// Handles a phone's transfer to a queue, a colleague or an external number.
     pub(super) fn on_phone_transfer(&mut self, transfer: Transfer) {
-        let Transfer { by, to, consult_channel, .. } = &transfer;
-        if is_customer_channel(by) && self.transfers.begin(&by.id, to, consult_channel.as_ref()) {
+        let Transfer { source_channel, to, consult_channel, .. } = &transfer;
+        if is_customer_channel(source_channel)
+            && self.transfers.begin(&source_channel.id, to, consult_channel.as_ref())
+        {
             self.decide_transfer(transfer);
         }
     }
 
-    /// Handles Asterisk replacing a phone's channel with `by`, which leads to the peer of the
-    /// phone's second channel. Asterisk reports the transfer afterwards, if `by` still exists.
+    /// Handles Asterisk replacing a phone's channel with `replacement`, which leads to the peer of
+    /// the phone's second channel. Asterisk reports the transfer afterwards, if `replacement` still
+    /// exists.
     ///
     /// If the phone called a queue on another person's behalf, that person becomes the caller. An
     /// agent's customer is transferred instead.
-    pub(super) fn on_channel_replaced(&mut self, line: &str, by: &Channel) {
-        let call = self.call_for_channel(line);
-        if call.is_some_and(|call| call.has_customer_channel(line)) && !is_customer_channel(by) {
-            self.transfers.connected.insert(line.to_owned(), by.id.clone());
-            return self.with_owner(line, |call, _| call.replace_caller_channel(&by.id));
+    pub(super) fn on_channel_replaced(&mut self, channel_id: &str, replacement: &Channel) {
+        let call = self.call_for_channel(channel_id);
+        if call.is_some_and(|call| call.has_customer_channel(channel_id))
+            && !is_customer_channel(replacement)
+        {
+            self.transfers.connected.insert(channel_id.to_owned(), replacement.id.clone());
+            return self
+                .with_owner(channel_id, |call, _| call.replace_caller_channel(&replacement.id));
         }
-        self.with_owner(line, |call, line| call.on_phone_transfer(line));
-        self.deliver_withheld_end(line);
-        self.timeline.schedule(Instant::now() + JOIN_TIMEOUT, Scheduled::HangUp(by.id.clone()));
+        self.with_owner(channel_id, |call, channel_id| call.on_phone_transfer(channel_id));
+        self.deliver_withheld_end(channel_id);
+        self.timeline
+            .schedule(Instant::now() + JOIN_TIMEOUT, Scheduled::HangUp(replacement.id.clone()));
     }
 
     /// Handles a transfer that Asterisk performed, or failed to perform, itself. After a failure
@@ -212,7 +229,7 @@ impl Connector {
     /// colleague.
     pub(super) fn on_native_transfer(&mut self, mut transfer: Transfer, is_done: bool) {
         tracing::debug!(
-            line = transfer.by.id,
+            line = transfer.source_channel.id,
             to = transfer.to,
             is_done,
             "Asterisk reported a transfer"
@@ -231,33 +248,33 @@ impl Connector {
     }
 
     fn decide_transfer(&mut self, transfer: Transfer) {
-        let Transfer { by, to, consulted, consult_channel } = transfer;
-        let Some(conversation) = Conversation::of(&by) else { return };
+        let Transfer { source_channel: agent_channel, to, consulted, consult_channel } = transfer;
+        let Some(conversation) = Conversation::of(&agent_channel) else { return };
         let Conversation { contact, token } = conversation.clone();
         // The phone may already have hung up, leaving its channel without an owner.
         let about = self.consultations.get(&contact).unwrap_or(&contact).clone();
         let call = Some(about).filter(|about| self.calls.contains_key(about));
         match &call {
-            Some(call) => self.with_call(call, |call| call.on_phone_transfer(&by.id)),
+            Some(call) => self.with_call(call, |call| call.on_phone_transfer(&agent_channel.id)),
             None => self.transfers.early_hang_ups.asks(conversation.clone(), Instant::now()),
         }
-        self.deliver_withheld_end(&by.id);
+        self.deliver_withheld_end(&agent_channel.id);
         // The caller's site dials the number. If that is another site, its own dial plan validates
         // it.
         let is_asked = !self.context.config.queues.contains_key(&to) && is_keypad_number(&to);
         let line = call.as_ref().filter(|_| is_asked).and_then(|call| self.calls.get(call)?.line());
         let has_number = line.map(|line| {
-            let request = Request::check_extension(&line, &by.dialplan.context, &to);
+            let request = Request::check_extension(&line, &agent_channel.dialplan.context, &to);
             self.query_exists(&line, request)
         });
         // The other site's connector ends the channel to the phone as soon as the cluster accepts.
         let far_second = consult_channel.as_ref().filter(|_| call.is_none());
         let is_over = far_second.map(|consult_channel| self.hang_up_consultation(consult_channel));
-        let (client, by) = (self.cluster.client.clone(), by.id);
+        let (client, agent_channel) = (self.cluster.client.clone(), agent_channel.id);
         let colleague = self.resolve_target(&to, consulted);
         self.spawn_request(async move {
             let outcome = |to: Option<String>, is_accepted: bool| {
-                Some(BackgroundResult::Transfer(TransferOutcome { by, call, conversation, to, consult_channel, is_accepted }))
+                Some(BackgroundResult::Transfer(TransferOutcome { agent_channel, call, conversation, to, consult_channel, is_accepted }))
             };
             let colleague = colleague.await;
             let colleague = colleague
@@ -281,7 +298,7 @@ impl Connector {
             }
             let target = Some(stored::TransferTarget { target: Some(target) });
             let command = work::Command::Transfer(work::Transfer { contact, token, to: target });
-            let done = client.command(|channel| send(channel, command.clone())).await;
+            let done = client.command(|channel| send_work_command(channel, command.clone())).await;
             let is_old = |error: &ClientError| matches!(error, ClientError::Refused { code, .. } if code == "needs-upgrade");
             if is_outside && done.as_ref().is_err_and(is_old) {
                 return outcome(Some(to), true);
@@ -293,18 +310,21 @@ impl Connector {
     }
 
     /// Hangs up a phone's consultation channel and waits for it to end.
-    fn hang_up_consultation(&mut self, second: &str) -> impl Future<Output = ()> + Send + use<> {
+    fn hang_up_consultation(
+        &mut self,
+        consult_channel: &str,
+    ) -> impl Future<Output = ()> + Send + use<> {
         let (tells, receiver) = oneshot::channel();
-        self.transfers.end_waiters.insert(second.to_owned(), tells);
-        self.request(Request::hang_up(second, NORMAL));
+        self.transfers.end_waiters.insert(consult_channel.to_owned(), tells);
+        self.request(Request::hang_up(consult_channel, NORMAL));
         async move {
             // The transfer proceeds even if the end is never reported.
             let _ = timeout(CALL_END_TIMEOUT, receiver).await;
         }
     }
 
-    /// Resolves a dialled number to a queue, or to the agent at that phone at any site. `asked` is
-    /// the consulted endpoint.
+    /// Resolves a dialled number to a queue, or to the agent at that phone at any site. `consulted`
+    /// is the consulted endpoint, if any.
     pub(super) fn resolve_target(
         &mut self,
         dialled: &str,
@@ -356,13 +376,14 @@ impl Connector {
 
     /// Completes a transfer once the cluster has decided, or if it concerns only this site.
     pub(super) fn complete_transfer(&mut self, outcome: TransferOutcome) {
-        let TransferOutcome { by, call, conversation, to, consult_channel, is_accepted } = outcome;
+        let TransferOutcome { agent_channel, call, conversation, to, consult_channel, is_accepted } =
+            outcome;
         // Only the hosting site can transfer a call externally.
         if !is_accepted || to.is_some() && call.is_none() {
             // The agent still has the customer, and may try again.
             self.timeline.schedule(
                 Instant::now() + DUPLICATE_EVENT_WINDOW,
-                Scheduled::AllowTransferRetry(by),
+                Scheduled::AllowTransferRetry(agent_channel),
             );
             return match call {
                 Some(call) => self.with_call(&call, |call| call.notify_transfer_outcome(false)),
@@ -378,8 +399,8 @@ impl Connector {
     }
 
     /// Notifies the phone that its transfer succeeded, so that it hangs up.
-    pub(super) fn notify_transfer_success(&mut self, by: String) {
-        match self.transfers.defer_until_consultation_ends(&by) {
+    pub(super) fn notify_transfer_success(&mut self, phone_channel: String) {
+        match self.transfers.defer_until_consultation_ends(&phone_channel) {
             Some(second) => {
                 self.request(Request::hang_up(&second, NORMAL));
                 self.timeline.schedule(
@@ -387,28 +408,28 @@ impl Connector {
                     Scheduled::SecondCallTimeout(second),
                 );
             }
-            None => self.send_transfer_success(by),
+            None => self.send_transfer_success(phone_channel),
         }
     }
 
     /// Handles the end of a channel that may be involved in a transfer.
-    pub(super) fn on_transfer_channel_ended(&mut self, line: &str) {
-        self.on_consult_channel_ended(line);
-        if self.transfers.on_channel_ended(line) {
+    pub(super) fn on_transfer_channel_ended(&mut self, channel_id: &str) {
+        self.on_consult_channel_ended(channel_id);
+        if self.transfers.on_channel_ended(channel_id) {
             self.timeline.schedule(
                 Instant::now() + DUPLICATE_EVENT_WINDOW,
-                Scheduled::AllowTransferRetry(line.to_owned()),
+                Scheduled::AllowTransferRetry(channel_id.to_owned()),
             );
         }
     }
 
     /// Continues a transfer after the consultation channel has ended or timed out.
-    pub(super) fn on_consult_channel_ended(&mut self, second: &str) {
-        if let Some(tells) = self.transfers.end_waiters.remove(second) {
+    pub(super) fn on_consult_channel_ended(&mut self, consult_channel: &str) {
+        if let Some(tells) = self.transfers.end_waiters.remove(consult_channel) {
             // The transfer may have stopped waiting.
             let _ = tells.send(());
         }
-        if let Some(by) = self.transfers.on_consult_channel_ended(second) {
+        if let Some(by) = self.transfers.on_consult_channel_ended(consult_channel) {
             self.send_transfer_success(by);
         }
     }

@@ -30,25 +30,25 @@ use serde_json::json;
 use tokio::sync::{Semaphore, watch};
 use tokio::time::{Instant, timeout};
 
-use crate::contact::{CALLBACK_ATTRIBUTE, attributes, channel};
+use crate::contact::{CALLBACK_ATTRIBUTE, channel, decode_attributes};
 use crate::numbers::NumberPlan;
 use crate::outbound::{OutboundClient, Post, Secret};
 
-/// Maximum concurrent lookups. Further contacts proceed without one.
+/// Maximum concurrent CRM lookups. Further contacts proceed without one.
 const LOOKUPS_MAX: usize = 256;
-/// Maximum response size: 4,096 bytes of attributes, each possibly escaped as `\u0000`, plus some
-/// margin.
+/// Maximum size of a CRM response: 4,096 bytes of attributes, each possibly escaped as `\u0000`,
+/// plus some margin.
 const RESPONSE_BYTES_MAX: usize = 32 << 10;
-/// How long a contact waits for its queue's rules just after the gateway has started.
+/// How long a contact waits for its queue's CRM settings just after the gateway has started.
 const RULES_TIMEOUT: Duration = Duration::from_millis(300);
 /// Minimum interval between warnings, since an unreachable CRM fails for every contact.
 const WARNING_INTERVAL: Duration = Duration::from_secs(10);
-/// Interval at which the rules are refreshed.
+/// Interval at which the queues' CRM settings are refreshed.
 const REFRESH_INTERVAL: Duration = Duration::from_secs(30);
-/// Retry interval until the rules are first loaded.
+/// Retry interval until the queues' CRM settings are first loaded.
 const RETRY_INTERVAL: Duration = Duration::from_secs(2);
 
-/// The rules of each queue that has any, by queue id.
+/// The CRM lookup and screen pop settings of each queue that has any, by queue id.
 type CrmRules = BTreeMap<String, ScreenPopRules>;
 
 pub(crate) struct Crm {
@@ -59,9 +59,9 @@ pub(crate) struct Crm {
     pub numbers: NumberPlan,
     /// The centre's numbering plans by site. The empty name is the default.
     number_plans: Mutex<BTreeMap<String, centre::NumberPlan>>,
-    /// The cluster's feature level, which decides how it completes numbers.
+    /// The cluster's feature level, which determines how the cluster normalises telephone numbers.
     feature_level: AtomicU32,
-    /// The rules, or `None` until they are first loaded.
+    /// The queues' CRM settings, or `None` until they are first loaded.
     rules: watch::Sender<Option<Arc<CrmRules>>>,
     lookup_permits: Semaphore,
     /// When the last warning was logged.
@@ -118,7 +118,7 @@ impl Crm {
         }
     }
 
-    /// Reads the rules of all queues.
+    /// Reads the CRM settings of all queues from the cluster.
     pub async fn read_rules(&self, client: &Client) {
         match client.ask(api::GetRulesRequest {}).await {
             Ok(rules) => {
@@ -171,7 +171,7 @@ impl Crm {
         let complete = |plan: &centre::NumberPlan| match self.feature_level.load(Ordering::Relaxed)
         {
             ..level::CANONICAL_CUSTOMERS => plan.in_full(number),
-            _ => language::numbers::complete(plan, number, source),
+            _ => language::numbers::to_e164(plan, number, source),
         };
         let dialled = self.number_plans.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(site) = site {
@@ -183,7 +183,7 @@ impl Crm {
         if wholes.all(|other| other == first) { first } else { None }
     }
 
-    /// Returns the delay until the rules are read again.
+    /// Returns the delay until the queues' CRM settings are read again.
     pub fn refresh_delay(&self) -> Duration {
         if self.rules.borrow().is_some() { REFRESH_INTERVAL } else { RETRY_INTERVAL }
     }
@@ -211,8 +211,8 @@ impl Crm {
         rules.iter().filter(|(_, of)| opens(of)).map(|(queue, _)| queue.clone()).collect()
     }
 
-    /// Returns the rules, waiting briefly for them just after start-up, or `None` if they are not
-    /// loaded yet.
+    /// Returns the queues' CRM settings, waiting briefly for them just after start-up, or `None` if
+    /// they are not loaded yet.
     async fn wait_for_rules(&self) -> Option<Arc<CrmRules>> {
         let mut rules = self.rules.subscribe();
         let is_known = rules.borrow_and_update().is_some();
@@ -228,15 +228,15 @@ impl Crm {
     }
 
     /// Looks up the customer of a new contact, within the queue's timeout.
-    pub async fn enrich(&self, new: stored::Enqueue) -> EnrichedContact {
-        let id = ContactId::new(&new.contact).ok();
-        let (Some(look_up), Some(id)) = (self.lookup_rules(&new.queue).await, id) else {
-            return EnrichedContact { contact: new, original: None };
+    pub async fn enrich(&self, enqueue: stored::Enqueue) -> EnrichedContact {
+        let id = ContactId::new(&enqueue.contact).ok();
+        let (Some(look_up), Some(id)) = (self.lookup_rules(&enqueue.queue).await, id) else {
+            return EnrichedContact { contact: enqueue, original: None };
         };
         // Fingerprint the original request, since the client may retry and the CRM may then respond
         // differently.
-        let asked_for = new.asked_for.or_else(|| Some(fingerprint(&new)));
-        let plain = stored::Enqueue { asked_for, ..new };
+        let asked_for = enqueue.asked_for.or_else(|| Some(fingerprint(&enqueue)));
+        let plain = stored::Enqueue { asked_for, ..enqueue };
         match self.send_lookup(&look_up, &id, &plain).await {
             Ok(None) => EnrichedContact { contact: plain, original: None },
             Ok(Some(answer)) => {
@@ -260,11 +260,11 @@ impl Crm {
         &self,
         look_up: &LookUp,
         id: &ContactId,
-        new: &stored::Enqueue,
+        enqueue: &stored::Enqueue,
     ) -> Result<Option<Bytes>, String> {
         let too_many = |_| "too many pending lookups".to_owned();
         let _place = self.lookup_permits.try_acquire().map_err(too_many)?;
-        let body = Bytes::from(self.lookup_request(new).to_string());
+        let body = Bytes::from(self.lookup_request(enqueue).to_string());
         let signed = self.secret.as_ref();
         let signed = signed.map(|secret| secret.sign(id.as_str(), SystemTime::now(), &body));
         let headers = signed.unwrap_or_default();
@@ -286,22 +286,23 @@ impl Crm {
 
     /// Builds the lookup request. Numbers are normalised as they will be on the contact, so that
     /// the CRM sees one number per customer.
-    fn lookup_request(&self, new: &stored::Enqueue) -> serde_json::Value {
-        let mut attributes = attributes(&new.attributes);
-        let is_call = matches!(new.channel(), stored::Channel::Voice | stored::Channel::Callback);
+    fn lookup_request(&self, enqueue: &stored::Enqueue) -> serde_json::Value {
+        let mut attributes = decode_attributes(&enqueue.attributes);
+        let is_call =
+            matches!(enqueue.channel(), stored::Channel::Voice | stored::Channel::Callback);
         let sender = if is_call { NumberSource::Telephone } else { NumberSource::Text };
         for (name, source) in [("from", sender), (CALLBACK_ATTRIBUTE, NumberSource::Telephone)] {
             if let Some(number) = attributes.get_mut(name)
-                && let Some(whole) = self.normalise_number(number, source, new.site.as_deref())
+                && let Some(whole) = self.normalise_number(number, source, enqueue.site.as_deref())
             {
                 *number = whole;
             }
         }
         json!({
-            "contact": new.contact,
-            "queue": new.queue,
-            "channel": channel(new.channel()),
-            "priority": new.priority,
+            "contact": enqueue.contact,
+            "queue": enqueue.queue,
+            "channel": channel(enqueue.channel()),
+            "priority": enqueue.priority,
             "attributes": attributes,
         })
     }
@@ -319,8 +320,8 @@ impl Crm {
 
 /// Returns a hash, the same on every gateway, that distinguishes a retry from a different contact
 /// with the same id.
-pub(crate) fn fingerprint(new: &stored::Enqueue) -> u64 {
-    let hash = digest(&SHA256, &new.encode_to_vec());
+pub(crate) fn fingerprint(enqueue: &stored::Enqueue) -> u64 {
+    let hash = digest(&SHA256, &enqueue.encode_to_vec());
     // Nodes decode numbers of up to 63 bits faster.
     hash.as_ref().iter().take(7).fold(0, |hash, byte| hash << 8 | u64::from(*byte))
 }

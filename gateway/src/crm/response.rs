@@ -18,15 +18,15 @@ const DEFAULT_SKILL_LEVEL: u64 = 1;
 /// Attributes that come from the trunk, which a CRM may not override.
 const TRUNK_ATTRIBUTES: [&str; 2] = ["from", "to"];
 
-/// Applies a response to a contact. Also returns a description of each invalid part.
+/// Applies a CRM response to a contact. Also returns a description of each invalid field.
 pub(super) fn apply_response(
-    answer: &[u8],
+    response: &[u8],
     mut contact: stored::Enqueue,
     numbers: &NumberPlan,
 ) -> (stored::Enqueue, Vec<String>) {
     // Some servers write a byte-order mark before JSON. It may be ignored (RFC 8259, section 8.1).
-    let answer = answer.strip_prefix("\u{feff}".as_bytes()).unwrap_or(answer);
-    let Ok(Value::Object(fields)) = serde_json::from_slice(answer) else {
+    let response = response.strip_prefix("\u{feff}".as_bytes()).unwrap_or(response);
+    let Ok(Value::Object(fields)) = serde_json::from_slice(response) else {
         return (contact, vec!["the response is not a JSON object".to_owned()]);
     };
     let mut faults = Vec::new();
@@ -162,7 +162,7 @@ mod tests {
     }
 
     fn attributes(contact: &stored::Enqueue) -> BTreeMap<String, String> {
-        crate::contact::attributes(&contact.attributes)
+        crate::contact::decode_attributes(&contact.attributes)
     }
 
     #[test]

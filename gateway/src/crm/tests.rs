@@ -23,9 +23,9 @@ fn screen_pop(page: Option<&str>, look_up: Option<(&str, u64)>) -> api::get_rule
 }
 
 /// Looks up a caller in the mock CRM.
-async fn enrich(played: &MockServer, within_ms: u64) -> EnrichedContact {
+async fn enrich(mock_crm: &MockServer, timeout_ms: u64) -> EnrichedContact {
     let crm = Crm::new(Secret::new(SECRET), NumberPlan::default());
-    crm.update_rules(vec![screen_pop(None, Some((played.url().as_str(), within_ms)))]);
+    crm.update_rules(vec![screen_pop(None, Some((mock_crm.url().as_str(), timeout_ms)))]);
     crm.enrich(caller("<b>Ann</b>\r\n")).await
 }
 

@@ -23,7 +23,8 @@ const REQUEST_REUSED: &str = "request-reused";
 /// are still recognised there.
 const DEADLINE_PARAMETER: &str = "\";until=";
 
-/// The identity that a request shares with its retries. The default is not idempotent.
+/// The idempotency key and deadline that an HTTP request shares with its retries. The default value
+/// is not idempotent.
 #[derive(Default)]
 pub(super) struct Idempotency {
     /// The `Idempotency-Key` with the method, URI and body, or `None` if the request has no key.
@@ -70,25 +71,25 @@ impl RequestContext {
     /// Submits a change, unless an earlier attempt has made it or its deadline has passed.
     pub async fn commit(
         &self,
-        once: &Idempotency,
+        idempotency: &Idempotency,
         reason: Option<String>,
         command: Group,
     ) -> Result<CommittedChange, ClientError> {
-        if let Some(first) = self.first_outcome(once).await? {
+        if let Some(first) = self.first_outcome(idempotency).await? {
             return Ok(first);
         }
         // The request is dated by the cluster's clock, which the lookup above may already have
         // provided.
         let mut request = self.client.new_request().await;
         let mut client = self.client.clone();
-        if let Some(until) = once.deadline_ms {
+        if let Some(until) = idempotency.deadline_ms {
             let left = until.saturating_sub(request.issued_at_ms);
             if left == 0 {
                 return Err(deadline_exceeded());
             }
             client = client.with_deadline(Duration::from_millis(left));
         }
-        if let Some(id) = once.id(&self.key) {
+        if let Some(id) = idempotency.id(&self.key) {
             request.id = id;
         }
         let reason = reason.filter(|reason| !reason.is_empty());
@@ -104,17 +105,17 @@ impl RequestContext {
         // Another gateway may have just submitted the same request.
         let is_repeat =
             matches!(&error, ClientError::Refused { code, .. } if code == REQUEST_REUSED);
-        let first = if is_repeat { self.first_outcome(once).await? } else { None };
+        let first = if is_repeat { self.first_outcome(idempotency).await? } else { None };
         first.ok_or(error)
     }
 
-    /// Returns the outcome of the first attempt, or `None` if there was none in the last ten
-    /// minutes.
+    /// Returns the outcome of an idempotent request's first attempt, or `None` if there was none in
+    /// the last ten minutes.
     pub async fn first_outcome(
         &self,
-        once: &Idempotency,
+        idempotency: &Idempotency,
     ) -> Result<Option<CommittedChange>, ClientError> {
-        let Some(id) = once.id(&self.key) else { return Ok(None) };
+        let Some(id) = idempotency.id(&self.key) else { return Ok(None) };
         let found = self.client.outcome_for(&self.key, id).await;
         let first = found.map_err(|error| match error {
             // The lookup failed, so the original request may or may not have been committed.

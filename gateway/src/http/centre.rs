@@ -65,13 +65,13 @@ impl RequestContext {
     pub async fn set_agent_state(
         &self,
         id: &str,
-        once: &Idempotency,
+        idempotency: &Idempotency,
         new: NewState,
     ) -> Result<Response<Body>, Problem> {
         let NewState { state, reason } = new;
         let command = Some(state.command(id.to_owned(), reason.clone()));
         let command = Group::Agent(stored::AgentCommand { command });
-        self.submit_change(once, Some(reason), command).await
+        self.submit_change(idempotency, Some(reason), command).await
     }
 
     pub async fn list_queues(&self) -> Result<Response<Body>, Problem> {
@@ -124,7 +124,7 @@ impl RequestContext {
         let sites = sites.iter().map(|site| views::site(site, &alarms)).collect();
         let now_ms = freshness.as_ref().map_or(0, |freshness| freshness.now_ms);
         let drilled = drill.as_ref().and_then(|drill| drilled_now(drill, now_ms));
-        let list = Sites { sites, alarms: views::alarms(&alarms, drilled), time_zone };
+        let list = Sites { sites, alarms: views::alarm_views(&alarms, drilled), time_zone };
         Ok(ok(&views::as_of(list, freshness.as_ref())))
     }
 

@@ -43,7 +43,7 @@ pub(crate) struct HttpToml {
 }
 
 impl HttpToml {
-    /// Validates this section and `[pages]`. Relative paths are resolved against `folder`.
+    /// Validates the `[http]` and `[pages]` sections. Relative paths are resolved against `dir`.
     pub(crate) fn validate_http(
         self,
         pages: Option<RawPagesConfig>,

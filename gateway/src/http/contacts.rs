@@ -37,9 +37,9 @@ use crate::numbers::NumberPlan;
 const DEFAULT_SKILL_LEVEL: u32 = 1;
 /// Attributes that hold a customer's phone number. `customer` is excluded, since it may be an id.
 const NUMBER_ATTRIBUTES: [&str; 2] = ["from", CALLBACK_ATTRIBUTE];
-/// A `PUT` repeated within this time is a retry after a lost response. Later, it means that the
-/// customer has written again. Longer than any call to the cluster, so that a first attempt is
-/// never mistaken for that.
+/// A `PUT` of a contact repeated within this time is a retry after a lost response. A later repeat
+/// means that the customer has written again. Longer than any request to the cluster, so that a
+/// first attempt is never mistaken for a new message.
 const RETRY_WINDOW: Duration = Duration::from_secs(60);
 const _: () = assert!(CALL_TIMEOUT.as_secs() < RETRY_WINDOW.as_secs());
 
@@ -130,7 +130,7 @@ impl PutIn {
                 Self { state: Some(Became::TurnedAway), queue_is: Some(why), ..put_in }
             }
             Reply::Enqueued { arrived, .. } => {
-                let arrived_at = views::time(arrived.0);
+                let arrived_at = views::format_time(arrived.0);
                 let state = if over { Became::Closed } else { Became::Queued };
                 Self { state: Some(state), arrived_at, ..put_in }
             }
@@ -207,10 +207,10 @@ impl RequestContext {
     pub async fn add_contact(
         &self,
         crm: &Crm,
-        once: &str,
+        idempotency_key: &str,
         new: NewContact,
     ) -> Result<Response<Body>, Problem> {
-        let id = format!("http-{}", self.key.derive(once));
+        let id = format!("http-{}", self.key.derive(idempotency_key));
         let enqueued = self.enqueue(crm, &id, new).await?;
         let mut response = json_with_status(StatusCode::CREATED, &PutIn::of(&id, &enqueued));
         if let Ok(location) = HeaderValue::try_from(format!("/v1/contacts/{id}")) {
@@ -301,7 +301,7 @@ impl RequestContext {
             skip: query.number("skip")?,
             page_size: query.number("limit")?,
         };
-        let page = match query.is_true("export")? {
+        let page = match query.parse_bool("export")? {
             true => self.query(client::Export(request)).await?,
             false => self.live_contacts(request).await?,
         };
@@ -320,7 +320,7 @@ impl RequestContext {
             ..api::ListContactsRequest::default()
         };
         let page = self.live_contacts(request).await?;
-        let offers = page.contacts.iter().filter_map(views::offer).collect();
+        let offers = page.contacts.iter().filter_map(views::offer_view).collect();
         let list = Offers { offers, total: page.total };
         Ok(ok(&views::as_of(list, page.freshness.as_ref())))
     }
@@ -377,9 +377,9 @@ impl RequestContext {
 /// Normalises the customer's numbers to the form used by trunks and agents, so that each customer
 /// has one identity. A client may act for any site, so a number without an area code is left
 /// unchanged.
-fn normalise_numbers(new: stored::Enqueue, numbers: &NumberPlan) -> stored::Enqueue {
-    let site = new.site.as_deref().unwrap_or_default();
-    let mut all = stored::Attributes::decode(&*new.attributes).unwrap_or_default();
+fn normalise_numbers(enqueue: stored::Enqueue, numbers: &NumberPlan) -> stored::Enqueue {
+    let site = enqueue.site.as_deref().unwrap_or_default();
+    let mut all = stored::Attributes::decode(&*enqueue.attributes).unwrap_or_default();
     let mut is_as_written = true;
     for item in all.items.iter_mut().filter(|item| NUMBER_ATTRIBUTES.contains(&item.name.as_str()))
     {
@@ -389,15 +389,15 @@ fn normalise_numbers(new: stored::Enqueue, numbers: &NumberPlan) -> stored::Enqu
         }
     }
     if is_as_written {
-        return new;
+        return enqueue;
     }
     // Fingerprint the original, since a retry may reach a gateway in another country.
-    let asked_for = Some(fingerprint(&new));
-    stored::Enqueue { asked_for, attributes: all.encode_to_vec().into(), ..new }
+    let asked_for = Some(fingerprint(&enqueue));
+    stored::Enqueue { asked_for, attributes: all.encode_to_vec().into(), ..enqueue }
 }
 
-/// Returns the time since the original enqueue if the contact had closed before this one, otherwise
-/// `None`.
+/// Returns the time since the original enqueue if the response's metadata shows that the contact
+/// had already closed, otherwise `None`.
 fn age_if_closed(metadata: &MetadataMap) -> Option<Duration> {
     let age = metadata.get(CONTACT_OVER)?.to_str().ok()?;
     age.parse().ok().map(Duration::from_millis)
@@ -424,7 +424,7 @@ mod tests {
             let new = json!({ "queue": "support", "channel": "message", "site": site, "attributes": attributes });
             let new = NewContact::parse(new.to_string().as_bytes()).expect("a contact");
             let new = normalise_numbers(new.enqueue_command("t-1"), &NumberPlan::kyiv());
-            let got = views::attributes(&new.attributes);
+            let got = views::decode_attributes(&new.attributes);
             assert_eq!((&got["callback"], got["customer"].as_str()), (&got["from"], from));
             (got["from"].clone(), new.asked_for)
         };
@@ -448,7 +448,7 @@ mod tests {
         assert_eq!((command.contact.as_str(), command.queue.as_str()), ("t-1", "support"));
         assert_eq!(command.channel(), stored::Channel::Email);
         assert_eq!(command.requirements[0].level, 3);
-        let names = views::attributes(&command.attributes).into_keys().collect::<Vec<_>>();
+        let names = views::decode_attributes(&command.attributes).into_keys().collect::<Vec<_>>();
         assert_eq!(names, ["from", "to"]);
         for (invalid, named) in [
             (r#"{"channel":"email"}"#, "queue"),

@@ -19,7 +19,7 @@ use schemars::JsonSchema;
 use serde::{Serialize, Serializer};
 
 use super::problem::Problem;
-use super::views::{self, Record, Time, time, word};
+use super::views::{self, Record, Time, format_time, word};
 
 /// The event kinds that a client receives by default.
 const DEFAULT_KINDS: [(&str, Kind); 2] = [("contact", Kind::Contact), ("agent", Kind::Agent)];
@@ -31,21 +31,23 @@ pub(super) struct Subscription {
 }
 
 impl Subscription {
-    /// Parses a subscription. `last` is the `Last-Event-ID`. `about` is `contact`, `agent`, or
-    /// `None` for both.
-    pub fn parse(last: Option<&str>, about: Option<&str>) -> Result<Self, Problem> {
-        let after = last.filter(|last| !last.is_empty()).map(|last| {
-            let (epoch, index) = last.split_once('-')?;
-            Some(api::Token { epoch: epoch.parse().ok()?, index: index.parse().ok()? })
-        });
+    /// Parses an event subscription. `last_event_id` is the `Last-Event-ID` header. `kind_filter`
+    /// is `contact`, `agent`, or `None` for both.
+    pub fn parse(last_event_id: Option<&str>, kind_filter: Option<&str>) -> Result<Self, Problem> {
+        let after =
+            last_event_id.filter(|last_event_id| !last_event_id.is_empty()).map(|last_event_id| {
+                let (epoch, index) = last_event_id.split_once('-')?;
+                Some(api::Token { epoch: epoch.parse().ok()?, index: index.parse().ok()? })
+            });
         let after = match after {
             Some(None) => {
                 return Err(Problem::bad_request("`Last-Event-ID` is not a valid event ID"));
             }
             after => after.flatten(),
         };
-        let kinds =
-            DEFAULT_KINDS.into_iter().filter(|(name, _)| about.is_none_or(|about| about == *name));
+        let kinds = DEFAULT_KINDS
+            .into_iter()
+            .filter(|(name, _)| kind_filter.is_none_or(|kind_filter| kind_filter == *name));
         let kinds: Vec<_> = kinds.map(|(_, kind)| kind).collect();
         match kinds.is_empty() {
             true => Err(Problem::bad_request("`about` must be contact or agent")),
@@ -55,7 +57,7 @@ impl Subscription {
 }
 
 /// Formats a log position as used in `Last-Event-ID`.
-pub(super) fn id(token: api::Token) -> String {
+pub(super) fn format_event_id(token: api::Token) -> String {
     format!("{}-{}", token.epoch, token.index)
 }
 
@@ -131,7 +133,7 @@ pub(super) struct Missed {
 
 impl From<stored::MissedEvents> for Missed {
     fn from(missed: stored::MissedEvents) -> Self {
-        Self { from: time(missed.from_ms), to: time(missed.to_ms) }
+        Self { from: format_time(missed.from_ms), to: format_time(missed.to_ms) }
     }
 }
 
@@ -159,7 +161,7 @@ impl<'a> CloudEvent<'a> {
             source,
             kind,
             subject,
-            time: time(time_ms),
+            time: format_time(time_ms),
             datacontenttype: "application/json",
             data,
         }
@@ -173,14 +175,14 @@ impl<'a> CloudEvent<'a> {
 
 /// Returns the public events of a log entry, each paired with its CloudEvent.
 pub(super) fn cloud_events<'a>(
-    happened: &'a WatchEntry,
+    watch_entry: &'a WatchEntry,
     token: api::Token,
     source: &'a str,
 ) -> Vec<(&'a stored::Event, CloudEvent<'a>)> {
-    let place = id(token);
+    let place = format_event_id(token);
     // Ids must not depend on the filter, since all clients must see the same ids.
     let mut alike: HashMap<(&str, &str), usize> = HashMap::new();
-    let events = happened.events.iter().filter_map(|event| {
+    let events = watch_entry.events.iter().filter_map(|event| {
         let (kind, subject, data) = describe_event(event)?;
         debug_assert!(
             EVENTS.contains(&kind),
@@ -190,7 +192,8 @@ pub(super) fn cloud_events<'a>(
         let ordinal = *before;
         *before += 1;
         let id = format!("{place}-{kind}-{subject}-{ordinal}");
-        let cloud_event = CloudEvent::new((source, id), (kind, subject), happened.stamp_ms, data);
+        let cloud_event =
+            CloudEvent::new((source, id), (kind, subject), watch_entry.stamp_ms, data);
         Some((event, cloud_event))
     });
     events.collect()
@@ -202,7 +205,7 @@ pub(super) fn cloud_events<'a>(
 /// `onmessage` handlers, and the data is a CloudEvent for clients that decode every message. No space follows `data:`,
 /// so scripts that select the lines beginning with `data: ` see only contacts' and agents' events.
 pub(super) fn checkpoint(token: api::Token, source: &str) -> String {
-    let position = id(token);
+    let position = format_event_id(token);
     let event = serde_json::json!({
         "specversion": "1.0",
         "id": format!("{position}-stream.checkpoint"),
@@ -218,15 +221,15 @@ pub(super) fn checkpoint(token: api::Token, source: &str) -> String {
 /// Formats the events of a log entry, or a checkpoint for an entry without events. Returns `None`
 /// if none of its events is public.
 pub(super) fn format_entry(
-    happened: &WatchEntry,
+    watch_entry: &WatchEntry,
     token: api::Token,
     source: &str,
 ) -> Option<String> {
-    let place = id(token);
-    if happened.events.is_empty() {
+    let place = format_event_id(token);
+    if watch_entry.events.is_empty() {
         return Some(checkpoint(token, source));
     }
-    let events = cloud_events(happened, token, source);
+    let events = cloud_events(watch_entry, token, source);
     // Compact JSON contains no line breaks.
     let mut events: Vec<_> =
         events.iter().map(|(_, event)| format!("data: {}\n\n", event.json())).collect();
@@ -289,7 +292,7 @@ fn describe_contact_event(event: &contact_event::Event) -> Option<(&'static str,
         E::ResolvedSet(resolved) => describe_disposition(None, Some(*resolved)),
         E::RecordingSet(recording) => ("contact.recording-set", Data::Recording { recording }),
         E::CsatReceived(score) => ("contact.csat-received", Data::Csat { csat: *score }),
-        E::Closed(record) => ("contact.closed", Data::Closed(Box::new(views::record(record)))),
+        E::Closed(record) => ("contact.closed", Data::Closed(Box::new(views::record_view(record)))),
         // Routing steps, and instructions for a voice ingress.
         _ => return None,
     })

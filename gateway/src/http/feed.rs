@@ -40,7 +40,8 @@ const RETRY_DELAY: Duration = Duration::from_millis(200);
 const QUEUED_MAX: usize = 16;
 /// Timeout for the client to make room for another message.
 const SEND_TIMEOUT: Duration = Duration::from_secs(10);
-/// The lifetime of a stream. Clients reconnect automatically, which revalidates their key.
+/// The lifetime of an event stream. Clients reconnect automatically, which revalidates their API
+/// key.
 const STREAM_LIFETIME: Duration = Duration::from_secs(3_600);
 
 struct EventFeed {
@@ -99,8 +100,8 @@ async fn start_watch(source: &WatchSource, after: Option<api::Token>) -> Result<
 impl EventFeed {
     /// Sends events until the lifetime expires, no node can continue, or the client is too slow.
     /// The client then reconnects.
-    async fn run(mut self, first: String) {
-        let mut text = Some(first);
+    async fn run(mut self, first_message: String) {
+        let mut text = Some(first_message);
         while let Some(next) = text {
             if send(&self.client, next).await.is_none() {
                 return;
@@ -153,8 +154,8 @@ impl EventFeed {
 }
 
 /// Queues a message. Returns `None` if the client has disconnected or is too slow.
-async fn send(program: &mpsc::Sender<String>, text: String) -> Option<()> {
-    timeout(SEND_TIMEOUT, program.send(text)).await.ok()?.ok()
+async fn send(sender: &mpsc::Sender<String>, text: String) -> Option<()> {
+    timeout(SEND_TIMEOUT, sender.send(text)).await.ok()?.ok()
 }
 
 #[cfg(test)]

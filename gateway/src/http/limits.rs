@@ -34,11 +34,13 @@ pub(super) const WRITE_TIMEOUT: Duration = Duration::from_secs(30);
 /// Timeout for TCP acknowledgements. Detects a sleeping or disconnected machine, whose agent should
 /// soon stop getting offers.
 pub(super) const TCP_ACK_TIMEOUT: Duration = Duration::from_secs(10);
-/// The lifetime of a connection. A request in progress gets the same time again to finish.
+/// Maximum lifetime of an HTTP connection. A request in progress gets the same time again to
+/// finish.
 pub(super) const CONNECTION_TIMEOUT: Duration = Duration::from_secs(2 * 3_600);
 /// Maximum concurrent event streams per key.
 pub(super) const STREAMS_PER_KEY_MAX: usize = 8;
-/// Maximum concurrent event streams in total. A node accepts 256 calls per connection.
+/// Maximum concurrent event streams in total. A node accepts 256 concurrent gRPC calls per
+/// connection.
 pub(super) const STREAMS_MAX: usize = 200;
 /// Maximum concurrent agent workspace streams: 2,500, plus headroom for failover from a lost site
 /// and for streams about to end.
@@ -48,40 +50,42 @@ pub(super) const WORKSPACES_PER_SESSION_MAX: usize = 4;
 
 /// Maximum concurrent reads, which leaves CPU time for contacts and agents.
 pub(super) const READS_MAX: usize = 32;
-/// How long a read waits for a permit.
+/// How long a read request waits for a concurrency permit.
 pub(super) const READ_PERMIT_TIMEOUT: Duration = Duration::from_secs(10);
 /// Maximum concurrent sign-ins, since password verification is deliberately slow.
 pub(super) const SIGN_INS_MAX: usize = 32;
-/// How long a sign-in waits for a permit.
+/// How long a sign-in waits for a concurrency permit.
 pub(super) const SIGN_IN_PERMIT_TIMEOUT: Duration = Duration::from_secs(30);
 /// Maximum concurrent revalidations with the OpenID provider. 2,500 agents cause 60 per second,
 /// each as slow as the provider.
 pub(super) const RENEWALS_MAX: usize = 64;
-/// How long a revalidation waits for a permit.
+/// How long a session's revalidation with the OpenID provider waits for a concurrency permit.
 pub(super) const RENEWAL_PERMIT_TIMEOUT: Duration = Duration::from_secs(5);
 /// Maximum concurrent lookups of sessions that are new to this gateway. When a site is lost, all
 /// its users arrive at once; the limit shields the leader from forged secrets.
 pub(super) const SESSION_LOOKUPS_MAX: usize = 64;
-/// How long a session lookup waits for a permit.
+/// How long a session lookup waits for a concurrency permit.
 pub(super) const SESSION_LOOKUP_WAIT: Duration = Duration::from_secs(5);
 /// Maximum concurrent reports; large ones count until nearly sent. A report can have 100,000 rows,
 /// which take 100 MB, or twice that with a comparison period.
 pub(super) const REPORTS_MAX: usize = 2;
 /// Timeout for downloading a report: enough for 100 MB at 3 Mbit/s, or 200 MB at 6 Mbit/s.
 pub(super) const REPORT_DOWNLOAD_TIMEOUT: Duration = Duration::from_secs(300);
-/// How long a report waits for a permit.
+/// How long a report request waits for a concurrency permit.
 pub(super) const REPORT_PERMIT_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// The cost of a request to its key's bucket: 100 per second.
+/// The token bucket cost of one request, which limits each API key to 100 requests per second.
 const REQUEST_COST: Duration = Duration::from_millis(10);
-/// The cost of a request to the shared bucket of keys not yet validated on this gateway: 20 per
-/// second. Each such request costs the leader a lookup, even for a forged key.
+/// The token bucket cost of one request with a key not yet validated on this gateway, which limits
+/// all such keys together to 20 requests per second. Each such request costs the leader a lookup,
+/// even for a forged key.
 const UNKNOWN_KEY_COST: Duration = Duration::from_millis(50);
-/// The cost of an invalid key or session to its source address: 50 per second. Beyond that,
-/// requests are rejected without querying the leader. An office whose sessions expired overnight
-/// sends one or two per open page.
+/// The token bucket cost of an invalid key or session, which limits each source address to 50 per
+/// second. Beyond that, requests are rejected without querying the leader. An office whose sessions
+/// expired overnight sends one or two per open page.
 const REJECTION_COST: Duration = Duration::from_millis(20);
-/// The burst allowance: 200 requests per key, 40 for unknown keys, and 100 rejections.
+/// The token buckets' burst allowance: 200 requests per key, 40 for unknown keys, and 100
+/// rejections.
 const BURST: Duration = Duration::from_secs(2);
 /// Maximum number of tracked valid keys, and of tracked addresses with rejections.
 const KEYS_MAX: usize = 16_384;
@@ -91,7 +95,7 @@ const KEYS_MAX: usize = 16_384;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum RequestClass {
     Reads,
-    /// New contacts, and all agent actions.
+    /// Requests that create contacts, and all agent actions.
     Writes,
 }
 
@@ -144,7 +148,7 @@ impl RateLimiter {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Charges a request from the address `from` to the applicable bucket.
+    /// Charges a request from the address `source` to the applicable token bucket.
     ///
     /// # Errors
     ///
@@ -153,19 +157,20 @@ impl RateLimiter {
     pub fn charge(
         &self,
         key: &PublicKey,
-        share: RequestClass,
-        from: IpAddr,
+        class: RequestClass,
+        source: IpAddr,
     ) -> Result<(), Problem> {
         let UsageState { accepted, unknown_keys, rejected } = &mut *self.lock_state();
         if let Some(buckets) = accepted.get_mut(key) {
-            return buckets[share as usize].take(REQUEST_COST).map_err(|wait| {
+            return buckets[class as usize].take(REQUEST_COST).map_err(|wait| {
                 Problem::too_many_requests(
                     "this API key has exceeded the limit of 100 requests per second",
                     wait,
                 )
             });
         }
-        if let Some(Err(wait)) = rejected.get(&from).map(|bucket| bucket.charged(REJECTION_COST)) {
+        if let Some(Err(wait)) = rejected.get(&source).map(|bucket| bucket.charged(REJECTION_COST))
+        {
             let why = "too many invalid API keys or sessions from your address";
             return Err(Problem::too_many_requests(why, wait));
         }
@@ -200,16 +205,16 @@ impl RateLimiter {
     }
 
     /// Records that the cluster has rejected a key sent from this address.
-    pub fn refuse(&self, key: &PublicKey, from: IpAddr) {
+    pub fn refuse(&self, key: &PublicKey, source: IpAddr) {
         let UsageState { accepted, rejected, .. } = &mut *self.lock_state();
         accepted.remove(key);
         if rejected.len() >= KEYS_MAX {
             let now = Instant::now();
             rejected.retain(|_, bucket| bucket.0 > now);
         }
-        if rejected.len() < KEYS_MAX || rejected.contains_key(&from) {
+        if rejected.len() < KEYS_MAX || rejected.contains_key(&source) {
             // Concurrent lookups may exceed the bucket's capacity.
-            let _ = rejected.entry(from).or_insert_with(TokenBucket::empty).take(REJECTION_COST);
+            let _ = rejected.entry(source).or_insert_with(TokenBucket::empty).take(REJECTION_COST);
         }
     }
 }

@@ -102,7 +102,7 @@ struct Server {
     rate_limiter: RateLimiter,
     connections: Arc<Semaphore>,
     unauthenticated: Arc<Permits<IpAddr>>,
-    /// Permits for event streams.
+    /// Permits that limit concurrent API event streams, per key and in total.
     streams: Arc<Permits<PublicKey>>,
     /// Permits for agent workspace streams.
     workspace_streams: Arc<Permits<PublicKey>>,
@@ -114,9 +114,9 @@ struct Server {
     workspaces: Arc<WorkspaceSessions>,
     crm: Arc<Crm>,
     numbers: NumberPlan,
-    /// `None` for plain HTTP.
+    /// The TLS certificate and key, or `None` for plain HTTP.
     certificates: Option<Certificates>,
-    /// `None` if the web app is disabled.
+    /// The web app's configuration and static files, or `None` if the web app is disabled.
     pages: Option<(WebAppConfig, StaticFiles)>,
     help_page: HelpPageFn,
 }
@@ -130,7 +130,7 @@ struct RemotePeer {
 
 impl RemotePeer {
     fn network(&self) -> IpAddr {
-        network(self.address)
+        connection_limit_key(self.address)
     }
 
     /// Marks the connection as authenticated.
@@ -154,7 +154,7 @@ impl HttpServer {
         site: &str,
         side: watch::Receiver<Side>,
         placement: watch::Receiver<Placement>,
-        explain: HelpPageFn,
+        help_page: HelpPageFn,
     ) -> Result<Self, GatewayError> {
         let HttpConfig { listen, tls, pages, lookup_secret, numbers } = config;
         let certificates = tls.map(Certificates::load).transpose();
@@ -170,7 +170,7 @@ impl HttpServer {
                        host only gateways";
             tracing::info!(domain, "{why}");
         }
-        let server = Server::new(nodes, certificates, pages, explain, lookup_secret, numbers);
+        let server = Server::new(nodes, certificates, pages, help_page, lookup_secret, numbers);
         Ok(Self { listener, server: Arc::new(server) })
     }
 
@@ -218,7 +218,10 @@ impl HttpServer {
                 tracing::warn!(%from, "HTTP connection rejected: connection limit reached");
                 continue;
             };
-            let unauthenticated_permit = match server.unauthenticated.acquire(&network(from.ip())) {
+            let unauthenticated_permit = match server
+                .unauthenticated
+                .acquire(&connection_limit_key(from.ip()))
+            {
                 Ok(unauthenticated_permit) => Mutex::new(Some(unauthenticated_permit)),
                 Err(full) => {
                     tracing::warn!(%from, ?full, "HTTP connection rejected: too many new connections");
@@ -323,7 +326,7 @@ impl Server {
 
 /// Returns the key by which connections are counted: the IPv4 address, or the IPv6 /64 that a
 /// single customer holds (RFC 6177).
-fn network(address: IpAddr) -> IpAddr {
+fn connection_limit_key(address: IpAddr) -> IpAddr {
     match address.to_canonical() {
         IpAddr::V6(address) => Ipv6Addr::from_bits(address.to_bits() & (!0 << 64)).into(),
         address => address,

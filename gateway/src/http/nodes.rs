@@ -28,11 +28,11 @@ const POLL_INTERVAL: Duration = Duration::from_secs(2);
 /// the gateway's own privileges. Once this level is active, such a node stops and can neither start
 /// nor join.
 const API_KEYS_FEATURE_LEVEL: u32 = level::API_KEYS;
-/// Timeout for users' calls to an island. Its node is close, and stops responding once the island
-/// has ended.
+/// Timeout for RPCs made on behalf of web app users in island mode. It is short because the
+/// island's node is local, and stops responding once island mode has ended.
 const ISLAND_CALL_TIMEOUT: Duration = Duration::from_secs(3);
-/// Maximum agent sessions per connection. Nodes accept 256 calls on each, and a session that is
-/// moving uses two.
+/// Maximum agent sessions per node connection. Nodes accept 256 concurrent RPCs on each connection,
+/// and a session that is moving between nodes uses two.
 const SESSIONS_PER_LANE_MAX: usize = 240;
 
 pub(super) struct Nodes {
@@ -40,10 +40,10 @@ pub(super) struct Nodes {
     site: String,
     side: watch::Receiver<Side>,
     placement: watch::Receiver<Placement>,
-    /// The CloudEvents source, which names the cluster.
+    /// The CloudEvents `source` attribute, which identifies the cluster.
     source: String,
     connections: RwLock<Connections>,
-    /// The users' connections in island mode, with the side that they lead to.
+    /// The connections for web app users in island mode, and the island to which they connect.
     island: Mutex<Option<(Side, Connections)>>,
     lanes: Mutex<Vec<Weak<SessionLane>>>,
     /// The highest active feature level seen so far, or 0 if none has been seen.
@@ -79,8 +79,8 @@ impl Connections {
     }
 
     /// Returns the connection for reads or for commands.
-    fn client(&self, share: RequestClass) -> Client {
-        match share {
+    fn client(&self, class: RequestClass) -> Client {
+        match class {
             RequestClass::Reads => self.reads.clone(),
             RequestClass::Writes => self.commands.clone(),
         }
@@ -95,7 +95,7 @@ pub(super) struct SessionLane {
 }
 
 impl SessionLane {
-    /// Returns whether both lanes lead to the same nodes.
+    /// Returns whether both sets of connections have the same node addresses.
     pub fn has_same_nodes(&self, other: &Self) -> bool {
         let addresses = |lane: &Self| {
             lane.endpoints.iter().map(|node| node.address.clone()).collect::<BTreeSet<_>>()
@@ -105,8 +105,8 @@ impl SessionLane {
 }
 
 impl Nodes {
-    /// Discovers the nodes, preferring those at `site`. Users follow the site to its current
-    /// `side`.
+    /// Discovers the cluster's nodes, preferring those at `site`. Web app users are routed to the
+    /// cluster or the site's island, according to `side`.
     pub async fn discover(
         identity: Arc<Identity>,
         site: &str,
@@ -136,7 +136,8 @@ impl Nodes {
         })
     }
 
-    /// Uses the identity's nodes without discovery, assuming feature level `version`.
+    /// Connects to the nodes listed in `identity` without discovery, assuming that `feature_level`
+    /// is active.
     #[cfg(test)]
     pub fn without_discovery(identity: Identity, deadline: Duration, feature_level: u32) -> Self {
         let reads =
@@ -166,20 +167,22 @@ impl Nodes {
         }
     }
 
-    /// Makes users follow `side`, for a site that may enter island mode.
+    /// Routes web app users to the cluster or an island according to `side`, for a site that may
+    /// enter island mode.
     #[cfg(test)]
     pub fn with_side(self, side: watch::Receiver<Side>) -> Self {
         Self { side, ..self }
     }
 
     /// Returns the cluster connection for reads or for commands.
-    pub fn client(&self, share: RequestClass) -> Client {
+    pub fn client(&self, class: RequestClass) -> Client {
         // Poisoning is harmless: the value is replaced as a whole.
-        self.connections.read().unwrap_or_else(PoisonError::into_inner).client(share)
+        self.connections.read().unwrap_or_else(PoisonError::into_inner).client(class)
     }
 
-    /// Like `client`, for web app users, who are routed to the island if there is one.
-    pub fn client_for_users(&self, share: RequestClass) -> Client {
+    /// Returns the connection for web app users' reads or commands: to the island in island mode,
+    /// otherwise to the cluster.
+    pub fn client_for_users(&self, class: RequestClass) -> Client {
         let side = self.side.borrow().clone();
         // Poisoning is harmless: the value is replaced as a whole.
         let mut island = self.island.lock().unwrap_or_else(PoisonError::into_inner);
@@ -187,8 +190,8 @@ impl Nodes {
             *island = self.connect_island(&side).map(|connections| (side, connections));
         }
         match &*island {
-            Some((_, connections)) => connections.client(share),
-            None => self.client(share),
+            Some((_, connections)) => connections.client(class),
+            None => self.client(class),
         }
     }
 
@@ -209,8 +212,8 @@ impl Nodes {
         *self.side.borrow() != Side::Cluster
     }
 
-    /// Subscribes to changes of the side that users work on.
-    pub fn side(&self) -> watch::Receiver<Side> {
+    /// Subscribes to switches between the cluster and island mode.
+    pub fn subscribe_side(&self) -> watch::Receiver<Side> {
         let mut side = self.side.clone();
         side.mark_unchanged();
         side
@@ -223,7 +226,7 @@ impl Nodes {
 
     /// Returns connections for one more agent session. They are shared for as long as any session
     /// holds them.
-    pub fn lane(&self) -> Result<Arc<SessionLane>, ClientError> {
+    pub fn acquire_session_lane(&self) -> Result<Arc<SessionLane>, ClientError> {
         // Poisoning is harmless: every change leaves the list valid.
         let mut lanes = self.lanes.lock().unwrap_or_else(PoisonError::into_inner);
         lanes.retain(|lane| lane.strong_count() > 0);
@@ -267,7 +270,7 @@ impl Nodes {
     }
 
     /// Subscribes to the set of sites that are out of service.
-    pub fn outages(&self) -> watch::Receiver<Outages> {
+    pub fn subscribe_outages(&self) -> watch::Receiver<Outages> {
         self.outages.subscribe()
     }
 
@@ -290,7 +293,7 @@ impl Nodes {
         }
     }
 
-    /// Returns whether the other nodes report all of these nodes as down or removed.
+    /// Returns whether the cluster reports every node in `addresses` as down or removed.
     pub async fn are_down(&self, addresses: &BTreeSet<String>) -> bool {
         if addresses.is_empty() {
             return true;

@@ -182,25 +182,27 @@ mod tests {
 
     use super::*;
 
-    /// The document of release 5d74c742, without its descriptions.
+    /// The OpenAPI document of release 5d74c742, without its descriptions.
     const RELEASED: &str = include_str!("openapi/released.json");
 
     /// Returns the elements of an array, or a single value on its own.
-    fn list(value: Option<&Value>) -> Vec<&Value> {
+    fn as_list(value: Option<&Value>) -> Vec<&Value> {
         match value {
             Some(Value::Array(all)) => all.iter().collect(),
             one => one.into_iter().collect(),
         }
     }
 
-    /// Checks that `new` is backward compatible with `old`. If `is_sent`, the part describes a
-    /// request, which may accept more forms but must not require more.
-    fn check_compatible(old: &Value, new: &Value, is_sent: bool) -> Result<(), String> {
+    /// Checks that the OpenAPI fragment `new` is backward compatible with `old`. If `is_request`,
+    /// the fragment describes a request, which may accept more forms but must not require more.
+    fn check_compatible(old: &Value, new: &Value, is_request: bool) -> Result<(), String> {
         match (old, new) {
-            (Value::Object(old), Value::Object(new)) => check_fields_compatible(old, new, is_sent),
+            (Value::Object(old), Value::Object(new)) => {
+                check_fields_compatible(old, new, is_request)
+            }
             (Value::Array(old), Value::Array(new)) => {
                 let is_retained = |old: &&Value| {
-                    new.iter().any(|new| check_compatible(old, new, is_sent).is_ok())
+                    new.iter().any(|new| check_compatible(old, new, is_request).is_ok())
                 };
                 old.iter()
                     .find(|old| !is_retained(old))
@@ -217,7 +219,7 @@ mod tests {
         is_sent: bool,
     ) -> Result<(), String> {
         let is_sent = is_sent || old.get("additionalProperties") == Some(&json!(false));
-        let names = ["type", "required"].map(|key| (list(old.get(key)), list(new.get(key))));
+        let names = ["type", "required"].map(|key| (as_list(old.get(key)), as_list(new.get(key))));
         let [(old_types, types), (old_needed, needed)] = names;
         let within = |part: &[&Value], whole: &[&Value]| part.iter().all(|one| whole.contains(one));
         if !within(&old_types, &types) || !is_sent && !within(&types, &old_types) {

@@ -14,7 +14,7 @@ use hyper::{Response, StatusCode};
 use super::responses::{Body, build_response, whole};
 use super::workspace::WebAppConfig;
 
-/// All files by path, gzip-compressed by `build.rs`. None of them is confidential.
+/// The web app's static files by path, gzip-compressed by `build.rs`. None of them is confidential.
 pub(super) const FILES: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/files.rs"));
 
 /// Returns a file's content type.
@@ -55,7 +55,7 @@ const OPENER_POLICY: &str = "cross-origin-opener-policy";
 pub(super) struct StaticFiles {
     /// The web app's content security policy.
     csp: String,
-    /// Other headers sent with every file.
+    /// Headers sent with every file, besides the content security policy.
     headers: HeaderMap,
     /// Contents and ETag, by path.
     files: HashMap<&'static str, (&'static [u8], HeaderValue)>,
@@ -87,20 +87,20 @@ impl StaticFiles {
     }
 
     /// Returns the response for `path` (304 if the browser's copy is current), or `None` if there
-    /// is no such file. `framed` yields the origins that the agent workspace may frame.
+    /// is no such file. `frame_origins` yields the origins that the agent workspace may frame.
     pub fn respond(
         &self,
         path: &str,
         headers: &HeaderMap,
-        framed: impl FnOnce() -> String,
+        frame_origins: impl FnOnce() -> String,
     ) -> Option<Response<Body>> {
         let (file, version_alone) = self.files.get(path)?;
         let (mut content, mut version) = (self.csp.clone(), version_alone.clone());
-        let framed = if path == WORKSPACE_PATH { framed() } else { String::new() };
-        if !framed.is_empty() {
-            content += &format!("; frame-src {framed}");
+        let frame_origins = if path == WORKSPACE_PATH { frame_origins() } else { String::new() };
+        if !frame_origins.is_empty() {
+            content += &format!("; frame-src {frame_origins}");
             // Include the origins in the ETag, or a cached page would keep the old policy.
-            version = self::etag(file, &framed);
+            version = self::etag(file, &frame_origins);
         }
         let is_known = headers.get(IF_NONE_MATCH).is_some_and(|cached| {
             let mut cached = cached.as_bytes().split(|b| *b == b',').map(<[u8]>::trim_ascii);
@@ -134,10 +134,10 @@ impl StaticFiles {
 
 /// Computes a file's ETag. It is weak because it is the same with and without compression (RFC
 /// 9110, section 8.8.3).
-fn etag(file: &[u8], framed: &str) -> HeaderValue {
+fn etag(file: &[u8], frame_origins: &str) -> HeaderValue {
     let mut hasher = DefaultHasher::new();
     hasher.write(file);
-    hasher.write(framed.as_bytes());
+    hasher.write(frame_origins.as_bytes());
     let version = format!("W/\"{:016x}\"", hasher.finish());
     // Cannot fail: quotes and hex digits.
     HeaderValue::try_from(version).unwrap_or(HeaderValue::from_static("\"\""))
@@ -150,7 +150,7 @@ mod tests {
     use super::*;
 
     /// Returns a file's text and its compressed size.
-    fn file(path: &str) -> (String, usize) {
+    fn text_and_compressed_size(path: &str) -> (String, usize) {
         let found = FILES.iter().find(|(cached, _)| *cached == path);
         let (_, file) = found.unwrap_or_else(|| panic!("there is no {path}"));
         (String::from_utf8(text(file)).expect("UTF-8"), file.len())
@@ -159,12 +159,12 @@ mod tests {
     #[test]
     fn pages_load_within_request_and_size_budget() {
         for page in ["/", "/floor", "/wall"] {
-            let (html, mut bytes) = file(page);
+            let (html, mut bytes) = text_and_compressed_size(page);
             let files: Vec<_> =
                 html.split('"').filter(|part| part.starts_with("/pages/")).collect();
             assert!(files.len() <= 6, "{page} has {files:?}");
             for path in files {
-                let (text, size) = file(path);
+                let (text, size) = text_and_compressed_size(path);
                 assert!(!text.contains("\nimport "), "{path} imports other modules");
                 bytes += size;
             }
@@ -177,7 +177,7 @@ mod tests {
     async fn files_are_compressed_if_client_accepts_gzip() {
         let files =
             StaticFiles::new(&WebAppConfig::of("https://kyiv.desk.example", &[]).expect("good"));
-        let (text, size) = file("/pages/agent.js");
+        let (text, size) = text_and_compressed_size("/pages/agent.js");
         for (taken, is_compressed) in [
             ("gzip, deflate, br, zstd", true),
             ("br;q=1.0, gzip;q=0.8", true),

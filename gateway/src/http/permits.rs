@@ -11,10 +11,10 @@ pub(super) struct Permits<K: Eq + Hash> {
     taken: Mutex<HashMap<K, usize>>,
 }
 
-/// The limit that was reached.
+/// The limit, per holder or total, that prevented a permit from being acquired.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum LimitReached {
-    /// The per-holder limit.
+    /// The holder already has its maximum number of permits.
     PerHolder,
     Total,
 }
@@ -24,11 +24,11 @@ impl<K: Clone + Eq + Hash> Permits<K> {
         Arc::new(Self { per_holder_max, total_max, taken: Mutex::default() })
     }
 
-    /// Acquires a permit, which is released on drop.
+    /// Acquires a permit for `holder`, which is released on drop.
     ///
     /// # Errors
     ///
-    /// Fails if either limit has been reached.
+    /// Fails if the per-holder or total limit has been reached.
     pub fn acquire(self: &Arc<Self>, holder: &K) -> Result<Permit<K>, LimitReached> {
         let mut taken = self.taken();
         if taken.values().sum::<usize>() >= self.total_max {

@@ -74,8 +74,8 @@ impl PreviewAction {
 impl RequestContext {
     /// Previews an action's effect on customers, queues and agents. An invalid action gets the same
     /// rejection as the real one.
-    pub async fn preview(&self, what: PreviewAction) -> Result<Response<Body>, Problem> {
-        let commands = vec![stored::AnyCommand { command: Some(what.into_command()?) }];
+    pub async fn preview(&self, action: PreviewAction) -> Result<Response<Body>, Problem> {
+        let commands = vec![stored::AnyCommand { command: Some(action.into_command()?) }];
         let request = api::PreviewRequest { linearizable: true, commands, ..Default::default() };
         let api::PreviewResponse { answers, fates: effects, staffing, agents, newcomers, .. } =
             self.query(request).await?;
@@ -84,7 +84,7 @@ impl RequestContext {
             return Err(refused.into());
         }
         let effects: Vec<_> = effects.into_iter().map(contact_effect).collect();
-        let queues: Vec<_> = staffing.into_iter().map(queue).collect();
+        let queues: Vec<_> = staffing.into_iter().map(staffing_json).collect();
         let agents: Vec<_> = agents.into_iter().map(agent).collect();
         let newcomers: Vec<_> = newcomers.into_iter().map(arrivals_effect).collect();
         Ok(ok(
@@ -118,8 +118,8 @@ fn agent(effect: AgentFate) -> Value {
     json!({ "agent": agent, "presence": presence, "once_free": once_free, "left": left })
 }
 
-/// Returns a queue's logged-in agents before and after the action.
-fn queue(staffing: Staffing) -> Value {
+/// Serialises a queue's logged-in agents before and after a previewed supervisor action.
+fn staffing_json(staffing: Staffing) -> Value {
     let Staffing { queue, before, after } = staffing;
     let logged_in = |agents: Option<api::AgentCounts>| AgentCounts::of(agents).logged_in();
     json!({ "queue": queue, "agents_now": logged_in(before), "agents_then": logged_in(after) })

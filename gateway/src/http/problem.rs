@@ -15,7 +15,8 @@ use tonic::Code;
 
 use super::responses::{Body, json_with_status};
 
-/// Longer details are not translated: they echo client input and would be slow to match.
+/// Maximum length of a problem's `detail` that is translated. Longer details echo client input and
+/// would be slow to match.
 const TRANSLATED_BYTES_MAX: usize = 400;
 
 #[derive(Clone, Debug, PartialEq)]
@@ -24,11 +25,13 @@ pub(super) struct Problem {
     /// The error code, which is also the name of its help page.
     code: String,
     detail: String,
-    /// The node's rejection, if any, with its original code and the values named in the detail.
+    /// The node's rejection, if any, with its original code and the values that the error message
+    /// mentions.
     rejection: Option<Box<Refused>>,
     /// Seconds until a retry may succeed.
     retry_after: Option<u64>,
-    /// The path's allowed methods, if the request used another.
+    /// The `Allow` header: the methods that the path supports, if the request's method is not one
+    /// of them.
     allow: Option<String>,
 }
 
@@ -70,7 +73,7 @@ impl Problem {
         Self::new(StatusCode::NOT_FOUND, "not-found", detail)
     }
 
-    /// Converts the error of a removal, mapping an unknown object to 404.
+    /// Converts the error of a delete request into a problem, mapping an unknown object to 404.
     pub fn for_removal_error(error: ClientError) -> Self {
         match error {
             ClientError::Refused { code, message } if code == "unknown" => Self::not_found(message),
@@ -92,7 +95,8 @@ impl Problem {
         Self { retry_after: Some(1), ..unavailable }
     }
 
-    /// Adds an explanation, if the cluster did not respond, that the gateway's site is partitioned.
+    /// Adds a hint that the gateway's site is partitioned, if the problem is that the cluster did
+    /// not respond.
     pub fn with_island_hint(mut self, site: &str) -> Self {
         if matches!(self.code.as_str(), "unavailable" | "outcome-unknown") {
             self.detail += &format!(
@@ -118,16 +122,16 @@ impl Problem {
         if self.status == StatusCode::UNAUTHORIZED { Self::not_signed_in() } else { self }
     }
 
-    /// Translates the detail, if it matches a known message.
-    pub fn translated(self, language: Language) -> Self {
+    /// Translates the problem's `detail` into `language`, if it matches a known message.
+    pub fn translate(self, language: Language) -> Self {
         if self.detail.len() > TRANSLATED_BYTES_MAX {
             return self;
         }
-        let detail = language.within(|| match self.rejection.as_deref() {
+        let detail = language.scope(|| match self.rejection.as_deref() {
             Some(Refused { code, message, values, .. }) => {
                 refusal(code, message, values).into_owned()
             }
-            None => received(&self.detail).into_owned(),
+            None => localise_received(&self.detail).into_owned(),
         });
         Self { detail, ..self }
     }
@@ -266,7 +270,7 @@ mod tests {
             message: "queue billing is closed".into(),
             values: [("queue".into(), "billing".into())].into(),
         };
-        let problem = Problem::from(refused).translated(Language::Ukrainian);
+        let problem = Problem::from(refused).translate(Language::Ukrainian);
         assert_eq!((problem.status, &*problem.code), (StatusCode::CONFLICT, "queue-closed"));
         assert!(problem.detail.contains("billing") && !problem.detail.contains("closed"));
     }

@@ -10,7 +10,8 @@ use super::routes::{Parameter, percent_decode};
 pub(super) struct Query(BTreeMap<String, String>);
 
 impl Query {
-    /// Parses a query string. Parameters not in `known` are rejected rather than silently ignored.
+    /// Parses a query string. Parameters not in `allowed` are rejected rather than silently
+    /// ignored.
     pub fn parse(query: Option<&str>, allowed: &[Parameter]) -> Result<Self, Problem> {
         let mut parameters = BTreeMap::new();
         for pair in query.unwrap_or_default().split('&').filter(|pair| !pair.is_empty()) {
@@ -40,7 +41,7 @@ impl Query {
     }
 
     /// Parses a Boolean parameter, defaulting to `false`.
-    pub fn is_true(&self, name: &str) -> Result<bool, Problem> {
+    pub fn parse_bool(&self, name: &str) -> Result<bool, Problem> {
         match self.text(name) {
             Some("true") => Ok(true),
             Some("false") | None => Ok(false),
@@ -68,7 +69,7 @@ mod tests {
         assert!(parse("colour=red").is_err());
         assert!(parse("limit=all").expect("a text").number::<u32>("limit").is_err());
         assert!(Query::parse(None, &[]).is_ok());
-        let is_true = |query| parse(query).and_then(|query| query.is_true("text"));
+        let is_true = |query| parse(query).and_then(|query| query.parse_bool("text"));
         assert_eq!((is_true("text=true"), is_true("text=false")), (Ok(true), Ok(false)));
         assert_eq!(is_true("limit=7"), Ok(false));
         assert!(is_true("text=yes").is_err());

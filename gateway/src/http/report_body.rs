@@ -11,15 +11,16 @@ use tokio::time::Instant;
 
 use super::limits;
 
-/// The chunk size. Hyper polls the next chunk when the previous one is nearly sent.
+/// The size of each chunk of a report's response body. Hyper polls the next chunk when the previous
+/// one is nearly sent.
 const CHUNK_BYTES: usize = 64 << 10;
-/// Responses up to this size need no permit.
+/// Maximum size of a report body that is sent without holding a concurrency permit.
 const SMALL_BODY_BYTES_MAX: usize = 1 << 20;
 
 pub(super) struct ReportBody {
     rest: Bytes,
     permit: Option<OwnedSemaphorePermit>,
-    /// The deadline after which a slow reader loses the rest.
+    /// The download deadline, after which the rest of the body is discarded.
     deadline: Instant,
 }
 

@@ -23,7 +23,7 @@ use super::problem::Problem;
 use super::query::Query;
 use super::request_context::RequestContext;
 use super::responses::{Body, ok};
-use super::views::{self, Attributes, Time, attributes, never_null, without_nulls};
+use super::views::{self, Attributes, Time, decode_attributes, never_null, without_nulls};
 
 /// Timeout for a report, across all nodes. A node computes one report at a time, which can take
 /// seconds.
@@ -70,15 +70,15 @@ struct ClosedContact {
 
 impl ClosedContact {
     /// Converts a recorded contact. Returns `None` if the record is missing.
-    fn of(closed: &api::RecordedContact) -> Option<Self> {
-        let record = closed.record.as_ref()?;
+    fn of(recorded: &api::RecordedContact) -> Option<Self> {
+        let record = recorded.record.as_ref()?;
         // Empty if the record's history already contains the amendment.
         let later = |later| Amendment::of(later).unwrap_or_default();
         Some(Self {
             contact: record.contact.clone(),
             record: record::ClosedContact::of(record),
-            attributes: Attributes(attributes(&record.attributes)),
-            amendments: closed.amendments.iter().map(later).collect(),
+            attributes: Attributes(decode_attributes(&record.attributes)),
+            amendments: recorded.amendments.iter().map(later).collect(),
         })
     }
 }
@@ -91,7 +91,7 @@ impl RequestContext {
         query: Query,
     ) -> Result<Response<Body>, Problem> {
         let base_request = report_request(subject, &query)?;
-        let (from_ms, to_ms) = self.range(Period::parse(&query)?).await?;
+        let (from_ms, to_ms) = self.resolve_period(Period::parse(&query)?).await?;
         let request = api::GetReportRequest { from_ms, to_ms, ..base_request };
         let client = self.client.clone().with_deadline(REPORT_TIMEOUT);
         let answer = client.ask_for(&self.key, request).await?;
@@ -99,16 +99,16 @@ impl RequestContext {
         Ok(ok(&Report {
             rows: answer.rows.into_iter().map(row).collect(),
             incomplete: answer.incomplete,
-            as_of: answer.freshness.and_then(|freshness| views::time(freshness.now_ms)),
+            as_of: answer.freshness.and_then(|freshness| views::format_time(freshness.now_ms)),
         }))
     }
 
     /// Lists closed contacts, for report drill-down or search.
     pub async fn list_closed_contacts(&self, query: Query) -> Result<Response<Body>, Problem> {
         let wanted = records_request(&query)?;
-        let (from_ms, to_ms) = self.range(Period::parse(&query)?).await?;
+        let (from_ms, to_ms) = self.resolve_period(Period::parse(&query)?).await?;
         let request = api::ListRecordsRequest { from_ms, to_ms, ..wanted };
-        let page = match query.is_true("export")? {
+        let page = match query.parse_bool("export")? {
             true => self.query(client::Export(request.clone())).await,
             false => self.query(request.clone()).await,
         };
@@ -130,13 +130,13 @@ impl RequestContext {
             contacts: page.contacts.iter().filter_map(ClosedContact::of).collect(),
             next: page.next,
             incomplete: page.incomplete,
-            deleted_before: page.deleted_before_ms.and_then(views::time),
+            deleted_before: page.deleted_before_ms.and_then(views::format_time),
         };
         Ok(ok(&views::as_of(list, page.freshness.as_ref())))
     }
 
     /// Resolves a period to log time in milliseconds, using the centre's clock and time zone.
-    async fn range(&self, period: Period) -> Result<(u64, Option<u64>), Problem> {
+    async fn resolve_period(&self, period: Period) -> Result<(u64, Option<u64>), Problem> {
         let answer = self.get_cluster().await?;
         let now_ms = answer.freshness.map_or(0, |freshness| freshness.now_ms);
         let now = Timestamp::from_millisecond(now_ms.cast_signed()).unwrap_or_default();

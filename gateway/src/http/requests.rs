@@ -25,7 +25,7 @@ use super::query::Query;
 use super::report_body::ReportBody;
 use super::request_context::RequestContext;
 use super::responses::{Body, build_response, whole};
-use super::routes::{ApiOperation, Handler, Route, find};
+use super::routes::{ApiOperation, Handler, Route, find_route};
 use super::webhooks::NewWebhook;
 use super::{RemotePeer, Server, feed, openapi, workspace};
 
@@ -38,7 +38,7 @@ impl Server {
         let origin = request.headers().get(ORIGIN).cloned();
         let language = language_of(request.headers());
         let answer = self.handle_request(request, peer).await;
-        let mut response = answer.unwrap_or_else(|problem| problem.translated(language).response());
+        let mut response = answer.unwrap_or_else(|problem| problem.translate(language).response());
         if let Some((pages, _)) = &self.pages {
             pages.add_cors_headers(origin.as_ref(), response.headers_mut());
         }
@@ -67,7 +67,7 @@ impl Server {
                 return Ok(answer);
             }
         }
-        let (route, name) = find(&head.method, path, self.pages.is_some())?;
+        let (route, name) = find_route(&head.method, path, self.pages.is_some())?;
         if head.method == Method::HEAD {
             // Handle as GET; the connection omits the body.
             head.method = Method::GET;
@@ -86,7 +86,7 @@ impl Server {
             }
             (Handler::Wallboard(what), Some((pages, _))) => {
                 pages.check_csrf(&head.method, &head.headers)?;
-                let viewer = workspace::cookie::viewer(pages, &head.headers);
+                let viewer = workspace::cookie::wallboard_credentials(pages, &head.headers);
                 (what, viewer.ok_or_else(Problem::not_signed_in)?)
             }
             (Handler::WebApp(_) | Handler::Wallboard(_), None) => {
@@ -148,10 +148,10 @@ impl Server {
     pub(super) async fn admit(
         &self,
         key: &PublicKey,
-        share: RequestClass,
+        class: RequestClass,
         peer: &RemotePeer,
     ) -> Result<Option<OwnedSemaphorePermit>, Problem> {
-        self.rate_limiter.charge(key, share, peer.network())?;
+        self.rate_limiter.charge(key, class, peer.network())?;
         if !key.is_session() || self.rate_limiter.is_validated(key) {
             return Ok(None);
         }
@@ -163,10 +163,10 @@ impl Server {
     pub(super) fn record_auth_result(
         &self,
         key: &PublicKey,
-        answer: &Result<Response<Body>, Problem>,
+        response: &Result<Response<Body>, Problem>,
         peer: &RemotePeer,
     ) {
-        match answer.as_ref().map_or_else(Problem::key_validity, |_| Some(true)) {
+        match response.as_ref().map_or_else(Problem::key_validity, |_| Some(true)) {
             Some(true) => {
                 self.rate_limiter.mark_validated(key);
                 peer.mark_authenticated();
@@ -179,14 +179,14 @@ impl Server {
     /// Dispatches a request to the cluster on behalf of the key's or session's owner.
     async fn dispatch_to_cluster(
         &self,
-        what: ApiOperation,
+        operation: ApiOperation,
         name: &str,
         head: &Parts,
         query: Query,
         body: Incoming,
         context: RequestContext,
     ) -> Result<Response<Body>, Problem> {
-        let _turn = match what {
+        let _turn = match operation {
             // These have their own limits.
             ApiOperation::Watch | ApiOperation::GetReport(_) => None,
             _ if head.method == Method::GET => {
@@ -195,7 +195,7 @@ impl Server {
             }
             _ => None,
         };
-        match what {
+        match operation {
             ApiOperation::ListContacts => context.list_contacts(query).await,
             ApiOperation::AddContact => {
                 let once =
@@ -218,9 +218,9 @@ impl Server {
             ApiOperation::ListAgents => context.list_agents(query).await,
             ApiOperation::GetAgent => context.get_agent(name).await,
             ApiOperation::ListAgentStates => context.list_agent_states(name, query).await,
-            ApiOperation::Supervisor(what) => {
+            ApiOperation::Supervisor(operation) => {
                 let body = read_body(body).await?;
-                context.supervise(what, name, &Idempotency::of(head, &body)?, &body).await
+                context.supervise(operation, name, &Idempotency::of(head, &body)?, &body).await
             }
             ApiOperation::ListSites => context.list_sites().await,
             ApiOperation::GetSite => context.get_site(name).await,
@@ -283,15 +283,15 @@ fn language_of(headers: &HeaderMap) -> Language {
     all.find_map(|one| Language::of_locale(one.trim())).unwrap_or(Language::English)
 }
 
-/// Waits up to `within` for a permit, then fails with 429 and `why`.
+/// Waits up to `wait_max` for a permit, then fails with 429 and the message `detail`.
 pub(super) async fn acquire_permit(
     permits: &Arc<Semaphore>,
-    within: Duration,
-    why: &str,
+    wait_max: Duration,
+    detail: &str,
 ) -> Result<OwnedSemaphorePermit, Problem> {
-    match timeout(within, permits.clone().acquire_owned()).await {
+    match timeout(wait_max, permits.clone().acquire_owned()).await {
         Ok(Ok(permit)) => Ok(permit),
         // The semaphore is never closed.
-        Ok(Err(_)) | Err(_) => Err(Problem::too_many_requests(why, Duration::from_secs(1))),
+        Ok(Err(_)) | Err(_) => Err(Problem::too_many_requests(detail, Duration::from_secs(1))),
     }
 }

@@ -18,12 +18,12 @@ use super::problem::Problem;
 /// An HTTP method and path.
 #[derive(Debug)]
 pub struct Route {
-    /// The method, such as `GET`.
+    /// The HTTP method, such as `GET`.
     pub method: &'static str,
     /// The path as in the OpenAPI document, such as `/v1/queues/{queue}`.
     pub path: &'static str,
-    /// The node method called on behalf of the key's owner, such as `Reads/ListQueues`, or `None`
-    /// if no key is needed.
+    /// The node RPC that the route calls on behalf of the API key's owner, such as
+    /// `Reads/ListQueues`, or `None` if the route needs no key.
     pub node_method: Option<&'static str>,
     /// The allowed query parameters.
     pub parameters: &'static [Parameter],
@@ -58,7 +58,7 @@ pub struct Parameter {
     pub(super) schema: fn() -> Value,
 }
 
-/// Creates a string parameter.
+/// Declares a query parameter of type string.
 const fn text(name: &'static str, description: &'static str) -> Parameter {
     Parameter { name, description, schema: || json!({ "type": "string" }) }
 }
@@ -71,7 +71,8 @@ pub(super) enum Handler {
     ErrorHelp,
     /// Calls the cluster on behalf of a key's or session's owner.
     Api(ApiOperation),
-    /// Like `Asks`, for the wallboard, which may authenticate with its own key.
+    /// Calls the cluster for a wallboard, which may authenticate with its own API key instead of a
+    /// user session.
     Wallboard(ApiOperation),
     /// Serves a request of the web app.
     WebApp(WebAppOperation),
@@ -128,10 +129,10 @@ pub(super) enum WebAppOperation {
     ListSignInMethods,
     /// Redirects the browser to the OpenID provider.
     OidcRedirect,
-    /// Handles the redirect back from the provider.
+    /// Handles the redirect back from the OpenID provider.
     OidcCallback,
     RenewSession,
-    /// Redirects the browser to the provider's sign-out page.
+    /// Redirects the browser to the OpenID provider's sign-out page.
     OidcSignOut,
     /// Identifies the wallboard's viewer.
     GetViewer,
@@ -140,8 +141,8 @@ pub(super) enum WebAppOperation {
 }
 
 impl WebAppOperation {
-    /// Returns whether this is a browser navigation to or from the provider, rather than a request
-    /// by a script.
+    /// Returns whether this is a browser navigation to or from the OpenID provider, rather than a
+    /// request by a script.
     pub fn is_oidc_navigation(self) -> bool {
         matches!(self, Self::OidcRedirect | Self::OidcCallback | Self::OidcSignOut)
     }
@@ -368,7 +369,7 @@ impl Route {
         }
     }
 
-    /// Returns whether the route reads historical data, of which an island has only its own part.
+    /// Returns whether the route reads historical data, which is incomplete in island mode.
     pub(super) fn is_historical(&self) -> bool {
         let (Handler::Api(what) | Handler::Wallboard(what)) = self.handler else { return false };
         matches!(
@@ -421,14 +422,14 @@ impl Route {
     }
 }
 
-/// Finds a request's route and path parameter. `has_pages` is whether this gateway serves the web
+/// Finds a request's route and path parameter. `has_web_app` is whether this gateway serves the web
 /// app.
-pub(super) fn find(
+pub(super) fn find_route(
     method: &Method,
     path: &str,
-    has_pages: bool,
+    has_web_app: bool,
 ) -> Result<(&'static Route, String), Problem> {
-    let all = ROUTES.iter().chain(WEB_APP_ROUTES.iter().filter(|_| has_pages));
+    let all = ROUTES.iter().chain(WEB_APP_ROUTES.iter().filter(|_| has_web_app));
     let matching: Vec<_> = all.filter_map(|route| Some((route, route.match_path(path)?))).collect();
     match matching.iter().find(|(route, _)| route.methods().contains(&method.as_str())) {
         Some((route, name)) => Ok((*route, percent_decode(name)?)),
@@ -444,8 +445,8 @@ pub(super) fn find(
 }
 
 /// Percent-decodes a URL component.
-pub(super) fn percent_decode(part: &str) -> Result<String, Problem> {
-    let text = percent_decode_str(part).decode_utf8();
+pub(super) fn percent_decode(component: &str) -> Result<String, Problem> {
+    let text = percent_decode_str(component).decode_utf8();
     text.map(String::from).map_err(|_| Problem::bad_request("the URL is not valid UTF-8"))
 }
 
@@ -456,7 +457,7 @@ mod tests {
     #[test]
     fn path_matches_route_and_yields_parameter() {
         let found = |method: &Method, path| {
-            find(method, path, true).map(|(route, name)| (route.handler, name))
+            find_route(method, path, true).map(|(route, name)| (route.handler, name))
         };
         let name = |name: &str| name.to_owned();
         assert_eq!(
@@ -481,7 +482,7 @@ mod tests {
             assert_eq!(found(&Method::GET, missing).unwrap_err().code(), "not-found", "{missing}");
         }
         assert!(found(&Method::GET, "/seat/me").is_ok());
-        assert!(find(&Method::GET, "/seat/me", false).is_err(), "the web app is disabled");
+        assert!(find_route(&Method::GET, "/seat/me", false).is_err(), "the web app is disabled");
         let problem = found(&Method::PATCH, "/v1/contacts/a").unwrap_err();
         assert_eq!(problem.code(), "method-not-allowed");
         assert_eq!(problem.response().headers()["allow"], "PUT, GET, HEAD, DELETE");

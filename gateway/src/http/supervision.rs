@@ -83,7 +83,7 @@ fn parse<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
     serde_json::from_slice(body).map_err(|error| Problem::bad_request(error.to_string()))
 }
 
-/// Validates a mandatory reason.
+/// Validates the mandatory audit log reason of a supervisor action, rejecting an empty one.
 pub(super) fn required_reason(reason: String) -> Result<Option<String>, Problem> {
     match reason.is_empty() {
         true => Err(Problem::bad_request("a `reason` is required for the audit log")),
@@ -91,40 +91,54 @@ pub(super) fn required_reason(reason: String) -> Result<Option<String>, Problem>
     }
 }
 
-/// Builds the command that moves an agent.
+/// Builds the command that reassigns an agent's queues and, optionally, home site.
 pub(super) fn move_command(
     agent: String,
     queues: Grades,
     home_site: Option<String>,
     duration_ms: Option<u64>,
-    expected: Option<u64>,
+    expected_revision: Option<u64>,
 ) -> Command {
     let queues =
         queues.into_iter().map(|(queue, Grade(grade))| stored::Assignment { queue, grade });
     let queues = queues.collect();
-    Command::MoveAgent(MoveAgent { agent, queues, home_site, duration_ms, expected })
+    Command::MoveAgent(MoveAgent {
+        agent,
+        queues,
+        home_site,
+        duration_ms,
+        expected: expected_revision,
+    })
 }
 
 impl RequestContext {
     /// Performs a supervisor action on the agent, contact or queue `name`.
     pub async fn supervise(
         &self,
-        what: SupervisorAction,
+        action: SupervisorAction,
         name: &str,
-        once: &Idempotency,
+        idempotency: &Idempotency,
         body: &[u8],
     ) -> Result<Response<Body>, Problem> {
-        match what {
+        match action {
             SupervisorAction::SetAgentState => {
-                self.set_agent_state(name, once, NewState::parse(body)?).await
+                self.set_agent_state(name, idempotency, NewState::parse(body)?).await
             }
-            SupervisorAction::MoveAgent => self.move_agent(name, once, parse(body)?).await,
-            SupervisorAction::EndAgentMove => self.end_agent_move(name, once, parse(body)?).await,
-            SupervisorAction::Monitor => self.monitor(name, once, parse(body)?).await,
-            SupervisorAction::MoveContact => self.move_contact(name, once, parse(body)?).await,
-            SupervisorAction::RemoveContact => self.remove_contact(name, once, parse(body)?).await,
-            SupervisorAction::CloseQueue => self.close_queue(name, once, parse(body)?).await,
-            SupervisorAction::ReopenQueue => self.reopen_queue(name, once, parse(body)?).await,
+            SupervisorAction::MoveAgent => self.move_agent(name, idempotency, parse(body)?).await,
+            SupervisorAction::EndAgentMove => {
+                self.end_agent_move(name, idempotency, parse(body)?).await
+            }
+            SupervisorAction::Monitor => self.monitor(name, idempotency, parse(body)?).await,
+            SupervisorAction::MoveContact => {
+                self.move_contact(name, idempotency, parse(body)?).await
+            }
+            SupervisorAction::RemoveContact => {
+                self.remove_contact(name, idempotency, parse(body)?).await
+            }
+            SupervisorAction::CloseQueue => self.close_queue(name, idempotency, parse(body)?).await,
+            SupervisorAction::ReopenQueue => {
+                self.reopen_queue(name, idempotency, parse(body)?).await
+            }
         }
     }
 
@@ -140,26 +154,26 @@ impl RequestContext {
         self.submit_change(once, reason, wrap_config_command(command)).await
     }
 
-    /// Ends an agent's temporary move.
+    /// Ends an agent's temporary reassignment early.
     async fn end_agent_move(
         &self,
         id: &str,
-        once: &Idempotency,
+        idempotency: &Idempotency,
         end: EarlyEnd,
     ) -> Result<Response<Body>, Problem> {
         let EarlyEnd { revision, reason } = end;
         let end = EndMove { agent: id.to_owned(), expected: Some(revision) };
-        self.submit_change(once, reason, wrap_config_command(Command::EndMove(end))).await
+        self.submit_change(idempotency, reason, wrap_config_command(Command::EndMove(end))).await
     }
 
     /// Submits a change whose response carries no data.
     pub async fn submit_change(
         &self,
-        once: &Idempotency,
+        idempotency: &Idempotency,
         reason: Option<String>,
         command: Group,
     ) -> Result<Response<Body>, Problem> {
-        self.commit(once, reason, command).await?;
+        self.commit(idempotency, reason, command).await?;
         Ok(ok(&DONE))
     }
 
@@ -167,7 +181,7 @@ impl RequestContext {
     async fn monitor(
         &self,
         contact: &str,
-        once: &Idempotency,
+        idempotency: &Idempotency,
         monitor: Ear,
     ) -> Result<Response<Body>, Problem> {
         let Ear { phone, site, how, reason } = monitor;
@@ -182,7 +196,7 @@ impl RequestContext {
             how: how.into(),
         };
         let command = wrap_contact_command(contact_command::Command::Overhear(overhear));
-        self.submit_change(once, Some(reason), command).await
+        self.submit_change(idempotency, Some(reason), command).await
     }
 }
 

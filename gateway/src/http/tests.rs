@@ -38,14 +38,14 @@ struct IsolatedGateway {
 }
 
 impl IsolatedGateway {
-    /// Starts a gateway that assumes feature level `version`.
-    async fn start(version: u32) -> Self {
+    /// Starts a gateway that assumes that `feature_level` is active.
+    async fn start(feature_level: u32) -> Self {
         let localhost = (Ipv4Addr::LOCALHOST, 0);
         let unresponsive = TcpListener::bind(localhost).await.expect("a port");
         let dir = tempfile::tempdir().expect("a folder");
         let identity = identity(dir.path(), unresponsive.local_addr().expect("bound"));
         let nodes =
-            Arc::new(Nodes::without_discovery(identity, Duration::from_millis(50), version));
+            Arc::new(Nodes::without_discovery(identity, Duration::from_millis(50), feature_level));
         let explain: HelpPageFn = |code| (code == "key-missing").then_some("Send your key.");
         let server = Server::new(nodes, None, None, explain, None, NumberPlan::default());
         let listener = TcpListener::bind(localhost).await.expect("a port");
@@ -192,7 +192,8 @@ fn renewed_certificate_is_reloaded_once_both_files_exist() {
 
 #[test]
 fn connections_are_counted_by_address_or_ipv6_prefix() {
-    let of = |address: &str| network(address.parse().expect("a valid address")).to_string();
+    let of =
+        |address: &str| connection_limit_key(address.parse().expect("a valid address")).to_string();
     assert_eq!(of("192.0.2.7"), "192.0.2.7");
     assert_eq!(of("::ffff:192.0.2.7"), "192.0.2.7");
     assert_eq!(of("2001:db8:1:2:3:4:5:6"), "2001:db8:1:2::");

@@ -15,7 +15,7 @@ use super::request_context::RequestContext;
 use super::responses::{Body, ok};
 use super::views::{self, Time};
 
-/// The default number of hours.
+/// The default span of a queue's time series, in hours.
 pub(super) const HOURS_DEFAULT: u64 = 4;
 pub(super) const HOURS_MAX: u64 = 24;
 /// Time after the end of an interval by which a node has certainly stored a dashboard snapshot,
@@ -62,7 +62,7 @@ impl RequestContext {
                 let id = queue.config.map(|config| config.id).unwrap_or_default();
                 if let Some(counters) = interval_counters(queue.metrics, end) {
                     let level = views::service_level(counters);
-                    let point = Point { at: views::time(at), level, waiting: queue.waiting };
+                    let point = Point { at: views::format_time(at), level, waiting: queue.waiting };
                     series.queues.entry(id).or_default().push(point);
                 }
             }
@@ -76,16 +76,17 @@ impl RequestContext {
     }
 }
 
-/// Returns the counters of the interval that ends at `end`, or `None` if the snapshot is too old.
+/// Returns a queue's counters for the 15-minute interval that ends at `end_ms`, or `None` if the
+/// snapshot in `metrics` is too old.
 fn interval_counters(
     metrics: Option<stored::QueueMetrics>,
-    end: u64,
+    end_ms: u64,
 ) -> Option<stored::QueueCounters> {
     let stored::QueueMetrics { interval_start_ms, interval, previous, .. } = metrics?;
-    if interval_start_ms == end {
+    if interval_start_ms == end_ms {
         return Some(previous.unwrap_or_default());
     }
-    (interval_start_ms + INTERVAL.0 == end).then(|| interval.unwrap_or_default())
+    (interval_start_ms + INTERVAL.0 == end_ms).then(|| interval.unwrap_or_default())
 }
 
 #[cfg(test)]

@@ -13,8 +13,8 @@ use rustls::version::TLS13;
 
 use super::config::TlsFiles;
 
-/// The modification and status-change times of both files, in seconds and nanoseconds. The latter
-/// shows when a file has become readable.
+/// The modification and status-change times of the certificate and key files, in seconds and
+/// nanoseconds. The status-change time shows when a file has become readable.
 type FileTimestamps = [Option<[i64; 4]>; 2];
 
 pub(super) struct Certificates {
@@ -39,8 +39,8 @@ impl Certificates {
         Ok(Self { files, loaded: Mutex::new(LoadedCertificate { timestamps, config }) })
     }
 
-    /// Returns the configuration for new connections, reloading it if the files have changed. Each
-    /// call costs two `stat` calls.
+    /// Returns the TLS configuration for new connections, reloading it if the certificate or key
+    /// file has changed. Each call costs two `stat` calls.
     pub fn current(&self) -> Arc<ServerConfig> {
         // Poisoning is harmless: each change is a single assignment.
         let mut held = self.loaded.lock().unwrap_or_else(PoisonError::into_inner);

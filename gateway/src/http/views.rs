@@ -23,13 +23,13 @@ use serde_json::{Map, Value, json};
 
 pub(super) use self::centre::{
     Agent, Agents, Grade, Queue, Queues, ReasonKind, Site, Sites, WhenClosed, agent, agent_detail,
-    alarms, queue, reason, service_level, site,
+    alarm_views, queue, reason_kind_and_text, service_level, site,
 };
 pub(super) use self::contacts::{
     Contact, Contacts, Offers, Record, Records, amendment_view, closed, closed_contact, contact,
-    contact_detail, full_record, never_null, offer, record, without_nulls,
+    contact_detail, full_record, never_null, offer_view, record_view, without_nulls,
 };
-pub(super) use crate::contact::{attributes, channel, word};
+pub(super) use crate::contact::{channel, decode_attributes, word};
 
 /// Returns the system time in Unix milliseconds.
 pub(super) fn now_ms() -> u64 {
@@ -43,7 +43,7 @@ pub(super) fn now_ms() -> u64 {
 pub(super) struct Time(String);
 
 /// Formats a log time. Returns `None` if it is out of range.
-pub(super) fn time(ms: u64) -> Option<Time> {
+pub(super) fn format_time(ms: u64) -> Option<Time> {
     let ms = i64::try_from(ms).ok()?;
     Timestamp::from_millisecond(ms).ok().map(|time| Time(time.to_string()))
 }
@@ -87,8 +87,8 @@ impl<T: JsonSchema> JsonSchema for AsOf<T> {
 }
 
 /// Adds the time up to which a response is current.
-pub(super) fn as_of<T>(answer: T, freshness: Option<&api::Freshness>) -> AsOf<T> {
-    AsOf { answer, as_of: freshness.and_then(|freshness| time(freshness.now_ms)) }
+pub(super) fn as_of<T>(response: T, freshness: Option<&api::Freshness>) -> AsOf<T> {
+    AsOf { answer: response, as_of: freshness.and_then(|freshness| format_time(freshness.now_ms)) }
 }
 
 /// Merges the variants of a schema into one object with all their fields, so that clients need not
@@ -117,7 +117,7 @@ mod tests {
     fn labels_and_times_are_human_readable() {
         assert_eq!(outcome(stored::Outcome::TurnedAwayFull), "turned-away-full");
         assert_eq!(channel(stored::Channel::Email), "email");
-        let time = |ms| time(ms).map(|Time(text)| text);
+        let time = |ms| format_time(ms).map(|Time(text)| text);
         assert_eq!(time(1_797_877_800_123).as_deref(), Some("2026-12-21T18:30:00.123Z"));
         assert_eq!(time(u64::MAX), None);
     }

@@ -48,7 +48,7 @@ pub(super) struct Closure {
 }
 
 impl Closure {
-    /// Returns the command and its reason.
+    /// Converts the request into a command that closes `queue`, and the reason for the audit log.
     fn into_command(
         self,
         queue: &str,
@@ -80,12 +80,16 @@ impl RequestContext {
     pub async fn remove_contact(
         &self,
         id: &str,
-        once: &Idempotency,
+        idempotency: &Idempotency,
         removal: Removal,
     ) -> Result<Response<Body>, Problem> {
         let command = contact_command::Command::Remove(Remove { contact: id.to_owned() });
-        self.submit_change(once, required_reason(removal.reason)?, wrap_contact_command(command))
-            .await
+        self.submit_change(
+            idempotency,
+            required_reason(removal.reason)?,
+            wrap_contact_command(command),
+        )
+        .await
     }
 
     pub async fn close_queue(
@@ -102,13 +106,13 @@ impl RequestContext {
     pub async fn reopen_queue(
         &self,
         id: &str,
-        once: &Idempotency,
+        idempotency: &Idempotency,
         end: EarlyEnd,
     ) -> Result<Response<Body>, Problem> {
         let EarlyEnd { revision, reason } = end;
         let reopen = ReopenQueue { queue: id.to_owned(), expected: Some(revision) };
         let command = wrap_config_command(config_command::Command::ReopenQueue(reopen));
-        self.submit_change(once, reason, command).await
+        self.submit_change(idempotency, reason, command).await
     }
 }
 

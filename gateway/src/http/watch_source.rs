@@ -19,7 +19,7 @@ const NODE_TIMEOUT: Duration = Duration::from_secs(3);
 /// The parameters of a watch: the nodes, the caller and the event kinds.
 pub(super) struct WatchSource {
     pub nodes: Arc<Nodes>,
-    /// `None` for the gateway itself.
+    /// The credentials on whose behalf the watch runs, or `None` for the gateway's own identity.
     pub owner: Option<Bearer>,
     pub kinds: Vec<Kind>,
 }
@@ -27,15 +27,15 @@ pub(super) struct WatchSource {
 /// The result of requesting a watch from each node.
 pub(super) enum WatchAttempt {
     Established(Box<Watch>),
-    /// No node retains the events after the token. Holds the earliest cursor from which a node has
-    /// all events, if one was reported.
+    /// No node retains the events after the requested cursor. Holds the earliest cursor from which
+    /// a node has all events, if one was reported.
     Expired(Option<api::Token>),
     /// No node can serve the watch at the moment, for example during an election.
     Unavailable,
 }
 
 impl WatchSource {
-    /// Tries each node once.
+    /// Tries once on each node to open an event watch that starts after the cursor `after`.
     ///
     /// # Errors
     ///

@@ -9,18 +9,19 @@ enum AddressScope {
     Public,
     /// Loopback and private networks.
     Private,
-    /// Never a legitimate server: multicast, documentation and link-local addresses. Cloud metadata
-    /// services use the last to issue credentials.
+    /// Addresses that are never a legitimate server: multicast, documentation and link-local. Cloud
+    /// metadata services issue credentials on link-local addresses.
     Special,
 }
 
 /// Checks that requests to `address` are permitted.
 pub(super) fn check_address(
     address: IpAddr,
-    private: &[IpAddr],
+    private_allowlist: &[IpAddr],
     is_https: bool,
 ) -> Result<(), PostError> {
-    let is_named = private.iter().any(|named| named.to_canonical() == address.to_canonical());
+    let is_named =
+        private_allowlist.iter().any(|named| named.to_canonical() == address.to_canonical());
     match classify(address) {
         AddressScope::Special => Err(PostError::SpecialAddress { address }),
         AddressScope::Private if !is_named => Err(PostError::PrivateAddress { address }),

@@ -29,9 +29,10 @@ use super::{Post, PostError, PostResponse, address_filter};
 const ADDRESSES_MAX: usize = 4;
 /// The maximum size of a response head, in bytes.
 const HEAD_BYTES_MAX: usize = 16 << 10;
-/// The maximum number of bytes drained from an ignored body to make the connection reusable.
+/// The maximum number of bytes drained from an ignored response body to make the connection
+/// reusable.
 const DRAIN_BYTES_MAX: usize = 64 << 10;
-/// The timeout for draining an ignored body.
+/// The timeout for draining an ignored response body.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(1);
 /// Paths of the system CA bundle on Debian, Red Hat, Alpine and macOS, and SUSE.
 const CA_BUNDLE_PATHS: [&str; 4] = [
@@ -73,7 +74,7 @@ impl Connection {
     /// Connects to `server` at one of its permitted addresses.
     pub async fn open(
         server: &RemoteServer,
-        private: &[IpAddr],
+        private_allowlist: &[IpAddr],
         tls: &Result<TlsConnector, rustls::Error>,
     ) -> Result<Self, PostError> {
         let found =
@@ -81,7 +82,7 @@ impl Connection {
         let mut allowed = Vec::new();
         let mut refused = None;
         for address in found {
-            match address_filter::check_address(address, private, server.is_https) {
+            match address_filter::check_address(address, private_allowlist, server.is_https) {
                 Ok(()) => allowed.push(address),
                 Err(why) => refused = Some(why),
             }

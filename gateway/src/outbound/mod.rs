@@ -41,7 +41,8 @@ const CONNECTION_LIFETIME: Duration = Duration::from_secs(600);
 /// The maximum number of concurrent connection attempts per server. Each occupies one of the
 /// runtime's 512 blocking threads while DNS is unresponsive.
 const CONNECTING_MAX: usize = 64;
-/// The connect timeout. A distant server may need longer than a caller waits.
+/// The timeout for connecting to an external server. It may exceed a request's own timeout, since a
+/// distant server can take longer to connect to.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// A `POST` request with a JSON body.
@@ -96,7 +97,8 @@ type Pool = Mutex<HashMap<RemoteServer, Vec<Connection>>>;
 /// The TLS settings from the last reload of the system's trust store. They supersede those of every [`OutboundClient`].
 static RELOADED_TLS: Mutex<Option<TlsConnector>> = Mutex::new(None);
 
-/// Reads the system's CA certificates again, for new connections. An empty or unreadable store changes nothing.
+/// Reloads the system's CA certificates for new connections. Keeps the current ones if the trust
+/// store is empty or unreadable.
 pub(crate) fn reload_trust_store() {
     let authorities = connection::system_roots();
     if !authorities.is_empty()
@@ -173,19 +175,19 @@ impl OutboundClient {
     async fn open(
         &self,
         server: &RemoteServer,
-        private: &[IpAddr],
+        private_allowlist: &[IpAddr],
     ) -> Result<Connection, PostError> {
         let place = self.permits_for(server).acquire_owned().await;
         let place =
             place.map_err(|error| PostError::Unreachable { error: io::Error::other(error) })?;
         let reloaded = RELOADED_TLS.lock().unwrap_or_else(PoisonError::into_inner).clone();
         let tls = reloaded.map_or_else(|| self.tls.clone(), Ok);
-        let (server, private) = (server.clone(), private.to_vec());
+        let (server, private_allowlist) = (server.clone(), private_allowlist.to_vec());
         let (pool, (reply, opened)) = (self.pool.clone(), oneshot::channel());
         tokio::spawn(async move {
             let _place = place;
             let connection =
-                timeout(CONNECT_TIMEOUT, Connection::open(&server, &private, &tls)).await;
+                timeout(CONNECT_TIMEOUT, Connection::open(&server, &private_allowlist, &tls)).await;
             if let Err(Ok(connection)) = reply.send(connection.unwrap_or(Err(PostError::TimedOut)))
             {
                 return_to_pool(&pool, &server, connection);
@@ -203,7 +205,7 @@ impl OutboundClient {
     }
 
     /// Warms the pool with a connection for the next request.
-    pub async fn warm_up(&self, url: &str, private: &[IpAddr]) {
+    pub async fn warm_up(&self, url: &str, private_allowlist: &[IpAddr]) {
         let Some(server) = url.parse::<Uri>().ok().and_then(|url| RemoteServer::of(&url)) else {
             return;
         };
@@ -221,7 +223,7 @@ impl OutboundClient {
             return;
         }
         // The next request will report any error.
-        if let Ok(connection) = self.open(&server, private).await {
+        if let Ok(connection) = self.open(&server, private_allowlist).await {
             return_to_pool(&self.pool, &server, connection);
         }
     }

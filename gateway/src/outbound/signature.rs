@@ -8,7 +8,8 @@ use data_encoding::BASE64;
 use hyper::header::{HeaderMap, HeaderName, HeaderValue};
 use ring::hmac::{Context, HMAC_SHA256, Key};
 
-/// The shared secret: `whsec_` and the base64 of 24 to 64 bytes.
+/// A shared secret for signing requests (Standard Webhooks): `whsec_` followed by 24 to 64 bytes in
+/// base64.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Secret(Vec<u8>);
 
@@ -26,8 +27,9 @@ impl Secret {
     }
 
     /// Returns the signature headers for a request. `id` must be ASCII, and the same for retries.
-    pub(crate) fn sign(&self, id: &str, at: SystemTime, body: &[u8]) -> HeaderMap {
-        let seconds = at.duration_since(UNIX_EPOCH).unwrap_or_default().as_secs().to_string();
+    pub(crate) fn sign(&self, id: &str, timestamp: SystemTime, body: &[u8]) -> HeaderMap {
+        let seconds =
+            timestamp.duration_since(UNIX_EPOCH).unwrap_or_default().as_secs().to_string();
         let mut signed = Context::with_key(&Key::new(HMAC_SHA256, &self.0));
         for part in [id.as_bytes(), b".", seconds.as_bytes(), b".", body] {
             signed.update(part);

@@ -89,7 +89,7 @@ impl MockServer {
 /// Serves requests until the connection closes.
 async fn serve_connection(
     stream: impl AsyncRead + AsyncWrite + Unpin,
-    seen: &Traffic,
+    traffic: &Traffic,
     behaviour: &MockBehaviour,
 ) -> Option<()> {
     let mut stream = BufReader::new(stream);
@@ -104,7 +104,7 @@ async fn serve_connection(
         let mut body = vec![0; length?.parse().ok()?];
         stream.read_exact(&mut body).await.ok()?;
         let body = String::from_utf8(body).ok()?;
-        seen.requests.lock().expect("no thread panicked").push((head, body));
+        traffic.requests.lock().expect("no thread panicked").push((head, body));
         let (status, body) = match behaviour {
             MockBehaviour::Respond(status, body) => (*status, body.as_str()),
             MockBehaviour::RespondAndClose => (200, ""),

@@ -42,7 +42,7 @@ fn registration_reply(
     DesktopUpdate::Answered { tag, request, result }
 }
 
-/// Drains the results reported for channels.
+/// Drains the `Outcome` events, returning each one's channel and whether its request succeeded.
 fn outcomes(events: &mut mpsc::UnboundedReceiver<PhoneAgentEvent>) -> Vec<(String, bool)> {
     let news = std::iter::from_fn(|| events.try_recv().ok());
     let answers = news.filter_map(|news| match news {

@@ -15,7 +15,7 @@ use acd::roles::{Role, Roles};
 use acd::scope::Scope;
 use acd::time::{LogTime, Millis};
 use serde_json::{Value, json};
-use test_support::{MORNING, label, principal};
+use test_support::{MORNING_MS, label, principal};
 
 const QUEUES: [&str; 3] = ["billing", "loans", "sales"];
 const SITES: [&str; 2] = ["kyiv", "lviv"];
@@ -78,7 +78,7 @@ fn centre() -> Centre {
     let vera = ConfigCommand::PutPrincipal { principal: vera, roles, site: None, expected: None };
     commands.push(vera.into());
     let (mut centre, mut events) = (Centre::new(), Vec::new());
-    centre.begin(1, LogTime(MORNING));
+    centre.begin(1, LogTime(MORNING_MS));
     for command in commands {
         let done = centre.execute(Submission::new(principal("olena"), command), &mut events);
         done.expect("a valid command");
@@ -109,7 +109,7 @@ fn agent_json(agent: &Agent) -> Value {
     })
 }
 
-/// Returns all subsets of `names`.
+/// Returns every subset of `names` (the power set).
 fn subsets(names: &[&'static str]) -> Vec<Vec<&'static str>> {
     let mut choices: Vec<Vec<&'static str>> = vec![Vec::new()];
     for name in names {
@@ -121,7 +121,7 @@ fn subsets(names: &[&'static str]) -> Vec<Vec<&'static str>> {
 }
 
 /// Returns what a supervisor with this scope may change.
-fn allowed(scope: &Scope, agents: &[&Agent]) -> Value {
+fn allowed_changes(scope: &Scope, agents: &[&Agent]) -> Value {
     let queues: Vec<&str> = QUEUES.into_iter().filter(|id| scope.has_queue(&queue(id))).collect();
     let sites: Vec<&str> = SITES.into_iter().filter(|id| scope.has_site(&site(id))).collect();
     let led = agents.iter().filter(|agent| scope.manages(agent));
@@ -140,8 +140,9 @@ fn allowed(scope: &Scope, agents: &[&Agent]) -> Value {
     })
 }
 
-/// Returns the moves of an agent (queues and site) that the nodes permit Vera to make.
-fn moves(centre: &mut Centre, id: &str, duration: Option<Millis>) -> Vec<String> {
+/// Returns the reassignments (queues and site) of agent `id` that the nodes permit the supervisor
+/// Vera to make.
+fn permitted_moves(centre: &mut Centre, id: &str, duration: Option<Millis>) -> Vec<String> {
     let mut moves = Vec::new();
     for queues in subsets(&QUEUES) {
         for home in SITES {
@@ -166,10 +167,10 @@ fn moves(centre: &mut Centre, id: &str, duration: Option<Millis>) -> Vec<String>
     moves
 }
 
-/// Evaluates `questions` with the web app's script.
+/// Evaluates `cases` with the web app's script.
 fn evaluate_script(cases: &Value) -> Vec<Value> {
     let mut script = Command::new("node")
-        .arg(super::dir().join("supervisors.js"))
+        .arg(super::scripts_dir().join("supervisors.js"))
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .spawn()
@@ -187,7 +188,7 @@ fn web_app_and_nodes_agree_on_supervisor_scope() {
         return;
     }
     let mut centre = centre();
-    centre.begin(2, LogTime(MORNING));
+    centre.begin(2, LogTime(MORNING_MS));
     let (mut parts, mut expected) = (Vec::new(), Vec::new());
     for teams in subsets(&TEAMS) {
         for queues in subsets(&QUEUES) {
@@ -206,11 +207,12 @@ fn web_app_and_nodes_agree_on_supervisor_scope() {
                 let limit = Submission::new(principal("olena"), limit.into());
                 centre.execute(limit, &mut Vec::new()).expect("a valid command");
                 let moves = AGENTS.map(|id| {
-                    [Some(Millis::hours(1)), None].map(|duration| moves(&mut centre, id, duration))
+                    [Some(Millis::hours(1)), None]
+                        .map(|duration| permitted_moves(&mut centre, id, duration))
                 });
                 let agents =
                     AGENTS.map(|id| centre.agent(&agent(id)).expect("the agent is on the roster"));
-                let mut permitted = allowed(&scope, &agents);
+                let mut permitted = allowed_changes(&scope, &agents);
                 permitted["moves"] = json!(moves);
                 expected.push(permitted);
                 let part = json!({ "teams": teams, "queues": queues, "sites": sites });

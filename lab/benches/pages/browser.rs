@@ -21,7 +21,8 @@ use crate::centre::{BenchCentre, HOST_NAME};
 /// Timeout for the gateway to start listening.
 const LISTEN_TIMEOUT: Duration = Duration::from_secs(60);
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
-/// Users per office IP address. A gateway accepts 1,024 unauthenticated connections per address.
+/// The number of simulated users per source IP address. A gateway accepts 1,024 unauthenticated
+/// connections per address.
 const USERS_PER_ADDRESS: usize = 500;
 
 type Connection = BufReader<TlsStream<TcpStream>>;
@@ -85,7 +86,7 @@ impl Gateway {
             answer.check()?;
             let version = answer.headers("etag").next().unwrap_or_default().to_owned();
             gateway.files.push((path, version));
-            for file in files_in(&String::from_utf8_lossy(&answer.body)) {
+            for file in referenced_files(&String::from_utf8_lossy(&answer.body)) {
                 if !known.contains(&file) {
                     known.push(file);
                 }
@@ -106,7 +107,7 @@ impl Gateway {
     /// Sends a request and reads the response, or only its head for a stream.
     async fn send(
         &self,
-        line: &mut Connection,
+        connection: &mut Connection,
         request: &str,
         headers: &str,
         body: &str,
@@ -116,11 +117,11 @@ impl Gateway {
             "{request} HTTP/1.1\r\nHost: {host}\r\nOrigin: https://{host}\r\nContent-Type: application/json\r\n\
              Content-Length: {length}\r\n{headers}\r\n{body}"
         );
-        line.write_all(request.as_bytes()).await?;
-        line.flush().await?;
+        connection.write_all(request.as_bytes()).await?;
+        connection.flush().await?;
         let mut head = String::new();
         while !head.ends_with("\r\n\r\n") {
-            if line.read_line(&mut head).await? == 0 {
+            if connection.read_line(&mut head).await? == 0 {
                 return Err(ErrorKind::UnexpectedEof.into());
             }
         }
@@ -129,13 +130,13 @@ impl Gateway {
         let mut answer = HttpResponse { status, head, body: Vec::new() };
         let length = answer.headers("content-length").next().and_then(|bytes| bytes.parse().ok());
         answer.body = vec![0; length.unwrap_or(0)];
-        line.read_exact(&mut answer.body).await?;
+        connection.read_exact(&mut answer.body).await?;
         Ok(answer)
     }
 }
 
 /// Returns the files referenced by a page or script.
-fn files_in(text: &str) -> Vec<String> {
+fn referenced_files(text: &str) -> Vec<String> {
     let quoted = text.split(['"', '\'']).filter_map(|part| match part.strip_prefix("./") {
         Some(name) => Some(format!("/pages/{name}")),
         None => part.starts_with("/pages/").then(|| part.to_owned()),
@@ -198,8 +199,8 @@ impl Browser {
     }
 
     /// Stores the cookies from a response.
-    pub fn store_cookies(&mut self, answer: &HttpResponse) {
-        let cookies = answer.headers("set-cookie").filter_map(|cookie| cookie.split(';').next());
+    pub fn store_cookies(&mut self, response: &HttpResponse) {
+        let cookies = response.headers("set-cookie").filter_map(|cookie| cookie.split(';').next());
         self.auth_header = format!("Cookie: {}\r\n", cookies.collect::<Vec<_>>().join("; "));
     }
 

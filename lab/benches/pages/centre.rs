@@ -18,8 +18,8 @@ use tempfile::TempDir;
 /// The host name in the gateway's certificate.
 pub const HOST_NAME: &str = "desk.example";
 const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
-/// The agents' site, the non-agent principals and the shared queue, with timeouts long enough never
-/// to fire.
+/// The benchmark's `centre.toml`: the agents' site, the non-agent principals and the shared queue,
+/// with timeouts long enough never to fire.
 const CENTRE: &str = r#"
 [[site]]
 id = "kyiv"
@@ -65,7 +65,7 @@ impl Drop for BenchCentre {
 }
 
 /// Returns an agent's id, which is also the sign-in name.
-pub fn name(number: usize) -> String {
+pub fn agent_id(number: usize) -> String {
     format!("agent-{number}")
 }
 
@@ -81,16 +81,16 @@ fn poll_until<T>(what: &str, mut poll: impl FnMut() -> Result<T, String>) -> T {
 }
 
 /// Runs the operator CLI and returns its output.
-fn run(program: &Path, cluster: &LocalCluster, args: &[&str]) -> Result<String, String> {
-    let mut command = Command::new(program);
+fn run_cli(binary: &Path, cluster: &LocalCluster, args: &[&str]) -> Result<String, String> {
+    let mut command = Command::new(binary);
     command.arg("--identity").arg(cluster.operator_path()).args(args).stdin(Stdio::null());
-    let output = command.output().map_err(|error| format!("{}: {error}", program.display()))?;
+    let output = command.output().map_err(|error| format!("{}: {error}", binary.display()))?;
     let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).trim().to_owned();
     if output.status.success() { Ok(text(&output.stdout)) } else { Err(text(&output.stderr)) }
 }
 
 impl BenchCentre {
-    /// Starts the cluster and gateway with `people` agents.
+    /// Starts a cluster and a gateway, configured with `users` agents.
     pub fn bootstrap(binary: &Path, users: usize) -> Self {
         // Avoid /tmp, which may be in memory.
         let dir = tempfile::Builder::new().prefix("quorumcall-pages-").tempdir_in("/var/tmp");
@@ -109,7 +109,7 @@ impl BenchCentre {
 
         let mut centre = CENTRE.to_owned();
         for number in 0..users {
-            let (id, site) = (name(number), SITES[0]);
+            let (id, site) = (agent_id(number), SITES[0]);
             centre += &format!(
                 "[[agent]]\nid = \"{id}\"\nname = \"Agent {number}\"\nhome_site = \"{site}\"\n\
                  queues = {{ mail = 1 }}\ncapacity = {{ email = 1 }}\n"
@@ -119,7 +119,7 @@ impl BenchCentre {
         fs::write(&file, centre).expect("writable");
         let file = file.display().to_string();
         let apply = ["apply", "-f", &file, "--yes", "--reason", "benchmark"];
-        poll_until("there is no centre", || run(binary, &cluster, &apply));
+        poll_until("there is no centre", || run_cli(binary, &cluster, &apply));
 
         let web = PrincipalId::new("web").expect("a name");
         cluster.identity(&web).expect("an identity");
@@ -177,6 +177,6 @@ impl BenchCentre {
     /// Creates an API key for the integration that enqueues contacts.
     pub fn create_api_key(&self) -> String {
         let add = ["identity", "key", "add", "crm", "--name", "benchmark"];
-        run(&self.binary, &self.cluster, &add).expect("a key")
+        run_cli(&self.binary, &self.cluster, &add).expect("a key")
     }
 }

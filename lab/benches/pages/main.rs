@@ -36,9 +36,10 @@ use self::centre::BenchCentre;
 use self::process::{cpu_seconds, resident_mib};
 use self::user::{Agent, OfferLatencies, SimulatedUser};
 
-/// A gateway's capacity, less some headroom.
+/// The maximum number of simulated users: a gateway's capacity, less some headroom.
 const USERS_MAX: u64 = 3_500;
-/// The gateway's rate limit per API client.
+/// The maximum number of contacts enqueued per second, which is the gateway's rate limit per API
+/// client.
 const RATE_MAX: u64 = 50;
 const SECONDS_MAX: u64 = 600;
 /// Number of users prepared concurrently.
@@ -99,11 +100,11 @@ async fn measure(
     }
     let hashing = (cpu_seconds(centre.node_pids()) - before) * 1_000.0 / count as f64;
     waits.sort();
-    let last = at(&waits, 1_000);
+    let last = quantile(&waits, 1_000);
     println!(
         "signed in, when all come in the same second: p50 {:.1?}, p99 {:.1?}, the last one after {last:.1?}; {:.0} a second",
-        at(&waits, 500),
-        at(&waits, 990),
+        quantile(&waits, 500),
+        quantile(&waits, 990),
         count as f64 / last.as_secs_f64()
     );
     println!(
@@ -135,9 +136,9 @@ async fn measure(
         "from a contact's arrival to the offer on the page, {} of them, {a_second} a second: p50 {:.1?}, p99 {:.1?} (goal 200 ms), \
          max {:.1?}",
         shown.len(),
-        at(&shown, 500),
-        at(&shown, 990),
-        at(&shown, 1_000)
+        quantile(&shown, 500),
+        quantile(&shown, 990),
+        quantile(&shown, 1_000)
     );
     println!("memory of the gateway after that: {:.0} MiB", resident_mib(pid));
     // No workspace should end before the benchmark does.
@@ -150,7 +151,7 @@ async fn measure(
     }
 }
 
-/// Has every user choose a password and open the sign-in page.
+/// Sets a password for each of `users` simulated users, and opens their sign-in pages.
 async fn prepare(
     centre: &BenchCentre,
     gateway: &Arc<Gateway>,
@@ -166,15 +167,15 @@ async fn prepare(
         preparing.spawn(async move {
             let _place = places.acquire_owned().await.expect("the semaphore is never closed");
             person.choose_password(&invitation).await?;
-            person.open().await?;
+            person.open_sign_in_page().await?;
             Ok(person)
         });
     }
     preparing.join_all().await.into_iter().collect()
 }
 
-/// Signs everyone in simultaneously. Returns each agent's wait for the workspace and number of
-/// attempts.
+/// Signs all `users` in simultaneously. Returns each agent with the time until the workspace loaded
+/// and the number of sign-in attempts.
 async fn sign_in(users: Vec<SimulatedUser>) -> io::Result<Vec<(Agent, Duration, u32)>> {
     let eight = Arc::new(Barrier::new(users.len()));
     let mut coming: JoinSet<io::Result<(Agent, Duration, u32)>> = JoinSet::new();
@@ -194,31 +195,31 @@ async fn sign_in(users: Vec<SimulatedUser>) -> io::Result<Vec<(Agent, Duration, 
 async fn enqueue_contacts(
     centre: &BenchCentre,
     gateway: &Arc<Gateway>,
-    floor: &OfferLatencies,
-    a_second: u64,
+    latencies: &OfferLatencies,
+    per_second: u64,
     seconds: u64,
 ) -> io::Result<()> {
     let key = format!("Authorization: Bearer {}\r\n", centre.create_api_key());
     let mut crm = Browser::new(gateway, 0, key);
-    let mut pace = interval(Duration::from_secs(1) / a_second as u32);
-    for number in 0..a_second * seconds {
+    let mut pace = interval(Duration::from_secs(1) / per_second as u32);
+    for number in 0..per_second * seconds {
         pace.tick().await;
         let contact = format!("mail-{number}");
-        floor.expect(&contact);
+        latencies.record_send(&contact);
         let customer = json!({ "from": "max@example.com" });
         let mail = json!({ "queue": "mail", "channel": "email", "attributes": customer });
         let put = crm.request(&format!("PUT /v1/contacts/{contact}"), &mail.to_string()).await?;
         put.check()?;
     }
     let end = Instant::now() + SETTLE_TIMEOUT;
-    while floor.results().1 > 0 && Instant::now() < end {
+    while latencies.results().1 > 0 && Instant::now() < end {
         sleep(Duration::from_millis(50)).await;
     }
     Ok(())
 }
 
 /// Returns the `per_mille` quantile of sorted durations.
-fn at(sorted: &[Duration], per_mille: usize) -> Duration {
+fn quantile(sorted: &[Duration], per_mille: usize) -> Duration {
     let last = sorted.len().saturating_sub(1);
     sorted.get(last * per_mille / 1_000).copied().unwrap_or_default()
 }

@@ -16,15 +16,16 @@ use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 use tokio::time::{interval, sleep, timeout};
 
 use crate::browser::{Browser, EventStream, Gateway};
-use crate::centre::name;
+use crate::centre::agent_id;
 
 const PASSWORD: &str = "four words nobody combines";
 /// The workspace's request timeout.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(55);
-/// Delay before the user retries. Under overload the workspace retries by itself after 2 to 4 s.
+/// The delay before a simulated user retries a failed request. Under overload the real workspace
+/// retries by itself after 2 to 4 s.
 const RETRY_DELAY: Duration = Duration::from_secs(3);
 const ATTEMPTS_MAX: u32 = 50;
-/// Polling intervals for the agent's daily statistics and for the queues.
+/// The interval at which the workspace polls the agent's daily statistics.
 const DAY_STATS_INTERVAL: Duration = Duration::from_secs(60);
 const QUEUES_INTERVAL: Duration = Duration::from_secs(20);
 
@@ -36,7 +37,7 @@ pub struct SimulatedUser {
 
 impl SimulatedUser {
     pub fn new(gateway: &Arc<Gateway>, number: usize) -> Self {
-        Self { name: name(number), browser: Browser::new(gateway, number, String::new()) }
+        Self { name: agent_id(number), browser: Browser::new(gateway, number, String::new()) }
     }
 
     /// Invites the user, ahead of the measurement. Returns the invitation secret.
@@ -62,7 +63,7 @@ impl SimulatedUser {
     }
 
     /// Opens the sign-in page.
-    pub async fn open(&mut self) -> io::Result<()> {
+    pub async fn open_sign_in_page(&mut self) -> io::Result<()> {
         self.browser.load().await?;
         // The first two requests are rejected.
         for request in ["GET /seat/me", "POST /seat/oidc/renew", "GET /seat/ways"] {
@@ -107,9 +108,12 @@ pub struct Agent {
 
 impl Agent {
     /// Goes ready and completes every contact immediately, until the stream ends.
-    pub async fn work(self, floor: Arc<OfferLatencies>) -> io::Result<()> {
+    pub async fn work(self, latencies: Arc<OfferLatencies>) -> io::Result<()> {
         let (state_sender, states) = unbounded_channel();
-        tokio::try_join!(listen(self.events, &floor, state_sender), serve(self.browser, states))?;
+        tokio::try_join!(
+            listen(self.events, &latencies, state_sender),
+            serve(self.browser, states)
+        )?;
         Ok(())
     }
 }
@@ -189,7 +193,7 @@ struct LatencyState {
 
 impl OfferLatencies {
     /// Records that a contact is about to be sent.
-    pub fn expect(&self, contact: &str) {
+    pub fn record_send(&self, contact: &str) {
         let mut seen = self.0.lock().expect("the lock is not poisoned");
         seen.sent.insert(contact.to_owned(), Instant::now());
     }

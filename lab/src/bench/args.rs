@@ -10,7 +10,7 @@ use admin_tui::centre_file::Duration;
 use clap::{Args, ValueEnum};
 use language::tr;
 
-use crate::testbed::{TestbedArgs, profile};
+use crate::testbed::{TestbedArgs, parse_profile};
 
 /// Maximum contacts or commands in flight.
 const IN_FLIGHT_MAX: i64 = 65_536;
@@ -95,7 +95,7 @@ pub struct BenchArgs {
     #[arg(long, value_name = "N", default_value_t = 3, conflicts_with = "identity", value_parser = clap::value_parser!(u64).range(1..=5))]
     pub nodes: u64,
     /// Timing profile of the nodes: `city` fails over fastest, `wan` best tolerates a busy machine.
-    #[arg(long, value_name = "city|metro|wan", value_parser = profile, default_value = "city", conflicts_with = "identity")]
+    #[arg(long, value_name = "city|metro|wan", value_parser = parse_profile, default_value = "city", conflicts_with = "identity")]
     pub profile: &'static str,
     /// Measurement duration [default: 10s, or until --contacts have completed].
     #[arg(long, value_name = "TIME", value_parser = parse_duration)]

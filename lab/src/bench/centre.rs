@@ -35,12 +35,12 @@ pub(super) const DESKTOP_PRINCIPAL: &str = "bench-desk";
 const QUEUES: u64 = 10;
 const LANGUAGES: u64 = 5;
 const CLASSES_MAX: u64 = 500;
-/// Minimum number of agents per class.
+/// The minimum number of agents in each class of identically configured agents.
 const AGENTS_PER_CLASS: u64 = 20;
 /// Time allowed for a leader change.
 const LEADER_TIMEOUT: Duration = Duration::from_secs(30);
 const RETRY_DELAY: Duration = Duration::from_millis(200);
-/// Commands in flight during setup.
+/// The maximum number of commands in flight while the benchmark configures the centre.
 const SETUP_CONCURRENCY: usize = 1_024;
 
 #[derive(Clone, Copy, Debug)]
@@ -97,7 +97,7 @@ impl BulkSender {
         }
     }
 
-    /// Sends commands and returns the answer to each.
+    /// Sends `commands` and returns the cluster's response to each.
     async fn send_all(&mut self, commands: &[&Command]) -> Result<Vec<Option<Answer>>, Failure> {
         let encoded = commands.iter().enumerate().map(|(tag, command)| {
             let submission = Submission::new(self.principal.clone(), (*command).clone());
@@ -135,7 +135,7 @@ fn expect_success(answer: Option<Answer>) -> Result<Reply, Failure> {
         Some(Answer::Unknown(unknown)) => unknown.message,
         None => "unrecognised response".to_owned(),
     };
-    Err(no_result(tr!("bench-setup-failed", why = received(&why))))
+    Err(no_result(tr!("bench-setup-failed", why = localise_received(&why))))
 }
 
 /// Returns the commands that configure the centre: principals, skills, queues and agents.
@@ -184,8 +184,8 @@ fn class(number: u64, agents: u64) -> u64 {
 }
 
 /// Returns the index of the node at which an agent logs in.
-pub(super) fn node_of(number: u64, agents: u64, nodes: usize) -> usize {
-    (class(number, agents) as usize + number as usize) % nodes.max(1)
+pub(super) fn login_node_index(agent_index: u64, agents: u64, nodes: usize) -> usize {
+    (class(agent_index, agents) as usize + agent_index as usize) % nodes.max(1)
 }
 
 fn agent(number: u64, agents: u64, sites: &[(SiteId, NodeId)]) -> Result<AgentConfig, Rejection> {
@@ -200,7 +200,7 @@ fn agent(number: u64, agents: u64, sites: &[(SiteId, NodeId)]) -> Result<AgentCo
     let id = agent_id(number)?;
     Ok(AgentConfig {
         name: Label::new(id.as_str())?,
-        home_site: sites[node_of(number, agents, sites.len())].0.clone(),
+        home_site: sites[login_node_index(number, agents, sites.len())].0.clone(),
         skills: skills.collect::<Result<_, Rejection>>()?,
         queues: queues.collect::<Result<_, Rejection>>()?,
         // One message at a time, and no other medium.
@@ -225,29 +225,29 @@ fn language(number: u64) -> Result<SkillId, Rejection> {
     SkillId::new(&format!("bench-language-{number}"))
 }
 
-/// Logs the agents in through `desk` and makes them ready.
+/// Logs the agents in through `desktop` and makes them ready.
 pub(super) async fn log_in(
-    desk: &mut BulkSender,
+    desktop: &mut BulkSender,
     size: CentreSize,
     sites: &[(SiteId, NodeId)],
 ) -> Result<(), Failure> {
     let agents: Result<Vec<_>, _> = (0..size.agents).map(agent_id).collect();
     let agents = agents.map_err(refused)?;
     let log_ins = agents.iter().enumerate().map(|(number, agent)| {
-        let node = sites[node_of(number as u64, size.agents, sites.len())].1;
+        let node = sites[login_node_index(number as u64, size.agents, sites.len())].1;
         AgentCommand::LogIn { agent: agent.clone(), node }.into()
     });
     let log_ins: Vec<Command> = log_ins.collect();
-    let sessions = desk.run(log_ins).await?;
+    let sessions = desktop.run(log_ins).await?;
     let ready = agents.into_iter().zip(sessions).filter_map(|(agent, reply)| match reply {
         Reply::LoggedIn { epoch, .. } => Some(AgentCommand::Ready { agent, epoch }.into()),
         _ => None,
     });
     let ready: Vec<Command> = ready.collect();
-    desk.run(ready).await.map(drop)
+    desktop.run(ready).await.map(drop)
 }
 
-/// Generates contacts.
+/// A generator of the contacts that the benchmark enqueues.
 pub(super) struct ContactGenerator {
     attributes: bytes::Bytes,
     /// Random run id, which keeps contact ids unique across runs on one cluster.
@@ -320,7 +320,7 @@ mod tests {
         for agents in [3, 100, 10_000] {
             let mut at = [0_u64; 3];
             for number in 0..agents {
-                at[node_of(number, agents, 3)] += 1;
+                at[login_node_index(number, agents, 3)] += 1;
             }
             assert!(at.iter().all(|count| *count * 4 >= agents), "{agents}: {at:?}");
         }

@@ -47,8 +47,8 @@ impl CommandLoad {
     }
 
     /// Creates a load that only enqueues contacts into unstaffed queues.
-    pub(super) fn backlog(transport: Transport, maker: ContactGenerator) -> Self {
-        Self { builds_backlog: true, ..Self::new(transport, maker) }
+    pub(super) fn backlog(transport: Transport, generator: ContactGenerator) -> Self {
+        Self { builds_backlog: true, ..Self::new(transport, generator) }
     }
 
     fn send(&mut self, due: Instant, contact: String, command: Contact) {

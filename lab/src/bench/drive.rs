@@ -15,17 +15,19 @@ use super::histogram::Latencies;
 
 /// Time without a response after which the system counts as stalled.
 const STALL_TIMEOUT: Duration = Duration::from_secs(30);
-/// Maximum units in flight in an open loop. Further units start late, which shows in their latency.
+/// The maximum number of commands or contacts in flight in an open-loop run. Further ones start
+/// late, which shows in their latency.
 const OPEN_IN_FLIGHT_MAX: u64 = 65_536;
 
 pub(super) trait Load {
-    /// Starts a unit scheduled for `due`. The next flush sends it.
+    /// Starts one unit of work, such as a command or a contact, scheduled for `due`. The next flush
+    /// sends it.
     fn start_unit(&mut self, due: Instant);
 
-    /// Sends the started units.
+    /// Sends the requests of all units of work started since the last flush.
     async fn flush(&mut self) -> Result<(), Failure>;
 
-    /// Waits for responses and returns the number of units they complete. Cancel safe.
+    /// Waits for responses and returns the number of units of work that they complete. Cancel safe.
     async fn next(&mut self) -> Result<u64, Failure>;
 
     fn counts(&mut self) -> &mut LoadStats;
@@ -66,9 +68,9 @@ impl LoadStats {
 /// The intensity of a load.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Pace {
-    /// A fixed number of units in flight (closed loop).
+    /// A fixed number of commands or contacts in flight (closed loop).
     InFlight(u64),
-    /// A fixed number of units per second (open loop).
+    /// A fixed number of commands or contacts started per second (open loop).
     PerSecond(f64),
 }
 
@@ -80,14 +82,14 @@ pub(super) struct LoadLimit {
 }
 
 pub(super) struct LoadRun {
-    /// Time from the first unit to the end of the last.
+    /// The time from the start of the first unit of work to the end of the last.
     pub(super) elapsed: Duration,
     pub(super) units: u64,
     pub(super) counts: LoadStats,
 }
 
 impl LoadRun {
-    /// Returns the units per second.
+    /// Returns the throughput, in completed units of work per second.
     pub(super) fn rate(&self) -> f64 {
         per_second(self.units, self.elapsed)
     }
@@ -98,7 +100,8 @@ pub(super) fn per_second(count: u64, elapsed: Duration) -> f64 {
     if elapsed.is_zero() { 0.0 } else { count as f64 / elapsed.as_secs_f64() }
 }
 
-/// Drives a load until its limit, then waits for the outstanding units.
+/// Generates `load` at `pace` until `limit` is reached, then waits for the outstanding work to
+/// complete.
 pub(super) async fn drive(
     load: &mut impl Load,
     pace: Pace,

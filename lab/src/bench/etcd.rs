@@ -19,9 +19,9 @@ use super::drive::{Load, LoadStats};
 use super::failures::comparison_failed;
 
 const VALUE_BYTES: usize = 200;
-/// Number of keys, written round-robin.
+/// The number of distinct etcd keys, written round-robin.
 const KEYS: u64 = 100_000;
-/// Calls in flight per connection, the same as for a node.
+/// The maximum number of RPCs in flight per etcd connection, the same as for a Quorumcall node.
 const CALLS_PER_CONNECTION: u64 = 128;
 const CALL_TIMEOUT: Duration = Duration::from_secs(15);
 const PUT: &str = "/etcdserverpb.KV/Put";
@@ -119,7 +119,7 @@ fn unreachable_peer(why: &str) -> Failure {
     comparison_failed("etcd", why.to_owned())
 }
 
-/// Returns a description of this measurement for the report.
+/// Returns a description of the etcd comparison workload, for the report.
 pub(super) fn etcd_description() -> BTreeMap<&'static str, &'static str> {
     BTreeMap::from([("system", "etcd"), ("unit", "put of 200 bytes, one call each, no TLS")])
 }

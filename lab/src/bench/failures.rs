@@ -8,10 +8,10 @@ use language::{received, tr};
 
 use crate::testbed::cluster_failure;
 
-/// Returns the failure for a failed call to the cluster.
+/// Returns the failure for a failed RPC to the cluster.
 pub(super) fn call_failed(error: &ClientError) -> Failure {
     match error {
-        ClientError::Unknown { last } => no_result(received(last).into_owned()),
+        ClientError::Unknown { last } => no_result(localise_received(last).into_owned()),
         other => cluster_failure(other),
     }
 }
@@ -20,13 +20,13 @@ pub(super) fn call_failed(error: &ClientError) -> Failure {
 pub(super) fn watch_failure(error: &WatchError) -> Failure {
     no_result(match error {
         WatchError::Compacted => tr!("bench-offers-overrun").to_owned(),
-        WatchError::Elsewhere(last) => received(last).into_owned(),
+        WatchError::Elsewhere(last) => localise_received(last).into_owned(),
     })
 }
 
 /// Returns the failure for an unexpected rejection.
-pub(super) fn refused(why: Rejection) -> Failure {
-    no_result(received(&why.to_string()).into_owned())
+pub(super) fn refused(rejection: Rejection) -> Failure {
+    no_result(localise_received(&rejection.to_string()).into_owned())
 }
 
 /// Returns the failure for a benchmark that produced no result.

@@ -7,7 +7,7 @@ use serde::Serialize;
 
 /// Highest trackable latency: one hour, in µs.
 const LATENCY_US_MAX: u64 = 3_600_000_000;
-/// Significant digits per sample.
+/// The precision of the latency histogram, in significant decimal digits.
 const SIGNIFICANT_DIGITS: u8 = 3;
 
 #[derive(Clone, Debug)]
@@ -15,7 +15,7 @@ pub(super) struct Latencies {
     micros: Histogram<u64>,
 }
 
-/// Percentiles in ms, rounded to µs.
+/// Latency percentiles in milliseconds, rounded to microseconds.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]
 pub(super) struct Percentiles {
     pub(super) p50: f64,

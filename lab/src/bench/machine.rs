@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use super::histogram::{Latencies, Percentiles};
 
-/// Number of syncs to measure.
+/// The number of disk syncs timed to measure sync latency.
 const SYNCS: usize = 200;
 /// Time limit for measuring a slow disk.
 const SYNCS_TIMEOUT: Duration = Duration::from_secs(10);
@@ -25,7 +25,7 @@ pub(super) fn is_in_memory(dir: &Path) -> io::Result<bool> {
 }
 
 /// Measures the sync latency after 4 KiB appends, the access pattern of a log.
-pub(super) fn sync_times(dir: &Path) -> io::Result<Option<Percentiles>> {
+pub(super) fn measure_sync_latency(dir: &Path) -> io::Result<Option<Percentiles>> {
     let path = dir.join("sync-probe");
     let mut file = File::create(&path)?;
     let mut times = Latencies::new();
@@ -78,7 +78,7 @@ mod tests {
 
     #[test]
     fn disk_sync_is_measured_in_given_directory() {
-        let times = sync_times(&std::env::temp_dir()).expect("a temporary directory");
+        let times = measure_sync_latency(&std::env::temp_dir()).expect("a temporary directory");
         assert!(times.is_some_and(|times| times.max >= times.p50));
     }
 }

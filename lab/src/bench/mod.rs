@@ -53,7 +53,7 @@ const SITES: [&str; 5] = ["kyiv", "lviv", "dnipro", "odesa", "kharkiv"];
 const DEFAULT_DURATION: Duration = Duration::from_secs(10);
 const RUN_DURATION_MAX: Duration = Duration::from_millis(args::DURATION_MAX.0);
 
-/// Runs the command and returns its output. Progress goes to `err`.
+/// Runs `quorumcall bench` and returns its output. Progress goes to `err`.
 pub fn run(args: &BenchArgs, err: &mut dyn Write) -> Result<CommandOutput, Failure> {
     if args.lose_node && (args.path != SendPath::Sessions || args.nodes < 3) {
         return Err(Failure::new(
@@ -98,7 +98,7 @@ async fn measure(
     let unmeasured = |error: io::Error| no_result(tr!("bench-disk-failed", error));
     let (disk, in_memory) = match testbed.local_cluster() {
         Some(own) => (
-            machine::sync_times(own.dir()).map_err(unmeasured)?,
+            machine::measure_sync_latency(own.dir()).map_err(unmeasured)?,
             machine::is_in_memory(own.dir()).map_err(unmeasured)?,
         ),
         None => (None, false),
@@ -137,7 +137,7 @@ async fn create_centre(args: &BenchArgs, testbed: &Testbed, leader: usize) -> Re
     }
     if size.waiting > 0 {
         let edge = PrincipalId::new(INGRESS_PRINCIPAL).map_err(refused)?;
-        let transport = Transport::streams(&testbed.client(&edge)?, leader, 1_024).await?;
+        let transport = Transport::open_streams(&testbed.client(&edge)?, leader, 1_024).await?;
         let mut backlog = CommandLoad::backlog(transport, ContactGenerator::new());
         let limit = LoadLimit { time: RUN_DURATION_MAX, units: size.waiting };
         let run = drive(&mut backlog, Pace::InFlight(1_024), limit, |_, _| {}).await?;
@@ -164,7 +164,7 @@ async fn run_load(
     let transport = async |principal: &PrincipalId| match args.path {
         SendPath::Unary => Transport::calls(testbed, &testbed.identity(principal)?, leader, k),
         SendPath::Stream | SendPath::Sessions => {
-            Transport::streams(&testbed.client(principal)?, leader, k).await
+            Transport::open_streams(&testbed.client(principal)?, leader, k).await
         }
     };
     match (args.path, args.mode) {
@@ -264,7 +264,7 @@ async fn run_phases(
 
 fn show_progress(progress: &mut Progress<'_>, what: &str, elapsed: Duration, units: u64) {
     let each = drive::per_second(units, elapsed);
-    progress.show(|| {
+    progress.write_transient(|| {
         let (seconds, each) = (format!("{:.0}", elapsed.as_secs_f64()), format!("{each:.0}"));
         tr!("bench-progress-rate", what, seconds, each)
     });

@@ -84,9 +84,9 @@ impl Nats {
         self.request("DELETE", "").await
     }
 
-    /// Sends a stream management request to JetStream.
-    async fn request(&mut self, what: &str, payload: &str) -> Result<(), Failure> {
-        let subject = format!("$JS.API.STREAM.{what}.{}", self.name);
+    /// Sends a stream management request, such as `DELETE`, to JetStream.
+    async fn request(&mut self, operation: &str, payload: &str) -> Result<(), Failure> {
+        let subject = format!("$JS.API.STREAM.{operation}.{}", self.name);
         self.publish(&subject, Instant::now(), payload.as_bytes());
         self.flush().await?;
         let answered = timeout(SETUP_TIMEOUT, self.next()).await;
@@ -208,7 +208,7 @@ fn failed(why: impl ToString) -> Failure {
     comparison_failed("NATS", why.to_string())
 }
 
-/// Returns a description of this measurement for the report.
+/// Returns a description of the NATS comparison workload, for the report.
 pub(super) fn report_description() -> BTreeMap<&'static str, &'static str> {
     let unit = "message of 200 bytes to a stream of three replicas, acknowledged, no TLS";
     BTreeMap::from([("system", "nats"), ("unit", unit)])

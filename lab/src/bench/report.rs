@@ -11,7 +11,7 @@ use serde::Serialize;
 use super::args::{BenchArgs, Mode, SendPath};
 use super::drive::{LoadRun, per_second};
 use super::histogram::Percentiles;
-use crate::decimal::decimal;
+use crate::decimal::localise_decimal;
 
 /// Whether clients and peers use TLS. Nodes accept nothing else.
 const TLS: bool = true;
@@ -36,7 +36,7 @@ pub(super) struct BenchReport {
     pub(super) routed_per_s: Option<f64>,
     /// Latency of a command.
     pub(super) latency_ms: Option<Percentiles>,
-    /// Latency of a whole contact.
+    /// The end-to-end latency of a routed contact, from enqueue to confirmed completion.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) routed_latency_ms: Option<Percentiles>,
     pub(super) committed: u64,
@@ -91,9 +91,10 @@ pub(super) struct ComparisonReport {
     pub(super) in_flight: u64,
     pub(super) per_s: f64,
     pub(super) latency_ms: Option<Percentiles>,
-    /// Our commands per second, divided by the other system's units per second.
+    /// Quorumcall's commands per second, divided by the comparison system's writes per second.
     pub(super) commands_ratio: Option<f64>,
-    /// Our routed contacts per second, divided by the other system's units per second.
+    /// Quorumcall's routed contacts per second, divided by the comparison system's writes per
+    /// second.
     pub(super) routed_ratio: Option<f64>,
 }
 
@@ -113,7 +114,7 @@ pub(super) struct Machine {
 
 impl BenchReport {
     /// Creates the report for a run. The caller fills in the optional parts.
-    pub(super) fn new(args: &BenchArgs, nodes: u64, run: &LoadRun, equal: bool) -> Self {
+    pub(super) fn new(args: &BenchArgs, nodes: u64, run: &LoadRun, state_hash_equal: bool) -> Self {
         let counts = &run.counts;
         let routed = counts.routed.count();
         Self {
@@ -142,7 +143,7 @@ impl BenchReport {
             unknown: counts.unknown,
             fsync: true,
             tls: TLS,
-            state_hash_equal: equal,
+            state_hash_equal,
             half_load: None,
             sessions: None,
             against: None,
@@ -152,7 +153,7 @@ impl BenchReport {
 
     fn write(&self, text: &mut String) -> std::fmt::Result {
         let Self { mode, path, nodes, agents, waiting, in_flight, seconds, .. } = self;
-        let seconds = decimal(seconds.to_string());
+        let seconds = localise_decimal(seconds.to_string());
         writeln!(
             text,
             "{}",
@@ -175,11 +176,11 @@ impl BenchReport {
         }
         if let Some(sessions) = &self.sessions {
             let SessionsReport { log_in_s, back_s, broken } = sessions;
-            let seconds = decimal(log_in_s.to_string());
+            let seconds = localise_decimal(log_in_s.to_string());
             let ready = tr!("bench-sessions-summary", seconds, broken);
             writeln!(text, "{ready}")?;
             if let Some(back_s) = back_s {
-                let seconds = decimal(back_s.to_string());
+                let seconds = localise_decimal(back_s.to_string());
                 let back = tr!("bench-failover-summary", seconds);
                 writeln!(text, "{back}")?;
             }
@@ -221,7 +222,8 @@ fn write_latency_row(
     percentiles: Option<Percentiles>,
 ) -> std::fmt::Result {
     let Some(Percentiles { p50, p99, p99_9, max, .. }) = percentiles else { return Ok(()) };
-    let [p50, p99, p99_9, max] = [p50, p99, p99_9, max].map(|ms| decimal(format!("{ms:.3}")));
+    let [p50, p99, p99_9, max] =
+        [p50, p99, p99_9, max].map(|ms| localise_decimal(format!("{ms:.3}")));
     let latencies = tr!("bench-latency-percentiles", p50, p99, p99_9, max);
     writeln!(text, "{name:<24} {latencies}")
 }
@@ -297,7 +299,7 @@ mod tests {
 
     #[test]
     fn table_is_localised() {
-        let text = Language::Russian.within(|| report(&[]).table());
+        let text = Language::Russian.scope(|| report(&[]).table());
         assert!(text.contains("\nзадержка команды         p50 15,"), "{text}");
         assert!(text.ends_with("состояние узлов одинаковое: да\n"), "{text}");
     }

@@ -25,14 +25,16 @@ use tokio::sync::mpsc;
 use tokio::time::timeout;
 
 use super::args::Mode;
-use super::centre::{ContactGenerator, DESKTOP_PRINCIPAL, INGRESS_PRINCIPAL, agent_id, node_of};
+use super::centre::{
+    ContactGenerator, DESKTOP_PRINCIPAL, INGRESS_PRINCIPAL, agent_id, login_node_index,
+};
 use super::drive::{Load, LoadStats};
 use super::failures::{no_result, refused};
 use crate::testbed::{Progress, Testbed, cluster_failure};
 
-/// Sessions per connection. A node accepts 256 streams.
+/// The number of agent sessions per connection. A node accepts 256 streams on each.
 const SESSIONS_PER_CONNECTION: u64 = 200;
-/// Request timeout.
+/// The timeout of a request in a benchmark agent's session.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(15);
 /// Time without any login after which the run is aborted. Nodes rate-limit logins.
 const LOG_IN_STALL_TIMEOUT: Duration = Duration::from_secs(60);
@@ -41,7 +43,7 @@ const LOG_IN_STALL_TIMEOUT: Duration = Duration::from_secs(60);
 enum SessionUpdate {
     /// The agent is ready in a newly opened session.
     Ready,
-    /// One of the agent's commands was answered.
+    /// The cluster responded to one of the agent's commands.
     Answered {
         result: Result<(), ClientError>,
         latency: Duration,
@@ -56,11 +58,12 @@ pub(super) struct SessionLoad {
     mode: Mode,
     generator: ContactGenerator,
     reports: mpsc::UnboundedReceiver<(usize, SessionUpdate)>,
-    /// A channel to each agent's task. Each order carries its unit's scheduled start time.
+    /// A channel to each agent's task. Each message triggers one command and carries its scheduled
+    /// start time.
     orders: Vec<mpsc::UnboundedSender<Instant>>,
     /// Agents without a command in flight.
     idle: VecDeque<usize>,
-    /// Due units waiting for an idle agent.
+    /// The scheduled start times of commands that are due and waiting for an idle agent.
     due: VecDeque<Instant>,
     /// Scheduled start times of unfinished contacts.
     contacts: HashMap<String, Instant>,
@@ -78,8 +81,8 @@ pub(super) struct SessionLoad {
 impl SessionLoad {
     /// Logs all agents in and waits until they are ready.
     ///
-    /// Each agent uses its own site's node or, if `but` is set, all use one node other than that
-    /// endpoint.
+    /// Each agent uses its own site's node or, if `excluded_node` is set, all use a single other
+    /// node.
     pub(super) async fn open(
         testbed: &Testbed,
         agents: u64,
@@ -94,15 +97,19 @@ impl SessionLoad {
         let desk = testbed.identity(&principal(DESKTOP_PRINCIPAL)?)?;
         let ingress = testbed.identity(&principal(INGRESS_PRINCIPAL)?)?;
         let client = testbed.connect(&ingress)?;
-        let ingress =
-            Ingress::new(INGRESS_PRINCIPAL, by_preference(&client, &nodes, 0), 1, REQUEST_TIMEOUT);
+        let ingress = Ingress::new(
+            INGRESS_PRINCIPAL,
+            endpoints_by_preference(&client, &nodes, 0),
+            1,
+            REQUEST_TIMEOUT,
+        );
         let (to, reports) = mpsc::unbounded_channel();
         let mut orders = Vec::new();
         let mut connections: HashMap<(usize, u64), Client> = HashMap::new();
         let mut at_node = vec![0_u64; nodes.len()];
         let started = Instant::now();
         for number in 0..agents {
-            let node = host_node.unwrap_or_else(|| node_of(number, agents, nodes.len()));
+            let node = host_node.unwrap_or_else(|| login_node_index(number, agents, nodes.len()));
             let group = at_node[node] / SESSIONS_PER_CONNECTION;
             at_node[node] += 1;
             let client = match connections.get(&(node, group)) {
@@ -114,8 +121,11 @@ impl SessionLoad {
                 }
             };
             let agent = agent_id(number).map_err(refused)?;
-            let desktop =
-                Desktop::new(agent.as_str(), by_preference(&client, &nodes, node), REQUEST_TIMEOUT);
+            let desktop = Desktop::new(
+                agent.as_str(),
+                endpoints_by_preference(&client, &nodes, node),
+                REQUEST_TIMEOUT,
+            );
             let (order, order_receiver) = mpsc::unbounded_channel();
             orders.push(order);
             tokio::spawn(run_agent(number as usize, desktop, order_receiver, to.clone()));
@@ -152,10 +162,12 @@ impl SessionLoad {
                 Ok(Some((agent, SessionUpdate::Ready))) => {
                     missing.remove(&agent);
                 }
-                Ok(Some((_, SessionUpdate::Broken(why)))) => last = received(&why).into_owned(),
+                Ok(Some((_, SessionUpdate::Broken(why)))) => {
+                    last = localise_received(&why).into_owned()
+                }
                 Ok(Some((_, SessionUpdate::Answered { result, .. }))) => {
                     if let Err(error) = result {
-                        last = received(&error.to_string()).into_owned();
+                        last = localise_received(&error.to_string()).into_owned();
                     }
                 }
                 Ok(None) | Err(_) => {
@@ -163,7 +175,7 @@ impl SessionLoad {
                     return Err(no_result(tr!("bench-login-incomplete", ready, agents, last)));
                 }
             }
-            progress.show(|| {
+            progress.write_transient(|| {
                 let ready = agents - missing.len() as u64;
                 tr!("bench-progress-logins", ready, agents)
             });
@@ -299,12 +311,12 @@ impl LoadStats {
 }
 
 /// Runs one agent: goes ready, accepts and completes every offer, and toggles readiness on each
-/// order.
+/// message from `triggers`.
 async fn run_agent(
     number: usize,
     mut desktop: Desktop,
-    mut orders: mpsc::UnboundedReceiver<Instant>,
-    to: mpsc::UnboundedSender<(usize, SessionUpdate)>,
+    mut triggers: mpsc::UnboundedReceiver<Instant>,
+    updates: mpsc::UnboundedSender<(usize, SessionUpdate)>,
 ) {
     // In-flight requests, each with its send time and the contact it completes.
     let mut pending: HashMap<u64, (Instant, Option<String>)> = HashMap::new();
@@ -312,7 +324,7 @@ async fn run_agent(
     loop {
         let news = tokio::select! {
             news = desktop.next() => news,
-            order = orders.recv() => {
+            order = triggers.recv() => {
                 let Some(due) = order else { return };
                 let request = match is_ready {
                     true => Request::NotReady(NotReady { reason: "benchmark".to_owned() }),
@@ -369,7 +381,7 @@ async fn run_agent(
             }
             DesktopUpdate::Gone { .. } | DesktopUpdate::Standing { .. } => continue,
         };
-        if to.send((number, report)).is_err() {
+        if updates.send((number, report)).is_err() {
             return;
         }
     }
@@ -420,7 +432,11 @@ async fn endpoints(testbed: &Testbed) -> Result<Vec<(SiteId, usize)>, Failure> {
 }
 
 /// Returns all node endpoints, starting at `first`.
-fn by_preference(client: &Client, nodes: &[(SiteId, usize)], first: usize) -> Vec<Endpoint> {
+fn endpoints_by_preference(
+    client: &Client,
+    nodes: &[(SiteId, usize)],
+    first: usize,
+) -> Vec<Endpoint> {
     let all_endpoints: Vec<_> = client.nodes().map(|(endpoint, _)| endpoint.to_owned()).collect();
     let mut order: Vec<_> = nodes.iter().collect();
     order.rotate_left(first % nodes.len().max(1));

@@ -23,12 +23,12 @@ use tonic::{Response, Status};
 use super::failures::call_failed;
 use crate::testbed::{Testbed, cluster_failure};
 
-/// Calls in flight per connection. A node accepts 256.
+/// The maximum number of RPCs in flight per connection. A node accepts 256.
 const CALLS_PER_CONNECTION: u64 = 128;
-/// Call timeout, longer than the node's own command timeout.
+/// The timeout of a unary RPC, longer than the node's own command timeout.
 const CALL_TIMEOUT: Duration = Duration::from_secs(15);
 
-/// A command's tag and its answer.
+/// A command's tag and the cluster's response to it.
 pub(super) type Outcome = (u64, api::Answer);
 
 /// A transport for the commands of one principal.
@@ -38,7 +38,7 @@ pub(super) enum Transport {
         streams: Vec<(CommandSink, Vec<(u64, Bytes)>)>,
         outcomes: mpsc::UnboundedReceiver<Result<Vec<Outcome>, ClientError>>,
     },
-    /// One call per command, round-robin over the connections.
+    /// One unary RPC per command, round-robin over the connections.
     Calls {
         connections: Vec<Channel>,
         in_flight: FuturesUnordered<BoxFuture<'static, Result<Outcome, Status>>>,
@@ -47,7 +47,7 @@ pub(super) enum Transport {
 
 impl Transport {
     /// Opens enough streams to a node for `in_flight` commands.
-    pub(super) async fn streams(
+    pub(super) async fn open_streams(
         client: &Client,
         node: usize,
         in_flight: u64,
@@ -75,7 +75,7 @@ impl Transport {
         Ok(Self::Streams { streams, outcomes })
     }
 
-    /// Opens enough connections to a node for `in_flight` calls.
+    /// Opens enough connections to a node for `in_flight` concurrent unary RPCs.
     pub(super) fn calls(
         testbed: &Testbed,
         identity: &Identity,

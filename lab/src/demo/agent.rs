@@ -24,14 +24,14 @@ use super::reachability::Reachability;
 use super::rng::Rng;
 use super::shared_state::{Phase, SharedState};
 
-/// Request timeout, long enough to span elections and node failures.
+/// The timeout of a simulated agent's requests, long enough to span elections and node failures.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
 /// Range of the time to answer, in milliseconds.
 const ANSWER_MS: (u64, u64) = (400, 1_200);
-/// Fractions of offers that agents decline and miss (RONA).
+/// The fraction of offers that simulated agents decline.
 const DECLINE_RATE: f64 = 0.02;
 const MISS_RATE: f64 = 0.015;
-/// Fraction of contacts followed by a break, and the range of its length in milliseconds.
+/// The fraction of contacts after which a simulated agent takes a break.
 const BREAK_RATE: f64 = 0.03;
 const BREAK_MS: (u64, u64) = (3_000, 6_000);
 /// Delay before going ready after login and after a missed offer, in milliseconds.
@@ -43,7 +43,7 @@ const HANG_UP_GRACE: Duration = Duration::from_secs(3);
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 /// How often an agent logged in elsewhere checks whether the home site is back.
 const HOME_CHECK_INTERVAL: Duration = Duration::from_secs(1);
-/// Default talk and wrap-up times, for contacts that do not specify them.
+/// The default talk time, for contacts that do not specify one.
 const DEFAULT_TALK: Duration = Duration::from_secs(3);
 const DEFAULT_WRAP_UP: Duration = Duration::from_secs(1);
 /// Timeout for finishing all work and logging out.
@@ -158,7 +158,8 @@ impl SimulatedAgent {
         }
     }
 
-    /// Switches to a different set of nodes.
+    /// Reconnects the agent to the nodes that are now reachable, after a partition begins, enters
+    /// island mode or heals.
     fn switch_nodes(&mut self) {
         // Drain pending events from the old nodes, which belong to a different log.
         while let Some(news) = self.desktop.next().now_or_never() {
@@ -190,7 +191,7 @@ impl SimulatedAgent {
         match timer {
             AgentTimer::Ready => self.submit(Request::Ready(Ready {})),
             AgentTimer::OpenMedium(medium) => self.submit(Request::OpenMedium(medium)),
-            AgentTimer::CheckHomeSite => self.check_home_site(),
+            AgentTimer::CheckHomeSite => self.return_to_home_site(),
             AgentTimer::LogOut => self.log_out_if_idle(),
             AgentTimer::Do(contact, token, action) => self.perform_action(contact, token, action),
         }
@@ -289,7 +290,7 @@ impl SimulatedAgent {
     }
 
     /// Moves the agent back to the home site between contacts, once that site is in service again.
-    fn check_home_site(&mut self) {
+    fn return_to_home_site(&mut self) {
         if self.is_leaving || !self.is_away() {
             return;
         }
@@ -307,29 +308,29 @@ impl SimulatedAgent {
     fn on_desktop_event(&mut self, news: DesktopUpdate) {
         match news {
             DesktopUpdate::Opened { index, all, .. } => {
-                self.on_session_opened(self.reachability.index(index), all)
+                self.on_session_opened(self.reachability.cluster_index(index), all)
             }
             DesktopUpdate::Changed { index, item } => {
-                let index = self.reachability.index(index);
+                let index = self.reachability.cluster_index(index);
                 self.record_held_contacts(index);
                 self.on_item_changed(index, item);
             }
             DesktopUpdate::Gone { index, gone } => {
                 // Other contacts may be reported gone next, so do not record them in the ledger
                 // here.
-                self.shared.failovers.record_index(self.reachability.index(index));
+                self.shared.failovers.record_index(self.reachability.cluster_index(index));
                 if self.work.get(&gone.contact).is_some_and(|work| work.token == gone.token) {
                     self.work.remove(&gone.contact);
                 }
                 self.log_out_if_idle();
             }
             DesktopUpdate::Standing { index, standing: agent_state } => {
-                self.record_held_contacts(self.reachability.index(index));
+                self.record_held_contacts(self.reachability.cluster_index(index));
                 self.on_state_changed(&agent_state);
             }
             DesktopUpdate::Answered { request, result, .. } => self.on_response(request, result),
             DesktopUpdate::Broken { endpoint, why } => {
-                let (who, why) = (&self.agent, received(&why));
+                let (who, why) = (&self.agent, localise_received(&why));
                 self.shared.record_error(tr!("demo-client-error", who, endpoint, why));
             }
             DesktopUpdate::Over { why: Why::LoggedOut, .. } if self.is_leaving => {
@@ -340,8 +341,8 @@ impl SimulatedAgent {
         }
     }
 
-    /// Records in the ledger every contact the agent still holds. A session reports removed
-    /// contacts first, so the rest are still held at `index`.
+    /// Records in the demo's ledger that the agent still holds its contacts at log index `index`. A
+    /// session reports removed contacts first, so those that remain are still held.
     fn record_held_contacts(&self, index: u64) {
         self.shared.failovers.record_index(index);
         for (contact, work) in &self.work {
@@ -447,7 +448,7 @@ impl SimulatedAgent {
 
     fn on_response(&mut self, request: Request, result: Result<Committed, ClientError>) {
         let index = match &result {
-            Ok(done) => Some(self.reachability.index(done.index)),
+            Ok(done) => Some(self.reachability.cluster_index(done.index)),
             Err(_) => None,
         };
         self.shared.failovers.record_index(index.unwrap_or(0));

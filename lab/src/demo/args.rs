@@ -11,7 +11,7 @@ use clap::Args;
 use language::tr;
 
 use super::plan::AGENTS_MAX;
-use crate::testbed::profile;
+use crate::testbed::parse_profile;
 
 /// Arguments of `quorumcall demo`.
 #[derive(Clone, Debug, Args)]
@@ -38,7 +38,7 @@ pub struct DemoArgs {
     pub cut_off: Vec<SiteAtTime>,
     /// Timing profile of the nodes: `city` fails over fastest, `wan` best tolerates a busy machine.
     /// Default: `metro`, or `wan` if this machine is busy.
-    #[arg(long, value_name = "city|metro|wan", value_parser = profile)]
+    #[arg(long, value_name = "city|metro|wan", value_parser = parse_profile)]
     pub profile: Option<&'static str>,
     /// Start Asterisk, so that you can call an agent from your own SIP phone. Uses the installed
     /// Asterisk with a separate configuration; if none is installed, the demo runs without it.
@@ -47,7 +47,7 @@ pub struct DemoArgs {
     /// Local address on which Asterisk listens for phones on other machines, such as
     /// `192.168.1.20`. Anyone who can reach it can call the queue. By default, only phones on this
     /// machine can call.
-    #[arg(long, value_name = "ADDRESS", requires = "asterisk", value_parser = address)]
+    #[arg(long, value_name = "ADDRESS", requires = "asterisk", value_parser = parse_call_address)]
     pub asterisk_listen: Option<IpAddr>,
     /// Directory for all demo data, empty or not yet created. Default: a temporary directory, of
     /// which only the logs are kept.
@@ -65,7 +65,7 @@ pub struct DemoArgs {
 }
 
 /// Parses a specific IP address for phones to call.
-fn address(text: &str) -> Result<IpAddr, String> {
+fn parse_call_address(text: &str) -> Result<IpAddr, String> {
     match text.parse::<IpAddr>() {
         Ok(address) if address.is_unspecified() => Err(tr!("demo-listen-wildcard").into()),
         Ok(address) => Ok(address),
@@ -125,9 +125,14 @@ mod tests {
 
     #[test]
     fn listen_address_must_be_specific() {
-        assert!(address("192.168.1.20").is_ok() && address("fd00::20").is_ok());
+        assert!(
+            parse_call_address("192.168.1.20").is_ok() && parse_call_address("fd00::20").is_ok()
+        );
         for text in ["0.0.0.0", "::", "localhost", ""] {
-            assert!(address(text).is_err_and(|why| why.contains("192.168.1.20")), "{text}");
+            assert!(
+                parse_call_address(text).is_err_and(|why| why.contains("192.168.1.20")),
+                "{text}"
+            );
         }
     }
 

@@ -9,12 +9,13 @@ use proto::stored::v1::ContactEvent;
 use proto::stored::v1::contact_event::Event;
 use tokio::time::Instant;
 
-use crate::decimal::decimal;
+use crate::decimal::localise_decimal;
 
-/// The contact id prefix of real calls, which Asterisk prepends to its channel ids.
+/// The contact id prefix of real phone calls, which is prepended to Asterisk's channel ids.
 pub(super) const PREFIX: &str = "phone";
 
-/// Real calls and their pending messages.
+/// The real phone calls made to the demo, and the progress messages about them that are waiting to
+/// be shown.
 #[derive(Default)]
 pub struct RealCalls(Mutex<CallsState>);
 
@@ -97,7 +98,7 @@ fn capitalise(id: &str) -> String {
 }
 
 fn seconds(ms: u64) -> String {
-    let seconds = decimal(format!("{}.{}", ms / 1_000, ms % 1_000 / 100));
+    let seconds = localise_decimal(format!("{}.{}", ms / 1_000, ms % 1_000 / 100));
     tr!("unit-decimal-seconds", seconds)
 }
 

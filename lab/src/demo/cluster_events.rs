@@ -16,11 +16,11 @@ use tonic::transport::Channel;
 
 use super::shared_state::{Phase, SharedState, wait_for_phase};
 
-/// Delay before trying the next node.
+/// The delay before the event watch resumes on the next node.
 const RETRY_DELAY: Duration = Duration::from_millis(100);
 
-/// Records events until the run ends. If a node fails, the watch resumes on another without missing
-/// events.
+/// Records cluster, alarm and contact events until the demo ends. If a node fails, the watch
+/// resumes on another without missing events.
 pub(super) async fn record_events(
     channels: Vec<Channel>,
     shared: Arc<SharedState>,
@@ -42,20 +42,20 @@ pub(super) async fn record_events(
     }
 }
 
-/// Watches one node. Returns why the watch ended.
+/// Watches one node's events, resuming from the token `after`. Returns why the watch ended.
 async fn follow(channel: Channel, after: &mut Option<api::Token>, shared: &SharedState) -> String {
     let kinds = vec![Kind::Cluster.into(), Kind::Alarm.into(), Kind::Contact.into()];
     let request = api::WatchRequest { after: *after, filter: Some(Filter { kinds }) };
     let mut client = WatchesClient::new(channel).max_decoding_message_size(answer_bytes_max());
     let mut news = match client.watch(request).await {
         Ok(news) => news.into_inner(),
-        Err(status) => return received(status.message()).into_owned(),
+        Err(status) => return localise_received(status.message()).into_owned(),
     };
     loop {
         let api::WatchResponse { token, news } = match news.message().await {
             Ok(Some(response)) => response,
             Ok(None) => return tr!("demo-watch-closed-by-node").to_owned(),
-            Err(status) => return received(status.message()).into_owned(),
+            Err(status) => return localise_received(status.message()).into_owned(),
         };
         let index = token.as_ref().map_or(0, |token| token.index);
         match news {

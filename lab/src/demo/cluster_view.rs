@@ -15,12 +15,12 @@ use tonic::transport::Channel;
 
 use super::shared_state::{Phase, wait_for_phase};
 
-/// Polling interval.
+/// The interval at which the demo polls the nodes for cluster status.
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// Timeout for a node's response.
 const TIMEOUT: Duration = Duration::from_millis(500);
 
-/// One node's response.
+/// One node's response to a cluster status poll.
 #[derive(Clone, Debug)]
 pub struct NodeResponse {
     pub freshness: api::Freshness,
@@ -36,7 +36,7 @@ impl NodeResponse {
     }
 }
 
-/// The nodes' latest responses.
+/// The nodes' latest responses to the cluster status poll.
 #[derive(Clone, Debug, Default)]
 pub struct ClusterView {
     /// Responses by node. Unresponsive nodes are absent.
@@ -121,7 +121,7 @@ impl Readers {
     }
 }
 
-/// Keeps `board` up to date until the run ends.
+/// Polls the nodes and publishes the results to `cluster_view` until the demo ends.
 pub(super) async fn watch_nodes(
     readers: Readers,
     cluster_view: watch::Sender<Arc<ClusterView>>,

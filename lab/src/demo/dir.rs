@@ -56,9 +56,9 @@ impl DemoDir {
     }
 
     /// Removes files that are no longer needed and reports where the rest are.
-    pub fn finish(&self, was_good: bool, cluster: &LocalCluster, report: impl FnOnce(&str)) {
+    pub fn finish(&self, succeeded: bool, cluster: &LocalCluster, report: impl FnOnce(&str)) {
         let path = self.path.display();
-        if !self.is_temporary || !was_good {
+        if !self.is_temporary || !succeeded {
             let message = tr!("demo-directory-kept", folder = path);
             return report(&message);
         }

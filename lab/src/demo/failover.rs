@@ -16,11 +16,11 @@ use tokio::time::Instant;
 use super::args::{DemoArgs, SiteAtTime, SiteTarget};
 use super::plan::SITES;
 
-/// Offers retained per failover until the cut-off index is known. This suffices, because the
-/// relevant offer is among the next leader's first.
+/// The number of offers retained per failover until the first log index of the next leader's term
+/// is known. This suffices, because the offer that ends the failover is among that leader's first.
 const OFFERS_KEPT: usize = 1_024;
 
-/// A scheduled action.
+/// A site fault or recovery that the demo performs on a schedule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum ScheduledAction {
     Kill,
@@ -29,7 +29,7 @@ pub(super) enum ScheduledAction {
 }
 
 /// Validates the scheduled actions and returns them in order.
-pub(super) fn schedule(
+pub(super) fn build_schedule(
     args: &DemoArgs,
     duration: Option<Duration>,
 ) -> Result<Vec<(Duration, ScheduledAction, SiteTarget)>, Failure> {
@@ -83,7 +83,7 @@ pub(super) fn schedule(
 #[derive(Clone, Debug, PartialEq)]
 pub struct FailoverReport {
     pub site: String,
-    /// Time of the kill, relative to the start of the run.
+    /// When the site was killed, relative to the start of the run.
     pub killed_at: Duration,
     /// Time at which the site's processes were restarted.
     pub restored_at: Option<Duration>,
@@ -123,7 +123,7 @@ pub struct FailoverTracker {
 
 impl FailoverTracker {
     /// Marks the start of the run.
-    pub fn begin(&self) {
+    pub fn record_start(&self) {
         self.started.get_or_init(Instant::now);
     }
 
@@ -166,11 +166,11 @@ impl FailoverTracker {
         }
     }
 
-    /// Records that a session at `site` received an offer at `index` for a contact whose media is
-    /// at `anchor`.
-    pub fn record_offer(&self, site: &str, anchor: &str, index: u64) {
+    /// Records that a session at `site` received an offer at log index `index`, for a contact whose
+    /// media is at `media_site`.
+    pub fn record_offer(&self, site: &str, media_site: &str, index: u64) {
         for failover in self.all().iter_mut() {
-            let elsewhere = failover.site != site && failover.site != anchor;
+            let elsewhere = failover.site != site && failover.site != media_site;
             if elsewhere && index > failover.last_seen_index && failover.offers.len() < OFFERS_KEPT
             {
                 failover.offers.push((index, failover.killed.elapsed()));
@@ -223,7 +223,8 @@ mod tests {
     fn try_schedule(line: &str) -> Result<Vec<String>, String> {
         let line = TestCli::try_parse_from(["demo"].into_iter().chain(line.split(' ')));
         let args = line.map_err(|error| error.to_string())?.demo;
-        let deeds = schedule(&args, Some(Duration::from_secs(30))).map_err(|error| error.why)?;
+        let deeds =
+            build_schedule(&args, Some(Duration::from_secs(30))).map_err(|error| error.why)?;
         Ok(deeds.iter().map(|(at, action, site)| format!("{at:?} {action:?} {site}")).collect())
     }
 
@@ -256,7 +257,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn failover_ends_at_next_leaders_first_offer_elsewhere() {
         let failovers = FailoverTracker::default();
-        failovers.begin();
+        failovers.record_start();
         failovers.record_index(100);
         tokio::time::advance(Duration::from_secs(10)).await;
         failovers.record_kill("lviv", true);
@@ -282,7 +283,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn next_offer_counts_if_leader_is_unchanged() {
         let failovers = FailoverTracker::default();
-        failovers.begin();
+        failovers.record_start();
         failovers.record_index(100);
         failovers.record_kill("lviv", false);
         tokio::time::advance(Duration::from_millis(30)).await;

@@ -29,7 +29,7 @@ use super::telephony;
 use super::traffic::Arrivals;
 use crate::local::{LocalCluster, LocalError};
 
-/// RPC timeout.
+/// The timeout of the demo clients' RPCs.
 pub(super) const RPC_TIMEOUT: Duration = Duration::from_secs(30);
 /// Timeout for bootstrapping the cluster, and for connecting all clients.
 const STARTUP_TIMEOUT: Duration = Duration::from_secs(60);
@@ -43,16 +43,16 @@ const GATEWAYS: usize = 2;
 /// Number of agents configured concurrently.
 const SETUP_CONCURRENCY: usize = 16;
 
-/// An error setting up the floor.
+/// An error setting up the demo's simulated clients.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum FloorError {
     /// An identity could not be created.
     #[error(transparent)]
     Local(#[from] LocalError),
     /// A request to the cluster failed.
-    #[error("{what}: {}", received(&.error.to_string()))]
+    #[error("{what}: {}", localise_received(&.error.to_string()))]
     Client {
-        /// The attempted step.
+        /// A description of the step that failed.
         what: &'static str,
         error: ClientError,
     },
@@ -68,7 +68,7 @@ pub(super) enum FloorError {
     ))]
     SetupTimeout {
         what: &'static str,
-        /// The timeout.
+        /// The time limit that was exceeded.
         within: Duration,
         last: String,
     },
@@ -87,11 +87,11 @@ pub(super) struct ClientIdentities {
 
 impl ClientIdentities {
     /// Issues the identities. Blocks briefly.
-    pub fn issue(cluster: &LocalCluster, has_telephone: bool) -> Result<Self, FloorError> {
+    pub fn issue(cluster: &LocalCluster, has_pbx: bool) -> Result<Self, FloorError> {
         let principal =
             |name: &str| PrincipalId::new(name).map_err(|why| FloorError::Centre(why.to_string()));
         let issue = |name: &str| Ok::<_, FloorError>(cluster.identity(&principal(name)?)?);
-        let connector_file = match has_telephone {
+        let connector_file = match has_pbx {
             true => {
                 issue(telephony::PRINCIPAL)?;
                 Some(cluster.identity_path(&principal(telephony::PRINCIPAL)?))
@@ -122,7 +122,7 @@ pub(super) struct NodeAddress {
     pub endpoint: String,
 }
 
-/// All of the demo's clients.
+/// The demo's simulated contact-centre floor: all its ingresses, agent desktops and event watches.
 pub(super) struct Floor {
     pub shared: Arc<SharedState>,
     pub cluster_view: watch::Receiver<Arc<ClusterView>>,
@@ -139,9 +139,12 @@ pub(super) struct Floor {
 }
 
 impl Floor {
-    /// Creates a floor with no clients.
-    pub fn new(badges: &ClientIdentities, addresses: Vec<NodeAddress>) -> Result<Self, FloorError> {
-        let client = client(&badges.operator)?;
+    /// Creates the demo's client set, with no clients connected yet.
+    pub fn new(
+        identities: &ClientIdentities,
+        addresses: Vec<NodeAddress>,
+    ) -> Result<Self, FloorError> {
+        let client = client(&identities.operator)?;
         let readers = Readers::new(client.nodes().map(|(_, channel)| channel.clone()));
         let (view_sender, cluster_view) = watch::channel(Arc::default());
         Ok(Self {
@@ -185,10 +188,10 @@ impl Floor {
         }
     }
 
-    /// Configures the contact centre with `count` agents.
-    pub async fn configure(&self, count: u8, now: LogTime) -> Result<(), FloorError> {
+    /// Configures the contact centre with `agent_count` agents.
+    pub async fn configure(&self, agent_count: u8, now: LogTime) -> Result<(), FloorError> {
         let refused = |error: CentreFileError| FloorError::Centre(error.to_string());
-        let commands = plan::centre(count, now).and_then(|file| file.to_commands(now));
+        let commands = plan::centre(agent_count, now).and_then(|file| file.to_commands(now));
         let commands = commands.map_err(refused)?;
         let what = tr!("demo-configure-failed");
         let mut agents = Vec::new();
@@ -218,7 +221,7 @@ impl Floor {
     /// Starts all clients, including `count` agents, and waits until they are connected.
     pub async fn connect(
         &mut self,
-        badges: &ClientIdentities,
+        identities: &ClientIdentities,
         count: u8,
         seed: u64,
     ) -> Result<(), FloorError> {
@@ -229,7 +232,7 @@ impl Floor {
         self.watchers.spawn(cluster_events::record_events(channels, self.shared.clone(), phase()));
 
         let gateways =
-            (0..GATEWAYS).map(|_| client(&badges.desktops)).collect::<Result<Vec<_>, _>>()?;
+            (0..GATEWAYS).map(|_| client(&identities.desktops)).collect::<Result<Vec<_>, _>>()?;
         for (at, agent) in plan::agents(count).into_iter().enumerate() {
             let reachability = self.reachability(&gateways[at % GATEWAYS], SITES[agent.site], at);
             let rng = Rng::new(seed, 1_000 + at as u64);
@@ -237,7 +240,7 @@ impl Floor {
             let desk = SimulatedAgent::new(desk, self.shared.clone(), self.cluster_view.clone());
             self.desktops.spawn(desk.run(phase()));
         }
-        for (at, (site, badge)) in SITES.iter().zip(&badges.ingresses).enumerate() {
+        for (at, (site, badge)) in SITES.iter().zip(&identities.ingresses).enumerate() {
             let reachability = self.reachability(&client(badge)?, site, 0);
             let rng = Rng::new(seed, 100 + at as u64);
             let edge = IngressPlan {
@@ -265,9 +268,9 @@ impl Floor {
         Ok(())
     }
 
-    /// Returns the nodes available to a client at `city`, local ones first. `turn` rotates equally
-    /// preferred nodes.
-    fn reachability(&self, client: &Client, site: &str, turn: usize) -> Reachability {
+    /// Returns the nodes available to a client at `site`, local ones first. `rotation` rotates
+    /// equally preferred nodes.
+    fn reachability(&self, client: &Client, site: &str, rotation: usize) -> Reachability {
         let channels = client.nodes().map(|(_, channel)| channel.clone());
         let endpoint = |(node, channel): (&NodeAddress, _)| Endpoint {
             site: node.site.clone(),
@@ -279,7 +282,7 @@ impl Floor {
             endpoints.into_iter().partition(|endpoint| endpoint.site == site);
         for some in [&mut own, &mut others] {
             if !some.is_empty() {
-                let by = turn % some.len();
+                let by = rotation % some.len();
                 some.rotate_left(by);
             }
         }
@@ -300,8 +303,8 @@ impl Floor {
     }
 
     /// Starts customer arrivals.
-    pub fn open(&self) {
-        self.shared.failovers.begin();
+    pub fn start_arrivals(&self) {
+        self.shared.failovers.record_start();
         self.phase.send_replace(Phase::Open);
     }
 
@@ -331,7 +334,7 @@ impl Floor {
     }
 }
 
-/// Waits for all tasks, aborting those that time out.
+/// Waits for all tasks, aborting those that time out. Returns `false` on timeout.
 async fn join_or_abort(tasks: &mut JoinSet<()>) -> bool {
     let joined = async { while tasks.join_next().await.is_some() {} };
     let in_time = timeout(SHUTDOWN_TIMEOUT, joined).await.is_ok();

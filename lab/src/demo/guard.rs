@@ -29,13 +29,13 @@ pub struct GuardedChild(Child);
 impl GuardedChild {
     /// Starts a program with its output redirected to `log`.
     pub fn start(
-        program: &Path,
+        binary: &Path,
         args: impl IntoIterator<Item = impl AsRef<OsStr>>,
         log: &Path,
     ) -> io::Result<Self> {
         let log = File::create(log)?;
         let mut shell = Command::new("sh");
-        shell.args(["-c", SCRIPT, "sh"]).arg(program).args(args);
+        shell.args(["-c", SCRIPT, "sh"]).arg(binary).args(args);
         shell.stdin(Stdio::piped()).stdout(log.try_clone()?).stderr(log);
         // Use a separate process group, so that Ctrl-C reaches only this process, which stops its
         // children in order.
@@ -43,10 +43,10 @@ impl GuardedChild {
     }
 
     /// Writes a configuration file and starts this binary as a gateway.
-    pub fn gateway(config: &Path, text: &str, log: &Path) -> io::Result<Self> {
-        fs::write(config, text)?;
+    pub fn start_gateway(config_path: &Path, config_text: &str, log: &Path) -> io::Result<Self> {
+        fs::write(config_path, config_text)?;
         let [gateway, run, file] = ["gateway", "run", "--config"].map(OsStr::new);
-        Self::start(&std::env::current_exe()?, [gateway, run, file, config.as_os_str()], log)
+        Self::start(&std::env::current_exe()?, [gateway, run, file, config_path.as_os_str()], log)
     }
 
     /// Returns whether the process has exited on its own.

@@ -25,7 +25,7 @@ use super::rng::Rng;
 use super::shared_state::{Phase, SharedState};
 use super::traffic::Customer;
 
-/// Command timeout, long enough to span elections and node failures.
+/// The timeout of a simulated ingress's commands, long enough to span elections and node failures.
 const COMMAND_TIMEOUT: Duration = Duration::from_secs(30);
 /// Number of sites to which the ingress keeps a stream.
 const CONNECTED_SITES: usize = 2;
@@ -72,7 +72,7 @@ pub struct IngressPlan {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum CustomerStage {
     Waiting,
-    /// The ingress is bridging the customer to the agent of this offer.
+    /// The ingress is bridging the customer to the agent who holds the offer with this token.
     Connecting(u64),
     Talking,
 }
@@ -192,7 +192,7 @@ impl<A: Iterator<Item = Customer> + Send> SimulatedIngress<A> {
         }
     }
 
-    /// Switches to a different set of nodes, taking all callers along.
+    /// Reconnects the ingress to the nodes that are now reachable, moving all its callers to them.
     fn switch_nodes(&mut self) {
         // Drain pending events from the old nodes, which belong to a different log.
         while let Some(news) = self.ingress.next().now_or_never() {
@@ -330,19 +330,19 @@ impl<A: Iterator<Item = Customer> + Send> SimulatedIngress<A> {
                 }
             }
             IngressUpdate::Detached { endpoint, why, .. } => {
-                let (who, why) = (&self.site, received(&why));
+                let (who, why) = (&self.site, localise_received(&why));
                 self.shared.record_error(tr!("demo-client-error", who, endpoint, why));
             }
             IngressUpdate::Answered { command, result, .. } => self.on_response(command, result),
             IngressUpdate::Happened { index, event } => {
-                let index = self.reachability.index(index);
+                let index = self.reachability.cluster_index(index);
                 self.shared.failovers.record_index(index);
                 if let Some(what) = event.event {
                     self.on_contact_event(index, &event.contact, what);
                 }
             }
             IngressUpdate::Verdict { index, contact, verdict } => {
-                self.shared.failovers.record_index(self.reachability.index(index));
+                self.shared.failovers.record_index(self.reachability.cluster_index(index));
                 self.on_verdict(&contact, verdict);
             }
         }
@@ -350,7 +350,7 @@ impl<A: Iterator<Item = Customer> + Send> SimulatedIngress<A> {
 
     fn on_response(&mut self, command: Command, result: Result<Committed, ClientError>) {
         if let Ok(done) = &result {
-            self.shared.failovers.record_index(self.reachability.index(done.index));
+            self.shared.failovers.record_index(self.reachability.cluster_index(done.index));
         }
         match (command, result) {
             (Command::Enqueue(enqueue), result) => self.on_enqueue_result(&enqueue.contact, result),
@@ -388,7 +388,11 @@ impl<A: Iterator<Item = Customer> + Send> SimulatedIngress<A> {
             // enqueued after all.
             Err(error) => {
                 let why = error.to_string();
-                self.shared.push_message(tr!("demo-contact-failed", contact, why = received(&why)));
+                self.shared.push_message(tr!(
+                    "demo-contact-failed",
+                    contact,
+                    why = localise_received(&why)
+                ));
                 self.shared.ledger.mark_unacknowledged(contact);
                 self.customers.remove(contact);
                 self.submit(Command::HangUp(HangUp { contact: contact.to_owned() }));
@@ -422,7 +426,8 @@ impl<A: Iterator<Item = Customer> + Send> SimulatedIngress<A> {
         }
     }
 
-    /// Applies the cluster's verdict on a contact after events may have been missed.
+    /// Reconciles a contact with the state that the cluster reports for it, after events may have
+    /// been missed.
     fn on_verdict(&mut self, contact: &str, verdict: Verdict) {
         let stage = self.customers.get(contact).map(|tracked| tracked.stage);
         if verdict == Verdict::Waiting {

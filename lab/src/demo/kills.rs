@@ -23,15 +23,16 @@ use super::reachability::Partition;
 use super::shared_state::{Phase, SharedState, wait_for_phase};
 use crate::local::{LocalCluster, LocalError};
 
-/// Timeouts for finding the leader and listing callers before a scheduled kill. A key-triggered
-/// kill uses the client's timeout.
+/// The timeout for finding the leader before a scheduled site kill. A kill triggered by a key press
+/// uses the client's timeout.
 pub(super) const LEADER_TIMEOUT: Duration = Duration::from_secs(10);
 const LIST_CALLERS_TIMEOUT: Duration = Duration::from_secs(10);
-/// Update interval of a loss narration.
+/// How often the console's summary of a site loss's impact on callers is updated.
 const NARRATION_INTERVAL: Duration = Duration::from_millis(500);
 /// Delay before restarting a site killed by a key press.
 pub(super) const RESTART_DELAY: Duration = Duration::from_secs(20);
-/// Maximum extra delay if no call has been routed without the site yet.
+/// The maximum extra delay before a killed site is restarted, if no call has been routed without
+/// the site yet.
 const EXTRA_RESTART_DELAY_MAX: Duration = Duration::from_secs(60);
 pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
@@ -57,8 +58,8 @@ impl NodeProcesses {
         lock(&self.cluster)
     }
 
-    fn nodes_at(&self, city: &str) -> Vec<u64> {
-        SiteId::new(city).map_or(Vec::new(), |site| self.cluster().nodes_at(&site))
+    fn nodes_at(&self, site_name: &str) -> Vec<u64> {
+        SiteId::new(site_name).map_or(Vec::new(), |site| self.cluster().nodes_at(&site))
     }
 
     pub fn running(&self) -> Vec<u64> {
@@ -127,7 +128,7 @@ impl NodeProcesses {
     }
 }
 
-/// Kills and restarts sites, narrating each loss.
+/// Kills and restarts sites, and reports each loss's impact on callers.
 #[derive(Clone)]
 pub(super) struct FaultInjector {
     pub processes: NodeProcesses,
@@ -135,7 +136,7 @@ pub(super) struct FaultInjector {
     pub cluster_view: watch::Receiver<Arc<ClusterView>>,
     pub shared: Arc<SharedState>,
     pub phase: watch::Receiver<Phase>,
-    /// The narration shown in the console.
+    /// The summary of the current site loss's impact on callers, shown in the console.
     pub narration: watch::Sender<Option<Narration>>,
     pub identities: Arc<ClientIdentities>,
     pub addresses: Vec<NodeAddress>,
@@ -143,30 +144,31 @@ pub(super) struct FaultInjector {
     pub partition: watch::Sender<Option<Partition>>,
 }
 
-/// Publishes a narration update to the console, unless a later loss is already being narrated.
-pub(super) fn publish_narration(narration: &watch::Sender<Option<Narration>>, now: Narration) {
-    narration.send_if_modified(|before| {
-        let is_later = before.as_ref().is_some_and(|before| before.number > now.number);
-        let now = Some(now);
-        let is_new = !is_later && *before != now;
+/// Publishes an updated summary of a site loss to the console, unless a later loss is already being
+/// shown.
+pub(super) fn publish_narration(sender: &watch::Sender<Option<Narration>>, update: Narration) {
+    sender.send_if_modified(|before| {
+        let is_later = before.as_ref().is_some_and(|before| before.number > update.number);
+        let update = Some(update);
+        let is_new = !is_later && *before != update;
         if is_new {
-            *before = now;
+            *before = update;
         }
         is_new
     });
 }
 
 impl FaultInjector {
-    /// Runs the schedule until the demo closes.
+    /// Performs the scheduled site faults and recoveries in `actions` until the demo closes.
     pub async fn kill_on_schedule(
         mut self,
-        deeds: Vec<(Duration, ScheduledAction, SiteTarget)>,
+        actions: Vec<(Duration, ScheduledAction, SiteTarget)>,
     ) -> Result<(), LocalError> {
         let started = Instant::now();
         // The site of the most recently killed leader.
         let mut last_leader = None;
         let mut stories = JoinSet::new();
-        for (at, action, target) in deeds {
+        for (at, action, target) in actions {
             let due = tokio::select! {
                 () = sleep_until(started + at) => true,
                 () = wait_for_phase(&mut self.phase, Phase::Closing) => false,
@@ -180,7 +182,7 @@ impl FaultInjector {
                     if target == SiteTarget::Leader {
                         last_leader = Some(loss.site.clone());
                     }
-                    stories.spawn(loss.narrate(self.clone()));
+                    stories.spawn(loss.report_impact(self.clone()));
                 }
                 ScheduledAction::CutOff => {
                     let killer = self.clone();
@@ -233,7 +235,7 @@ impl FaultInjector {
             };
             let site = loss.site.clone();
             let ((), back) =
-                tokio::join!(loss.narrate(self.clone()), self.restart_after_delay(site));
+                tokio::join!(loss.report_impact(self.clone()), self.restart_after_delay(site));
             return back;
         }
         Ok(())
@@ -255,8 +257,8 @@ impl FaultInjector {
         }
     }
 
-    /// Kills all nodes of a site. With `by_key`, does so only if the loss can be narrated. Returns
-    /// `None` if nothing was killed.
+    /// Kills all nodes of a site. If `by_key` is set (a console key triggered the kill), does so
+    /// only if the impact on callers can be reported. Returns `None` if nothing was killed.
     async fn kill(&self, target: &SiteTarget, by_key: bool) -> Option<SiteLoss> {
         let (machines, shared) = (&self.processes, &self.shared);
         let leader = self.leader_site(*target == SiteTarget::Leader);
@@ -317,15 +319,15 @@ impl FaultInjector {
         self.shared.push_message(none.to_owned());
     }
 
-    /// Returns the number of the next narration.
+    /// Returns the id for the next site loss summary shown in the console.
     pub(super) fn next_narration_id(&self) -> u64 {
         self.narration.borrow().as_ref().map_or(1, |narration| narration.number + 1)
     }
 
-    /// Returns the leader's site. If `needed`, allows a busy cluster time to respond or hold an
-    /// election.
-    pub(super) async fn leader_site(&self, needed: bool) -> Option<String> {
-        if !needed {
+    /// Returns the leader's site. If `wait` is set, allows a busy cluster time to respond or hold
+    /// an election.
+    pub(super) async fn leader_site(&self, wait: bool) -> Option<String> {
+        if !wait {
             let cluster_view = self.cluster_view.borrow();
             return cluster_view.site(cluster_view.leader()?.0);
         }
@@ -345,11 +347,12 @@ struct SiteLoss {
 }
 
 impl SiteLoss {
-    /// Narrates what happens to the callers until the site is back or the demo closes.
-    async fn narrate(self, killer: FaultInjector) {
-        let number = killer.next_narration_id();
+    /// Publishes summaries of the loss's impact on callers until the site is back or the demo
+    /// closes.
+    async fn report_impact(self, injector: FaultInjector) {
+        let number = injector.next_narration_id();
         let FaultInjector { processes, client, cluster_view, shared, narration, mut phase, .. } =
-            killer;
+            injector;
         let Self { site, callers: Some(mut callers) } = self else { return };
         let publish = |text: String, is_over| {
             publish_narration(&narration, Narration { number, site: site.clone(), text, is_over });

@@ -48,7 +48,7 @@ impl HeldOffer {
 #[derive(Clone, Copy, Debug)]
 struct Closed {
     at: Instant,
-    /// `None` if the outcome was missed.
+    /// The contact's outcome, or `None` if the ingress missed it.
     outcome: Option<Outcome>,
 }
 
@@ -74,21 +74,22 @@ struct LedgerState {
     double_offered: BTreeSet<String>,
 }
 
-/// Contact counts.
+/// The numbers of contacts in the demo's ledger, by state and outcome.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ContactCounts {
-    /// Acknowledged, whether enqueued or rejected.
+    /// The number of contacts that the cluster acknowledged, whether enqueued or rejected.
     pub offered: u64,
-    /// Offered and answered.
+    /// The number of offered contacts that were answered.
     pub answered: u64,
-    /// Offered and abandoned before being answered.
+    /// The number of offered contacts that were abandoned before being answered.
     pub abandoned: u64,
-    /// Offered, but neither answered nor closed.
+    /// The number of offered contacts that are neither answered nor closed.
     pub waiting: u64,
     pub talking: u64,
-    /// Closed unanswered for another reason: rejected, or waited too long.
+    /// The number of contacts closed unanswered without being abandoned: rejected, or waited too
+    /// long.
     pub ended_otherwise: u64,
-    /// Held by two agents at once.
+    /// The number of contacts that two agents held at once.
     pub double_offered: u64,
 }
 
@@ -139,8 +140,8 @@ impl Ledger {
     }
 
     /// Records whether the contact is ringing at an agent.
-    pub fn set_ringing(&self, contact: &str, rings: bool) {
-        self.state().update(contact, |entry| entry.is_ringing = rings);
+    pub fn set_ringing(&self, contact: &str, is_ringing: bool) {
+        self.state().update(contact, |entry| entry.is_ringing = is_ringing);
     }
 
     /// Records that the ingress saw the contact answered.
@@ -191,10 +192,13 @@ impl Ledger {
 
     /// Returns the number of customers at matching sites who are not with an agent, including
     /// unacknowledged ones.
-    pub fn waiting_count(&self, is_of: impl Fn(&str) -> bool) -> usize {
+    pub fn waiting_count(&self, matches_site: impl Fn(&str) -> bool) -> usize {
         let book = self.state();
         let waits = |entry: &&LedgerEntry| {
-            !entry.answered && !entry.is_ringing && entry.closed.is_none() && is_of(&entry.site)
+            !entry.answered
+                && !entry.is_ringing
+                && entry.closed.is_none()
+                && matches_site(&entry.site)
         };
         book.contacts.values().filter(waits).count()
     }
@@ -205,7 +209,7 @@ impl Ledger {
     }
 
     /// Returns the acknowledged, unclosed contacts, which the cluster must still know.
-    pub fn open(&self) -> Vec<String> {
+    pub fn open_contacts(&self) -> Vec<String> {
         let book = self.state();
         let open = book.contacts.iter().filter(|(_, e)| e.acknowledged && e.closed.is_none());
         open.map(|(contact, _)| contact.clone()).collect()
@@ -345,7 +349,7 @@ mod tests {
     async fn partitioned_site_has_own_queue_and_log() {
         let ledger = ledger_with(&["a", "b"]);
         ledger.record_arrival("c", "lviv");
-        let in_line = |city: &str| ledger.waiting_count(|site| site == city);
+        let in_line = |site_name: &str| ledger.waiting_count(|site| site == site_name);
         assert_eq!((in_line("kyiv"), in_line("lviv")), (2, 1));
         ledger.record_offer("a", 1, 10);
         ledger.record_offer("a", 2, 0);
@@ -371,7 +375,7 @@ mod tests {
         ledger.record_close("served", Some(Outcome::Handled));
         ledger.record_close("left", Some(Outcome::Abandoned));
         ledger.record_close("turned-away", None);
-        assert_eq!(ledger.open(), ["talks", "waits"]);
+        assert_eq!(ledger.open_contacts(), ["talks", "waits"]);
         let expected = ContactCounts {
             offered: 6,
             answered: 2,

@@ -69,12 +69,12 @@ use progress::Progress;
 use run::DemoRun;
 use telephony::Telephony;
 
-/// Default duration in headless mode.
+/// The default length of a headless demo run.
 const DEFAULT_DURATION: Duration = Duration::from_secs(30);
 const DURATION_MAX: Duration = Duration::from_secs(24 * 3_600);
 
-/// Runs the command. Exits with 0 on success, or 1 if a contact was lost or double-offered or the
-/// nodes diverged.
+/// Runs `quorumcall demo`. Exits with 0 on success, or 1 if a contact was lost or double-offered or
+/// the nodes diverged.
 pub fn run(args: &DemoArgs, out: &mut impl Write, err: &mut impl Write) -> ExitCode {
     let runtime = match runtime::Builder::new_multi_thread().enable_all().build() {
         Ok(runtime) => runtime,
@@ -82,8 +82,11 @@ pub fn run(args: &DemoArgs, out: &mut impl Write, err: &mut impl Write) -> ExitC
             return fail(&host_failure(tr!("demo-threads-failed", error)), err);
         }
     };
-    let done =
-        runtime.block_on(demo(args, out, &mut Progress { err, quiet: args.quiet, console: None }));
+    let done = runtime.block_on(run_demo(
+        args,
+        out,
+        &mut Progress { err, quiet: args.quiet, console: None },
+    ));
     // Do not wait for blocking tasks that may still be running after Ctrl-C.
     runtime.shutdown_background();
     match done {
@@ -109,7 +112,7 @@ fn host_failure(why: String) -> Failure {
 }
 
 /// Runs the demo and returns whether all checks passed.
-async fn demo(
+async fn run_demo(
     args: &DemoArgs,
     out: &mut impl Write,
     progress: &mut Progress<'_>,
@@ -125,7 +128,7 @@ async fn demo(
             tr!("demo-duration-invalid-remedy"),
         ));
     }
-    let deeds = failover::schedule(args, duration)?;
+    let deeds = failover::build_schedule(args, duration)?;
     let dir = DemoDir::prepare(args.data.as_deref())?;
     let stop =
         StopSignals::listen().map_err(|error| host_failure(tr!("demo-signals-failed", error)))?;

@@ -21,10 +21,10 @@ use proto::stored::v1::Outcome;
 use super::ledger::Ledger;
 use super::verify;
 
-/// Page size, larger than this centre's number of live contacts.
+/// The page size for listing contacts, larger than the demo's number of live contacts.
 const CONTACTS_MAX: u32 = 1_000;
 
-/// A contact's state, reduced to what the narration needs.
+/// A contact's state, reduced to what the summary of a site loss needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum CallerState {
     /// Not yet answered. `queued` is set if it is not ringing either.
@@ -73,22 +73,22 @@ impl CallerState {
     }
 }
 
-/// Contact counts by what happened to them.
+/// The numbers of contacts affected by a site loss, by outcome.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct LossSummary {
-    /// Waiting and not ringing at the time of the loss.
+    /// The number of contacts that were waiting and not ringing when the site was lost.
     pub waiting: usize,
     /// Waiting or ringing contacts that lost their queue position.
     pub misplaced: usize,
     pub talking: usize,
     /// Conversations that were dropped.
     pub dropped: usize,
-    /// Acknowledged but unknown to the cluster.
+    /// The number of contacts that the cluster acknowledged but no longer knows.
     pub lost: usize,
 }
 
 impl LossSummary {
-    /// Summarises the counts in a sentence.
+    /// Summarises the site loss's impact on callers in one sentence.
     pub fn describe(&self) -> String {
         let Self { waiting, misplaced, talking, dropped, lost } = *self;
         let waiting = match misplaced {
@@ -108,11 +108,11 @@ impl LossSummary {
     }
 }
 
-/// The contacts waiting or talking just before a loss, and what has happened to them since.
+/// The contacts waiting or talking just before a site loss, and what has happened to them since.
 #[derive(Debug, Default)]
 pub(super) struct Callers {
     before: BTreeMap<String, CallerState>,
-    /// Contacts whose fate is final.
+    /// The ids of the contacts whose outcome is final.
     settled: BTreeSet<String>,
     misplaced: BTreeSet<String>,
     dropped: BTreeSet<String>,
@@ -133,11 +133,11 @@ impl Callers {
         ledger: &Ledger,
     ) -> Result<LossSummary, ClientError> {
         // Read the ledger before querying, so that the cluster must know all of these.
-        let mut wanted: BTreeSet<String> = ledger.open().into_iter().collect();
+        let mut wanted: BTreeSet<String> = ledger.open_contacts().into_iter().collect();
         wanted.extend(self.before.keys().filter(|id| !self.settled.contains(*id)).cloned());
         let mut states = live_contacts(client).await?;
         wanted.retain(|id| !states.contains_key(id));
-        let found = verify::find(client, wanted.into_iter().collect()).await?;
+        let found = verify::look_up_contacts(client, wanted.into_iter().collect()).await?;
         states.extend(found.into_iter().map(|(id, answer)| (id, CallerState::for_lookup(answer))));
         let lost = states.values().filter(|state| **state == CallerState::Unknown).count();
         states.iter().for_each(|(id, state)| self.classify(id, *state));
@@ -170,7 +170,7 @@ impl Callers {
         }
     }
 
-    /// Returns the counts, except for lost contacts.
+    /// Returns the numbers of contacts by outcome, leaving the count of lost contacts unset.
     pub fn summary(&self) -> LossSummary {
         let waits =
             |state: &&CallerState| matches!(state, CallerState::Waiting { queued: true, .. });

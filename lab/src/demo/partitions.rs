@@ -28,13 +28,14 @@ use super::kills::{FaultInjector, LEADER_TIMEOUT, publish_narration};
 use super::plan;
 use super::reachability::Partition;
 use super::shared_state::Phase;
-use crate::decimal::decimal;
+use crate::decimal::localise_decimal;
 
-/// Duration of the partition.
+/// How long the demo keeps a site partitioned.
 const PARTITION_DURATION: Millis = Millis::seconds(40);
-/// Polling interval and timeout for the site's nodes.
+/// The interval, and the timeout, for polling a partitioned site's nodes.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
-/// A node that has reached a leader this recently is not partitioned.
+/// The maximum time since a node last reached a leader for it to count as rejoined, in
+/// milliseconds.
 const LEADER_CONTACT_MS_MAX: u64 = 3_000;
 /// The reason recorded in the audit log.
 const REASON: Option<&str> = Some("demonstration");
@@ -61,7 +62,7 @@ struct PartitionState<'a> {
     started: Instant,
     side: Side,
     report: PartitionReport,
-    /// The number of the partition's narration.
+    /// The id of the partition's summary in the console.
     narration_id: u64,
 }
 
@@ -85,12 +86,12 @@ impl FaultInjector {
         }
     }
 
-    /// Reports the site's progress, both to the console and in headless output.
-    fn say(&self, number: u64, site: &str, text: String, is_over: bool) {
+    /// Reports a partitioned site's progress, both to the console and in headless output.
+    fn say(&self, narration_id: u64, site: &str, text: String, is_over: bool) {
         self.shared.push_message(text.clone());
         publish_narration(
             &self.narration,
-            Narration { number, site: site.to_owned(), text, is_over },
+            Narration { number: narration_id, site: site.to_owned(), text, is_over },
         );
     }
 
@@ -108,8 +109,8 @@ impl FaultInjector {
     }
 
     /// Enables or disables island mode for a site.
-    async fn set_island_mode(&self, site: &str, serves: bool) -> Result<(), FloorError> {
-        let commands = plan::island_mode_commands(site, serves);
+    async fn set_island_mode(&self, site: &str, enabled: bool) -> Result<(), FloorError> {
+        let commands = plan::island_mode_commands(site, enabled);
         for command in commands.map_err(|error| FloorError::Centre(error.to_string()))? {
             let done = self.client.administer(&command, REASON).await;
             let what = tr!("demo-configure-failed");
@@ -155,8 +156,8 @@ impl FaultInjector {
         Ok(())
     }
 
-    async fn begin_drill(&self, city: &str) -> Result<Option<DrillId>, FloorError> {
-        let site = SiteId::new(city).map_err(|why| FloorError::Centre(why.to_string()))?;
+    async fn begin_drill(&self, site_name: &str) -> Result<Option<DrillId>, FloorError> {
+        let site = SiteId::new(site_name).map_err(|why| FloorError::Centre(why.to_string()))?;
         let plan = DrillPlan {
             scenario: Scenario::SiteLoss { site },
             duration: PARTITION_DURATION,
@@ -181,15 +182,16 @@ impl FaultInjector {
         }
     }
 
-    /// Moves the site's clients to its island and back.
+    /// Switches the partitioned site's clients to its island, and back to the cluster when the
+    /// partition heals.
     async fn follow_partition(
         &self,
-        absence: &mut PartitionState<'_>,
+        state: &mut PartitionState<'_>,
         drill: Option<DrillId>,
     ) -> Result<(), ClientError> {
         let mut poller =
-            PollHistory::new(absence.identity.principal.as_str(), &absence.report.site, true);
-        let mut until = absence.started + Duration::from_millis(PARTITION_DURATION.0);
+            PollHistory::new(state.identity.principal.as_str(), &state.report.site, true);
+        let mut until = state.started + Duration::from_millis(PARTITION_DURATION.0);
         let mut ticks = interval(POLL_INTERVAL);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
@@ -202,27 +204,25 @@ impl FaultInjector {
             if phase >= Phase::Closing {
                 return Ok(());
             }
-            let answers = absence.client.islands(POLL_INTERVAL).await;
+            let answers = state.client.islands(POLL_INTERVAL).await;
             let is_back = Instant::now() >= until
                 && answers.iter().any(|(_, response)| has_rejoined(response));
-            let now_ms = absence.started.elapsed().as_millis() as u64;
+            let now_ms = state.started.elapsed().as_millis() as u64;
             let seen = poller.take(now_ms, answers, None);
-            match decide(&seen, &absence.side) {
-                Decision::Stay if absence.side == Side::Cluster && is_back => return Ok(()),
+            match decide(&seen, &state.side) {
+                Decision::Stay if state.side == Side::Cluster && is_back => return Ok(()),
                 Decision::Stay => {}
                 Decision::Leave => return Ok(()),
-                Decision::Go(epoch, address) => self.switch_to_island(absence, epoch, address)?,
-                Decision::Begin(address) => {
-                    match absence.client.begin_island(&address, None).await {
-                        Ok(started) => {
-                            let epoch = started.island.unwrap_or_default().epoch;
-                            self.switch_to_island(absence, epoch, address)?;
-                        }
-                        Err(error) => self.record_transient_error(&error),
+                Decision::Go(epoch, address) => self.switch_to_island(state, epoch, address)?,
+                Decision::Begin(address) => match state.client.begin_island(&address, None).await {
+                    Ok(started) => {
+                        let epoch = started.island.unwrap_or_default().epoch;
+                        self.switch_to_island(state, epoch, address)?;
                     }
-                }
+                    Err(error) => self.record_transient_error(&error),
+                },
                 Decision::End(epoch, address) => {
-                    match absence.client.end_island(&address, epoch, None).await {
+                    match state.client.end_island(&address, epoch, None).await {
                         Ok(ended) if ended.state() == State::GivenBack => return Ok(()),
                         Ok(_) => {}
                         Err(error) => self.record_transient_error(&error),
@@ -233,18 +233,18 @@ impl FaultInjector {
     }
 
     fn record_transient_error(&self, error: &ClientError) {
-        self.shared.record_error(received(&error.to_string()).into_owned());
+        self.shared.record_error(localise_received(&error.to_string()).into_owned());
     }
 
     /// Switches the site's clients to its island.
     fn switch_to_island(
         &self,
-        absence: &mut PartitionState<'_>,
+        state: &mut PartitionState<'_>,
         epoch: u64,
         address: String,
     ) -> Result<(), ClientError> {
-        let site = absence.report.site.clone();
-        let identity = absence.identity.on_island(epoch);
+        let site = state.report.site.clone();
+        let identity = state.identity.on_island(epoch);
         let island = Client::new(&identity, slice::from_ref(&address), RPC_TIMEOUT)?;
         let island = island.nodes().map(|(address, channel)| client::Endpoint {
             site: site.clone(),
@@ -253,11 +253,11 @@ impl FaultInjector {
         });
         let island = Some(island.collect());
         self.partition.send_replace(Some(Partition { site: site.clone(), island }));
-        let after = *absence.report.island_after.get_or_insert(absence.started.elapsed());
-        let time = decimal(format!("{:.1}", after.as_secs_f64()));
+        let after = *state.report.island_after.get_or_insert(state.started.elapsed());
+        let time = localise_decimal(format!("{:.1}", after.as_secs_f64()));
         let message = tr!("demo-island-started", city = site, time);
-        self.say(absence.narration_id, &site, message, false);
-        absence.side = Side::Island { epoch, site, address };
+        self.say(state.narration_id, &site, message, false);
+        state.side = Side::Island { epoch, site, address };
         Ok(())
     }
 }

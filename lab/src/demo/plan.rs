@@ -17,7 +17,7 @@ use admin_tui::centre_file::{
 pub const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 /// Number of nodes per site. Each site has fewer than half.
 pub const NODES: [usize; 3] = [2, 2, 1];
-/// The gateway principal for all desktops.
+/// The name of the gateway principal that acts for all simulated desktops.
 pub const DESKTOPS: &str = "desktops";
 /// The one unsimulated agent, played by the user in the agent workspace.
 pub const USER_AGENT_ID: &str = "you";
@@ -25,7 +25,7 @@ pub const USER_AGENT_ID: &str = "you";
 /// Time without a quorum before a site enters island mode.
 const ISLAND_DELAY: Millis = Millis::seconds(10);
 
-/// The configuration, excluding the simulated agents.
+/// The demo's `centre.toml`, excluding the simulated agents.
 const CENTRE: &str = include_str!("centre.toml");
 /// Maximum number of simulated agents.
 pub const AGENTS_MAX: u8 = 60;
@@ -91,9 +91,10 @@ const AGENTS: [&str; AGENTS_MAX as usize] = [
     "Yurii",
     "Zoia",
 ];
-/// Home sites, repeating every twelve agents in the ratio 5:4:3.
+/// The simulated agents' home sites, as indices into `SITES`, repeating every twelve agents in the
+/// ratio 5:4:3.
 const HOME_SITES: [usize; 12] = [0, 1, 2, 0, 1, 2, 0, 1, 0, 1, 2, 0];
-/// Queues and grades, repeating every four agents.
+/// The simulated agents' queues and grades, repeating every four agents.
 const QUEUES: [&[(&str, u32)]; 4] = [
     &[("sales", 1), ("billing", 2)],
     &[("support", 1), ("sales", 2)],
@@ -143,13 +144,13 @@ pub(super) fn ingress_principal(site: &str) -> String {
 /// An island serves only the callers of connectors, but a connector must also report agents' phone
 /// state. The demo's ingress has no phones, so it acts as a connector only during the partition.
 pub(super) fn island_mode_commands(
-    city: &str,
-    serves: bool,
+    site_name: &str,
+    enabled: bool,
 ) -> Result<Vec<Command>, CentreFileError> {
     let CentreFile { mut sites, mut principals, .. } = CentreFile::parse(CENTRE)?;
-    sites.retain(|site| site.id.0.as_str() == city);
-    principals.retain(|principal| principal.id.0.as_str() == ingress_principal(city));
-    if serves {
+    sites.retain(|site| site.id.0.as_str() == site_name);
+    principals.retain(|principal| principal.id.0.as_str() == ingress_principal(site_name));
+    if enabled {
         for site in &mut sites {
             site.island = Some(IslandAfter(Some(ISLAND_DELAY)));
         }

@@ -26,7 +26,8 @@ pub struct Reachability {
 }
 
 impl Reachability {
-    /// Creates a tracker that reaches all `nodes` until `city` is partitioned.
+    /// Creates a tracker for a client at `site`, which reaches all `nodes` until that site is
+    /// partitioned.
     pub fn new(
         site: &str,
         nodes: Vec<Endpoint>,
@@ -78,8 +79,9 @@ impl Reachability {
         self.current.as_ref().is_some_and(|partition| partition.island.is_some())
     }
 
-    /// Returns `index` for use in the demo's checks, or 0 if it belongs to an island's log.
-    pub fn index(&self, index: u64) -> u64 {
+    /// Returns the log index `index` unchanged, or 0 if it belongs to an island's log, which the
+    /// demo's checks ignore.
+    pub fn cluster_index(&self, index: u64) -> u64 {
         if self.is_island() { 0 } else { index }
     }
 
@@ -131,7 +133,7 @@ mod tests {
             line.send_replace(now);
             lviv.changed().await;
             assert_eq!(addresses(lviv.switch_nodes()), reached);
-            assert_eq!(lviv.index(7), index);
+            assert_eq!(lviv.cluster_index(7), index);
             assert_eq!(kyiv.is_same_side("lviv"), !is_cut_off);
             assert!(kyiv.is_same_side("dnipro"));
             let is_calm = timeout(Duration::from_secs(1), kyiv.changed()).await.is_err();

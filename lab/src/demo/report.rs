@@ -15,9 +15,9 @@ use super::ledger::ContactCounts;
 use super::partitions::PartitionReport;
 use super::status_line::today;
 use super::verify::VerificationResult;
-use crate::decimal::{decimal, percent, seconds};
+use crate::decimal::{localise_decimal, percent, seconds};
 
-/// The summary. Its JSON fields are stable, though more may be added.
+/// The summary of a demo run. Its JSON fields are stable, though more may be added.
 #[derive(Clone, Debug, Serialize)]
 pub struct DemoReport {
     pub seed: u64,
@@ -41,7 +41,7 @@ pub struct DemoReport {
     pub cut_off: Vec<PartitionRow>,
     /// Whether all running nodes had the same state at one log index.
     pub state_hash_equal: bool,
-    /// The hash of that state. Null if the nodes had none in common.
+    /// The state hash that all running nodes shared. Null if they had none in common.
     pub state_hash: Option<String>,
     /// The ids of lost contacts, at most 20.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -57,28 +57,30 @@ pub struct DemoReport {
 /// Contacts, counted by the clients.
 #[derive(Clone, Debug, Serialize)]
 pub struct Contacts {
-    /// Acknowledged.
+    /// The number of contacts that the cluster acknowledged.
     pub offered: u64,
-    /// Answered, including those in conversation at the end.
+    /// The number of contacts answered, including those still in conversation at the end of the
+    /// run.
     pub answered: u64,
-    /// Abandoned before being answered.
+    /// The number of contacts abandoned before being answered.
     pub abandoned: u64,
-    /// Neither answered nor closed at the end.
+    /// The number of contacts neither answered nor closed at the end of the run.
     pub waiting: u64,
-    /// In conversation at the end.
+    /// The number of contacts in conversation at the end of the run.
     pub talking: u64,
-    /// Closed unanswered for another reason.
+    /// The number of contacts closed unanswered without being abandoned.
     pub ended_otherwise: u64,
-    /// Acknowledged and never closed, but unknown to the cluster at the end.
+    /// The number of contacts acknowledged and never closed, but unknown to the cluster at the end
+    /// of the run.
     pub lost: u64,
-    /// Held by two agents at once.
+    /// The number of contacts that two agents held at once.
     pub double_offered: u64,
 }
 
 /// The four common service level definitions, as ratios from 0 to 1.
 #[derive(Clone, Debug, Serialize)]
 pub struct ServiceLevel {
-    /// Target time in seconds.
+    /// The service level threshold, in seconds.
     pub target_s: f64,
     pub target_pct: u32,
     /// Answered within target / (offered − abandoned within target).
@@ -137,9 +139,9 @@ pub struct PartitionRow {
     pub cut_off_at_s: f64,
     /// Time from the partition until island mode began. Null if it never did.
     pub served_after_ms: Option<u64>,
-    /// Merged contacts that had closed.
+    /// The number of the island's contacts that had closed by the time of the merge.
     pub closed: u32,
-    /// Merged contacts that were still live.
+    /// The number of the island's contacts that were still live at the merge.
     pub live: u32,
 }
 
@@ -166,7 +168,7 @@ const LISTED_MAX: usize = 20;
 impl DemoReport {
     pub(super) fn new(material: ReportInputs<'_>) -> Self {
         let ReportInputs { cluster_view, counts, verified, .. } = &material;
-        let sum = sum(cluster_view);
+        let sum = total_counters(cluster_view);
         let per_mille = |ratio: Ratio| ratio.per_mille().map(|per_mille| per_mille as f64 / 1e3);
         let ratio = |part: u32, of: u32| per_mille(Ratio::new(part.into(), of.into()));
         let seconds =
@@ -176,7 +178,7 @@ impl DemoReport {
         let (leader, term) = cluster_view.leader().unzip();
         Self {
             seed: material.seed,
-            duration_s: round(material.duration),
+            duration_s: to_seconds(material.duration),
             contacts: Contacts {
                 offered: counts.offered,
                 answered: counts.answered,
@@ -234,7 +236,7 @@ impl DemoReport {
             let counts = counts.iter().map(|(name, count)| format!("{name} {count}"));
             counts.collect::<Vec<_>>().join(", ")
         };
-        let duration = decimal(format!("{:.1}", self.duration_s));
+        let duration = localise_decimal(format!("{:.1}", self.duration_s));
         let run = tr!("demo-summary-heading", duration, seed = self.seed);
         let mut by_end = vec![
             (tr!("demo-summary-offered"), contacts.offered),
@@ -246,7 +248,8 @@ impl DemoReport {
             by_end.push((tr!("demo-summary-other"), contacts.ended_otherwise));
         }
         writeln!(text, "{run}: {}", counted(&by_end))?;
-        let in_time = tr!("demo-summary-service-level", time = decimal(level.target_s.to_string()));
+        let in_time =
+            tr!("demo-summary-service-level", time = localise_decimal(level.target_s.to_string()));
         let figures = [
             (in_time.as_str(), percent(level.negative, 1)),
             (tr!("demo-summary-asa"), seconds(self.asa_s)),
@@ -256,7 +259,7 @@ impl DemoReport {
         writeln!(text, "{}", figures.join(", "))?;
         let untold = self.failover.iter().filter(|_| !self.is_told);
         for Failover { site, killed_at_s, routed_again_ms, had_leader, restored_at_s } in untold {
-            let at = decimal(killed_at_s.to_string());
+            let at = localise_decimal(killed_at_s.to_string());
             let killed = match had_leader {
                 true => tr!("demo-summary-leader-site-killed", site, at),
                 false => tr!("demo-summary-site-killed", site, at),
@@ -267,14 +270,14 @@ impl DemoReport {
             };
             write!(text, "{killed}: {again}")?;
             if let Some(at) = restored_at_s {
-                let at = decimal(at.to_string());
+                let at = localise_decimal(at.to_string());
                 write!(text, "; {}", tr!("demo-summary-site-restarted", at))?;
             }
             writeln!(text)?;
         }
         let untold = self.cut_off.iter().filter(|_| !self.is_told);
         for PartitionRow { site, cut_off_at_s, served_after_ms, closed, live } in untold {
-            let at = decimal(cut_off_at_s.to_string());
+            let at = localise_decimal(cut_off_at_s.to_string());
             let heading = tr!("demo-summary-site-partitioned", site, at);
             let served = match served_after_ms {
                 Some(ms) => tr!("demo-summary-island", ms, closed, live),
@@ -304,7 +307,7 @@ impl Printable for DemoReport {
 }
 
 /// Returns today's counters summed over all queues.
-fn sum(view: &ClusterView) -> QueueCounters {
+fn total_counters(view: &ClusterView) -> QueueCounters {
     let mut sum = QueueCounters::default();
     for queue in &view.queues {
         let c = today(queue.metrics.as_ref());
@@ -329,9 +332,9 @@ fn target(view: &ClusterView) -> (f64, u32) {
 
 fn sites(view: &ClusterView, running: &[usize]) -> Vec<Site> {
     let Some(best) = view.freshest() else { return Vec::new() };
-    let site = |city: &&str| {
-        let status = best.cluster.sites.iter().find(|site| site.id == **city)?;
-        let at = super::plan::SITES.iter().position(|other| other == city)?;
+    let site = |site_name: &&str| {
+        let status = best.cluster.sites.iter().find(|site| site.id == **site_name)?;
+        let at = super::plan::SITES.iter().position(|other| other == site_name)?;
         let agents = status.agents.unwrap_or_default();
         Some(Site {
             id: status.id.clone(),
@@ -347,17 +350,17 @@ fn sites(view: &ClusterView, running: &[usize]) -> Vec<Site> {
 fn failover(measured: &FailoverReport) -> Failover {
     Failover {
         site: measured.site.clone(),
-        killed_at_s: round(measured.killed_at),
+        killed_at_s: to_seconds(measured.killed_at),
         routed_again_ms: measured.failover_time.map(|again| again.as_millis() as u64),
         had_leader: measured.had_leader,
-        restored_at_s: measured.restored_at.map(round),
+        restored_at_s: measured.restored_at.map(to_seconds),
     }
 }
 
 fn partition_row(partition: &PartitionReport) -> PartitionRow {
     PartitionRow {
         site: partition.site.clone(),
-        cut_off_at_s: round(partition.partitioned_at),
+        cut_off_at_s: to_seconds(partition.partitioned_at),
         served_after_ms: partition.island_after.map(|after| after.as_millis() as u64),
         closed: partition.closed,
         live: partition.live,
@@ -365,7 +368,7 @@ fn partition_row(partition: &PartitionReport) -> PartitionRow {
 }
 
 /// Converts to seconds with millisecond precision.
-fn round(duration: Duration) -> f64 {
+fn to_seconds(duration: Duration) -> f64 {
     duration.as_millis() as f64 / 1e3
 }
 

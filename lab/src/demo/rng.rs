@@ -8,7 +8,7 @@ use std::time::Duration;
 pub(super) struct Rng(u64);
 
 impl Rng {
-    /// Creates stream number `stream` for `seed`.
+    /// Creates a generator for the independent random stream `stream` of `seed`.
     pub fn new(seed: u64, stream: u64) -> Self {
         Self(mix(seed).wrapping_add(mix(!stream)))
     }

@@ -27,12 +27,13 @@ use super::status_line::status_text;
 use super::telephony::Telephony;
 use super::verify::{self, VerificationResult};
 use super::web_app::WebApp;
-use crate::decimal::decimal;
+use crate::decimal::localise_decimal;
 use crate::local::LocalError;
 
 /// Interval of health checks, and of status lines without a console.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
-/// Maximum retries if the queues are missing from the final poll.
+/// The maximum number of times the demo's final status poll is retried if its response lacks the
+/// queues.
 const POLL_RETRIES_MAX: usize = 10;
 /// Timeout for restarted sites to return to service, when `--duration` is not given.
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(60);
@@ -48,7 +49,7 @@ struct AttachedConsole {
 impl AttachedConsole {
     fn console(machines: &NodeProcesses, args: ConsoleArgs) -> Self {
         let (notes, note_receiver) = mpsc::unbounded_channel();
-        let options = Options::of(machines.cluster().operator_path());
+        let options = Options::with_identity(machines.cluster().operator_path());
         let done = spawn_blocking(move || console::run(&options, &args, note_receiver));
         Self { notes, done }
     }
@@ -91,7 +92,7 @@ impl DemoRun<'_> {
             _ => None,
         };
         let terms = floor.shared.terms();
-        floor.open();
+        floor.start_arrivals();
         let started = Instant::now();
         let (faults, keys) = mpsc::unbounded_channel();
         let (story_writer, narration) = watch::channel(None);
@@ -164,7 +165,7 @@ impl DemoRun<'_> {
         self.print_events(&floor, started, out, progress)?;
         machines.check_no_crash().map_err(|error| local_failure(&error))?;
         progress.say(tr!("demo-progress-verifying"));
-        let open = floor.shared.ledger.open();
+        let open = floor.shared.ledger.open_contacts();
         let lost = verify::lost_contacts(&floor.client, open).await.map_err(no_response)?;
         let running = machines.running();
         let (hash, last_applied) =
@@ -192,7 +193,7 @@ impl DemoRun<'_> {
     async fn open(
         &self,
         floor: &mut Floor,
-        badges: &ClientIdentities,
+        identities: &ClientIdentities,
         progress: &mut Progress<'_>,
     ) -> Result<WebApp, Failure> {
         floor.wait_for_cluster().await.map_err(|error| not_open(&error))?;
@@ -203,8 +204,8 @@ impl DemoRun<'_> {
         floor.configure(agents, now).await.map_err(|error| not_open(&error))?;
         progress.say(tr!("demo-progress-logins"));
         let client = floor.client.clone();
-        let pages = WebApp::open(self.dir.path(), &badges.gateway_file, &client, now);
-        let (connected, pages) = tokio::join!(floor.connect(badges, agents, seed), pages);
+        let pages = WebApp::open(self.dir.path(), &identities.gateway_file, &client, now);
+        let (connected, pages) = tokio::join!(floor.connect(identities, agents, seed), pages);
         connected.map_err(|error| not_open(&error))?;
         Ok(pages)
     }
@@ -245,7 +246,11 @@ impl DemoRun<'_> {
     ) -> Result<bool, Failure> {
         let line = |(at, what): (Instant, String)| {
             let since = at.saturating_duration_since(started).as_secs_f64();
-            format!("{} {}  {what}", decimal(format!("{since:>7.1}")), tr!("unit-seconds-short"))
+            format!(
+                "{} {}  {what}",
+                localise_decimal(format!("{since:>7.1}")),
+                tr!("unit-seconds-short")
+            )
         };
         floor.shared.calls.drain_messages().into_iter().for_each(|call| progress.say(&line(call)));
         let news = if self.is_headless { floor.shared.drain_messages() } else { Vec::new() };
@@ -263,16 +268,16 @@ impl DemoRun<'_> {
     async fn watch(
         &self,
         floor: &Floor,
-        machines: &NodeProcesses,
+        processes: &NodeProcesses,
         started: Instant,
         console: ConsoleArgs,
         out: &mut impl Write,
         progress: &mut Progress<'_>,
     ) -> Result<(), Failure> {
         if !is_interactive() || self.is_headless {
-            return self.print_status_lines(floor, machines, started, out, progress).await;
+            return self.print_status_lines(floor, processes, started, out, progress).await;
         }
-        let mut console = AttachedConsole::console(machines, console);
+        let mut console = AttachedConsole::console(processes, console);
         progress.console = Some(console.notes.clone());
         if let Some(message) = self.telephony.instructions() {
             progress.say(&message);
@@ -280,7 +285,7 @@ impl DemoRun<'_> {
         let mut sink = io::sink();
         let (over, is_open) = tokio::select! {
             left = &mut console.done => (left.unwrap_or(Ok(())), false),
-            over = self.print_status_lines(floor, machines, started, &mut sink, progress) => (over, true),
+            over = self.print_status_lines(floor, processes, started, &mut sink, progress) => (over, true),
         };
         progress.console = None;
         if is_open {
@@ -294,7 +299,7 @@ impl DemoRun<'_> {
     async fn print_status_lines(
         &self,
         floor: &Floor,
-        machines: &NodeProcesses,
+        processes: &NodeProcesses,
         started: Instant,
         out: &mut impl Write,
         progress: &mut Progress<'_>,
@@ -311,7 +316,7 @@ impl DemoRun<'_> {
             if !self.print_events(floor, started, out, progress)? {
                 return Ok(());
             }
-            machines.check_no_crash().map_err(|error| local_failure(&error))?;
+            processes.check_no_crash().map_err(|error| local_failure(&error))?;
             if self.is_headless {
                 continue;
             }
@@ -328,9 +333,9 @@ fn is_interactive() -> bool {
     io::stdin().is_terminal() && io::stdout().is_terminal() && !admin_tui::is_dumb()
 }
 
-/// Waits for all kill tasks and their narrations.
-async fn join_kill_tasks(killing: &mut JoinSet<Result<(), LocalError>>) -> Result<(), Failure> {
-    while let Some(killed) = killing.join_next().await {
+/// Waits for all tasks that kill sites or report the impact of a loss.
+async fn join_kill_tasks(tasks: &mut JoinSet<Result<(), LocalError>>) -> Result<(), Failure> {
+    while let Some(killed) = tasks.join_next().await {
         killed.unwrap_or(Ok(())).map_err(|error| local_failure(&error))?;
     }
     Ok(())

@@ -29,24 +29,24 @@ const POLL_INTERVAL: Duration = Duration::from_millis(20);
 pub(super) async fn set_up(
     dir: &DemoDir,
     profile: Option<&'static str>,
-    telephone: Option<&Pbx>,
+    pbx: Option<&Pbx>,
     progress: &mut Progress<'_>,
 ) -> Result<(NodeProcesses, Arc<ClientIdentities>, Vec<NodeAddress>), Failure> {
     let daemon =
         Daemon::for_current_exe().map_err(|error| local_failure(&LocalError::CurrentExe(error)))?;
     progress.say(tr!("demo-progress-bootstrap"));
     let path = dir.path().to_owned();
-    let call = telephone.map(Pbx::uri);
+    let call = pbx.map(Pbx::uri);
     let bootstrapped = blocking(move || {
         let mut sites = Vec::new();
-        for (city, nodes) in SITES.iter().zip(NODES) {
-            let site = SiteId::new(city).map_err(|why| FloorError::Centre(why.to_string()))?;
+        for (site_name, nodes) in SITES.iter().zip(NODES) {
+            let site = SiteId::new(site_name).map_err(|why| FloorError::Centre(why.to_string()))?;
             sites.extend(std::iter::repeat_n(site, nodes));
         }
         let plan = LocalPlan {
             name: call.as_ref().map_or("Three sites".into(), |call| format!("Three sites, {call}")),
             nodes: sites,
-            profile: profile.unwrap_or_else(timing::profile),
+            profile: profile.unwrap_or_else(timing::choose_profile),
             replay: false,
             settings: String::new(),
         };

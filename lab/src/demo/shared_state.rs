@@ -13,7 +13,7 @@ use super::failover::FailoverTracker;
 use super::ledger::Ledger;
 use super::partitions::PartitionReport;
 
-/// Maximum number of unread messages, more than a second's worth.
+/// The maximum number of progress messages queued for the user, more than a second's worth.
 const LINES_KEPT: usize = 64;
 
 /// State shared by ingresses, desktops and watches.
@@ -44,8 +44,8 @@ impl SharedState {
     }
 
     /// Records a finished partition.
-    pub fn record_partition(&self, site: PartitionReport) {
-        self.partitions.lock().unwrap_or_else(PoisonError::into_inner).push(site);
+    pub fn record_partition(&self, report: PartitionReport) {
+        self.partitions.lock().unwrap_or_else(PoisonError::into_inner).push(report);
     }
 
     /// Returns the finished partitions.
@@ -71,14 +71,14 @@ impl SharedState {
         }
     }
 
-    /// Returns the number of terms that have begun.
+    /// Returns the number of Raft terms that have begun.
     pub fn terms(&self) -> u64 {
         self.terms.load(Ordering::Relaxed)
     }
 
     /// Records a transient client error.
-    pub fn record_error(&self, what: String) {
-        *self.last_error.lock().unwrap_or_else(PoisonError::into_inner) = Some(what);
+    pub fn record_error(&self, message: String) {
+        *self.last_error.lock().unwrap_or_else(PoisonError::into_inner) = Some(message);
     }
 
     /// Returns the latest transient error.
@@ -98,7 +98,7 @@ pub enum Phase {
     Opening,
     /// Customers arrive and agents answer.
     Open,
-    /// Like `Open`, while waiting for a partitioned site to return.
+    /// Customers arrive and agents answer, while the demo waits for a partitioned site to return.
     Healing,
     /// Arrivals have stopped; agents finish and log out.
     Closing,
@@ -106,9 +106,9 @@ pub enum Phase {
     Over,
 }
 
-/// Waits until the run reaches `wanted` or the sender is dropped.
-pub(super) async fn wait_for_phase(phase: &mut watch::Receiver<Phase>, wanted: Phase) {
-    drop(phase.wait_for(|phase| *phase >= wanted).await);
+/// Waits until the demo reaches phase `target` or the sender is dropped.
+pub(super) async fn wait_for_phase(phase: &mut watch::Receiver<Phase>, target: Phase) {
+    drop(phase.wait_for(|phase| *phase >= target).await);
 }
 
 #[cfg(test)]

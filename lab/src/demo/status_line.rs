@@ -1,6 +1,6 @@
 //! The one-line status shown when there is no console.
 
-use language::{fixed, tr};
+use language::{localise_static, tr};
 use proto::api::v1::SiteStatus;
 use tokio::time::Instant;
 
@@ -21,7 +21,7 @@ pub(super) fn status_text(
         Some((node, _)) => tr!("demo-status-leader", node),
         None => tr!("demo-status-no-leader").to_owned(),
     };
-    let state = |site: &SiteStatus| format!("{} {}", site.id, fixed(state_label(site)));
+    let state = |site: &SiteStatus| format!("{} {}", site.id, localise_static(state_label(site)));
     let sites: Vec<_> = cluster_view
         .freshest()
         .map_or(Vec::new(), |response| response.cluster.sites.iter().map(state).collect());
@@ -30,7 +30,7 @@ pub(super) fn status_text(
     format!("{seconds:>4} {}  {counts}; {leader}; {}", tr!("unit-seconds-short"), sites.join(", "))
 }
 
-/// Returns today's counters.
+/// Returns today's counters from a queue's `metrics`, or zeros if there are none.
 pub(super) fn today(
     metrics: Option<&proto::stored::v1::QueueMetrics>,
 ) -> proto::stored::v1::QueueCounters {

@@ -6,15 +6,15 @@ use std::num::NonZero;
 use std::thread::{self, available_parallelism};
 use std::time::{Duration, Instant};
 
-/// Duration of the load probe.
+/// How long the probe that measures CPU contention runs.
 const PROBE_DURATION: Duration = Duration::from_millis(200);
-/// Maximum run-queue wait during the probe. Alongside a build, the wait is half the probe's
-/// duration.
+/// The longest run-queue wait during the CPU probe at which the machine counts as lightly loaded.
+/// Alongside a build, the wait is half the probe's duration.
 const RUN_QUEUE_WAIT_MAX: Duration = Duration::from_millis(50);
 
 /// Returns the timing profile with the fastest failover that still keeps a stable leader on this
 /// machine.
-pub(super) fn profile() -> &'static str {
+pub(super) fn choose_profile() -> &'static str {
     let threads = available_parallelism().map_or(1, NonZero::get);
     let waited = thread::scope(|scope| {
         let all: Vec<_> = (0..threads).map(|_| scope.spawn(measure_cpu_wait)).collect();
@@ -26,7 +26,7 @@ pub(super) fn profile() -> &'static str {
     }
 }
 
-/// Spins for the probe's duration and returns the time spent waiting for a CPU.
+/// Busy-loops for `PROBE_DURATION` and returns the time spent waiting for a CPU.
 fn measure_cpu_wait() -> Duration {
     let (started, before) = (Instant::now(), run_queue_wait());
     while started.elapsed() < PROBE_DURATION {
@@ -61,7 +61,7 @@ mod tests {
         let threads = 3 * available_parallelism().map_or(1, NonZero::get);
         let chosen = thread::scope(|scope| {
             (0..threads).for_each(|_| drop(scope.spawn(builds)));
-            let chosen = profile();
+            let chosen = choose_profile();
             is_built.store(true, Ordering::Relaxed);
             chosen
         });

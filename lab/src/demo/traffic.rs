@@ -93,7 +93,7 @@ pub struct Customer {
     pub english: bool,
     /// How long the customer is willing to wait.
     pub patience: Duration,
-    /// Whether the customer then requests a callback instead of abandoning.
+    /// Whether the customer requests a callback instead of abandoning when their patience runs out.
     pub wants_callback: bool,
     /// Talk time.
     pub talk: Duration,
@@ -115,7 +115,7 @@ pub struct Arrivals {
 }
 
 impl Arrivals {
-    /// Creates the arrivals for the site with zero-based index `city`.
+    /// Creates the customer arrivals for the site with zero-based index `site`.
     pub fn new(seed: u64, site: usize) -> Self {
         let share = SHARES.get(site).copied().unwrap_or(0.0);
         Self {

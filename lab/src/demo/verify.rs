@@ -11,9 +11,9 @@ use tokio::time::{Instant, sleep};
 
 use super::cluster_view::Readers;
 
-/// Queries in flight.
+/// The maximum number of concurrent contact lookups in the demo's final verification.
 const QUERIES_IN_FLIGHT: usize = 8;
-/// Interval at which the nodes are compared.
+/// The interval at which the nodes' state hashes are compared.
 const COMPARE_INTERVAL: Duration = Duration::from_millis(50);
 /// Number of log indices whose hashes are retained.
 const INDEXES_KEPT: usize = 1_024;
@@ -26,7 +26,7 @@ pub(super) struct VerificationResult {
     pub double_offered: Vec<String>,
     /// The state hash common to all nodes, if any.
     pub hash: Option<String>,
-    /// The log index of that state, or else the last index seen.
+    /// The log index at which the nodes shared a state hash, or else the last index seen.
     pub last_applied: u64,
 }
 
@@ -35,12 +35,12 @@ pub(super) async fn lost_contacts(
     client: &Client,
     contacts: Vec<String>,
 ) -> Result<Vec<String>, ClientError> {
-    let found = find(client, contacts).await?.into_iter();
+    let found = look_up_contacts(client, contacts).await?.into_iter();
     Ok(found.filter_map(|(contact, answer)| answer.is_none().then_some(contact)).collect())
 }
 
 /// Looks up each contact, yielding `None` for unknown ones.
-pub(super) async fn find(
+pub(super) async fn look_up_contacts(
     client: &Client,
     contacts: Vec<String>,
 ) -> Result<Vec<(String, Option<api::GetContactResponse>)>, ClientError> {
@@ -76,9 +76,9 @@ async fn look_up_contact(
 pub(super) async fn common_hash(
     readers: &Readers,
     nodes: &[u64],
-    within: Duration,
+    timeout: Duration,
 ) -> (Option<String>, u64) {
-    let until = Instant::now() + within;
+    let until = Instant::now() + timeout;
     let mut seen = ObservedHashes::default();
     loop {
         let cluster_view = readers.poll().await;
@@ -97,7 +97,7 @@ pub(super) async fn common_hash(
     }
 }
 
-/// Each node's hash, by log index.
+/// Each node's state hash, by log index.
 #[derive(Default)]
 struct ObservedHashes(BTreeMap<u64, BTreeMap<u64, String>>);
 

@@ -25,7 +25,7 @@ pub(crate) use ports::{Port, bind_any};
 pub const OPERATOR: &str = "operator";
 /// Timeout for a node to start listening or to stop, generous for busy machines.
 const NODE_TIMEOUT: Duration = Duration::from_secs(60);
-/// Polling interval.
+/// The interval at which a starting or stopping node process is polled.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// Number of log lines shown when a node fails to start.
 const LOG_LINES_SHOWN: usize = 10;
@@ -60,7 +60,7 @@ pub enum LocalError {
         end: String,
     },
     /// A newly issued identity could not be read.
-    #[error("{path}: {}", received(&.error.to_string()))]
+    #[error("{path}: {}", localise_received(&.error.to_string()))]
     Identity { path: String, error: IdentityError },
 }
 
@@ -91,7 +91,7 @@ pub struct LocalCluster {
 }
 
 impl LocalCluster {
-    /// Bootstraps a cluster in `folder`, which must be empty or absent. Does not start any node.
+    /// Bootstraps a cluster in `dir`, which must be empty or absent. Does not start any node.
     pub fn bootstrap(daemon: Daemon, dir: &Path, plan: &LocalPlan) -> Result<Self, LocalError> {
         let failed = |path: &Path, error| LocalError::File { path: display_path(path), error };
         fs::DirBuilder::new()

@@ -6,7 +6,7 @@ use std::ops::Range;
 
 use tokio::net::TcpSocket;
 
-/// Ports below Linux's ephemeral range.
+/// The range from which nodes' ports are picked, below Linux's ephemeral range.
 const PORTS: Range<u16> = 20_000..32_768;
 const PORTS_TRIED_MAX: usize = 32;
 

@@ -22,17 +22,17 @@ use admin_tui::centre_file::{
     AgentEntry, CentreFile, Duration, HeadStartEntry, Named, PrincipalEntry, PriorityKey,
     QueueEntry, SiteEntry, TargetEntry, Text,
 };
-use language::{rejection, tr};
+use language::{format_rejection, tr};
 
 use super::calls::{Call, CallEnding, CallLog};
 use super::outcome::SERVICE_LEVEL_THRESHOLD;
 
-/// The gateway principal for all desktops.
+/// The name of the gateway principal that acts for all replayed desktops.
 pub const DESKTOPS: &str = "desktops";
 
 /// Service level target, in percent.
 const TARGET_PERCENT: u8 = 80;
-/// The priority of the bank's best customers.
+/// The priority of high-priority customers in the reference bank data set.
 const HIGH_PRIORITY: u32 = 2;
 /// The head start given to [`HIGH_PRIORITY`] calls.
 const HIGH_PRIORITY_HEAD_START: Millis = Millis::seconds(90);
@@ -47,7 +47,7 @@ pub enum CentreError {
     #[error("{}", tr!("replay-no-sites"))]
     NoSites,
     /// A name is invalid.
-    #[error("{}", rejection(.0))]
+    #[error("{}", format_rejection(.0))]
     Rejected(#[from] Rejection),
 }
 
@@ -106,7 +106,7 @@ fn queues_by_agent<'a>(
 ) -> Result<BTreeMap<&'a AgentId, BTreeSet<&'a QueueId>>, CentreError> {
     let mut agents: BTreeMap<&AgentId, BTreeSet<&QueueId>> = BTreeMap::new();
     for call in calls {
-        if let CallEnding::Answered { server: Some(agent), .. } = &call.ending {
+        if let CallEnding::Answered { agent: Some(agent), .. } = &call.ending {
             agents.entry(agent).or_default().insert(&call.queue);
         }
     }
@@ -150,7 +150,7 @@ fn display_name(id: &str) -> Result<Label, Rejection> {
 
 #[cfg(test)]
 mod tests {
-    use test_support::{CALL_LOG, any_call_log};
+    use test_support::{CALL_LOG, load_call_log};
 
     use super::*;
     use crate::replay::calls::CallLog;
@@ -191,12 +191,12 @@ mod tests {
 
     #[test]
     fn centre_is_deterministic_and_round_trips_through_toml() {
-        let log = CallLog::read(any_call_log().as_slice()).expect("a call log");
-        let cities = sites(&["kyiv", "lviv", "dnipro"]);
-        let file = centre(&log, &cities);
+        let log = CallLog::read(load_call_log().as_slice()).expect("a call log");
+        let site_names = sites(&["kyiv", "lviv", "dnipro"]);
+        let file = centre(&log, &site_names);
         let written = file.to_toml().expect("writable");
         assert_eq!(CentreFile::parse(&written).expect("readable"), file);
-        assert_eq!(centre(&log, &cities), file);
+        assert_eq!(centre(&log, &site_names), file);
     }
 
     #[test]

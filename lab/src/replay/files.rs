@@ -66,7 +66,7 @@ impl<'a> LogFile<'a> {
             Ok((head, rest))
         };
         let (head, rest) = begin().map_err(|error| unreadable(path, &error))?;
-        let format = LogFormat::of(&head, encoding).map_err(|error| not_a_log(path, &error))?;
+        let format = LogFormat::detect(&head, encoding).map_err(|error| not_a_log(path, &error))?;
         Ok(Self { path, head, rest, format })
     }
 }
@@ -143,7 +143,7 @@ fn not_a_log(path: &Path, error: &CallLogError) -> Failure {
 
 fn unreadable(path: &Path, error: &io::Error) -> Failure {
     use io::ErrorKind as Kind;
-    let failure = Failure::unreadable(path, error);
+    let failure = Failure::read_failed(path, error);
     match error.kind() {
         // These errors come from the gzip decoder.
         Kind::InvalidInput | Kind::InvalidData | Kind::UnexpectedEof => Failure {

@@ -12,15 +12,15 @@ use super::shifts::Shift;
 /// A half-open time interval.
 type Interval = (LogTime, LogTime);
 
-/// Returns the fraction from 0 to 1, or `None` if no caller waited. `shifts` must be sorted by
-/// start.
+/// Returns the fraction of callers' waiting time, from 0 to 1, during which a suitable agent was on
+/// shift and idle, or `None` if no caller waited. `shifts` must be sorted by start.
 ///
 /// Each call examines about one day's shifts.
 pub fn idle_while_waiting(calls: &[Call], shifts: &[Shift]) -> Option<f64> {
     let mut conversations: BTreeMap<&AgentId, Vec<Interval>> = BTreeMap::new();
     let mut served_queues: BTreeMap<&AgentId, BTreeSet<&QueueId>> = BTreeMap::new();
     for call in calls {
-        if let CallEnding::Answered { server: Some(agent), service } = &call.ending {
+        if let CallEnding::Answered { agent: Some(agent), service } = &call.ending {
             served_queues.entry(agent).or_default().insert(&call.queue);
             conversations.entry(agent).or_default().extend(service.map(|s| (s.start, s.end)));
         }
@@ -63,20 +63,20 @@ fn overlap(a: Interval, b: Interval) -> Option<Interval> {
     (common.0 < common.1).then_some(common)
 }
 
-/// Returns the parts of `whole` not covered by the sorted `talks`, in order.
-fn gaps(whole: Interval, conversations: &[Interval]) -> Vec<Interval> {
+/// Returns the intervals within `range` that the sorted `conversations` do not cover, in order.
+fn gaps(range: Interval, conversations: &[Interval]) -> Vec<Interval> {
     let mut gaps = Vec::new();
-    let mut from = whole.0;
+    let mut from = range.0;
     for (start, end) in
-        conversations.iter().filter(|conversation| overlap(whole, **conversation).is_some())
+        conversations.iter().filter(|conversation| overlap(range, **conversation).is_some())
     {
         if *start > from {
             gaps.push((from, *start));
         }
         from = from.max(*end);
     }
-    if from < whole.1 {
-        gaps.push((from, whole.1));
+    if from < range.1 {
+        gaps.push((from, range.1));
     }
     gaps
 }

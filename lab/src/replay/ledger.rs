@@ -87,7 +87,7 @@ impl Ledger {
     }
 
     /// Returns the centre's statistics.
-    pub fn outcome(&self) -> CentreStats {
+    pub fn stats(&self) -> CentreStats {
         self.stats.outcome()
     }
 

@@ -13,7 +13,7 @@ use acd::text::Label;
 use acd::time::LogTime;
 
 use super::play::{CommandResponse, Pacer, ReplayTarget, play};
-use super::timeline::by_rule;
+use super::timeline::count_exclusions_by_rule;
 use super::world::World;
 use super::{ReplayResults, Script};
 use crate::replay::Speed;
@@ -120,7 +120,7 @@ impl ReplayTarget for InProcess {
         Ok(self
             .centre
             .explain(contact)
-            .map(|explanation| by_rule(&explanation))
+            .map(|explanation| count_exclusions_by_rule(&explanation))
             .unwrap_or_default())
     }
 }

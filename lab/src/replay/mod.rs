@@ -34,10 +34,10 @@ use admin_tui::centre_file::{CentreFile, CentreFileError};
 use admin_tui::{CommandOutput, ErrorCode, Failure, print};
 use calls::{Call, CallLog};
 use centre::{CentreError, derive_centre};
-use language::{rejection, tr};
+use language::{format_rejection, tr};
 use play::Playback;
 use report::ReplayReport;
-use shifts::{Shift, shifts};
+use shifts::{Shift, infer_shifts};
 
 pub use args::{ReplayArgs, Speed};
 
@@ -85,7 +85,7 @@ impl Verifiable for ReplayResults {
     }
 }
 
-/// Runs the command and returns its output. Progress goes to `err`.
+/// Runs `quorumcall replay` and returns its output. Progress goes to `err`.
 pub fn run(args: &ReplayArgs, err: &mut dyn Write) -> Result<CommandOutput, Failure> {
     check_sites(&args.cities)?;
     let from = files::list_names(&args.files);
@@ -129,7 +129,7 @@ fn rejection_failure(why: &Rejection) -> Failure {
     Failure::new(
         ErrorCode::CentreRefused,
         tr!("replay-failed"),
-        format!("{}: {}", why.code(), rejection(why)),
+        format!("{}: {}", why.code(), format_rejection(why)),
         tr!("replay-failed-remedy"),
     )
 }
@@ -137,7 +137,7 @@ fn rejection_failure(why: &Rejection) -> Failure {
 impl<'a> Script<'a> {
     fn new(log: &'a CallLog, sites: &'a [SiteId], centre: &'a CentreFile) -> Self {
         let calls = &log.calls;
-        let shifts = shifts(calls, log.day_start);
+        let shifts = infer_shifts(calls, log.day_start);
         let first = calls.iter().map(Call::arrival).chain(shifts.iter().map(|s| s.from)).min();
         let start = LogTime(first.unwrap_or_default().0.saturating_sub(SETUP_LEAD_TIME.0));
         let agents = centre.agents.iter();
@@ -165,11 +165,13 @@ fn check_sites(sites: &[SiteId]) -> Result<(), Failure> {
     Err(Failure::new(ErrorCode::BadCities, what, why, remedy))
 }
 
-/// Returns the header comment of a printed centre, with control characters in the path replaced.
-fn centre_comment(from: &str) -> String {
-    let from: String = from.chars().map(|c| if c.is_control() { '?' } else { c }).collect();
+/// Returns the header comment for a generated `centre.toml`, naming `source_path` with its control
+/// characters replaced.
+fn centre_comment(source_path: &str) -> String {
+    let source_path: String =
+        source_path.chars().map(|c| if c.is_control() { '?' } else { c }).collect();
     format!(
-        "# Contact centre derived from {from}.\n\
+        "# Contact centre derived from {source_path}.\n\
          # The log has no sites: agents are sorted by name and assigned to sites round-robin.\n"
     )
 }
@@ -231,7 +233,7 @@ mod tests {
 
     #[test]
     fn replay_output_is_localised() {
-        let text = Language::Ukrainian.within(|| replay(&["--explain", "pbx1-1792889438.4-2"]));
+        let text = Language::Ukrainian.scope(|| replay(&["--explain", "pbx1-1792889438.4-2"]));
         for part in ["середній час до відповіді", "хеш стану", "отримали відповідь: 5", ".10.2026 "]
         {
             assert!(text.contains(part), "{part}: {text}");

@@ -4,7 +4,7 @@
 use acd::time::Millis;
 use serde::Serialize;
 
-/// The statistics. Ratios without data are `None`.
+/// Contact centre statistics for a replay or its original log. Ratios without data are `None`.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 pub struct CentreStats {
     /// Calls that requested an agent.

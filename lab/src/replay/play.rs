@@ -23,8 +23,8 @@ use super::timeline::Timeline;
 use super::world::World;
 use crate::replay::Speed;
 
-/// Harmless rejections of actions that come too late, because the caller has gone or the offer has
-/// ended.
+/// The codes of harmless rejections: the replayed action arrived after the caller had gone or the
+/// offer had ended.
 const STALE_REJECTIONS: [&str; 3] = ["stale-token", "wrong-state", "stale-session"];
 
 /// The centre's response to a command.
@@ -64,7 +64,8 @@ pub(super) trait ReplayTarget {
 pub(super) struct Playback {
     /// The ledger of acknowledgements and events.
     pub(super) ledger: Ledger,
-    /// Rejected commands by code, excluding those that came too late.
+    /// The number of rejected commands by code, excluding those sent after the caller had gone or
+    /// the offer had ended.
     pub(super) rejected: BTreeMap<String, u64>,
     /// The timeline requested with `--explain`.
     pub(super) timeline: Option<Timeline>,
@@ -78,9 +79,9 @@ pub(super) struct Pacer {
 }
 
 impl Pacer {
-    /// Starts now, at log time `from`.
-    pub(super) fn new(speed: Speed, from: LogTime) -> Self {
-        Self { speed, from, since: Instant::now() }
+    /// Creates a pacer that maps the present moment to log time `start`.
+    pub(super) fn new(speed: Speed, start: LogTime) -> Self {
+        Self { speed, from: start, since: Instant::now() }
     }
 
     /// Waits until log time `to` is due.
@@ -96,13 +97,13 @@ impl Pacer {
 /// Runs all actions and deadlines in time order. `progress` receives the time and the number of
 /// calls so far.
 pub(super) async fn play<V: ReplayTarget>(
-    venue: &mut V,
+    target: &mut V,
     world: &mut World<'_>,
-    pace: Pacer,
+    pacer: Pacer,
     explain: Option<&ContactId>,
     mut progress: impl FnMut(LogTime, u64),
 ) -> Result<Playback, V::Error> {
-    let mut now = pace.from;
+    let mut now = pacer.from;
     let mut calls = 0;
     let mut played = Playback {
         ledger: Ledger::default(),
@@ -110,20 +111,20 @@ pub(super) async fn play<V: ReplayTarget>(
         timeline: explain.cloned().map(Timeline::new),
     };
     while let Some(next) = world.next_time() {
-        let due = venue.next_deadline().await?.filter(|due| *due < next);
+        let due = target.next_deadline().await?.filter(|due| *due < next);
         now = due.unwrap_or(next).max(now);
-        pace.wait_for(now).await;
+        pacer.wait_for(now).await;
         progress(now, calls);
         if due.is_some() {
-            let events = venue.advance_to(now).await?;
-            process_events(now, &events, world, &mut played, venue).await?;
+            let events = target.advance_to(now).await?;
+            process_events(now, &events, world, &mut played, target).await?;
         }
         while let Some(submission) = world.next_submission(now) {
             let enqueued = match &submission.command {
                 Command::Contact(ContactCommand::Enqueue(e)) => Some(e.contact.clone()),
                 _ => None,
             };
-            let CommandResponse { rejection, events } = venue.submit(now, submission).await?;
+            let CommandResponse { rejection, events } = target.submit(now, submission).await?;
             match rejection {
                 Some(code) if STALE_REJECTIONS.contains(&code.as_str()) => {}
                 Some(code) => *played.rejected.entry(code).or_default() += 1,
@@ -134,7 +135,7 @@ pub(super) async fn play<V: ReplayTarget>(
                     }
                 }
             }
-            process_events(now, &events, world, &mut played, venue).await?;
+            process_events(now, &events, world, &mut played, target).await?;
         }
     }
     Ok(played)

@@ -15,10 +15,10 @@ use super::files::list_names;
 use super::idle::idle_while_waiting;
 use super::observed::observed_outcome;
 use super::outcome::{CentreStats, round};
-use super::shifts::shifts;
+use super::shifts::infer_shifts;
 use super::timeline::Timeline;
 use super::{Playback, ReplayResults};
-use crate::decimal::{decimal, percent, seconds};
+use crate::decimal::{localise_decimal, percent, seconds};
 use crate::replay::ReplayArgs;
 
 /// The result of a replay; its JSON fields are stable.
@@ -70,13 +70,15 @@ struct ReplayedOutcome {
     lost: u64,
     /// Offers of an already assigned contact or to an already busy agent.
     double_offered: u64,
-    /// Rejected commands by code, excluding those that came too late.
+    /// The number of rejected commands by code, excluding those sent after the caller had gone or
+    /// the offer had ended.
     refused: BTreeMap<String, u64>,
     /// The answered calls that waited longest, for use with `--explain`.
     longest_waits: Vec<LongWait>,
     /// The final state hash, in hexadecimal.
     state_hash: String,
-    /// A copy of the top-level field, for consumers of this object alone.
+    /// Whether all nodes ended in the same state. Duplicates the report's top-level field, for
+    /// consumers of this object alone.
     #[serde(skip_serializing_if = "Option::is_none")]
     state_hash_equal: Option<bool>,
 }
@@ -104,12 +106,12 @@ impl ReplayReport {
                 outcome: observed_outcome(&log.calls),
                 idle_while_waiting: idle_while_waiting(
                     &log.calls,
-                    &shifts(&log.calls, log.day_start),
+                    &infer_shifts(&log.calls, log.day_start),
                 )
                 .map(|share| round(share, 4)),
             },
             replayed: ReplayedOutcome {
-                outcome: ledger.outcome(),
+                outcome: ledger.stats(),
                 waiting: ledger.waiting(),
                 lost: ledger.lost(),
                 double_offered: ledger.double_offered(),
@@ -157,7 +159,7 @@ impl ReplayReport {
             writeln!(text, "{}", tr!("replay-report-rejected", code, count))?;
         }
         for LongWait { contact, waited_s } in &replayed.longest_waits {
-            let seconds = decimal(waited_s.to_string());
+            let seconds = localise_decimal(waited_s.to_string());
             writeln!(text, "{}", tr!("replay-report-long-wait", contact, seconds))?;
         }
         let hash = &replayed.state_hash;
@@ -191,7 +193,7 @@ fn long_wait((waited, contact): &(Millis, ContactId)) -> LongWait {
 /// Minimum width of the label column. Other languages may need more.
 const NAME_WIDTH: usize = 24;
 
-/// Writes outcomes side by side, one per column.
+/// Writes each set of labelled statistics as one column of a table.
 fn write_columns(text: &mut String, columns: &[(&str, &CentreStats)]) -> std::fmt::Result {
     type Cell = fn(&CentreStats) -> String;
     let rows: [(&str, Cell); 7] = [

@@ -21,15 +21,15 @@ pub struct Shift {
     pub to: LogTime,
 }
 
-/// Returns all shifts, sorted by start. Working days begin at `day_begins` (UTC).
-pub fn shifts(calls: &[Call], day_begins: Millis) -> Vec<Shift> {
+/// Infers agents' shifts from `calls`, sorted by start. Working days begin at `day_start` (UTC).
+pub fn infer_shifts(calls: &[Call], day_start: Millis) -> Vec<Shift> {
     let mut days: BTreeMap<(Date, &AgentId), (LogTime, LogTime)> = BTreeMap::new();
     for call in calls {
-        let CallEnding::Answered { server: Some(agent), service } = &call.ending else { continue };
+        let CallEnding::Answered { agent: Some(agent), service } = &call.ending else { continue };
         let answered = call.wait_end();
         let from = service.map_or(answered, |span| span.start.min(answered));
         let to = service.map_or(answered, |span| span.end.max(answered));
-        days.entry((working_day(answered, day_begins), agent))
+        days.entry((working_day(answered, day_start), agent))
             .and_modify(|day| *day = (day.0.min(from), day.1.max(to)))
             .or_insert((from, to));
     }
@@ -42,8 +42,8 @@ pub fn shifts(calls: &[Call], day_begins: Millis) -> Vec<Shift> {
 }
 
 /// Returns the working day that contains an instant.
-fn working_day(at: LogTime, day_begins: Millis) -> Date {
-    let since_epoch = Millis(at.0.saturating_sub(day_begins.0));
+fn working_day(at: LogTime, day_start: Millis) -> Date {
+    let since_epoch = Millis(at.0.saturating_sub(day_start.0));
     let days = i32::try_from(since_epoch.0 / Millis::days(1).0).unwrap_or(i32::MAX);
     // Log dates have two-digit years, so the sum stays in range.
     jiff::civil::date(1970, 1, 1).saturating_add(jiff::Span::new().days(days))
@@ -51,7 +51,7 @@ fn working_day(at: LogTime, day_begins: Millis) -> Date {
 
 #[cfg(test)]
 mod tests {
-    use test_support::{CALL_LOG, any_call_log};
+    use test_support::{CALL_LOG, load_call_log};
 
     use super::*;
     use crate::replay::calls::{CallLog, WORKING_DAY_START};
@@ -81,7 +81,7 @@ mod tests {
             ("990201", "16:00:00", "16:00:00", "16:10:00", 600),
             ("990202", "8:00:00", "0:00:00", "0:00:00", 0),
         ]);
-        let shifts = shifts(&calls, WORKING_DAY_START);
+        let shifts = infer_shifts(&calls, WORKING_DAY_START);
         let [first, second] = shifts.as_slice() else { panic!("{shifts:?}") };
         assert_eq!(first.to.since(first.from), Millis::minutes(7 * 60 + 10));
         assert_eq!(first.date, jiff::civil::date(1999, 2, 1));
@@ -90,7 +90,7 @@ mod tests {
 
     #[test]
     fn call_after_midnight_belongs_to_previous_day() {
-        let shifts = shifts(
+        let shifts = infer_shifts(
             &calls(&[
                 ("990201", "16:00:00", "16:00:00", "16:01:00", 60),
                 ("990202", "0:01:00", "0:01:00", "0:03:00", 120),
@@ -105,9 +105,9 @@ mod tests {
     #[test]
     fn no_shift_lasts_full_day() {
         let log = CallLog::read(CALL_LOG.as_bytes()).expect("a call log");
-        assert_eq!(shifts(&log.calls, WORKING_DAY_START).len(), 22);
-        let log = CallLog::read(any_call_log().as_slice()).expect("a call log");
-        for shift in shifts(&log.calls, WORKING_DAY_START) {
+        assert_eq!(infer_shifts(&log.calls, WORKING_DAY_START).len(), 22);
+        let log = CallLog::read(load_call_log().as_slice()).expect("a call log");
+        for shift in infer_shifts(&log.calls, WORKING_DAY_START) {
             assert!(shift.to.since(shift.from) < Millis::days(1), "{shift:?}");
         }
     }

@@ -13,8 +13,8 @@ use acd::time::{LogTime, Millis};
 use language::tr;
 use serde::Serialize;
 
-use super::calls::clock_time;
-use crate::decimal::decimal;
+use super::calls::format_clock_time;
+use crate::decimal::localise_decimal;
 
 #[derive(Clone, Debug, Serialize)]
 pub struct Timeline {
@@ -29,7 +29,7 @@ struct TimelineEntry {
     /// The time, formatted as in the log.
     at: String,
     what: String,
-    /// The routing keys that selected this agent.
+    /// The routing criteria by which the agent was selected, if the event is an offer.
     #[serde(skip_serializing_if = "Option::is_none")]
     why_this_agent: Option<String>,
     /// Why no agent was selected, as agent counts by the first rule that excludes them.
@@ -60,8 +60,9 @@ impl Timeline {
         }
     }
 
-    /// Adds an event. `why_it_waits` holds agent counts by the first rule that excludes them.
-    pub fn record(&mut self, now: LogTime, event: &Event, why_it_waits: BTreeMap<String, u32>) {
+    /// Adds an event to the timeline. `exclusions` counts agents by the first routing rule that
+    /// excludes them.
+    pub fn record(&mut self, now: LogTime, event: &Event, exclusions: BTreeMap<String, u32>) {
         let Event::Contact { contact, what } = event else {
             return;
         };
@@ -69,13 +70,13 @@ impl Timeline {
             return;
         }
         self.chapters.push(TimelineEntry {
-            at: clock_time(now),
+            at: format_clock_time(now),
             what: describe(what),
             why_this_agent: match what {
                 ContactEvent::Offered { reason, .. } => Some(describe_reason(reason)),
                 _ => None,
             },
-            why_it_waits,
+            why_it_waits: exclusions,
         });
     }
 
@@ -100,7 +101,7 @@ impl Timeline {
 }
 
 /// Returns agent counts by the first rule that excludes them.
-pub(super) fn by_rule(explanation: &Explanation) -> BTreeMap<String, u32> {
+pub(super) fn count_exclusions_by_rule(explanation: &Explanation) -> BTreeMap<String, u32> {
     let mut rules = BTreeMap::new();
     for (rule, count) in &explanation.excluded {
         *rules.entry(rule.code().to_owned()).or_default() += count;
@@ -115,7 +116,7 @@ fn describe(what: &ContactEvent) -> String {
         }
         ContactEvent::Queued { queue } => tr!("contact-event-queued", queue),
         ContactEvent::Scheduled { until } => {
-            tr!("timeline-scheduled", time = clock_time(*until))
+            tr!("timeline-scheduled", time = format_clock_time(*until))
         }
         ContactEvent::StepReached { step } => {
             tr!("timeline-step-reached", step = step_number(*step))
@@ -201,13 +202,16 @@ fn describe(what: &ContactEvent) -> String {
     }
 }
 
-/// Converts a zero-based step to its one-based display number.
+/// Converts the zero-based index of a routing step to its one-based display number.
 fn step_number(step: u8) -> u32 {
     u32::from(step) + 1
 }
 
 fn seconds(duration: Millis) -> String {
-    tr!("unit-decimal-seconds", seconds = decimal((duration.0 as f64 / 1_000.0).to_string()))
+    tr!(
+        "unit-decimal-seconds",
+        seconds = localise_decimal((duration.0 as f64 / 1_000.0).to_string())
+    )
 }
 
 fn describe_reason(reason: &OfferReason) -> String {
@@ -222,7 +226,7 @@ fn describe_reason(reason: &OfferReason) -> String {
     let strategy = match strategy {
         Strategy::LongestIdle => tr!("timeline-strategy-longest-idle", key),
         Strategy::LeastOccupied => {
-            let percent = decimal((*key as f64 / 10_000.0).to_string());
+            let percent = localise_decimal((*key as f64 / 10_000.0).to_string());
             tr!("timeline-strategy-least-occupied", percent)
         }
         Strategy::MostSkilled => tr!("timeline-strategy-most-skilled", key),

@@ -23,7 +23,7 @@ use super::calls::Call;
 use super::centre::{DESKTOPS, ingress};
 use super::shifts::Shift;
 
-/// A scheduled action.
+/// An action that a simulated caller or agent takes at a scheduled time.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum ScheduledAction {
     /// A shift begins.
@@ -38,7 +38,7 @@ enum ScheduledAction {
     EndShift(usize),
 }
 
-/// The simulated callers and agents.
+/// The simulated callers and agents that replay a call log.
 pub struct World<'a> {
     calls: &'a [Call],
     shifts: &'a [Shift],
@@ -47,18 +47,19 @@ pub struct World<'a> {
     desktops: PrincipalId,
     nodes: BTreeMap<AgentId, NodeId>,
     by_contact: HashMap<ContactId, usize>,
-    /// Talk time for callers who abandoned in the log.
+    /// Median talk time of each queue, assumed for callers who abandoned in the call log.
     typical_talk: BTreeMap<QueueId, Millis>,
     sessions: BTreeMap<AgentId, SessionEpoch>,
     shift_over: Label,
     /// Scheduled actions, earliest first. Ties follow the order of [`ScheduledAction`].
     agenda: BinaryHeap<Reverse<(LogTime, ScheduledAction)>>,
-    /// Actions that are due immediately.
+    /// Submissions that are due immediately, ahead of any scheduled action.
     due_now: VecDeque<Submission>,
 }
 
 impl<'a> World<'a> {
-    /// Creates the world. `homes` maps agents to sites, and `nodes` maps sites to nodes.
+    /// Creates the simulated callers and agents. `homes` maps agents to sites, and `nodes` maps
+    /// sites to nodes.
     pub fn new(
         calls: &'a [Call],
         shifts: &'a [Shift],
@@ -96,7 +97,7 @@ impl<'a> World<'a> {
         self.agenda.peek().map(|Reverse((at, _))| *at)
     }
 
-    /// Returns the next action due by `now`.
+    /// Returns the next command that a simulated caller or agent submits by `now`, if any.
     pub fn next_submission(&mut self, now: LogTime) -> Option<Submission> {
         loop {
             if let Some(submission) = self.due_now.pop_front() {
@@ -131,7 +132,7 @@ impl<'a> World<'a> {
                     self.agenda
                         .push(Reverse((now.plus(patience), ScheduledAction::Abandon(number))));
                 }
-                self.submit_as_ingress(number, ContactCommand::Enqueue(enqueue(call)));
+                self.submit_as_ingress(number, ContactCommand::Enqueue(enqueue_command(call)));
             }
             ScheduledAction::Abandon(number) => {
                 // A caller who has been answered does not abandon.
@@ -161,7 +162,7 @@ impl<'a> World<'a> {
         self.due_now.push_back(Submission::new(ingress, command.into()));
     }
 
-    /// Processes an event and schedules the reactions.
+    /// Handles a cluster event by scheduling the reactions of the simulated callers and agents.
     pub fn on_event(&mut self, now: LogTime, event: &Event) {
         match event {
             Event::Contact { contact, what } => self.on_contact_event(now, contact, what),
@@ -220,7 +221,7 @@ impl<'a> World<'a> {
 }
 
 /// Returns the enqueue command for a call.
-fn enqueue(call: &Call) -> Enqueue {
+fn enqueue_command(call: &Call) -> Enqueue {
     Enqueue {
         priority: call.priority,
         ..Enqueue::new(call.id.clone(), call.queue.clone(), Channel::Voice)

@@ -26,7 +26,7 @@ pub struct TestbedArgs {
 /// # Errors
 ///
 /// Fails if the profile is unknown.
-pub fn profile(text: &str) -> Result<&'static str, String> {
+pub fn parse_profile(text: &str) -> Result<&'static str, String> {
     let known = ["city", "metro", "wan"].into_iter().find(|known| *known == text);
     known.ok_or_else(|| tr!("testbed-network-invalid").into())
 }

@@ -11,8 +11,8 @@ pub struct TestbedDir {
 }
 
 impl TestbedDir {
-    /// Uses the user's directory or picks an unused temporary path. Bootstrapping creates the
-    /// directory.
+    /// Selects the testbed directory: `requested` if given, otherwise an unused temporary path. The
+    /// directory is created later, by bootstrapping.
     pub fn choose(purpose: &str, requested: Option<&Path>) -> Self {
         match requested {
             Some(path) => Self { path: path.to_owned(), is_user_chosen: true },
@@ -37,7 +37,7 @@ impl TestbedDir {
         }
     }
 
-    /// Removes a temporary directory after success.
+    /// Removes the directory after a successful run, unless the user chose it.
     pub fn remove(&self) -> io::Result<()> {
         if self.is_user_chosen { Ok(()) } else { fs::remove_dir_all(&self.path) }
     }

@@ -13,7 +13,7 @@ use crate::local::LocalError;
 
 /// Returns the failure for an unreachable cluster or a rejected request.
 pub fn cluster_failure(error: &ClientError) -> Failure {
-    let why = received(&error.to_string()).into_owned();
+    let why = localise_received(&error.to_string()).into_owned();
     let (code, what, remedy) = match error {
         ClientError::NoEndpoint | ClientError::BadEndpoint { .. } => (
             ErrorCode::NoCluster,
@@ -52,7 +52,7 @@ pub fn cluster_failure(error: &ClientError) -> Failure {
 }
 
 /// Returns the failure for an unusable identity file.
-pub fn no_identity(path: &Path, error: &IdentityError) -> Failure {
+pub fn identity_failure(path: &Path, error: &IdentityError) -> Failure {
     let remedy = match error {
         IdentityError::File { error } if error.kind() == io::ErrorKind::NotFound => {
             let name = path.file_stem().unwrap_or_default().to_string_lossy();
@@ -65,7 +65,7 @@ pub fn no_identity(path: &Path, error: &IdentityError) -> Failure {
     Failure::new(
         ErrorCode::BadIdentity,
         tr!("identity-unusable", path = path.display()),
-        received(&error.to_string()).into_owned(),
+        localise_received(&error.to_string()).into_owned(),
         remedy,
     )
 }

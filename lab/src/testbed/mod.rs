@@ -27,8 +27,8 @@ use proto::grpc::health::v1::health_check_response::ServingStatus;
 use proto::grpc::health::v1::health_client::HealthClient;
 use tokio::time::{Instant, sleep, timeout};
 
-pub use args::{TestbedArgs, profile};
-pub use failures::{cluster_failure, no_identity};
+pub use args::{TestbedArgs, parse_profile};
+pub use failures::{cluster_failure, identity_failure};
 pub use progress::Progress;
 
 use crate::local::{LocalCluster, LocalError, LocalPlan};
@@ -37,14 +37,14 @@ use admin_tui::{ErrorCode, Failure};
 use client::{Client, ClientError, Identity};
 use dir::TestbedDir;
 
-/// Deadline for one call, allowing for a leader change.
+/// Deadline for one RPC, long enough to allow for a leader change.
 pub const CALL_DEADLINE: Duration = Duration::from_secs(30);
 /// Timeout for bootstrapping a cluster.
 const BOOTSTRAP_TIMEOUT: Duration = Duration::from_secs(60);
-/// Polling interval.
+/// Interval between polls while waiting for the cluster to start.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
-/// The local cluster to start if the user names none.
+/// The local cluster to start if the user does not specify an existing one.
 pub struct TestbedPlan {
     /// A one-word purpose, used in the directory name.
     pub purpose: &'static str,
@@ -59,7 +59,7 @@ pub trait Verifiable {
     fn violations(&self) -> Option<String>;
 }
 
-/// A cluster to run against.
+/// The cluster against which a replay or benchmark runs.
 pub struct Testbed {
     /// The lowest-numbered node at each site.
     pub nodes: Vec<(SiteId, NodeId)>,
@@ -76,7 +76,7 @@ enum Origin {
 }
 
 impl Testbed {
-    /// Returns a client for the operator.
+    /// Returns a client authenticated as the operator.
     ///
     /// # Errors
     ///
@@ -107,7 +107,8 @@ impl Testbed {
             }
             Origin::Existing(dir) => {
                 let path = dir.join(format!("{principal}.identity"));
-                let identity = Identity::load(&path).map_err(|error| no_identity(&path, &error))?;
+                let identity =
+                    Identity::load(&path).map_err(|error| identity_failure(&path, &error))?;
                 if identity.principal != *principal || identity.cluster != self.operator.cluster {
                     return Err(failures::identity_mismatch(&path, principal));
                 }
@@ -175,7 +176,7 @@ async fn run_on_existing<T: Verifiable>(
     progress: &mut Progress<'_>,
     work: impl AsyncFnOnce(&mut Testbed, &mut Progress<'_>) -> Result<T, Failure>,
 ) -> Result<(T, Option<Failure>), Failure> {
-    let operator = Identity::load(path).map_err(|error| no_identity(path, &error))?;
+    let operator = Identity::load(path).map_err(|error| identity_failure(path, &error))?;
     let parent_dir = path.parent().map_or_else(|| PathBuf::from("."), Path::to_owned);
     let endpoints =
         if endpoints.is_empty() { operator.endpoints.clone() } else { endpoints.to_vec() };
@@ -210,7 +211,7 @@ async fn run_on_local<T: Verifiable>(
         let done = work(&mut testbed, progress).await;
         if let Origin::Local(mut cluster) = testbed.origin {
             // Wait for the nodes to exit, so that the next command has the machine to itself.
-            let stopped = blocking(move || cluster.stop()).await?;
+            let stopped = run_blocking(move || cluster.stop()).await?;
             if let (Ok(_), Err(error)) = (&done, &stopped) {
                 progress.say(&tr!("testbed-node-killed", error));
             }
@@ -221,13 +222,14 @@ async fn run_on_local<T: Verifiable>(
     clean_up(worked, &dir, progress)
 }
 
-/// Cleans up the directory according to the result, keeping nothing, the logs or everything.
+/// Cleans up the testbed directory. Keeps nothing after success, the logs after a failure, and
+/// everything after a violated guarantee.
 fn clean_up<T: Verifiable>(
-    worked: Result<T, Failure>,
+    result: Result<T, Failure>,
     dir: &TestbedDir,
     progress: &mut Progress<'_>,
 ) -> Result<(T, Option<Failure>), Failure> {
-    match worked {
+    match result {
         Ok(done) => {
             if let Some(why) = done.violations() {
                 // Keep all files as evidence.
@@ -263,7 +265,7 @@ async fn start(
     let path = dir.path().to_owned();
     let sites = local.nodes.iter().map(SiteId::as_str).collect::<Vec<_>>().join(", ");
     progress.say(&tr!("testbed-starting-nodes", sites, path = path.display()));
-    let cluster = blocking(move || {
+    let cluster = run_blocking(move || {
         let mut cluster = LocalCluster::bootstrap(daemon, &path, &local)?;
         cluster.start_all()?;
         Ok(cluster)
@@ -299,7 +301,7 @@ pub async fn wait_for_nodes(operator: &Client, all: bool) -> Result<(), Failure>
                 Ok(Ok(answer)) if answer.get_ref().status() == ServingStatus::Serving => break,
                 Ok(Ok(_)) => tr!("testbed-node-not-serving").to_owned(),
                 Ok(Err(_)) if !all => break,
-                Ok(Err(status)) => received(status.message()).into_owned(),
+                Ok(Err(status)) => localise_received(status.message()).into_owned(),
                 Err(_) => tr!("testbed-node-no-health").to_owned(),
             };
             if Instant::now() >= until {
@@ -312,10 +314,10 @@ pub async fn wait_for_nodes(operator: &Client, all: bool) -> Result<(), Failure>
 }
 
 /// Returns the first node of each site. For a newly started cluster, first waits until it has
-/// `started` nodes.
+/// `expected_nodes` nodes.
 async fn wait_for_bootstrap(
     operator: &Client,
-    started: Option<usize>,
+    expected_nodes: Option<usize>,
 ) -> Result<Vec<(SiteId, NodeId)>, Failure> {
     let until = Instant::now() + BOOTSTRAP_TIMEOUT;
     loop {
@@ -323,7 +325,7 @@ async fn wait_for_bootstrap(
             Ok(answer) => {
                 let sites = answer.cluster.unwrap_or_default().sites;
                 let found: usize = sites.iter().map(|site| site.nodes.len()).sum();
-                let expected = started.unwrap_or(1);
+                let expected = expected_nodes.unwrap_or(1);
                 if found >= expected {
                     let first = sites.iter().filter_map(|site| {
                         let id = SiteId::new(&site.id).ok()?;
@@ -334,11 +336,11 @@ async fn wait_for_bootstrap(
                 tr!("testbed-nodes-registered", found, expected)
             }
             // The operator has no permissions until bootstrap completes.
-            Err(ClientError::NotPermitted { message }) if started.is_some() => {
-                received(&message).into_owned()
+            Err(ClientError::NotPermitted { message }) if expected_nodes.is_some() => {
+                localise_received(&message).into_owned()
             }
             Err(error @ ClientError::Unavailable { .. }) => {
-                received(&error.to_string()).into_owned()
+                localise_received(&error.to_string()).into_owned()
             }
             Err(error) => return Err(cluster_failure(&error)),
         };
@@ -350,7 +352,7 @@ async fn wait_for_bootstrap(
 }
 
 /// Runs a closure on the blocking thread pool.
-async fn blocking<T: Send + 'static>(
+async fn run_blocking<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
 ) -> Result<T, Failure> {
     tokio::task::spawn_blocking(work)
@@ -358,7 +360,8 @@ async fn blocking<T: Send + 'static>(
         .map_err(|error| failures::runtime_failure(&error.into()))
 }
 
-/// Runs `work` until interrupted. Dropping it stops everything it started.
+/// Runs `work` until it completes or a stop signal arrives. Dropping `work` stops everything that
+/// it started.
 async fn until_interrupted<T>(
     work: impl Future<Output = Result<T, Failure>>,
 ) -> Result<T, Failure> {

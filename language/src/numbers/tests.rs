@@ -50,11 +50,7 @@ fn numbers_are_completed_by_the_rules_of_their_country() {
         (country("999"), "012345678", "+99912345678"),
         (NumberPlan { national: "90".into(), ..country("380") }, "90442345678", "+380442345678"),
     ] {
-        assert_eq!(
-            complete(&plan, written, NumberSource::Text).as_deref(),
-            Some(full),
-            "{written}"
-        );
+        assert_eq!(to_e164(&plan, written, NumberSource::Text).as_deref(), Some(full), "{written}");
     }
 }
 
@@ -71,13 +67,13 @@ fn ids_extensions_and_addresses_are_not_completed() {
             "0000000000",
             "+493012345678",
         ] {
-            assert_eq!(complete(&plan, other, NumberSource::Telephone), None, "{other}");
+            assert_eq!(to_e164(&plan, other, NumberSource::Telephone), None, "{other}");
         }
     }
     let poland = NumberPlan::new("48");
-    assert_eq!(complete(&poland, "512345678", NumberSource::Text), None);
-    assert_eq!(complete(&poland, "512345678", NumberSource::Telephone).unwrap(), "+48512345678");
-    assert_eq!(complete(&berlin(), "2180012", NumberSource::Telephone), None);
+    assert_eq!(to_e164(&poland, "512345678", NumberSource::Text), None);
+    assert_eq!(to_e164(&poland, "512345678", NumberSource::Telephone).unwrap(), "+48512345678");
+    assert_eq!(to_e164(&berlin(), "2180012", NumberSource::Telephone), None);
 }
 
 #[test]
@@ -94,9 +90,9 @@ fn random_input_gives_a_stable_e164_number_or_nothing() {
         let kinds = if below(2) == 0 { 17 } else { signs.len() };
         let text: String = (0..below(24)).map(|_| signs[below(kinds)]).collect();
         let plan = &plans[below(plans.len())];
-        if let Some(full) = complete(plan, &text, NumberSource::Telephone) {
+        if let Some(full) = to_e164(plan, &text, NumberSource::Telephone) {
             assert!(full.strip_prefix('+').is_some_and(is_digits) && full.len() <= 16, "{text}");
-            assert_eq!(complete(plan, &full, NumberSource::Telephone), None, "{text}");
+            assert_eq!(to_e164(plan, &full, NumberSource::Telephone), None, "{text}");
         }
     }
 }
@@ -124,7 +120,7 @@ fn names(plan: NumberPlan, customer: &str) -> Vec<String> {
         let submission = Submission::new(admin.clone(), command);
         centre.apply(index, LogTime(1_795_420_800_000), submission, &mut Vec::new()).unwrap();
     }
-    recorded_names(&centre.board(), customer)
+    customer_id_variants(&centre.board(), customer)
 }
 
 #[test]
@@ -164,8 +160,8 @@ fn example_numbers_of_every_region_are_completed() {
         for example in kinds.into_iter().flatten().filter_map(|kind| kind.example()) {
             let full = format!("+{}{example}", plan.country);
             let dialled = national_digits(&phonenumber::parse(None, &full).unwrap());
-            let completed = complete(&plan, &dialled, NumberSource::Telephone);
-            let kept = complete(&plan, &full, NumberSource::Telephone).is_none();
+            let completed = to_e164(&plan, &dialled, NumberSource::Telephone);
+            let kept = to_e164(&plan, &full, NumberSource::Telephone).is_none();
             if e164(&[&full[1..]]).is_some() && (completed.as_ref() != Some(&full) || !kept) {
                 wrong.push(format!("{}: {dialled} is {completed:?}, not {full}", region.id()));
             }

@@ -5,22 +5,22 @@ use std::fs;
 
 use fluent_syntax::ast::Entry;
 
-use crate::root;
+use crate::workspace_root;
 
-/// The web app's translations, which nothing else reads.
-pub const PAGES_FILE: &str = "pages.ftl";
+/// The name of the Fluent file with the web app's messages, which only the web app reads.
+pub const WEB_APP_FILE: &str = "pages.ftl";
 
-/// Returns the variable names that follow each occurrence of `open`.
-pub fn names(text: &str, open: &str) -> BTreeSet<String> {
+/// Returns the names of the variables in `text`, each of which is introduced by `prefix`.
+pub fn variable_names(text: &str, prefix: &str) -> BTreeSet<String> {
     let name = |part: &str| {
         part.split(|c: char| !c.is_alphanumeric() && c != '_').next().map(str::to_owned)
     };
-    text.split(open).skip(1).filter_map(name).filter(|name| !name.is_empty()).collect()
+    text.split(prefix).skip(1).filter_map(name).filter(|name| !name.is_empty()).collect()
 }
 
-/// Returns the Fluent source of each message in a file, by id.
+/// Reads one Fluent file of `language` and returns the source of each message, by id.
 pub fn messages(language: &str, file: &str) -> BTreeMap<String, String> {
-    let path = root().join("language/texts").join(language).join(file);
+    let path = workspace_root().join("language/texts").join(language).join(file);
     let source = fs::read_to_string(&path).expect("a message file");
     let resource = fluent_syntax::parser::parse(source.as_str())
         .unwrap_or_else(|(_, errors)| panic!("{}: {errors:?}", path.display()));
@@ -36,25 +36,30 @@ pub fn messages(language: &str, file: &str) -> BTreeMap<String, String> {
     messages
 }
 
-/// Returns the names of a language's message files, except the web app's.
-pub fn files(language: &str) -> BTreeSet<String> {
-    let entries = fs::read_dir(root().join("language/texts").join(language)).expect("a directory");
+/// Returns the names of a language's Fluent files, except the web app's.
+pub fn message_files(language: &str) -> BTreeSet<String> {
+    let entries =
+        fs::read_dir(workspace_root().join("language/texts").join(language)).expect("a directory");
     let names = entries.map(|entry| entry.expect("an entry").file_name().into_string().unwrap());
-    names.filter(|name| name.ends_with(".ftl") && name != PAGES_FILE).collect()
+    names.filter(|name| name.ends_with(".ftl") && name != WEB_APP_FILE).collect()
 }
 
 #[test]
 fn all_languages_have_the_same_messages_and_variables() {
     for language in ["uk", "ru"] {
-        assert_eq!(files(language), files("en"));
-        for file in files("en") {
+        assert_eq!(message_files(language), message_files("en"));
+        for file in message_files("en") {
             let (english, translated) = (messages("en", &file), messages(language, &file));
             let missing: Vec<_> =
                 english.keys().filter(|id| !translated.contains_key(*id)).collect();
             assert!(missing.is_empty(), "{language}/{file} lacks {missing:#?}");
             for (id, text) in &translated {
                 let english = english.get(id).unwrap_or_else(|| panic!("en/{file} lacks {id}"));
-                assert_eq!(names(text, "$"), names(english, "$"), "{language}: {id}");
+                assert_eq!(
+                    variable_names(text, "$"),
+                    variable_names(english, "$"),
+                    "{language}: {id}"
+                );
             }
         }
     }

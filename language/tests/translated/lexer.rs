@@ -7,9 +7,9 @@ pub enum Token {
     Sign(char),
 }
 
-/// Splits a source into the identifiers, punctuation and strings needed here. Doc comments count as
-/// strings, because the command line prints them.
-pub fn tokens(source: &str) -> Vec<Token> {
+/// Splits Rust source code into identifiers, punctuation and string literals. Doc comments count as
+/// strings, because they are printed as command-line help.
+pub fn tokenise(source: &str) -> Vec<Token> {
     let (mut tokens, mut docs) = (Vec::new(), Vec::new());
     let mut rest = source;
     while let Some(first) = rest.chars().next() {
@@ -26,7 +26,7 @@ pub fn tokens(source: &str) -> Vec<Token> {
             }
             rest = after;
         } else if first == '"' {
-            let (text, after) = literal(&rest[1..]);
+            let (text, after) = parse_string_literal(&rest[1..]);
             tokens.push(Token::Text(text));
             rest = after;
         } else if first == '\'' {
@@ -51,7 +51,7 @@ pub fn tokens(source: &str) -> Vec<Token> {
 }
 
 /// Parses a string literal after its opening quote, and returns it with the remaining input.
-fn literal(mut rest: &str) -> (String, &str) {
+fn parse_string_literal(mut rest: &str) -> (String, &str) {
     let mut text = String::new();
     loop {
         let end = rest.find(['"', '\\']).expect("the literal is terminated");
@@ -74,7 +74,7 @@ fn literal(mut rest: &str) -> (String, &str) {
 fn tokeniser_matches_rust_lexing() {
     let text = |text: &str| Token::Text(text.into());
     let source = "f('\"', \"a \\\"b\\\" \\\n    c\") // \"no\"\n/// Does it,\n/// and more.\n///\n/// Long.\nfn x<'a>() {}";
-    let found = tokens(source);
+    let found = tokenise(source);
     assert!(
         found.contains(&text("a \"b\" c")) && found.contains(&text("Does it, and more")),
         "{found:?}"

@@ -7,7 +7,7 @@ mod web_app;
 
 use std::path::{Path, PathBuf};
 
-/// Returns the root of the workspace.
-fn root() -> PathBuf {
+/// Returns the root directory of the Cargo workspace.
+fn workspace_root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
 }

@@ -7,20 +7,21 @@ use std::path::Path;
 use acd::alarm;
 use language::{Language, Message, received, text_key};
 
-use crate::catalogue::{files, messages};
-use crate::lexer::{Token, tokens};
-use crate::root;
+use crate::catalogue::{message_files, messages};
+use crate::lexer::{Token, tokenise};
+use crate::workspace_root;
 
 /// The source directories with user-facing text.
-const SOURCES: [&str; 5] =
+const USER_FACING_DIRS: [&str; 5] =
     ["admin-tui/src", "lab/src", "language/src", "node/src/program", "quorumcall/src"];
-/// Functions that take a static text and translate it when it is displayed.
-const TAKES_TEXT: [&str; 4] = ["fact", "left", "right", "whole"];
-/// Further such functions in the console.
-const TAKES_TEXT_IN_CONSOLE: [&str; 3] = ["number", "text", "wide"];
-/// Fields and functions whose texts are user-facing even without a marker, as in `why: "…"` or
-/// `Err("…".into())`.
-const READ: [&str; 11] = [
+/// The names of functions that take a static English label and translate it when it is displayed.
+const LABEL_FUNCTIONS: [&str; 4] = ["fact", "left", "right", "whole"];
+/// The names of functions that take a static English label and translate it on display, but only in
+/// the console's source files.
+const CONSOLE_LABEL_FUNCTIONS: [&str; 3] = ["number", "text", "wide"];
+/// The names of fields and functions whose string literals are user-facing even without `tr!`, as
+/// in `why: "…"` or `Err("…".into())`.
+const USER_FACING_IDENTIFIERS: [&str; 11] = [
     "Err",
     "detail",
     "error",
@@ -33,12 +34,15 @@ const READ: [&str; 11] = [
     "what",
     "why",
 ];
-/// Files that write to centre.toml or to the sshd log, both of which are in English.
-const ENGLISH: [&str; 2] = ["admin-tui/src/import/centre.rs", "quorumcall/src/ssh.rs"];
-/// The source directories whose messages are translated on receipt.
-const WRITES: [&str; 5] = ["acd/src", "client/src", "hours/src", "node/src", "proto/src"];
-/// Files that define user-facing errors.
-const ERRORS: [&str; 7] = [
+/// Source files that are exempt from translation, because they write to centre.toml or the sshd
+/// log, both of which are in English.
+const ENGLISH_ONLY_FILES: [&str; 2] = ["admin-tui/src/import/centre.rs", "quorumcall/src/ssh.rs"];
+/// The source directories whose messages are produced in English and translated by the client that
+/// displays them.
+const TRANSLATED_ON_RECEIPT_DIRS: [&str; 5] =
+    ["acd/src", "client/src", "hours/src", "node/src", "proto/src"];
+/// Source files that define user-facing errors.
+const ERROR_FILES: [&str; 7] = [
     "acd/src/rejection.rs",
     "client/src/error.rs",
     "client/src/identity.rs",
@@ -47,12 +51,13 @@ const ERRORS: [&str; 7] = [
     "node/src/read_index.rs",
     "node/src/replica/state.rs",
 ];
-/// Fields and functions through which the state machine describes an error, as in
+/// The names of fields and functions that take the state machine's error descriptions, as in
 /// `what: "a priority is listed twice"` or `limit("skills of an agent", …)`.
-const SAYS: [&str; 7] = ["check_range", "in_range", "is_unsafe", "limit", "state", "what", "why"];
+const REJECTION_TEXT_IDENTIFIERS: [&str; 7] =
+    ["check_range", "in_range", "is_unsafe", "limit", "state", "what", "why"];
 
-/// Daemon functions that build an error, or part of one, from their string arguments.
-const EXPLAINS: [&str; 11] = [
+/// The names of the daemon's functions that build an error message from their string arguments.
+const DAEMON_ERROR_FUNCTIONS: [&str; 11] = [
     "bad",
     "damaged",
     "elsewhere",
@@ -65,25 +70,27 @@ const EXPLAINS: [&str; 11] = [
     "refused",
     "unsuitable",
 ];
-/// Daemon modules whose errors appear only in logs or go to other nodes.
-const UNSEEN: [&str; 5] = [
+/// Daemon modules whose errors need no translation, because they are only logged or sent to other
+/// nodes.
+const LOG_ONLY_MODULES: [&str; 5] = [
     "node/src/identity/handshake.rs",
     "node/src/metrics/",
     "node/src/peer_api/",
     "node/src/storage/events/",
     "node/src/storage/dashboard_snapshots/",
 ];
-/// Error texts that are never printed: the headings of findings.
-const UNPRINTED: [&str; 3] =
+/// Error headings in the daemon that are never printed, and so need no translation.
+const UNPRINTED_HEADINGS: [&str; 3] =
     ["records are missing", "the log cannot be replayed", "the node's certificate expires soon"];
 
-/// Collects the sources under a directory by path, excluding tests.
-fn sources(folder: &Path, found: &mut BTreeMap<String, String>) {
-    for entry in fs::read_dir(folder).expect("a folder") {
+/// Recursively reads the Rust source files under `dir` into `found`, keyed by path. Test code is
+/// excluded.
+fn collect_sources(dir: &Path, found: &mut BTreeMap<String, String>) {
+    for entry in fs::read_dir(dir).expect("a folder") {
         let path = entry.expect("an entry").path();
         let name = path.file_name().expect("a name").to_string_lossy().into_owned();
         if path.is_dir() && !["tests", "testing"].contains(&name.as_str()) {
-            sources(&path, found);
+            collect_sources(&path, found);
         } else if name.ends_with(".rs") && name != "tests.rs" {
             let source = fs::read_to_string(&path).expect("a source");
             // Tests are at the end of a file or in separate files.
@@ -94,9 +101,10 @@ fn sources(folder: &Path, found: &mut BTreeMap<String, String>) {
     }
 }
 
-/// Returns user-facing sentences that are not marked for translation. The flag is false for
-/// sentences built with `format!`, which cannot be looked up.
-fn unmarked(tokens: &[Token]) -> Vec<(&str, bool)> {
+/// Returns the user-facing sentences in `tokens` that are not wrapped in `tr!`. Each comes with a
+/// flag that is `true` for a plain literal, and `false` for a `format!` string, which cannot be
+/// looked up.
+fn find_unmarked_sentences(tokens: &[Token]) -> Vec<(&str, bool)> {
     let mut found = Vec::new();
     for (at, token) in tokens.iter().enumerate() {
         let Token::Word(word) = token else { continue };
@@ -118,8 +126,8 @@ fn unmarked(tokens: &[Token]) -> Vec<(&str, bool)> {
             _ => continue,
         };
         // Single words are codes or object kinds.
-        let has_words = literals(text).any(|part| part.contains(char::is_alphabetic));
-        if READ.contains(&word.as_str()) && has_words && text.contains(' ') {
+        let has_words = literal_fragments(text).any(|part| part.contains(char::is_alphabetic));
+        if USER_FACING_IDENTIFIERS.contains(&word.as_str()) && has_words && text.contains(' ') {
             found.push((text.as_str(), is_static));
         }
     }
@@ -127,7 +135,7 @@ fn unmarked(tokens: &[Token]) -> Vec<(&str, bool)> {
 }
 
 /// Returns the string literals inside the parentheses at the start of `tokens`.
-fn in_parentheses(tokens: &[Token]) -> Vec<&str> {
+fn parenthesised_literals(tokens: &[Token]) -> Vec<&str> {
     let (mut texts, mut depth) = (Vec::new(), 0);
     for token in tokens {
         match token {
@@ -143,28 +151,29 @@ fn in_parentheses(tokens: &[Token]) -> Vec<&str> {
     texts
 }
 
-/// Returns the literal parts between a text's placeholders.
-fn literals(text: &str) -> impl Iterator<Item = &str> {
-    text.split(['{', '}']).step_by(2)
+/// Returns the literal fragments of a template, between its `{name}` placeholders.
+fn literal_fragments(template: &str) -> impl Iterator<Item = &str> {
+    template.split(['{', '}']).step_by(2)
 }
 
-/// Returns the path and tokens of each source whose texts are translated on receipt.
-fn written(root: &Path) -> Vec<(String, Vec<Token>)> {
+/// Returns the path and tokens of each source file whose messages are produced in English and
+/// translated by the client that displays them.
+fn translated_on_receipt_sources(root: &Path) -> Vec<(String, Vec<Token>)> {
     let mut all = BTreeMap::new();
-    WRITES.iter().for_each(|folder| sources(&root.join(folder), &mut all));
+    TRANSLATED_ON_RECEIPT_DIRS.iter().for_each(|dir| collect_sources(&root.join(dir), &mut all));
     let by_hand = all.into_iter().filter(|(path, _)| !path.contains("/generated/"));
-    by_hand.map(|(path, source)| (path, tokens(&source))).collect()
+    by_hand.map(|(path, source)| (path, tokenise(&source))).collect()
 }
 
-/// Returns the path and tokens of each source with user-facing text.
-fn displayed() -> Vec<(String, Vec<Token>)> {
+/// Returns the path and tokens of each source file that contains user-facing text.
+fn user_facing_sources() -> Vec<(String, Vec<Token>)> {
     let mut all = BTreeMap::new();
-    SOURCES.iter().for_each(|dir| sources(&root().join(dir), &mut all));
-    all.into_iter().map(|(path, source)| (path, tokens(&source))).collect()
+    USER_FACING_DIRS.iter().for_each(|dir| collect_sources(&workspace_root().join(dir), &mut all));
+    all.into_iter().map(|(path, source)| (path, tokenise(&source))).collect()
 }
 
-/// Returns the string literals and doc comments of the given sources.
-fn texts(sources: Vec<(String, Vec<Token>)>) -> Vec<String> {
+/// Returns the string literals and doc comments in the given tokenised source files.
+fn extract_strings(sources: Vec<(String, Vec<Token>)>) -> Vec<String> {
     let tokens = sources.into_iter().flat_map(|(_, tokens)| tokens);
     let texts = tokens.filter_map(|token| match token {
         Token::Text(text) => Some(text),
@@ -173,7 +182,8 @@ fn texts(sources: Vec<(String, Vec<Token>)>) -> Vec<String> {
     texts.collect()
 }
 
-/// Returns the current and released wordings of a message, with placeholders written as `{name}`.
+/// Returns a message's current English text and the wordings used by earlier releases, with
+/// placeholders written as `{name}`. `fluent` is the message's Fluent source.
 fn wordings(id: &str, fluent: &str) -> Vec<String> {
     let released = fluent.lines().filter(|line| line.trim_start().starts_with(".released"));
     let released = released.filter_map(|line| Some(line.split_once(" = ")?.1.to_owned()));
@@ -182,11 +192,14 @@ fn wordings(id: &str, fluent: &str) -> Vec<String> {
 
 #[test]
 fn every_label_has_a_message() {
-    for (path, tokens) in displayed() {
+    for (path, tokens) in user_facing_sources() {
         for three in tokens.windows(3) {
             let [Token::Word(word), Token::Sign('('), Token::Text(text)] = three else { continue };
-            let in_console = path.contains("/console/") && TAKES_TEXT_IN_CONSOLE.contains(&&**word);
-            if (in_console || TAKES_TEXT.contains(&&**word)) && text.contains(char::is_alphabetic) {
+            let in_console =
+                path.contains("/console/") && CONSOLE_LABEL_FUNCTIONS.contains(&&**word);
+            if (in_console || LABEL_FUNCTIONS.contains(&&**word))
+                && text.contains(char::is_alphabetic)
+            {
                 assert!(
                     Message::with_text(text).is_some(),
                     "{path}: {text:?} is not in labels.ftl"
@@ -199,18 +212,18 @@ fn every_label_has_a_message() {
 #[test]
 fn every_alarm_text_is_translated() {
     for template in alarm::SENTENCES {
-        let text = literals(template).collect::<Vec<_>>().join("x7");
-        assert_ne!(Language::Ukrainian.within(|| received(&text)), text);
+        let text = literal_fragments(template).collect::<Vec<_>>().join("x7");
+        assert_ne!(Language::Ukrainian.scope(|| localise_received(&text)), text);
     }
 }
 
 #[test]
 fn every_message_is_used() {
     let (mut keys, mut written_texts) = (BTreeSet::new(), String::new());
-    for text in texts(displayed()) {
+    for text in extract_strings(user_facing_sources()) {
         keys.insert(text_key(&text));
     }
-    for text in texts(written(&root())) {
+    for text in extract_strings(translated_on_receipt_sources(&workspace_root())) {
         // A prefix or suffix of a text is also looked up on its own.
         let ends = text.match_indices([':', ';']);
         let parts = ends.flat_map(|(at, _)| [text.get(..at), text.get(at + 2..)]).flatten();
@@ -218,13 +231,13 @@ fn every_message_is_used() {
         written_texts += &format!("{text}\n");
     }
     let is_written = |template: &str| {
-        let parts =
-            literals(template).map(|part| part.trim_matches(|c: char| !c.is_alphanumeric()));
+        let parts = literal_fragments(template)
+            .map(|part| part.trim_matches(|c: char| !c.is_alphanumeric()));
         template.contains('{') && { parts }.all(|part| written_texts.contains(part))
     };
     let mut unused = Vec::new();
     // Libraries and the operating system write the texts in `system.ftl`.
-    for file in files("en").iter().filter(|file| *file != "system.ftl") {
+    for file in message_files("en").iter().filter(|file| *file != "system.ftl") {
         for (id, fluent) in messages("en", file) {
             let occurs = |text: &String| keys.contains(&text_key(text)) || is_written(text);
             if !keys.contains(&id) && !wordings(&id, &fluent).iter().any(occurs) {
@@ -237,20 +250,21 @@ fn every_message_is_used() {
 
 #[test]
 fn no_user_facing_sentence_is_untranslated() {
-    for (path, found) in displayed() {
-        if ENGLISH.iter().any(|english| path.ends_with(english)) {
+    for (path, found) in user_facing_sources() {
+        if ENGLISH_ONLY_FILES.iter().any(|english| path.ends_with(english)) {
             continue;
         }
         let failures = (3..found.len()).filter(|at| {
             let [kind, new] = ["Failure", "new"].map(|word| Token::Word(word.to_owned()));
             (&found[at - 3], &found[*at]) == (&kind, &new)
         });
-        let told = failures.flat_map(|at| in_parentheses(&found[at + 1..]));
+        let told = failures.flat_map(|at| parenthesised_literals(&found[at + 1..]));
         let told = told.filter(|text| {
-            text.contains(' ') && literals(text).any(|part| part.contains(char::is_alphabetic))
+            text.contains(' ')
+                && literal_fragments(text).any(|part| part.contains(char::is_alphabetic))
         });
         let told = told.map(|text| (text, true));
-        for (text, is_static) in unmarked(&found).into_iter().chain(told) {
+        for (text, is_static) in find_unmarked_sentences(&found).into_iter().chain(told) {
             let is_translated = is_static && Message::with_text(text).is_some();
             assert!(is_translated, "{path}: {text:?} is written without tr!");
         }
@@ -263,17 +277,17 @@ fn unmarked_sentences_are_found() {
         "Failure { what: \"it is late\", why: format!(\"{a} is {b}\"), remedy: tr!(\"go-on\") }
         Err(\"code\"); say(&format!(\"{a}: {b}\")); other(\"a name\");
         a.ok_or_else(|| \"no a\".into()); b.map_err(|_| \"no b\"); c.map_err(|why| why.text)";
-    let found = tokens(source);
+    let found = tokenise(source);
     assert_eq!(
-        unmarked(&found),
+        find_unmarked_sentences(&found),
         [("it is late", true), ("{a} is {b}", false), ("no a", true), ("no b", true)]
     );
 }
 
 #[test]
 fn rejections_and_errors_are_translated_on_receipt() {
-    for (path, tokens) in written(&root()) {
-        let has_errors = ERRORS.iter().any(|file| path.ends_with(file));
+    for (path, tokens) in translated_on_receipt_sources(&workspace_root()) {
+        let has_errors = ERROR_FILES.iter().any(|file| path.ends_with(file));
         let is_centre = ["apply/", "config/", "text.rs"]
             .iter()
             .any(|part| path.contains(&format!("acd/src/{part}")));
@@ -284,12 +298,15 @@ fn rejections_and_errors_are_translated_on_receipt() {
             let is_read = match word.as_str() {
                 "error" => has_errors,
                 // Single words are object kinds.
-                word => is_centre && SAYS.contains(&word) && text.contains(' '),
+                word => {
+                    is_centre && REJECTION_TEXT_IDENTIFIERS.contains(&word) && text.contains(' ')
+                }
             };
-            let has_words = literals(text).any(|part| part.contains(char::is_alphabetic));
+            let has_words = literal_fragments(text).any(|part| part.contains(char::is_alphabetic));
             if is_read && has_words {
-                let text = literals(text).collect::<Vec<_>>().join("x7");
-                let translated = Language::Ukrainian.within(|| received(&text).into_owned());
+                let text = literal_fragments(text).collect::<Vec<_>>().join("x7");
+                let translated =
+                    Language::Ukrainian.scope(|| localise_received(&text).into_owned());
                 assert_ne!(translated, text, "{path}");
             }
         }
@@ -299,9 +316,9 @@ fn rejections_and_errors_are_translated_on_receipt() {
 #[test]
 fn daemon_errors_are_translated_when_printed() {
     let is_seen = |path: &str| {
-        path.contains("node/src/") && !UNSEEN.iter().any(|unseen| path.contains(unseen))
+        path.contains("node/src/") && !LOG_ONLY_MODULES.iter().any(|unseen| path.contains(unseen))
     };
-    for (path, tokens) in written(&root()) {
+    for (path, tokens) in translated_on_receipt_sources(&workspace_root()) {
         if !is_seen(&path) {
             continue;
         }
@@ -310,19 +327,20 @@ fn daemon_errors_are_translated_when_printed() {
             Token::Word(word) if word == "new" => {
                 at >= 3 && tokens[at - 3] == Token::Word("Explanation".into())
             }
-            Token::Word(word) => EXPLAINS.contains(&word.as_str()),
+            Token::Word(word) => DAEMON_ERROR_FUNCTIONS.contains(&word.as_str()),
             _ => false,
         };
         for at in (0..tokens.len()).filter(|at| explains(*at)) {
-            for text in in_parentheses(&tokens[at + 1..]) {
+            for text in parenthesised_literals(&tokens[at + 1..]) {
                 // Single words are codes or placeholders.
-                let is_sentence = literals(text)
+                let is_sentence = literal_fragments(text)
                     .any(|part| part.trim_matches(|c: char| !c.is_alphanumeric()).contains(' '));
-                if !is_sentence || UNPRINTED.contains(&text) {
+                if !is_sentence || UNPRINTED_HEADINGS.contains(&text) {
                     continue;
                 }
-                let text = literals(text).collect::<Vec<_>>().join("x7");
-                let translated = Language::Ukrainian.within(|| received(&text).into_owned());
+                let text = literal_fragments(text).collect::<Vec<_>>().join("x7");
+                let translated =
+                    Language::Ukrainian.scope(|| localise_received(&text).into_owned());
                 assert_ne!(translated, text, "{path}");
             }
         }

@@ -5,12 +5,12 @@ use std::fs;
 
 use language::text_key;
 
-use crate::catalogue::{PAGES_FILE, messages, names};
-use crate::root;
+use crate::catalogue::{WEB_APP_FILE, messages, variable_names};
+use crate::workspace_root;
 
-/// Returns the texts in a script: the argument of `t('…')`, or the second of
-/// `t('…', '…', {count})`.
-fn in_script(source: &str) -> Vec<String> {
+/// Returns the translatable strings in JavaScript source: the argument of `t('…')`, or the second
+/// argument of `t('…', '…', {count})`.
+fn extract_script_strings(source: &str) -> Vec<String> {
     let text = |source: &str| {
         let (text, rest) = source.trim_start().strip_prefix('\'')?.split_once('\'')?;
         Some((text.to_owned(), rest.to_owned()))
@@ -27,8 +27,9 @@ fn in_script(source: &str) -> Vec<String> {
     found.collect()
 }
 
-/// Returns the texts of the elements marked with `data-t`.
-fn in_markup(source: &str) -> Vec<String> {
+/// Returns the translatable strings in HTML source: the text of each element with a `data-t`
+/// attribute.
+fn extract_html_strings(source: &str) -> Vec<String> {
     // Other attributes share the prefix, such as `data-typed`.
     let is_whole = |rest: &&str| rest.starts_with(|next: char| next == '>' || next.is_whitespace());
     let marked = source.split(" data-t").skip(1).filter(is_whole);
@@ -40,12 +41,12 @@ fn in_markup(source: &str) -> Vec<String> {
 #[test]
 fn every_web_app_text_is_translated() {
     let mut texts = BTreeMap::new();
-    for entry in fs::read_dir(root().join("gateway/pages")).expect("a directory") {
+    for entry in fs::read_dir(workspace_root().join("gateway/pages")).expect("a directory") {
         let path = entry.expect("an entry").path().display().to_string();
         let read = || fs::read_to_string(&path).expect("a source");
         let found = match path.rsplit_once('.') {
-            Some((_, "js")) => in_script(&read()),
-            Some((_, "html")) => in_markup(&read()),
+            Some((_, "js")) => extract_script_strings(&read()),
+            Some((_, "html")) => extract_html_strings(&read()),
             _ => continue,
         };
         for text in found {
@@ -55,11 +56,11 @@ fn every_web_app_text_is_translated() {
     }
     assert!(!texts.is_empty());
     for language in ["uk", "ru"] {
-        let messages = messages(language, PAGES_FILE);
+        let messages = messages(language, WEB_APP_FILE);
         for (id, text) in &texts {
             let translated = messages.get(id).unwrap_or_else(|| panic!("{language} lacks {id}"));
-            let variables = names(&text.replace("{{", ""), "{");
-            assert_eq!(names(translated, "$"), variables, "{language}: {id}");
+            let variables = variable_names(&text.replace("{{", ""), "{");
+            assert_eq!(variable_names(translated, "$"), variables, "{language}: {id}");
         }
         let unused: Vec<_> = messages.keys().filter(|id| !texts.contains_key(*id)).collect();
         assert!(unused.is_empty(), "{language} has texts that no page uses: {unused:#?}");
@@ -70,7 +71,7 @@ fn every_web_app_text_is_translated() {
 fn web_app_texts_are_extracted() {
     let script =
         "`t('no')` split('no') x.t('no') t(name) t('a {b}', {b})\n t(\n 'one', 'many', {n})";
-    assert_eq!(in_script(script), ["a {b}", "many"]);
+    assert_eq!(extract_script_strings(script), ["a {b}", "many"]);
     let markup = "<p data-t class=x>My\n day</p> <b data-t>End</b> <i data-typed>no</i>";
-    assert_eq!(in_markup(markup), ["My day", "End"]);
+    assert_eq!(extract_html_strings(markup), ["My day", "End"]);
 }

@@ -71,9 +71,10 @@ impl Client {
         Self::open(channel(test_bed, node, CLIENT), origin()).await
     }
 
-    /// Opens a stream on `channel`. `to` is the origin of the calls, which may name an island.
-    pub async fn open(channel: Channel<Tokio>, to: hyper::Uri) -> Self {
-        let mut client = CommandsClient::with_origin(channel, to);
+    /// Opens a command stream on `channel`. `origin` is the origin URI of the calls, which may
+    /// address an island.
+    pub async fn open(channel: Channel<Tokio>, origin: hyper::Uri) -> Self {
+        let mut client = CommandsClient::with_origin(channel, origin);
         let (requests, queue) = mpsc::channel(64);
         let queue = stream::unfold(queue, |mut queue: mpsc::Receiver<_>| async move {
             Some((queue.recv().await?, queue))
@@ -101,14 +102,14 @@ impl Client {
         replies
     }
 
-    /// Keeps `in_flight` commands in flight for `time`. Contacts arrive, are offered to an agent
-    /// immediately, and then hang up. Each response message is followed by one message with the
-    /// same number of commands.
+    /// Keeps `in_flight` commands in flight for `duration`. Contacts arrive, are offered to an
+    /// agent immediately, and then hang up. Each response message is followed by one request
+    /// message with the same number of commands.
     pub async fn run(
         &mut self,
-        maker: &mut CommandFactory,
+        factory: &mut CommandFactory,
         in_flight: usize,
-        time: Duration,
+        duration: Duration,
     ) -> RunResult {
         let mut latencies = Vec::new();
         let mut slots: Vec<Slot> = Vec::new();
@@ -118,14 +119,14 @@ impl Client {
         let mut waiting = 0;
         // Hang up the remaining contacts, so that every run starts from the same state.
         loop {
-            let over = begin.elapsed() >= time;
+            let over = begin.elapsed() >= duration;
             next.retain(|tag| !over || slots[*tag as usize].contact.is_some());
             if next.is_empty() && waiting == 0 {
                 break;
             }
             waiting += next.len();
             if !next.is_empty() {
-                let commands = next.drain(..).map(|tag| slots[tag as usize].next(tag, maker));
+                let commands = next.drain(..).map(|tag| slots[tag as usize].next(tag, factory));
                 let request = SubmitRequest { commands: commands.collect() };
                 self.requests.send(request).await.expect("the stream is open");
             }

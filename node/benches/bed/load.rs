@@ -53,7 +53,7 @@ pub struct CentreSize {
     pub waiting: usize,
 }
 
-/// The design capacity.
+/// The numbers of agents and waiting contacts that the product is designed for.
 pub const DESIGN_CAPACITY: CentreSize = CentreSize { agents: 10_000, waiting: 100_000 };
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -96,7 +96,8 @@ pub fn attributes() -> Attributes {
 }
 
 impl CommandFactory {
-    /// Builds the command that enqueues a new contact for one half of the centre.
+    /// Builds the command that enqueues a new contact for either the busy or the available half of
+    /// the agents.
     pub fn enqueue(&mut self, half: Half) -> (ContactId, Submission) {
         self.calls += 1;
         let n = self.calls as usize;
@@ -130,12 +131,12 @@ fn encoded(submission: &Submission) -> Bytes {
 }
 
 /// Wraps a submission for an in-process node.
-pub fn submitted(
+pub fn to_submitted(
     submission: &Submission,
     tag: u64,
-    to: &mpsc::UnboundedSender<(u64, Answer)>,
+    reply_to: &mpsc::UnboundedSender<(u64, Answer)>,
 ) -> Submitted {
-    Submitted::new(encoded(submission), &submission.command, ReplyTo::new(tag, to.clone()))
+    Submitted::new(encoded(submission), &submission.command, ReplyTo::new(tag, reply_to.clone()))
 }
 
 /// Returns a command's reply, panicking unless the command was committed.
@@ -151,7 +152,10 @@ pub fn expect_committed(answer: Answer) -> Reply {
 ///
 /// Like a real client, it retries commands that were temporarily unavailable, and those rejected as
 /// a consequence.
-pub async fn run(at: &RunningNode, commands: impl IntoIterator<Item = Submission>) -> Vec<Reply> {
+pub async fn run_commands(
+    node: &RunningNode,
+    commands: impl IntoIterator<Item = Submission>,
+) -> Vec<Reply> {
     let commands: Vec<_> = commands.into_iter().collect();
     let (mut replies, mut last) = (Vec::with_capacity(commands.len()), 0);
     for some in commands.chunks(WINDOW) {
@@ -161,7 +165,7 @@ pub async fn run(at: &RunningNode, commands: impl IntoIterator<Item = Submission
             let open = (0..).zip(some).filter(|(tag, _)| !done.contains_key(tag));
             let open: Vec<_> = open.collect();
             for (tag, command) in &open {
-                at.node.submit(submitted(command, *tag, &to));
+                node.node.submit(to_submitted(command, *tag, &to));
             }
             let mut all = BTreeMap::new();
             while all.len() < open.len() {
@@ -189,18 +193,18 @@ pub async fn run(at: &RunningNode, commands: impl IntoIterator<Item = Submission
         }
         replies.extend(done.into_values());
     }
-    at.node.state().wait_applied(last).await.expect("the node is running");
+    node.node.state().wait_applied(last).await.expect("the node is running");
     replies
 }
 
 /// Populates the empty centre of a bootstrapped cluster.
 pub async fn populate(
     at: &RunningNode,
-    maker: &mut CommandFactory,
+    factory: &mut CommandFactory,
     size: CentreSize,
     nodes: usize,
 ) {
-    run(at, configuration().chain((0..size.agents).map(|n| put_agent(n, nodes)))).await;
+    run_commands(at, configuration().chain((0..size.agents).map(|n| put_agent(n, nodes)))).await;
     let log_in = |number| {
         let node = NodeId(1 + (number / 2 % CLASSES % nodes) as u64);
         Submission::new(
@@ -208,14 +212,14 @@ pub async fn populate(
             AgentCommand::LogIn { agent: agent_id(number), node }.into(),
         )
     };
-    let sessions = run(at, (0..size.agents).map(log_in)).await;
+    let sessions = run_commands(at, (0..size.agents).map(log_in)).await;
     let ready = sessions.into_iter().enumerate().map(|(number, reply)| {
-        Submission::new(principal(CLIENT), ready(agent_id(number), reply).into())
+        Submission::new(principal(CLIENT), ready_command(agent_id(number), reply).into())
     });
-    run(at, ready).await;
+    run_commands(at, ready).await;
     // Give each agent of the busy half a conversation, then add the waiting contacts.
-    let arrivals: Vec<_> = (0..size.agents / 2).map(|_| maker.enqueue(Half::Busy)).collect();
-    let _ = run(at, arrivals.into_iter().map(|(_, enqueue)| enqueue)).await;
+    let arrivals: Vec<_> = (0..size.agents / 2).map(|_| factory.enqueue(Half::Busy)).collect();
+    let _ = run_commands(at, arrivals.into_iter().map(|(_, enqueue)| enqueue)).await;
     let offers: Vec<_> = {
         let view = at.node.state().view();
         let contacts = view.centre().tables().contacts();
@@ -226,24 +230,24 @@ pub async fn populate(
     let accept = |(contact, token)| {
         Submission::new(principal(CLIENT), WorkCommand::Accept { contact, token }.into())
     };
-    run(at, offers.into_iter().map(accept)).await;
-    let waiting: Vec<_> = (0..size.waiting).map(|_| maker.enqueue(Half::Busy).1).collect();
-    run(at, waiting).await;
+    run_commands(at, offers.into_iter().map(accept)).await;
+    let waiting: Vec<_> = (0..size.waiting).map(|_| factory.enqueue(Half::Busy).1).collect();
+    run_commands(at, waiting).await;
 }
 
 /// Builds the command that makes a logged-in agent ready.
-pub fn ready(agent: AgentId, logged_in: Reply) -> AgentCommand {
+pub fn ready_command(agent: AgentId, logged_in: Reply) -> AgentCommand {
     let Reply::LoggedIn { epoch, .. } = logged_in else { panic!("not logged in: {logged_in:?}") };
     AgentCommand::Ready { agent, epoch }
 }
 
-/// Generates an open-loop load of arrivals and hang-ups at `rate` commands per second while `other`
-/// runs. Returns the command latencies and the output of `other`.
+/// Generates an open-loop load of arrivals and hang-ups at `rate` commands per second while `task`
+/// runs. Returns the command latencies and the output of `task`.
 pub async fn with_steady_load<T>(
-    at: &RunningNode,
-    maker: &mut CommandFactory,
+    node: &RunningNode,
+    factory: &mut CommandFactory,
     rate: u64,
-    other: impl Future<Output = T>,
+    task: impl Future<Output = T>,
 ) -> (Timings, T) {
     let (to, mut answers) = mpsc::unbounded_channel();
     let mut sent: HashMap<u64, Instant> = HashMap::new();
@@ -253,23 +257,23 @@ pub async fn with_steady_load<T>(
     let mut tag = 0;
     let begin = Instant::now();
     let mut beat = tokio::time::interval(SEND_INTERVAL);
-    let mut other = pin!(other);
+    let mut task = pin!(task);
     loop {
         tokio::select! {
-            done = &mut other => return (times, done),
+            done = &mut task => return (times, done),
             _ = beat.tick() => {
                 while tag < rate * begin.elapsed().as_micros() as u64 / 1_000_000 {
                     tag += 1;
                     let submission = match present.pop() {
-                        Some(contact) => maker.hang_up(contact),
+                        Some(contact) => factory.hang_up(contact),
                         None => {
-                            let (contact, enqueue) = maker.enqueue(Half::Available);
+                            let (contact, enqueue) = factory.enqueue(Half::Available);
                             contacts_by_tag.insert(tag, contact);
                             enqueue
                         }
                     };
                     sent.insert(tag, Instant::now());
-                    at.node.submit(submitted(&submission, tag, &to));
+                    node.node.submit(to_submitted(&submission, tag, &to));
                 }
             }
             Some((tag, answer)) = answers.recv() => {
@@ -284,11 +288,11 @@ pub async fn with_steady_load<T>(
 
 /// Makes `contacts` contacts arrive, be offered and hang up, which grows the log but leaves the
 /// state as it was.
-pub async fn churn_contacts(at: &RunningNode, maker: &mut CommandFactory, contacts: usize) {
+pub async fn churn_contacts(node: &RunningNode, factory: &mut CommandFactory, contacts: usize) {
     let (ids, enqueues): (Vec<_>, Vec<_>) =
-        (0..contacts).map(|_| maker.enqueue(Half::Available)).unzip();
-    run(at, enqueues).await;
-    run(at, ids.into_iter().map(|id| maker.hang_up(id)).collect::<Vec<_>>()).await;
+        (0..contacts).map(|_| factory.enqueue(Half::Available)).unzip();
+    run_commands(node, enqueues).await;
+    run_commands(node, ids.into_iter().map(|id| factory.hang_up(id)).collect::<Vec<_>>()).await;
 }
 
 fn configuration() -> impl Iterator<Item = Submission> {

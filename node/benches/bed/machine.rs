@@ -6,7 +6,7 @@ use std::io::Write;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-/// The kernel's unit of CPU time, which is the same on every Linux system.
+/// Number of kernel clock ticks per second of CPU time, which is the same on every Linux system.
 const TICKS_PER_SECOND: f64 = 100.0;
 
 /// Measures how long the disk takes to durably append 4 KiB, as the log does. Returns the sorted
@@ -27,27 +27,27 @@ pub fn sync_times(dir: &Path) -> Vec<Duration> {
     times
 }
 
-/// Prints the sync latency of the disk that holds `folder`.
+/// Prints the sync latency of the disk that holds `dir`.
 pub fn print_disk_latency(dir: &Path) {
     let times = sync_times(dir);
-    let (p50, p99, max) = (at(&times, 500), at(&times, 990), at(&times, 1_000));
+    let (p50, p99, max) = (quantile(&times, 500), quantile(&times, 990), quantile(&times, 1_000));
     println!("fdatasync of 4 KiB: p50 {p50:.1?}, p99 {p99:.1?}, max {max:.1?}");
 }
 
 /// Returns the `per_mille` quantile of sorted durations.
-pub fn at(sorted: &[Duration], per_mille: usize) -> Duration {
+pub fn quantile(sorted: &[Duration], per_mille: usize) -> Duration {
     match sorted.len() {
         0 => Duration::ZERO,
         n => sorted[(n - 1) * per_mille / 1_000],
     }
 }
 
-/// Returns the total size of the files under `folder`.
-pub fn bytes_under(dir: &Path) -> u64 {
+/// Returns the total size in bytes of the files under `dir`.
+pub fn dir_size(dir: &Path) -> u64 {
     let entries = fs::read_dir(dir).into_iter().flatten().flatten();
     entries
         .map(|entry| match entry.metadata() {
-            Ok(metadata) if metadata.is_dir() => bytes_under(&entry.path()),
+            Ok(metadata) if metadata.is_dir() => dir_size(&entry.path()),
             Ok(metadata) => metadata.len(),
             // The file was removed concurrently.
             Err(_) => 0,

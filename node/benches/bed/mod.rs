@@ -37,7 +37,7 @@ use tokio::runtime::Runtime;
 
 /// Number of worker threads, as in the daemon.
 const WORKERS: usize = 2;
-/// The first operator.
+/// The principal id of the cluster's first administrator.
 pub const ADMIN: &str = "admin";
 /// The nodes' sites.
 pub const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
@@ -61,11 +61,11 @@ pub struct RunningNode {
 /// The duration of each startup phase.
 #[derive(Clone, Copy, Debug)]
 pub struct StartupTimes {
-    /// Checking and opening the log, and finding its last timestamp.
+    /// Time spent checking and opening the log, and finding its last timestamp.
     pub log: Duration,
-    /// Opening the records and their index.
+    /// Time spent opening the records and their index.
     pub records: Duration,
-    /// `Node::start`, which includes loading the snapshot and replaying the log.
+    /// Time spent in `Node::start`, which includes loading the snapshot and replaying the log.
     pub node: Duration,
 }
 

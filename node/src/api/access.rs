@@ -28,7 +28,7 @@ use crate::peers::{CA_KEY_HELD_HEADER, REMOVED_HEADER};
 use crate::replica::ReplicaState;
 use crate::rpc::{Caller, CallerCredential, Gate, not_started};
 use crate::sessions::{
-    Sessions, hash_secret, is_secret, is_ssh_login_secret, unconfirmed_session_status,
+    Sessions, hash_secret, is_session_secret, is_ssh_login_secret, unconfirmed_session_status,
 };
 
 pub struct Access<RT: AsyncRuntime> {
@@ -36,7 +36,8 @@ pub struct Access<RT: AsyncRuntime> {
     pub state: ReplicaState,
     /// Whether this node holds the CA key.
     pub ca_key_presence: CaKeyPresence,
-    /// The incarnation of this node's disk, which is included in dismissals.
+    /// The incarnation id of this node's disk, which is included in the rejection sent to a node
+    /// that was removed from the cluster.
     pub incarnation: u128,
     /// The site of this node.
     pub site: String,
@@ -49,8 +50,8 @@ pub struct Access<RT: AsyncRuntime> {
 }
 
 impl<RT: AsyncRuntime> Access<RT> {
-    /// Returns the rejection reason if `who` is a gateway of another site that an island drill has
-    /// isolated, so that the site serves its own callers.
+    /// Returns the rejection reason if `who` is a gateway at another site that an island
+    /// drill has isolated so that it serves its own callers.
     fn drill_isolation_reason(&self, centre: &Centre, who: &PrincipalId) -> Option<String> {
         let drill = centre.failing_drill().filter(|drill| drill.island)?;
         let gateway =
@@ -167,7 +168,7 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
         let (secret, path) = (secret.to_vec(), path.to_owned());
         Box::pin(async move {
             may_carry?;
-            match is_secret(&secret) {
+            match is_session_secret(&secret) {
                 true => Ok(sessions.find(&hash_secret(&secret)).await?.0),
                 false => api_keys.authenticate(&secret, &path).await,
             }
@@ -210,12 +211,13 @@ pub(crate) fn check_admission(
 ) -> Result<Option<LogTime>, String> {
     let Caller { principal, credential, .. } = caller;
     match credential {
-        CallerCredential::Certificate(CertificateInfo { serial, at }) => {
-            if centre.admits_signed(principal, *serial, *at) {
+        CallerCredential::Certificate(CertificateInfo { serial, signed_at }) => {
+            if centre.admits_signed(principal, *serial, *signed_at) {
                 return Ok(None);
             }
-            let removed =
-                |subject: &CertificateSubject| subject.unlisted.is_some() && subject.is_past(*at);
+            let removed = |subject: &CertificateSubject| {
+                subject.unlisted.is_some() && subject.is_past(*signed_at)
+            };
             Err(match centre.subject(principal).is_some_and(removed) {
                 true => format!(
                     "certificate {serial:032x} of {principal} is invalid: a principal with this \
@@ -303,7 +305,7 @@ mod tests {
     }
 
     /// Bootstraps a cluster with one admin. If `replay` is set, clients control its time.
-    fn bootstrapped(admin: &PrincipalId, replay: bool) -> ReplicaState {
+    fn bootstrapped_state(admin: &PrincipalId, replay: bool) -> ReplicaState {
         let state = ReplicaState::standalone(10);
         let init = ClusterCommand::Init {
             cluster: label("test"),
@@ -320,7 +322,7 @@ mod tests {
     fn credentials_of_removed_principal_stay_invalid_after_name_reuse() {
         let [olena, vera] = ["olena", "vera"].map(|who| PrincipalId::new(who).unwrap());
         for replay in [false, true] {
-            let state = bootstrapped(&olena, replay);
+            let state = bootstrapped_state(&olena, replay);
             let must = |command: ConfigCommand| {
                 let later = NOW.plus(Millis::hours(1));
                 state.apply(later, Submission::new(olena.clone(), command.into())).1.unwrap();
@@ -333,7 +335,8 @@ mod tests {
                 expected: None,
             };
             let refused = || {
-                let signed = CallerCredential::Certificate(CertificateInfo { serial: 1, at: NOW });
+                let signed =
+                    CallerCredential::Certificate(CertificateInfo { serial: 1, signed_at: NOW });
                 [signed, CallerCredential::SshCertificate(NOW)].map(|proof| {
                     let caller = Caller::new(vera.clone(), proof);
                     check_admission(state.view().centre(), &caller, NOW).err()
@@ -356,7 +359,7 @@ mod tests {
     #[test]
     fn login_without_quorum_is_read_only_until_recorded() {
         let (now, olena) = (NOW, PrincipalId::new("olena").unwrap());
-        let state = bootstrapped(&olena, false);
+        let state = bootstrapped_state(&olena, false);
         let must = |command: Command| {
             state.apply(now, Submission::new(olena.clone(), command)).1.unwrap();
         };

@@ -25,7 +25,7 @@ use super::intake::{
     Intake, admin_submission, authenticated_caller, caller, refused, rejection_response,
 };
 use super::missing_records::{
-    TRY_ANOTHER_NODE, not_found_message, retry_later_answer, unreadable_answer,
+    TRY_ANOTHER_NODE, not_found_message, retry_later_response, unreadable_response,
 };
 use super::monitoring::PendingMonitorRequest;
 use super::reads::contacts::latest_records;
@@ -90,10 +90,11 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         }
     }
 
-    /// Like `administer`, but first checks that the client-built command belongs to this method.
+    /// Checks that a client-built administrative command belongs to the calling gRPC method, then
+    /// submits it.
     ///
-    /// `takes` replaces the rejection message with the commands that the method accepts, for
-    /// command groups that clients also send through other methods.
+    /// `usage`, if set, replaces the rejection message and lists the commands that the method
+    /// accepts. It is for command groups that clients also send through other methods.
     async fn administer_checked(
         &self,
         caller: Caller,
@@ -111,18 +112,19 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         }
     }
 
-    /// Like `administer`, but waits for the outcome of a request to listen by phone.
+    /// Submits an administrative command and, if it is a supervisor's request to monitor a call by
+    /// phone, waits for the outcome of that request.
     async fn administer_monitoring(
         &self,
-        listening: Option<PendingMonitorRequest>,
+        monitor_request: Option<PendingMonitorRequest>,
         caller: Caller,
         request: Option<stored::Request>,
         reason: Option<String>,
         command: Option<Group>,
     ) -> Result<Response<Answer>, Status> {
         let answer = self.administer(caller, request, reason, command).await?;
-        Ok(match listening {
-            Some(listening) => listening.outcome::<RT>(answer).await,
+        Ok(match monitor_request {
+            Some(monitor_request) => monitor_request.await_outcome::<RT>(answer).await,
             None => answer,
         })
     }
@@ -151,10 +153,12 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         }
     }
 
-    /// Rejects `KeepNode` for a node that Raft has already dropped. A dropped bootstrap node cannot
-    /// be re-added, because the state does not know its disk.
-    fn reject_if_dropped(&self, keep: &Submission) -> Option<Response<Answer>> {
-        let Command::Site(SiteCommand::KeepNode { node, .. }) = &keep.command else { return None };
+    /// Rejects a `KeepNode` command for a node that Raft has already dropped. A dropped bootstrap
+    /// node cannot be re-added, because the replicated state does not record its disk incarnation.
+    fn reject_if_dropped(&self, submission: &Submission) -> Option<Response<Answer>> {
+        let Command::Site(SiteCommand::KeepNode { node, .. }) = &submission.command else {
+            return None;
+        };
         let is_known = self.state.view().centre().node(*node).is_some();
         let is_dropped = is_known && self.leadership.directory.get(node.0).is_none();
         is_dropped.then(|| rejection_response(&Rejection::NodeDropped { node: *node }))
@@ -184,7 +188,7 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
     ///
     /// The reference is `None` if there is no recording or the caller may not see the contact. The
     /// inner error means that this node cannot read its records.
-    async fn recording_of(
+    async fn find_recording(
         &self,
         caller: &PrincipalId,
         id: ContactId,
@@ -195,10 +199,10 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         };
         let (records, state) = (self.records.clone(), self.state.clone());
         let live = state.view().centre().contact(&id).and_then(of_live);
-        let visible_scope = VisibleScope::of(caller, &[Role::Listener], &state);
+        let visible_scope = VisibleScope::for_principal(caller, &[Role::Listener], &state);
         let visible_scope =
             visible_scope.map_err(|why| Status::permission_denied(format!("listening {why}")))?;
-        let is_live = match (live, visible_scope.has_live(&id)) {
+        let is_live = match (live, visible_scope.is_live_contact_visible(&id)) {
             // Respond exactly as for an unknown contact.
             (_, Some(false)) => return Ok(Ok((None, self.records.is_index_incomplete()))),
             (Some(found), Some(true)) => return Ok(Ok((Some(found), false))),
@@ -230,7 +234,7 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         }
         match not_found_message(&self.node, &nothing) {
             Some(message) => refused(why.code(), message),
-            None => retry_later_answer(TRY_ANOTHER_NODE),
+            None => retry_later_response(TRY_ANOTHER_NODE),
         }
     }
 
@@ -392,10 +396,10 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
         if let Some(answer) = self.check_still_admitted(&caller).await? {
             return Ok(Response::new(answer_to_wire(answer)));
         }
-        let recording = match self.recording_of(&caller.principal, id).await? {
+        let recording = match self.find_recording(&caller.principal, id).await? {
             Ok((Some(recording), _)) => recording,
             Ok((None, incomplete)) => return Ok(self.recording_not_found(contact, incomplete)),
-            Err(error) => return Ok(unreadable_answer("", &error)),
+            Err(error) => return Ok(unreadable_response("", &error)),
         };
         let at_recording = || recording.split(':').next().unwrap_or_default().to_owned();
         let phone = stored::Phone { name: phone, site: site.unwrap_or_else(at_recording) };

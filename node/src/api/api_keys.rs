@@ -25,19 +25,19 @@ use super::permissions::check_access;
 use crate::environment::WallClock;
 use crate::node::Node;
 use crate::rpc::{Caller, CallerCredential, not_started};
-use crate::sessions::is_secret;
+use crate::sessions::is_session_secret;
 use crate::submit::Answer;
 
-/// Timeout for a quorum to confirm that a key is valid, or to record its use. Clients with five
-/// nodes fail over after 2 s, by which time this node has answered from its local state.
+/// Timeout for a quorum to confirm that an API key is valid, or to record its use. A client of five
+/// nodes fails over after 2 s, by which time this node has responded from its local state.
 const QUORUM_TIMEOUT: Duration = Duration::from_millis(800);
-/// Interval between audit entries for a key in use: once per shift.
+/// Minimum interval between audit entries for an API key in use: once per shift.
 const KEY_AUDIT_INTERVAL: Duration = Duration::from_secs(12 * 3_600);
 /// Retry interval after a failed audit write.
 const AUDIT_RETRY_DELAY: Duration = Duration::from_secs(60);
 /// Read-only services, which remain available without a quorum.
 const READ_ONLY_SERVICES: [&str; 2] = ["/quorumcall.api.v1.Reads/", "/quorumcall.api.v1.History/"];
-/// Additional methods that accept API keys.
+/// Methods that accept API keys although their services otherwise do not.
 const EXTRA_API_KEY_METHODS: [&str; 2] =
     ["/quorumcall.api.v1.Watches/Watch", "/quorumcall.api.v1.Administration/Configure"];
 
@@ -46,7 +46,7 @@ const EXTRA_API_KEY_METHODS: [&str; 2] =
 /// Session secrets are accepted everywhere, subject to the user's roles. API keys may only read,
 /// submit contacts, watch and [register webhooks](is_allowed_for_api_key).
 pub(super) fn accepts_secret(secret: &[u8], path: &str) -> bool {
-    is_secret(secret)
+    is_session_secret(secret)
         || is_read_only(path)
         || path.starts_with("/quorumcall.api.v1.Contacts/")
         || EXTRA_API_KEY_METHODS.contains(&path)
@@ -64,7 +64,7 @@ fn is_read_only(path: &str) -> bool {
 pub struct ApiKeys<RT: AsyncRuntime> {
     node: Node<RT>,
     wall_clock: Arc<dyn WallClock>,
-    /// The keys used on this node, and when each is next due to be audited.
+    /// The API keys used on this node, and when the use of each is next due to be audited.
     audit_due: Mutex<BTreeMap<PublicKey, RT::Instant>>,
 }
 
@@ -73,7 +73,8 @@ impl<RT: AsyncRuntime> ApiKeys<RT> {
         Self { node, wall_clock, audit_due: Mutex::default() }
     }
 
-    /// Authenticates a secret and returns the key's owner.
+    /// Authenticates an API key's secret for the gRPC method at `path`, and returns the key's
+    /// owner.
     pub(super) async fn authenticate(&self, secret: &[u8], path: &str) -> Result<Caller, Status> {
         let mut hash = [0; 32];
         hash.copy_from_slice(digest(&SHA256, secret).as_ref());

@@ -71,7 +71,7 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
     }
 
     /// Returns a snapshot that includes every write acknowledged before this call.
-    async fn snapshot(&self) -> Result<Snapshot, Status> {
+    async fn take_snapshot(&self) -> Result<Snapshot, Status> {
         let needed = {
             let view = self.node.catch_up().await;
             let view = view.map_err(|error| Status::unavailable(error.to_string()))?;
@@ -112,13 +112,13 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
         caller: &Caller,
         request: Option<stored::Request>,
         reason: Option<String>,
-        with_authority: bool,
+        includes_ca_key: bool,
     ) -> Result<(), Status> {
         if request.is_none() {
             return Err(Status::invalid_argument(NO_REQUEST.to_string()));
         }
         let node = self.node.number();
-        let back_up = stored::cluster_command::BackUp { node, with_authority };
+        let back_up = stored::cluster_command::BackUp { node, with_authority: includes_ca_key };
         let command = Some(stored::cluster_command::Command::BackUp(back_up));
         let command = Some(Group::Cluster(stored::ClusterCommand { command }));
         let (submission, version) = {
@@ -134,7 +134,7 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
             tracing::warn!(
                 principal,
                 ?reason,
-                with_authority,
+                includes_ca_key,
                 "backup not recorded in the audit log: the upgrade has not been finalised"
             );
             return Ok(());
@@ -291,9 +291,9 @@ impl<RT: AsyncRuntime> Backups for BackupsService<RT> {
         }
         self.audit(&caller, request, reason, sealed_ca.is_some()).await?;
         // The snapshot covers everything so far, including the audit entry.
-        let snapshot = self.snapshot().await?;
+        let snapshot = self.take_snapshot().await?;
         let to = snapshot.meta.last_log_id.map_or(0, |id| id.index);
-        let segments = self.records.files(to);
+        let segments = self.records.segment_files(to);
         let reach = segments.last().map(|(segment, _)| segment.to);
         if reach != Some(to) || !self.records.missing().is_empty() {
             return Err(Status::unavailable(TRY_ANOTHER_NODE));
@@ -304,7 +304,7 @@ impl<RT: AsyncRuntime> Backups for BackupsService<RT> {
         };
         let taken_ms = self.node.wall_ms();
         let parts = BackupInputs {
-            cluster: ClusterId(self.node.directory().own().cluster),
+            cluster: ClusterId(self.node.directory().own_identity().cluster),
             name,
             node: self.node.number(),
             taken_ms,

@@ -46,7 +46,7 @@ use super::permissions::check_access;
 use super::reads::{ReadsService, Viewer, agents, cluster, contacts, queues, wait_explanation};
 use crate::streams::{caller, first_message};
 
-/// The method's path in the access table.
+/// The gRPC path of `Boards.Follow`, as listed in the access table.
 const FOLLOW_PATH: &str = "/quorumcall.api.v1.Boards/Follow";
 /// Maximum number of concurrent dashboard streams.
 const STREAMS_MAX: usize = 64;
@@ -56,14 +56,16 @@ const UPDATE_INTERVAL_MIN: Duration = Duration::from_millis(250);
 const RESPONSE_INTERVAL_MIN: Duration = Duration::from_millis(100);
 /// Maximum interval between responses, since displayed ages change even when the state does not.
 const UPDATE_INTERVAL_MAX: Duration = Duration::from_secs(1);
-/// Maximum number of requests read per response. Only the latest takes effect.
+/// Maximum number of queued client requests read before each dashboard response. Only the latest
+/// takes effect.
 const REQUESTS_MAX: usize = 64;
 /// How long an explanation of waiting contacts is cached.
 const EXPLANATION_TTL: Duration = Duration::from_secs(1);
-/// Maximum number of distinct demands explained per state lock, and per window.
+/// Maximum number of distinct routing demands for which waits are explained, per state lock and per
+/// page of dashboard rows.
 const DEMANDS_MAX: usize = 8;
-/// Maximum number of distinct demands in a queue whose exclusion reasons a filter can match. Each
-/// holds the state for 0.1 ms with 10,000 agents.
+/// Maximum number of distinct routing demands in a queue for which a text filter can match the
+/// reasons that agents are excluded. Each demand locks the state for 0.1 ms with 10,000 agents.
 const FILTERED_DEMANDS_MAX: usize = 64;
 
 pub(super) struct BoardsService<RT: AsyncRuntime> {
@@ -239,8 +241,8 @@ impl<RT: AsyncRuntime> BoardSubscription<RT> {
     }
 }
 
-/// Builds a response containing only the rows. Also returns a fresh explanation of waiting contacts
-/// if none was `known`.
+/// Builds a dashboard response that contains only the rows. If `cached` is `None`, also returns a
+/// newly computed explanation of why contacts are waiting.
 fn rows_response(
     board: &Board,
     scope: &Scope,
@@ -279,11 +281,12 @@ fn waiting(
     exclusions: &Exclusions,
 ) -> api::WaitingContact {
     let excluded =
-        exclusions.of(board, contact).map(wait_explanation::exclusions).unwrap_or_default();
+        exclusions.of(board, contact).map(wait_explanation::exclusions_to_wire).unwrap_or_default();
     api::WaitingContact { contact: Some(contacts::status(board, contact)), excluded, place }
 }
 
-/// Returns the viewer's current roles, or an error if access has been revoked.
+/// Returns the current roles of the dashboard viewer `principal`, or an error if access has been
+/// revoked.
 fn viewer(centre: &Centre, principal: &PrincipalId) -> Result<api::Viewer, Status> {
     let refused = |why| Status::permission_denied(format!("{FOLLOW_PATH} {why}"));
     check_access(centre, principal, FOLLOW_PATH).map_err(refused)?;

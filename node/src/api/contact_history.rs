@@ -14,7 +14,7 @@ use acd::record::ContactRecord;
 use acd::time::LogTime;
 
 use crate::storage::StorageError;
-use crate::storage::records::{By, LoggedRecord, RecordQuery, RecordStore};
+use crate::storage::records::{LoggedRecord, RecordQuery, RecordStore, SearchKey};
 
 /// Maximum number of events from history chunks per response, about 300 KB. Any excess is replaced
 /// by a count.
@@ -30,8 +30,8 @@ pub(super) struct HistoryReader<'a> {
 }
 
 impl<'a> HistoryReader<'a> {
-    /// Creates a reader. `recent` holds the latest records and must be fetched before the disk is
-    /// read.
+    /// Creates a reader of contact histories. `recent` holds the latest records and must be fetched
+    /// before the disk is read.
     pub fn new(
         records: &'a RecordStore,
         recent: impl IntoIterator<Item = &'a LoggedRecord>,
@@ -40,8 +40,8 @@ impl<'a> HistoryReader<'a> {
         Self { records, recent: recent.collect() }
     }
 
-    /// Calls `see` in order, until it breaks, on a contact's history chunks recorded from `since`
-    /// onwards.
+    /// Calls `visitor` on each of a contact's history chunks recorded from `since` onwards, in
+    /// order, until it breaks.
     ///
     /// `arrived` disambiguates reused contact ids.
     ///
@@ -64,7 +64,7 @@ impl<'a> HistoryReader<'a> {
             }
             _ => ControlFlow::Continue(()),
         };
-        let (by, to) = (By::HistoryChunks(contact.clone()), LogTime(u64::MAX));
+        let (by, to) = (SearchKey::HistoryChunks(contact.clone()), LogTime(u64::MAX));
         let mut query = RecordQuery { by, from: since, to, limit: CHUNKS_PER_PAGE, after: None };
         loop {
             let (page, _) = self.records.find_skipping_corrupt(&query)?;
@@ -86,8 +86,8 @@ impl<'a> HistoryReader<'a> {
         Ok(())
     }
 
-    /// Returns a contact's complete history. `room` is the response's remaining budget of chunk
-    /// events, and is reduced accordingly.
+    /// Returns a contact's complete history. `budget` is the number of chunk events that still fit
+    /// in the response, and is reduced accordingly.
     ///
     /// # Errors
     ///
@@ -95,25 +95,25 @@ impl<'a> HistoryReader<'a> {
     pub fn whole(
         &self,
         contact: (&ContactId, LogTime),
-        passed: Option<&ChunkSummary>,
+        chunks: Option<&ChunkSummary>,
         history: &[HistoryEntry],
-        room: &mut usize,
+        budget: &mut usize,
     ) -> Result<Vec<HistoryEntry>, StorageError> {
-        let Some(passed) = passed else { return Ok(history.to_vec()) };
+        let Some(chunks) = chunks else { return Ok(history.to_vec()) };
         let (mut whole, mut emitted) = (Vec::new(), 0);
         self.visit_chunks(contact, contact.1, |chunk| {
             let (earlier, moments) = (chunk.earlier, &chunk.moments);
             // More chunks may have been recorded since the contact's state was read.
-            if earlier >= passed.moments || moments.len() > *room {
+            if earlier >= chunks.moments || moments.len() > *budget {
                 return ControlFlow::Break(());
             }
-            *room -= moments.len();
+            *budget -= moments.len();
             whole.extend(omitted_placeholder(earlier.saturating_sub(emitted), moments));
             whole.extend_from_slice(moments);
             emitted = earlier.saturating_add(moments.len() as u32);
             ControlFlow::Continue(())
         })?;
-        whole.extend(omitted_placeholder(passed.moments.saturating_sub(emitted), history));
+        whole.extend(omitted_placeholder(chunks.moments.saturating_sub(emitted), history));
         whole.extend_from_slice(history);
         Ok(whole)
     }
@@ -126,11 +126,11 @@ impl<'a> HistoryReader<'a> {
     pub fn complete_history(
         &self,
         record: &mut ContactRecord,
-        room: &mut usize,
+        budget: &mut usize,
     ) -> Result<(), StorageError> {
         if let Some(passed) = record.passages.take() {
             let contact = (&record.contact, record.arrived);
-            record.way = self.whole(contact, Some(&passed), &record.way, room)?;
+            record.way = self.whole(contact, Some(&passed), &record.way, budget)?;
         }
         Ok(())
     }
@@ -161,8 +161,8 @@ mod tests {
     use crate::storage::records::tests::contact;
     use crate::storage::records::tests::history_chunks::{chunk_summary, history_chunk};
 
-    /// Returns a history with one event per second.
-    fn moments(from: u32, to: u32) -> Vec<HistoryEntry> {
+    /// Returns a contact history with one event per second.
+    fn history_events(from: u32, to: u32) -> Vec<HistoryEntry> {
         let event = |second: u32| {
             let plain =
                 if second.is_multiple_of(2) { SimpleEvent::Held } else { SimpleEvent::Retrieved };
@@ -173,7 +173,7 @@ mod tests {
 
     /// Returns the `n`th history chunk, in its own log entry.
     fn logged_chunk(n: u32) -> LoggedRecord {
-        let record = history_chunk(&contact(7), 10 * n, moments(10 * n, 10 * n + 10));
+        let record = history_chunk(&contact(7), 10 * n, history_events(10 * n, 10 * n + 10));
         let index = u64::from(n) + 1;
         LoggedRecord { index, ordinal: 0, timestamp: LogTime(1_000 * index), record }
     }
@@ -181,8 +181,11 @@ mod tests {
     #[test]
     fn history_is_reassembled_with_placeholders_for_gaps() {
         let all: Vec<_> = (0..4).map(logged_chunk).collect();
-        let closed =
-            ContactRecord { passages: chunk_summary(40), way: moments(40, 45), ..contact(7) };
+        let closed = ContactRecord {
+            passages: chunk_summary(40),
+            way: history_events(40, 45),
+            ..contact(7)
+        };
         let emitted = |on_disk: &[LoggedRecord], recent: &[LoggedRecord], mut room: usize| {
             let dir = tempfile::tempdir().unwrap();
             let disk = Arc::new(RealDisk::new(dir.path()));
@@ -196,14 +199,14 @@ mod tests {
         for on_disk in 0..=all.len() {
             // Some chunks are both on disk and in memory.
             let recent = &all[on_disk.saturating_sub(1)..];
-            assert_eq!(emitted(&all[..on_disk], recent, 40), moments(0, 45), "{on_disk}");
+            assert_eq!(emitted(&all[..on_disk], recent, 40), history_events(0, 45), "{on_disk}");
         }
         let left_out = |before: u64| {
             vec![HistoryEntry { after: Millis::seconds(before), what: HistoryEvent::LeftOut(10) }]
         };
-        let lacks_second = [moments(0, 10), left_out(20), moments(20, 45)].concat();
+        let lacks_second = [history_events(0, 10), left_out(20), history_events(20, 45)].concat();
         assert_eq!(emitted(&all[..1], &all[2..], 40), lacks_second);
-        let has_no_room = [moments(0, 30), left_out(40), moments(40, 45)].concat();
+        let has_no_room = [history_events(0, 30), left_out(40), history_events(40, 45)].concat();
         assert_eq!(emitted(&all, &[], 39), has_no_room);
     }
 }

@@ -15,12 +15,13 @@ use tonic::Status;
 use super::reads::freshness::is_current;
 use super::reads::{ReadsService, Viewer, cluster, queues};
 use crate::node::Node;
-use crate::storage::dashboard_snapshots::StoredScreen;
+use crate::storage::dashboard_snapshots::StoredDashboardSnapshot;
 use crate::storage::records::RecordStore;
 
 /// Interval between dashboard snapshots.
 const SNAPSHOT_INTERVAL: Duration = Duration::from_secs(10);
-/// Interval until the first snapshot after startup, kept short to capture the initial state.
+/// Delay before the first dashboard snapshot after startup, kept short to capture the initial
+/// state.
 const FIRST_SNAPSHOT_DELAY: Duration = Duration::from_secs(1);
 
 /// Stores dashboard snapshots until the future is dropped.
@@ -75,7 +76,8 @@ async fn store_snapshot<RT: AsyncRuntime>(reads: &ReadsService<RT>, screen: api:
     let at = LogTime(screen.freshness.as_ref().map_or(0, |freshness| freshness.now_ms));
     let screens = reads.node().dashboard_snapshots().clone();
     let stored = RT::spawn_blocking(move || {
-        screens.add_screen(StoredScreen { at, screen: screen.encode_to_vec().into() })?;
+        screens
+            .add_snapshot(StoredDashboardSnapshot { at, encoded: screen.encode_to_vec().into() })?;
         screens.expire(at)
     });
     if let Ok(Err(error)) = stored.await {

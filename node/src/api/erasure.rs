@@ -24,7 +24,7 @@ use acd::limits::{CUSTOMER_BYTES_MAX, ERASED_CONTACTS_MAX, ERASED_RECORDINGS_MAX
 use acd::record::{Amended, ContactRecord, Record};
 use acd::text::Label;
 use acd::time::{LogTime, Millis};
-use language::numbers::recorded_names;
+use language::numbers::customer_id_variants;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::api::v1::answer::{Answer as Outcome, Refused, Unknown};
@@ -38,22 +38,24 @@ use tonic::{Request, Response, Status};
 
 use super::administration::{AdministrationService, NOT_EXECUTED_PREFIX};
 use super::intake::{authenticated_caller, refused};
-use super::missing_records::{may_be_on_peer, retry_later_answer, unreadable_answer};
-use super::reads::{first_answer, has_any};
+use super::missing_records::{may_be_on_peer, retry_later_response, unreadable_response};
+use super::reads::{has_any, original_response};
 use crate::storage::StorageError;
-use crate::storage::records::{By, LoggedRecord, RecordStore};
+use crate::storage::records::{LoggedRecord, RecordStore, SearchKey};
 use crate::submit::answer_to_wire;
 
 /// Response metadata key, set when a customer was erased although some records are missing on every
 /// node.
 pub const RECORDS_MISSING: &str = "quorumcall-records-missing";
-/// How long after a contact closes a reconnecting connector may still report its recording.
+/// How long after a contact closes a reconnecting connector may still report that contact's
+/// recording.
 const RECORDING_REPORT_WINDOW: Millis = Millis::days(30);
 
-/// Maximum number of [spellings](CustomerReferences::spellings) listed in one erasure.
+/// Maximum number of [alternative spellings](CustomerReferences::spellings) of a customer id listed
+/// in one erasure.
 const SPELLINGS_MAX: usize = 64;
 
-/// Ranges of log indexes.
+/// A list of inclusive ranges of log indexes, such as those for which a node lacks records.
 type LogIndexRanges = [RangeInclusive<u64>];
 
 impl<RT: AsyncRuntime> AdministrationService<RT> {
@@ -96,7 +98,7 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
             let view = self.state.view();
             let centre = view.centre();
             let id = id.map(|id| RequestId(u128::from_be_bytes(id)));
-            (centre.erasures().key(), centre.now(), id.and_then(|id| first_answer(centre, id)))
+            (centre.erasures().key(), centre.now(), id.and_then(|id| original_response(centre, id)))
         };
         // Return the original answer: a retry would list different recordings, since some have been
         // deleted.
@@ -105,20 +107,20 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         }
         if self.records.is_index_incomplete() {
             let mut peer_gaps = self.node.peer_probes().missing_record_ranges();
-            let others = self.node.directory().others().into_iter().map(|(node, member)| {
+            let others = self.node.directory().other_members().into_iter().map(|(node, member)| {
                 // Assume that a node that has not responded yet has all records.
                 (member.address, peer_gaps.remove(&node).unwrap_or_default())
             });
             let others: Vec<_> = others.collect();
             if let Some(words) = missing_records_redirect(&self.records.unavailable(), &others) {
-                return Ok(retry_later_answer(&words));
+                return Ok(retry_later_response(&words));
             }
         }
         let key = known_key.unwrap_or_else(|| RT::thread_rng().random());
         // Fork the state before reading the records, so that a contact closed in between appears in
         // at least one of them.
         let board = self.state.view().centre().board();
-        let names = recorded_names(&board, &customer);
+        let names = customer_id_variants(&board, &customer);
         // Earlier releases in a mixed-version cluster match the name as typed or in its plain form.
         let typed = [customer.clone(), plain(&customer).into_owned()];
         let mut spellings: BTreeSet<_> = names.iter().cloned().chain(typed).collect();
@@ -130,7 +132,7 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         let found = found.map_err(|error| Status::internal(error.to_string()))?;
         let found = match found {
             Ok(found) => found,
-            Err(error) => return Ok(unreadable_answer(NOT_EXECUTED_PREFIX, &error)),
+            Err(error) => return Ok(unreadable_response(NOT_EXECUTED_PREFIX, &error)),
         };
         spellings.extend(found.spellings.iter().take(SPELLINGS_MAX).cloned());
         let hashes: Vec<_> = spellings.iter().map(|name| hashed(key, name)).collect();
@@ -159,15 +161,15 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
     }
 }
 
-/// Rewrites the answer to a failed command to report that earlier commands of the erasure were
-/// committed.
-fn mark_partially_committed(answer: Response<api::Answer>) -> Response<api::Answer> {
+/// Rewrites the response to a failed command to report that earlier commands of the same customer
+/// erasure were committed.
+fn mark_partially_committed(response: Response<api::Answer>) -> Response<api::Answer> {
     let words = |why: &str| {
         let why = why.strip_prefix(NOT_EXECUTED_PREFIX).unwrap_or(why);
         format!("the customer was only partially erased: {why}")
     };
-    answer.map(|api::Answer { answer }| {
-        let answer = answer.map(|outcome| match outcome {
+    response.map(|api::Answer { answer: response }| {
+        let response = response.map(|outcome| match outcome {
             // Clients retry on an unknown outcome, which erases the rest.
             Outcome::Unavailable(failed) => {
                 Outcome::Unknown(Unknown { message: words(&failed.message) })
@@ -179,25 +181,25 @@ fn mark_partially_committed(answer: Response<api::Answer>) -> Response<api::Answ
             }
             outcome => outcome,
         });
-        api::Answer { answer }
+        api::Answer { answer: response }
     })
 }
 
-/// Returns the rejection message for a node that lacks the records in `own`, or `None` if no other
-/// node has any of them.
+/// Returns the rejection message for a node that lacks the records in `own_gaps`, or `None` if no
+/// other node has any of them.
 ///
-/// `others` lists the address and missing ranges of each other node.
+/// `peer_gaps` lists the address and missing ranges of each other node.
 fn missing_records_redirect(
-    own: &LogIndexRanges,
-    others: &[(String, Vec<RangeInclusive<u64>>)],
+    own_gaps: &LogIndexRanges,
+    peer_gaps: &[(String, Vec<RangeInclusive<u64>>)],
 ) -> Option<String> {
-    let all = || others.iter().map(|(_, missing)| &missing[..]).chain([own]);
-    if !may_be_on_peer(own, all()) {
+    let all = || peer_gaps.iter().map(|(_, missing)| &missing[..]).chain([own_gaps]);
+    if !may_be_on_peer(own_gaps, all()) {
         return None;
     }
     let knows_all =
         |missing: &LogIndexRanges| missing.is_empty() || !may_be_on_peer(missing, all());
-    let able = others.iter().filter(|(_, missing)| knows_all(missing));
+    let able = peer_gaps.iter().filter(|(_, missing)| knows_all(missing));
     let able: Vec<_> = able.map(|(address, _)| address.as_str()).collect();
     Some(match able.is_empty() {
         true => "nothing was done: records on this node are missing or damaged, so recordings \
@@ -229,9 +231,9 @@ fn erase(
     Some(Group::Cluster(stored::ClusterCommand { command }))
 }
 
-/// Returns the `n`th chunk of at most `most` items, or an empty slice.
-fn nth_chunk<T>(all: &[T], n: usize, most: usize) -> &[T] {
-    all.chunks(most).nth(n).unwrap_or_default()
+/// Returns the `n`th chunk of at most `chunk_size` items, or an empty slice.
+fn nth_chunk<T>(items: &[T], n: usize, chunk_size: usize) -> &[T] {
+    items.chunks(chunk_size).nth(n).unwrap_or_default()
 }
 
 /// Returns the hash for a chunk of a customer's recordings and contacts. It matches no customer and
@@ -250,14 +252,14 @@ fn erasure_chunk_hash(
 /// References to a customer's data that is held outside the records.
 #[derive(Default)]
 struct CustomerReferences {
-    /// The references to all recordings.
+    /// The references to all of the customer's recordings.
     recordings: BTreeSet<Label>,
-    /// Closed contacts and their closing times.
+    /// The customer's closed contacts and their closing times.
     contacts: BTreeMap<ContactId, LogTime>,
-    /// Live contacts.
+    /// The customer's live contacts.
     live: BTreeSet<ContactId>,
-    /// Plain forms of the customer's name that differ from the canonical one. Nodes of the previous release, and a restore by
-    /// that release, match only these.
+    /// Spellings of the customer id that differ from the canonical one. Nodes of the previous
+    /// release, and a restore by that release, match only these.
     spellings: BTreeSet<String>,
 }
 
@@ -284,20 +286,20 @@ impl CustomerReferences {
     }
 }
 
-/// Collects the references to a customer known by any of `names`. `recent` holds the latest
+/// Collects the references to a customer known by any of `customer_ids`. `recent` holds the latest
 /// records, which may not be on disk yet.
 fn collect_customer_references(
     board: &Board,
     records: &RecordStore,
     recent: &[Arc<LoggedRecord>],
-    names: &[String],
+    customer_ids: &[String],
 ) -> Result<CustomerReferences, StorageError> {
     let mut found = CustomerReferences::default();
-    records.find_each(By::Customers(names.to_vec()), |logged| {
+    records.find_each(SearchKey::Customers(customer_ids.to_vec()), |logged| {
         let Record::Contact(contact) = logged.record else { return };
         // Index keys can collide between customers.
-        if has_any(&contact.customers(), names) {
-            found.add(&contact, names);
+        if has_any(&contact.customers(), customer_ids) {
+            found.add(&contact, customer_ids);
         }
     })?;
     // Add recordings that were reported after the contact closed.
@@ -308,8 +310,8 @@ fn collect_customer_references(
     }
     for logged in recent {
         match &logged.record {
-            Record::Contact(contact) if has_any(&contact.customers(), names) => {
-                found.add(contact, names);
+            Record::Contact(contact) if has_any(&contact.customers(), customer_ids) => {
+                found.add(contact, customer_ids);
             }
             Record::Amendment(amendment) if found.contacts.contains_key(&amendment.contact) => {
                 found.recordings.extend(amended_recording(LoggedRecord::clone(logged)));
@@ -320,7 +322,7 @@ fn collect_customer_references(
     for contact in board.contacts() {
         // Contact ids can be reused.
         found.contacts.remove(&contact.id);
-        if has_any(&contact.customers(), names) {
+        if has_any(&contact.customers(), customer_ids) {
             let details = contact.details.as_deref();
             found.recordings.extend(details.and_then(|details| details.recording.clone()));
             found.live.insert(contact.id.clone());
@@ -348,7 +350,7 @@ mod tests {
     use crate::environment::RealDisk;
     use crate::storage::records::MemoryIndex;
     use crate::storage::records::tests::contact;
-    use crate::submit::{Answer, answer_from_wire};
+    use crate::submit::{Answer, response_from_wire};
 
     #[test]
     fn erasure_includes_recordings_reported_late() {
@@ -412,7 +414,7 @@ mod tests {
     #[test]
     fn partial_erasure_failure_is_reported_as_partial() {
         let build = |answer: Answer| {
-            answer_from_wire(Some(
+            response_from_wire(Some(
                 mark_partially_committed(Response::new(answer_to_wire(answer))).into_inner(),
             ))
         };

@@ -24,7 +24,8 @@ use crate::node::Node;
 use crate::rpc::CallerCredential;
 use crate::submit::{Answer, describe_auth_origin};
 
-/// The remaining validity at which a certificate is renewed. A failing renewal has two months before it raises an alarm.
+/// The remaining validity at which a gateway's certificate is renewed. Renewal can then fail for
+/// two months before an alarm is raised.
 const RENEWAL_WINDOW: Millis = Millis::days(90);
 /// The validity of a renewed certificate.
 const RENEWED_VALIDITY: Millis = Millis::days(365);

@@ -17,7 +17,7 @@ use tonic::{Request, Response, Status};
 use super::descriptor::api_descriptor;
 use crate::node::Node;
 
-/// How often a watch checks the quorum, whose loss raises no event.
+/// How often a health watch checks for a quorum, because losing the quorum raises no event.
 const QUORUM_CHECK_INTERVAL: Duration = Duration::from_millis(250);
 
 pub(super) struct HealthService<RT: AsyncRuntime>(pub(super) Node<RT>);
@@ -34,8 +34,8 @@ fn status<RT: AsyncRuntime>(node: &Node<RT>) -> ServingStatus {
     if node.is_serving() { ServingStatus::Serving } else { ServingStatus::NotServing }
 }
 
-/// Waits until the status differs from `told` and returns it. Returns `None` once the node has shut
-/// down.
+/// Waits until the node's health status differs from `last_sent`, and returns it. Returns `None`
+/// once the node has shut down.
 async fn wait_for_change<RT: AsyncRuntime>(
     node: &Node<RT>,
     last_sent: Option<ServingStatus>,

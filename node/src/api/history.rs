@@ -28,7 +28,7 @@ use super::reads::{audit_customer_read, page_rows};
 use super::visibility::{ScopedEventFilter, VisibleScope, has_queue};
 use super::watches::EventKindSet;
 use crate::node::Node;
-use crate::storage::dashboard_snapshots::{RETENTION_HOURS, StoredScreen};
+use crate::storage::dashboard_snapshots::{RETENTION_HOURS, StoredDashboardSnapshot};
 use crate::storage::events::names_erased_customer;
 use crate::storage::records::{ErasedCustomers, RecordStore};
 
@@ -36,7 +36,8 @@ use crate::storage::records::{ErasedCustomers, RecordStore};
 const POINTS_MAX: u32 = 1_000;
 /// Maximum time span of a time series, in milliseconds.
 const TIME_SERIES_MS_MAX: u64 = RETENTION_HOURS * 3_600_000;
-/// Event bytes at which a response is considered full. Clients accept 4 MiB by default.
+/// The total size of events, in bytes, at which a history response is considered full. Clients
+/// accept 4 MiB by default.
 const BYTES_MAX: usize = 1 << 20;
 /// Maximum number of entries scanned per response, since a filter may match none of millions.
 const SCANNED_ENTRIES_MAX: usize = 500_000;
@@ -59,7 +60,8 @@ impl<RT: AsyncRuntime> HistoryService<RT> {
         request: &Request<T>,
         roles: &'static [Role],
     ) -> Result<VisibleScope, Status> {
-        let visible_scope = VisibleScope::of(&caller(request)?, roles, self.node.state());
+        let visible_scope =
+            VisibleScope::for_principal(&caller(request)?, roles, self.node.state());
         visible_scope.map_err(|why| Status::permission_denied(format!("history {why}")))
     }
 
@@ -116,7 +118,7 @@ impl<RT: AsyncRuntime> History for HistoryService<RT> {
         }
         let screens = self.node.dashboard_snapshots().clone();
         let points = self.read(move || {
-            let sampled = screens.sampled(LogTime(from_ms)..LogTime(to_ms), points.into());
+            let sampled = screens.sample(LogTime(from_ms)..LogTime(to_ms), points.into());
             let screens = sampled
                 .iter()
                 .filter_map(|stored_screen| decode_snapshot(stored_screen, visible_scope.scope()));
@@ -177,8 +179,11 @@ impl<RT: AsyncRuntime> History for HistoryService<RT> {
 
 /// Decodes a stored dashboard snapshot and restricts it to `scope`. Returns `None` if a newer
 /// release wrote it.
-fn decode_snapshot(stored_screen: &StoredScreen, scope: &Scope) -> Option<api::Screen> {
-    let mut screen = api::Screen::decode(stored_screen.screen.clone()).ok()?;
+fn decode_snapshot(
+    stored_snapshot: &StoredDashboardSnapshot,
+    scope: &Scope,
+) -> Option<api::Screen> {
+    let mut screen = api::Screen::decode(stored_snapshot.encoded.clone()).ok()?;
     if scope.is_everything() {
         return Some(screen);
     }
@@ -203,12 +208,12 @@ fn decode_snapshot(stored_screen: &StoredScreen, scope: &Scope) -> Option<api::S
 }
 
 /// Aggregates all queues and sites of a dashboard snapshot into one point.
-fn aggregate_point(screen: &api::Screen) -> Point {
+fn aggregate_point(snapshot: &api::Screen) -> Point {
     let mut point = Point {
-        at_ms: screen.freshness.as_ref().map_or(0, |freshness| freshness.now_ms),
+        at_ms: snapshot.freshness.as_ref().map_or(0, |freshness| freshness.now_ms),
         ..Point::default()
     };
-    for queue in &screen.queues {
+    for queue in &snapshot.queues {
         point.waiting += u64::from(queue.waiting);
         let metrics = queue.metrics.as_ref();
         let counters =
@@ -218,7 +223,7 @@ fn aggregate_point(screen: &api::Screen) -> Point {
             point.answered_in_target += u64::from(counters.answered_in_target);
         }
     }
-    for site in screen.cluster.iter().flat_map(|cluster| &cluster.sites) {
+    for site in snapshot.cluster.iter().flat_map(|cluster| &cluster.sites) {
         point.sites += 1;
         if is_in_service(site) {
             point.sites_in_service += 1;

@@ -36,7 +36,8 @@ use tonic::{Request, Response, Status};
 use super::intake::{Intake, admin_submission, authenticated_caller, refused, rejection_response};
 use super::reads::{freshness, page_rows};
 use crate::identity::{
-    CertificateAuthority, SecretStore, SigningRequest, Subject, Validity, fingerprint, serial,
+    CertificateAuthority, SecretStore, SigningRequest, Subject, Validity, fingerprint,
+    to_serial_number,
 };
 use crate::node::Node;
 use crate::rpc::Caller;
@@ -44,9 +45,9 @@ use crate::rpc::Caller;
 /// How far certificates are backdated to allow for clock skew, in milliseconds.
 const CLOCK_SKEW_MS: u64 = 3_600_000;
 const DAY_MS: u64 = 86_400_000;
-/// Default validity, in days.
+/// Default validity of an issued certificate, in days.
 const DEFAULT_VALIDITY_DAYS: u32 = 365;
-/// Maximum validity, in days.
+/// Maximum validity of an issued certificate, in days.
 const VALIDITY_DAYS_MAX: u32 = 3_650;
 /// Maximum number of node addresses in a redirect.
 const ADDRESSES_MAX: usize = 5;
@@ -68,7 +69,7 @@ struct CertificateSpec {
 }
 
 impl CertificateSpec {
-    /// Parses and validates a request. The error is the answer to send to the client.
+    /// Parses and validates a certificate request. The error is the response to send to the client.
     fn parse(
         centre: &Centre,
         caller: &Caller,
@@ -97,7 +98,7 @@ impl CertificateSpec {
         // Certificates have a resolution of seconds.
         let validity = Validity { not_before_ms: not_before, not_after_ms: ends / 1_000 * 1_000 };
         // A different key or date gives a different serial number.
-        let serial = serial(fingerprint(&[
+        let serial = to_serial_number(fingerprint(&[
             &issued.id,
             principal.as_bytes(),
             &key.fingerprint().to_be_bytes(),
@@ -175,7 +176,7 @@ impl<RT: AsyncRuntime> IdentitiesService<RT> {
     /// Redirects the caller to the voters, which hold the CA key.
     fn redirect_to_voters(&self, why: &str, key_missing: bool) -> Outcome {
         let voters: Vec<_> = self.node.raft().voter_ids().collect();
-        let others = self.node.directory().others().into_iter();
+        let others = self.node.directory().other_members().into_iter();
         let others = others.filter(|(node, _)| voters.contains(node));
         let addresses = others.map(|(_, member)| member.address).take(ADDRESSES_MAX).collect();
         Outcome::Elsewhere(api::IssueElsewhere { addresses, why: why.to_owned(), key_missing })

@@ -44,7 +44,8 @@ impl<RT: AsyncRuntime> Intake<RT> {
         self.router.is_gateway(principal)
     }
 
-    /// Returns the age of a late event in the form that may be written to the log.
+    /// Returns the age of a delayed event as it is written to the log, or `None` if the event is on
+    /// time or the feature level has no such field.
     pub(super) fn loggable_age(&self, age_ms: u64) -> Option<u64> {
         self.router.loggable_age(age_ms)
     }
@@ -57,11 +58,11 @@ impl<RT: AsyncRuntime> Intake<RT> {
         }
     }
 
-    /// Like [`submit`](Self::submit), but takes a decoded command.
+    /// Submits a decoded command and waits for its outcome.
     ///
-    /// A repeated enqueue gets the original answer. If the contact has already ended, the answer
-    /// says so and [metadata](CONTACT_OVER) gives its age, because anything that the customer has
-    /// written since will reach no agent.
+    /// A repeated enqueue gets the original response. If the contact has already ended, the
+    /// response says so and [metadata](CONTACT_OVER) gives its age, because anything that the
+    /// customer has written since will reach no agent.
     pub(super) async fn submit_decoded(&self, submission: &Submission) -> Response<api::Answer> {
         let ended = self.router.closed_seq(submission);
         let answer = self.router.call(submission).await;
@@ -106,9 +107,9 @@ pub(super) fn refused(code: &str, message: impl Into<String>) -> Response<api::A
     Response::new(answer_to_wire(Answer::rejected_locally(code, message)))
 }
 
-/// Like `refused`, but takes a state machine `Rejection`.
-pub(super) fn rejection_response(why: &Rejection) -> Response<api::Answer> {
-    Response::new(answer_to_wire(Answer::refused(0, why)))
+/// Builds the response for a state machine `Rejection` of a command that never reached the log.
+pub(super) fn rejection_response(rejection: &Rejection) -> Response<api::Answer> {
+    Response::new(answer_to_wire(Answer::refused(0, rejection)))
 }
 
 /// Returns the authenticated caller and its credential.

@@ -36,8 +36,8 @@ pub(super) struct IslandsService<RT: AsyncRuntime> {
 }
 
 impl<RT: AsyncRuntime> IslandsService<RT> {
-    /// Fails while the node is still loading its islands, so that an ingress does not conclude that
-    /// it has none.
+    /// Fails while the node is still loading its islands, so that an ingress does not wrongly
+    /// conclude that the node hosts none.
     fn check_ready(&self) -> Result<(), Status> {
         match self.islands.is_loaded() {
             true => Ok(()),
@@ -77,7 +77,7 @@ impl<RT: AsyncRuntime> IslandsService<RT> {
 
     /// Returns the status of an island that this node holds or has fully merged.
     fn status(&self, epoch: u64) -> Result<Response<api::IslandStatus>, Status> {
-        let hosted = self.islands.get(epoch).and_then(|island| self.status_of(&island));
+        let hosted = self.islands.get(epoch).and_then(|island| self.hosted_island_status(&island));
         let status = hosted.or_else(|| {
             let view = self.node.state().view();
             let given = view.centre().merge_of(epoch).filter(|given| given.whole)?;
@@ -89,8 +89,8 @@ impl<RT: AsyncRuntime> IslandsService<RT> {
         status.map(Response::new).ok_or_else(unknown)
     }
 
-    /// Returns the status of an island whose node this process still holds.
-    fn status_of(&self, island: &Node<RT>) -> Option<api::IslandStatus> {
+    /// Returns the status of an island that this process still hosts.
+    fn hosted_island_status(&self, island: &Node<RT>) -> Option<api::IslandStatus> {
         let (epoch, mut status) = {
             let view = island.state().view();
             let centre = view.centre();
@@ -137,8 +137,8 @@ impl<RT: AsyncRuntime> IslandsApi for IslandsService<RT> {
         let quorum_age = islands.quorum_age(node);
         let after = islands.start_delay(node);
         let refuses = islands.rejection_reason(node, &caller.principal, false).unwrap_or_default();
-        let island = islands.latest().and_then(|island| self.status_of(&island));
-        let site = &node.directory().own().site;
+        let island = islands.latest().and_then(|island| self.hosted_island_status(&island));
+        let site = &node.directory().own_identity().site;
         let view = node.state().view();
         let centre = view.centre();
         let own = SiteId::new(site).ok().and_then(|site| centre.site(&site));
@@ -188,7 +188,7 @@ impl<RT: AsyncRuntime> IslandsApi for IslandsService<RT> {
         let caller = authenticated_caller(&request)?;
         let api::EndIslandRequest { epoch, request, reason } = request.into_inner();
         let is_ingress = request.is_none();
-        let site = self.node.directory().own().site.clone();
+        let site = self.node.directory().own_identity().site.clone();
         let end = Command::EndIsland(EndIsland { site });
         let end = self.submission(&caller, request, reason, end)?;
         match self.islands.end(&self.node, epoch, end).await {

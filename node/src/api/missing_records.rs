@@ -16,42 +16,42 @@ use crate::submit::{Answer, answer_to_wire};
 pub(super) const TRY_ANOTHER_NODE: &str =
     "this node is still receiving historical records; try another node";
 
-/// Seconds after which a retry on this node is worthwhile.
+/// The retry delay, in seconds, that a node with missing records suggests to clients.
 const RETRY_DELAY_S: &str = "10";
 
-/// Returns `nothing`, the plain not-found message, with a note that records are missing on every
+/// Returns `message`, a plain not-found message, with a note that records are missing on every
 /// node. Returns `None` if another node may have the records that this node lacks.
 pub(super) fn not_found_message<RT: AsyncRuntime>(
     node: &Node<RT>,
-    nothing: &str,
+    message: &str,
 ) -> Option<String> {
     let (own, peer_gaps) =
         (node.records().unavailable(), node.peer_probes().missing_record_ranges());
-    let others = node.directory().others();
+    let others = node.directory().other_members();
     // Assume that a node that has not responded yet has all records.
     let others =
         others.iter().map(|(other, _)| peer_gaps.get(other).map(Vec::as_slice).unwrap_or_default());
     (!may_be_on_peer(&own, others)).then(|| {
         format!(
             "some records are missing or damaged on every node; according to the remaining \
-                 records, {nothing}"
+                 records, {message}"
         )
     })
 }
 
 /// Builds the error for a lookup that found nothing.
 ///
-/// `nothing` is the message to use if the records are complete, and `incomplete` indicates that
-/// some may be missing.
+/// `plain_message` is used if the records are complete, and `incomplete` indicates that some may be
+/// missing.
 pub(super) fn not_found<RT: AsyncRuntime>(
     node: &Node<RT>,
-    nothing: &str,
+    plain_message: &str,
     incomplete: bool,
 ) -> Status {
     if !incomplete {
-        return Status::not_found(nothing);
+        return Status::not_found(plain_message);
     }
-    if let Some(message) = not_found_message(node, nothing) {
+    if let Some(message) = not_found_message(node, plain_message) {
         return Status::not_found(message);
     }
     retry_later_error(TRY_ANOTHER_NODE)
@@ -66,11 +66,11 @@ pub(super) fn unreadable_error(error: &StorageError) -> Status {
     }
 }
 
-/// Builds the answer for a command that was not started because the records are unreadable.
-/// `nothing_done` is the message prefix.
-pub(super) fn unreadable_answer(nothing_done: &str, error: &StorageError) -> Response<api::Answer> {
+/// Builds the response to a command that was not started because the records are unreadable.
+/// `prefix` starts the message.
+pub(super) fn unreadable_response(prefix: &str, error: &StorageError) -> Response<api::Answer> {
     let status = unreadable_error(error);
-    let why = format!("{nothing_done}{}", status.message());
+    let why = format!("{prefix}{}", status.message());
     let mut answer = Response::new(answer_to_wire(Answer::unavailable(&why, None)));
     *answer.metadata_mut() = status.metadata().clone();
     answer
@@ -83,8 +83,8 @@ pub(super) fn retry_later_error(why: &str) -> Status {
     status
 }
 
-/// Builds the answer for a command that this node cannot execute yet and has not started.
-pub(super) fn retry_later_answer(why: &str) -> Response<api::Answer> {
+/// Builds the response to a command that this node cannot execute yet and has not started.
+pub(super) fn retry_later_response(why: &str) -> Response<api::Answer> {
     // Omit the leader hint, since the leader may lack the same records.
     let mut answer = Response::new(answer_to_wire(Answer::unavailable(why, None)));
     add_retry_delay(answer.metadata_mut());
@@ -99,17 +99,17 @@ fn add_retry_delay(metadata: &mut MetadataMap) {
 /// Returns whether another node may have records that this node lacks, given each node's missing
 /// log ranges.
 pub(super) fn may_be_on_peer<'a>(
-    own: &[RangeInclusive<u64>],
-    mut others: impl Iterator<Item = &'a [RangeInclusive<u64>]>,
+    own_gaps: &[RangeInclusive<u64>],
+    mut peer_gaps: impl Iterator<Item = &'a [RangeInclusive<u64>]>,
 ) -> bool {
     let has_some = |gaps: &[RangeInclusive<u64>]| {
         let is_missing = |range: &RangeInclusive<u64>| {
             gaps.iter().any(|gap| gap.start() <= range.start() && range.end() <= gap.end())
         };
-        !own.iter().all(is_missing)
+        !own_gaps.iter().all(is_missing)
     };
     // If nothing is missing now, the records arrived after the search and are not in its result.
-    own.is_empty() || others.any(has_some)
+    own_gaps.is_empty() || peer_gaps.any(has_some)
 }
 
 #[cfg(test)]

@@ -113,9 +113,10 @@ pub struct Api<RT: AsyncRuntime> {
     pub streams: Streams<RT>,
     pub secret_store: Arc<dyn SecretStore>,
     pub sessions: Sessions<RT>,
-    /// `None` if the node does not support island mode.
+    /// The islands hosted by this node, or `None` if it does not support island mode.
     pub islands: Option<Islands<RT>>,
-    /// The host of an island node, or `None` for a cluster member.
+    /// If this node is an island, the resources of the node that hosts it; `None` for a cluster
+    /// member.
     pub island_host: Option<HostResources>,
 }
 

@@ -23,11 +23,12 @@ use tonic::Response;
 use super::intake::rejection_response;
 use crate::replica::{ReplicaState, Watch};
 
-/// How long to wait for the ingress's report. After that the request succeeds, since the phone may
-/// still ring. Clients fail over to another node after one second.
+/// How long to wait for the ingress to report whether a monitoring supervisor's phone rings. After
+/// that the request succeeds, since the phone may still ring. Clients fail over to another node
+/// after one second.
 const INGRESS_REPORT_TIMEOUT: Duration = Duration::from_millis(900);
 
-/// A pending request to listen by phone.
+/// A pending request to monitor a call, or play a recording, on the requester's phone.
 pub(super) struct PendingMonitorRequest {
     contact: String,
     phone: stored::Phone,
@@ -35,19 +36,22 @@ pub(super) struct PendingMonitorRequest {
 }
 
 impl PendingMonitorRequest {
-    /// Starts watching for the outcome; call this before submitting the command. Returns `None` if
-    /// no ingress would report one.
+    /// Starts watching for the ingress's report on whether `phone` rings; call this before
+    /// submitting the command. Returns `None` if no ingress would report.
     pub fn new(state: &ReplicaState, contact: &str, phone: Option<&stored::Phone>) -> Option<Self> {
         let (version, watch) = state.watch(acd::Centre::version);
         let phone = phone.filter(|_| version >= level::MONITORING_OUTCOME)?.clone();
         Some(Self { contact: contact.to_owned(), phone, watch })
     }
 
-    /// Waits for the ingress's report and turns `answer` into a rejection if the phone does not
-    /// ring.
-    pub async fn outcome<RT: AsyncRuntime>(mut self, answer: Response<Answer>) -> Response<Answer> {
-        let Some(answer::Answer::Committed(committed)) = &answer.get_ref().answer else {
-            return answer;
+    /// Waits for the ingress's report, and turns `response` into a rejection if the listener's
+    /// phone does not ring.
+    pub async fn await_outcome<RT: AsyncRuntime>(
+        mut self,
+        response: Response<Answer>,
+    ) -> Response<Answer> {
+        let Some(answer::Answer::Committed(committed)) = &response.get_ref().answer else {
+            return response;
         };
         let report = RT::timeout(INGRESS_REPORT_TIMEOUT, self.await_report(committed.index)).await;
         let rejection = |why| {
@@ -57,12 +61,12 @@ impl PendingMonitorRequest {
         match report {
             Ok(Some(ListenerPhone::Busy)) => rejection("the phone is on another call"),
             Ok(Some(ListenerPhone::Unreachable)) => rejection("the phone is off or unreachable"),
-            Ok(Some(ListenerPhone::Rings) | None) | Err(_) => answer,
+            Ok(Some(ListenerPhone::Rings) | None) | Err(_) => response,
         }
     }
 
-    /// Waits for the ingress's report after log index `asked`. Returns `None` if the event stream
-    /// ends.
+    /// Waits for the ingress's report on the listener's phone, after log index `request_index`.
+    /// Returns `None` if the event stream ends.
     async fn await_report(&mut self, request_index: u64) -> Option<ListenerPhone> {
         loop {
             let entry = self.watch.next().await.ok()?;

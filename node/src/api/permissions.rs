@@ -22,8 +22,8 @@ pub enum AccessRule {
     Unauthenticated,
     /// Any caller with a cluster certificate.
     Authenticated,
-    /// Nodes. The service itself verifies membership and disk incarnation on each call, because an
-    /// uninitialised cluster already has members.
+    /// Only cluster nodes. The service itself verifies membership and disk incarnation on each
+    /// call, because an uninitialised cluster already has members.
     Nodes,
     /// Any caller with one of these roles.
     AnyOf(&'static [Role]),
@@ -44,7 +44,8 @@ enum ScopePolicy {
 }
 
 const INGRESSES: AccessRule = AccessRule::AnyOf(&[Ingress, Gateway]);
-/// Gateways start and end island mode for their site; operators and admins can also do so.
+/// The roles that may start and end island mode for a site: ingresses, gateways, operators and
+/// admins.
 const ISLAND_CONTROLLERS: AccessRule = AccessRule::AnyOf(&[Ingress, Gateway, Operator, Admin]);
 const DESKTOPS: AccessRule = AccessRule::AnyOf(&[Agent, Gateway]);
 /// Roles that may read everything except the audit log.
@@ -302,7 +303,8 @@ pub(super) fn check_stream_access(
     check_access(state.view().centre(), principal, path)
 }
 
-/// Like [`check_stream_access`], but uses a state that is already locked.
+/// Checks that `principal` may call the gRPC method at `path`, using a state that is already
+/// locked.
 pub(super) fn check_access(
     centre: &Centre,
     principal: &PrincipalId,
@@ -310,7 +312,7 @@ pub(super) fn check_access(
 ) -> Result<(), String> {
     let (rule, limit) =
         method_policy(path).ok_or_else(|| format!("{path} is not available on this node"))?;
-    check(rule, principal, || centre.roles_of(principal))?;
+    check_rule(rule, principal, || centre.roles_of(principal))?;
     let needed = match rule {
         AccessRule::AnyOf(needed) => needed,
         AccessRule::Unauthenticated | AccessRule::Authenticated | AccessRule::Nodes => &Role::ALL,
@@ -334,17 +336,21 @@ pub(super) fn scope_of(
     principal: &PrincipalId,
     needed: &'static [Role],
 ) -> Result<Scope, String> {
-    check(AccessRule::AnyOf(needed), principal, || centre.roles_of(principal))?;
+    check_rule(AccessRule::AnyOf(needed), principal, || centre.roles_of(principal))?;
     let limit = centre.limit_of(principal, Roles::of(needed));
     Ok(limit.map(Cow::into_owned).unwrap_or_default())
 }
 
-/// Checks a caller against a rule. The error lists the required and the held roles.
-fn check(rule: AccessRule, who: &PrincipalId, roles: impl FnOnce() -> Roles) -> Result<(), String> {
+/// Checks a caller against an access rule. The error lists the required roles and the roles held.
+fn check_rule(
+    rule: AccessRule,
+    principal: &PrincipalId,
+    roles: impl FnOnce() -> Roles,
+) -> Result<(), String> {
     let (needed, held) = match rule {
         AccessRule::Unauthenticated | AccessRule::Authenticated => return Ok(()),
-        AccessRule::Nodes if node_of(who).is_some() => return Ok(()),
-        AccessRule::Nodes => return Err(format!("is for nodes; {who} is not a node")),
+        AccessRule::Nodes if node_of(principal).is_some() => return Ok(()),
+        AccessRule::Nodes => return Err(format!("is for nodes; {principal} is not a node")),
         AccessRule::AnyOf(needed) => (Roles::of(needed), roles()),
     };
     if held.any_of(needed) {
@@ -353,7 +359,7 @@ fn check(rule: AccessRule, who: &PrincipalId, roles: impl FnOnce() -> Roles) -> 
     let plural = if needed.iter().count() > 1 { "one of the roles" } else { "the role" };
     let held =
         if held.is_empty() { "no roles known to this node".into() } else { held.to_string() };
-    Err(format!("takes {plural} {needed}; {who} has {held}"))
+    Err(format!("takes {plural} {needed}; {principal} has {held}"))
 }
 
 #[cfg(test)]
@@ -397,7 +403,7 @@ mod tests {
                 let is_allowed = needed.iter().any(|word| {
                     *word == "anybody" || role.is_some_and(|role| role.word() == *word)
                 });
-                let verdict = check(rule, &who, || roles);
+                let verdict = check_rule(rule, &who, || roles);
                 assert_eq!(verdict.is_ok(), is_allowed, "{method}, {role:?}: {verdict:?}");
             }
         }
@@ -492,7 +498,8 @@ mod tests {
     #[test]
     fn denial_lists_required_and_held_roles() {
         let petro = PrincipalId::new("petro").unwrap();
-        let refused = |rule, roles: &[Role]| check(rule, &petro, || Roles::of(roles)).unwrap_err();
+        let refused =
+            |rule, roles: &[Role]| check_rule(rule, &petro, || Roles::of(roles)).unwrap_err();
         assert_eq!(
             refused(INGRESSES, &[Viewer, Agent]),
             "takes one of the roles ingress, gateway; petro has viewer, agent"

@@ -45,7 +45,7 @@ impl VisibleScope {
 
     /// Returns what a principal may see through any of the `needed` roles, or the reason for
     /// denial.
-    pub fn of(
+    pub fn for_principal(
         principal: &PrincipalId,
         needed: &'static [Role],
         state: &ReplicaState,
@@ -62,7 +62,7 @@ impl VisibleScope {
     }
 
     /// Returns whether all of `events` may be sent unfiltered.
-    pub fn has_all(&self, events: &[Event]) -> bool {
+    pub fn allows_all(&self, events: &[Event]) -> bool {
         let is_act = |event: &Event| matches!(event, Event::Audit(_));
         self.scope.is_everything() && (self.can_read_audit || !events.iter().any(is_act))
     }
@@ -103,15 +103,15 @@ impl VisibleScope {
     }
 
     /// Returns whether a live contact is or was in scope, or `None` if the contact is not live.
-    pub fn has_live(&self, contact: &ContactId) -> Option<bool> {
+    pub fn is_live_contact_visible(&self, contact: &ContactId) -> Option<bool> {
         let view = self.state.view();
         let centre = view.centre();
-        Some(has_live(&self.scope, centre, centre.contact(contact)?))
+        Some(is_live_contact_in_scope(&self.scope, centre, centre.contact(contact)?))
     }
 }
 
 /// Returns whether a live contact is or was in `scope`.
-pub(super) fn has_live(scope: &Scope, centre: &Centre, contact: &Contact) -> bool {
+pub(super) fn is_live_contact_in_scope(scope: &Scope, centre: &Centre, contact: &Contact) -> bool {
     let history = &contact.way;
     centre.covers(scope, contact)
         || history.queues().any(|queue| scope.has_queue(queue))
@@ -206,7 +206,7 @@ impl ScopedEventFilter {
             self.cache_decision(contact, is_within);
             return is_within;
         }
-        if let Some(is_within) = self.visible_scope.has_live(contact) {
+        if let Some(is_within) = self.visible_scope.is_live_contact_visible(contact) {
             return is_within;
         }
         if let Some(is_within) = self.in_scope_cache.get(contact) {

@@ -39,9 +39,9 @@ const MESSAGE_BYTES: usize = 256 << 10;
 /// Interval, in log time, at which a scoped watcher with no matching events is sent the cursor.
 /// Events expire, and a watcher that resumes from an expired cursor has to start over.
 const CURSOR_INTERVAL: Millis = Millis::seconds(10);
-/// The method's path in the access table.
+/// The gRPC path of `Watches.Watch`, as listed in the access table.
 const WATCH_PATH: &str = "/quorumcall.api.v1.Watches/Watch";
-/// Maximum number of kinds in a filter, including duplicates.
+/// Maximum number of event kinds in a watch filter, including duplicates.
 const KINDS_MAX: usize = 64;
 
 pub(super) struct WatchesService<RT: AsyncRuntime>(
@@ -131,7 +131,7 @@ impl<RT: AsyncRuntime> WatchStreamState<RT> {
                 let message = message(telling.last_sent, News::Started(Started {}));
                 Some((Ok(message), Self::Streaming(telling)))
             }
-            Self::Streaming(mut telling) => match telling.next().await {
+            Self::Streaming(mut telling) => match telling.next_message().await {
                 Ok(news) => Some((Ok(news), Self::Streaming(telling))),
                 Err(WatchStopReason::Ended(why)) => {
                     Some((Ok(ended_response(telling.last_sent, why)), Self::Finished))
@@ -159,7 +159,8 @@ enum WatchStopReason {
 struct OpenWatch<RT> {
     principal: PrincipalId,
     state: ReplicaState,
-    /// The cursor after the last entry read from the ring or from files.
+    /// The cursor after the last entry read, whether from the in-memory ring buffer or from event
+    /// files.
     watch: Watch,
     events: Arc<EventStore>,
     records: Arc<RecordStore>,
@@ -176,7 +177,8 @@ struct OpenWatch<RT> {
 }
 
 impl<RT: AsyncRuntime> OpenWatch<RT> {
-    /// Returns the next entry, from the ring or from files.
+    /// Returns the events of the next log entry, from the in-memory ring buffer or from event
+    /// files.
     async fn next_entry(&mut self) -> Result<Arc<EntryEvents>, WatchEnd> {
         loop {
             if let Some(entry) = self.backlog.pop_front() {
@@ -190,7 +192,7 @@ impl<RT: AsyncRuntime> OpenWatch<RT> {
         }
     }
 
-    /// Reads from files the events that the ring no longer holds.
+    /// Reads from disk the events that the in-memory ring buffer no longer holds.
     async fn read_from_files(&mut self) -> Result<(), WatchEnd> {
         let at = self.watch.token();
         // A token from another epoch is meaningless in this one.
@@ -199,7 +201,7 @@ impl<RT: AsyncRuntime> OpenWatch<RT> {
         // index.
         let applied = self.state.last_applied();
         let events = self.events.clone();
-        let read = RT::spawn_blocking(move || events.after(at.index)).await;
+        let read = RT::spawn_blocking(move || events.read_after(at.index)).await;
         let read = read.map_err(|_| WatchEnd::Closed)?.map_err(|EventsGone| WatchEnd::Compacted)?;
         if read.is_empty() {
             self.watch.skip_past(applied);
@@ -209,7 +211,7 @@ impl<RT: AsyncRuntime> OpenWatch<RT> {
     }
 
     /// Returns the next message, which holds at least one event or just a new cursor.
-    async fn next(&mut self) -> Result<api::WatchResponse, WatchStopReason> {
+    async fn next_message(&mut self) -> Result<api::WatchResponse, WatchStopReason> {
         loop {
             let (entry, from) = match self.entry.take() {
                 Some(partial) => partial,
@@ -230,7 +232,7 @@ impl<RT: AsyncRuntime> OpenWatch<RT> {
                     }
                 }
             };
-            let (events, upto) = self.events(&entry, from);
+            let (events, upto) = self.select_events(&entry, from);
             if events.is_empty() {
                 continue;
             }
@@ -254,9 +256,9 @@ impl<RT: AsyncRuntime> OpenWatch<RT> {
     ) -> Result<Option<Arc<EntryEvents>>, WatchStopReason> {
         // Recheck the role: this entry may have revoked it, or it may have expired since the last
         // entry.
-        let visible_scope = VisibleScope::of(&self.principal, READER_ROLES, &self.state)
+        let visible_scope = VisibleScope::for_principal(&self.principal, READER_ROLES, &self.state)
             .map_err(WatchStopReason::Unauthorised)?;
-        if visible_scope.has_all(&entry.events) {
+        if visible_scope.allows_all(&entry.events) {
             return Ok(Some(entry));
         }
         let (records, kinds) = (self.records.clone(), self.kinds);
@@ -274,7 +276,11 @@ impl<RT: AsyncRuntime> OpenWatch<RT> {
 
     /// Returns the events for one message, and the offset of the next event to send or the end of
     /// the entry.
-    fn events(&self, entry: &EntryEvents, from: usize) -> (Vec<proto::stored::v1::Event>, usize) {
+    fn select_events(
+        &self,
+        entry: &EntryEvents,
+        from: usize,
+    ) -> (Vec<proto::stored::v1::Event>, usize) {
         let mut selected = Vec::new();
         let mut bytes = 0;
         let forgotten = LazyCell::new(|| ErasedCustomers::by(self.state.view().centre()));

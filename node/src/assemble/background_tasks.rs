@@ -13,7 +13,7 @@ use crate::replica::{expire_records, maintain_events, maintain_index, purge_eras
 
 impl<RT: AsyncRuntime> Assembly<RT> {
     /// Starts peer discovery, CA key replication and certificate renewal.
-    pub(super) fn start_peer_upkeep(&self, key_kept: &CaKeyPresence) {
+    pub(super) fn start_peer_upkeep(&self, ca_key_presence: &CaKeyPresence) {
         let discovery = discover::<RT>(self.directory.clone(), self.peers.clone());
         self.spawn_until_shutdown("peer discovery", discovery);
         let authority_key = CaKeyReplicator {
@@ -24,7 +24,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             peer_probes: self.peer_probes.clone(),
             credentials: self.credentials.clone(),
             secret_store: self.secret_store.clone(),
-            ca_key_presence: key_kept.clone(),
+            ca_key_presence: ca_key_presence.clone(),
         };
         self.spawn_until_shutdown("the CA key watcher", authority_key.run());
         let renewal = Renewal {
@@ -68,7 +68,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             let fill = async move { peer_service.backfill_events().await };
             drop(RT::spawn(self.shutdown.cancel_on_shutdown::<RT>(fill)));
         }
-        let fill = async move { service.backfill_screens().await };
+        let fill = async move { service.backfill_dashboard_snapshots().await };
         drop(RT::spawn(self.shutdown.cancel_on_shutdown::<RT>(fill)));
     }
 
@@ -84,7 +84,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
         drop(RT::spawn(self.shutdown.cancel_on_shutdown::<RT>(recall)));
     }
 
-    /// Starts the task that lifts a drill's fence when it expires.
+    /// Starts the task that ends this node's isolation when a drill expires.
     pub(super) fn start_fence_expiry(&self) {
         let fence = self.fence.clone();
         let watch = async move { fence.run_expiry::<RT>().await };

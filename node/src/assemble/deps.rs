@@ -21,7 +21,7 @@ pub struct Deps<L> {
     pub config: NodeConfig,
     pub disk_identity: DiskIdentity,
     /// The members known before a leader is contacted, including this node. With an empty log and
-    /// `founding` set, these form the initial membership.
+    /// `bootstrap` set, these form the initial membership.
     pub members: BTreeMap<NodeId, Member>,
     /// The cluster to bootstrap. Set only on the initial members.
     pub bootstrap: Option<BootstrapConfig>,

@@ -36,7 +36,8 @@ pub(super) struct SharedIslandDeps<L> {
 }
 
 impl<L> SharedIslandDeps<L> {
-    /// Returns `None` if the node does not support island mode.
+    /// Copies the dependencies that island nodes need from `deps`. Returns `None` if the node does
+    /// not support island mode.
     pub(super) fn of(deps: &Deps<L>) -> Option<Self> {
         Some(Self {
             dirs: deps.islands.clone()?,
@@ -68,7 +69,7 @@ impl<RT: AsyncRuntime, L: RaftLogStorage<Types<RT>>> IslandHost<RT> for SharedIs
 
     fn create(self: Arc<Self>, new: NewIsland) -> BoxFuture<'static, Result<(), IslandHostError>> {
         Box::pin(async move {
-            let NewIsland { epoch, centre, at, start_time, first_command } = new;
+            let NewIsland { epoch, centre, last_applied, start_time, first_command } = new;
             let ground = self.clone();
             let dir = RT::spawn_blocking(move || ground.dirs.create_staging()).await??;
             let IslandDir { disk, mut log, records, .. } = dir;
@@ -76,8 +77,8 @@ impl<RT: AsyncRuntime, L: RaftLogStorage<Types<RT>>> IslandHost<RT> for SharedIs
             let incarnation = RT::thread_rng().random();
             let marker = DiskIdentity { incarnation, ..self.disk_identity.clone() };
             let first = InitialLog {
-                at,
-                term: at.committed_leader_id().term + 1,
+                last_applied,
+                term: last_applied.committed_leader_id().term + 1,
                 identity: &marker,
                 address: &self.config.address,
             };

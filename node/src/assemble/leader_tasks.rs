@@ -17,7 +17,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
     pub(super) fn start_leader_tasks(
         &self,
         submissions: &CommandPath<RT>,
-        key_kept: &CaKeyPresence,
+        ca_key_presence: &CaKeyPresence,
         bootstrap: Option<BootstrapConfig>,
     ) -> Leadership<RT> {
         let timing = self.config.timing;
@@ -58,7 +58,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             round_trip_max: Duration::from_millis(timing.heartbeat_ms / 2),
             fence: self.fence.clone(),
             secret_store: self.secret_store.clone(),
-            ca_key_presence: key_kept.clone(),
+            ca_key_presence: ca_key_presence.clone(),
             shutdown: self.shutdown.clone(),
             #[cfg(any(debug_assertions, feature = "mutations"))]
             voter_mutation: self.voter_mutation,

@@ -65,7 +65,8 @@ impl<RT: AsyncRuntime> Node<RT> {
         Self::start_with_host(deps, None).await
     }
 
-    /// Starts a node. `beside` is the host node if this is an island node.
+    /// Starts a node. For an island node, `island_host` holds the resources of the node that hosts
+    /// it.
     async fn start_with_host<L: RaftLogStorage<Types<RT>>>(
         deps: Deps<L>,
         island_host: Option<HostResources>,
@@ -119,7 +120,7 @@ impl<RT: AsyncRuntime> Node<RT> {
 
         let clock = LogClock::<RT>::new(wall_clock.clone(), last_timestamp);
         let storage = Storage::open::<RT>(disk, records, config.events)?;
-        let own_site = island_host.is_none().then(|| directory.own().site.clone());
+        let own_site = island_host.is_none().then(|| directory.own_identity().site.clone());
         let machine = storage.open_state_machine(
             &config,
             max_feature_level,
@@ -241,9 +242,10 @@ struct Assembly<RT: AsyncRuntime> {
     timer: Timer<RT>,
     checkpoint_interval: Duration,
     max_feature_level: u32,
-    /// `None` if the node does not support island mode.
+    /// The islands hosted by this node, or `None` if it does not support island mode.
     islands: Option<Islands<RT>>,
-    /// The host of an island node, or `None` for a cluster member.
+    /// If this node is an island, the resources of the node that hosts it; `None` for a cluster
+    /// member.
     island_host: Option<HostResources>,
     shutdown: Shutdown,
     #[cfg(any(debug_assertions, feature = "mutations"))]

@@ -49,8 +49,8 @@ impl<RT: AsyncRuntime> Assembly<RT> {
     /// Builds the peer service.
     pub(super) fn peer_service(
         &self,
-        lead: &Leadership<RT>,
-        key_kept: &CaKeyPresence,
+        leadership: &Leadership<RT>,
+        ca_key_presence: &CaKeyPresence,
     ) -> Arc<PeerService<RT>> {
         Arc::new(PeerService {
             raft: self.raft.clone(),
@@ -65,10 +65,10 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             records: self.storage.records.clone(),
             events: self.storage.events.clone(),
             dashboard_snapshots: self.storage.dashboard_snapshots.clone(),
-            leadership: lead.clone(),
+            leadership: leadership.clone(),
             fence: self.fence.clone(),
             secret_store: self.secret_store.clone(),
-            ca_key_presence: key_kept.clone(),
+            ca_key_presence: ca_key_presence.clone(),
             vitals: self.vitals.clone(),
             rollback: self.past.clone(),
             #[cfg(any(debug_assertions, feature = "mutations"))]
@@ -84,9 +84,9 @@ impl<RT: AsyncRuntime> Assembly<RT> {
         leadership: Leadership<RT>,
         peer_service: Arc<PeerService<RT>>,
         ca_key_presence: CaKeyPresence,
-        (listener, threshold): (Box<dyn Listener>, Option<Box<dyn LocalAcceptor>>),
+        (listener, local_acceptor): (Box<dyn Listener>, Option<Box<dyn LocalAcceptor>>),
     ) -> Node<RT> {
-        let own = self.directory.own();
+        let own = self.directory.own_identity();
         let rpc = Arc::new(RpcStats::default());
         let reads = Arc::new(ReadIndex {
             raft: self.raft.clone(),
@@ -149,11 +149,11 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             unauthenticated: UnauthenticatedCallers::default(),
             shutdown: self.shutdown.clone(),
         });
-        if let Some(threshold) = threshold {
+        if let Some(local_acceptor) = local_acceptor {
             let (credentials, wall) = (self.credentials.clone(), self.wall_clock.clone());
             let shutdown = self.shutdown.clone();
             let login = SshLogin::new(node.clone(), server.clone(), credentials, wall, shutdown);
-            drop(RT::spawn(login.run(threshold)));
+            drop(RT::spawn(login.run(local_acceptor)));
         }
         spawn_critical::<RT>("the server", &self.state, &self.shutdown, server.run(listener));
         let screens = store_dashboard_snapshots(node.clone(), self.storage.records.clone());

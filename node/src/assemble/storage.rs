@@ -31,14 +31,15 @@ impl Storage {
     pub(super) fn open<RT: AsyncRuntime>(
         disk: Arc<dyn Disk>,
         records: RecordStore,
-        keep: EventSettings,
+        event_settings: EventSettings,
     ) -> Result<Self, StorageError> {
         let snapshots = Arc::new(SnapshotStore::open(disk.clone())?);
         let records = Arc::new(records);
         let segments = SegmentWriter::start::<RT>(records.clone());
-        let EventSettings { keep_hours, keep_bytes } = keep;
-        let keep = EventRetention { age_max: Millis::hours(keep_hours), bytes: keep_bytes };
-        let events = Arc::new(EventStore::open(disk.clone(), keep));
+        let EventSettings { keep_hours, keep_bytes } = event_settings;
+        let event_settings =
+            EventRetention { age_max: Millis::hours(keep_hours), bytes: keep_bytes };
+        let events = Arc::new(EventStore::open(disk.clone(), event_settings));
         let dashboard_snapshots = Arc::new(ScreenStore::open(disk.clone()));
         let snapshot_due = Arc::default();
         Ok(Self { disk, snapshots, records, segments, events, dashboard_snapshots, snapshot_due })

@@ -12,7 +12,8 @@ use crate::leader::{TermProgress, TermStarter};
 use crate::stopwatch::stopwatch;
 use crate::submit::{BatchLimits, Batcher, CommandRouter, Forwarder, Inbox, InboxLimits};
 
-/// Handles to the command path.
+/// Handles to the pipeline that routes submitted commands, queues them and batches them into log
+/// entries.
 pub(super) struct CommandPath<RT: AsyncRuntime> {
     pub(super) inbox: Arc<Inbox>,
     /// One permit for each batch that may be in flight.

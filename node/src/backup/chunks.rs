@@ -46,9 +46,9 @@ impl BackupChunks {
     /// # Errors
     ///
     /// Returns [`StorageError::Io`] if a file cannot be opened.
-    pub fn start(parts: BackupInputs) -> Result<Self, StorageError> {
+    pub fn start(inputs: BackupInputs) -> Result<Self, StorageError> {
         let BackupInputs { cluster, name, node, taken_ms, snapshot, disk, segments, sealed_ca } =
-            parts;
+            inputs;
         let mut record_bytes = 0;
         for (_, file) in &segments {
             let length = disk.open(file).and_then(|opened| opened.length());

@@ -18,7 +18,7 @@ pub enum BackupError {
     Identity(#[from] IdentityError),
     /// Starting the cluster's new epoch failed.
     Recovery(#[from] RecoveryError),
-    /// A file or directory is inaccessible.
+    /// A file or directory cannot be read or written.
     File {
         path: PathBuf,
         error: io::Error,
@@ -41,7 +41,7 @@ pub enum BackupError {
     Passphrase {
         what: String,
     },
-    /// The CA key in the backup is sealed, and the passphrase is missing or wrong.
+    /// The CA key in the backup is encrypted, and the passphrase is missing or wrong.
     Sealed {
         given: bool,
     },
@@ -49,7 +49,7 @@ pub enum BackupError {
     Encrypted {
         given: bool,
     },
-    /// The admin chosen for the new CA is invalid.
+    /// The principal chosen to receive the admin identity from the new CA is invalid.
     Admin {
         what: String,
     },

@@ -29,7 +29,7 @@ use crate::raft::LogId;
 use crate::raft::stored::log_id_from_stored;
 use crate::recovery::NewEpoch;
 use crate::storage::disk_identity::MARKER;
-use crate::storage::log::{LOG_DIR, MARK};
+use crate::storage::log::{DURABLE_POSITION_FILE, LOG_DIR};
 use crate::storage::records::{
     ErasedCustomers, RECORD_DIR, RecordStore, SORTED_INDEX_DIR, SortedIndex, UnrecordedContacts,
     segment_file,
@@ -37,11 +37,12 @@ use crate::storage::records::{
 use crate::storage::snapshots::SNAPSHOT_DIR;
 use crate::storage::{DiskIdentity, SnapshotStore, StorageError};
 
-/// Marks a directory as being restored. If it exists without the disk marker, the restore may be
-/// restarted.
+/// The name of the file that marks a directory as being restored. If it exists without the disk
+/// identity marker, the restore may be restarted.
 const RESTORE_MARKER: &str = "restoring";
 /// The files that a restore writes before the disk marker, which is written last.
-const RESTORED_FILES: [&str; 5] = [MARK, CONFIG_FILE, IDENTITY_FILE, CA_FILE, OPERATOR_FILE];
+const RESTORED_FILES: [&str; 5] =
+    [DURABLE_POSITION_FILE, CONFIG_FILE, IDENTITY_FILE, CA_FILE, OPERATOR_FILE];
 const RESTORED_DIRS: [&str; 4] = [LOG_DIR, SNAPSHOT_DIR, RECORD_DIR, SORTED_INDEX_DIR];
 
 /// The backup to restore and the settings of the new node.
@@ -50,7 +51,7 @@ pub struct Request {
     pub file: PathBuf,
     /// The new node's directory. It must not exist, or be empty apart from
     /// [islands](dir::ISLANDS).
-    pub data: PathBuf,
+    pub data_dir: PathBuf,
     pub site: SiteId,
     pub listen: String,
     pub address: String,
@@ -81,7 +82,7 @@ pub struct Restored {
     /// When the backup was taken, in milliseconds since the Unix epoch by the sending node's clock.
     pub taken_ms: u64,
     /// The index of the last log entry in the backup.
-    pub at: u64,
+    pub last_index: u64,
     pub state_hash: u128,
     /// The number of record files.
     pub segments: u64,
@@ -118,7 +119,7 @@ pub async fn restore(
     if let Some(restored) = finish_interrupted_restore(&request, &contents)? {
         return Ok(restored);
     }
-    let BackupContents { ref head, at, ref mut centre, ref sealed_ca } = contents;
+    let BackupContents { ref head, at: last_applied, ref mut centre, ref sealed_ca } = contents;
     let existing = centre.erasures().key();
     if request.erased.key.is_some() && existing.is_some() && existing != request.erased.key {
         let what = "the list of erased customers belongs to another cluster";
@@ -149,7 +150,7 @@ pub async fn restore(
     let node = centre.node_to_begin_with();
     let identity = sealed_ca.issue_to_node(node, request.validity.nodes, rng)?;
 
-    let dir = &request.data;
+    let dir = &request.data_dir;
     prepare_dir(dir)?;
     let site = request.site.clone();
     let mut config = NodeConfig::new(node, site, &request.address, "".into(), request.profile);
@@ -163,20 +164,20 @@ pub async fn restore(
         identity.save_with_endpoints(&dir.join(OPERATOR_FILE), &nodes)?;
     }
     let disk = RealDisk::new(dir);
-    write_records(&source, &disk, at.index)?;
-    purge_erased_records(&disk, centre, &request.erased, at.index + 1)?;
+    write_records(&source, &disk, last_applied.index)?;
+    purge_erased_records(&disk, centre, &request.erased, last_applied.index + 1)?;
     let reason = match request.reason {
         Some(reason) => reason,
-        None => Label::new(&format!("restored from a backup up to entry {}", at.index))
+        None => Label::new(&format!("restored from a backup up to entry {}", last_applied.index))
             .map_err(|why| BackupError::bad(&path, why.to_string()))?,
     };
     let operator_is_new = operator.is_some();
     // Capture this now, so that the hash reflects the backup's state.
-    let restored = restored(head, sealed_ca.cluster(), node, at, centre, operator);
+    let restored = restored(head, sealed_ca.cluster(), node, last_applied, centre, operator);
     let beginning = NewEpoch {
         centre,
-        at,
-        term: at.committed_leader_id().term + 1,
+        last_applied,
+        term: last_applied.committed_leader_id().term + 1,
         identity: DiskIdentity {
             cluster: sealed_ca.cluster().0,
             node: node.0,
@@ -212,10 +213,10 @@ impl<'a> BackupSource<'a> {
     }
 }
 
-/// Calls `each` on every item of a backup and verifies the whole file.
+/// Calls `on_item` on every item of a backup and verifies the whole file.
 fn for_each_item(
     source: &BackupSource<'_>,
-    mut each: impl FnMut(Item) -> Result<(), BackupError>,
+    mut on_item: impl FnMut(Item) -> Result<(), BackupError>,
 ) -> Result<(), BackupError> {
     let path = source.path;
     let failed = |error: io::Error| match error.kind() {
@@ -239,7 +240,7 @@ fn for_each_item(
     loop {
         match file.read(&mut piece) {
             Ok(0) => break,
-            Ok(read) => reader.push(&piece[..read], &mut each).map_err(named)?,
+            Ok(read) => reader.push(&piece[..read], &mut on_item).map_err(named)?,
             Err(error) if error.kind() == ErrorKind::Interrupted => {}
             Err(error) => return Err(failed(error)),
         }
@@ -278,8 +279,8 @@ fn read(source: &BackupSource<'_>) -> Result<BackupContents, BackupError> {
     Ok(BackupContents { head, at, centre, sealed_ca })
 }
 
-/// Removes from `erased` the customers already erased in the backup's state. They may have returned
-/// since, and those contacts are kept.
+/// Removes from `erased` the customers already erased in the backup's state. Such customers may
+/// have made contact again since, and those contacts are kept.
 fn remove_already_erased(centre: &Centre, erased: &mut ErasedList) {
     if erased.epoch == Some(centre.epoch()) {
         let existing = centre.erasures();
@@ -298,12 +299,15 @@ fn end_erased_contacts(centre: &mut Centre, erased: &ErasedList) {
 }
 
 /// Selects the admin who is issued an identity by a new CA.
-fn select_admin(centre: &Centre, named: Option<PrincipalId>) -> Result<PrincipalId, BackupError> {
+fn select_admin(
+    centre: &Centre,
+    requested: Option<PrincipalId>,
+) -> Result<PrincipalId, BackupError> {
     let is_admin = |who: &PrincipalId| centre.roles_of(who).contains(Role::Admin);
-    match named {
-        Some(named) if is_admin(&named) => Ok(named),
-        Some(named) => {
-            let what = tr!("restore-not-an-admin", named);
+    match requested {
+        Some(requested) if is_admin(&requested) => Ok(requested),
+        Some(requested) => {
+            let what = tr!("restore-not-an-admin", named = requested);
             Err(BackupError::Admin { what })
         }
         None => centre.admins().next().cloned().ok_or_else(|| BackupError::Admin {
@@ -318,7 +322,7 @@ fn finish_interrupted_restore(
     request: &Request,
     BackupContents { head, at, centre, .. }: &BackupContents,
 ) -> Result<Option<Restored>, BackupError> {
-    let dir = &request.data;
+    let dir = &request.data_dir;
     let mark = dir.join(RESTORE_MARKER);
     if !mark.exists() || !dir.join(MARKER).exists() {
         return Ok(None);
@@ -352,7 +356,7 @@ fn restored(
 ) -> Restored {
     let BackupHead { name, taken_ms, segments, .. } = head.clone();
     let state_hash = centre.state_hash();
-    Restored { name, cluster, node, taken_ms, at: at.index, state_hash, segments, operator }
+    Restored { name, cluster, node, taken_ms, last_index: at.index, state_hash, segments, operator }
 }
 
 /// Creates the directory, or cleans up after an interrupted restore.

@@ -50,7 +50,7 @@ fn at() -> LogId {
 }
 
 /// Returns the id of the caller's pending callback.
-fn callback() -> ContactId {
+fn callback_id() -> ContactId {
     ContactId::new("c-2").unwrap()
 }
 
@@ -91,7 +91,7 @@ fn centre() -> (Centre, Vec<LoggedRecord>) {
     let attributes = call.attributes.clone();
     must("edge", ContactCommand::Enqueue(call).into());
     must("edge", ContactCommand::HangUp { contact }.into());
-    let waits = Enqueue { attributes, ..Enqueue::new(callback(), queue, Channel::Callback) };
+    let waits = Enqueue { attributes, ..Enqueue::new(callback_id(), queue, Channel::Callback) };
     must("edge", ContactCommand::Enqueue(waits).into());
     let audit_records = events.into_iter().filter_map(|event| match event {
         Event::Audit(record) => Some(Record::Audit(record)),
@@ -132,7 +132,7 @@ impl Fixture {
     fn save_as(
         &self,
         passphrase: Option<&str>,
-        at: LogId,
+        log_id: LogId,
         include: impl Fn(u64) -> bool,
     ) -> PathBuf {
         let source = self.path("source");
@@ -147,7 +147,7 @@ impl Fixture {
         let members = BTreeMap::from([(1, member)]);
         let membership = Membership::new(vec![[1].into()], members).unwrap();
         let meta = SnapshotMeta {
-            last_log_id: Some(at),
+            last_log_id: Some(log_id),
             last_membership: StoredMembership::new(None, membership),
         };
         let mut writer = SnapshotStore::open(disk.clone()).unwrap().writer(&meta).unwrap();
@@ -162,7 +162,11 @@ impl Fixture {
             taken_ms: NOW_MS,
             snapshot,
             disk,
-            segments: store.files(40).into_iter().filter(|(part, _)| include(part.from)).collect(),
+            segments: store
+                .segment_files(40)
+                .into_iter()
+                .filter(|(part, _)| include(part.from))
+                .collect(),
             sealed_ca,
         })
         .unwrap();
@@ -178,7 +182,7 @@ impl Fixture {
     fn request(&self, file: &Path, passphrase: Option<&str>) -> Request {
         Request {
             file: file.to_owned(),
-            data: self.path("restored"),
+            data_dir: self.path("restored"),
             site: SiteId::new("odesa").unwrap(),
             listen: "0.0.0.0:7400".into(),
             address: "odesa-1:7400".into(),
@@ -204,7 +208,7 @@ async fn restore_recovers_state_records_and_ca() {
     let restored = restore(world.request(&file, Some(SECRET)), &mut seeded_rng()).await.unwrap();
     let (centre, records) = centre();
     assert_eq!(restored.state_hash, centre.state_hash());
-    assert_eq!((restored.node, restored.at, restored.segments), (NodeId(1_002), 40, 3));
+    assert_eq!((restored.node, restored.last_index, restored.segments), (NodeId(1_002), 40, 3));
     assert_eq!((restored.cluster, &restored.operator), (CLUSTER, &None));
     assert_eq!(restored.taken_ms, NOW_MS);
 
@@ -216,7 +220,7 @@ async fn restore_recovers_state_records_and_ca() {
     let members: Vec<_> = again.nodes().map(|(node, site)| (node.0, site.as_str())).collect();
     assert_eq!(members, [(1_002, "odesa")]);
     assert_eq!(again.epoch(), 1 << 63);
-    assert!(again.contact(&callback()).is_some());
+    assert!(again.contact(&callback_id()).is_some());
     let disk = Arc::new(RealDisk::new(&data));
     let store = RecordStore::open(disk, Box::new(MemoryIndex::default())).unwrap();
     assert_eq!(store.records(0..=40).unwrap(), records, "the audit log is restored");
@@ -409,7 +413,7 @@ async fn customer_erased_after_backup_stays_erased() {
     );
     let mut named = centre.erasures().iter().flat_map(|erasure| &erasure.recordings);
     assert!(named.any(|reference| reference.as_str() == recording));
-    assert!(centre.contact(&callback()).is_none(), "the customer is not called back");
+    assert!(centre.contact(&callback_id()).is_none(), "the customer is not called back");
     let store = RecordStore::open(Arc::new(RealDisk::new(&data)), Box::new(MemoryIndex::default()));
     let is_contact = |logged: &LoggedRecord| matches!(logged.record, Record::Contact(_));
     let records = store.unwrap().records(0..=40).unwrap();
@@ -430,7 +434,7 @@ async fn customer_who_returned_after_erasure_is_restored() {
     restore(request, &mut seeded_rng()).await.unwrap();
     let data = world.path("restored");
     let survey = inspect_dir(&data, NOW_MS).unwrap();
-    assert!(survey.replay.as_ref().unwrap().centre().contact(&callback()).is_some());
+    assert!(survey.replay.as_ref().unwrap().centre().contact(&callback_id()).is_some());
     let store = RecordStore::open(Arc::new(RealDisk::new(&data)), Box::new(MemoryIndex::default()));
     assert_eq!(store.unwrap().records(0..=40).unwrap(), centre().1);
 }

@@ -72,7 +72,7 @@ pub struct NodeConfig {
     pub log: LogSettings,
     pub events: EventSettings,
     pub limits: Limits,
-    /// `None` if metrics are disabled.
+    /// The settings of the metrics endpoint, or `None` if metrics are disabled.
     pub metrics: Option<MetricsSettings>,
 }
 
@@ -92,13 +92,13 @@ pub enum ConfigError {
     /// The file is not valid TOML, or has a missing or unknown key.
     Syntax {
         path: PathBuf,
-        /// The 1-based line number, if known.
+        /// The 1-based number of the line with the error, if known.
         line: Option<usize>,
         what: String,
     },
     Value {
         path: PathBuf,
-        /// The 1-based line number, if known.
+        /// The 1-based number of the line with the error, if known.
         line: Option<usize>,
         key: &'static str,
         what: String,

@@ -90,8 +90,8 @@ pub(crate) fn read_file(path: &Path) -> Result<String, ConfigError> {
         .map_err(|error| ConfigError::File { path: path.to_owned(), error })
 }
 
-/// Returns whether `text` is a valid `host:port`. `port_zero` permits port 0, for listeners.
-pub fn is_address(text: &str, port_zero: bool) -> bool {
+/// Returns whether `text` is a valid `host:port`. `allow_port_zero` permits port 0, for listeners.
+pub fn is_address(text: &str, allow_port_zero: bool) -> bool {
     let whole_host = |host: &str| {
         // An IPv6 address contains colons, and so needs brackets.
         let bare = host.strip_prefix('[').and_then(|h| h.strip_suffix(']'));
@@ -105,7 +105,7 @@ pub fn is_address(text: &str, port_zero: bool) -> bool {
         && text.rsplit_once(':').is_some_and(|(host, port)| {
             whole_host(host)
                 && port.bytes().all(|b| b.is_ascii_digit())
-                && port.parse::<u16>().is_ok_and(|port| port != 0 || port_zero)
+                && port.parse::<u16>().is_ok_and(|port| port != 0 || allow_port_zero)
         })
 }
 
@@ -118,15 +118,15 @@ pub fn is_unspecified(address: &str) -> bool {
 
 impl ConfigSource<'_> {
     /// Returns the 1-based line number of a byte offset.
-    fn line(&self, at: usize) -> usize {
-        1 + self.text.bytes().take(at).filter(|b| *b == b'\n').count()
+    fn line_number(&self, offset: usize) -> usize {
+        1 + self.text.bytes().take(offset).filter(|b| *b == b'\n').count()
     }
 
     pub(crate) fn deserialise<T: serde::de::DeserializeOwned>(&self) -> Result<T, ConfigError> {
         toml::from_str(self.text).map_err(|error| ConfigError::Syntax {
             path: self.path.to_owned(),
-            line: error.span().map(|span| self.line(span.start)),
-            what: language::parser_message(error.message()),
+            line: error.span().map(|span| self.line_number(span.start)),
+            what: language::reword_parser_error(error.message()),
         })
     }
 
@@ -139,7 +139,7 @@ impl ConfigSource<'_> {
     ) -> ConfigError {
         ConfigError::Value {
             path: self.path.to_owned(),
-            line: span.map(|span| self.line(span.start)),
+            line: span.map(|span| self.line_number(span.start)),
             key,
             what: what.into(),
             remedy: remedy.into(),
@@ -157,14 +157,14 @@ impl ConfigSource<'_> {
         })
     }
 
-    /// Validates a `host:port` address. `port_zero` permits port 0, for listeners.
+    /// Validates a `host:port` address. `allow_port_zero` permits port 0, for listeners.
     pub(crate) fn address(
         &self,
         key: &'static str,
         address: &Spanned<String>,
-        port_zero: bool,
+        allow_port_zero: bool,
     ) -> Result<String, ConfigError> {
-        if is_address(address.as_ref(), port_zero) {
+        if is_address(address.as_ref(), allow_port_zero) {
             return Ok(address.as_ref().clone());
         }
         Err(self.refuse(
@@ -177,7 +177,7 @@ impl ConfigSource<'_> {
 
     /// Validates an IP address without a port. Rejects the unspecified address, which cannot be a
     /// source address.
-    fn ip(&self, key: &'static str, ip: &Spanned<String>) -> Result<IpAddr, ConfigError> {
+    fn validate_ip(&self, key: &'static str, ip: &Spanned<String>) -> Result<IpAddr, ConfigError> {
         match ip.as_ref().parse::<IpAddr>() {
             Ok(ip) if !ip.is_unspecified() => Ok(ip),
             _ => Err(self.refuse(
@@ -227,7 +227,7 @@ pub(super) fn parse(text: &str, path: &Path) -> Result<NodeConfig, ConfigError> 
         site: source.site(&written.site)?,
         listen: source.address("listen", &written.listen, true)?,
         address: source.address("address", &written.address, false)?,
-        source: written.source.map(|ip| source.ip("source", &ip)).transpose()?,
+        source: written.source.map(|ip| source.validate_ip("source", &ip)).transpose()?,
         data: dir.join(written.data.as_deref().unwrap_or("")),
         timing: read_timing(&source, written.profile, written.timing)?,
         threads: match written.threads {

@@ -2,12 +2,12 @@
 
 use super::limits::SettingRange;
 
-/// The default on machines of any size. On two cores, cross-thread hand-offs usually cost more than
-/// a second thread gains (`docs/benchmarks.md`). The log and expensive reads have their own
-/// threads.
+/// The default number of runtime threads, on machines of any size. On two cores, cross-thread
+/// hand-offs usually cost more than a second thread gains (`docs/benchmarks.md`). The log and
+/// expensive reads have their own threads.
 const THREADS_DEFAULT: usize = 1;
 
-/// Upper bound, well above what any machine needs.
+/// The maximum configurable number of runtime threads, well above what any machine needs.
 const THREADS_MAX: u64 = 64;
 
 pub(super) fn allowed_range() -> SettingRange {

@@ -25,8 +25,9 @@ const ELECTION_MS_MAX: u64 = 60_000;
 const SUSPECT_DELAY_MIN: Duration = Duration::from_millis(500);
 /// Minimum number of missed heartbeats before a site becomes suspect.
 ///
-/// This stays below half a second for `city` (5 × 40 ms) and `metro` (5 × 60 ms); `wan` takes 5 ×
-/// 250 ms. A new leader allows only one heartbeat for a site that has never responded to it.
+/// These take less than half a second in the `city` (5 × 40 ms) and `metro` (5 × 60 ms) timing
+/// profiles, and 5 × 250 ms in `wan`. A new leader allows only one heartbeat for a site that has
+/// never responded to it.
 const SUSPECT_DELAY_HEARTBEATS: u32 = 5;
 /// Minimum time for which a site must be unreachable to be declared lost. Most interruptions and
 /// node restarts are over before its agents could log in elsewhere.
@@ -34,7 +35,8 @@ const LOST_DELAY_MIN: Duration = Duration::from_secs(3);
 /// Minimum number of round trips before an unreachable site is declared lost. At 10 × 80 ms or
 /// less, this is below [`LOST_DELAY_MIN`] in every profile.
 const LOST_DELAY_ROUND_TRIPS: u32 = 10;
-/// Minimum ratio of the lost delay to the suspect delay: 2 × 1.25 s in `wan`.
+/// Minimum ratio between the delays after which an unreachable site is declared lost and suspect.
+/// In the `wan` profile this gives 2 × 1.25 s.
 const LOST_PER_SUSPECT_MIN: u32 = 2;
 
 /// How long a site must be unreachable before the leader acts.
@@ -90,7 +92,7 @@ impl Profile {
     }
 }
 
-/// Why a timing cannot sustain a stable leader.
+/// Why a set of Raft timing settings cannot sustain a stable leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum TimingError {
     /// The heartbeat is too short for the round trip.

@@ -5,7 +5,7 @@ use std::fmt::{self, Write};
 use super::{EventSettings, Limits, LogSettings, MetricsSettings, NodeConfig, Timing};
 
 /// Formats `text` as a TOML string.
-fn quoted(text: &str) -> String {
+fn to_toml_string(text: &str) -> String {
     toml::Value::String(text.to_owned()).to_string()
 }
 
@@ -19,19 +19,19 @@ pub(super) fn to_toml(config: &NodeConfig) -> String {
 fn write(config: &NodeConfig, out: &mut String) -> fmt::Result {
     writeln!(out, "# Node configuration. Restart the node after changing this file.")?;
     writeln!(out, "node = {} # node id; must not be changed", config.node.0)?;
-    writeln!(out, "site = {}", quoted(config.site.as_str()))?;
-    writeln!(out, "listen = {} # address to listen on", quoted(&config.listen))?;
+    writeln!(out, "site = {}", to_toml_string(config.site.as_str()))?;
+    writeln!(out, "listen = {} # address to listen on", to_toml_string(&config.listen))?;
     writeln!(
         out,
         "address = {} # address advertised to peers and clients",
-        quoted(&config.address)
+        to_toml_string(&config.address)
     )?;
     if let Some(source) = config.source {
-        let source = quoted(&source.to_string());
+        let source = to_toml_string(&source.to_string());
         writeln!(out, "source = {source} # source address for outgoing connections")?;
     }
     if let Some(data) = config.data.to_str().filter(|data| !data.is_empty()) {
-        writeln!(out, "data = {}", quoted(data))?;
+        writeln!(out, "data = {}", to_toml_string(data))?;
     }
     if let Some(threads) = config.threads {
         writeln!(out, "threads = {threads}")?;
@@ -42,7 +42,7 @@ fn write(config: &NodeConfig, out: &mut String) -> fmt::Result {
             out,
             "profile = {} # for round-trip times of up to {rtt_ms} ms; must be the same on all \
              nodes",
-            quoted(profile.keyword())
+            to_toml_string(profile.keyword())
         )?,
         None => writeln!(
             out,
@@ -78,7 +78,7 @@ fn write(config: &NodeConfig, out: &mut String) -> fmt::Result {
         writeln!(out, "watch_events = {watch_events}")?;
     }
     if let Some(MetricsSettings { listen }) = &config.metrics {
-        writeln!(out, "\n[metrics]\nlisten = {}", quoted(listen))?;
+        writeln!(out, "\n[metrics]\nlisten = {}", to_toml_string(listen))?;
     }
     Ok(())
 }

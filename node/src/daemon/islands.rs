@@ -12,7 +12,7 @@ use crate::storage::records::{MemoryIndex, RecordIndex};
 use crate::storage::{FileLog, LogSettings, RecordStore, SortedIndex, StorageError};
 use crate::{IslandDir, IslandDirs, TokioRuntime, dir};
 
-/// Name of the staging directory.
+/// The name of the staging directory in which a new island is prepared.
 const STAGING_DIR: &str = "new";
 /// Maximum time to wait for a stopped node to close its log.
 const LOG_CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
@@ -20,15 +20,15 @@ const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 type Log = FileLog<TokioRuntime>;
 
-/// The islands of a data directory.
+/// Manages the island directories within a node's data directory.
 pub struct FileIslandDirs {
     dir: PathBuf,
 }
 
 impl FileIslandDirs {
-    /// Returns the islands of the data directory `data`.
-    pub fn of(data: &Path) -> Self {
-        Self { dir: data.join(dir::ISLANDS) }
+    /// Creates a manager for the island directories in `data_dir`.
+    pub fn of(data_dir: &Path) -> Self {
+        Self { dir: data_dir.join(dir::ISLANDS) }
     }
 
     fn disk_for_epoch(&self, epoch: u64) -> RealDisk {
@@ -46,7 +46,7 @@ impl IslandDirs<Log> for FileIslandDirs {
         for entry in entries {
             let path = entry.map_err(map_io_error("read", &self.dir))?.path();
             let name = path.file_name().unwrap_or_default();
-            let epoch = name.to_str().and_then(epoch_of);
+            let epoch = name.to_str().and_then(parse_epoch);
             if epoch.is_none() && name != STAGING_DIR {
                 continue;
             }
@@ -108,7 +108,7 @@ fn open_island_dir(
 }
 
 /// Parses an island's epoch from its directory name.
-fn epoch_of(name: &str) -> Option<u64> {
+fn parse_epoch(name: &str) -> Option<u64> {
     let epoch = u64::from_str_radix(name, 16).ok()?;
     (format!("{epoch:016x}") == name).then_some(epoch)
 }

@@ -94,7 +94,7 @@ impl Daemon {
         Self::start_at_feature_level(setup, listener, CLUSTER_VERSION_MAX).await
     }
 
-    /// Like [`start`](Self::start), but supports feature levels only up to `rules`. Used to test
+    /// Starts a node that supports feature levels only up to `max_feature_level`. Used to test
     /// upgrades.
     ///
     /// # Errors
@@ -197,7 +197,7 @@ impl Daemon {
         for task in self.background_tasks {
             task.abort();
         }
-        upkeep::store_durable_mark(&self.log).await;
+        upkeep::store_durable_position(&self.log).await;
         let view = self.node.state().view();
         let applied = view.applied().map_or(0, |id| id.index);
         FinalState { applied, state_hash: view.centre().state_hash(), leader }

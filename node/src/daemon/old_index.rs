@@ -12,13 +12,14 @@ use acd::level;
 use crate::storage::records::OLD_INDEX_DIR;
 use crate::{Node, TokioRuntime};
 
-/// The first feature level that no release with the old index supports.
+/// The feature level from which the old record index is obsolete, because no release that uses it
+/// supports this level.
 const OBSOLETE_SINCE_LEVEL: u32 = level::RECORD_INDEX;
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Removes the old index from the data directory once no release can need it.
-pub(super) async fn remove_when_obsolete(node: Node<TokioRuntime>, data: PathBuf) {
-    let dir = data.join(OLD_INDEX_DIR);
+/// Removes the old record index from the data directory once no release can need it.
+pub(super) async fn remove_when_obsolete(node: Node<TokioRuntime>, data_dir: PathBuf) {
+    let dir = data_dir.join(OLD_INDEX_DIR);
     if !dir.exists() {
         return;
     }

@@ -98,8 +98,8 @@ async fn initialise_dir(
     Ok((marker, log))
 }
 
-/// Creates a data directory. The marker is written after the log, so that a marker without a log
-/// reveals that the log was lost.
+/// Creates a data directory. The disk identity marker is written after the log, so that a marker
+/// without a log reveals that the log was lost.
 pub(super) async fn create(
     disk: &RealDisk,
     marker: &DiskIdentity,
@@ -116,7 +116,7 @@ pub(super) async fn create(
     Ok(log)
 }
 
-/// Checks that the marker matches the configured node.
+/// Checks that the disk identity stored in the data directory matches the configured node.
 fn check_disk_identity(setup: &NodeSetup, marker: &DiskIdentity) -> Result<(), StorageError> {
     let DiskIdentity { cluster, node, incarnation, site } = marker;
     let founder =

@@ -25,11 +25,12 @@ impl FileSecretStore {
         self.dir.join(CA_FILE)
     }
 
-    /// Reads the node's identity files again, and presents them on new connections.
+    /// Reloads the node's identity files and presents their certificates on new connections.
     ///
     /// # Errors
     ///
-    /// A file is unreadable, is not valid at `now_ms`, or belongs to another node or CA. Its certificate stays as it is.
+    /// Fails if a file is unreadable, is not valid at `now_ms`, or belongs to another node or CA.
+    /// The previous certificate for that file stays in use.
     pub fn reload(&self, credentials: &Credentials, now_ms: u64) -> Result<(), IdentityError> {
         let (path, current) = (self.dir.join(IDENTITY_FILE), &credentials.current().identity);
         let loaded = Identity::load(&path)?;

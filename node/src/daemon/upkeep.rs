@@ -105,7 +105,7 @@ pub(super) async fn save_durable_position(node: Node<TokioRuntime>, log: FileLog
         let snapshot = metrics.borrow_watched().snapshot;
         if snapshot != last {
             last = snapshot;
-            store_durable_mark(&log).await;
+            store_durable_position(&log).await;
         }
     }
 }
@@ -114,20 +114,24 @@ pub(super) async fn save_durable_position(node: Node<TokioRuntime>, log: FileLog
 ///
 /// A failure only weakens the detection of later data loss; errors that affect the log itself are
 /// reported through Raft.
-pub(super) async fn store_durable_mark(log: &FileLog<TokioRuntime>) {
+pub(super) async fn store_durable_position(log: &FileLog<TokioRuntime>) {
     let log = log.clone();
-    match tokio::task::spawn_blocking(move || log.save_mark()).await {
+    match tokio::task::spawn_blocking(move || log.save_durable_position()).await {
         Ok(Ok(())) => {}
         Ok(Err(error)) => tracing::error!(%error, "failed to record the durable log position"),
         Err(error) => tracing::error!(%error, "failed to record the durable log position"),
     }
 }
 
-/// Completes the bootstrap once this node has applied all of its entries.
+/// Marks the bootstrap as complete once this node has applied all bootstrap entries.
 ///
-/// The first command is not enough: if the cluster stopped at that point, no node would write the
-/// rest.
-pub(super) async fn finish_bootstrap(node: Node<TokioRuntime>, dir: PathBuf, founders: usize) {
+/// Applying the first command is not enough: if the cluster stopped at that point, no node would
+/// write the rest.
+pub(super) async fn finish_bootstrap(
+    node: Node<TokioRuntime>,
+    dir: PathBuf,
+    initial_member_count: usize,
+) {
     let state = node.state();
     loop {
         let applied = state.next_applied();
@@ -135,7 +139,8 @@ pub(super) async fn finish_bootstrap(node: Node<TokioRuntime>, dir: PathBuf, fou
             let view = state.view();
             // The initial members are added last. Compare ids, since some may have been removed
             // since.
-            view.centre().cluster().is_some() && view.centre().last_node() >= founders as u64
+            view.centre().cluster().is_some()
+                && view.centre().last_node() >= initial_member_count as u64
         };
         if is_done {
             break;

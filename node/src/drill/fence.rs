@@ -14,11 +14,11 @@ use tokio::sync::Notify;
 use crate::raft::LogId;
 use crate::stopwatch::Stopwatch;
 
-/// A raised fence.
+/// A drill's fence (simulated network isolation of this node) that is currently in force.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ActiveFence {
     pub drill: DrillId,
-    /// The maximum remaining time.
+    /// The time remaining until the fence expires.
     pub remaining: Duration,
 }
 
@@ -40,14 +40,14 @@ pub struct Fence {
     shared: Arc<FenceShared>,
 }
 
-/// Returns the last entry applied on this node.
+/// A callback that returns the last log entry applied on this node.
 type LastApplied = Box<dyn Fn() -> Option<LogId> + Send + Sync>;
 
 struct FenceShared {
     now: Stopwatch,
-    /// Set once the state machine exists.
+    /// The callback that reads the last applied log entry. Set once the state machine exists.
     applied: OnceLock<LastApplied>,
-    /// Lock-free fast path for per-call checks. `false` while the fence is down.
+    /// A lock-free hint for per-call checks: if `false`, no drill is isolating this node.
     maybe_raised: AtomicBool,
     state: Mutex<FenceState>,
     /// Notified when the fence is raised, to close open connections.
@@ -57,16 +57,17 @@ struct FenceShared {
 
 #[derive(Default)]
 struct FenceState {
-    /// The drill and expiry time of the raised fence.
-    up: Option<(DrillId, Duration)>,
+    /// The drill that is isolating this node and the time at which the isolation expires, if any.
+    raised: Option<(DrillId, Duration)>,
     /// All drills up to this id have ended.
     ended_up_to: u64,
-    /// The last fenced drill, and the last entry applied before its fence was lifted.
+    /// The last drill that isolated this node, and the last entry applied before that isolation
+    /// ended.
     last_fenced: Option<(DrillId, Option<LogId>)>,
 }
 
 impl Fence {
-    /// Creates a lowered fence. `now` is this node's local clock.
+    /// Creates a fence that does not yet isolate the node. `now` is this node's local clock.
     pub fn new(now: Stopwatch) -> Self {
         let shared = FenceShared {
             now,
@@ -91,28 +92,28 @@ impl Fence {
         self.shared.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Raises the fence for `left`, unless the drill has already ended. Safe to call while an entry
-    /// is being applied.
-    pub fn raise(&self, drill: DrillId, left: Duration) {
-        if left.is_zero() {
+    /// Isolates this node for `duration`, unless `drill` has already ended. Safe to call while an
+    /// entry is being applied.
+    pub fn raise(&self, drill: DrillId, duration: Duration) {
+        if duration.is_zero() {
             // The drill expired before it could isolate this node.
             return;
         }
-        let until = (self.shared.now)() + left;
+        let until = (self.shared.now)() + duration;
         {
             let mut state = self.lock_state();
             if state.ended_up_to >= drill.0 {
                 return;
             }
             // A repeated call must not extend the original deadline.
-            let until = match state.up {
+            let until = match state.raised {
                 Some((up, first)) if up == drill => first.min(until),
                 _ => until,
             };
-            state.up = Some((drill, until));
+            state.raised = Some((drill, until));
             self.shared.maybe_raised.store(true, Ordering::Release);
         }
-        let left_ms = left.as_millis() as u64;
+        let left_ms = duration.as_millis() as u64;
         tracing::warn!(%drill, left_ms, "drill started at this site; fencing this node");
         self.shared.raised.notify_waiters();
         self.shared.changed.notify_waiters();
@@ -123,25 +124,25 @@ impl Fence {
     pub fn lift(&self, drill: DrillId, applied: Option<LogId>) {
         let mut state = self.lock_state();
         state.ended_up_to = state.ended_up_to.max(drill.0);
-        if state.up.is_some_and(|(up, _)| up <= drill) {
+        if state.raised.is_some_and(|(up, _)| up <= drill) {
             self.lift_locked(&mut state, applied);
         }
     }
 
-    /// Lifts the fence on expiry.
-    fn expire(&self, up: (DrillId, Duration)) {
+    /// Lifts the fence because it has expired. `raised` holds its drill and expiry time.
+    fn expire(&self, raised: (DrillId, Duration)) {
         // Read this while the fence is still up, so that nothing can have arrived from peers, and
         // before locking `known`, because the state machine reports drills while it holds the
         // state.
         let applied = self.shared.applied.get().and_then(|applied| applied());
         let mut state = self.lock_state();
-        if state.up == Some(up) {
+        if state.raised == Some(raised) {
             self.lift_locked(&mut state, applied);
         }
     }
 
     fn lift_locked(&self, state: &mut FenceState, applied: Option<LogId>) {
-        if let Some((drill, _)) = state.up.take() {
+        if let Some((drill, _)) = state.raised.take() {
             state.last_fenced = Some((drill, applied));
             self.shared.maybe_raised.store(false, Ordering::Release);
             tracing::warn!(%drill, "failure ended: drill fence lifted; rejoining the cluster");
@@ -155,7 +156,7 @@ impl Fence {
         if !self.shared.maybe_raised.load(Ordering::Acquire) {
             return None;
         }
-        let up = self.lock_state().up;
+        let up = self.lock_state().raised;
         let (drill, until) = up?;
         let remaining = until.saturating_sub((self.shared.now)());
         if remaining.is_zero() {
@@ -190,7 +191,7 @@ impl Fence {
         loop {
             let mut changed = pin!(self.shared.changed.notified());
             changed.as_mut().enable();
-            let up = self.lock_state().up;
+            let up = self.lock_state().raised;
             match up {
                 None => changed.await,
                 Some((drill, until)) => {

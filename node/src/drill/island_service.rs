@@ -12,10 +12,11 @@ use proto::peer::v1::DrillServiceResponse;
 
 use crate::storage::records::LoggedRecord;
 
-/// Measures an island's service since a drill began.
+/// Measures how an island has served its callers since a drill began.
 ///
-/// `cluster` is the partitioned node's copy of the cluster state. That copy stopped when the drill began, so its counters are
-/// the baseline for those of the `island`. `records` are the island's recent records.
+/// `cluster` is the partitioned node's copy of the cluster state. That copy stopped when the drill
+/// began, so its counters are the baseline for those of the `island`. `records` are the island's
+/// recent records.
 pub fn measure(
     drill: &Drill,
     cluster: &Centre,
@@ -52,8 +53,9 @@ pub fn measure(
     service
 }
 
-/// Returns a contact's current wait, or the one that an answer ended during the drill. A caller who waited for the island to
-/// start is often answered before the leader's next query.
+/// Returns how long a contact has been waiting, or how long it waited if it was answered during the
+/// drill. A caller who waited for the island to start is often answered before the leader's next
+/// query.
 fn wait_during(drill: &Drill, contact: &Contact, now: LogTime) -> Option<Millis> {
     let until = match contact.stage {
         Stage::Queued => now,
@@ -63,7 +65,8 @@ fn wait_during(drill: &Drill, contact: &Contact, now: LogTime) -> Option<Millis>
     Some(until.since(contact.entered_queue))
 }
 
-/// Returns the last wait of a closed contact, if an answer or a hang-up ended it during the drill.
+/// Returns the duration of a closed contact's last wait, if the contact was answered or abandoned
+/// during the drill.
 fn ended_wait(drill: &Drill, record: &ContactRecord) -> Option<Millis> {
     let ended = record.answered.filter(|at| *at >= record.entered_queue).unwrap_or(record.closed);
     let is_inbound =
@@ -78,11 +81,12 @@ fn record_wait(service: &mut DrillServiceResponse, queue: &QueueId, wait: Millis
     }
 }
 
-/// Returns the stop rule that the cluster and the drilled site's `islands` break together, as the reason for an abort.
-/// `longest` is the longest current wait in the cluster.
+/// Returns the reason to abort a drill if the cluster and the drilled site's `islands`, taken
+/// together, violate one of its stop rules. `longest_wait` is the longest current wait in the
+/// cluster.
 pub fn violated_stop_rule(
     drill: &Drill,
-    mut longest: Option<(QueueId, Millis)>,
+    mut longest_wait: Option<(QueueId, Millis)>,
     islands: &[DrillServiceResponse],
 ) -> Option<String> {
     let mut drill = drill.clone();
@@ -93,10 +97,10 @@ pub fn violated_stop_rule(
             during.answered_in_target.saturating_add(island.answered_in_target);
         let wait = Millis(island.longest_wait_ms);
         if let Ok(queue) = QueueId::new(&island.longest_wait_queue)
-            && longest.as_ref().is_none_or(|(_, longest)| wait > *longest)
+            && longest_wait.as_ref().is_none_or(|(_, longest_wait)| wait > *longest_wait)
         {
-            longest = Some((queue, wait));
+            longest_wait = Some((queue, wait));
         }
     }
-    drill.breaks_its_rule(longest)
+    drill.breaks_its_rule(longest_wait)
 }

@@ -32,7 +32,7 @@ pub enum DrillTransition {
     Started {
         drill: DrillId,
         site: SiteId,
-        /// The maximum duration.
+        /// The maximum duration of the simulated failure.
         duration: Millis,
         until: LogTime,
     },

@@ -23,7 +23,7 @@ pub trait Disk: Send + Sync + 'static {
     fn remove(&self, path: &str) -> io::Result<()>;
     /// Makes a directory's entries durable.
     fn sync_dir(&self, dir: &str) -> io::Result<()>;
-    /// Returns the space on the file system.
+    /// Returns the free and total space of the file system.
     fn space(&self) -> io::Result<DiskSpace>;
 }
 

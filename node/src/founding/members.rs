@@ -34,7 +34,7 @@ pub(crate) struct MemberToml {
 
 impl MemberToml {
     /// Validates the member. `remedy` is the repair advice included in errors.
-    pub(crate) fn read(
+    pub(crate) fn validate(
         &self,
         source: &ConfigSource<'_>,
         remedy: &str,

@@ -55,9 +55,10 @@ pub const BOOTSTRAP_DONE_FILE: &str = "founding.done.toml";
 /// Validity periods of the certificates issued at bootstrap.
 #[derive(Clone, Copy, Debug)]
 pub struct CertificateValidities {
-    /// For node certificates, which are short-lived when nodes renew them automatically.
+    /// The validity of node certificates, which are short-lived when nodes renew them
+    /// automatically.
     pub nodes: Validity,
-    /// For the CA and the first operator.
+    /// The validity of the CA certificate and of the first operator's certificate.
     pub long_lived: Validity,
 }
 
@@ -84,10 +85,10 @@ impl NewCluster {
     /// Generates a cluster from a plan. Ids come from `rng`, and keys from system entropy.
     pub fn from_plan(
         plan: &ClusterPlan,
-        terms: impl Into<CertificateValidities>,
+        validities: impl Into<CertificateValidities>,
         rng: &mut (impl Rng + ?Sized),
     ) -> Result<Self, BootstrapError> {
-        let CertificateValidities { nodes: of_nodes, long_lived: validity } = terms.into();
+        let CertificateValidities { nodes: of_nodes, long_lived: validity } = validities.into();
         let cluster = ClusterId(rng.random());
         let ca = CertificateAuthority::create(cluster, validity, rng)?;
         let mut members = Vec::new();

@@ -36,7 +36,7 @@ pub struct ClusterPlan {
     /// The first operator.
     pub admin: PrincipalId,
     pub profile: Profile,
-    /// Whether clients control log time.
+    /// Whether the cluster runs in replay mode, in which clients control log time.
     pub replay: bool,
     /// The nodes, numbered from 1 in this order.
     pub nodes: Vec<PlannedNode>,

@@ -24,7 +24,7 @@ pub struct BootstrapConfig {
     pub name: Label,
     /// The first operator.
     pub admin: PrincipalId,
-    /// Whether clients control log time.
+    /// Whether the cluster runs in replay mode, in which clients control log time.
     pub replay: bool,
     /// The initial members, with consecutive ids starting at 1.
     pub members: Vec<InitialMember>,
@@ -81,7 +81,7 @@ impl BootstrapConfig {
     /// Returns the log's first command, which creates the first site and node 1. The remaining
     /// members are added in order by commands submitted as the admin.
     ///
-    /// `rules` is the initial feature level, the highest that this binary supports.
+    /// `feature_level` is the initial feature level, the highest that this binary supports.
     pub fn init_command(&self, feature_level: u32) -> Option<Command> {
         let first = self.members.first()?;
         Some(Command::Cluster(ClusterCommand::Init {
@@ -132,7 +132,7 @@ impl BootstrapConfig {
                     REMEDY,
                 ));
             }
-            members.push(member.read(&source, REMEDY)?);
+            members.push(member.validate(&source, REMEDY)?);
         }
         if members.is_empty() {
             return Err(source.refuse(None, "members", "the list is empty", REMEDY));

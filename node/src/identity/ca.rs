@@ -46,7 +46,8 @@ impl CertificateAuthority {
         let key = KeyPair::generate_for(&PKCS_ED25519)?;
         let mut params = ca_params(cluster);
         (params.not_before, params.not_after) = validity.bounds()?;
-        params.serial_number = Some(SerialNumber::from_slice(&serial(rng.random()).to_be_bytes()));
+        params.serial_number =
+            Some(SerialNumber::from_slice(&to_serial_number(rng.random()).to_be_bytes()));
         let certificate = params.self_signed(&key)?.der().clone();
         Ok(Self { cluster, certificate, issuer: Issuer::new(params, key) })
     }
@@ -110,12 +111,12 @@ impl CertificateAuthority {
         rng: &mut (impl Rng + ?Sized),
     ) -> Result<Identity, IdentityError> {
         let request = SigningRequest::parse(&key.request()?)?;
-        let certificate = self.sign(subject, &request, serial(rng.random()), validity)?;
+        let certificate = self.sign(subject, &request, to_serial_number(rng.random()), validity)?;
         key.identity(certificate, self.certificate.clone())
     }
 
     /// Signs a certificate for a member of a running cluster, valid from now for the node lifetime
-    /// ([`Validity::of_node`]).
+    /// ([`Validity::for_node`]).
     ///
     /// Repeating the request for the same key within the same second yields the same certificate.
     ///
@@ -128,9 +129,9 @@ impl CertificateAuthority {
         request: &SigningRequest,
         now_ms: u64,
     ) -> Result<CertificateDer<'static>, IdentityError> {
-        let validity = Validity::of_node(now_ms);
+        let validity = Validity::for_node(now_ms);
         // Certificates with different validity need different serial numbers.
-        let number = serial(fingerprint(&[
+        let number = to_serial_number(fingerprint(&[
             &node.0.to_be_bytes(),
             &request.fingerprint().to_be_bytes(),
             &(validity.not_after_ms / 1_000).to_be_bytes(),
@@ -274,6 +275,6 @@ fn ascii(text: String) -> Ia5String {
 
 /// Converts any number into a 16-byte serial number whose first byte is 0x40–0x7f, so that all
 /// serial numbers are positive and equally long (RFC 5280, section 4.1.2.2, allows up to 20 bytes).
-pub fn serial(number: u128) -> u128 {
+pub fn to_serial_number(number: u128) -> u128 {
     number & !(0xc0 << 120) | 0x40 << 120
 }

@@ -11,7 +11,7 @@ use super::secret_store::SecretStore;
 pub struct CaKeyPresence(Arc<AtomicBool>);
 
 impl CaKeyPresence {
-    /// Performs the initial check at startup. Reads a small file.
+    /// Checks at startup whether `secret_store` holds the CA key. Reads a small file.
     pub fn detect(secret_store: &dyn SecretStore) -> Self {
         Self(Arc::new(AtomicBool::new(matches!(secret_store.authority(), Ok(Some(_))))))
     }

@@ -30,7 +30,7 @@ pub enum IdentityError {
     NoPrincipal,
     OtherCluster {
         ours: ClusterId,
-        /// The cluster that the certificate names.
+        /// The id of the other cluster, which the certificate names.
         theirs: ClusterId,
     },
     /// A certificate was not signed by the CA bundled with it.
@@ -45,7 +45,7 @@ pub enum IdentityError {
         /// `true` if the certificate has expired, `false` if it is not yet valid.
         over: bool,
     },
-    /// The name is reserved for nodes.
+    /// The principal name is reserved for nodes.
     ReservedName { principal: PrincipalId },
     /// The validity period ends before it starts, or after the year 9999.
     BadValidity,

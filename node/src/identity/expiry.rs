@@ -16,11 +16,12 @@ use time::OffsetDateTime;
 
 use super::{Credentials, Validity};
 
-/// How long an expired credential is still reported, unless calls depend on it.
+/// How long an expired credential is still reported, unless its expiry interrupts calls.
 const EXPIRED_REPORTED_FOR: Millis = Millis::days(30);
-/// The age at which an HTTPS report yields to those of the principal's other gateways. Gateways report once a minute.
+/// The age at which a gateway's report of its HTTPS certificate expiry is superseded by reports
+/// from other gateways with the same principal. Gateways report once a minute.
 const REPORT_STALE_AGE: Millis = Millis::minutes(5);
-/// The most gateways per principal whose HTTPS reports are kept.
+/// Maximum number of gateways per principal whose reports of HTTPS certificate expiry are kept.
 const REPORTS_PER_PRINCIPAL_MAX: usize = 16;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -33,7 +34,8 @@ pub enum CredentialKind {
 }
 
 impl CredentialKind {
-    /// The metric label, and the prefix of the alarm's id.
+    /// Returns this kind's name, which is used as the metric label and as the prefix of the alarm
+    /// id.
     pub fn name(self) -> &'static str {
         match self {
             Self::CaCertificate => "ca-certificate",
@@ -49,16 +51,17 @@ impl CredentialKind {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Expiry {
     pub kind: CredentialKind,
-    /// None for the CA certificate.
+    /// The principal that owns the credential, or `None` for the CA certificate.
     pub principal: Option<PrincipalId>,
     pub expires: LogTime,
-    /// Whether the expiry interrupts service: it is the CA's, a gateway's or an ingress's.
+    /// Whether the expiry would interrupt service, because the credential belongs to the CA, a
+    /// gateway or an ingress.
     pub is_essential: bool,
 }
 
 /// Returns the credentials that expire before `until`, essential ones first and otherwise the earliest first.
 /// `now` is wall time. Scans all listed certificates and keys.
-pub fn expiries(
+pub fn expiring_credentials(
     centre: &Centre,
     own: &Credentials,
     https: &HttpsReports,
@@ -116,13 +119,15 @@ pub fn expiries(
     all
 }
 
-/// Whether a certificate counts as the replacement of another: it was issued during the other's warning period, and
-/// outlasts it. A certificate issued earlier may belong to a second machine. Both are (issued, expires).
+/// Returns whether the certificate `new` replaces `old`: it was issued during the expiry warning
+/// period of `old`, and expires later. A certificate issued earlier may belong to a second machine.
+///
+/// Each argument is a pair of issue time and expiry time.
 fn is_replacement(new: (LogTime, LogTime), old: (LogTime, LogTime)) -> bool {
     new.0 > old.0 && new.0.plus(CERTIFICATE_LEFT_MIN) >= old.1 && new.1 > old.1
 }
 
-/// Formats the UTC day of a time, as `2027-03-01`.
+/// Formats the UTC date of `time`, such as `2027-03-01`.
 pub fn utc_date(time: LogTime) -> String {
     let seconds = (time.0 / 1_000) as i64;
     let at = OffsetDateTime::from_unix_timestamp(seconds);
@@ -133,11 +138,12 @@ struct HttpsReport {
     /// The gateway's address, which distinguishes gateways that share a principal.
     from: Arc<str>,
     received: LogTime,
-    /// None: the gateway serves no HTTPS.
+    /// When the gateway's HTTPS certificate expires, or `None` if the gateway does not serve HTTPS.
     expires: Option<LogTime>,
 }
 
-/// The last HTTPS report of each gateway to this node. Clones share the reports.
+/// The HTTPS certificate expiry that each gateway last reported to this node. Clones share the
+/// reports.
 #[derive(Clone, Default)]
 pub struct HttpsReports(Arc<Mutex<BTreeMap<PrincipalId, Vec<HttpsReport>>>>);
 
@@ -156,7 +162,8 @@ impl HttpsReports {
         reports.truncate(REPORTS_PER_PRINCIPAL_MAX);
     }
 
-    /// Whether a gateway of this principal has reported since the node started.
+    /// Returns whether a gateway with this principal has reported its HTTPS certificate expiry
+    /// since the node started.
     pub fn has_report(&self, principal: &PrincipalId) -> bool {
         self.lock().contains_key(principal)
     }

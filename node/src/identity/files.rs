@@ -24,7 +24,7 @@ use super::{IdentityError, KeyKind, Validity};
 pub(super) const CERTIFICATE: &str = "CERTIFICATE";
 pub(super) const PRIVATE_KEY: &str = "PRIVATE KEY";
 
-/// Maximum file size, in bytes. Ample for three PEM blocks of about 1 KiB each.
+/// Maximum size of an identity file, in bytes. Ample for three PEM blocks of about 1 KiB each.
 const FILE_BYTES_MAX: u64 = 64 * 1024;
 
 /// A cluster certificate and its private key.
@@ -157,8 +157,8 @@ impl Identity {
         self.save_with_endpoints(path, &[])
     }
 
-    /// Like [`save`](Self::save), but prepends an `endpoint: HOST:PORT` line for each node address.
-    /// PEM parsers ignore these lines.
+    /// Writes the identity to a file readable only by its owner, preceded by an
+    /// `endpoint: HOST:PORT` line for each node address. PEM parsers ignore these lines.
     pub fn save_with_endpoints(
         &self,
         path: &Path,

@@ -9,10 +9,11 @@ const P256_BYTES: usize = 65;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum KeyKind {
-    /// Used between nodes.
+    /// An Ed25519 key, used for connections between nodes.
     Ed25519,
-    /// Used by clients, and by nodes towards clients without Ed25519. BoringSSL, which gRPC uses
-    /// for Python, C++, Ruby and PHP, does not offer Ed25519 in handshakes.
+    /// An ECDSA P-256 key, used by clients, and by nodes towards clients without Ed25519.
+    /// BoringSSL, which gRPC uses for Python, C++, Ruby and PHP, does not offer Ed25519 in
+    /// handshakes.
     P256,
 }
 

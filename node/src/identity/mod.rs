@@ -40,11 +40,11 @@ mod secret_store;
 mod tls;
 mod validity;
 
-pub use ca::{CertificateAuthority, ca_cluster_id, serial};
+pub use ca::{CertificateAuthority, ca_cluster_id, to_serial_number};
 pub use ca_key_presence::CaKeyPresence;
 pub use credentials::{ActiveIdentities, Credentials};
 pub use error::IdentityError;
-pub use expiry::{CredentialKind, Expiry, HttpsReports, expiries, utc_date};
+pub use expiry::{CredentialKind, Expiry, HttpsReports, expiring_credentials, utc_date};
 #[cfg(test)]
 pub(crate) use external_tls::config_with_roots;
 pub(crate) use external_tls::external_tls_config;

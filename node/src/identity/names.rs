@@ -26,10 +26,11 @@ use webpki::EndEntityCert;
 
 use super::{IdentityError, Validity};
 
-/// The domain of all names; `.internal` is reserved for private use (ICANN, 2024).
+/// The DNS domain of all names in cluster certificates. `.internal` is reserved for private use
+/// (ICANN, 2024).
 const DOMAIN: &str = "quorumcall.internal";
 
-/// Prefix of the server name used for joining.
+/// The prefix of the TLS server name that a joining node dials.
 const JOIN_PREFIX: &str = "join.";
 
 /// A cluster id, generated randomly at bootstrap and formatted as 32 hex digits.
@@ -48,7 +49,7 @@ impl fmt::Debug for ClusterId {
     }
 }
 
-/// The text is not 32 lower-case hex digits.
+/// The error returned when an id is not 32 lower-case hex digits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("expected 32 lower-case hexadecimal digits")]
 pub struct ParseHexError;
@@ -119,11 +120,11 @@ pub(crate) fn is_join_name(name: &str) -> bool {
 pub struct CertificateInfo {
     pub serial: u128,
     /// The signing time, by the issuer's clock. Meaningless for node certificates.
-    pub at: LogTime,
+    pub signed_at: LogTime,
 }
 
 impl CertificateInfo {
-    /// Extracts the fields from a certificate issued by this cluster's CA.
+    /// Extracts the serial number and signing time from a certificate issued by this cluster's CA.
     ///
     /// # Errors
     ///
@@ -137,7 +138,7 @@ impl CertificateInfo {
         let Some(start) = number.len().checked_sub(bytes.len()) else { return Err(bad) };
         number[start..].copy_from_slice(bytes);
         let serial = u128::from_be_bytes(number);
-        Ok(Self { serial, at: Validity::of(certificate)?.signed_at() })
+        Ok(Self { serial, signed_at: Validity::of(certificate)?.signed_at() })
     }
 }
 

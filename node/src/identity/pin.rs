@@ -13,7 +13,8 @@ use super::ca::ca_cluster_id;
 use super::names::{self, ClusterId};
 use super::request::sha256;
 
-/// The peer presented another cluster's CA.
+/// A verification error: the peer presented the CA certificate of another cluster, whose id this
+/// holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the CA belongs to cluster {0}")]
 pub(super) struct ForeignCa(pub ClusterId);

@@ -13,8 +13,8 @@ use webpki::EndEntityCert;
 
 use super::{Identity, IdentityError, KeyKind, names};
 
-/// Maximum request size, in bytes. An Ed25519 request takes about 150 and a P-256 request
-/// about 220.
+/// Maximum size of a certificate signing request, in bytes. An Ed25519 request takes about 150 and
+/// a P-256 request about 220.
 const REQUEST_BYTES_MAX: usize = 2_048;
 
 /// Returns the first 16 bytes of the SHA-256 hash of the concatenated `parts`. Finding a second
@@ -68,7 +68,7 @@ impl NewKey {
     }
 
     /// Returns the key in PKCS #8 format.
-    pub fn serialized(&self) -> &[u8] {
+    pub fn pkcs8_der(&self) -> &[u8] {
         self.0.serialized_der()
     }
 
@@ -112,7 +112,7 @@ pub struct SigningRequest {
 }
 
 impl SigningRequest {
-    /// Parses a request and verifies its signature.
+    /// Parses a certificate signing request and verifies its signature.
     ///
     /// # Errors
     ///
@@ -178,7 +178,7 @@ mod tests {
             let (one, two) = (generate(), generate());
             let request = one.request().unwrap();
             let read = SigningRequest::parse(&request).unwrap();
-            let again = NewKey::parse(one.serialized()).unwrap().request().unwrap();
+            let again = NewKey::parse(one.pkcs8_der()).unwrap().request().unwrap();
             assert_eq!(read.fingerprint(), SigningRequest::parse(&again).unwrap().fingerprint());
             let other = SigningRequest::parse(&two.request().unwrap()).unwrap();
             assert_ne!(read.fingerprint(), other.fingerprint());

@@ -119,8 +119,8 @@ pub fn joining_config(
     Ok(Arc::new(config))
 }
 
-/// Builds a client configuration without a client certificate. It trusts only nodes of `cluster`
-/// whose CA certificate has the SHA-256 hash `authority`.
+/// Builds a TLS client configuration without a client certificate. It trusts only nodes of
+/// `cluster` whose CA certificate has the SHA-256 hash `ca_hash`.
 pub fn pinned_config(
     cluster: ClusterId,
     ca_hash: [u8; 32],

@@ -17,8 +17,8 @@ const NODE_BACKDATE: Duration = Duration::from_secs(30 * 86_400);
 /// Lifetime of a node certificate: 90 days. Renewal starts 30 days before expiry, giving the
 /// operator time to fix failures.
 const NODE_LIFETIME: Duration = Duration::from_secs(90 * 86_400);
-/// Lifetime of all other certificates: ten years. Every certificate depends on the CA's, and those
-/// of users and ingresses are renewed only by their owners.
+/// Lifetime of every certificate other than a node's: ten years. Every certificate depends on the
+/// CA's, and those of users and ingresses are renewed only by their owners.
 const LONG_LIFETIME: Duration = Duration::from_secs(3_650 * 86_400);
 
 /// A certificate's validity period, in milliseconds since the Unix epoch. Certificates truncate it
@@ -33,7 +33,7 @@ pub struct Validity {
 impl Validity {
     /// Returns the validity of an automatically renewed node certificate: from 30 days before
     /// `now_ms` to 90 days after.
-    pub fn of_node(now_ms: u64) -> Self {
+    pub fn for_node(now_ms: u64) -> Self {
         Self::from(now_ms, NODE_BACKDATE, NODE_LIFETIME)
     }
 

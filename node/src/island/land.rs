@@ -24,12 +24,15 @@ pub trait IslandHost<RT: AsyncRuntime>: Send + Sync + 'static {
     fn epochs(self: Arc<Self>) -> BoxFuture<'static, Result<Vec<u64>, IslandHostError>>;
 
     /// Durably creates an island's directory.
-    fn create(self: Arc<Self>, new: NewIsland) -> BoxFuture<'static, Result<(), IslandHostError>>;
+    fn create(
+        self: Arc<Self>,
+        island: NewIsland,
+    ) -> BoxFuture<'static, Result<(), IslandHostError>>;
 
     /// Starts the node of an existing island.
     fn open(
         self: Arc<Self>,
-        island_host: HostResources,
+        resources: HostResources,
     ) -> BoxFuture<'static, Result<Node<RT>, IslandHostError>>;
 
     /// Deletes the directory of an island whose node has stopped.
@@ -40,7 +43,7 @@ pub trait IslandHost<RT: AsyncRuntime>: Send + Sync + 'static {
 #[derive(Clone)]
 pub struct HostResources {
     pub epoch: u64,
-    /// The router through which the host's server forwards calls to the island.
+    /// The router through which the host node's server forwards RPCs to the island.
     pub router: IslandRouter,
     /// The host's state, for data recorded before the island began.
     pub state: ReplicaState,
@@ -50,10 +53,10 @@ pub struct HostResources {
 /// The initial contents of an island.
 pub struct NewIsland {
     pub epoch: u64,
-    /// The cluster's state, or that of the previous island.
+    /// The state from which the island starts: the cluster's, or that of the previous island.
     pub centre: Centre,
-    /// The last entry applied to `centre`.
-    pub at: LogId,
+    /// The id of the last log entry applied to the island's initial state.
+    pub last_applied: LogId,
     /// The log time of the island's first entry.
     pub start_time: LogTime,
     /// The command of the island's first entry.
@@ -73,16 +76,16 @@ impl NewIsland {
         stamp: LogTime,
         first_command: Submission,
     ) -> Result<Self, String> {
-        let (centre, at) = {
+        let (centre, last_applied) = {
             let view = base.view();
             (view.centre().clone(), view.applied())
         };
-        let at = at.ok_or("this node has no cluster state yet")?;
+        let last_applied = last_applied.ok_or("this node has no cluster state yet")?;
         let mut copy = centre.clone();
-        copy.begin(at.index + 1, stamp);
+        copy.begin(last_applied.index + 1, stamp);
         let dry_run = copy.execute(first_command.clone(), &mut Vec::new());
         dry_run.map_err(|rejection| rejection.to_string())?;
         // Use the copy's time, since log time never decreases.
-        Ok(Self { epoch, centre, at, start_time: copy.now(), first_command })
+        Ok(Self { epoch, centre, last_applied, start_time: copy.now(), first_command })
     }
 }

@@ -36,7 +36,7 @@ struct QuorumProbes<I> {
     quorum_since: Option<I>,
     /// When this node was last caught up with the commit index.
     caught_up_at: Option<I>,
-    /// Whether probes are being sent. They are only while island mode is in use.
+    /// Whether quorum probes are being sent, which happens only while island mode is in use.
     is_running: bool,
 }
 
@@ -58,7 +58,8 @@ impl<RT: AsyncRuntime> QuorumTracker<RT> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Starts probing from Raft's last quorum confirmation. Without it, one failed probe would look like a long partition.
+    /// Starts probing, seeded with Raft's last quorum confirmation so that a single failed probe
+    /// does not look like a long partition.
     fn resume(&self, node: &Node<RT>) {
         if self.is_running() {
             return;
@@ -70,7 +71,7 @@ impl<RT: AsyncRuntime> QuorumTracker<RT> {
         self.lock_probes().is_running = true;
     }
 
-    /// Returns whether probes are being sent, so that their results are current.
+    /// Returns whether quorum probes are being sent, and hence whether their results are current.
     pub fn is_running(&self) -> bool {
         self.lock_probes().is_running
     }
@@ -83,18 +84,19 @@ impl<RT: AsyncRuntime> QuorumTracker<RT> {
         self.record(asked, node.state().last_applied() + NORMAL_LAG_MAX >= committed);
     }
 
-    /// Records that a quorum existed at `asked`, and whether this node had caught up with it.
-    fn record(&self, asked: RT::Instant, has_all: bool) {
+    /// Records that a quorum existed at `probed_at`, and whether this node had caught up with the
+    /// commit index.
+    fn record(&self, probed_at: RT::Instant, is_caught_up: bool) {
         let mut signs = self.lock_probes();
         let is_known = |confirmed: RT::Instant| {
-            asked.saturating_duration_since(confirmed) <= QUORUM_LOSS_TIMEOUT
+            probed_at.saturating_duration_since(confirmed) <= QUORUM_LOSS_TIMEOUT
         };
         if !signs.last_confirmed.is_some_and(is_known) {
-            signs.quorum_since = Some(asked);
+            signs.quorum_since = Some(probed_at);
         }
-        signs.last_confirmed = Some(asked);
-        if has_all {
-            signs.caught_up_at = Some(asked);
+        signs.last_confirmed = Some(probed_at);
+        if is_caught_up {
+            signs.caught_up_at = Some(probed_at);
         }
     }
 
@@ -113,7 +115,7 @@ impl<RT: AsyncRuntime> QuorumTracker<RT> {
         Some(now.saturating_duration_since(quorum_since?)).filter(|_| has_quorum)
     }
 
-    /// Returns whether a quorum was confirmed after `moment`.
+    /// Returns whether a quorum was confirmed after `instant`.
     pub fn is_confirmed_since(&self, instant: RT::Instant) -> bool {
         self.lock_probes().last_confirmed.is_some_and(|confirmed| confirmed > instant)
     }
@@ -155,10 +157,10 @@ impl<RT: AsyncRuntime> Islands<RT> {
 /// Returns the reachable nodes at this site that have an island, each with its island.
 async fn query_peer_islands<RT: AsyncRuntime>(node: &Node<RT>) -> Vec<(NodeId, Island)> {
     let (peers, directory) = (&node.leadership().peers, node.directory());
-    let mut others = directory.others();
-    others.retain(|(_, member)| member.site == directory.own().site);
+    let mut others = directory.other_members();
+    others.retain(|(_, member)| member.site == directory.own_identity().site);
     let query = |(number, member): (NodeId, Member)| async move {
-        let mut islands = peers.islands(number, &member);
+        let mut islands = peers.islands_client(number, &member);
         let probe = islands.get_island(GetIslandRequest {});
         let answer = RT::timeout(SITE_PEERS_TIMEOUT, probe).await.ok()?.ok()?;
         let status = answer.into_inner().island?;

@@ -24,35 +24,37 @@ use crate::replica::ReplicaState;
 use crate::storage::records::{LoggedRecord, RecordStore};
 use crate::submit::Answer;
 
-/// Number of parts built per batch, 1 MiB in total.
+/// Number of island merge chunks built per batch, 1 MiB in total.
 const PARTS_PER_BATCH: usize = 128;
-/// Interval between checks for data to merge.
+/// Interval between checks for island data to merge into the cluster.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
-/// Polling interval while an active island has too little data for a part.
+/// Polling interval while an active island has too little data to fill a merge chunk.
 ///
-/// An operator may take days to return the site, and each check reads the last record file. The end
-/// of an island wakes the task immediately.
+/// An operator may take days to return the site to service, and each check reads the last record
+/// file. The end of an island wakes the merge task immediately.
 const ACCUMULATE_INTERVAL: Duration = Duration::from_secs(10);
-/// Retry delay after a rejection, which only an operator or a different binary can resolve.
+/// Retry delay after the cluster rejects a merge chunk, which only an operator or a different
+/// binary can resolve.
 const REJECTED_RETRY_DELAY: Duration = Duration::from_secs(60);
 /// Maximum time for all nodes to report their closed streams to the new leader.
 const SETTLE_TIMEOUT: Duration = Duration::from_secs(10);
-/// Maximum time to wait for this node to apply a committed part.
+/// Maximum time to wait for this node to apply a committed merge chunk.
 const APPLY_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// A cursor to the first record of a part: its log index and its ordinal within the entry.
+/// A cursor to the first record of an island merge chunk: the record's log index and its ordinal
+/// within that log entry.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct PartCursor {
     part: u32,
     at: (u64, u32),
 }
 
-/// Cursors of the most recent parts, in part order.
+/// Cursors to an island's most recent merge chunks, in chunk order.
 #[derive(Default)]
 pub(super) struct PartCursors(Vec<PartCursor>);
 
 impl PartCursors {
-    /// Returns the latest cursor at or before part `part`.
+    /// Returns the latest cursor at or before merge chunk number `part`.
     fn at_or_before(&self, part: u32) -> PartCursor {
         let existing = self.0.iter().rev().find(|place| place.part <= part);
         existing.copied().unwrap_or_default()
@@ -89,7 +91,8 @@ impl<RT: AsyncRuntime> Islands<RT> {
         }
     }
 
-    /// Merges the next parts of an island. Returns the delay until the next attempt.
+    /// Merges an island's next batch of chunks into the cluster. Returns the delay until the next
+    /// attempt.
     async fn merge_next_parts(
         &self,
         node: &Node<RT>,
@@ -119,7 +122,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
         let from =
             unmerged.cursors.lock().unwrap_or_else(PoisonError::into_inner).at_or_before(next);
         let (state, records) = (unmerged.node.state().clone(), unmerged.node.records().clone());
-        let built = RT::spawn_blocking(move || next_parts(&state, &records, from)).await;
+        let built = RT::spawn_blocking(move || build_next_parts(&state, &records, from)).await;
         // An error means that the node is shutting down.
         let Ok((mut parts, places)) = built else { return POLL_INTERVAL };
         // After a restart, the records are reread from the beginning.
@@ -167,7 +170,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
     }
 }
 
-/// Submits a part to the cluster and returns its log index.
+/// Submits one chunk of an island's merge to the cluster and returns its log index.
 ///
 /// # Errors
 ///
@@ -190,11 +193,11 @@ async fn submit_part<RT: AsyncRuntime>(
     }
 }
 
-/// Builds an island's next parts from cursor `from`. Blocks on I/O.
+/// Builds an island's next merge chunks, starting at cursor `from`. Blocks on I/O.
 ///
-/// Also returns the cursors of these parts and of the one that follows. If the island has ended,
-/// the final parts hold its live work.
-fn next_parts(
+/// Also returns the cursors of these chunks and of the one that follows. If the island has ended,
+/// the final chunks hold its work in progress.
+fn build_next_parts(
     island: &ReplicaState,
     records: &RecordStore,
     from: PartCursor,
@@ -223,7 +226,7 @@ fn next_parts(
     (parts, PartCursors(places))
 }
 
-/// Calls `see` on an island's records in log order until it breaks. `recent` holds the latest
+/// Calls `visitor` on an island's records in log order until it breaks. `recent` holds the latest
 /// records and must be fetched before the disk is read.
 fn for_each_record(
     records: &RecordStore,

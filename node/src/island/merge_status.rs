@@ -9,15 +9,20 @@ use super::Islands;
 use crate::peers::MergeStatus;
 use crate::replica::ReplicaState;
 
-/// The earliest time that a record of this island may have. Events between the partition and its start are backdated.
-pub fn earliest_record(island: &Island) -> LogTime {
+/// Returns the earliest timestamp that a record of `island` may have. Events between the partition
+/// and the island's start are backdated.
+pub fn earliest_record_time(island: &Island) -> LogTime {
     LogTime(island.began.0.saturating_sub(EVENT_AGE_MAX.0))
 }
 
 impl<RT: AsyncRuntime> Islands<RT> {
-    /// The merge status of the node whose replica is `cluster`. `confirmed` is the log time of its last quorum confirmation;
-    /// a future island has no earlier records.
-    pub fn merge_status(&self, cluster: &ReplicaState, confirmed: Option<LogTime>) -> MergeStatus {
+    /// Returns the island merge status of the node whose replica is `cluster`. `confirmed_at` is
+    /// the log time of the node's last quorum confirmation; a future island has no earlier records.
+    pub fn merge_status(
+        &self,
+        cluster: &ReplicaState,
+        confirmed_at: Option<LogTime>,
+    ) -> MergeStatus {
         if !self.is_loaded() {
             return MergeStatus::default();
         }
@@ -26,9 +31,9 @@ impl<RT: AsyncRuntime> Islands<RT> {
         let unmerged = self.all().into_iter().filter(|hosted| !is_merged(hosted.epoch));
         let earliest = unmerged.filter_map(|hosted| {
             let view = hosted.node.state().view();
-            view.centre().island().map(|own| earliest_record(&own.island))
+            view.centre().island().map(|own| earliest_record_time(&own.island))
         });
         let earliest = earliest.min();
-        MergeStatus { until: earliest.or(confirmed), has_island: earliest.is_some() }
+        MergeStatus { merged_until: earliest.or(confirmed_at), has_island: earliest.is_some() }
     }
 }

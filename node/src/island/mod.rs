@@ -43,7 +43,7 @@ use tokio::sync::{Mutex as Turn, Notify, OnceCell};
 pub use self::land::{HostResources, IslandHost, IslandHostError, NewIsland};
 use self::majority::QuorumTracker;
 use self::merge::PartCursors;
-pub use self::merge_status::earliest_record;
+pub use self::merge_status::earliest_record_time;
 pub use self::preconditions::has_rejoined;
 use self::preconditions::{StartConditions, is_island_abandoned, is_past_merge_retention};
 use crate::identity::node_principal;
@@ -60,7 +60,8 @@ const START_DELAY_MIN: Duration = Duration::from_secs(5);
 const ELECTION_TIMEOUT: Duration = Duration::from_secs(10);
 /// Timeout for confirming a quorum before an island ends.
 const QUORUM_TIMEOUT: Duration = Duration::from_secs(2);
-/// Maximum time to wait for the merge to complete. The gateway then retries.
+/// Maximum time that a gateway's request waits for an island's merge to complete. The gateway then
+/// retries.
 const MERGE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Why an island could not be started or ended.
@@ -77,7 +78,7 @@ pub enum IslandError {
     NotFound,
 }
 
-/// A node's islands, shared between clones.
+/// A cloneable handle that starts, ends and merges a node's islands.
 pub struct Islands<RT: AsyncRuntime> {
     shared: Arc<IslandsInner<RT>>,
 }
@@ -109,7 +110,7 @@ struct UnmergedIsland<RT: AsyncRuntime> {
     /// Whether the island's node is being stopped deliberately.
     is_stopping: AtomicBool,
     stopped: OnceCell<()>,
-    /// Cursors of the next parts to merge.
+    /// Cursors to the island's next chunks to merge.
     cursors: Mutex<PartCursors>,
 }
 
@@ -163,7 +164,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
         Self { shared: Arc::new(shared) }
     }
 
-    /// Returns the router that forwards calls to the active island.
+    /// Returns the router that forwards RPCs to the active island.
     pub fn router(&self) -> &IslandRouter {
         &self.shared.router
     }
@@ -341,8 +342,8 @@ impl<RT: AsyncRuntime> Islands<RT> {
         }));
     }
 
-    /// Returns why this node would currently reject `asker`'s request to start an island, or `None`
-    /// if it would accept.
+    /// Returns why this node would currently reject a request from `requester` to start an island,
+    /// or `None` if it would accept.
     pub fn rejection_reason(
         &self,
         node: &Node<RT>,
@@ -380,7 +381,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
 
     /// Starts an island unless one is already active, and returns the active island's epoch.
     ///
-    /// `isolated` is the first command of a new island with the given `epoch`.
+    /// A new island gets `epoch` and applies `first_command` first.
     ///
     /// # Errors
     ///
@@ -390,12 +391,14 @@ impl<RT: AsyncRuntime> Islands<RT> {
         node: &Node<RT>,
         requester: PrincipalId,
         epoch: u64,
-        isolated: Submission,
+        first_command: Submission,
     ) -> Result<u64, IslandError> {
         let (islands, node) = (self.clone(), node.clone());
         // Spawn a task so that cancellation cannot leave a half-created island.
         let started =
-            RT::spawn(async move { islands.begin_now(&node, &requester, epoch, isolated).await });
+            RT::spawn(
+                async move { islands.begin_now(&node, &requester, epoch, first_command).await },
+            );
         started.await.unwrap_or_else(|_| Err(unavailable("this node is stopping")))
     }
 
@@ -584,5 +587,5 @@ fn end_command<RT: AsyncRuntime>(node: &Node<RT>) -> Option<Submission> {
 }
 
 fn site_of<RT: AsyncRuntime>(node: &Node<RT>) -> Option<SiteId> {
-    SiteId::new(&node.directory().own().site).ok()
+    SiteId::new(&node.directory().own_identity().site).ok()
 }

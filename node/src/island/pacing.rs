@@ -8,17 +8,18 @@ use std::time::Duration;
 use futures::{StreamExt, TryStreamExt, stream};
 use openraft_rt::AsyncRuntime;
 
-/// Maximum number of parts in flight. At most 64 KiB is therefore ever queued ahead of other
-/// traffic on a slow link.
+/// Maximum number of island merge chunks in flight. At most 64 KiB is therefore ever queued ahead
+/// of other traffic on a slow link.
 const WINDOW: usize = 8;
-/// Interval between parts, many times longer than a node needs to process one.
+/// Interval between island merge chunks, many times longer than a node needs to process one.
 const PART_INTERVAL: Duration = Duration::from_millis(7);
 
-/// Sends parts in order. Returns the response to the last part, or `None` if there were none.
+/// Sends the merge chunks in `parts` in order, paced by a sliding window. Returns the response to
+/// the last chunk, or `None` if there were none.
 ///
 /// # Errors
 ///
-/// Returns the first error, after which no more parts are sent.
+/// Returns the first error, after which no more chunks are sent.
 pub(super) async fn send_windowed<RT: AsyncRuntime, P, T, E, F>(
     parts: Vec<P>,
     send: impl Fn(P) -> F,
@@ -43,21 +44,21 @@ mod tests {
 
     use super::*;
 
-    /// The number of parts for 5,000 calls.
+    /// The number of merge chunks for an island that handled 5,000 calls.
     const PARTS: usize = 360;
 
-    /// Sends parts that each take `takes` and that fail from index `fails` onwards. Returns the
-    /// result and each part's send time.
+    /// Sends mock merge chunks that each take `latency` and that fail from index `first_failure`
+    /// onwards. Returns the result and each chunk's send time.
     async fn send_parts(
         latency: Duration,
-        fails: usize,
+        first_failure: usize,
     ) -> (Result<Option<usize>, usize>, Vec<Duration>) {
         let (started, times) = (TokioInstant::now(), RefCell::new(Vec::new()));
         let send = async |part: usize| {
             assert_eq!(part, times.borrow().len(), "chunks are sent in order");
             times.borrow_mut().push(started.elapsed());
             TokioRuntime::sleep(latency).await;
-            if part < fails { Ok(part) } else { Err(part) }
+            if part < first_failure { Ok(part) } else { Err(part) }
         };
         let result = send_windowed::<TokioRuntime, _, _, _, _>((0..PARTS).collect(), &send).await;
         (result, times.take())

@@ -14,8 +14,8 @@ use super::majority::QUORUM_LOSS_TIMEOUT;
 
 /// Maximum staleness of the state from which an island starts.
 const STALENESS_MAX: Duration = Duration::from_secs(10);
-/// Maximum staleness for a node that has not confirmed a quorum since startup. Log entries can be
-/// half a minute apart.
+/// Maximum staleness of the state from which an island starts, if the node has not confirmed a
+/// quorum since startup. Log entries can be half a minute apart.
 const STARTUP_STALENESS_MAX_MS: u64 = 10 * 60_000;
 /// Time allowed for gateways to end an island, which normally takes a second or two.
 ///
@@ -32,17 +32,17 @@ pub fn has_rejoined(site: &Site) -> bool {
     !site.silent && matches!(site.state, S::Active | S::Draining | S::Drained)
 }
 
-/// Returns whether the gateways are overdue in ending an island. `lasts` is how long the quorum has
-/// been available.
+/// Returns whether the gateways are overdue in ending an island. `quorum_duration` is how long the
+/// quorum has been available.
 pub(super) fn is_island_abandoned(site: &Site, quorum_duration: Option<Duration>) -> bool {
     has_rejoined(site)
         && quorum_duration.is_some_and(|quorum_duration| quorum_duration > END_TIMEOUT)
 }
 
-/// Returns whether an island that ended at `over` is so old that the cluster may have merged it and
-/// since forgotten doing so.
-pub(super) fn is_past_merge_retention(over: LogTime, wall_ms: u64) -> bool {
-    LogTime(wall_ms).since(over) > GIVEN_BACK_KEPT
+/// Returns whether an island that ended at `ended_at` is so old that the cluster may have merged it
+/// and since dropped its record of the merge.
+pub(super) fn is_past_merge_retention(ended_at: LogTime, wall_ms: u64) -> bool {
+    LogTime(wall_ms).since(ended_at) > GIVEN_BACK_KEPT
 }
 
 /// The inputs for deciding whether a node may start an island.
@@ -53,12 +53,12 @@ pub(super) struct StartConditions<'a> {
     /// The time since the node last confirmed a quorum, or `None` if it has not done so since
     /// startup.
     pub quorum_age: Option<Duration>,
-    /// How stale the node's state was at that time, or `None` if it has not caught up since
-    /// startup.
+    /// How stale the node's state was at its last quorum confirmation, or `None` if it has not
+    /// caught up since startup.
     pub staleness: Option<Duration>,
     /// The node's wall-clock time.
     pub wall_ms: u64,
-    /// The requesting principal.
+    /// The principal that requested the island.
     pub requester: &'a str,
     /// Whether an operator made the request. Operators may accept stale state.
     pub by_operator: bool,
@@ -132,8 +132,9 @@ mod tests {
 
     const NOW: u64 = 1_795_420_800_000;
 
-    /// Creates a centre with node 1 in Kyiv and the given `island` setting.
-    fn centre(island: Option<Millis>) -> Centre {
+    /// Creates a centre with node 1 in Kyiv. `island_delay` is the site's delay before island mode,
+    /// or `None` to disable island mode.
+    fn centre_with_island_delay(island_delay: Option<Millis>) -> Centre {
         let (mut centre, site) = (Centre::new(), SiteId::new("kyiv").unwrap());
         let init = ClusterCommand::Init {
             cluster: label("Test"),
@@ -145,7 +146,7 @@ mod tests {
         let config = SiteConfig::new(site, label("Kyiv"));
         let put_site = Put::new(WholeSite {
             config,
-            options: SiteOptions { island, ..SiteOptions::default() },
+            options: SiteOptions { island: island_delay, ..SiteOptions::default() },
         });
         for (index, command) in (1..).zip([Command::from(init), Command::from(put_site)]) {
             let submission = Submission::new(principal("olena"), command);
@@ -154,8 +155,8 @@ mod tests {
         centre
     }
 
-    /// Returns the status of a healthy node that was partitioned ten seconds ago.
-    fn partitioned(centre: &Centre) -> StartConditions<'_> {
+    /// Returns the island start conditions of a healthy node that was partitioned ten seconds ago.
+    fn partitioned_conditions(centre: &Centre) -> StartConditions<'_> {
         StartConditions {
             centre,
             node: NodeId(1),
@@ -185,7 +186,7 @@ mod tests {
 
     #[test]
     fn second_island_starts_only_if_calls_would_be_lost() {
-        let mut centre = centre(Some(Millis::minutes(1)));
+        let mut centre = centre_with_island_delay(Some(Millis::minutes(1)));
         let (drawn, items) = (Seq(0), Vec::new());
         let back =
             ClusterCommand::Adopt { island: island(5, "pbx-1"), drawn, part: 0, last: true, items };
@@ -193,9 +194,14 @@ mod tests {
         centre.apply(3, LogTime(NOW), back, &mut Vec::new()).unwrap();
         let is_refused = |requester, has_unmerged_calls, other: Island| {
             let peer_islands = vec![(2, other)];
-            StartConditions { requester, has_unmerged_calls, peer_islands, ..partitioned(&centre) }
-                .refusal()
-                .is_some()
+            StartConditions {
+                requester,
+                has_unmerged_calls,
+                peer_islands,
+                ..partitioned_conditions(&centre)
+            }
+            .refusal()
+            .is_some()
         };
         assert!(is_refused("pbx-2", false, island(0, "pbx-2")));
         assert!(
@@ -215,15 +221,15 @@ mod tests {
 
     #[test]
     fn island_starts_only_if_callers_are_not_served_elsewhere() {
-        let centre = centre(Some(Millis::minutes(1)));
+        let centre = centre_with_island_delay(Some(Millis::minutes(1)));
         let minutes = |minutes: u64| Millis::minutes(minutes).0;
         let started = |after: u64| StartConditions {
             quorum_age: None,
             staleness: None,
             wall_ms: NOW + minutes(after),
-            ..partitioned(&centre)
+            ..partitioned_conditions(&centre)
         };
-        assert_eq!(partitioned(&centre).refusal(), None);
+        assert_eq!(partitioned_conditions(&centre).refusal(), None);
         assert_eq!(started(9).refusal(), None, "the node restarted while partitioned");
         let too_late = "this node's copy of the cluster state is out of date";
         assert_eq!(started(11).refusal().as_deref(), Some(too_late));
@@ -253,7 +259,7 @@ mod tests {
             ),
         ];
         for (change, why) in cases {
-            let mut node = partitioned(&centre);
+            let mut node = partitioned_conditions(&centre);
             change(&mut node);
             assert_eq!(node.refusal().as_deref(), Some(why));
         }
@@ -261,7 +267,7 @@ mod tests {
 
     #[test]
     fn island_ends_when_site_is_active_or_drained() {
-        let (mut centre, site) = (centre(None), SiteId::new("kyiv").unwrap());
+        let (mut centre, site) = (centre_with_island_delay(None), SiteId::new("kyiv").unwrap());
         let mut is_back_after = |index, by, command: SiteCommand| {
             let submission = Submission::new(principal(by), command.into());
             centre.apply(index, LogTime(NOW), submission, &mut Vec::new()).unwrap();
@@ -299,7 +305,7 @@ mod tests {
 
     #[test]
     fn site_without_island_setting_cannot_start_one() {
-        let why = partitioned(&centre(None)).refusal();
+        let why = partitioned_conditions(&centre_with_island_delay(None)).refusal();
         assert_eq!(
             why.as_deref(),
             Some("kyiv cannot enter island mode: `island` is not set for this site")

@@ -25,7 +25,8 @@ use crate::raft::NodeId;
 use crate::replica::Raft;
 
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
-/// Maximum retry interval if no node has the key, as in a cluster whose CA is kept offline.
+/// Maximum interval between attempts to fetch the CA key if no node has it, as in a cluster whose
+/// CA is kept offline.
 const RETRY_INTERVAL_MAX: Duration = Duration::from_secs(60);
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
 
@@ -35,16 +36,17 @@ pub struct CaKeyReplicator<RT: AsyncRuntime> {
     pub node: NodeId,
     pub directory: MemberDirectory,
     pub peers: Peers<RT>,
-    /// Reports which peers hold the key.
+    /// Peer probe results, which show which peers hold the CA key.
     pub peer_probes: PeerProbes,
-    /// A fetched key must belong to the CA of these credentials.
+    /// This node's credentials. A fetched CA key must belong to their CA.
     pub credentials: Credentials,
     pub secret_store: Arc<dyn SecretStore>,
     pub ca_key_presence: CaKeyPresence,
 }
 
 impl<RT: AsyncRuntime> CaKeyReplicator<RT> {
-    /// Runs for the node's lifetime.
+    /// Periodically fetches or deletes this node's copy of the CA key as needed, for the node's
+    /// lifetime.
     pub async fn run(self) {
         let mut pause = POLL_INTERVAL;
         let mut waits = false;
@@ -71,10 +73,10 @@ impl<RT: AsyncRuntime> CaKeyReplicator<RT> {
         worked.map_err(|error| IdentityError::Crypto { reason: error.to_string() })?
     }
 
-    /// Fetches or deletes the key as needed. Returns `false` if a fetch must be retried.
+    /// Fetches or deletes the CA key as needed. Returns `false` if a fetch must be retried.
     ///
-    /// `waits` tracks whether this node is waiting for a voter to obtain the key.
-    async fn reconcile_ca_key(&self, waits: &mut bool) -> Result<bool, IdentityError> {
+    /// `is_waiting` tracks whether this node is waiting for a voter to obtain the key.
+    async fn reconcile_ca_key(&self, is_waiting: &mut bool) -> Result<bool, IdentityError> {
         let voters: Vec<NodeId> = {
             let metrics = self.raft.metrics();
             let metrics = metrics.borrow_watched();
@@ -91,7 +93,7 @@ impl<RT: AsyncRuntime> CaKeyReplicator<RT> {
             .await;
         self.ca_key_presence.set_present(matches!(is_kept, Ok(true)));
         if voters.contains(&self.node) {
-            *waits = false;
+            *is_waiting = false;
             return match is_kept? {
                 true => Ok(true),
                 false => self.fetch(&voters).await,
@@ -103,7 +105,7 @@ impl<RT: AsyncRuntime> CaKeyReplicator<RT> {
         let readings = self.peer_probes.readings();
         let keeps = |node: &NodeId| readings.get(node).is_some_and(|peer| peer.has_ca_key);
         if !voters.iter().any(keeps) {
-            if !std::mem::replace(waits, true) {
+            if !std::mem::replace(is_waiting, true) {
                 tracing::warn!(
                     "this node is no longer a voter, but keeps the CA key until a voter has a copy"
                 );
@@ -117,12 +119,12 @@ impl<RT: AsyncRuntime> CaKeyReplicator<RT> {
         Ok(true)
     }
 
-    /// Requests the key from each peer in turn, voters first. Returns whether it was obtained.
+    /// Requests the CA key from each peer in turn, voters first. Returns whether it was obtained.
     async fn fetch(&self, voters: &[NodeId]) -> Result<bool, IdentityError> {
-        let mut others = self.directory.others();
+        let mut others = self.directory.other_members();
         others.sort_by_key(|(node, _)| !voters.contains(node));
         for (node, member) in others {
-            let mut peer = self.peers.urgent(node, &member);
+            let mut peer = self.peers.urgent_client(node, &member);
             let call = peer.fetch_authority(FetchAuthorityRequest {});
             let Ok(Ok(answer)) = RT::timeout(REQUEST_TIMEOUT, call).await else { continue };
             let pem = answer.into_inner().pem;

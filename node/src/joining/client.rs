@@ -21,18 +21,19 @@ use crate::identity::{HandshakeError, join_name, pinned_config};
 use crate::raft::{Member, NodeId as Number};
 use crate::rpc::{Channel, DialConfig, RpcError, Timer};
 
-/// Timeout for one node's response, which involves a request to the leader and a write.
+/// Timeout for one node's response to a join request, which involves a request to the leader and a
+/// write.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
-/// Delay between rounds of requests.
+/// Delay between rounds of join requests.
 const RETRY_DELAY: Duration = Duration::from_millis(500);
 /// Overall timeout for joining. A cluster that has lost a site elects a new leader within seconds.
 const JOIN_TIMEOUT: Duration = Duration::from_secs(60);
 /// Number of consecutive rounds in which all nodes report the joiner unreachable before it gives
 /// up.
 const UNREACHABLE_ROUNDS: u32 = 2;
-/// Maximum number of addresses to try, including redirects.
+/// Maximum number of node addresses to try while joining, including redirects.
 const ADDRESSES_MAX: usize = 16;
-/// Maximum number of members in a response.
+/// Maximum number of cluster members in a join response.
 const MEMBERS_MAX: usize = 1_024;
 
 /// Sends a join request to the token's nodes, following redirects, until one gives a final answer.
@@ -62,7 +63,7 @@ pub async fn request_join<RT: AsyncRuntime>(
         rules: acd::limits::CLUSTER_VERSION_MAX,
         ..Default::default()
     };
-    token.key().prove(&mut request);
+    token.key().sign(&mut request);
     let channel = |address: &str| {
         let dial = DialConfig {
             connector: connector.clone(),
@@ -144,7 +145,7 @@ pub async fn request_join<RT: AsyncRuntime>(
     }
 }
 
-/// Returns the join error if a call failed because the node at `address` is not in the token's
+/// Returns the join error if an RPC failed because the node at `address` is not in the join token's
 /// cluster.
 fn foreign_cluster_error(status: &Status, address: &str) -> Option<JoinError> {
     let Some(RpcError::Connect { source, .. }) = RpcError::of(status) else { return None };

@@ -12,9 +12,9 @@ use language::{received, refusal, tr};
 #[derive(Debug, thiserror::Error)]
 #[error("{}", self.line())]
 pub enum JoinError {
-    /// The text is not a valid token.
+    /// The text is not a valid join token.
     Token {
-        /// The reason, which never includes any part of the token.
+        /// Why the join token is invalid. Never includes any part of the token.
         what: &'static str,
     },
     /// The responding node is not in the token's cluster.
@@ -103,14 +103,14 @@ impl Explain for JoinError {
             Self::NoResponse { said } => Explanation::new(
                 "E-JOIN-NO-ANSWER",
                 what,
-                tr!("join-timed-out-cause", why = received(&said.join("; "))),
+                tr!("join-timed-out-cause", why = localise_received(&said.join("; "))),
                 "check that this machine can reach one of these addresses and that the cluster \
                  has a leader, then run the same command again to resume",
             ),
             Self::Unreachable { address, said } => Explanation::new(
                 "E-JOIN-UNREACHABLE",
                 what,
-                tr!("join-unreachable-cause", address, why = received(&said.join("; "))),
+                tr!("join-unreachable-cause", address, why = localise_received(&said.join("; "))),
                 "specify a reachable address with --address, and open its port in every firewall \
                  and NAT on the path; the token is still valid",
             ),

@@ -25,9 +25,10 @@ pub const PENDING_FILE: &str = "join.pending";
 /// A joining node that has no identity yet.
 pub struct PendingJoin {
     dir: PathBuf,
-    /// Whether this attempt created the directory.
+    /// Whether this join attempt created the node's directory.
     created_dir: bool,
-    /// Whether these values are new, so that no earlier request can have used them.
+    /// Whether this join attempt was newly started rather than resumed, so that no earlier request
+    /// can have used its values.
     is_new: bool,
     /// Locks the directory against attempts with other tokens. `None` if another command holds the
     /// lock or the file system does not support locks.
@@ -63,8 +64,8 @@ fn damaged(dir: &Path) -> JoinError {
 }
 
 impl PendingJoin {
-    /// Resumes the attempt recorded in the directory, or starts a new one. Returns `None` if the
-    /// node has already joined.
+    /// Resumes the join attempt recorded in `dir`, or starts a new one. Returns `None` if the node
+    /// has already joined.
     ///
     /// # Errors
     ///
@@ -121,7 +122,7 @@ impl PendingJoin {
             token: format!("{:032x}", token.hash()),
             address: address.to_owned(),
             incarnation: format!("{incarnation:032x}"),
-            key: HEXLOWER.encode(pending.key.serialized()),
+            key: HEXLOWER.encode(pending.key.pkcs8_der()),
         };
         // Serialising a struct of strings cannot fail.
         let text = toml::to_string(&written).expect("TOML");
@@ -202,24 +203,24 @@ impl PendingJoin {
     /// Fails if a file cannot be written or the cluster's response is invalid.
     pub fn write_node_files(
         &self,
-        joined: &JoinGrant,
+        grant: &JoinGrant,
         listen: &str,
         address: &str,
     ) -> Result<NodeConfig, JoinError> {
         let identity =
-            self.key.identity(joined.certificate.clone(), joined.ca_certificate.clone())?;
-        if identity.node() != Some(joined.node) {
+            self.key.identity(grant.certificate.clone(), grant.ca_certificate.clone())?;
+        if identity.node() != Some(grant.node) {
             return Err(JoinError::Answer { what: "the certificate was issued to another node" });
         }
         let record = JoinedRecord {
             cluster: identity.cluster(),
-            node: joined.node,
+            node: grant.node,
             incarnation: self.incarnation,
-            members: joined.members.clone(),
+            members: grant.members.clone(),
         };
-        let (node, site) = (joined.node, joined.site.clone());
+        let (node, site) = (grant.node, grant.site.clone());
         let mut config = NodeConfig::new(node, site, address, "".into(), Profile::Metro);
-        config.timing = joined.timing;
+        config.timing = grant.timing;
         config.listen = listen.to_owned();
         identity.save(&self.dir.join(IDENTITY_FILE))?;
         write_private(&self.dir.join(CONFIG_FILE), config.to_toml().as_bytes())?;

@@ -28,8 +28,8 @@ impl TokenKey {
         hash(self.0.public_key().as_ref())
     }
 
-    /// Adds the public key and signature to a request.
-    pub fn prove(&self, request: &mut api::JoinRequest) {
+    /// Signs a join request, adding the token's public key and the signature.
+    pub fn sign(&self, request: &mut api::JoinRequest) {
         request.token_key = self.0.public_key().as_ref().to_vec().into();
         request.signature = self.0.sign(&signed_bytes(request)).as_ref().to_vec().into();
     }
@@ -47,8 +47,8 @@ pub fn verified_token_hash(request: &api::JoinRequest) -> Option<u128> {
     Some(hash(&request.token_key))
 }
 
-/// Returns the bytes to sign: every field except the signature, each length-prefixed so that the
-/// encoding is unambiguous.
+/// Returns the bytes of a join request to sign: every field except the signature, each
+/// length-prefixed so that the encoding is unambiguous.
 fn signed_bytes(request: &api::JoinRequest) -> Vec<u8> {
     let api::JoinRequest {
         cluster,
@@ -91,7 +91,7 @@ mod tests {
         assert_ne!(one.hash(), two.hash());
         for key in [one, two] {
             let mut request = request();
-            key.prove(&mut request);
+            key.sign(&mut request);
             assert_eq!(verified_token_hash(&request), Some(key.hash()));
             let sent = prost::Message::encode_to_vec(&request);
             assert!(!sent.windows(32).any(|window| window == [7; 32] || window == [8; 32]));
@@ -102,7 +102,7 @@ mod tests {
     fn tampered_request_fails_verification() {
         let key = TokenKey::from_secret(&[7; 32]);
         let mut sound = request();
-        key.prove(&mut sound);
+        key.sign(&mut sound);
         let changes: [fn(&mut api::JoinRequest); 9] = [
             |request| request.cluster = vec![9; 16].into(),
             |request| request.signing_request = vec![9; 150].into(),
@@ -115,7 +115,7 @@ mod tests {
             |request| request.signature = Vec::new().into(),
             |request| {
                 let mut other = request.clone();
-                TokenKey::from_secret(&[8; 32]).prove(&mut other);
+                TokenKey::from_secret(&[8; 32]).sign(&mut other);
                 request.token_key = other.token_key;
             },
         ];

@@ -80,7 +80,7 @@ impl JoinedRecord {
         let written: RawJoinedRecord = source.deserialise()?;
         let mut members = Vec::new();
         for member in &written.members {
-            members.push(member.read(&source, REMEDY)?.to_member());
+            members.push(member.validate(&source, REMEDY)?.to_member());
         }
         let number = |key, text| read_hex_id(&source, key, text, REMEDY);
         Ok(Self {

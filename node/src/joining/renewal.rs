@@ -31,18 +31,20 @@ use crate::peers::{MemberDirectory, PeerProbes, Peers};
 use crate::raft;
 use crate::replica::Raft;
 
-/// Interval between expiry checks. Polling copes with changes to the wall clock.
+/// Interval between certificate expiry checks. Polling copes with changes to the wall clock.
 const CHECK_INTERVAL: Duration = Duration::from_secs(60);
-/// Initial retry delay, which doubles after each failure.
+/// Initial delay before retrying a certificate renewal. Doubles after each failure.
 const RETRY_DELAY: Duration = Duration::from_secs(1);
-/// Maximum retry delay.
+/// Maximum delay before retrying a certificate renewal.
 const RETRY_DELAY_MAX: Duration = Duration::from_secs(3_600);
-/// Timeout for a voter's response, which involves reading a small file and signing.
+/// Timeout for a voter's response to a certificate renewal request, which involves reading a small
+/// file and signing.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
-/// Remaining lifetime, in seconds, below which a failed renewal is logged as an error.
+/// Remaining certificate lifetime, in seconds, below which a failed renewal is logged as an error.
 const ALARM_THRESHOLD_S: u64 = 7 * 86_400;
 
-/// While the retry delay is below this, a node that knows no voters is assumed to be starting up.
+/// While the certificate renewal's retry delay is below this, a node that knows no voters is
+/// assumed to be starting up.
 const STARTUP_GRACE: Duration = Duration::from_secs(60);
 
 #[derive(Debug, thiserror::Error)]
@@ -96,7 +98,7 @@ pub struct Renewal<RT: AsyncRuntime> {
 }
 
 impl<RT: AsyncRuntime> Renewal<RT> {
-    /// Runs for the node's lifetime.
+    /// Keeps the node's certificates of all key kinds renewed, for the node's lifetime.
     pub async fn run(self) {
         join_all(self.credentials.kinds().iter().map(|kind| self.keep_renewed(*kind))).await;
     }
@@ -141,8 +143,8 @@ impl<RT: AsyncRuntime> Renewal<RT> {
 
     /// Logs a missing P-256 certificate only once, since the operator may keep the CA key offline
     /// deliberately.
-    fn log_missing_p256(&self, error: &RenewalError, pause: Duration) {
-        if (STARTUP_GRACE..2 * STARTUP_GRACE).contains(&pause) {
+    fn log_missing_p256(&self, error: &RenewalError, retry_delay: Duration) {
+        if (STARTUP_GRACE..2 * STARTUP_GRACE).contains(&retry_delay) {
             tracing::warn!(
                 %error,
                 "this node has no P-256 certificate, so clients without Ed25519 support cannot \
@@ -195,7 +197,7 @@ impl<RT: AsyncRuntime> Renewal<RT> {
         }
         let held = self.credentials.current();
         let secret_store = self.secret_store.clone();
-        let ca = blocking::<RT, _>(move || secret_store.authority()).await;
+        let ca = run_blocking::<RT, _>(move || secret_store.authority()).await;
         let ca = ca.unwrap_or_else(|error| {
             tracing::warn!(%error, "failed to read the CA key; trying other voters");
             None
@@ -228,14 +230,14 @@ impl<RT: AsyncRuntime> Renewal<RT> {
             let metrics = metrics.borrow_watched();
             metrics.committed_membership_config.membership().voter_ids().collect()
         };
-        let mut others = self.directory.others();
+        let mut others = self.directory.other_members();
         others.retain(|(node, _)| voters.contains(node));
         if others.is_empty() {
             return Err(RenewalError::NoVoters);
         }
         let mut failures = Vec::new();
         for (node, member) in others {
-            let mut peer = self.peers.urgent(node, &member);
+            let mut peer = self.peers.urgent_client(node, &member);
             let renew_request = RenewRequest { signing_request: request.clone().into() };
             let answer = RT::timeout(REQUEST_TIMEOUT, peer.renew(renew_request)).await;
             let read = match answer {
@@ -281,7 +283,7 @@ fn check_fresh(renewed: &Identity, now_ms: u64) -> Result<ValidityPeriod, Renewa
 }
 
 /// Runs file I/O on a blocking thread.
-async fn blocking<RT: AsyncRuntime, T: Send + 'static>(
+async fn run_blocking<RT: AsyncRuntime, T: Send + 'static>(
     work: impl FnOnce() -> Result<T, IdentityError> + Send + 'static,
 ) -> Result<T, IdentityError> {
     let worked = RT::spawn_blocking(work).await;
@@ -296,7 +298,7 @@ async fn install_identity<RT: AsyncRuntime>(
     identity: Identity,
 ) -> Result<(), IdentityError> {
     let (stored, secret_store) = (identity.clone(), secret_store.clone());
-    blocking::<RT, _>(move || secret_store.store_identity(&stored)).await?;
+    run_blocking::<RT, _>(move || secret_store.store_identity(&stored)).await?;
     credentials.replace(identity)
 }
 
@@ -426,7 +428,7 @@ mod tests {
     #[test]
     fn certificate_from_wrong_clock_is_rejected() {
         let ca = authority();
-        let signed_at = |day: u64| identity(&ca, Validity::of_node(day * DAY_MS));
+        let signed_at = |day: u64| identity(&ca, Validity::for_node(day * DAY_MS));
         assert!(check_fresh(&signed_at(20_000), NOW_MS).is_ok());
         assert!(check_fresh(&signed_at(19_950), NOW_MS).is_ok(), "renewal is not due for ten days");
         for (day, expected) in
@@ -440,7 +442,8 @@ mod tests {
     #[tokio::test]
     async fn renewed_identity_is_persisted_before_use() {
         let ca = authority();
-        let (old, new) = (identity(&ca, days(0, 20_001)), identity(&ca, Validity::of_node(NOW_MS)));
+        let (old, new) =
+            (identity(&ca, days(0, 20_001)), identity(&ca, Validity::for_node(NOW_MS)));
         for is_full in [false, true] {
             let credentials = Credentials::new(old.clone(), Arc::new(FixedClock)).unwrap();
             let stored = Arc::new(MockSecretStore::new(None, is_full));

@@ -29,8 +29,9 @@ use crate::submit::{Answer, COMMAND_DEADLINE};
 
 pub(crate) const MESSAGE_BYTES_MAX: usize = 4 << 10;
 
-/// Minimum interval between leader lookups for locally invalid tokens, so that bogus tokens cost
-/// the cluster almost nothing. A lagging node catches up within this time.
+/// Minimum interval between queries to the leader about join tokens that are invalid in the local
+/// state, so that bogus tokens cost the cluster almost nothing. A lagging node catches up within
+/// this time.
 const LEADER_LOOKUP_INTERVAL: Duration = Duration::from_secs(1);
 
 pub struct JoiningService<RT: AsyncRuntime> {
@@ -39,7 +40,7 @@ pub struct JoiningService<RT: AsyncRuntime> {
     secret_store: Arc<dyn SecretStore>,
     principal: PrincipalId,
     timing: Timing,
-    /// Rate-limits leader lookups for locally invalid tokens.
+    /// Rate-limits queries to the leader about join tokens that are invalid in the local state.
     lookup_limit: RateLimit<RT>,
 }
 
@@ -57,8 +58,8 @@ fn refusal(code: &str, message: impl Into<String>) -> api::JoinRefused {
 }
 
 /// Builds a "retry shortly" response that reveals nothing about the cluster.
-fn nowhere(why: &str) -> Outcome {
-    Outcome::Elsewhere(api::JoinElsewhere { why: why.to_owned(), ..Default::default() })
+fn nowhere(reason: &str) -> Outcome {
+    Outcome::Elsewhere(api::JoinElsewhere { why: reason.to_owned(), ..Default::default() })
 }
 
 fn refused(joiner: &Joiner, rejection: &Rejection) -> Outcome {
@@ -77,8 +78,8 @@ fn validate_token(centre: &Centre, joiner: &Joiner, now: LogTime) -> Result<(), 
 }
 
 impl<RT: AsyncRuntime> JoiningService<RT> {
-    /// Creates the service. `keeper` provides the CA key if this node has it, `principal` submits
-    /// the commands, and `timing` is the cluster-wide Raft timing.
+    /// Creates the service. `secret_store` provides the CA key if this node has it, `principal`
+    /// submits the commands, and `timing` is the cluster-wide Raft timing.
     pub fn new(
         node: Node<RT>,
         peers: Peers<RT>,
@@ -158,8 +159,8 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
         }
     }
 
-    /// Validates the joiner's token, locally first, so that a bad token writes no entry and usually
-    /// costs other nodes nothing. A joiner without a valid token learns no addresses.
+    /// Validates the joining node's token, locally first, so that a bad token writes no log entry
+    /// and usually costs other nodes nothing. A node without a valid token learns no addresses.
     async fn check_token(&self, joiner: &Joiner) -> Result<(), Outcome> {
         let verdict = validate_token(self.node.state().view().centre(), joiner, self.node.now());
         let is_good = verdict.is_ok();
@@ -230,7 +231,7 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
             rules: feature_level,
             ..
         } = request;
-        let own = self.node.directory().own().cluster;
+        let own = self.node.directory().own_identity().cluster;
         if fixed_bytes(&cluster).map(u128::from_be_bytes) != Some(own) {
             let message = format!("the token was not issued by cluster {}", ClusterId(own));
             return Err(refusal("join-other-cluster", message));
@@ -306,14 +307,18 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
 
     /// Redirects a joiner with a valid token to other nodes. Voters come first, since they hold the
     /// CA key.
-    fn elsewhere(&self, why: &str) -> Outcome {
-        Outcome::Elsewhere(self.redirect(why))
+    fn elsewhere(&self, reason: &str) -> Outcome {
+        Outcome::Elsewhere(self.redirect(reason))
     }
 
     fn redirect(&self, why: &str) -> api::JoinElsewhere {
         let voters: Vec<_> = self.node.raft().voter_ids().collect();
-        let (mut first, others): (Vec<_>, Vec<_>) =
-            self.node.directory().others().into_iter().partition(|(n, _)| voters.contains(n));
+        let (mut first, others): (Vec<_>, Vec<_>) = self
+            .node
+            .directory()
+            .other_members()
+            .into_iter()
+            .partition(|(n, _)| voters.contains(n));
         first.extend(others);
         let addresses = first.into_iter().map(|(_, member)| member.address).take(5).collect();
         api::JoinElsewhere { addresses, why: why.to_owned(), unreachable: false }

@@ -12,13 +12,13 @@ use super::{JoinError, TokenKey};
 use crate::config::is_address;
 use crate::identity::{ClusterId, sha256};
 
-/// Token prefix, including the format version.
+/// Prefix of a join token, including the format version.
 const PREFIX: &str = "qcj2.";
-/// Prefix of legacy tokens, whose secret was sent over the wire.
+/// Prefix of legacy join tokens, whose secret was sent over the wire.
 const LEGACY_PREFIX: &str = "qcj1.";
-/// Length of the trailing checksum, in bytes.
+/// Length of a join token's trailing checksum, in bytes.
 const CHECKSUM_BYTES: usize = 4;
-/// Maximum token length: enough for five 259-byte addresses and the other fields.
+/// Maximum length of a join token: enough for five 259-byte addresses and the other fields.
 const TEXT_BYTES_MAX: usize = 4_096;
 const ADDRESSES_MAX: usize = 5;
 

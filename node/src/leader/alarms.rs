@@ -46,7 +46,7 @@ use crate::submit::Answer;
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
 impl<RT: AsyncRuntime> LeaderTasks<RT> {
-    /// Raises and clears alarms.
+    /// Periodically evaluates the alarm conditions, raising and clearing alarms accordingly.
     pub(super) async fn run_alarms(self: Arc<Self>) {
         let mut before = None;
         // When this leader first saw each member, and each disconnected connector.
@@ -72,7 +72,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             keep_unproven(&mut now, &active_alarms, &facts, &visibility);
             if let Some(before) = &before {
                 for command in due_commands(before, &now, &active_alarms) {
-                    let answer = self.write(command.clone()).await;
+                    let answer = self.submit_as_leader(command.clone()).await;
                     if !matches!(answer, Answer::Committed { .. }) {
                         // The next check retries the command.
                         tracing::warn!(?command, ?answer, "failed to commit an alarm update");
@@ -85,13 +85,13 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         }
     }
 
-    /// Collects the facts and the active alarms. Returns `None` if alarms are disabled, as in a
-    /// replay cluster, which has no on-call staff.
+    /// Collects the inputs to the alarm rules, and the active alarms. Returns `None` if alarms are
+    /// disabled, as in a replay cluster, which has no on-call staff.
     async fn collect_facts(
         &self,
         tracked: &mut BTreeMap<NodeId, RT::Instant>,
-        gone: &mut BTreeMap<PrincipalId, RT::Instant>,
-        recent: &mut RecentSamples,
+        disconnected_since: &mut BTreeMap<PrincipalId, RT::Instant>,
+        recent_samples: &mut RecentSamples,
     ) -> Option<(AlarmFacts, Vec<Alarm>)> {
         let (
             sites,
@@ -99,7 +99,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             connectors,
             active_alarms,
             reporting_days_expiring,
-            outdated,
+            outdated_calendars,
             webhooks,
             board,
         ) = {
@@ -127,8 +127,9 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             let connectors = connectors.collect();
             let by = now.plus(CALENDAR_EXPIRY_WARNING);
             let reporting_days_expiring = centre.settings().days_end().is_some_and(|end| end <= by);
-            let outdated = centre.timetables().filter(|timetable| timetable.outdated);
-            let outdated = outdated.map(|timetable| timetable.of.clone()).collect();
+            let outdated_calendars = centre.timetables().filter(|timetable| timetable.outdated);
+            let outdated_calendars =
+                outdated_calendars.map(|timetable| timetable.of.clone()).collect();
             let webhooks =
                 centre.webhooks().map(|webhook| WebhookFacts::of(webhook, now)).collect();
             let sites = centre.tables().sites().map(site).collect();
@@ -140,7 +141,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                 connectors,
                 active_alarms,
                 reporting_days_expiring,
-                outdated,
+                outdated_calendars,
                 webhooks,
                 board,
             )
@@ -158,12 +159,12 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                 is_alarm_active: false,
             });
             let queues: Vec<_> = queues.collect();
-            let calendars = board.calendars_that_end(CALENDAR_EXPIRY_WARNING);
-            (queues, calendars.into_iter().cloned().collect())
+            let expiring_calendars = board.calendars_that_end(CALENDAR_EXPIRY_WARNING);
+            (queues, expiring_calendars.into_iter().cloned().collect())
         });
         // An error means that the node is shutting down.
-        let (mut queues, calendars) = collected.await.ok()?;
-        recent.update(now, &mut queues);
+        let (mut queues, expiring_calendars) = collected.await.ok()?;
+        recent_samples.update(now, &mut queues);
         for queue in &mut queues {
             let alarm = format!("{SERVICE_LEVEL_ALARM}:{}", queue.id);
             queue.is_alarm_active =
@@ -174,29 +175,30 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             sites,
             island,
             nodes,
-            connectors: Self::connector_facts(connectors, gone, &active_alarms),
+            connectors: Self::connector_facts(connectors, disconnected_since, &active_alarms),
             queues,
-            calendars,
+            expiring_calendars,
             reporting_days_expiring,
-            outdated,
+            outdated_calendars,
             webhooks,
             now_ms: self.wall_clock.now_ms(),
         };
         Some((facts, active_alarms))
     }
 
-    /// Determines what this leader can observe. `answering` tracks since when each node has answered it.
+    /// Determines which alarm conditions this leader can observe. `responsive_since` tracks since
+    /// when each node has been responding to it.
     async fn visibility(
         &self,
-        answering: &mut BTreeMap<NodeId, RT::Instant>,
+        responsive_since: &mut BTreeMap<NodeId, RT::Instant>,
         facts: &AlarmFacts,
         active: &[Alarm],
     ) -> Visibility {
         let now = RT::Instant::now();
         let nodes: BTreeSet<_> =
             self.peer_probes.readings().into_keys().chain([self.node]).collect();
-        *answering =
-            nodes.iter().map(|node| (*node, *answering.get(node).unwrap_or(&now))).collect();
+        *responsive_since =
+            nodes.iter().map(|node| (*node, *responsive_since.get(node).unwrap_or(&now))).collect();
         let is_unjudged =
             self.peer_probes.clock_error_ms().is_none() && nodes.len() < facts.nodes.len();
         let mut stranded = BTreeSet::new();
@@ -209,9 +211,9 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             // The scan fails only when the node is stopping.
             stranded = scan.await.unwrap_or_default();
         }
-        let answering = answering.iter();
+        let responsive_since = responsive_since.iter();
         Visibility {
-            answering: answering
+            responsive_for: responsive_since
                 .map(|(node, at)| (*node, now.saturating_duration_since(*at)))
                 .collect(),
             unjudged_clock: is_unjudged.then_some(self.node),
@@ -219,28 +221,28 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         }
     }
 
-    /// Returns the facts about disconnected connectors, recording in `gone` when this leader first
-    /// noticed each.
+    /// Returns the alarm inputs for the `disconnected` connectors, recording in
+    /// `disconnected_since` when this leader first noticed each.
     fn connector_facts(
-        now_gone: Vec<(PrincipalId, SiteId)>,
-        gone: &mut BTreeMap<PrincipalId, RT::Instant>,
+        disconnected: Vec<(PrincipalId, SiteId)>,
+        disconnected_since: &mut BTreeMap<PrincipalId, RT::Instant>,
         active_alarms: &[Alarm],
     ) -> Vec<ConnectorFacts> {
         let now = RT::Instant::now();
-        gone.retain(|tracked, _| now_gone.iter().any(|(id, _)| id == tracked));
-        let facts = now_gone.into_iter().map(|(id, site)| {
-            let since = *gone.entry(id.clone()).or_insert(now);
+        disconnected_since.retain(|tracked, _| disconnected.iter().any(|(id, _)| id == tracked));
+        let facts = disconnected.into_iter().map(|(id, site)| {
+            let since = *disconnected_since.entry(id.clone()).or_insert(now);
             ConnectorFacts::new(id, site, now.saturating_duration_since(since), active_alarms)
         });
         facts.collect()
     }
 
-    /// Returns both addresses of each cloned data directory. This node learns of its own clone only
-    /// from its peers.
+    /// Returns, for each node whose data directory has been cloned, the addresses of both copies.
+    /// This node learns of its own clone only from its peers.
     fn cloned_disks(&self) -> BTreeMap<NodeId, [String; 2]> {
         let copies = self.directory.clone_detector();
         let others = self.peer_probes.readings().into_keys();
-        let others = others.filter_map(|node| Some((node, copies.of(node)?)));
+        let others = others.filter_map(|node| Some((node, copies.clone_addresses(node)?)));
         others.chain(self.peer_probes.clone_addresses().map(|at| (self.node, at))).collect()
     }
 

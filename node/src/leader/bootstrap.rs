@@ -19,8 +19,8 @@ use crate::submit::Answer;
 const BOOTSTRAP_STEP_INTERVAL: Duration = Duration::from_millis(100);
 
 impl<RT: AsyncRuntime> LeaderTasks<RT> {
-    /// Writes the initial members. Each step derives from the state, so a new leader continues
-    /// where the old one stopped.
+    /// Writes the cluster's initial members into the replicated state. Each step derives from that
+    /// state, so a new leader continues where the old one stopped.
     pub(super) async fn bootstrap_cluster(self: Arc<Self>, bootstrap: BootstrapConfig) {
         // Log each rejection once, not ten times a second.
         let mut refused: Option<String> = None;

@@ -14,7 +14,8 @@ use crate::raft::NodeId;
 use crate::replica::HaltReason;
 
 const PROBE_INTERVAL: Duration = Duration::from_secs(1);
-/// Probe interval while the log is empty, since the first timestamp waits for the peers' clocks.
+/// Interval between probes of the peers' clocks while the log is empty, since the first timestamp
+/// waits for those readings.
 const INITIAL_PROBE_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Delay after a failed leadership transfer. Writes are blocked during each attempt.
@@ -87,7 +88,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                 && let Some(to) = self.clock.correction(wall_ms)
                 && !self.state.view().centre().is_replay()
             {
-                let answer = self.write(ClusterCommand::SetTime { to }).await;
+                let answer = self.submit_as_leader(ClusterCommand::SetTime { to }).await;
                 tracing::warn!(
                     to_ms = to.0,
                     ?answer,
@@ -116,13 +117,13 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         }
     }
 
-    /// Warns once about each peer whose round-trip time exceeds this node's timing. Late heartbeat
-    /// responses make the cluster consider the leader lost.
-    fn warn_of_slow_peers(&self, slow: &mut BTreeSet<NodeId>) {
+    /// Warns once about each peer whose round-trip time is too long for this node's Raft timing.
+    /// Late heartbeat responses make the cluster consider the leader lost.
+    fn warn_of_slow_peers(&self, warned_peers: &mut BTreeSet<NodeId>) {
         for (node, reading) in self.peer_probes.readings() {
             if reading.round_trip <= self.round_trip_max {
-                slow.remove(&node);
-            } else if slow.insert(node) {
+                warned_peers.remove(&node);
+            } else if warned_peers.insert(node) {
                 tracing::warn!(
                     node,
                     round_trip_ms = reading.round_trip.as_millis() as u64,

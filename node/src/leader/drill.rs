@@ -39,29 +39,31 @@ use crate::raft::stored::log_id_from_stored;
 use crate::raft::{LeaderId, LogId, NodeId};
 use crate::submit::Answer;
 
-/// Interval between checks and between ticks during a drill.
+/// Interval between checks of a running drill, and between the tick entries written during it.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
-/// Interval at which the leader evaluates a drill or recalls the site.
+/// Interval at which the leader evaluates a drill, or tells the drilled site to rejoin.
 const STEP_INTERVAL: Duration = Duration::from_secs(1);
-/// Timeout for a call to a node of the drilled site.
+/// Timeout for an RPC to a node of the drilled site.
 const CALL_TIMEOUT: Duration = Duration::from_millis(800);
 /// Timeout for writing a drill command, after which the next check retries.
 const WRITE_TIMEOUT: Duration = Duration::from_secs(2);
-/// Minimum time without a leader before a node recalls the site.
+/// Minimum time without a leader before a node tells the drilled site to rejoin.
 const LEADERLESS_MIN: Duration = Duration::from_secs(5);
-/// The same threshold in leader leases; the longer of the two applies. An election after losing the
-/// leader's site takes three leases.
+/// Number of leader leases without a leader before a node tells the drilled site to rejoin, unless
+/// `LEADERLESS_MIN` is longer. An election after losing the leader's site takes three leases.
 const LEADERLESS_LEASES: u32 = 8;
-/// A site that returns at least this early must have been recalled, since clock skew is smaller.
-const EARLY_MS: u64 = 2_000;
-/// Maximum time for which work is counted after the failure, further capped by the planned
-/// duration.
+/// A drilled site that rejoins at least this many milliseconds early must have been told to, since
+/// clock skew is smaller.
+const EARLY_RETURN_MS: u64 = 2_000;
+/// How long a drill's report keeps counting contacts after the rehearsed failure, in milliseconds.
+/// Further capped by the drill's planned duration.
 const AFTERMATH_MAX_MS: u64 = 60_000;
-/// Maximum time to wait for the site to return to service before closing the report.
+/// Maximum time to wait for a drilled site to return to service before closing the drill's report.
 const RETURN_TIMEOUT_MS: u64 = 600_000;
-/// Maximum time to wait for the returned nodes to report their last applied entries.
+/// Maximum time to wait after a drill for the rejoined nodes to report their last applied log
+/// entries.
 const REPORT_TIMEOUT_MS: u64 = 30_000;
-/// Maximum time to wait for the site to merge its island.
+/// Maximum time to wait for a drilled site to merge its island.
 const MERGE_TIMEOUT_MS: u64 = 30_000;
 
 /// Interval between reminders to nodes that had not confirmed the drill's end when the report was
@@ -72,18 +74,20 @@ const REMINDER_INTERVAL: Duration = Duration::from_secs(5);
 #[derive(Default)]
 struct DrillProgress {
     drill: u64,
-    /// Whether the site has been recalled in response to the abort.
+    /// Whether the drilled site has been told to rejoin because the drill was aborted.
     abort_notified: bool,
-    /// The reports from the site's nodes.
+    /// Each drilled node's report of its last applied log entry.
     reports: BTreeMap<NodeId, RejoinReport>,
 }
 
 /// A node's report of its last applied entry before it rejoined.
 #[derive(Clone, Copy, Default)]
 struct RejoinReport {
-    /// The entry, or `None` if the node does not know it.
+    /// The last log entry that the node applied before rejoining, or `None` if the node does not
+    /// know it.
     applied: Option<LogId>,
-    /// Whether the cluster has this entry, or `None` if that is not yet or no longer known.
+    /// Whether the cluster's log contains the node's last applied entry, or `None` if that is not
+    /// yet or no longer known.
     is_in_log: Option<bool>,
 }
 
@@ -114,7 +118,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             let is_running = || self.state.view().centre().running_drill().is_some();
             if was_still && self.is_unfenced() && self.is_leader() && is_running() {
                 // Ignore failures; they are what the ticks measure.
-                let _ = self.write(ClusterCommand::Tick).await;
+                let _ = self.submit_as_leader(ClusterCommand::Tick).await;
             }
         }
     }
@@ -142,7 +146,11 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             match answers {
                 Some(answers) => {
                     let each = answers.by_node.into_iter().map(|(node, at)| (node, at.map(since)));
-                    detector.record_responses(answers.leader, since(answers.quorum), each);
+                    detector.record_responses(
+                        answers.leader,
+                        since(answers.quorum_responded_at),
+                        each,
+                    );
                 }
                 None => detector.end_term(),
             }
@@ -222,8 +230,8 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
     }
 
     /// Returns whether there has been no leader, or no quorum for this leader, for much longer than
-    /// an election takes. `running` is how long this node has been watching.
-    async fn is_leaderless_too_long(&self, running: Duration) -> bool {
+    /// an election takes. `observed_for` is how long this node has been watching.
+    async fn is_leaderless_too_long(&self, observed_for: Duration) -> bool {
         let since = |at: RT::Instant| RT::Instant::now().saturating_duration_since(at);
         let unresponsive = match super::last_quorum_response(&self.raft) {
             Some((_, answered)) => Some(since(answered)),
@@ -235,7 +243,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                 responded.into_iter().chain(self.clock.since_attended()).min()
             }
         };
-        unresponsive.unwrap_or(running) > self.leaderless_threshold()
+        unresponsive.unwrap_or(observed_for) > self.leaderless_threshold()
     }
 
     /// Aborts the drill if it must not continue.
@@ -247,7 +255,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         let why = Label::new(&why).or_else(|_| Label::new("it is unsafe to continue"));
         let Ok(why) = why else { return };
         let abort = DrillCommand::Abort { drill: drill.id, why };
-        let answer = RT::timeout(WRITE_TIMEOUT, self.write(abort)).await;
+        let answer = RT::timeout(WRITE_TIMEOUT, self.submit_as_leader(abort)).await;
         if !matches!(answer, Ok(Answer::Committed { .. })) {
             tracing::warn!(drill = %drill.id, ?answer, "failed to abort the drill; will retry");
         }
@@ -269,7 +277,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             return Some(format!("quorum is at risk: voter {node} is unreachable"));
         }
         // An early return means that a node saw no leader and recalled the site.
-        let is_early = drill.until.since(self.clock.estimate()).0 > EARLY_MS;
+        let is_early = drill.until.since(self.clock.estimate()).0 > EARLY_RETURN_MS;
         let is_back = |node: &acd::ids::NodeId| detector.is_responsive(node.0);
         if is_early && drill.facts.lost.is_some() && drill.nodes.iter().any(is_back) {
             return Some("the site was recalled early because a node saw no leader".to_owned());
@@ -293,8 +301,8 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         violated_stop_rule(drill, longest, &self.query_islands(drill).await)
     }
 
-    /// Queries the service on the drilled site's islands, if a stop rule needs it. Nodes that do not answer are left out: they
-    /// are down, or run a release without this method.
+    /// Queries how the drilled site's islands are serving contacts, if a stop rule needs it. Nodes
+    /// that do not respond are left out: they are down, or run a release without this method.
     async fn query_islands(&self, drill: &Drill) -> Vec<DrillServiceResponse> {
         if !drill.island || drill.plan.stop == StopRule::default() {
             return Vec::new();
@@ -302,17 +310,18 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         let members =
             drill.nodes.iter().filter_map(|node| Some((node.0, self.directory.get(node.0)?)));
         let calls = members.map(|(node, member)| {
-            let mut peer = self.peers.urgent(node, &member);
+            let mut peer = self.peers.urgent_client(node, &member);
             let request = DrillServiceRequest { drill: drill.id.0 };
             async move { RT::timeout(CALL_TIMEOUT, peer.drill_service(request)).await.ok()?.ok() }
         });
         join_all(calls).await.into_iter().flatten().map(tonic::Response::into_inner).collect()
     }
 
-    /// Recalls the site and closes the report once the site is back in service.
-    async fn close_drill(&self, drill: &Drill, now: LogTime, memory: &mut DrillProgress) {
-        self.recall_site(drill, memory).await;
-        for report in memory.reports.values_mut() {
+    /// Tells the drilled site to rejoin, and closes the drill's report once the site is back in
+    /// service.
+    async fn close_drill(&self, drill: &Drill, now: LogTime, progress: &mut DrillProgress) {
+        self.recall_site(drill, progress).await;
+        for report in progress.reports.values_mut() {
             // Compare now, since the entry may have been purged by the time the report is closed.
             if let (None, Some(id)) = (report.is_in_log, report.applied) {
                 report.is_in_log = self.has_entry(id).await;
@@ -337,7 +346,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         let has_all = !islands.is_empty() && islands.iter().all(|island| island.whole);
         let is_new = active.is_some_and(|at| now.since(at).0 < MERGE_TIMEOUT_MS);
         let gives_back = drill.island && is_new && !has_all;
-        let all_reported = drill.nodes.iter().all(|node| memory.reports.contains_key(&node.0));
+        let all_reported = drill.nodes.iter().all(|node| progress.reports.contains_key(&node.0));
         let aftermath = drill.plan.duration.0.min(AFTERMATH_MAX_MS);
         let is_done = is_settled
             && !gives_back
@@ -347,12 +356,12 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             return;
         }
         let mut logs = Vec::new();
-        for (node, report) in memory.reports.iter().take(acd::limits::DRILL_LOGS_MAX) {
+        for (node, report) in progress.reports.iter().take(acd::limits::DRILL_LOGS_MAX) {
             let index = report.applied.map_or(0, |id| id.index);
             logs.push(LogCheck { node: acd::ids::NodeId(*node), index, same: report.is_in_log });
         }
         let end = DrillCommand::End { drill: drill.id, logs };
-        let answer = RT::timeout(WRITE_TIMEOUT, self.write(end)).await;
+        let answer = RT::timeout(WRITE_TIMEOUT, self.submit_as_leader(end)).await;
         match answer {
             Ok(Answer::Committed { .. }) => tracing::info!(drill = %drill.id, "drill finished"),
             answer => {
@@ -362,7 +371,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
     }
 
     /// Notifies the site's nodes that the drill has ended and records their last applied entries.
-    async fn recall_site(&self, drill: &Drill, memory: &mut DrillProgress) {
+    async fn recall_site(&self, drill: &Drill, progress: &mut DrillProgress) {
         let mut report =
             self.notify_drill_end(drill.id.0, drill.nodes.iter().map(|node| node.0)).await;
         if drill.nodes.contains(&acd::ids::NodeId(self.node)) {
@@ -370,7 +379,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         }
         for (node, applied) in report {
             // Keep the first answer, which a restarted node may have forgotten.
-            let entry = memory.reports.entry(node).or_default();
+            let entry = progress.reports.entry(node).or_default();
             entry.applied = entry.applied.or(applied);
         }
     }
@@ -385,7 +394,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         let others = nodes.filter(|node| *node != self.node);
         let calls = others.filter_map(|node| Some((node, self.directory.get(node)?)));
         let calls = calls.map(|(node, member)| {
-            let mut peer = self.peers.urgent(node, &member);
+            let mut peer = self.peers.urgent_client(node, &member);
             async move {
                 let call = peer.end_drill(EndDrillRequest { drill });
                 let answer = RT::timeout(CALL_TIMEOUT, call).await.ok()?.ok()?.into_inner();
@@ -395,7 +404,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         join_all(calls).await.into_iter().flatten().collect()
     }
 
-    /// Returns whether the leader's log contains this entry, or `None` if it has been purged or
+    /// Returns whether the leader's log contains the entry `id`, or `None` if it has been purged or
     /// Raft has stopped.
     async fn has_entry(&self, id: LogId) -> Option<bool> {
         let found = self.raft.with_raft_state(move |state| {
@@ -413,7 +422,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
     }
 }
 
-/// Returns a human-readable message if another site is out of service.
+/// Returns a human-readable message if a site other than the drilled one is out of service.
 fn unhealthy_site_reason(centre: &Centre, drill: &Drill) -> Option<String> {
     let mut sites: Vec<_> = centre.tables().sites().filter(|s| s.id() != drill.site()).collect();
     sites.sort_by_key(|site| site.id());

@@ -28,19 +28,19 @@ use acd::ids::SiteId;
 use crate::config::SiteDelays;
 use crate::raft::{LeaderId, NodeId};
 
-/// Divisor of the suspect delay that caps how much of a quorum outage counts as quorum time,
-/// leaving the remaining nodes the rest of the delay to respond. A quorum response older than the
-/// same fraction is stale.
+/// The suspect delay divided by this caps how much of a quorum outage counts against unresponsive
+/// nodes, leaving them the rest of the delay to respond. A quorum response older than the same
+/// fraction is stale.
 const SUSPECT_DELAY_DIVISOR: u32 = 2;
 
 /// Maximum lag, in entries, at which a node counts as caught up. Under load, this many are in
 /// flight to every node (`batches_in_flight`).
 pub(super) const CAUGHT_UP_LAG_MAX: u64 = 32;
 
-/// Initial delay before retrying a finding that was rejected or not written. Doubles with each
-/// retry.
+/// Initial delay before retrying a failure detector verdict that was rejected or not written to the
+/// log. Doubles with each retry.
 const RETRY_DELAY: Duration = Duration::from_secs(1);
-/// Maximum delay before retrying a finding.
+/// Maximum delay before retrying the write of a failure detector verdict.
 const RETRY_DELAY_MAX: Duration = Duration::from_secs(60);
 
 /// A verdict of the failure detector. Variants are ordered by urgency.
@@ -74,11 +74,12 @@ impl Finding {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DueFinding {
     pub finding: Finding,
-    /// The quorum time elapsed without a response.
+    /// How long the site or node has not responded, counting only time with a quorum.
     pub unreachable_for: Duration,
 }
 
-/// Tracks the nodes' responses. Times are durations since a fixed instant before the term.
+/// Decides from the nodes' responses to the leader which sites and nodes are suspect or lost. Times
+/// are durations since a fixed instant before the term.
 pub struct FailureDetector {
     own_id: NodeId,
     delays: SiteDelays,
@@ -89,7 +90,7 @@ struct TermState {
     leader: LeaderId,
     /// When a quorum last responded.
     last_quorum: Duration,
-    /// The total quorum time.
+    /// The total time for which the leader has had a quorum in this term.
     quorum_time: Duration,
     nodes: BTreeMap<NodeId, NodeLiveness>,
     retries: BTreeMap<Finding, FindingRetry>,
@@ -99,16 +100,18 @@ struct TermState {
 struct NodeLiveness {
     /// The time of the last acknowledged message, or `None` if there was none in this term.
     last_ack: Option<Duration>,
-    /// The quorum time at that moment, or when tracking began.
+    /// The leader's accumulated time with a quorum at the node's last acknowledgement, or when
+    /// tracking began.
     quorum_time: Duration,
-    /// The quorum time at the last check for sessions or streams.
+    /// The leader's accumulated time with a quorum when the node was last checked for sessions or
+    /// streams.
     checked_at: Option<Duration>,
 }
 
-/// Retry state of a finding that was submitted but is still due.
+/// Retry state of a failure detector verdict that was submitted but is still due.
 #[derive(Clone, Copy)]
 struct FindingRetry {
-    /// The quorum time at which to retry.
+    /// When to retry, measured in the leader's accumulated time with a quorum.
     retry_at: Duration,
     backoff: Duration,
 }
@@ -127,19 +130,19 @@ impl FailureDetector {
     pub fn record_responses(
         &mut self,
         leader: LeaderId,
-        quorum: Duration,
-        answered: impl IntoIterator<Item = (NodeId, Option<Duration>)>,
+        quorum_responded_at: Duration,
+        responses: impl IntoIterator<Item = (NodeId, Option<Duration>)>,
     ) {
         if self.term.as_ref().is_none_or(|term| term.leader != leader) {
             self.term = None;
         }
-        let term = self.term.get_or_insert_with(|| TermState::start(leader, quorum));
-        let passed = quorum.saturating_sub(term.last_quorum);
+        let term = self.term.get_or_insert_with(|| TermState::start(leader, quorum_responded_at));
+        let passed = quorum_responded_at.saturating_sub(term.last_quorum);
         term.quorum_time += passed.min(self.delays.suspect / SUSPECT_DELAY_DIVISOR);
-        term.last_quorum = term.last_quorum.max(quorum);
+        term.last_quorum = term.last_quorum.max(quorum_responded_at);
         let before = std::mem::take(&mut term.nodes);
         let quorum_time = term.quorum_time;
-        let now = answered.into_iter().map(|(node, last_ack)| {
+        let now = responses.into_iter().map(|(node, last_ack)| {
             let before = before.get(&node).copied();
             let answers =
                 before.unwrap_or(NodeLiveness { last_ack: None, quorum_time, checked_at: None });
@@ -156,7 +159,7 @@ impl FailureDetector {
         term.nodes = now.collect();
     }
 
-    /// Returns the quorum time since a node last responded.
+    /// Returns how long `node` has not responded, counting only time with a quorum.
     pub fn unreachable_for(&self, node: NodeId) -> Duration {
         self.term.as_ref().map_or(Duration::ZERO, |term| term.unreachable_for(node, self.own_id))
     }
@@ -167,10 +170,11 @@ impl FailureDetector {
         term.is_some_and(|term| term.is_responsive(node, self.own_id, self.delays.suspect))
     }
 
-    /// Returns the next finding to write. The same finding is returned again only after a backoff.
+    /// Returns the next verdict to write to the log. The same verdict is returned again only after
+    /// a backoff.
     ///
-    /// `centre` must include everything committed before this term. `behind` returns a node's lag
-    /// in entries, if known.
+    /// `centre` must include everything committed before this term. `lag` returns a node's lag in
+    /// entries, if known.
     pub fn next_finding(
         &mut self,
         now: Duration,
@@ -222,7 +226,7 @@ impl FailureDetector {
 }
 
 /// Returns the sites that have not responded to a new leader and are not yet marked unreachable.
-/// `answered` says whether each Raft member has responded.
+/// `has_responded` says whether each Raft member has responded.
 ///
 /// A new leader suspects these sites after one heartbeat, which is at least two round trips, and
 /// before writing other commands. A site that failed together with the previous leader may have the
@@ -230,35 +234,35 @@ impl FailureDetector {
 /// site that was merely slow returns to service immediately.
 pub(super) fn unresponsive_sites(
     centre: &Centre,
-    own: NodeId,
-    answered: &BTreeMap<NodeId, bool>,
+    own_id: NodeId,
+    has_responded: &BTreeMap<NodeId, bool>,
 ) -> Vec<SiteId> {
-    let sites =
-        expected_nodes(centre, own, |node| answered.contains_key(&node)).unwrap_or_default();
+    let sites = expected_nodes(centre, own_id, |node| has_responded.contains_key(&node))
+        .unwrap_or_default();
     let is_unheard = |(id, nodes): &(&SiteId, Vec<NodeId>)| {
         let is_news =
             centre.site(id).is_some_and(|site| site.state != SiteState::Lost && !site.silent);
-        is_news && !nodes.iter().any(|node| *node == own || answered[node])
+        is_news && !nodes.iter().any(|node| *node == own_id || has_responded[node])
     };
     sites.into_iter().filter(is_unheard).map(|(id, _)| id.clone()).collect()
 }
 
-/// Returns the nodes expected to respond at each site, or `None` if this node may not write
-/// findings.
+/// Returns the nodes expected to respond at each site, or `None` if this node may not write failure
+/// detector verdicts.
 fn expected_nodes(
     centre: &Centre,
-    own: NodeId,
+    own_id: NodeId,
     is_member: impl Fn(NodeId) -> bool,
 ) -> Option<BTreeMap<&SiteId, Vec<NodeId>>> {
     let mut sites: BTreeMap<&SiteId, Vec<NodeId>> = BTreeMap::new();
     for (node, site) in centre.nodes() {
         // A node that is not yet a Raft member is not expected to respond.
-        if node.0 == own || is_member(node.0) {
+        if node.0 == own_id || is_member(node.0) {
             sites.entry(site).or_default().push(node.0);
         }
     }
     // During bootstrap, a node may not write until it is listed in the state.
-    let is_listed = sites.values().flatten().any(|node| *node == own);
+    let is_listed = sites.values().flatten().any(|node| *node == own_id);
     is_listed.then_some(sites)
 }
 
@@ -276,9 +280,9 @@ impl TermState {
     }
 
     /// Returns whether a node is responding. `false` if it has not responded in this term.
-    fn is_responsive(&self, node: NodeId, own: NodeId, suspect: Duration) -> bool {
+    fn is_responsive(&self, node: NodeId, own_id: NodeId, suspect_delay: Duration) -> bool {
         let has_answered = self.nodes.get(&node).is_some_and(|answers| answers.last_ack.is_some());
-        node == own || (has_answered && self.unreachable_for(node, own) < suspect)
+        node == own_id || (has_answered && self.unreachable_for(node, own_id) < suspect_delay)
     }
 
     /// Returns whether a finding may be written now and, if so, starts its backoff.
@@ -295,16 +299,16 @@ impl TermState {
         true
     }
 
-    /// Returns whether a lost node has sessions or streams, checking at most once per `every`.
+    /// Returns whether a lost node has sessions or streams, checking at most once per `interval`.
     ///
     /// They can appear after the loss, through the node's last forwarded commands or a client that
     /// names it by mistake.
-    fn check_connections(&mut self, node: NodeId, centre: &Centre, every: Duration) -> bool {
+    fn check_connections(&mut self, node: NodeId, centre: &Centre, interval: Duration) -> bool {
         let quorum_time = self.quorum_time;
         let Some(answers) = self.nodes.get_mut(&node) else { return false };
         if answers
             .checked_at
-            .is_some_and(|checked_at| quorum_time.saturating_sub(checked_at) < every)
+            .is_some_and(|checked_at| quorum_time.saturating_sub(checked_at) < interval)
         {
             return false;
         }

@@ -20,7 +20,7 @@ use proto::peer::v1::MembersRequest;
 use tonic::Code;
 
 use self::plan::{
-    MembershipStep, PlanInput, desired_members, is_replaced, next, next_address_change,
+    MembershipStep, PlanInput, desired_members, is_replaced, next_address_change, next_step,
 };
 use super::failure_detector::FailureDetector;
 use super::quorum::last_responses;
@@ -31,30 +31,30 @@ use crate::submit::Answer;
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// Maximum lag, in entries, over two consecutive checks for a member to count as caught up.
 const CAUGHT_UP_LAG_MAX: u64 = 64;
-/// Quorum time without a response after which a voter is considered permanently gone and is
-/// replaced by a learner.
+/// Time without a response, counted only while there is a quorum, after which a voter is considered
+/// permanently gone and is replaced by a learner.
 const VOTER_GONE_TIMEOUT: Duration = Duration::from_secs(15 * 60);
 const STEP_TIMEOUT: Duration = Duration::from_secs(10);
 /// Timeout for querying whether a node has an island.
 const ISLAND_QUERY_TIMEOUT: Duration = Duration::from_millis(500);
 /// Timeout for a leadership transfer.
 const TRANSFER_TIMEOUT: Duration = Duration::from_secs(1);
-/// Initial retry delay after a failed step. Doubles with each failure.
+/// Initial retry delay after a failed membership change. Doubles with each failure.
 const RETRY_DELAY: Duration = Duration::from_secs(1);
-/// Maximum retry delay after a failed step.
+/// Maximum retry delay after a failed membership change.
 const RETRY_DELAY_MAX: Duration = Duration::from_secs(60);
 /// Maximum retry delay for an address change. The machine may be in transit, and once it starts it
 /// is unreachable until the change succeeds.
 const MOVE_RETRY_DELAY_MAX: Duration = Duration::from_secs(5);
 
-/// Leader-local state kept between checks.
+/// Leader-local state kept between membership reconciliation checks.
 struct ReconcilerState {
     leader: LeaderId,
     /// Members that were nearly caught up at the last check.
     nearly_caught_up: BTreeSet<NodeId>,
     /// Members that this leader added and that have never responded. They have no copy of the state, and so no island.
     never_started: BTreeSet<NodeId>,
-    /// The last failed step, its retry time and the current backoff.
+    /// The last failed membership step, its retry time and the current backoff.
     failed: Option<(MembershipStep, Duration, Duration)>,
 }
 
@@ -85,7 +85,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                 continue;
             };
             let each = answers.by_node.into_iter().map(|(node, at)| (node, at.map(since)));
-            detector.record_responses(answers.leader, since(answers.quorum), each);
+            detector.record_responses(answers.leader, since(answers.quorum_responded_at), each);
             let now = since(RT::Instant::now());
             if now.saturating_sub(checked_at) < CHECK_INTERVAL {
                 continue;
@@ -109,7 +109,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                 _ => None,
             };
             let moves = || next_address_change(&sight.desired, &membership.members, last);
-            let Some(step) = next(&sight).or_else(moves) else { continue };
+            let Some(step) = next_step(&sight).or_else(moves) else { continue };
             let is_move = matches!(step, MembershipStep::ChangeAddress(..));
             let longest = if is_move { MOVE_RETRY_DELAY_MAX } else { RETRY_DELAY_MAX };
             let is_again = |failed: &MembershipStep| {
@@ -139,13 +139,13 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         }
     }
 
-    /// Collects the planner's input. Returns `None` if this leader was just elected or has not
-    /// applied an entry of its own term.
+    /// Collects the membership planner's input. Returns `None` if this leader was just elected or
+    /// has not applied an entry of its own term.
     fn plan_input(
         &self,
         leader: LeaderId,
         detector: &FailureDetector,
-        memory: &mut Option<ReconcilerState>,
+        reconciler: &mut Option<ReconcilerState>,
     ) -> Option<(PlanInput, Membership)> {
         let membership = self.raft_membership();
         let nearly_caught_up: BTreeSet<_> = membership
@@ -156,8 +156,9 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             .collect();
         let view = self.state.view();
         let applied = view.applied()?;
-        let Some(before) = memory.as_mut().filter(|memory| memory.leader == leader) else {
-            *memory = Some(ReconcilerState {
+        let Some(before) = reconciler.as_mut().filter(|reconciler| reconciler.leader == leader)
+        else {
+            *reconciler = Some(ReconcilerState {
                 leader,
                 nearly_caught_up,
                 never_started: BTreeSet::new(),
@@ -207,10 +208,10 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             missing_ranges: self.missing_ranges(),
             with_island: BTreeSet::new(),
             #[cfg(any(debug_assertions, feature = "mutations"))]
-            shrinks: false,
+            demotes_lost_voters: false,
         };
         #[cfg(any(debug_assertions, feature = "mutations"))]
-        let input = self.mutated(input);
+        let input = self.apply_mutation(input);
         Some((input, membership))
     }
 
@@ -239,7 +240,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         input: &PlanInput,
         members: &BTreeMap<NodeId, Member>,
     ) -> BTreeSet<NodeId> {
-        let leaving = input.desired.iter().filter(|(_, desired)| desired.leaving);
+        let leaving = input.desired.iter().filter(|(_, desired)| desired.is_retiring);
         let (mut with_island, mut target) = (BTreeSet::new(), Vec::new());
         {
             let view = self.state.view();
@@ -263,7 +264,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         }
         let peers = &self.peers;
         let query = |(node, member): (NodeId, Member)| async move {
-            let mut islands = peers.islands(node, &member);
+            let mut islands = peers.islands_client(node, &member);
             let call = islands.get_island(GetIslandRequest {});
             let has_one = match RT::timeout(ISLAND_QUERY_TIMEOUT, call).await {
                 Ok(Ok(response)) => {
@@ -281,9 +282,9 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         with_island
     }
 
-    /// Applies the injected bug, if any, to the planner's input.
+    /// Applies the bug injected by a mutation test, if any, to the membership planner's input.
     #[cfg(any(debug_assertions, feature = "mutations"))]
-    fn mutated(&self, input: PlanInput) -> PlanInput {
+    fn apply_mutation(&self, input: PlanInput) -> PlanInput {
         use crate::replica::VoterMutation;
         let unresponsive = || input.voters.difference(&input.ready).copied().collect();
         match self.voter_mutation {
@@ -292,7 +293,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                 PlanInput { ready: input.members.clone(), ..input }
             }
             Some(VoterMutation::DemoteUnresponsive) => {
-                PlanInput { gone: unresponsive(), shrinks: true, ..input }
+                PlanInput { gone: unresponsive(), demotes_lost_voters: true, ..input }
             }
         }
     }
@@ -307,7 +308,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             // No peer dials a sole voter, and its own address may not work from behind NAT.
             return Ok(());
         }
-        let mut target = self.peers.probe_at(node, member);
+        let mut target = self.peers.probe_client(node, member);
         match RT::timeout(STEP_TIMEOUT, target.members(MembersRequest {})).await {
             Ok(Ok(_)) => Ok(()),
             Ok(Err(status)) => Err(format!("{}: {}", member.address, status.message())),
@@ -351,7 +352,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             MembershipStep::DropLearner(node) => ChangeMembers::RemoveNodes(BTreeSet::from([node])),
             MembershipStep::RemoveFromState(node) => {
                 let node = acd::ids::NodeId(node);
-                return match self.write(SiteCommand::RemoveNode { node }).await {
+                return match self.submit_as_leader(SiteCommand::RemoveNode { node }).await {
                     Answer::Committed { .. } => Ok(()),
                     other => Err(format!("{other:?}")),
                 };

@@ -26,16 +26,16 @@ use crate::config::Timing;
 use crate::raft::NodeId;
 use crate::replica::Raft;
 
-/// Wakes the leader tasks. Shared between clones.
+/// A cloneable handle to the single timer that wakes the leader tasks.
 #[derive(Clone, Default)]
 pub struct Pulse {
     beats: Arc<Notify>,
 }
 
 impl Pulse {
-    /// Waits for the next beat.
+    /// Waits for the timer's next tick.
     ///
-    /// On a leader, or while no leader is known, that takes at most one heartbeat interval. Beats
+    /// On a leader, or while no leader is known, that takes at most one heartbeat interval. Ticks
     /// also occur when leadership starts or ends, and occasionally on a follower.
     pub async fn beat(&self) {
         self.beats.notified().await;
@@ -61,10 +61,10 @@ impl RaftRole {
     }
 }
 
-/// Returns how long a follower can suspend ticks, until one tick before an election can be due.
-/// Returns `None` if ticks are needed now.
+/// Returns how long a follower can suspend Raft ticks, until one tick before an election can be
+/// due. Returns `None` if ticks are needed now.
 ///
-/// `silent` is the time since the last message from a leader or candidate.
+/// `elapsed` is the time since the last message from a leader or candidate.
 fn idle_period(timing: Timing, elapsed: Duration) -> Option<Duration> {
     let Timing { heartbeat_ms, election_ms: (shortest, _), .. } = timing;
     // openraft ticks every 13/64 of a heartbeat, so the first tick after a pause comes within that
@@ -76,15 +76,15 @@ fn idle_period(timing: Timing, elapsed: Duration) -> Option<Duration> {
 }
 
 /// Returns this node's role, reading only metrics that change with it.
-fn current_raft_role<RT: AsyncRuntime>(raft: &Raft<RT>, own: NodeId) -> RaftRole {
+fn current_raft_role<RT: AsyncRuntime>(raft: &Raft<RT>, own_id: NodeId) -> RaftRole {
     let metrics = raft.server_metrics();
     let metrics = metrics.borrow_watched();
     let voters: Vec<_> = metrics.membership_config.membership().voter_ids().collect();
-    RaftRole::of(own, metrics.state, metrics.current_leader, &voters)
+    RaftRole::of(own_id, metrics.state, metrics.current_leader, &voters)
 }
 
 impl<RT: AsyncRuntime> LeaderTasks<RT> {
-    /// Drives the pulse until Raft stops.
+    /// Runs the timer that drives Raft and wakes the leader tasks, until Raft stops.
     pub(super) async fn drive_pulse(self: Arc<Self>) {
         let heartbeat = Duration::from_millis(self.timing.heartbeat_ms);
         let mut roles = self.raft.server_metrics();

@@ -24,12 +24,12 @@ pub fn last_quorum_response<RT: AsyncRuntime>(raft: &Raft<RT>) -> Option<(Leader
     Some((leader.to_committed_leader_id(), answered))
 }
 
-/// The latest responses to this leader.
+/// When a quorum, and each member, last responded to this leader.
 pub(super) struct LastResponses<I> {
     /// This node's leader id.
     pub leader: LeaderId,
     /// When a quorum last responded.
-    pub quorum: I,
+    pub quorum_responded_at: I,
     /// When each voter and learner last acknowledged a heartbeat or entry, or `None` if it has not
     /// in this term.
     pub by_node: BTreeMap<NodeId, Option<I>>,
@@ -43,7 +43,8 @@ impl<I: Instant> LastResponses<I> {
     }
 }
 
-/// Returns the latest responses, or `None` if this node is not the leader or was only just elected.
+/// Returns when a quorum and each member last responded, or `None` if this node is not the leader
+/// or was only just elected.
 pub(super) fn last_responses<RT: AsyncRuntime>(
     raft: &Raft<RT>,
 ) -> Option<LastResponses<RT::Instant>> {
@@ -55,7 +56,7 @@ pub(super) fn last_responses<RT: AsyncRuntime>(
             by_node.iter().map(|(node, at)| (*node, at.map(|at| at.into_inner()))).collect();
         (metrics.vote.leader_id, by_node)
     };
-    let (leader, quorum) = last_quorum_response(raft)?;
+    let (leader, quorum_responded_at) = last_quorum_response(raft)?;
     // The term may have changed between the two reads.
-    (of == leader).then_some(LastResponses { leader, quorum, by_node })
+    (of == leader).then_some(LastResponses { leader, quorum_responded_at, by_node })
 }

@@ -20,17 +20,18 @@ use crate::submit::Answer;
 /// `centre` must include everything committed before this term.
 pub(super) fn sites_without_response<RT: AsyncRuntime>(
     raft: &Raft<RT>,
-    own: NodeId,
+    own_id: NodeId,
     centre: &Centre,
 ) -> Vec<SiteId> {
     let Some(answers) = last_responses(raft) else { return Vec::new() };
     let answered: BTreeMap<_, _> =
         answers.by_node.into_iter().map(|(node, last)| (node, last.is_some())).collect();
-    failure_detector::unresponsive_sites(centre, own, &answered)
+    failure_detector::unresponsive_sites(centre, own_id, &answered)
 }
 
 impl<RT: AsyncRuntime> LeaderTasks<RT> {
-    /// Records, one finding at a time, which sites and nodes stop or resume responding.
+    /// Runs the failure detector and records in the log, one verdict at a time, which sites and
+    /// nodes stop or resume responding.
     pub(super) async fn watch_sites(self: Arc<Self>) {
         let started = RT::Instant::now();
         let mut detector = FailureDetector::new(self.node, self.site_delays);
@@ -49,7 +50,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         };
         let since = |at: RT::Instant| at.saturating_duration_since(started);
         let each = answers.by_node.into_iter().map(|(node, at)| (node, at.map(since)));
-        detector.record_responses(answers.leader, since(answers.quorum), each);
+        detector.record_responses(answers.leader, since(answers.quorum_responded_at), each);
         let view = self.state.view();
         // Entries of earlier terms are known to be applied once an entry of this term is.
         let applied = view.applied()?;
@@ -62,7 +63,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
 
     async fn write_finding(&self, due: DueFinding) {
         let DueFinding { finding, unreachable_for } = due;
-        let answer = self.write(finding.command()).await;
+        let answer = self.submit_as_leader(finding.command()).await;
         if !matches!(answer, Answer::Committed { .. }) {
             tracing::warn!(
                 ?finding,

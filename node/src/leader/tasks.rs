@@ -27,7 +27,7 @@ use crate::replica::{Raft, ReplicaState, SnapshotDue};
 use crate::shutdown::Shutdown;
 use crate::submit::{Answer, CommandRouter};
 
-/// Minimum interval between ticks.
+/// Minimum interval between the tick entries that the leader writes so that deadlines fire.
 const TICK_INTERVAL: Duration = Duration::from_millis(10);
 
 pub struct LeaderTasks<RT: AsyncRuntime> {
@@ -47,13 +47,13 @@ pub struct LeaderTasks<RT: AsyncRuntime> {
     pub checkpoint_interval: Duration,
     pub timing: Timing,
     pub pulse: Pulse,
-    /// The leader's lease. Any longer period without a quorum counts as a gap.
+    /// The leader's lease. Any longer period without a quorum is recorded in the log as an outage.
     pub lease: Duration,
     /// How long a site must be unreachable to become suspect or lost.
     pub site_delays: SiteDelays,
     /// The maximum round-trip time that the Raft timing tolerates with some margin.
     pub round_trip_max: Duration,
-    /// Whether a drill has isolated this node.
+    /// The fence that isolates this node during a drill.
     pub fence: Fence,
     pub secret_store: Arc<dyn SecretStore>,
     pub ca_key_presence: CaKeyPresence,
@@ -83,7 +83,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         duties.spawn_task(duties.clone().resend_drill_end());
         duties.spawn_task(duties.clone().run_alarms());
         duties.spawn_task(duties.clone().extend_timetables());
-        duties.spawn_task(duties.clone().tick());
+        duties.spawn_task(duties.clone().write_ticks());
         duties.spawn_task(duties.clone().compare_clocks());
         duties.spawn_task(duties.clone().compare_states());
         duties.spawn_task(duties.clone().take_snapshots(snapshot_due));
@@ -107,7 +107,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
 
     /// Submits a command as the leader. It is never forwarded, because a new leader must make its
     /// own decisions.
-    pub(super) async fn write(&self, command: impl Into<Command>) -> Answer {
+    pub(super) async fn submit_as_leader(&self, command: impl Into<Command>) -> Answer {
         self.router.call_local(&Submission::new(self.principal.clone(), command.into())).await
     }
 
@@ -145,7 +145,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
     }
 
     /// Writes ticks so that deadlines fire even without other commands.
-    async fn tick(self: Arc<Self>) {
+    async fn write_ticks(self: Arc<Self>) {
         loop {
             if !self.is_leader() {
                 self.pulse.beat().await;
@@ -171,7 +171,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             }
             let started = RT::Instant::now();
             // Ignore the result; the next iteration rereads the state.
-            let _ = self.write(ClusterCommand::Tick).await;
+            let _ = self.submit_as_leader(ClusterCommand::Tick).await;
             RT::sleep_until(started + TICK_INTERVAL).await;
         }
     }
@@ -197,14 +197,14 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                 tracing::error!(about, ?votes, "replica states have diverged");
             }
             // A failure is harmless, as the next checkpoint covers the latest state.
-            let _ = self.write(ClusterCommand::Checkpoint { about, votes }).await;
+            let _ = self.submit_as_leader(ClusterCommand::Checkpoint { about, votes }).await;
         }
     }
 
     /// Takes a snapshot when enough log has been applied.
     async fn take_snapshots(self: Arc<Self>, due: SnapshotDue) {
         loop {
-            due.next::<RT>().await;
+            due.wait::<RT>().await;
             if self.raft.trigger().snapshot().await.is_err() {
                 return; // Raft has stopped.
             }

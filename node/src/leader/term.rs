@@ -26,10 +26,11 @@ use crate::replica::{Raft, ReplicaState};
 use crate::shutdown::Shutdown;
 use crate::submit::{BeginTerm, TermStart};
 
-/// Interval between attempts to start a term, and between checks for responses.
+/// Interval between attempts to write a term's first entry, and between checks for the peers'
+/// responses.
 const BEGIN_RETRY_INTERVAL: Duration = Duration::from_millis(5);
 
-/// Starts this node's terms on behalf of the batcher.
+/// Writes the first entries of each term that this node leads, on behalf of the batcher.
 pub struct TermStarter<RT: AsyncRuntime> {
     pub raft: Raft<RT>,
     pub node: NodeId,
@@ -39,13 +40,13 @@ pub struct TermStarter<RT: AsyncRuntime> {
     pub peer_probes: PeerProbes,
     /// The node's disk rollback status.
     pub rollback: RollbackTracker,
-    /// The leader's lease. Any longer period without a quorum counts as a gap.
+    /// The leader's lease. Any longer period without a quorum is recorded in the log as an outage.
     pub lease: Duration,
     /// The heartbeat interval, within which every reachable node responds.
     pub heartbeat: Duration,
     pub progress: TermProgress<RT::Instant>,
     pub shutdown: Shutdown,
-    /// Injected bug for mutation tests: reports every gap as zero.
+    /// Injected bug for mutation tests: reports every quorum outage as having zero length.
     #[cfg(any(debug_assertions, feature = "mutations"))]
     pub hides_gaps: bool,
 }
@@ -122,8 +123,8 @@ impl<RT: AsyncRuntime> BeginTerm for TermStarter<RT> {
 }
 
 impl<RT: AsyncRuntime> TermStarter<RT> {
-    /// Writes `TermStarted` with the length of the gap, at the start of a term or after a quorum
-    /// outage. No other entry is written until it commits.
+    /// Writes `TermStarted` with the length of the preceding leaderless period, at the start of a
+    /// term or after a quorum outage. No other entry is written until it commits.
     async fn write_term_started(&self, leader: LeaderId) -> WriteOutcome {
         let agrees = || {
             let voters: Vec<_> = self.raft.voter_ids().collect();
@@ -170,10 +171,10 @@ impl<RT: AsyncRuntime> TermStarter<RT> {
     ///
     /// This runs before commands are accepted, so that agents at those sites get no offers that
     /// they cannot receive.
-    async fn suspect_unresponsive_sites(&self, elected: RT::Instant) -> Vec<Bytes> {
+    async fn suspect_unresponsive_sites(&self, elected_at: RT::Instant) -> Vec<Bytes> {
         let unheard = loop {
             let unheard = sites_without_response(&self.raft, self.node, self.state.view().centre());
-            let waited = RT::Instant::now().saturating_duration_since(elected);
+            let waited = RT::Instant::now().saturating_duration_since(elected_at);
             if unheard.is_empty() || waited >= self.heartbeat {
                 break unheard;
             }

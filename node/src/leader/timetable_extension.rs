@@ -23,15 +23,16 @@ const CHECK_INTERVAL: Duration = Duration::from_secs(60);
 /// an alarm would be raised.
 const COVERAGE_MIN: Millis = Millis::days(200);
 
-/// A timetable that is due for extension, with its rules.
+/// A timetable that is due for extension, with its opening-hours or reporting-day rules.
 struct DueTimetable {
     /// The calendar, or `None` for the reporting days.
-    of: Option<CalendarId>,
+    calendar: Option<CalendarId>,
     revision: Revision,
     rules: Rules,
 }
 
-/// Rules that could not be evaluated, with the error.
+/// The timetable rules that could not be evaluated, each with its error, by calendar (`None` for
+/// the reporting days).
 type Failures = BTreeMap<Option<CalendarId>, (Rules, String)>;
 
 impl<RT: AsyncRuntime> LeaderTasks<RT> {
@@ -51,9 +52,9 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             for due in due {
                 match compute_extension(&due, now) {
                     // Ignore the result; the next iteration rereads the state.
-                    Ok(command) => drop(self.write(command).await),
+                    Ok(command) => drop(self.submit_as_leader(command).await),
                     Err(error) => {
-                        failures.insert(due.of, (due.rules, error.to_string()));
+                        failures.insert(due.calendar, (due.rules, error.to_string()));
                     }
                 }
             }
@@ -66,7 +67,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
     }
 }
 
-/// Returns the failures that have not been logged yet.
+/// Returns the timetable evaluation failures that have not been logged yet.
 fn new_failures<'a>(
     logged: &Failures,
     failures: &'a Failures,
@@ -89,7 +90,11 @@ fn due_timetables(centre: &Centre) -> Vec<DueTimetable> {
                 (last.copied().unwrap_or_default(), centre.settings_revision())
             }
         };
-        (until < soon).then(|| DueTimetable { of: of.clone(), revision, rules: rules.clone() })
+        (until < soon).then(|| DueTimetable {
+            calendar: of.clone(),
+            revision,
+            rules: rules.clone(),
+        })
     });
     due.collect()
 }
@@ -113,11 +118,11 @@ enum TimetableError {
 }
 
 fn compute_extension(due: &DueTimetable, now: LogTime) -> Result<ClusterCommand, TimetableError> {
-    let DueTimetable { of, revision, rules } = due;
+    let DueTimetable { calendar: of, revision, rules } = due;
     Ok(match of {
         Some(calendar) => {
             let CompiledHours { open, covers_until } =
-                compile(&LocalHours::from_rules(rules)?, now)?;
+                compile(&LocalHours::from_stored(rules)?, now)?;
             let (calendar, revision) = (calendar.clone(), *revision);
             ClusterCommand::ExtendCalendar { calendar, revision, open, covers_until }
         }
@@ -137,7 +142,7 @@ mod tests {
 
     use super::*;
 
-    /// 2026-12-01.
+    /// The current time in these tests: 2026-12-01, in milliseconds since the Unix epoch.
     const NOW: u64 = 1_796_083_200_000;
 
     #[test]

@@ -28,16 +28,17 @@ use super::Leadership;
 use crate::peers::SoftwareVersion;
 use crate::raft::NodeId;
 use crate::rpc::RpcError;
-use crate::submit::{Answer, COMMAND_DEADLINE, answer_from_wire};
+use crate::submit::{Answer, COMMAND_DEADLINE, response_from_wire};
 
-/// Maximum age of a member's report. After three missed polls, the member could be running any
-/// release.
+/// Maximum age of a member's software version report. After three missed polls, the member could be
+/// running any release.
 const REPORT_AGE_MAX: Duration = Duration::from_secs(3);
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MemberRelease {
     pub site: String,
-    /// The member's last report and its age, or `None` if it has never responded.
+    /// The member's last reported software version and the report's age, or `None` if it has never
+    /// responded.
     pub last_report: Option<(SoftwareVersion, Duration)>,
 }
 
@@ -66,11 +67,11 @@ impl MemberRelease {
     }
 }
 
-/// Returns why the feature level cannot be raised from `now` to `to`, or `None` if it can or the
-/// state machine will reject the command itself.
+/// Returns why the feature level cannot be raised from `current` to `target`, or `None` if it can
+/// or the state machine will reject the command itself.
 fn upgrade_obstacle(
-    now: u32,
-    to: u32,
+    current: u32,
+    target: u32,
     members: &BTreeMap<NodeId, MemberRelease>,
 ) -> Option<Rejection> {
     let listed: Vec<_> = members
@@ -80,26 +81,26 @@ fn upgrade_obstacle(
             rules: member.max_feature_level(),
         })
         .collect();
-    let next = now.saturating_add(1);
-    if to > next {
+    let next = current.saturating_add(1);
+    if target > next {
         // Reject this here: by the time the command is applied, `to` might be the next level even
         // though no member supports it.
-        return Some(Rejection::WrongVersion { now, next, to });
+        return Some(Rejection::WrongVersion { now: current, next, to: target });
     }
-    if to < next {
+    if target < next {
         // A stale plan or a retry.
         return None;
     }
-    let why = match upgrade(now, &listed) {
+    let why = match upgrade(current, &listed) {
         Upgrade::Ready { .. } => return None,
-        Upgrade::None => format!("no node supports feature level {to}"),
+        Upgrade::None => format!("no node supports feature level {target}"),
         Upgrade::Waits { waits_for, .. } => {
             let message = waits_for.iter().filter_map(|knows| {
                 let node = knows.node.0;
                 Some(members.get(&node)?.describe(node))
             });
             let message: Vec<_> = message.collect();
-            format!("version {to} of the rules waits for: {}", message.join("; "))
+            format!("version {target} of the rules waits for: {}", message.join("; "))
         }
     };
     Some(Rejection::UpgradeWaits { why: why.into() })
@@ -115,7 +116,8 @@ impl<RT: AsyncRuntime> Leadership<RT> {
         };
         members.extend(self.directory.all().into_iter().map(|(node, member)| (node, member.site)));
         let mut reports = self.peer_probes.software_versions();
-        reports.insert(self.node, (SoftwareVersion::own(self.max_feature_level), Duration::ZERO));
+        reports
+            .insert(self.node, (SoftwareVersion::current(self.max_feature_level), Duration::ZERO));
         let program =
             |(node, site)| (node, MemberRelease { site, last_report: reports.remove(&node) });
         members.into_iter().map(program).collect()
@@ -141,9 +143,9 @@ impl<RT: AsyncRuntime> Leadership<RT> {
             return Answer::unavailable("no leader is currently known", leader);
         };
         let submission = encode_submission(wish).into();
-        let mut peer = self.peers.urgent(leader, &member);
+        let mut peer = self.peers.urgent_client(leader, &member);
         match peer.raise_version(RaiseVersionRequest { submission }).await {
-            Ok(response) => answer_from_wire(Some(response.into_inner())),
+            Ok(response) => response_from_wire(Some(response.into_inner())),
             Err(status) => {
                 let message =
                     format!("the connection to the leader was lost: {}", status.message());

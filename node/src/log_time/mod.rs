@@ -43,33 +43,35 @@ struct ClockState<I> {
     stamp: i128,
     /// The latest timestamp known to be in the log. A leader's own entries may fail to be written.
     logged: i128,
-    /// The local instant of `stamp`, or `None` if that entry predates this process.
-    at: Option<I>,
+    /// The local instant that corresponds to the latest known timestamp, or `None` if that entry
+    /// predates this process.
+    stamped_at: Option<I>,
     /// The latest leader whose first entry this node has.
     ///
-    /// A newer leader's first entry may never be written. Until it is, the gap before its term is
-    /// unrecorded and that leader does not count as present.
+    /// A newer leader's first entry may never be written. Until it is, the leaderless period before
+    /// its term is unrecorded and that leader does not count as present.
     started_term: Option<LeaderId>,
     /// The in-flight first entry of a term, or the first entry after a quorum outage.
     pending_start: Option<PendingTermStart<I>>,
     /// When a leader was last available to clients: this follower received its entries, or a quorum
     /// responded to this leader.
-    attended: Option<I>,
+    attended_at: Option<I>,
     /// When the leader was last known to have a quorum.
-    confirmed: Option<I>,
-    /// The last argument and result of [`LogClock::time_at`].
-    converted: Option<(I, LogTime)>,
+    confirmed_at: Option<I>,
+    /// The cached last argument and result of [`LogClock::time_at`].
+    last_conversion: Option<(I, LogTime)>,
     /// Time without a quorum that this leader has not yet recorded in the log.
     gap: Duration,
 }
 
-/// Quorum responses since an entry that records a gap was submitted. They take effect once the
-/// entry is in the log; until then the gap continues.
+/// Tracks quorum responses since the submission of an entry that records a leaderless period. They
+/// take effect once the entry is in the log; until then that period continues.
 struct PendingTermStart<I> {
     leader: LeaderId,
-    /// The last quorum response, initially the time of submission.
-    attended: I,
-    /// Time without a quorum since the submission.
+    /// The time of the last quorum response, initially the time at which the term's first entry was
+    /// submitted.
+    attended_at: I,
+    /// Time without a quorum since the term's first entry was submitted.
     gap: Duration,
 }
 
@@ -86,12 +88,12 @@ impl<RT: AsyncRuntime> LogClock<RT> {
         let base = ClockState {
             stamp,
             logged: stamp,
-            at: None,
+            stamped_at: None,
             started_term: None,
             pending_start: None,
-            attended: None,
-            confirmed: None,
-            converted: None,
+            attended_at: None,
+            confirmed_at: None,
+            last_conversion: None,
             gap: Duration::ZERO,
         };
         let base = Mutex::new(base);
@@ -113,9 +115,9 @@ impl<RT: AsyncRuntime> LogClock<RT> {
         let stamp = i128::from(stamp.0) * NANOS_PER_MS;
         let mut base = self.lock_state();
         base.logged = base.logged.max(stamp);
-        if stamp > base.stamp || base.at.is_none() {
+        if stamp > base.stamp || base.stamped_at.is_none() {
             base.stamp = base.stamp.max(stamp);
-            base.at = Some(since);
+            base.stamped_at = Some(since);
         }
     }
 
@@ -146,23 +148,23 @@ impl<RT: AsyncRuntime> LogClock<RT> {
         if base.started_term != Some(leader) {
             return;
         }
-        base.attended = base.attended.max(Some(since));
+        base.attended_at = base.attended_at.max(Some(since));
         // Any gap that this node left unrecorded as leader has been recorded by its successor.
         base.gap = Duration::ZERO;
     }
 
-    /// Records when a quorum last responded to this leader.
+    /// Records that a quorum last responded to this leader at `at`.
     ///
-    /// An interval longer than `silence` counts as a gap: the leader kept its term but could not
-    /// serve writes.
-    pub fn on_quorum_response(&self, leader: LeaderId, at: RT::Instant, silence: Duration) {
+    /// An interval longer than `gap_threshold` counts as a quorum outage: the leader kept its term
+    /// but could not serve writes.
+    pub fn on_quorum_response(&self, leader: LeaderId, at: RT::Instant, gap_threshold: Duration) {
         let mut base = self.lock_state();
-        base.confirmed = base.confirmed.max(Some(at));
+        base.confirmed_at = base.confirmed_at.max(Some(at));
         let (attended, gap) = match &mut *base {
             ClockState { pending_start: Some(beginning), .. } if beginning.leader == leader => {
-                (&mut beginning.attended, &mut beginning.gap)
+                (&mut beginning.attended_at, &mut beginning.gap)
             }
-            ClockState { started_term, attended: Some(attended), gap, .. }
+            ClockState { started_term, attended_at: Some(attended), gap, .. }
                 if *started_term == Some(leader) =>
             {
                 (attended, gap)
@@ -170,7 +172,7 @@ impl<RT: AsyncRuntime> LogClock<RT> {
             _ => return,
         };
         let unattended = at.saturating_duration_since(*attended);
-        if unattended > silence {
+        if unattended > gap_threshold {
             *gap += unattended;
         }
         *attended = at.max(*attended);
@@ -179,12 +181,12 @@ impl<RT: AsyncRuntime> LogClock<RT> {
     /// Records that an append which arrived at `at` confirmed the leader's quorum.
     pub fn confirm_quorum(&self, at: RT::Instant) {
         let mut base = self.lock_state();
-        base.confirmed = base.confirmed.max(Some(at));
+        base.confirmed_at = base.confirmed_at.max(Some(at));
     }
 
     /// Returns whether a quorum was confirmed within `lease`.
     pub fn has_quorum_within(&self, lease: Duration) -> bool {
-        let confirmed = self.lock_state().confirmed;
+        let confirmed = self.lock_state().confirmed_at;
         confirmed.is_some_and(|at| RT::Instant::now().saturating_duration_since(at) <= lease)
     }
 
@@ -192,35 +194,36 @@ impl<RT: AsyncRuntime> LogClock<RT> {
     /// not since startup.
     pub fn last_quorum(&self) -> Option<RT::Instant> {
         let base = self.lock_state();
-        base.attended.min(base.confirmed)
+        base.attended_at.min(base.confirmed_at)
     }
 
     /// Converts a past instant to log time. Repeated calls with one instant return exactly the same value, because clients
     /// take any advance of it as a sign of progress.
     pub fn time_at(&self, instant: RT::Instant) -> LogTime {
         let mut base = self.lock_state();
-        if let Some((_, time)) = base.converted.filter(|(at, _)| *at == instant) {
+        if let Some((_, time)) = base.last_conversion.filter(|(at, _)| *at == instant) {
             return time;
         }
-        let offset = base.at.map_or(0, |at| {
+        let offset = base.stamped_at.map_or(0, |at| {
             nanos(instant.saturating_duration_since(at))
                 - nanos(at.saturating_duration_since(instant))
         });
         let time = millis(base.stamp + offset);
-        base.converted = Some((instant, time));
+        base.last_conversion = Some((instant, time));
         time
     }
 
-    /// Returns whether a gap is ongoing or has yet to be recorded in the log.
-    pub fn has_gap(&self, silence: Duration) -> bool {
+    /// Returns whether a quorum outage is ongoing or has yet to be recorded in the log. An outage
+    /// is a period longer than `gap_threshold` without a leader.
+    pub fn has_gap(&self, gap_threshold: Duration) -> bool {
         !self.lock_state().gap.is_zero()
-            || self.since_attended().is_some_and(|since| since > silence)
+            || self.since_attended().is_some_and(|since| since > gap_threshold)
     }
 
     /// Returns the time since a leader was last known to be present, or `None` if none has been
     /// since startup.
     pub fn since_attended(&self) -> Option<Duration> {
-        self.lock_state().attended.map(|at| RT::Instant::now().saturating_duration_since(at))
+        self.lock_state().attended_at.map(|at| RT::Instant::now().saturating_duration_since(at))
     }
 
     /// Returns the timestamp for the next entry. This advances log time, so only the entry's writer
@@ -229,7 +232,7 @@ impl<RT: AsyncRuntime> LogClock<RT> {
         let now = RT::Instant::now();
         let wall = i128::from(self.wall_ms()) * NANOS_PER_MS;
         let mut base = self.lock_state();
-        base.stamp = match base.at {
+        base.stamp = match base.stamped_at {
             Some(at) => {
                 let passed = nanos(now.saturating_duration_since(at));
                 let slew = passed / SLEW_DIVISOR;
@@ -242,27 +245,27 @@ impl<RT: AsyncRuntime> LogClock<RT> {
             None if base.stamp == 0 => wall,
             None => base.stamp,
         };
-        base.at = Some(now);
+        base.stamped_at = Some(now);
         millis(base.stamp)
     }
 
     /// Returns this node's estimate of the current log time, without advancing it.
     pub fn estimate(&self) -> LogTime {
         let base = self.lock_state();
-        let passed = base.at.map(|at| RT::Instant::now().saturating_duration_since(at));
+        let passed = base.stamped_at.map(|at| RT::Instant::now().saturating_duration_since(at));
         millis(base.stamp + passed.map_or(0, nanos))
     }
 
     /// Returns the time remaining until the given log time.
     pub fn time_until(&self, time: LogTime) -> Duration {
         let base = self.lock_state();
-        let passed = base.at.map(|at| RT::Instant::now().saturating_duration_since(at));
+        let passed = base.stamped_at.map(|at| RT::Instant::now().saturating_duration_since(at));
         let left = i128::from(time.0) * NANOS_PER_MS - base.stamp - passed.map_or(0, nanos);
         Duration::from_nanos(u64::try_from(left.max(0)).unwrap_or(u64::MAX))
     }
 
-    /// Returns the timestamp and gap length for this leader's first entry of a term or after a
-    /// quorum outage. The caller must write the entry immediately.
+    /// Returns the timestamp for this leader's first entry of a term or after a quorum outage, and
+    /// the length of the preceding leaderless period. The caller must write the entry immediately.
     pub fn begin_term(&self, leader: LeaderId) -> (LogTime, Millis) {
         let before = millis(self.lock_state().logged);
         let since_attended = self.since_attended();
@@ -272,15 +275,15 @@ impl<RT: AsyncRuntime> LogClock<RT> {
             Some(since) => Millis((base.gap + since).as_millis() as u64),
             None => stamp.since(before),
         };
-        let attended = RT::Instant::now();
-        base.pending_start = Some(PendingTermStart { leader, attended, gap: Duration::ZERO });
+        let attended_at = RT::Instant::now();
+        base.pending_start = Some(PendingTermStart { leader, attended_at, gap: Duration::ZERO });
         (stamp, gap)
     }
 
     /// Records that the entry from `begin_term` is in the log.
     ///
-    /// The write itself is not a gap, since the leader remains available even with a slow disk.
-    /// Quorum outages during the write are counted separately.
+    /// The write itself does not count as an outage, since the leader remains available even with a
+    /// slow disk. Quorum outages during the write are counted separately.
     pub fn on_term_begun(&self, leader: LeaderId) {
         let mut base = self.lock_state();
         let Some(pending) = base.pending_start.take_if(|beginning| beginning.leader == leader)
@@ -292,7 +295,7 @@ impl<RT: AsyncRuntime> LogClock<RT> {
         }
         base.started_term = Some(leader);
         base.gap = pending.gap;
-        base.attended = Some(pending.attended);
+        base.attended_at = Some(pending.attended_at);
     }
 
     /// Records that the log has an entry from `leader`. From then on, that leader counts as present
@@ -308,7 +311,7 @@ impl<RT: AsyncRuntime> LogClock<RT> {
     /// Returns the time to step to if log time is too far behind `wall_ms` for slewing.
     pub fn correction(&self, wall_ms: u64) -> Option<LogTime> {
         let base = self.lock_state();
-        let passed = base.at.map(|at| RT::Instant::now().saturating_duration_since(at));
+        let passed = base.stamped_at.map(|at| RT::Instant::now().saturating_duration_since(at));
         let even = base.stamp + passed.map_or(0, nanos);
         let wall = i128::from(wall_ms) * NANOS_PER_MS;
         (wall - even > nanos(STEP_THRESHOLD)).then(|| millis(wall))

@@ -8,7 +8,7 @@ use acd::census::{Census, QueueCensus};
 use acd::metrics::QueueCounters;
 use acd::time::LogTime;
 
-use super::page::{Page, seconds};
+use super::page::{MetricsWriter, seconds};
 use crate::{Node, TokioRuntime};
 
 /// Label values for site states.
@@ -96,7 +96,7 @@ const DAILY_DURATIONS: [DailyDuration; 5] = [
     ("quorumcall_queue_wrap_up_today_seconds", "Total wrap-up time today.", |c| c.wrap_up_ms),
 ];
 
-pub(super) fn write(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
+pub(super) fn write(page: &mut MetricsWriter<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
     // Hold the state lock only while copying, not while counting.
     let freshness = node.freshness();
     let (roll, board, now) = {
@@ -112,7 +112,7 @@ pub(super) fn write(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Resu
     write_sites(page, &census)
 }
 
-fn write_contacts(page: &mut Page<'_>, census: &Census) -> fmt::Result {
+fn write_contacts(page: &mut MetricsWriter<'_>, census: &Census) -> fmt::Result {
     page.gauges(
         "quorumcall_contacts",
         "Number of active contacts by stage: `scheduled`, `queued`, `stranded`, `offered`, \
@@ -126,7 +126,7 @@ fn write_contacts(page: &mut Page<'_>, census: &Census) -> fmt::Result {
     )
 }
 
-fn write_queues(page: &mut Page<'_>, queues: &[QueueCensus], now: LogTime) -> fmt::Result {
+fn write_queues(page: &mut MetricsWriter<'_>, queues: &[QueueCensus], now: LogTime) -> fmt::Result {
     let mut each = |name, help, count: fn(&QueueCensus) -> u32| {
         page.gauges(name, help, |out| {
             for queue in queues {
@@ -203,7 +203,7 @@ fn write_queues(page: &mut Page<'_>, queues: &[QueueCensus], now: LogTime) -> fm
     Ok(())
 }
 
-fn write_unserved(page: &mut Page<'_>, board: &Board) -> fmt::Result {
+fn write_unserved(page: &mut MetricsWriter<'_>, board: &Board) -> fmt::Result {
     page.gauges(
         "quorumcall_queue_unserved",
         "Number of waiting calls, chats and due callbacks that no agent on duty can take now or \
@@ -220,7 +220,7 @@ fn write_unserved(page: &mut Page<'_>, board: &Board) -> fmt::Result {
     )
 }
 
-fn write_sites(page: &mut Page<'_>, census: &Census) -> fmt::Result {
+fn write_sites(page: &mut MetricsWriter<'_>, census: &Census) -> fmt::Result {
     page.gauges(
         "quorumcall_site_state",
         "1 for the site's current state (`active`, `suspect`, `lost`, `returning`, `draining` or \

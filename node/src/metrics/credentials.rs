@@ -4,19 +4,26 @@ use std::fmt;
 
 use acd::time::LogTime;
 
-use super::page::Page;
+use super::page::MetricsWriter;
 use crate::environment::{SystemClock, WallClock};
-use crate::identity::expiries;
+use crate::identity::expiring_credentials;
 use crate::{Node, TokioRuntime};
 
-/// Bounds the cardinality where every agent has a certificate.
+/// Maximum number of credential expiry time series, which bounds the cardinality where every agent
+/// has a certificate.
 const SERIES_MAX: usize = 1_000;
 
-pub(super) fn write(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
+pub(super) fn write(page: &mut MetricsWriter<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
     let (own, now) = (node.own_vitals(), LogTime(SystemClock.now_ms()));
     let all = {
         let view = node.state().view();
-        expiries(view.centre(), &own.credentials, &own.https_reports, now, LogTime(u64::MAX))
+        expiring_credentials(
+            view.centre(),
+            &own.credentials,
+            &own.https_reports,
+            now,
+            LogTime(u64::MAX),
+        )
     };
     page.gauges(
         "quorumcall_credential_expiry_timestamp_seconds",

@@ -24,9 +24,9 @@ use crate::TokioRuntime;
 use crate::rpc::Timer;
 
 const PATH: &str = "/metrics";
-/// Maximum number of concurrent connections, enough for a few Prometheus servers and manual
-/// requests. Each can buffer a response of about 100 KB with 50 queues, or 15 MB at the centre's
-/// limits.
+/// Maximum number of concurrent connections to the metrics endpoint, enough for a few Prometheus
+/// servers and manual requests. Each can buffer a response of about 100 KB with 50 queues, or 15 MB
+/// at the centre's limits.
 const CONNECTIONS_MAX: usize = 16;
 /// Maximum size of a request head, in bytes. Also the size of one write.
 const HEAD_BYTES_MAX: usize = 16 << 10;
@@ -34,7 +34,8 @@ const HEAD_BYTES_MAX: usize = 16 << 10;
 const HEADERS_MAX: usize = 64;
 /// Timeout for reading a request head.
 const HEAD_TIMEOUT: Duration = Duration::from_secs(5);
-/// Timeout for a whole connection. Prometheus's own default timeout is 10 s.
+/// Total time allowed for one connection to the metrics endpoint. Prometheus's own default timeout
+/// is 10 s.
 const CONNECTION_TIMEOUT: Duration = Duration::from_secs(20);
 /// Minimum interval between scrapes, which limits a busy-looping client to a tenth of a core with
 /// 100,000 contacts.
@@ -68,7 +69,7 @@ impl ExpositionFormat {
     }
 }
 
-/// A listening socket for scrapes.
+/// A listening socket for metrics scrapes.
 pub struct Endpoint {
     listener: TcpListener,
     address: SocketAddr,
@@ -125,7 +126,7 @@ impl Endpoint {
     }
 }
 
-/// Handles requests. Scrapes are serialised across clones.
+/// Handles HTTP requests for metrics. Scrapes are serialised across clones.
 #[derive(Clone)]
 struct Scraper {
     registry: Arc<Registry>,

@@ -11,12 +11,12 @@ use crate::metric_types::Distribution;
 
 pub(super) type Label<'a> = (&'a str, &'a str);
 
-/// The output of one scrape. Families are listed even if they have no samples.
-pub(super) struct Page<'a>(pub(super) DescriptorEncoder<'a>);
+/// The output of one metrics scrape. Metric families are listed even if they have no samples.
+pub(super) struct MetricsWriter<'a>(pub(super) DescriptorEncoder<'a>);
 
-impl Page<'_> {
+impl MetricsWriter<'_> {
     /// Writes an unlabelled gauge, without a sample if `value` is `None`.
-    pub fn gauge(
+    pub fn write_gauge(
         &mut self,
         name: &str,
         help: &str,
@@ -39,20 +39,20 @@ impl Page<'_> {
 
     /// Writes an unlabelled counter, without a sample if `value` is `None`. `_total` is appended to
     /// the name.
-    pub fn counter(
+    pub fn write_counter(
         &mut self,
         name: &str,
         help: &str,
         value: Option<impl EncodeCounterValue>,
     ) -> fmt::Result {
-        self.counters(name, help, |out| match value {
+        self.write_counters(name, help, |out| match value {
             Some(value) => out.put([], value),
             None => Ok(()),
         })
     }
 
     /// Writes a counter family. `_total` is appended to the name.
-    pub fn counters(
+    pub fn write_counters(
         &mut self,
         name: &str,
         help: &str,
@@ -62,24 +62,24 @@ impl Page<'_> {
     }
 
     /// Writes a histogram. `per_unit` is the number of recorded units per unit of the metric.
-    pub fn histogram(
+    pub fn write_histogram(
         &mut self,
         name: &str,
         help: &str,
-        counted: &Distribution,
+        distribution: &Distribution,
         per_unit: f64,
     ) -> fmt::Result {
         let bound = |most: Option<u64>| most.map_or(f64::INFINITY, |most| most as f64 / per_unit);
         let buckets: Vec<_> =
-            counted.buckets.iter().map(|(most, count)| (bound(*most), *count)).collect();
+            distribution.buckets.iter().map(|(most, count)| (bound(*most), *count)).collect();
         let count = buckets.iter().map(|(_, count)| count).sum();
         let mut encoder = self.0.encode_descriptor(name, help, None, MetricType::Histogram)?;
-        let sum = counted.sum as f64 / per_unit;
+        let sum = distribution.sum as f64 / per_unit;
         encoder.encode_histogram::<NoLabelSet>(sum, count, &buckets, None)
     }
 
-    /// Writes an `info` metric. `_info` is appended to the name.
-    pub fn info<const N: usize>(
+    /// Writes an `write_info` metric. `_info` is appended to the name.
+    pub fn write_info<const N: usize>(
         &mut self,
         name: &str,
         help: &str,

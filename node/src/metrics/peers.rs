@@ -6,12 +6,12 @@ use std::fmt;
 use acd::site::Site;
 use openraft_rt::watch::WatchReceiver;
 
-use super::page::Page;
+use super::page::MetricsWriter;
 use crate::peers::{ProbeReading, RollbackState};
 use crate::raft::NodeId;
 use crate::{Node, TokioRuntime};
 
-pub(super) fn write(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
+pub(super) fn write(page: &mut MetricsWriter<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
     let members: Vec<_> = {
         let metrics = node.raft().metrics();
         let metrics = metrics.borrow_watched();
@@ -74,7 +74,7 @@ pub(super) fn write(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Resu
             Ok(())
         },
     )?;
-    page.gauge(
+    page.write_gauge(
         "quorumcall_clock_error_seconds",
         "Offset of this node's wall clock from the cluster median. Beyond 0.5 s in either \
          direction, the node is not eligible for leadership. Absent if fewer than two peers \
@@ -82,7 +82,7 @@ pub(super) fn write(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Resu
         node.peer_probes().clock_error_ms().map(|error| error as f64 / 1_000.0),
     )?;
     let replay = node.state().view().centre().is_replay();
-    page.gauge(
+    page.write_gauge(
         "quorumcall_log_time_offset_seconds",
         "Offset of log time, as seen by this node, from its wall clock. Absent if clients \
          control log time.",

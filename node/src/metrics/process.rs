@@ -5,26 +5,30 @@ use std::{fmt, fs};
 use rustix::param::{clock_ticks_per_second, page_size};
 use rustix::process::{Resource, getrlimit};
 
-use super::page::{Page, seconds};
+use super::page::{MetricsWriter, seconds};
 
-pub(super) fn write(page: &mut Page<'_>, started_ms: u64) -> fmt::Result {
-    page.gauge(
+pub(super) fn write(page: &mut MetricsWriter<'_>, started_ms: u64) -> fmt::Result {
+    page.write_gauge(
         "process_start_time_seconds",
         "Start time of the process, in seconds since the Unix epoch.",
         Some(seconds(started_ms)),
     )?;
-    page.counter(
+    page.write_counter(
         "process_cpu_seconds",
         "Total CPU time used by the process (Linux only).",
         cpu_s(),
     )?;
-    page.gauge(
+    page.write_gauge(
         "process_resident_memory_bytes",
         "Resident memory size in bytes (Linux only).",
         resident_bytes(),
     )?;
-    page.gauge("process_open_fds", "Number of open file descriptors (Linux only).", open_files())?;
-    page.gauge(
+    page.write_gauge(
+        "process_open_fds",
+        "Number of open file descriptors (Linux only).",
+        open_files(),
+    )?;
+    page.write_gauge(
         "process_max_fds",
         "Maximum number of open file descriptors. Absent if unlimited.",
         getrlimit(Resource::Nofile).current,

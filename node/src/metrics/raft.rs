@@ -4,12 +4,12 @@ use std::fmt;
 
 use openraft_rt::watch::WatchReceiver;
 
-use super::page::Page;
+use super::page::MetricsWriter;
 use crate::metric_types::Counter;
 use crate::{Freshness, Node, Role, TokioRuntime};
 
 pub(super) fn write(
-    page: &mut Page<'_>,
+    page: &mut MetricsWriter<'_>,
     node: &Node<TokioRuntime>,
     leaders: &Counter,
 ) -> fmt::Result {
@@ -28,65 +28,65 @@ pub(super) fn write(
     };
     // A partitioned leader keeps its role in Raft while the other nodes elect a successor.
     let holds_lease = age.is_some_and(|age| age <= node.leadership().lease);
-    page.gauge(
+    page.write_gauge(
         "quorumcall_raft_leader",
         "1 if this node is the leader and a quorum acknowledges it.",
         Some(u32::from(role == Role::Leader && holds_lease)),
     )?;
-    page.gauge(
+    page.write_gauge(
         "quorumcall_raft_quorum",
         "1 if this node leads a quorum or follows a leader that does. While it is 0, this node's \
          contact centre metrics are frozen.",
         Some(u32::from(node.is_quorum_recent(age))),
     )?;
-    page.gauge(
+    page.write_gauge(
         "quorumcall_raft_voter",
         "1 if this node is a voter, 0 if it is a learner.",
         Some(u32::from(role != Role::Learner)),
     )?;
-    page.gauge("quorumcall_raft_term", "Current Raft term of this node.", Some(term))?;
-    page.gauge(
+    page.write_gauge("quorumcall_raft_term", "Current Raft term of this node.", Some(term))?;
+    page.write_gauge(
         "quorumcall_raft_last_log_index",
         "Index of the last entry in this node's log.",
         Some(last),
     )?;
-    page.gauge(
+    page.write_gauge(
         "quorumcall_raft_committed_index",
         "Index of the last log entry known to be committed.",
         Some(committed),
     )?;
-    page.gauge(
+    page.write_gauge(
         "quorumcall_raft_applied_index",
         "Index of the last log entry applied.",
         Some(applied),
     )?;
-    page.gauge(
+    page.write_gauge(
         "quorumcall_raft_lag_entries",
         "Number of committed log entries not yet applied.",
         Some(lag),
     )?;
-    page.gauge(
+    page.write_gauge(
         "quorumcall_raft_snapshot_index",
         "Index of the last log entry included in the snapshot; 0 if there is no snapshot.",
         Some(snapshot),
     )?;
-    page.gauge(
+    page.write_gauge(
         "quorumcall_raft_purged_index",
         "Index of the last entry purged from the log; 0 if none has been purged.",
         Some(purged),
     )?;
-    page.gauge(
+    page.write_gauge(
         "quorumcall_raft_heard_seconds",
         "Time since this node last confirmed that the leader has a quorum. Absent until the \
          first confirmation after startup.",
         age.map(|age| age.as_secs_f64()),
     )?;
-    page.gauge(
+    page.write_gauge(
         "quorumcall_drill_cut_off",
         "1 while the node is out of service because of a drill at its site.",
         Some(u32::from(node.fence().active().is_some())),
     )?;
-    page.counter(
+    page.write_counter(
         "quorumcall_raft_leader_changes",
         "Number of leader changes seen since this node started.",
         Some(leaders.get()),

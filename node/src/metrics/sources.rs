@@ -7,14 +7,14 @@ use std::sync::Arc;
 use prometheus_client::collector::Collector;
 use prometheus_client::encoding::DescriptorEncoder;
 
-use super::page::Page;
+use super::page::MetricsWriter;
 use super::{centre, peers, process, raft, storage, traffic};
 use crate::identity::Credentials;
 use crate::metric_types::Counter;
 use crate::storage::FileLog;
 use crate::{Node, TokioRuntime};
 
-/// Labels that are constant while a daemon runs.
+/// Metric labels that are constant while a daemon runs.
 #[derive(Clone, Debug)]
 pub struct DaemonInfo {
     pub cluster: String,
@@ -45,14 +45,14 @@ impl fmt::Debug for MetricSources {
 impl Collector for MetricSources {
     fn encode(&self, encoder: DescriptorEncoder<'_>) -> fmt::Result {
         let Self { node, log, leader_changes, info } = self;
-        let mut page = Page(encoder);
+        let mut page = MetricsWriter(encoder);
         let DaemonInfo { cluster, node: number, site, .. } = info;
-        page.info(
+        page.write_info(
             "quorumcall_node",
             "Identity of this node.",
             [("cluster", cluster), ("node", number), ("site", site)],
         )?;
-        page.info(
+        page.write_info(
             "quorumcall_build",
             "Build information, including the version.",
             [("version", env!("CARGO_PKG_VERSION"))],
@@ -62,7 +62,7 @@ impl Collector for MetricSources {
         peers::write(&mut page, node)?;
         storage::write(&mut page, node, log, &info.data)?;
         traffic::write(&mut page, node)?;
-        page.gauge(
+        page.write_gauge(
             "quorumcall_certificate_expiry_timestamp_seconds",
             "Earliest expiry time of the node's current certificates, in seconds since the Unix \
              epoch. 90-day certificates are renewed 30 days before expiry.",

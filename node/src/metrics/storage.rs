@@ -5,7 +5,7 @@ use std::path::Path;
 
 use acd::time::LogTime;
 
-use super::page::Page;
+use super::page::MetricsWriter;
 use crate::environment::{Disk as _, RealDisk};
 use crate::storage::FileLog;
 use crate::storage::records::Period;
@@ -15,17 +15,17 @@ use crate::{Node, TokioRuntime};
 const US_PER_S: f64 = 1e6;
 
 pub(super) fn write(
-    page: &mut Page<'_>,
+    page: &mut MetricsWriter<'_>,
     node: &Node<TokioRuntime>,
     log: &FileLog<TokioRuntime>,
     data: &Path,
 ) -> fmt::Result {
-    page.gauge(
+    page.write_gauge(
         "quorumcall_log_bytes",
         "Size of the Raft log files, in bytes.",
         Some(log.on_disk_size()),
     )?;
-    page.histogram(
+    page.write_histogram(
         "quorumcall_log_flush_seconds",
         "Duration of Raft log writes, from submission to the disk until durable; concurrent \
          writes share one sync.",
@@ -35,64 +35,64 @@ pub(super) fn write(
     let segments = node.records().segments();
     let damaged = segments.iter().filter(|segment| segment.records.is_none()).count();
     let bytes: u64 = segments.iter().filter_map(|segment| segment.bytes).sum();
-    page.gauge(
+    page.write_gauge(
         "quorumcall_records_segments",
         "Number of record segments (closed contacts and administrative actions).",
         Some(segments.len() as u64),
     )?;
-    page.gauge(
+    page.write_gauge(
         "quorumcall_records_damaged_segments",
         "Number of record segments that were unreadable at node startup.",
         Some(damaged as u64),
     )?;
     let missing = node.records().missing();
     let entries = missing.iter().map(|range| range.end() - range.start() + 1);
-    page.gauge(
+    page.write_gauge(
         "quorumcall_records_missing_ranges",
         "Number of log ranges whose records are missing on this node; they are fetched from peers.",
         Some(missing.len() as u64),
     )?;
-    page.gauge(
+    page.write_gauge(
         "quorumcall_records_missing_entries",
         "Number of log entries whose records are missing on this node.",
         Some(entries.sum::<u64>()),
     )?;
     let time = node.records().missing_period();
     let seconds = |at: LogTime| at.min(node.now()).0 / 1_000;
-    page.gauge(
+    page.write_gauge(
         "quorumcall_records_missing_start_timestamp_seconds",
         "Unix time of the oldest record that may be missing on this node; 0 if the gap starts at \
          the beginning or nothing is missing.",
         Some(time.map_or(0, |Period { from, .. }| seconds(from))),
     )?;
-    page.gauge(
+    page.write_gauge(
         "quorumcall_records_missing_end_timestamp_seconds",
         "Unix time of the newest record that may be missing on this node; 0 if nothing is \
          missing. The newest records are fetched first.",
         Some(time.map_or(0, |Period { to, .. }| seconds(to))),
     )?;
-    page.gauge(
+    page.write_gauge(
         "quorumcall_records_bytes",
         "Size of the records in segments, in bytes.",
         Some(bytes),
     )?;
-    page.gauge(
+    page.write_gauge(
         "quorumcall_events_bytes",
         "Size of the event files that serve watches and the timeline, in bytes.",
         Some(node.events().bytes()),
     )?;
     let gaps = node.events().gaps(node.now());
-    page.gauge(
+    page.write_gauge(
         "quorumcall_events_missing_ranges",
         "Number of gaps in this node's stored events; they are filled from peers.",
         Some(gaps.iter().filter(|gap| !gap.is_oldest).count() as u64),
     )?;
-    page.gauge(
+    page.write_gauge(
         "quorumcall_screens_bytes",
         "Size of the dashboard snapshots stored for the timeline, in bytes.",
         Some(node.dashboard_snapshots().bytes()),
     )?;
-    page.gauge(
+    page.write_gauge(
         "quorumcall_backup_last_timestamp_seconds",
         "Unix time of the last backup that this node sent in full; 0 if none. The maximum over \
          all nodes is the cluster's last backup.",
@@ -100,12 +100,12 @@ pub(super) fn write(
     )?;
     // An inaccessible directory is reported elsewhere.
     let room = RealDisk::new(data).space().ok();
-    page.gauge(
+    page.write_gauge(
         "quorumcall_data_free_bytes",
         "Space available to the node on the file system of its data directory, in bytes.",
         room.map(|room| room.free),
     )?;
-    page.gauge(
+    page.write_gauge(
         "quorumcall_data_size_bytes",
         "Size of the data directory's file system, excluding reserved space, in bytes.",
         room.map(|room| room.size),

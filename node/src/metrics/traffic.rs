@@ -2,18 +2,18 @@
 
 use std::fmt;
 
-use super::page::Page;
+use super::page::MetricsWriter;
 use crate::rpc::ConnectionRejection;
 use crate::submit::Origin;
 use crate::{CommandBacklog, Node, TokioRuntime};
 
-pub(super) fn write(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
+pub(super) fn write(page: &mut MetricsWriter<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
     write_commands(page, node)?;
     calls(page, node)
 }
 
-fn write_commands(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
-    page.counters(
+fn write_commands(page: &mut MetricsWriter<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
+    page.write_counters(
         "quorumcall_commands",
         "Number of commands that this node received and answered. `from`: `client`; `peer` \
          (forwarded by another node, which counts it as `client`); `node` (issued by this node \
@@ -28,30 +28,30 @@ fn write_commands(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Result
             Ok(())
         },
     )?;
-    page.histogram(
+    page.write_histogram(
         "quorumcall_command_seconds",
         "Latency of executed client commands, from receipt on this node to the response.",
         &node.submit_stats().latencies_us.read(),
         1e6,
     )?;
     let CommandBacklog { commands, bytes, batches } = node.backlog();
-    page.gauge(
+    page.write_gauge(
         "quorumcall_inbox_commands",
         "Number of commands waiting to be batched; new contacts are rejected at half of \
          `inbound_commands`.",
         Some(commands as u64),
     )?;
-    page.gauge(
+    page.write_gauge(
         "quorumcall_inbox_bytes",
         "Size of the commands waiting to be batched, in bytes.",
         Some(bytes as u64),
     )?;
-    page.gauge(
+    page.write_gauge(
         "quorumcall_batches_in_flight",
         "Number of log entries proposed by this node and not yet applied.",
         Some(batches as u64),
     )?;
-    page.histogram(
+    page.write_histogram(
         "quorumcall_batch_commands",
         "Number of commands per log entry proposed by this node.",
         &node.submit_stats().batches.read(),
@@ -59,14 +59,14 @@ fn write_commands(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Result
     )
 }
 
-fn calls(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
+fn calls(page: &mut MetricsWriter<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
     let rpc = node.rpc_stats();
-    page.gauge(
+    page.write_gauge(
         "quorumcall_rpc_connections",
         "Number of open client and peer connections (at most 16,384).",
         Some(rpc.connections.get()),
     )?;
-    page.counters(
+    page.write_counters(
         "quorumcall_rpc_connections_refused",
         "Number of rejected connections. `reason`: `full` (connection limit, or 16 \
          unauthenticated clients already being served); `handshake` (no timely TLS 1.3 handshake \
@@ -79,7 +79,7 @@ fn calls(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
             Ok(())
         },
     )?;
-    page.counters(
+    page.write_counters(
         "quorumcall_rpc_requests",
         "Number of completed RPCs, by gRPC status (`OK`, `PERMISSION_DENIED`, …; `CANCELLED` \
          includes broken connections). Methods outside the API are counted as `other`.",

@@ -23,9 +23,9 @@ pub struct SnapshotInbox {
 
 #[derive(Default)]
 struct IncomingSnapshot {
-    /// The number of the only call allowed to append to the snapshot.
+    /// The sequence number of the only RPC allowed to append to the snapshot.
     call: u64,
-    /// `None` if the leader runs an older release.
+    /// The snapshot's checksum, or `None` if the leader runs an older release.
     checksum: Option<u128>,
     receiver: Option<SnapshotReceiver>,
     /// The complete snapshot, retained until it is installed.
@@ -45,14 +45,15 @@ impl SnapshotInbox {
         Self { store, current: Mutex::default() }
     }
 
-    /// The lock is held during disk I/O, so call this only from threads that may block.
+    /// Locks the snapshot being received. The lock is held during disk I/O, so call this only from
+    /// threads that may block.
     fn lock_current(&self) -> MutexGuard<'_, IncomingSnapshot> {
         // Poisoning is harmless: each change is a single write, covered by the checksum.
         self.current.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Runs `work` on a blocking thread.
-    async fn blocking<RT: AsyncRuntime, T: Send + 'static>(
+    async fn run_blocking<RT: AsyncRuntime, T: Send + 'static>(
         self: &Arc<Self>,
         work: impl FnOnce(&Self) -> Result<T, Status> + Send + 'static,
     ) -> Result<T, Status> {
@@ -60,30 +61,30 @@ impl SnapshotInbox {
         RT::spawn_blocking(move || work(&inbox)).await.map_err(error_status)?
     }
 
-    /// Starts a transfer call and returns its number. Supersedes any earlier call, which may not
-    /// yet have noticed that its connection dropped.
-    fn begin(&self, part: Option<SnapshotOffset>) -> Result<u64, Status> {
+    /// Registers a snapshot transfer RPC and returns its sequence number. Supersedes any earlier
+    /// RPC, which may not yet have noticed that its connection dropped.
+    fn begin(&self, offset: Option<SnapshotOffset>) -> Result<u64, Status> {
         let mut last = self.lock_current();
         last.call += 1;
         let received = last.length();
-        if let Some(part) = part
-            && last.checksum == Some(part.checksum)
+        if let Some(offset) = offset
+            && last.checksum == Some(offset.checksum)
             && received > 0
         {
-            if part.from == received {
+            if offset.from == received {
                 return Ok(last.call);
             }
             let mut headers = MetadataMap::new();
-            SnapshotOffset { from: received, ..part }.write(&mut headers);
+            SnapshotOffset { from: received, ..offset }.write_headers(&mut headers);
             let message = format!("{received} bytes of this snapshot have already been received");
             return Err(Status::with_metadata(Code::Aborted, message, headers));
         }
-        if part.is_some_and(|part| part.from > 0) {
+        if offset.is_some_and(|offset| offset.from > 0) {
             return Err(error_status(
                 "cannot resume the snapshot transfer: the partial snapshot has been discarded",
             ));
         }
-        last.checksum = part.map(|part| part.checksum);
+        last.checksum = offset.map(|offset| offset.checksum);
         (last.receiver, last.complete) = (None, None);
         last.receiver = Some(self.store.receiver().map_err(error_status)?);
         Ok(last.call)
@@ -111,7 +112,7 @@ impl SnapshotInbox {
     /// Receives a snapshot, or its remainder, and verifies all of it.
     pub(super) async fn receive<RT: AsyncRuntime>(
         self: &Arc<Self>,
-        part: Option<SnapshotOffset>,
+        offset: Option<SnapshotOffset>,
         mut chunks: Streaming<v1::SnapshotChunk>,
     ) -> Result<(Vote, Snapshot), Status> {
         use v1::snapshot_chunk::Chunk;
@@ -122,18 +123,19 @@ impl SnapshotInbox {
         let vote = start.vote.map(vote_from_stored);
         let vote = vote.ok_or_else(|| refused("the snapshot's start message has no vote"))?;
         let length = start.length;
-        let call = self.blocking::<RT, _>(move |inbox| inbox.begin(part)).await?;
+        let call = self.run_blocking::<RT, _>(move |inbox| inbox.begin(offset)).await?;
         while let Some(v1::SnapshotChunk { chunk }) = chunks.message().await? {
             let Some(Chunk::Data(data)) = chunk else {
                 return Err(refused("only data chunks may follow a snapshot's start message"));
             };
-            self.blocking::<RT, _>(move |inbox| inbox.write(call, &data, length)).await?;
+            self.run_blocking::<RT, _>(move |inbox| inbox.write(call, &data, length)).await?;
         }
-        let snapshot = self.blocking::<RT, _>(move |inbox| inbox.finish(call, length)).await?;
+        let snapshot = self.run_blocking::<RT, _>(move |inbox| inbox.finish(call, length)).await?;
         Ok((vote, snapshot))
     }
 
-    /// Finishes the transfer of `call` and returns the complete snapshot.
+    /// Finishes the transfer by the RPC with sequence number `call` and returns the complete
+    /// snapshot.
     fn finish(&self, call: u64, length: u64) -> Result<Snapshot, Status> {
         let receiver = {
             let mut last = self.lock_current();
@@ -167,7 +169,7 @@ impl SnapshotInbox {
             Ok(())
         };
         // An error means the node is shutting down.
-        let _ = self.blocking::<RT, _>(forget).await;
+        let _ = self.run_blocking::<RT, _>(forget).await;
     }
 }
 

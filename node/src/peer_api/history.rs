@@ -22,16 +22,18 @@ use crate::peers::Pacer;
 use crate::rpc::Channel;
 use crate::storage::events::{BlockHeader, EventBlock, EventGap};
 
-/// Interval between scans for gaps that a peer may be able to fill.
+/// Interval between scans for gaps in the stored events and dashboard snapshots that a peer may be
+/// able to fill.
 const BACKFILL_INTERVAL: Duration = Duration::from_secs(60);
-/// Maximum number of times the screen backfill interval doubles while a peer is unreachable (about
-/// an hour). Backoff matters because the reachable peers resend whole hours on every attempt.
+/// Maximum number of times that the dashboard snapshot backfill interval doubles while a peer is
+/// unreachable (to about an hour). Backoff matters because the reachable peers resend whole hours
+/// on every attempt.
 const BACKOFF_DOUBLINGS_MAX: u32 = 6;
-/// Size of a write batch, in bytes.
+/// Size of a batch of backfilled data written at once, in bytes.
 const BACKFILL_BATCH_BYTES: usize = 8 << 20;
-/// Maximum block size in bytes. A single log entry can produce 100,000 events.
+/// Maximum size of an event block, in bytes. A single log entry can produce 100,000 events.
 const BLOCK_BYTES_MAX: usize = 256 << 20;
-/// Maximum number of hours of screens per request.
+/// Maximum number of hours of dashboard snapshots per backfill request.
 const HOURS_MAX: usize = 1_000;
 
 impl<RT: AsyncRuntime> PeerService<RT> {
@@ -41,7 +43,7 @@ impl<RT: AsyncRuntime> PeerService<RT> {
     pub(super) fn stream_events_backwards(
         &self,
         request: v1::FetchEventsRequest,
-        pace: Pacer<RT>,
+        pacer: Pacer<RT>,
     ) -> BoxStream<'static, Result<v1::EventsChunk, Status>> {
         let v1::FetchEventsRequest { from, to, since_ms } = request;
         let (events, state) = (self.events.clone(), self.state.clone());
@@ -59,7 +61,7 @@ impl<RT: AsyncRuntime> PeerService<RT> {
                 Some((block, next))
             }
         });
-        let chunks = blocks.flat_map(move |block| split_block(block, pace.clone()).map(Ok));
+        let chunks = blocks.flat_map(move |block| split_block(block, pacer.clone()).map(Ok));
         Box::pin(chunks)
     }
 
@@ -128,8 +130,8 @@ impl<RT: AsyncRuntime> PeerService<RT> {
     /// whether all queried peers responded.
     async fn backfill_gap(&self, gap: &EventGap, since: LogTime) -> (bool, bool) {
         let (mut has_come, mut have_answered) = (false, true);
-        for (node, member) in self.directory.others() {
-            let peer = self.peers.bulk(node, &member);
+        for (node, member) in self.directory.other_members() {
+            let peer = self.peers.bulk_client(node, &member);
             match self.fetch_events(peer, gap, since).await {
                 Ok(0) => {}
                 Ok(blocks) => {
@@ -190,7 +192,7 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         outcome.map(|()| filled).or_else(|status| if filled > 0 { Ok(filled) } else { Err(status) })
     }
 
-    /// Stores blocks that arrived newest first. They need not be contiguous.
+    /// Stores event blocks that arrived newest first. They need not be contiguous.
     async fn write_events(&self, mut blocks: Vec<EventBlock>) -> Result<usize, Status> {
         blocks.reverse();
         let (events, count) = (self.events.clone(), blocks.len());
@@ -205,15 +207,15 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         Ok(count)
     }
 
-    /// Backfills missing screens. Never returns.
-    pub async fn backfill_screens(&self) {
+    /// Backfills missing dashboard snapshots from peers. Never returns.
+    pub async fn backfill_dashboard_snapshots(&self) {
         // Per hour, the minutes held after all peers were queried. No peer has more.
         let mut requested: BTreeMap<u64, u32> = BTreeMap::new();
         let mut backoff = Backoff::default();
         loop {
             let replaced = pin!(self.state.replaced());
             let now = self.state.view().centre().now();
-            let mut missing = self.missing_screen_hours(now).await;
+            let mut missing = self.incomplete_dashboard_hours(now).await;
             missing.retain(|(hour, minutes)| requested.get(hour) != Some(minutes));
             let hours: Vec<_> = missing.iter().map(|(hour, _)| *hour).collect();
             // There is no log time until the first entry is applied.
@@ -223,7 +225,7 @@ impl<RT: AsyncRuntime> PeerService<RT> {
                 backoff.record_backfill(&hours, have_answered);
                 if have_answered {
                     requested.retain(|hour, _| hours.last().is_some_and(|oldest| hour >= oldest));
-                    let left = self.missing_screen_hours(now).await.into_iter();
+                    let left = self.incomplete_dashboard_hours(now).await.into_iter();
                     requested.extend(left.filter(|(hour, _)| hours.contains(hour)));
                 }
             }
@@ -234,19 +236,20 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         }
     }
 
-    /// Returns the hours with missing minutes. Runs on a blocking thread because the store stays
-    /// locked while writing a file.
-    async fn missing_screen_hours(&self, now: LogTime) -> Vec<(u64, u32)> {
+    /// Returns the hours in which some minutes lack a dashboard snapshot. Runs on a blocking thread
+    /// because the store stays locked while writing a file.
+    async fn incomplete_dashboard_hours(&self, now: LogTime) -> Vec<(u64, u32)> {
         let screens = self.dashboard_snapshots.clone();
         // An error means the node is shutting down.
         RT::spawn_blocking(move || screens.incomplete_hours(now)).await.unwrap_or_default()
     }
 
-    /// Fetches the screens of `hours` from every peer. Returns `true` if all peers responded.
+    /// Fetches the dashboard snapshots of `hours` from every peer. Returns `true` if all peers
+    /// responded.
     async fn backfill_hours(&self, hours: &[u64]) -> bool {
         let mut have_answered = true;
-        for (node, member) in self.directory.others() {
-            let peer = self.peers.bulk(node, &member);
+        for (node, member) in self.directory.other_members() {
+            let peer = self.peers.bulk_client(node, &member);
             match self.fetch_screens(peer, hours).await {
                 Ok(0) => {}
                 Ok(minutes) => {
@@ -289,14 +292,14 @@ impl<RT: AsyncRuntime> PeerService<RT> {
     }
 }
 
-/// Exponential backoff for screen backfill while a peer is unreachable.
+/// Exponential backoff for dashboard snapshot backfill while a peer is unreachable.
 #[derive(Default)]
 struct Backoff {
-    /// Consecutive attempts in which some peer did not respond.
+    /// Number of consecutive backfill attempts in which some peer did not respond.
     failures: u32,
-    /// Intervals elapsed since the last attempt.
+    /// Backfill intervals elapsed since the last attempt.
     intervals_elapsed: u32,
-    /// The hours requested in the last attempt.
+    /// The hours of dashboard snapshots requested in the last backfill attempt.
     hours: BTreeSet<u64>,
 }
 
@@ -316,18 +319,18 @@ impl Backoff {
     }
 }
 
-/// Splits a block into messages sized for the link's current throughput.
+/// Splits an event block into messages sized for the link's current throughput.
 fn split_block<RT: AsyncRuntime>(
     block: EventBlock,
-    pace: Pacer<RT>,
+    pacer: Pacer<RT>,
 ) -> impl Stream<Item = v1::EventsChunk> + Send + 'static {
     let head = block.header().to_stored();
     stream::unfold(Some(block.bytes().clone()), move |rest| {
-        let pace = pace.clone();
+        let pacer = pacer.clone();
         async move {
             let mut rest = rest?;
-            let data = rest.split_to(rest.len().min(pace.chunk_bytes()));
-            pace.throttle(data.len()).await;
+            let data = rest.split_to(rest.len().min(pacer.chunk_bytes()));
+            pacer.throttle(data.len()).await;
             let is_last = rest.is_empty();
             let chunk = v1::EventsChunk { head: is_last.then_some(head), data };
             Some((chunk, (!is_last).then_some(rest)))

@@ -57,10 +57,10 @@ pub struct PeerService<RT: AsyncRuntime> {
     pub peers: Peers<RT>,
     pub peer_probes: PeerProbes,
     pub state: ReplicaState,
-    /// Observes the timestamps of replicated entries.
+    /// The log clock, which observes the timestamps of replicated entries.
     pub clock: LogClock<RT>,
     pub quorum: Arc<QuorumCheck>,
-    /// `None` if this node does not host islands.
+    /// This node's island manager, or `None` if it does not host islands.
     pub islands: Option<Islands<RT>>,
     pub snapshot_inbox: Arc<SnapshotInbox>,
     pub records: Arc<RecordStore>,
@@ -164,20 +164,20 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         let takes_later_commits = false;
         // A transport error or an invalid request ends the stream, and the leader opens a new one.
         let (quorum, clock) = (self.quorum.clone(), self.clock.clone());
-        let requests = request.into_inner().inspect(move |request| {
+        let request_count = request.into_inner().inspect(move |request| {
             if request.as_ref().is_ok_and(|request| quorum.on_append(request.has_quorum)) {
                 clock.confirm_quorum(RT::Instant::now());
             }
         });
-        let appends = stream::unfold(requests, move |mut requests| async move {
-            let request = requests.next().await?.ok()?;
-            let (at, stamp) = (RT::Instant::now(), last_timestamp(&request));
+        let appends = stream::unfold(request_count, move |mut request_count| async move {
+            let request = request_count.next().await?.ok()?;
+            let (arrived_at, stamp) = (RT::Instant::now(), last_timestamp(&request));
             match convert::append_from_wire::<RT>(request) {
                 Ok(mut request) => {
                     if !takes_later_commits {
                         request = without_later_commit(request);
                     }
-                    Some((Append { request, at, stamp, requests: 1 }, requests))
+                    Some((Append { request, arrived_at, stamp, request_count: 1 }, request_count))
                 }
                 Err(error) => {
                     tracing::error!(%error, "failed to decode append request");
@@ -185,7 +185,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
                 }
             }
         });
-        let (raft, own) = (self.raft.clone(), self.directory.own().node);
+        let (raft, own) = (self.raft.clone(), self.directory.own_identity().node);
         let is_spare = move |leader| {
             let metrics = raft.server_metrics();
             let metrics = metrics.borrow_watched();
@@ -194,30 +194,30 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         };
         // Per-request bookkeeping, processed once Raft has accepted the request.
         let (sent, mut unanswered) = mpsc::unbounded_channel();
-        let requests = batch_appends(Box::pin(appends), is_spare).map(move |append| {
-            let Append { request, at, stamp, requests } = append;
+        let request_count = batch_appends(Box::pin(appends), is_spare).map(move |append| {
+            let Append { request, arrived_at, stamp, request_count } = append;
             // The response stream lives as long as the request stream.
-            let _ = sent.send((request.vote.leader_id, at, stamp, requests));
+            let _ = sent.send((request.vote.leader_id, arrived_at, stamp, request_count));
             request
         });
         let clock = self.clock.clone();
-        let answers = self.raft.stream_append(requests).flat_map(move |answer| {
+        let answers = self.raft.stream_append(request_count).flat_map(move |answer| {
             // A rejection ends the stream.
             let mut times = 1;
             if matches!(answer, Ok(Ok(_)))
-                && let Ok((leader, at, stamp, requests)) = unanswered.try_recv()
+                && let Ok((leader, arrived_at, stamp, request_count)) = unanswered.try_recv()
             {
-                clock.record_append(leader, at);
+                clock.record_append(leader, arrived_at);
                 if let Some(stamp) = stamp {
-                    clock.observe(stamp, at);
+                    clock.observe(stamp, arrived_at);
                 }
-                times = requests;
+                times = request_count;
             }
             let answer = answer.map(convert::append_response_to_wire::<RT>).map_err(error_status);
             stream::iter(repeat_n(answer, times))
         });
         let mut response: Response<Self::AppendStream> = Response::new(Box::pin(answers));
-        insert_boot_number(self.directory.start(), response.metadata_mut());
+        insert_boot_number(self.directory.boot_number(), response.metadata_mut());
         Ok(response)
     }
 
@@ -270,7 +270,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         let response = response.map_err(error_status)?;
         let vote = Some(vote_to_stored(&response.vote));
         let mut response = Response::new(v1::SnapshotResponse { vote });
-        insert_boot_number(self.directory.start(), response.metadata_mut());
+        insert_boot_number(self.directory.boot_number(), response.metadata_mut());
         Ok(response)
     }
 
@@ -354,7 +354,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         request: Request<v1::RenewRequest>,
     ) -> Result<Response<v1::RenewResponse>, Status> {
         let node = self.authenticate_peer(&request)?;
-        let own = self.directory.own().node;
+        let own = self.directory.own_identity().node;
         let (is_voter, is_member) = {
             let metrics = self.raft.metrics();
             let metrics = metrics.borrow_watched();
@@ -467,7 +467,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         let confirmed = self.clock.last_quorum().map(|at| self.clock.time_at(at));
         let merge = match &self.islands {
             Some(islands) => islands.merge_status(&self.state, confirmed),
-            None => MergeStatus { until: confirmed, has_island: false },
+            None => MergeStatus { merged_until: confirmed, has_island: false },
         };
         let view = self.state.view();
         let checkpoint = view.centre().checkpoint().map(|(index, hash)| v1::Checkpoint {
@@ -475,7 +475,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
             hash: hash.to_be_bytes().to_vec().into(),
         });
         let SoftwareVersion { feature_level, version } =
-            SoftwareVersion::own(self.leadership.max_feature_level);
+            SoftwareVersion::current(self.leadership.max_feature_level);
         let mut response = Response::new(v1::ProbeResponse {
             wall_ms: self.clock.wall_ms(),
             applied: view.applied().map_or(0, |id| id.index),
@@ -487,7 +487,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
             disk_size: disk.map_or(0, |room| room.size),
             certificate_until_ms: certificate_expiry_ms,
             lacks_records,
-            merged_until_ms: merge.until.map(|until| until.0),
+            merged_until_ms: merge.merged_until.map(|until| until.0),
             has_unmerged_island: merge.has_island,
             records_missing_from_ms: records_missing.map(|missing| missing.from.0),
             records_missing_to_ms: records_missing.map(|missing| missing.to.0),
@@ -500,11 +500,11 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
             asker_runs_at: self
                 .directory
                 .clone_detector()
-                .of(requester)
+                .clone_addresses(requester)
                 .map(Vec::from)
                 .unwrap_or_default(),
         });
-        insert_boot_number(self.directory.start(), response.metadata_mut());
+        insert_boot_number(self.directory.boot_number(), response.metadata_mut());
         Ok(response)
     }
 }

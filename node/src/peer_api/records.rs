@@ -25,10 +25,10 @@ use crate::raft::NodeId;
 use crate::rpc::Channel;
 use crate::storage::records::{LoggedRecord, Period, SegmentInfo};
 
-/// Retry interval when no other node has any of the missing records.
+/// Interval between backfill attempts when no other node has any of the missing records.
 const BACKFILL_INTERVAL: Duration = Duration::from_secs(2);
-/// Retry interval for an unavailable range while other ranges are still arriving. It is longer
-/// because a node that is down delays every request.
+/// Delay before retrying the backfill of an unavailable log range while other ranges are still
+/// arriving. It is long because a node that is down delays every request.
 const RANGE_RETRY_DELAY: Duration = Duration::from_secs(60);
 /// Interval between log messages about missing records.
 const LOG_INTERVAL: Duration = Duration::from_secs(60);
@@ -38,7 +38,7 @@ const LOG_INTERVAL: Duration = Duration::from_secs(60);
 enum RangeResponse {
     Records,
     Nothing,
-    /// The peer has deleted the records of this range and all older ones.
+    /// The peer has deleted the records of the requested range and all older ones.
     Deleted,
 }
 
@@ -77,7 +77,8 @@ impl ReceivedRecords {
         (to >= self.from).then_some(to)
     }
 
-    /// Takes the segment up to and including log index `to`.
+    /// Removes and returns the records up to and including log index `to`, with the log range that
+    /// they cover.
     fn take(&mut self, to: u64) -> (RangeInclusive<u64>, Vec<LoggedRecord>) {
         let mut records = std::mem::take(&mut self.records);
         records.retain(|record| record.index <= to);
@@ -92,11 +93,11 @@ impl<RT: AsyncRuntime> PeerService<RT> {
     pub(super) async fn stream_records(
         &self,
         request: v1::FetchRecordsRequest,
-        pace: Pacer<RT>,
+        pacer: Pacer<RT>,
     ) -> Result<BoxStream<'static, Result<v1::RecordsChunk, Status>>, Status> {
         let v1::FetchRecordsRequest { from, to, latest } = request;
         if latest {
-            return self.stream_latest_records(from..=to, pace).await;
+            return self.stream_latest_records(from..=to, pacer).await;
         }
         if self.records.is_missing(from) {
             // Older releases assume that anything before the first record received was deleted.
@@ -108,13 +109,13 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         let store = self.records.clone();
         // Read one segment at a time to bound memory use.
         let chunks = stream::iter(ranges).then(move |range| {
-            let (store, pace) = (store.clone(), pace.clone());
+            let (store, pacer) = (store.clone(), pacer.clone());
             async move {
                 let (first_index, covered_to) = (*range.start(), *range.end());
                 let records = RT::spawn_blocking(move || store.records(range)).await;
                 match records.map_err(error_status).and_then(|read| read.map_err(error_status)) {
                     Ok(records) => {
-                        chunks(records, first_index, covered_to, pace).map(Ok).left_stream()
+                        split_records(records, first_index, covered_to, pacer).map(Ok).left_stream()
                     }
                     Err(status) => stream::iter([Err(status)]).right_stream(),
                 }
@@ -127,13 +128,13 @@ impl<RT: AsyncRuntime> PeerService<RT> {
     async fn stream_latest_records(
         &self,
         range: RangeInclusive<u64>,
-        pace: Pacer<RT>,
+        pacer: Pacer<RT>,
     ) -> Result<BoxStream<'static, Result<v1::RecordsChunk, Status>>, Status> {
         let (from, to) = (*range.start(), *range.end());
         let store = self.records.clone();
-        let read = RT::spawn_blocking(move || store.latest(range)).await;
+        let read = RT::spawn_blocking(move || store.latest_records(range)).await;
         if let Some((range, records)) = read.map_err(error_status)?.map_err(error_status)? {
-            let chunks = chunks(records, *range.start(), *range.end(), pace);
+            let chunks = split_records(records, *range.start(), *range.end(), pacer);
             return Ok(Box::pin(chunks.map(Ok)));
         }
         if self.records.segments().first().is_some_and(|first| first.from > to) {
@@ -221,12 +222,12 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         source: &mut Option<NodeId>,
     ) -> bool {
         let leader = self.raft.current_leader().await;
-        let mut members = self.directory.others();
+        let mut members = self.directory.other_members();
         // Try the leader last to keep load off it.
         members.sort_by_key(|(node, _)| (Some(*node) != *source, Some(*node) == leader));
         let (mut are_deleted, mut have_answered) = (false, true);
         for (node, member) in members {
-            let peer = self.peers.bulk(node, &member);
+            let peer = self.peers.bulk_client(node, &member);
             match self.fetch_latest(peer, range.clone()).await {
                 Ok(RangeResponse::Records) => {
                     *source = Some(node);
@@ -312,17 +313,17 @@ fn format_time(at: LogTime) -> String {
 }
 
 /// Splits the records of a range into messages sized for the link's current throughput.
-fn chunks<RT: AsyncRuntime>(
+fn split_records<RT: AsyncRuntime>(
     records: Vec<LoggedRecord>,
     from: u64,
     covered_to: u64,
-    pace: Pacer<RT>,
+    pacer: Pacer<RT>,
 ) -> impl Stream<Item = v1::RecordsChunk> {
     stream::unfold(Some(records.into_iter()), move |rest| {
-        let pace = pace.clone();
+        let pacer = pacer.clone();
         async move {
             let mut rest = rest?;
-            let piece_bytes = pace.chunk_bytes();
+            let piece_bytes = pacer.chunk_bytes();
             let (mut records, mut bytes) = (Vec::new(), 0);
             while bytes < piece_bytes
                 && let Some(record) = rest.next()
@@ -331,7 +332,7 @@ fn chunks<RT: AsyncRuntime>(
                 bytes += record.record.len();
                 records.push(record);
             }
-            pace.throttle(bytes).await;
+            pacer.throttle(bytes).await;
             let is_last = bytes < piece_bytes;
             let covered_to = is_last.then_some(covered_to);
             let chunk = v1::RecordsChunk { from, records, covered_to, deleted: false };
@@ -364,7 +365,7 @@ mod tests {
     async fn record_chunks_grow_with_link_throughput() {
         let pace = Pacer::<TokioRuntime>::new(Duration::from_millis(100));
         let all = (0..20_000).map(|index| record(index, 0)).collect();
-        let mut chunks = Box::pin(chunks(all, 0, 19_999, pace.clone()));
+        let mut chunks = Box::pin(split_records(all, 0, 19_999, pace.clone()));
         let mut counts = Vec::new();
         while let Some(chunk) = chunks.next().await {
             // Heartbeats are acknowledged immediately.

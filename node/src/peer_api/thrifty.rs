@@ -33,24 +33,25 @@ use openraft_rt::{AsyncRuntime, Instant as _};
 
 use crate::raft::{NodeId, Types};
 
-/// Maximum time an entry is held back for batching. Timer granularity adds up to 1 ms.
+/// Maximum time that a follower holds back a log entry for batching. Timer granularity adds up to 1
+/// ms.
 const WAIT_MAX: Duration = Duration::from_millis(3);
 /// Number of consecutive single-entry requests required before batching starts.
 const STREAK_MIN: u32 = 4;
 /// Number of entries processed unbatched to measure the baseline interval between commands.
 const BASELINE_ENTRIES: u32 = 128;
-/// Number of entries between measurements.
+/// Number of log entries between measurements of the baseline interval between commands.
 const BASELINE_PERIOD_ENTRIES: u32 = 8_192;
 
 /// An append request from the leader, or several consecutive requests merged together.
 pub(super) struct Append<RT: AsyncRuntime> {
     pub request: AppendEntriesRequest<Types<RT>>,
-    /// Arrival time of the latest request.
-    pub at: RT::Instant,
+    /// Arrival time of the latest of the merged requests.
+    pub arrived_at: RT::Instant,
     /// The latest timestamp among the entries.
     pub stamp: Option<LogTime>,
     /// Number of merged requests. The leader expects a response to each.
-    pub requests: usize,
+    pub request_count: usize,
 }
 
 impl<RT: AsyncRuntime> Append<RT> {
@@ -73,20 +74,20 @@ impl<RT: AsyncRuntime> Append<RT> {
     fn add(&mut self, next: Self) {
         self.request.entries.extend(next.request.entries);
         self.request.leader_commit = next.request.leader_commit;
-        self.at = next.at;
+        self.arrived_at = next.arrived_at;
         self.stamp = next.stamp.or(self.stamp);
-        self.requests += next.requests;
+        self.request_count += next.request_count;
     }
 }
 
 /// Tracks the arrival rate of single-entry requests.
 struct ArrivalTracker<RT: AsyncRuntime> {
     /// Arrival time of the latest request.
-    last: RT::Instant,
+    last_arrival: RT::Instant,
     /// Number of consecutive single-entry requests. When idle, the leader sends an empty request,
     /// which resets the count.
     streak: u32,
-    /// Number of entries since the latest measurement started.
+    /// Number of entries received since the latest baseline measurement started.
     counted: u32,
     /// Moving average of the interval between entries.
     interval: Duration,
@@ -96,8 +97,8 @@ struct ArrivalTracker<RT: AsyncRuntime> {
 
 impl<RT: AsyncRuntime> ArrivalTracker<RT> {
     fn record(&mut self, append: &Append<RT>) {
-        let since = append.at.saturating_duration_since(self.last);
-        self.last = append.at;
+        let since = append.arrived_at.saturating_duration_since(self.last_arrival);
+        self.last_arrival = append.arrived_at;
         self.streak = if append.is_single() { self.streak.saturating_add(1) } else { 0 };
         if self.streak < 2 {
             return;
@@ -130,7 +131,7 @@ pub(super) fn batch_appends<RT: AsyncRuntime>(
     is_spare: impl Fn(NodeId) -> bool + Send,
 ) -> impl Stream<Item = Append<RT>> + Send {
     let tracker = ArrivalTracker::<RT> {
-        last: RT::Instant::now(),
+        last_arrival: RT::Instant::now(),
         streak: 0,
         counted: 0,
         interval: Duration::ZERO,
@@ -145,9 +146,9 @@ pub(super) fn batch_appends<RT: AsyncRuntime>(
         let mut next = None;
         tracker.record(&taken);
         let waits = tracker.should_hold_back() && is_spare(taken.request.vote.leader_id.node_id);
-        let until = taken.at + WAIT_MAX;
+        let until = taken.arrived_at + WAIT_MAX;
         while waits
-            && taken.at < until
+            && taken.arrived_at < until
             && let Ok(Some(append)) = RT::timeout_at(until, appends.next()).await
         {
             if !append.follows(&taken) {
@@ -161,13 +162,13 @@ pub(super) fn batch_appends<RT: AsyncRuntime>(
     })
 }
 
-/// Returns whether `leader` has a quorum without node `own`.
-pub(super) fn is_spare(own: NodeId, leader: NodeId, voters: &[BTreeSet<NodeId>]) -> bool {
+/// Returns whether `leader` has a quorum without node `own_id`.
+pub(super) fn is_spare(own_id: NodeId, leader: NodeId, voters: &[BTreeSet<NodeId>]) -> bool {
     // A joint configuration needs two quorums.
     let [voters] = voters else { return false };
     // These voters and the leader form a quorum.
     let mut needed = voters.iter().filter(|voter| **voter != leader).take(voters.len() / 2);
-    needed.all(|voter| *voter != own)
+    needed.all(|voter| *voter != own_id)
 }
 
 #[cfg(test)]
@@ -185,7 +186,7 @@ mod tests {
 
     const MS: Duration = Duration::from_millis(1);
 
-    /// Creates a request that arrives now, with one entry or none.
+    /// Creates an append request that arrives now, with one entry or none.
     fn request(previous: u64, has_entry: bool, committed: u64) -> Request {
         let leader_id = LeaderId { term: 1, node_id: 1 };
         let log_id = |index| LogId::new(leader_id, index);
@@ -196,12 +197,12 @@ mod tests {
             entries: has_entry.then_some(entry).into_iter().collect(),
             leader_commit: Some(log_id(committed)),
         };
-        Append { request, at: TokioInstant::now(), stamp: None, requests: 1 }
+        Append { request, arrived_at: TokioInstant::now(), stamp: None, request_count: 1 }
     }
 
     /// Returns the number of merged requests and the number of entries.
     fn sizes(taken: Option<Option<Request>>) -> Option<(usize, usize)> {
-        taken.flatten().map(|taken| (taken.requests, taken.request.entries.len()))
+        taken.flatten().map(|taken| (taken.request_count, taken.request.entries.len()))
     }
 
     /// Creates a follower that has measured a rate of one command per millisecond. Also returns its
@@ -236,7 +237,7 @@ mod tests {
             advance(MS / 2).await;
         }
         let three = taken.next().await.expect("three entries");
-        assert_eq!((three.requests, three.request.entries.len()), (3, 3));
+        assert_eq!((three.request_count, three.request.entries.len()), (3, 3));
         assert_eq!(three.request.leader_commit.expect("an index").index, last + 2);
 
         // The run of commands ends with a commit-only request.
@@ -286,7 +287,7 @@ mod tests {
             assert!(send.send(request(before, true, before)).is_ok());
             if taken.next().now_or_never().is_none() {
                 waited += 1;
-                assert_eq!(taken.next().await.expect("an entry").requests, 1);
+                assert_eq!(taken.next().await.expect("an entry").request_count, 1);
             }
             advance(MS).await;
         }

@@ -18,7 +18,8 @@ use crate::raft::{LeaderId, LogId, Vote};
 /// it.
 const ACKNOWLEDGED_HEADER: &str = "quorumcall-had-bin";
 
-/// An entry that a node must have, unless it has since followed a leader later than `leader`.
+/// A leader's statement of a log entry that a node has acknowledged, used to detect disk rollback.
+/// The node must have that entry, unless it has since followed a later leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Reminder {
     pub(super) leader: LeaderId,
@@ -34,9 +35,9 @@ impl Reminder {
     }
 
     /// Reads the reminder from request metadata. Returns `None` if it is absent or malformed.
-    pub(crate) fn read(call: &MetadataMap) -> Option<Self> {
+    pub(crate) fn read(metadata: &MetadataMap) -> Option<Self> {
         let message =
-            v1::Remembered::decode(call.get_bin(ACKNOWLEDGED_HEADER)?.to_bytes().ok()?).ok()?;
+            v1::Remembered::decode(metadata.get_bin(ACKNOWLEDGED_HEADER)?.to_bytes().ok()?).ok()?;
         let leader = vote_from_stored(message.vote?).leader_id;
         Some(Self { leader, acknowledged: log_id_from_stored(message.had?) })
     }
@@ -65,13 +66,14 @@ impl AckedPositions {
         inner.committed = inner.committed.max(entry);
     }
 
-    /// Records that the peer confirmed to `leader` that its log matches up to `had`.
+    /// Records that the peer confirmed to `leader` that its log matches up to `acknowledged`.
     pub(super) fn record_match(&self, leader: LeaderId, acknowledged: LogId) {
         let mut inner = self.inner();
         inner.matched = inner.matched.max(Some(Reminder { leader, acknowledged }));
     }
 
-    /// Returns the reminder for `leader` to send, or `None` if nothing is known about the peer.
+    /// Returns the acknowledged entry that `leader` should send to the peer for disk rollback
+    /// detection, or `None` if nothing is known about the peer.
     pub(super) fn reminder(&self, leader: LeaderId) -> Option<Reminder> {
         let inner = self.inner();
         let matched = inner.matched.filter(|matched| matched.leader == leader);

@@ -16,29 +16,30 @@ use std::time::Duration;
 use openraft_rt::AsyncRuntime;
 use tonic::metadata::{MetadataMap, MetadataValue};
 
-/// Response header carrying the responder's boot number. Older releases do not send it.
+/// Response header carrying the responder's boot number, which identifies one run of its process.
+/// Older releases do not send it.
 const BOOT_NUMBER_HEADER: &str = "quorumcall-start";
 /// Number of boot numbers remembered per peer. Connections do not outlive their process for long.
 const BOOT_NUMBERS_MAX: usize = 16;
 
-/// Number of consecutive probes that an earlier boot must answer, with nothing from the current
-/// boot, to become current.
+/// Number of consecutive probes that an earlier process of a peer must answer, with no response
+/// from the current one, to be treated as current again.
 const PROBES_TO_REVERT: u32 = 3;
 
 /// Delay before the first responses of a restarted peer are processed.
 const RESTART_DELAY: Duration = Duration::from_millis(50);
 
 /// Adds this node's boot number to response metadata.
-pub fn insert_boot_number(start: u64, answer: &mut MetadataMap) {
-    answer.insert(BOOT_NUMBER_HEADER, MetadataValue::from(start));
+pub fn insert_boot_number(boot_number: u64, metadata: &mut MetadataMap) {
+    metadata.insert(BOOT_NUMBER_HEADER, MetadataValue::from(boot_number));
 }
 
 /// Returns the boot number in response metadata.
-pub(super) fn boot_number_in(answer: &MetadataMap) -> Option<u64> {
-    answer.get(BOOT_NUMBER_HEADER)?.to_str().ok()?.parse().ok()
+pub(super) fn boot_number_in(metadata: &MetadataMap) -> Option<u64> {
+    metadata.get(BOOT_NUMBER_HEADER)?.to_str().ok()?.parse().ok()
 }
 
-/// The boot numbers of one peer. Clones share state.
+/// Detects a peer's restarts from the boot numbers in its responses. Clones share state.
 #[derive(Clone, Debug, Default)]
 pub(super) struct BootTracker(Arc<Mutex<BootHistory>>);
 
@@ -50,14 +51,14 @@ struct BootHistory {
     probes: u32,
 }
 
-/// The boot number of the process answering a call, or `None` if the peer does not report one.
+/// The boot number of the process answering an RPC, or `None` if the peer does not report one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct ResponderBoot(Option<u64>);
 
 impl BootTracker {
     /// Records the boot number of a response.
-    pub(super) async fn record<RT: AsyncRuntime>(&self, answer: &MetadataMap) -> ResponderBoot {
-        let start = boot_number_in(answer);
+    pub(super) async fn record<RT: AsyncRuntime>(&self, metadata: &MetadataMap) -> ResponderBoot {
+        let start = boot_number_in(metadata);
         if start.is_some_and(|start| self.observe_boot(start)) {
             // A response from the previous boot may just have been accepted. It must reach Raft
             // before the first new one.
@@ -71,12 +72,12 @@ impl BootTracker {
     }
 
     /// Records a boot number. Returns `true` if it is new and replaces a previous one.
-    fn observe_boot(&self, start: u64) -> bool {
+    fn observe_boot(&self, boot_number: u64) -> bool {
         let starts = &mut self.history().boots;
-        if starts.contains(&start) {
+        if starts.contains(&boot_number) {
             return false;
         }
-        starts.push_back(start);
+        starts.push_back(boot_number);
         if starts.len() > BOOT_NUMBERS_MAX {
             starts.pop_front();
         }
@@ -94,12 +95,14 @@ impl BootTracker {
     }
 
     /// Records which boot answered a probe.
-    pub(super) fn on_probe_response(&self, start: Option<u64>) {
-        if self.is_current(ResponderBoot(start)) {
+    pub(super) fn on_probe_response(&self, boot_number: Option<u64>) {
+        if self.is_current(ResponderBoot(boot_number)) {
             return;
         }
         let BootHistory { boots, probes } = &mut *self.history();
-        let Some(earlier) = boots.iter().position(|known| Some(*known) == start) else { return };
+        let Some(earlier) = boots.iter().position(|known| Some(*known) == boot_number) else {
+            return;
+        };
         *probes += 1;
         if *probes >= PROBES_TO_REVERT {
             boots.make_contiguous()[earlier..].rotate_left(1);

@@ -10,11 +10,11 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use crate::raft::NodeId;
 
-/// Number of reappearances of earlier boot numbers that indicate a clone. Nodes probe each other
-/// every second, so detection takes about two seconds.
+/// Number of times that a node's earlier boot numbers must reappear to indicate a cloned disk.
+/// Nodes probe each other every second, so detection takes about two seconds.
 const REAPPEARANCES_MIN: u32 = 3;
-/// Number of consecutive calls with one boot number after which the other process is considered
-/// stopped.
+/// Number of consecutive RPCs with the same boot number after which the other process on a cloned
+/// disk is considered stopped.
 const CLONE_GONE_CALLS: u32 = 10;
 /// Number of boot numbers remembered per node.
 const BOOT_HISTORY_MAX: usize = 4;
@@ -31,17 +31,18 @@ struct Boot {
 
 #[derive(Debug, Default)]
 struct BootHistory {
-    /// Processes that have called, most recent last.
+    /// The node's processes that have sent RPCs, most recent last.
     boots: VecDeque<Boot>,
     /// Number of times an earlier boot number has reappeared.
     reappearances: u32,
-    /// Consecutive calls from the most recent process.
+    /// Number of consecutive RPCs from the most recent process.
     streak: u32,
     /// Boot number of the process that responds at the member's registered address.
     registered_boot: Option<u64>,
 }
 
-/// Tracks the processes that call as each member. Clones share state.
+/// Detects cloned disks by tracking which processes send RPCs as each member. Copies of this handle
+/// share state.
 #[derive(Clone, Debug, Default)]
 pub struct CloneDetector(Arc<Mutex<BTreeMap<NodeId, BootHistory>>>);
 
@@ -50,11 +51,11 @@ impl CloneDetector {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Records a periodic call, with the caller's boot number and configured address.
-    pub(super) fn record_call(&self, node: NodeId, number: u64, address: &str) {
+    /// Records a periodic RPC from `node`, with the sender's boot number and configured address.
+    pub(super) fn record_call(&self, node: NodeId, boot_number: u64, address: &str) {
         let mut all = self.lock_histories();
         let history = all.entry(node).or_default();
-        if history.boots.back().is_some_and(|last| last.number == number) {
+        if history.boots.back().is_some_and(|last| last.number == boot_number) {
             history.streak = history.streak.saturating_add(1);
             if history.streak >= CLONE_GONE_CALLS {
                 history.reappearances = 0;
@@ -62,7 +63,7 @@ impl CloneDetector {
             return;
         }
         history.streak = 1;
-        let start = match history.boots.iter().position(|start| start.number == number) {
+        let start = match history.boots.iter().position(|start| start.number == boot_number) {
             Some(existing) => {
                 history.reappearances = history.reappearances.saturating_add(1);
                 history.boots.remove(existing)
@@ -71,19 +72,19 @@ impl CloneDetector {
         };
         // Header values are ASCII, so this is a character boundary.
         let address = address.get(..ADDRESS_BYTES_MAX).unwrap_or(address).to_owned();
-        history.boots.push_back(start.unwrap_or(Boot { number, address }));
+        history.boots.push_back(start.unwrap_or(Boot { number: boot_number, address }));
         if history.boots.len() > BOOT_HISTORY_MAX {
             history.boots.pop_front();
         }
     }
 
     /// Records which boot number responds at the member's registered address.
-    pub(super) fn record_response(&self, node: NodeId, number: u64) {
-        self.lock_histories().entry(node).or_default().registered_boot = Some(number);
+    pub(super) fn record_response(&self, node: NodeId, boot_number: u64) {
+        self.lock_histories().entry(node).or_default().registered_boot = Some(boot_number);
     }
 
     /// Returns the addresses of both processes if the node's disk has been cloned.
-    pub fn of(&self, node: NodeId) -> Option<[String; 2]> {
+    pub fn clone_addresses(&self, node: NodeId) -> Option<[String; 2]> {
         let all = self.lock_histories();
         let history =
             all.get(&node).filter(|history| history.reappearances >= REAPPEARANCES_MIN)?;
@@ -94,7 +95,7 @@ impl CloneDetector {
     }
 
     /// Returns the node's own configured address, truncated for use in alarms. Returns `None` if
-    /// the node has not called or its disk has been cloned.
+    /// the node has sent no RPC or its disk has been cloned.
     pub fn advertised_address(&self, node: NodeId) -> Option<String> {
         let all = self.lock_histories();
         let history = all.get(&node).filter(|history| history.reappearances < REAPPEARANCES_MIN)?;
@@ -103,10 +104,12 @@ impl CloneDetector {
 
     /// Returns whether the boot number belongs to a clone rather than to the process at the
     /// member's registered address.
-    pub(super) fn is_clone(&self, node: NodeId, number: u64) -> bool {
+    pub(super) fn is_clone(&self, node: NodeId, boot_number: u64) -> bool {
         let all = self.lock_histories();
         let history = all.get(&node).filter(|history| history.reappearances >= REAPPEARANCES_MIN);
-        history.and_then(|history| history.registered_boot).is_some_and(|at_home| at_home != number)
+        history
+            .and_then(|history| history.registered_boot)
+            .is_some_and(|at_home| at_home != boot_number)
     }
 }
 
@@ -120,17 +123,20 @@ mod tests {
         copies.record_response(3, 1);
         for _ in 0..2 {
             copies.record_call(3, 1, "odesa-1:7400");
-            assert!(copies.of(3).is_none() && !copies.is_clone(3, 2));
+            assert!(copies.clone_addresses(3).is_none() && !copies.is_clone(3, 2));
             copies.record_call(3, 2, "copy:7400");
         }
         copies.record_call(3, 1, "odesa-1:7400");
-        assert_eq!(copies.of(3), Some(["copy:7400".to_owned(), "odesa-1:7400".to_owned()]));
+        assert_eq!(
+            copies.clone_addresses(3),
+            Some(["copy:7400".to_owned(), "odesa-1:7400".to_owned()])
+        );
         assert!(copies.is_clone(3, 2) && !copies.is_clone(3, 1));
-        assert_eq!((copies.of(1), copies.advertised_address(3)), (None, None));
+        assert_eq!((copies.clone_addresses(1), copies.advertised_address(3)), (None, None));
         for _ in 0..CLONE_GONE_CALLS {
             copies.record_call(3, 1, "odesa-1:7400");
         }
-        assert!(copies.of(3).is_none() && !copies.is_clone(3, 2));
+        assert!(copies.clone_addresses(3).is_none() && !copies.is_clone(3, 2));
         assert_eq!(copies.advertised_address(3).as_deref(), Some("odesa-1:7400"));
     }
 
@@ -147,7 +153,7 @@ mod tests {
             for _ in 0..CLONE_GONE_CALLS {
                 copies.record_call(3, start + 1, "odesa-1:7400");
             }
-            assert_eq!(copies.of(3), None);
+            assert_eq!(copies.clone_addresses(3), None);
         }
     }
 }

@@ -14,22 +14,25 @@ use openraft_rt::{AsyncRuntime, Instant as _};
 
 use crate::raft::Types;
 
-/// How long to wait for the next entries. Timer granularity adds up to 1 ms.
+/// How long a commit-only request waits for new entries to carry its commit index. Timer
+/// granularity adds up to 1 ms.
 const PIGGYBACK_WAIT: Duration = Duration::from_millis(1);
 /// Number of consecutive times that entries must arrive within `PIGGYBACK_WAIT` before commit-only requests
 /// are dropped.
 const STREAK_MIN: u32 = 3;
 
-/// Recent request pattern for one follower.
+/// The recent pattern of append requests to one follower, which decides whether commit-only
+/// requests can be dropped.
 struct RequestPattern<RT: AsyncRuntime> {
     /// When the last commit-only request was sent, if no entries have followed.
     commit_sent_at: Option<RT::Instant>,
-    /// Number of consecutive times that entries followed such a request within `PIGGYBACK_WAIT`.
+    /// Number of consecutive times that entries followed a commit-only request within
+    /// `PIGGYBACK_WAIT`.
     streak: u32,
 }
 
 /// Drops commit-only requests that are immediately followed by entries.
-pub(super) fn with_entries<RT: AsyncRuntime>(
+pub(super) fn piggyback_commits<RT: AsyncRuntime>(
     requests: impl Stream<Item = AppendEntriesRequest<Types<RT>>> + Send + Unpin,
 ) -> impl Stream<Item = AppendEntriesRequest<Types<RT>>> + Send {
     let pattern = RequestPattern::<RT> { commit_sent_at: None, streak: 0 };
@@ -65,7 +68,7 @@ mod tests {
 
     type Request = AppendEntriesRequest<Types<TokioRuntime>>;
 
-    /// Creates a request with the given entry, if any.
+    /// Creates an append request with the given entry, if any.
     fn request(entry: Option<u64>, committed: u64) -> Request {
         let leader_id = LeaderId { term: 1, node_id: 1 };
         let entry = entry
@@ -92,7 +95,7 @@ mod tests {
                 receive,
                 |mut receive| async move { Some((receive.recv().await?, receive)) },
             );
-        let mut sent = Box::pin(with_entries::<TokioRuntime>(Box::pin(requests)));
+        let mut sent = Box::pin(piggyback_commits::<TokioRuntime>(Box::pin(requests)));
         let started = tokio::time::Instant::now();
         for index in 1..=u64::from(STREAK_MIN) {
             send.send(request(None, index)).expect("the peer reads the data");

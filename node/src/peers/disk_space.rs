@@ -8,22 +8,22 @@ use openraft_rt::{AsyncRuntime, Instant as _};
 use super::probe::{Age, age_of};
 use crate::environment::DiskSpace;
 
-/// Refresh interval. Dashboard snapshots are saved at the same rate, so this adds no extra thread
-/// wake-ups.
+/// Interval between disk space measurements. Dashboard snapshots are saved at the same rate, so
+/// this adds no extra thread wake-ups.
 const REFRESH_INTERVAL: Duration = Duration::from_secs(10);
 
 /// The most recent measurement of disk space. Clones share state.
 #[derive(Clone)]
 pub struct DiskSpaceCache {
-    /// Queries the disk. Blocks.
+    /// Measures the disk space. Blocks on I/O.
     measure: Arc<dyn Fn() -> Option<DiskSpace> + Send + Sync>,
     last: Arc<Mutex<DiskSpaceSample>>,
 }
 
 struct DiskSpaceSample {
-    /// `None` if unknown.
+    /// The measured disk space, or `None` if unknown.
     space: Option<DiskSpace>,
-    /// `None` while a refresh is in progress.
+    /// The age of the measurement, or `None` while a refresh is in progress.
     age: Option<Age>,
 }
 

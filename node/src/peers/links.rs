@@ -15,8 +15,8 @@ use crate::raft::NodeId;
 /// after which a site on a fast network is considered lost. Peers are probed every second.
 pub const UNREACHABLE_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// Without a watcher, link states are requested once in this many probe rounds. They add about 8
-/// bytes per node to the response.
+/// While no client is watching, peers' link states are requested once in this many probe rounds.
+/// They add about 8 bytes per node to the response.
 const ROUNDS_PER_REPORT: u64 = 5;
 
 /// Maximum age of a peer's link report. Covers two request cycles, even if every round waits for an
@@ -108,26 +108,26 @@ impl LinkTracker {
         inner.rounds % ROUNDS_PER_REPORT == 1 || inner.rounds <= inner.watched_until
     }
 
-    /// Records a probe sent to a peer.
-    pub(super) fn asked(&self, node: NodeId, since: Age) {
-        self.inner().peers.entry(node).or_default().unanswered.get_or_insert(since);
+    /// Records that a probe was sent to `node`.
+    pub(super) fn asked(&self, node: NodeId, age: Age) {
+        self.inner().peers.entry(node).or_default().unanswered.get_or_insert(age);
     }
 
-    /// Records a probe response. `lines` holds the peer's own links, if they were requested.
+    /// Records a probe response. `peer_links` holds the peer's own links, if they were requested.
     pub(super) fn on_response(
         &self,
         node: NodeId,
         round_trip: Duration,
-        since: Age,
-        lines: Option<NodeLinks>,
+        age: Age,
+        peer_links: Option<NodeLinks>,
     ) {
         let mut inner = self.inner();
         let peer = inner.peers.entry(node).or_default();
         (peer.unanswered, peer.is_outage_logged) = (None, false);
-        if let Some(lines) = lines {
-            peer.reported = Some((lines, since.clone()));
+        if let Some(peer_links) = peer_links {
+            peer.reported = Some((peer_links, age.clone()));
         }
-        peer.last_response = Some((round_trip, since));
+        peer.last_response = Some((round_trip, age));
     }
 
     /// Returns `true` once per outage of the link to `node`, so that the cause is logged only once.
@@ -139,16 +139,15 @@ impl LinkTracker {
     }
 
     /// Records a probe received from a peer.
-    pub(super) fn on_probe(&self, node: NodeId, since: Age) {
-        self.inner().peers.entry(node).or_default().last_probe = Some(since);
+    pub(super) fn on_probe(&self, node: NodeId, age: Age) {
+        self.inner().peers.entry(node).or_default().last_probe = Some(age);
     }
 
-    /// Returns the nodes that make outbound calls but are unreachable at their registered
-    /// addresses.
+    /// Returns the nodes that make outbound RPCs but are unreachable at their registered addresses.
     ///
-    /// A node that any other peer can reach is excluded, since then only the link from here is
-    /// down. This node, `own`, is included based on its peers' reports.
-    pub(super) fn unreachable_nodes(&self, own: NodeId) -> BTreeSet<NodeId> {
+    /// A node that any other peer can reach is excluded, since then only the link from this node is
+    /// down. This node, `own_id`, is included based on its peers' reports.
+    pub(super) fn unreachable_nodes(&self, own_id: NodeId) -> BTreeSet<NodeId> {
         let inner = self.inner();
         let reports: Vec<_> = inner.peers.values().filter_map(PeerLink::report).collect();
         let works = |(lines, _): &(NodeLinks, Duration), node: &NodeId| {
@@ -164,9 +163,9 @@ impl LinkTracker {
         let mut all: BTreeSet<_> =
             inner.peers.iter().filter(is_unreached).map(|(node, _)| *node).collect();
         let is_broken =
-            |(lines, _): &(NodeLinks, Duration)| lines.get(&own) == Some(&LinkState::Down);
+            |(lines, _): &(NodeLinks, Duration)| lines.get(&own_id) == Some(&LinkState::Down);
         if !reports.is_empty() && reports.iter().all(is_broken) {
-            all.insert(own);
+            all.insert(own_id);
         }
         all
     }

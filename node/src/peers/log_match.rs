@@ -40,7 +40,7 @@ struct VoterSearch {
     leader: LeaderId,
     /// The voter's last entry.
     end: Option<LogId>,
-    /// Whether the local log has entries from the leader that wrote `end`.
+    /// Whether the local log has entries from the leader that wrote the voter's last entry.
     is_shared: bool,
     /// The last entry reported to openraft as present on the voter.
     reported: Option<LogId>,
@@ -89,8 +89,8 @@ impl LogMatcher {
         inner.voter.take_if(|voter| voter.leader <= leader);
     }
 
-    /// Returns the voter's response if it can be inferred. Otherwise ends the local search, and the
-    /// request must be sent.
+    /// Returns the voter's response to an append request if it can be inferred from its vote
+    /// response. Otherwise ends the local log matching, and the request must be sent.
     ///
     /// openraft does not treat inferred responses as proof of liveness, which would require
     /// acknowledging entries after the probed one.
@@ -108,7 +108,7 @@ impl LogMatcher {
             _ => None,
         };
         match inferred {
-            Some(LogMatch::Yes(upto)) => Some(Ok(Some(upto))),
+            Some(LogMatch::PresentUpTo(upto)) => Some(Ok(Some(upto))),
             Some(LogMatch::MissingFrom(index)) => Some(Err(conflict_at(index))),
             // openraft would send the last few entries eight at a time. This response makes it send
             // everything from `index` on instead.
@@ -126,16 +126,17 @@ impl LogMatcher {
 
 /// How much of the leader's log a voter has.
 enum LogMatch {
-    /// All entries up to and including this one.
-    Yes(LogId),
-    /// No entries from this index on.
+    /// The voter has all entries up to and including this one.
+    PresentUpTo(LogId),
+    /// The voter has none of the leader's entries from this index on.
     MissingFrom(u64),
-    /// All entries before this index, as already reported, so the search cannot narrow further.
+    /// The voter has all entries before this index, as already reported, so the search cannot
+    /// narrow further.
     Converged(u64),
 }
 
 impl VoterSearch {
-    /// Returns `None` if only the voter can tell.
+    /// Infers whether the voter's log contains `log_id`. Returns `None` if only the voter can tell.
     fn match_entry(&mut self, log_id: LogId) -> Option<LogMatch> {
         let end = self.end?;
         if log_id.index > end.index {
@@ -149,14 +150,15 @@ impl VoterSearch {
         }
         if Some(log_id) > self.reported {
             self.reported = Some(log_id);
-            return Some(LogMatch::Yes(log_id));
+            return Some(LogMatch::PresentUpTo(log_id));
         }
         Some(LogMatch::Converged(log_id.index + 1))
     }
 }
 
-/// Returns a conflict that bounds the search below `index`. openraft uses only the index. Term 0
-/// precedes every entry that it sent, so it cannot mistake this for a response to one of them.
+/// Returns a conflict that bounds openraft's search for the last matching entry below `index`.
+/// openraft uses only the index. Term 0 precedes every entry that it sent, so it cannot mistake
+/// this for a response to one of them.
 fn conflict_at<RT: AsyncRuntime>(index: u64) -> StreamAppendError<Types<RT>> {
     StreamAppendError::Conflict(LogId::new(LeaderId { term: 0, node_id: 0 }, index))
 }
@@ -194,12 +196,12 @@ mod tests {
         VoteRequest::new(Vote { leader_id: NEXT, committed: false }, Some(id(4, 99)))
     }
 
-    /// Creates a search for a voter whose log ends at `ends`. The local log has entries from
+    /// Creates a matcher for a voter whose log ends at `log_end`. The local log has entries from
     /// leaders 1, 3 and 4.
-    fn matcher(ends: LogId, granted: bool) -> LogMatcher {
+    fn matcher(log_end: LogId, granted: bool) -> LogMatcher {
         let search = LogMatcher::default();
         search.on_vote_request(NEXT);
-        respond_to_vote(&search, ends, granted);
+        respond_to_vote(&search, log_end, granted);
         search
     }
 
@@ -209,8 +211,8 @@ mod tests {
     }
 
     /// Returns the first index that the voter lacks.
-    fn first_missing(answer: InferredResponse) -> u64 {
-        match answer {
+    fn first_missing(response: InferredResponse) -> u64 {
+        match response {
             Some(Err(StreamAppendError::Conflict(at))) => at.index,
             other => panic!("{other:?}"),
         }

@@ -22,7 +22,7 @@ const CLUSTER: HeaderName = HeaderName::from_static("quorumcall-cluster");
 const FROM: HeaderName = HeaderName::from_static("quorumcall-from");
 const FROM_INCARNATION: HeaderName = HeaderName::from_static("quorumcall-from-incarnation");
 const TO_INCARNATION: HeaderName = HeaderName::from_static("quorumcall-to-incarnation");
-/// The caller's boot number. `FROM_ADDRESS` carries its configured address.
+/// Request header carrying the sender's boot number. `FROM_ADDRESS` carries its configured address.
 const FROM_BOOT_NUMBER: HeaderName = HeaderName::from_static("quorumcall-from-start");
 const FROM_ADDRESS: HeaderName = HeaderName::from_static("quorumcall-from-address");
 
@@ -32,13 +32,13 @@ const FROM_ADDRESS: HeaderName = HeaderName::from_static("quorumcall-from-addres
 /// cluster, and its statements about membership must be ignored.
 pub const REMOVED_HEADER: &str = "quorumcall-dismissed";
 
-/// Additional response header, present if the responder holds the CA key, so that the removed
+/// Response header added to a removal notice if the responder holds the CA key, so that the removed
 /// node's copy is not needed.
 pub const CA_KEY_HELD_HEADER: &str = "quorumcall-authority-kept";
 
 pub type Headers = Vec<(HeaderName, HeaderValue)>;
 
-/// Returns the headers for calls to member `to`.
+/// Returns the headers for RPCs to member `to`.
 pub(super) fn headers(directory: &MemberDirectory, to: &Member) -> Headers {
     let MemberDirectory { own, process, .. } = directory;
     let mut headers = vec![
@@ -47,8 +47,8 @@ pub(super) fn headers(directory: &MemberDirectory, to: &Member) -> Headers {
         (FROM_INCARNATION, hex(own.incarnation)),
         (TO_INCARNATION, hex(to.incarnation)),
     ];
-    if let Some(ProcessIdentity { start, address }) = &**process {
-        headers.push((FROM_BOOT_NUMBER, HeaderValue::from(*start)));
+    if let Some(ProcessIdentity { boot_number, address }) = &**process {
+        headers.push((FROM_BOOT_NUMBER, HeaderValue::from(*boot_number)));
         // Omit an address that is not a valid header value.
         headers.extend(HeaderValue::from_str(address).ok().map(|address| (FROM_ADDRESS, address)));
     }
@@ -78,8 +78,8 @@ pub struct MemberDirectory {
 /// Identifies this node's current process to its peers.
 #[derive(Debug)]
 struct ProcessIdentity {
-    /// The boot number.
-    start: u64,
+    /// The boot number, which identifies this run of the process.
+    boot_number: u64,
     /// The configured address.
     address: String,
 }
@@ -109,16 +109,16 @@ impl MemberDirectory {
 
     /// Sets the boot number and address that are sent to peers, so that they can detect a cloned
     /// disk.
-    pub fn with_boot(self, start: u64, address: String) -> Self {
-        Self { process: Arc::new(Some(ProcessIdentity { start, address })), ..self }
+    pub fn with_boot(self, boot_number: u64, address: String) -> Self {
+        Self { process: Arc::new(Some(ProcessIdentity { boot_number, address })), ..self }
     }
 
     /// Returns the boot number, or 0 if none is set.
-    pub fn start(&self) -> u64 {
-        self.process.as_ref().as_ref().map_or(0, |process| process.start)
+    pub fn boot_number(&self) -> u64 {
+        self.process.as_ref().as_ref().map_or(0, |process| process.boot_number)
     }
 
-    /// Returns this node's configured address, or `None` before `started` is called.
+    /// Returns this node's configured address, or `None` before `with_boot` is called.
     pub fn own_address(&self) -> Option<&str> {
         self.process.as_ref().as_ref().map(|process| process.address.as_str())
     }
@@ -128,7 +128,7 @@ impl MemberDirectory {
         &self.clone_detector
     }
 
-    /// Records a periodic call from a member that has already been authorised.
+    /// Records a periodic RPC from an already authorised member, for cloned-disk detection.
     pub fn record_call(&self, node: NodeId, metadata: &MetadataMap) {
         let address = metadata.get(FROM_ADDRESS.as_str()).and_then(|address| address.to_str().ok());
         if let (Some(start), Some(address)) = (caller_boot_number(metadata), address) {
@@ -136,12 +136,12 @@ impl MemberDirectory {
         }
     }
 
-    /// Rejects a Raft call from a clone of a member's disk, that is, from the process that is not
-    /// at the member's registered address. Otherwise both processes could vote and lead.
+    /// Rejects a Raft RPC from a clone of a member's disk, that is, from the process that is not at
+    /// the member's registered address. Otherwise both processes could vote and lead.
     ///
     /// # Errors
     ///
-    /// Returns `PermissionDenied` if the caller is the clone.
+    /// Returns `PermissionDenied` if the sender is the clone.
     pub fn check_not_clone(&self, node: NodeId, metadata: &MetadataMap) -> Result<(), Status> {
         if caller_boot_number(metadata)
             .is_some_and(|start| self.clone_detector.is_clone(node, start))
@@ -155,7 +155,7 @@ impl MemberDirectory {
     }
 
     /// Returns this node's disk identity.
-    pub fn own(&self) -> &DiskIdentity {
+    pub fn own_identity(&self) -> &DiskIdentity {
         &self.own
     }
 
@@ -184,7 +184,7 @@ impl MemberDirectory {
         introduced.extend(new);
     }
 
-    /// Waits until an unknown node calls.
+    /// Waits until an RPC arrives from an unknown node.
     pub async fn wait_for_unknown_caller(&self) {
         self.unknown_caller.notified().await;
     }
@@ -204,14 +204,14 @@ impl MemberDirectory {
     }
 
     /// Returns all members except this node.
-    pub fn others(&self) -> Vec<(NodeId, Member)> {
+    pub fn other_members(&self) -> Vec<(NodeId, Member)> {
         let mut all = self.all();
         all.retain(|(node, _)| *node != self.own.node);
         all
     }
 
-    /// Verifies that a call comes from a member's current disk and is addressed to this disk.
-    /// Returns the caller's node id.
+    /// Verifies that an RPC comes from a member's current disk and is addressed to this node's
+    /// disk. Returns the sender's node id.
     ///
     /// # Errors
     ///
@@ -292,7 +292,7 @@ mod tests {
         let from = MemberDirectory::new(from.clone(), BTreeMap::new());
         let headers = headers(&from, to).into_iter().collect();
         let certificate =
-            CallerCredential::Certificate(CertificateInfo { serial: 1, at: LogTime(0) });
+            CallerCredential::Certificate(CertificateInfo { serial: 1, signed_at: LogTime(0) });
         let caller = Caller::new(PrincipalId::new(principal).unwrap(), certificate);
         directory(2).check_peer(Some(&caller), &MetadataMap::from_headers(headers))
     }
@@ -300,17 +300,17 @@ mod tests {
     #[test]
     fn member_call_is_accepted() {
         let two = directory(2).get(2).unwrap();
-        assert_eq!(call(directory(1).own(), &two, "node-1").unwrap(), 1);
+        assert_eq!(call(directory(1).own_identity(), &two, "node-1").unwrap(), 1);
     }
 
     #[test]
     fn wiped_or_swapped_disk_is_rejected() {
         let two = directory(2).get(2).unwrap();
-        let wiped = DiskIdentity { incarnation: 55, ..directory(1).own().clone() };
+        let wiped = DiskIdentity { incarnation: 55, ..directory(1).own_identity().clone() };
         let error = call(&wiped, &two, "node-1").unwrap_err();
         assert!(error.message().contains("is not the one it joined with"), "{error}");
         let other_two = Member { incarnation: 55, ..two };
-        let error = call(directory(1).own(), &other_two, "node-1").unwrap_err();
+        let error = call(directory(1).own_identity(), &other_two, "node-1").unwrap_err();
         assert!(error.message().contains("data directory was replaced"), "{error}");
     }
 
@@ -342,7 +342,7 @@ mod tests {
     fn non_members_are_rejected() {
         let two = directory(2).get(2).unwrap();
         let directory_1 = directory(1);
-        let own = directory_1.own();
+        let own = directory_1.own_identity();
         assert!(call(&DiskIdentity { cluster: 8, ..own.clone() }, &two, "node-1").is_err());
         assert!(call(own, &two, "anna").is_err());
         assert!(call(own, &two, "node-01").is_err(), "a node has only one valid name");

@@ -27,7 +27,7 @@ use proto::peer::v1::peer_client::PeerClient as Grpc;
 
 use super::acknowledged::AckedPositions;
 use super::boots::BootTracker;
-use super::commits::with_entries;
+use super::commits::piggyback_commits;
 use super::convert;
 use super::log_match::LogMatcher;
 use super::members::{MemberDirectory, headers};
@@ -88,7 +88,7 @@ pub struct PeerTimeouts {
 
 struct Channels<RT: AsyncRuntime> {
     log: Channel<RT>,
-    /// For small messages: votes, heartbeats and probes.
+    /// The channel for small, latency-sensitive messages: votes, heartbeats and probes.
     urgent: Channel<RT>,
     bulk: Channel<RT>,
     /// Throttles catch-up entries, snapshots and records.
@@ -137,7 +137,7 @@ impl<RT: AsyncRuntime> Peers<RT> {
         {
             return channels.clone();
         }
-        let dial = self.dial(node, member);
+        let dial = self.dial_config(node, member);
         let channel = |dial| Channel::with_fence(fence.clone(), dial, timer.clone());
         let keep_alive = timeouts.keep_alive.max(BULK_KEEP_ALIVE);
         // A node that changed address still has the same disk, which may have been rolled back, so
@@ -160,13 +160,13 @@ impl<RT: AsyncRuntime> Peers<RT> {
     }
 
     /// Returns the connection parameters for a peer.
-    fn dial(&self, node: NodeId, member: &Member) -> DialConfig {
+    fn dial_config(&self, node: NodeId, member: &Member) -> DialConfig {
         let Shared { directory, connector, credentials, timeouts, .. } = &*self.shared;
         DialConfig {
             connector: connector.clone(),
             address: member.address.clone(),
             server_name: identity::node_name(
-                ClusterId(directory.own().cluster),
+                ClusterId(directory.own_identity().cluster),
                 acd::ids::NodeId(node),
             ),
             tls: ClientTls::Current(credentials.clone()),
@@ -178,9 +178,9 @@ impl<RT: AsyncRuntime> Peers<RT> {
 
     /// Returns a client with a dedicated connection, for probing a node at an address other than
     /// its registered one.
-    pub fn probe_at(&self, node: NodeId, member: &Member) -> Grpc<Channel<RT>> {
+    pub fn probe_client(&self, node: NodeId, member: &Member) -> Grpc<Channel<RT>> {
         let Shared { fence, timer, .. } = &*self.shared;
-        grpc(Channel::with_fence(fence.clone(), self.dial(node, member), timer.clone()))
+        grpc(Channel::with_fence(fence.clone(), self.dial_config(node, member), timer.clone()))
     }
 
     /// Checks that a connection to `address` can be opened.
@@ -214,12 +214,12 @@ impl<RT: AsyncRuntime> Peers<RT> {
     }
 
     /// Returns a client for small, latency-sensitive requests to a peer.
-    pub fn urgent(&self, node: NodeId, member: &Member) -> Grpc<Channel<RT>> {
+    pub fn urgent_client(&self, node: NodeId, member: &Member) -> Grpc<Channel<RT>> {
         grpc(self.channels(node, member).urgent)
     }
 
     /// Returns a client for bulk transfers from a peer.
-    pub fn bulk(&self, node: NodeId, member: &Member) -> Grpc<Channel<RT>> {
+    pub fn bulk_client(&self, node: NodeId, member: &Member) -> Grpc<Channel<RT>> {
         grpc(self.channels(node, member).bulk)
     }
 
@@ -233,28 +233,29 @@ impl<RT: AsyncRuntime> Peers<RT> {
         &self,
         node: NodeId,
         member: &Member,
-        start: Option<u64>,
+        boot_number: Option<u64>,
         held: Option<LogId>,
     ) {
         let Channels { boots, acknowledged, .. } = self.channels(node, member);
-        boots.on_probe_response(start);
+        boots.on_probe_response(boot_number);
         acknowledged.record_committed(held);
     }
 
     /// Returns a client for forwarding commands to a peer. Commands share the log connection, since
     /// both are high-volume.
-    pub fn commands(&self, node: NodeId, member: &Member) -> CommandsClient<Channel<RT>> {
+    pub fn commands_client(&self, node: NodeId, member: &Member) -> CommandsClient<Channel<RT>> {
         let channel = self.channels(node, member).log;
         CommandsClient::with_origin(channel, origin()).max_decoding_message_size(MESSAGE_BYTES_MAX)
     }
 
     /// Returns a client for queries about a peer's island.
-    pub fn islands(&self, node: NodeId, member: &Member) -> IslandsClient<Channel<RT>> {
+    pub fn islands_client(&self, node: NodeId, member: &Member) -> IslandsClient<Channel<RT>> {
         IslandsClient::with_origin(self.channels(node, member).urgent, origin())
     }
 }
 
-/// gRPC requires an origin, but the peer is identified by its certificate.
+/// Returns a placeholder origin URI. gRPC requires one, but the peer is identified by its
+/// certificate.
 fn origin() -> Uri {
     Uri::from_static("https://quorumcall")
 }
@@ -341,7 +342,7 @@ impl<RT: AsyncRuntime> PeerClient<RT> {
     }
 }
 
-/// Converts a failed call to a Raft error. Raft does not need to know whether the peer received the
+/// Converts a failed RPC to a Raft error. Raft does not need to know whether the peer received the
 /// request.
 fn rpc_error<RT: AsyncRuntime>(status: &tonic::Status) -> RPCError<Types<RT>> {
     RPCError::Network(NetworkError::from_string(status.message()))
@@ -379,7 +380,7 @@ async fn send_snapshot<RT: AsyncRuntime>(
     let request = |from| {
         let chunks = snapshot_chunks(vote, snapshot.clone(), from, channels.pacer.clone());
         let mut request = tonic::Request::new(chunks);
-        SnapshotOffset { checksum, from }.write(request.metadata_mut());
+        SnapshotOffset { checksum, from }.write_headers(request.metadata_mut());
         request
     };
     let mut peer = grpc(channels.bulk.clone());
@@ -452,7 +453,7 @@ impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
             };
             let opened = match self.stream {
                 Lane::Log => {
-                    let requests = Box::pin(with_entries(requests));
+                    let requests = Box::pin(piggyback_commits(requests));
                     let requests = split_paced(requests, flight.clone());
                     let mut call = tonic::Request::new(requests.map(to_wire));
                     if let Some(reminder) = acknowledged.reminder(leader) {
@@ -587,16 +588,16 @@ impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
 /// connection is alive.
 fn split_paced<RT: AsyncRuntime>(
     requests: impl Stream<Item = AppendEntriesRequest<Types<RT>>> + Unpin,
-    flight: InFlightAppends<RT>,
+    in_flight: InFlightAppends<RT>,
 ) -> impl Stream<Item = AppendEntriesRequest<Types<RT>>> {
     stream::unfold((requests, None), move |(mut requests, rest)| {
-        let flight = flight.clone();
+        let in_flight = in_flight.clone();
         async move {
             let request = match rest {
                 Some(rest) => rest,
                 None => requests.next().await?,
             };
-            let (piece, rest) = flight.next_piece(request).await;
+            let (piece, rest) = in_flight.next_piece(request).await;
             Some((piece, (requests, rest)))
         }
     })
@@ -608,7 +609,7 @@ fn snapshot_chunks<RT: AsyncRuntime>(
     vote: Vote,
     snapshot: Snapshot,
     from: u64,
-    pace: Pacer<RT>,
+    pacer: Pacer<RT>,
 ) -> impl Stream<Item = v1::SnapshotChunk> {
     use v1::snapshot_chunk::Chunk;
     let length = snapshot.length();
@@ -616,9 +617,9 @@ fn snapshot_chunks<RT: AsyncRuntime>(
     let chunk = |chunk| v1::SnapshotChunk { chunk: Some(chunk) };
     let first = stream::once(std::future::ready(chunk(Chunk::Start(start))));
     let rest = stream::unfold((snapshot, from), move |(snapshot, offset)| {
-        let pace = pace.clone();
+        let pacer = pacer.clone();
         async move {
-            let mut piece = vec![0; pace.chunk_bytes()];
+            let mut piece = vec![0; pacer.chunk_bytes()];
             let read = RT::spawn_blocking(move || {
                 let length = snapshot.read_raw(offset, &mut piece)?;
                 piece.truncate(length);
@@ -629,7 +630,7 @@ fn snapshot_chunks<RT: AsyncRuntime>(
             if piece.is_empty() {
                 return None;
             }
-            pace.throttle(piece.len()).await;
+            pacer.throttle(piece.len()).await;
             let next = offset + piece.len() as u64;
             Some((chunk(Chunk::Data(Bytes::from(piece))), (snapshot, next)))
         }

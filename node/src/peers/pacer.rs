@@ -16,15 +16,15 @@ use tokio::sync::Notify;
 
 use crate::raft::{Entry, Payload, Types};
 
-/// Minimum window in bytes. Each peer has its own window, and several lagging peers may share a
-/// link. At 2 Mbit/s, four windows take 33 ms, which is less than the heartbeat interval of any
-/// profile.
+/// Minimum congestion window for background transfers, in bytes. Each peer has its own window, and
+/// several lagging peers may share a link. At 2 Mbit/s, four windows take 33 ms, which is less than
+/// the heartbeat interval of any profile.
 const WINDOW_BYTES_MIN: usize = 2 << 10;
-/// Initial window for an unmeasured link.
+/// Initial congestion window for an unmeasured link, in bytes.
 const WINDOW_BYTES_INITIAL: usize = 16 << 10;
-/// Maximum window, as limited by HTTP/2.
+/// Maximum congestion window in bytes, as limited by HTTP/2.
 const WINDOW_BYTES_MAX: usize = 8 << 20;
-/// Maximum message size in bytes.
+/// Maximum size of one background transfer message, in bytes.
 const CHUNK_BYTES_MAX: usize = 256 << 10;
 
 /// The congestion window for one peer. Clones share state.
@@ -65,7 +65,7 @@ impl<RT: AsyncRuntime> Pacer<RT> {
         self.inner.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Starts timing a small request. Dropping the result without calling `answered` counts as a
+    /// Starts timing a small request. Dropping the result without calling `on_response` counts as a
     /// loss.
     pub fn start_request(&self) -> TimedRequest<RT> {
         TimedRequest { pacer: self.clone(), at: RT::Instant::now(), is_answered: false }

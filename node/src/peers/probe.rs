@@ -46,7 +46,7 @@ pub struct ProbeReading {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct MergeStatus {
     /// The log time before which the node has no records left to merge, or `None` if unknown.
-    pub until: Option<LogTime>,
+    pub merged_until: Option<LogTime>,
     /// Whether the node holds an island that is not completely merged.
     pub has_island: bool,
 }
@@ -64,8 +64,8 @@ pub struct SoftwareVersion {
 }
 
 impl SoftwareVersion {
-    /// Describes this binary, with `rules` as its highest feature level.
-    pub fn own(feature_level: u32) -> Self {
+    /// Describes this binary, with `feature_level` as its highest supported feature level.
+    pub fn current(feature_level: u32) -> Self {
         Self { feature_level, version: env!("CARGO_PKG_VERSION").to_owned() }
     }
 
@@ -95,13 +95,14 @@ struct LastProbe {
     age: Age,
 }
 
-/// The entries that a member is known to have held.
+/// The log entries that a member is known to have held.
 #[derive(Clone, Copy, Debug, Default)]
 struct HeldEntries {
-    /// The last applied entry as of the previous response, at least a second ago. The lag is needed
-    /// because a committed entry may be applied before it reaches the member's own disk.
+    /// The member's last applied entry as of its previous probe response, at least a second ago.
+    /// The lag is needed because a committed entry may be applied before it reaches the member's
+    /// own disk.
     durable: Option<LogId>,
-    /// The last applied entry as of the latest response.
+    /// The member's last applied entry as of its latest probe response.
     applied: Option<LogId>,
 }
 
@@ -111,7 +112,8 @@ pub struct PeerProbes {
     readings: Arc<Mutex<BTreeMap<NodeId, ProbeReading>>>,
     /// Each member's latest response, with its age.
     last_probes: Arc<Mutex<BTreeMap<NodeId, LastProbe>>>,
-    /// Retained across a missed probe, because the hash comparison needs every vote.
+    /// Each peer's latest checkpoint, as a log index and state hash. Retained across a missed
+    /// probe, because the hash comparison needs every vote.
     checkpoints: Arc<Mutex<BTreeMap<NodeId, (u64, u128)>>>,
     /// The entries that each member has held, for disk rollback detection.
     held: Arc<Mutex<BTreeMap<NodeId, HeldEntries>>>,
@@ -137,7 +139,7 @@ impl PeerProbes {
         self.readings.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// Returns each member's latest reading and its age.
+    /// Returns the measurements from each member's latest probe response, with their age.
     pub fn aged_readings(&self) -> BTreeMap<NodeId, (ProbeReading, Duration)> {
         let last_probe = self.last_probes.lock().unwrap_or_else(PoisonError::into_inner);
         last_probe
@@ -193,11 +195,11 @@ impl PeerProbes {
         self.links.on_probe(node, age_of::<RT>(RT::Instant::now()));
     }
 
-    /// Returns the nodes that make outbound calls but are unreachable at their registered
-    /// addresses, for example because of NAT, a firewall or an address change. This node, `own`, is
+    /// Returns the nodes that make outbound RPCs but are unreachable at their registered addresses,
+    /// for example because of NAT, a firewall or an address change. This node, `own_id`, is
     /// included based on its peers' reports.
-    pub fn unreachable_nodes(&self, own: NodeId) -> BTreeSet<NodeId> {
-        self.links.unreachable_nodes(own)
+    pub fn unreachable_nodes(&self, own_id: NodeId) -> BTreeSet<NodeId> {
+        self.links.unreachable_nodes(own_id)
     }
 
     /// Requests peers' link states every second for the next few seconds, on behalf of a watcher.
@@ -211,20 +213,20 @@ impl PeerProbes {
         &self,
         peers: &Peers<RT>,
         directory: &MemberDirectory,
-        wall: &Arc<dyn WallClock>,
+        wall_clock: &Arc<dyn WallClock>,
         applied: u64,
     ) {
         let lines = self.links.start_round();
-        let probes = directory.others().into_iter().map(|(node, member)| {
+        let probes = directory.other_members().into_iter().map(|(node, member)| {
             peers.keep_connected(node, &member);
-            let mut peer = peers.urgent(node, &member);
+            let mut peer = peers.urgent_client(node, &member);
             let pace = peers.pacer(node, &member);
-            let (wall, this) = (wall.clone(), self);
+            let (wall_clock, this) = (wall_clock.clone(), self);
             async move {
                 let waits = pace.start_request();
                 let sent_at = RT::Instant::now();
                 this.links.asked(node, age_of::<RT>(sent_at));
-                let wall_ms = wall.now_ms();
+                let wall_ms = wall_clock.now_ms();
                 let request = ProbeRequest { wall_ms, lines, ..Default::default() };
                 let answer = RT::timeout(PROBE_TIMEOUT, peer.probe(request)).await;
                 let round_trip = RT::Instant::now().saturating_duration_since(sent_at);
@@ -258,8 +260,8 @@ impl PeerProbes {
                 let missing_records = ranges_from_wire(&answer.records_lacking);
                 this.record_applied(node, answer.applied_id);
                 peers.record_probe(node, &member, start, this.last_durable(node));
-                let until = answer.merged_until_ms.map(LogTime);
-                let merge = MergeStatus { until, has_island: answer.has_unmerged_island };
+                let merged_until = answer.merged_until_ms.map(LogTime);
+                let merge = MergeStatus { merged_until, has_island: answer.has_unmerged_island };
                 let last_probe = LastProbe { reading, software, missing_records, merge, age };
                 Some((node, checkpoint(&answer), last_probe, answer.asker_runs_at))
             }
@@ -328,12 +330,12 @@ impl PeerProbes {
         self.checkpoints.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// Returns whether a quorum of `voters` has roughly the same wall time as this node, `own`.
+    /// Returns whether a quorum of `voters` has roughly the same wall time as this node, `own_id`.
     /// Learners are ignored, so that skewed or absent learners cannot affect the result.
-    pub fn has_clock_quorum(&self, own: NodeId, voters: &[NodeId]) -> bool {
+    pub fn has_clock_quorum(&self, own_id: NodeId, voters: &[NodeId]) -> bool {
         let readings = self.readings();
         let is_near = |reading: &ProbeReading| reading.clock_offset_ms.abs() <= CLOCK_ERROR_MAX_MS;
-        let agrees = |node: &&NodeId| **node == own || readings.get(node).is_some_and(is_near);
+        let agrees = |node: &&NodeId| **node == own_id || readings.get(node).is_some_and(is_near);
         voters.iter().filter(agrees).count() > voters.len() / 2
     }
 
@@ -348,9 +350,11 @@ impl PeerProbes {
         readings
     }
 
-    /// Returns the node in `among` with the highest applied index whose clock is within tolerance.
-    pub fn most_up_to_date(&self, among: &[NodeId]) -> Option<NodeId> {
-        let fit = self.accurate_readings().into_iter().filter(|(node, _)| among.contains(node));
+    /// Returns the node in `candidates` with the highest applied index whose clock is within
+    /// tolerance.
+    pub fn most_up_to_date(&self, candidates: &[NodeId]) -> Option<NodeId> {
+        let fit =
+            self.accurate_readings().into_iter().filter(|(node, _)| candidates.contains(node));
         fit.max_by_key(|(_, reading)| reading.applied).map(|(node, _)| node)
     }
 

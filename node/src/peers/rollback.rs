@@ -40,14 +40,17 @@ use crate::raft::stored::{log_id_from_stored, log_id_to_stored, vote_from_stored
 use crate::raft::{LeaderId, LogId, Member, NodeId, Types, Vote};
 use crate::replica::Raft;
 
-/// Minimum time to wait for peers' responses. A peer that is down delays a restart by this long.
+/// Minimum time to wait for peers' responses to the disk rollback check at startup. A peer that is
+/// down delays a restart by this long.
 const RESPONSE_TIMEOUT_MIN: Duration = Duration::from_millis(500);
-/// The response timeout in round trips. Connecting takes three and the request one.
+/// Timeout of the disk rollback check at startup, in round trips. Connecting takes three and the
+/// request one.
 const RESPONSE_TIMEOUT_ROUND_TRIPS: u32 = 8;
-/// Time to wait while too few peers have responded. The machine's tunnel or name service may start
-/// after the node.
+/// How long the disk rollback check waits while too few peers have responded. The machine's tunnel
+/// or name service may start after the node.
 const NETWORK_TIMEOUT: Duration = Duration::from_secs(5);
-/// Retry delay for an unresponsive peer, which may also be starting.
+/// Delay before repeating the disk rollback query to an unresponsive peer, which may also be
+/// starting.
 const RETRY_DELAY: Duration = Duration::from_millis(50);
 /// Interval for checking whether the log has caught up.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
@@ -60,7 +63,7 @@ const REPORT_RETENTION: Duration = Duration::from_secs(600);
 pub enum RollbackState {
     /// The node lacks entries that it had acknowledged, and counts as lost.
     MissingEntries,
-    /// The node has regained the entries.
+    /// The node has regained the log entries that it lost in the rollback.
     CaughtUp,
 }
 
@@ -70,16 +73,16 @@ pub struct RollbackTracker(Arc<Inner>);
 
 #[derive(Debug, Default)]
 struct Inner {
-    /// Set once the peers have been queried.
+    /// Set once the peers have been queried for the disk rollback check.
     asked: SetOnce<()>,
     loss: Mutex<LostEntries>,
-    /// The last entry from a leader's reminder that this node lacked, until it is merged into
-    /// `known`.
+    /// The last entry that a leader reported as acknowledged but that this node lacked, until it is
+    /// merged into the tracked lost entries.
     pending_loss: Mutex<Option<LogId>>,
     reminded: Notify,
 }
 
-/// The entries that this node lacks.
+/// The log entries that this node lacks after a possible disk rollback.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct LostEntries {
     /// The last entry that is committed or that this node once held. A node without it must not
@@ -91,9 +94,9 @@ struct LostEntries {
 }
 
 impl LostEntries {
-    /// Returns what is still lacking if this node's log ends at `end`.
-    fn at(self, end: Option<LogId>) -> Self {
-        let is_lacking = |entry: &LogId| Some(*entry) > end;
+    /// Returns the lost entries that are still missing if this node's log ends at `log_end`.
+    fn still_missing(self, log_end: Option<LogId>) -> Self {
+        let is_lacking = |entry: &LogId| Some(*entry) > log_end;
         let needed = self.needed.filter(is_lacking);
         let state =
             if needed.is_some() { RollbackState::MissingEntries } else { RollbackState::CaughtUp };
@@ -115,12 +118,12 @@ impl RollbackTracker {
         self.0.loss.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Waits until the peers have responded or timed out.
+    /// Waits until the peers have responded to the disk rollback query or timed out.
     pub async fn asked(&self) {
         self.0.asked.wait().await;
     }
 
-    /// Returns whether the peers have responded or timed out.
+    /// Returns whether the peers have responded to the disk rollback query or timed out.
     pub fn is_query_done(&self) -> bool {
         self.0.asked.get().is_some()
     }
@@ -140,8 +143,8 @@ impl RollbackTracker {
         self.loss().rollback
     }
 
-    /// Checks the log against a leader's reminder. Call this before accepting that leader's
-    /// entries.
+    /// Checks this node's log for the entry that a leader says it acknowledged. Call this before
+    /// accepting that leader's entries.
     pub(crate) async fn check_reminder<RT: AsyncRuntime>(
         &self,
         raft: &Raft<RT>,
@@ -165,7 +168,7 @@ impl RollbackTracker {
         timing: Timing,
     ) {
         let voters: Vec<NodeId> = raft.voter_ids().collect();
-        let node = directory.own().node;
+        let node = directory.own_identity().node;
         let reports = query_members(&voters, &directory, &peers, timing).await;
         // An error means that Raft, and therefore the node, has stopped.
         let Ok(own) = own_vote_and_end(&raft).await else { return };
@@ -207,7 +210,7 @@ impl RollbackTracker {
                 loss.maybe_committed = None;
             }
             let lacked = loss.rollback == Some(RollbackState::MissingEntries);
-            loss = loss.at(own.last_log_id);
+            loss = loss.still_missing(own.last_log_id);
             if lacked && loss.rollback == Some(RollbackState::CaughtUp) {
                 tracing::warn!("node has caught up after disk rollback");
             }
@@ -216,9 +219,9 @@ impl RollbackTracker {
     }
 }
 
-/// Logs a disk rollback for the operator. `decides_alone` is `true` if this node is the only voter.
-fn log_rollback(held: Option<LogId>, last_log_id: Option<LogId>, decides_alone: bool) {
-    let remedy = match decides_alone {
+/// Logs a disk rollback for the operator. `is_sole_voter` is `true` if this node is the only voter.
+fn log_rollback(held: Option<LogId>, last_log_id: Option<LogId>, is_sole_voter: bool) {
+    let remedy = match is_sole_voter {
         true => {
             "This node is the only voter, so there is no leader to resend them: recover the \
              cluster on the node that has them"
@@ -234,7 +237,7 @@ fn log_rollback(held: Option<LogId>, last_log_id: Option<LogId>, decides_alone: 
     );
 }
 
-/// A peer's response to the startup query.
+/// A peer's response to the disk rollback query that a node sends at startup.
 #[derive(Clone, Copy, Debug, Default)]
 struct PeerReport {
     /// The last entry that this node is known to have held.
@@ -257,12 +260,12 @@ impl PeerReport {
         }
     }
 
-    /// Reinterprets the response as coming from a learner. `decides_alone` is `true` if this node
-    /// is the only voter.
-    fn treat_as_learner(self, decides_alone: bool) -> Self {
+    /// Reinterprets the report as coming from a learner. `is_sole_voter` is `true` if this node is
+    /// the only voter.
+    fn treat_as_learner(self, is_sole_voter: bool) -> Self {
         Self {
             // Every committed entry was on the sole voter's disk.
-            held: self.held.max(self.committed.filter(|_| decides_alone)),
+            held: self.held.max(self.committed.filter(|_| is_sole_voter)),
             // A learner never leads, so the rest of its log is never replicated.
             last: None,
             ..self
@@ -270,14 +273,15 @@ impl PeerReport {
     }
 }
 
-/// Queries all members concurrently, until all have responded or a timeout expires.
+/// Sends the disk rollback query to all members concurrently, and waits until all have responded or
+/// a timeout expires.
 async fn query_members<RT: AsyncRuntime>(
     voters: &[NodeId],
     directory: &MemberDirectory,
     peers: &Peers<RT>,
     timing: Timing,
 ) -> Vec<PeerReport> {
-    let own = directory.own().node;
+    let own = directory.own_identity().node;
     // A bootstrapping or joining node does not know the voters yet.
     let votes = |node| voters.is_empty() || voters.contains(&node);
     let decides_alone = voters == [own];
@@ -286,14 +290,15 @@ async fn query_members<RT: AsyncRuntime>(
             // The peer's address may have changed.
             let member = directory.get(node).unwrap_or_else(|| member.clone());
             let request = v1::ProbeRequest { began: true, ..Default::default() };
-            let answer = peers.urgent(node, &member).probe(request).await;
+            let answer = peers.urgent_client(node, &member).probe(request).await;
             match answer {
                 Ok(answer) => return (node, PeerReport::of(answer.into_inner())),
                 Err(_) => RT::sleep(RETRY_DELAY).await,
             }
         }
     };
-    let mut queries: FuturesUnordered<_> = directory.others().into_iter().map(query).collect();
+    let mut queries: FuturesUnordered<_> =
+        directory.other_members().into_iter().map(query).collect();
     let mut reports = Vec::new();
     // No leader can be elected with fewer peers, so waiting for them costs nothing. Only a sole
     // voter could proceed, and it waits for one peer that may have a longer log.
@@ -323,7 +328,7 @@ fn assess_loss(reports: &[PeerReport], end: Option<LogId>) -> LostEntries {
         maybe_committed: reports.iter().filter_map(|reports| reports.last).max(),
         rollback: (held > end).then_some(RollbackState::MissingEntries),
     };
-    loss.at(end)
+    loss.still_missing(end)
 }
 
 /// Returns the vote that this node may have cast and lost: the latest that any peer follows.
@@ -348,18 +353,18 @@ async fn own_vote_and_end<RT: AsyncRuntime>(
     raft.pre_vote(VoteRequest { vote, last_log_id: None, leadership_transfer: false }).await
 }
 
-/// Returns what this node knows about the state that the newly started peer `of` may have lost.
-/// `heard` is the last entry that the peer reported holding.
+/// Returns what this node knows about the state that the newly started `peer` may have lost.
+/// `last_durable` is the last entry that the peer reported holding.
 pub(crate) async fn report_for_peer<RT: AsyncRuntime>(
     raft: &Raft<RT>,
-    of: NodeId,
+    peer: NodeId,
     last_durable: Option<LogId>,
 ) -> Option<v1::Remembered> {
     // Only the leader has this value, and it is exact.
     let acknowledged = {
         let metrics = raft.metrics();
         let metrics = metrics.borrow_watched();
-        metrics.replication.as_ref().and_then(|all| all.get(&of).copied().flatten())
+        metrics.replication.as_ref().and_then(|all| all.get(&peer).copied().flatten())
     };
     let own = own_vote_and_end(raft).await.ok()?;
     Some(v1::Remembered {
@@ -414,11 +419,11 @@ mod tests {
             maybe_committed: id(2, 95),
             rollback: Some(RollbackState::MissingEntries),
         };
-        assert_eq!(needed.at(id(2, 89)), needed);
-        let caught_up = needed.at(id(2, 90));
+        assert_eq!(needed.still_missing(id(2, 89)), needed);
+        let caught_up = needed.still_missing(id(2, 90));
         assert_eq!(caught_up.rollback, Some(RollbackState::CaughtUp));
         assert_eq!(caught_up.required_of_leader(), id(2, 95), "the entry may have been committed");
-        assert_eq!(needed.at(id(3, 91)).required_of_leader(), None);
+        assert_eq!(needed.still_missing(id(3, 91)).required_of_leader(), None);
     }
 
     #[test]

@@ -8,7 +8,7 @@ use tonic::metadata::{MetadataMap, MetadataValue};
 const CHECKSUM_HEADER: &str = "quorumcall-snapshot";
 const OFFSET_HEADER: &str = "quorumcall-snapshot-from";
 
-/// The suffix of a snapshot file, starting at a byte offset.
+/// The point from which a snapshot transfer resumes: the snapshot file and a byte offset in it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SnapshotOffset {
     /// Identifies the snapshot file.
@@ -18,8 +18,8 @@ pub struct SnapshotOffset {
 }
 
 impl SnapshotOffset {
-    /// Writes the part to request or response headers.
-    pub fn write(self, headers: &mut MetadataMap) {
+    /// Writes the snapshot checksum and offset to request or response headers.
+    pub fn write_headers(self, headers: &mut MetadataMap) {
         // Hex digits are always a valid header value.
         if let Ok(checksum) = MetadataValue::try_from(format!("{:032x}", self.checksum)) {
             headers.insert(CHECKSUM_HEADER, checksum);
@@ -27,7 +27,8 @@ impl SnapshotOffset {
         }
     }
 
-    /// Reads the part from headers. Returns `None` if they are absent or malformed.
+    /// Reads the snapshot checksum and offset from headers. Returns `None` if they are absent or
+    /// malformed.
     pub fn read(headers: &MetadataMap) -> Option<Self> {
         let checksum =
             u128::from_str_radix(headers.get(CHECKSUM_HEADER)?.to_str().ok()?, 16).ok()?;

@@ -47,7 +47,8 @@ impl Vitals {
     }
 }
 
-/// The source of this node's vitals. Clones share state.
+/// The source of this node's health data: disk space, certificate expiry, missing records and disk
+/// rollback status. Clones share state.
 #[derive(Clone)]
 pub struct OwnVitals {
     /// Space on the log disk.

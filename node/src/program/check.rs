@@ -4,14 +4,14 @@ use std::process::ExitCode;
 
 use crate::environment::{SystemClock, WallClock};
 use crate::recovery::{DirReport, EntryRange, LogPosition, MemberReport, VoteReport, inspect_dir};
-use language::{Language, date, fixed, quoted, received, tr};
+use language::{Language, date, localise_or_quote, localise_static, received, tr};
 
 use super::exit_codes::REJECTED;
 use super::failure::Failure;
 use super::say::say;
 use super::{CheckArguments, OutputFormat};
 
-/// Minimum width of the name column.
+/// Minimum width of the name column in the `node check` report.
 const NAME_WIDTH: usize = 12;
 
 /// Checks a node's data directory.
@@ -29,7 +29,7 @@ fn try_check(arguments: &CheckArguments) -> Result<DirReport, Failure> {
         // JSON is read by scripts and by `recover` on another surviving node.
         OutputFormat::Json => Language::English,
     };
-    let report = language.within(|| inspect_dir(&arguments.data, SystemClock.now_ms()))?.report;
+    let report = language.scope(|| inspect_dir(&arguments.data, SystemClock.now_ms()))?.report;
     match arguments.output {
         OutputFormat::Table => say(text(&report).trim_end()),
         // Cannot fail: the report contains only numbers and strings.
@@ -39,8 +39,8 @@ fn try_check(arguments: &CheckArguments) -> Result<DirReport, Failure> {
 }
 
 /// Formats a log position in the user's language.
-pub(super) fn format_position(place: Option<LogPosition>) -> String {
-    place.map_or(tr!("value-nothing").to_owned(), |place| place.to_string())
+pub(super) fn format_position(position: Option<LogPosition>) -> String {
+    position.map_or(tr!("value-nothing").to_owned(), |position| position.to_string())
 }
 
 /// Formats a timestamp as human-readable UTC, to the second.
@@ -49,7 +49,7 @@ pub(super) fn format_time(ms: u64) -> String {
     let at = seconds.and_then(|seconds| time::OffsetDateTime::from_unix_timestamp(seconds).ok());
     let Some(at) = at else { return tr!("check-time-since-epoch", ms) };
     let (hour, minute, second) = at.to_hms();
-    let day = date(at.year(), u8::from(at.month()), at.day());
+    let day = format_date(at.year(), u8::from(at.month()), at.day());
     format!("{day} {hour:02}:{minute:02}:{second:02} UTC")
 }
 
@@ -62,7 +62,7 @@ fn format_ranges(ranges: &[EntryRange]) -> String {
 /// Returns the report as rows of name and value.
 fn report_rows(report: &DirReport) -> Vec<(&'static str, String)> {
     let mut facts = Vec::new();
-    let mut fact = |name: &'static str, value: String| facts.push((fixed(name), value));
+    let mut fact = |name: &'static str, value: String| facts.push((localise_static(name), value));
     fact("directory", report.folder.clone());
     if let (Some(node), Some(site), Some(cluster)) = (report.node, &report.site, &report.cluster) {
         let name = report.name.as_deref().unwrap_or_default();
@@ -136,7 +136,7 @@ fn text(report: &DirReport) -> String {
     }
     for finding in &report.findings {
         let (part, code) = (language::text(&finding.part), &finding.code);
-        let (why, remedy) = (quoted(&finding.why), received(&finding.remedy));
+        let (why, remedy) = (localise_or_quote(&finding.why), localise_received(&finding.remedy));
         text.push_str(&format!(
             "\n{part}: {why} ({code})\n  {}\n",
             tr!("check-finding-remedy", what = remedy)
@@ -198,7 +198,7 @@ mod tests {
     #[test]
     fn english_table_is_stable_for_scripts() {
         assert_eq!(
-            Language::English.within(|| text(&report())),
+            Language::English.scope(|| text(&report())),
             "\
 directory   /srv/node
 node        1 at kyiv, cluster 00ff Three cities
@@ -217,7 +217,7 @@ records: records has no records for log entries 2 to 3 (E-SEGMENT-MISSING)
         );
         let empty = DirReport { folder: "/srv/node".to_owned(), ..DirReport::default() };
         assert_eq!(
-            Language::English.within(|| text(&empty)),
+            Language::English.scope(|| text(&empty)),
             "\
 directory   /srv/node
 snapshot    up to nothing
@@ -230,7 +230,7 @@ no problems found
 
     #[test]
     fn table_is_localised() {
-        let table = Language::Ukrainian.within(|| text(&report()));
+        let table = Language::Ukrainian.scope(|| text(&report()));
         for line in [
             "каталог             /srv/node",
             "журнал              від запису 3 по запис 9, терм 2; неповний останній запис проігноровано",

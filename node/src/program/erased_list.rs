@@ -4,10 +4,11 @@
 use std::path::{Path, PathBuf};
 
 use crate::backup::BackupError;
-use language::{ask_typist, tr};
+use language::{prompt_if_interactive, tr};
 use proto::erased::{self, ErasedList};
 
-/// Maximum list size in bytes: twice that of a full list in which every recording has a long name.
+/// Maximum size of the list of erased customers, in bytes: twice that of a full list in which every
+/// recording has a long name.
 const LIST_BYTES_MAX: u64 = 64 << 20;
 
 pub(super) fn read(path: &Path) -> Result<ErasedList, BackupError> {
@@ -18,11 +19,11 @@ pub(super) fn read(path: &Path) -> Result<ErasedList, BackupError> {
     text.parse().map_err(|what| BackupError::BadErasureList { path: path.to_owned(), what })
 }
 
-/// Prompts for the path of the list. Returns `None` if the command is not interactive or the user
-/// has no list.
+/// Prompts for the path of the list of erased customers. Returns `None` if the command is not
+/// interactive or the user has no list.
 pub(super) fn prompt_for_path() -> Result<Option<PathBuf>, BackupError> {
     let prompt = tr!("restore-erased-list-prompt");
-    let answer = ask_typist(prompt);
+    let answer = prompt_if_interactive(prompt);
     let answer = answer.map_err(|error| BackupError::File { path: "-".into(), error })?;
     Ok(erased::named(&answer))
 }

@@ -2,11 +2,11 @@
 
 use crate::panics;
 
-/// The command was rejected, or the node stopped on its own.
+/// Exit code: the command was rejected, or the node stopped on its own.
 pub const REJECTED: u8 = 1;
-/// Invalid usage or configuration.
+/// Exit code: invalid usage or configuration.
 pub const USAGE_ERROR: u8 = 2;
-/// A required resource is unavailable.
+/// Exit code: a required resource is unavailable.
 pub const UNAVAILABLE: u8 = 3;
 
 pub(super) const EXIT_CODES: [(u8, &[&str]); 4] = [

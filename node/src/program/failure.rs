@@ -14,7 +14,7 @@ use crate::panics;
 use crate::recovery::RecoveryError;
 use crate::setup::SetupError;
 use crate::storage::StorageError;
-use language::{quoted, received, tr};
+use language::{localise_or_quote, received, tr};
 
 use super::exit_codes::{REJECTED, UNAVAILABLE, USAGE_ERROR, exit_code};
 use super::json_output::{self, json_error};
@@ -35,18 +35,18 @@ pub(super) fn exit_on_panic() {
 }
 
 impl Failure {
-    /// Creates a failure. `otherwise` is the exit code to use if the error code has no fixed one.
-    fn new(explanation: Explanation, otherwise: u8) -> Self {
-        let code = exit_code(explanation.code).unwrap_or(otherwise);
+    /// Creates a failure. `default_exit_code` is used if the error code has no fixed exit code.
+    fn new(explanation: Explanation, default_exit_code: u8) -> Self {
+        let code = exit_code(explanation.code).unwrap_or(default_exit_code);
         Self { explanation, code }
     }
 
     /// Returns the explanation in the user's language.
     pub(super) fn text(&self) -> String {
         let Explanation { code, problem, why, remedy } = &self.explanation;
-        let problem = tr!("error-heading", code, what = received(problem));
-        let why = tr!("error-cause-line", why = quoted(why));
-        let remedy = tr!("error-remedy-line", remedy = received(remedy));
+        let problem = tr!("error-heading", code, what = localise_received(problem));
+        let why = tr!("error-cause-line", why = localise_or_quote(why));
+        let remedy = tr!("error-remedy-line", remedy = localise_received(remedy));
         adapt_to_invocation(&format!("{problem}\n  {why}\n  {remedy}"))
     }
 
@@ -54,9 +54,11 @@ impl Failure {
     fn renderer(&self) -> impl Fn() -> String + Send + Sync + use<> {
         let Explanation { code, problem, why, remedy } = &self.explanation;
         let (code, text) = (*code, self.text());
-        let (problem, why) =
-            (adapt_to_invocation(&received(problem)), adapt_to_invocation(&quoted(why)));
-        let remedy = adapt_to_invocation(&received(remedy));
+        let (problem, why) = (
+            adapt_to_invocation(&localise_received(problem)),
+            adapt_to_invocation(&localise_or_quote(why)),
+        );
+        let remedy = adapt_to_invocation(&localise_received(remedy));
         move || match json_output::is_selected() {
             true => json_error(code, &problem, &why, &remedy),
             false => text.clone(),
@@ -81,7 +83,7 @@ impl Failure {
     }
 
     /// Returns the failure for being unable to listen on `address`.
-    pub fn listen(address: &str, error: &io::Error) -> Self {
+    pub fn listen_failed(address: &str, error: &io::Error) -> Self {
         let (code, remedy) = match error.kind() {
             ErrorKind::AddrInUse => (
                 "E-LISTEN-IN-USE",
@@ -102,11 +104,11 @@ impl Failure {
     }
 
     /// Returns the failure for a running node that cannot continue.
-    pub fn stopped(why: String) -> Self {
+    pub fn stopped(reason: String) -> Self {
         Explanation::new(
             "E-NODE-ENDED",
             "the node cannot continue",
-            why,
+            reason,
             "follow any instructions above; if the disk is full or faulty, free space or repair \
              it; then restart the node, and report a bug if the error persists",
         )

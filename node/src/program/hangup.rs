@@ -45,10 +45,14 @@ fn reopen_log(path: &Path) -> io::Result<()> {
 }
 
 /// Reloads the node's certificates from its directory at each signal.
-pub(super) async fn reload_certificates(mut hangup: Signal, dir: PathBuf, own: Credentials) {
+pub(super) async fn reload_certificates(
+    mut hangup: Signal,
+    dir: PathBuf,
+    credentials: Credentials,
+) {
     while hangup.recv().await.is_some() {
-        let (store, own) = (FileSecretStore::new(&dir), own.clone());
-        let reload = move || store.reload(&own, SystemClock.now_ms());
+        let (store, credentials) = (FileSecretStore::new(&dir), credentials.clone());
+        let reload = move || store.reload(&credentials, SystemClock.now_ms());
         match tokio::task::spawn_blocking(reload).await {
             Ok(Ok(())) => tracing::info!("certificates reloaded"),
             Ok(Err(error)) => {

@@ -1,14 +1,15 @@
 //! Disables transparent huge pages for the daemon. With them, a command that touches new memory
 //! stalls while the kernel allocates and zeroes 2 MiB.
 
-/// mimalloc reads this variable before `main`, so a process cannot set it for itself.
+/// The environment variable that controls mimalloc's use of transparent huge pages. It is read
+/// before `main`, so a process cannot set it for itself.
 #[cfg(target_os = "linux")]
 const THP_ENV_VAR: &str = "MIMALLOC_ALLOW_THP";
 
-/// Re-executes this binary with huge pages disabled.
+/// Re-executes this binary with transparent huge pages disabled.
 ///
-/// Does nothing if the variable is already set, either by the operator or by the first execution.
-/// The PID is unchanged, so the supervisor is unaffected.
+/// Does nothing if `MIMALLOC_ALLOW_THP` is already set, either by the operator or by the first
+/// execution. The PID is unchanged, so the supervisor is unaffected.
 #[cfg(target_os = "linux")]
 pub fn without_huge_pages() {
     use std::env;
@@ -35,6 +36,6 @@ pub fn without_huge_pages() {
     eprintln!("{}", tr!("node-huge-pages-warning", error, setting = THP_ENV_VAR));
 }
 
-/// Does nothing: other systems have no transparent huge pages.
+/// Does nothing: this platform has no transparent huge pages to disable.
 #[cfg(not(target_os = "linux"))]
 pub fn without_huge_pages() {}

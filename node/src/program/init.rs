@@ -55,7 +55,7 @@ fn try_init(arguments: &InitArguments) -> Result<(), Failure> {
     let now_ms = SystemClock.now_ms();
     // The node holds the CA key, so it renews its own certificate.
     let terms = CertificateValidities {
-        nodes: Validity::of_node(now_ms),
+        nodes: Validity::for_node(now_ms),
         long_lived: Validity::long_lived(now_ms),
     };
     let founded = NewCluster::from_plan(&plan, terms, &mut rand::rng())?;

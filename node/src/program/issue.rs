@@ -48,7 +48,7 @@ pub(super) fn try_issue(arguments: &IssueArguments) -> Result<(), Failure> {
                 // This certificate cannot be renewed if the CA key is kept offline.
                 true => ca.issue_p256_to_node(node, Validity::long_lived(now_ms), rng)?,
                 // The node renews this certificate itself.
-                false => ca.issue_to_node(node, Validity::of_node(now_ms), rng)?,
+                false => ca.issue_to_node(node, Validity::for_node(now_ms), rng)?,
             }
         }
     };

@@ -15,7 +15,7 @@ use crate::joining::{JoinError, JoinGrant, PendingJoin, Token, request_join};
 use crate::storage::DiskIdentity;
 use acd::text::is_loopback;
 use futures::future::{Either, select};
-use language::{fixed, tr};
+use language::{localise_static, tr};
 use rand::RngExt;
 
 use super::JoinArguments;
@@ -27,7 +27,7 @@ use super::progress;
 use super::run::{exit, load, run_to_completion, serve, shutdown_signal};
 use super::say::{detail, say};
 
-/// Maximum size of a token read from a file or standard input, in bytes.
+/// Maximum size of a join token read from a file or standard input, in bytes.
 const TOKEN_FILE_BYTES_MAX: u64 = 64 * 1024;
 
 /// Joins this machine to a cluster as a node, and runs it.
@@ -35,8 +35,8 @@ pub fn join(arguments: &JoinArguments) -> ExitCode {
     exit(try_join(arguments))
 }
 
-/// Reads the token from the argument, a file or standard input. The last two keep it out of the
-/// process list, which all local users can read.
+/// Reads the join token from the argument, a file or standard input. The last two keep it out of
+/// the process list, which all local users can read.
 fn read_token(argument: &str) -> Result<Token, JoinError> {
     let text = match argument.strip_prefix('@') {
         Some(path) => {
@@ -63,8 +63,9 @@ fn try_join(arguments: &JoinArguments) -> Result<(), Failure> {
     run_to_completion(config.and_then(|config| config.threads), async {
         let stop = shutdown_signal(run.stop_at_end_of_input).map_err(|e| Failure::system(&e))?;
         // Bind first, so that an unavailable port does not consume the token.
-        let acceptor =
-            TcpAcceptor::bind(listen).await.map_err(|error| Failure::listen(listen, &error))?;
+        let acceptor = TcpAcceptor::bind(listen)
+            .await
+            .map_err(|error| Failure::listen_failed(listen, &error))?;
         let bound = acceptor.address().map_err(|error| Failure::system(&error))?.to_string();
         let address = address(&bound, advertised.as_ref())?;
         let mut stop = pin!(stop);
@@ -79,7 +80,7 @@ fn try_join(arguments: &JoinArguments) -> Result<(), Failure> {
             let joined = pin!(join_cluster(&token, pending, &bound, &address));
             match select(&mut stop, joined).await {
                 Either::Left((why, _)) => {
-                    say(&tr!("join-interrupted", why = fixed(why)));
+                    say(&tr!("join-interrupted", why = localise_static(why)));
                     return Ok(());
                 }
                 Either::Right((joined, _)) => joined?,

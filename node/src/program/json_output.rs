@@ -11,8 +11,9 @@ use super::LogFormat;
 
 static IS_SELECTED: AtomicBool = AtomicBool::new(false);
 
-/// Applies the log format to this process's other output.
-pub(super) fn select(format: LogFormat) {
+/// Applies the log format to output that bypasses the logger, such as progress messages and the
+/// fatal error.
+pub(super) fn set_output_format(format: LogFormat) {
     if format != LogFormat::Json {
         return;
     }
@@ -21,7 +22,7 @@ pub(super) fn select(format: LogFormat) {
         let thread = std::thread::current();
         let backtrace = std::backtrace::Backtrace::capture().to_string();
         let fields = json!({ "message": panic.to_string(), "thread": thread.name(), "backtrace": backtrace });
-        eprintln!("{}", event("ERROR", &fields));
+        eprintln!("{}", render_event("ERROR", &fields));
     }));
 }
 
@@ -31,16 +32,16 @@ pub(super) fn is_selected() -> bool {
 
 /// Renders a progress message as a log event.
 pub(super) fn json_progress(message: &str) -> String {
-    event("INFO", &json!({ "message": message.trim_start() }))
+    render_event("INFO", &json!({ "message": message.trim_start() }))
 }
 
 /// Renders the error that ends the process as a log event.
 pub fn json_error(code: &str, what: &str, why: &str, remedy: &str) -> String {
-    event("ERROR", &json!({ "message": what, "code": code, "why": why, "remedy": remedy }))
+    render_event("ERROR", &json!({ "message": what, "code": code, "why": why, "remedy": remedy }))
 }
 
-/// Renders one line in the shape of the logger's own.
-fn event(level: &str, fields: &Value) -> String {
+/// Renders one JSON log line in the same format as the logger's.
+fn render_event(level: &str, fields: &Value) -> String {
     let mut time = String::new();
     // Writing to a string cannot fail.
     let _ = SystemTime.format_time(&mut Writer::new(&mut time));

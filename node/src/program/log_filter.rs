@@ -10,7 +10,7 @@ use tracing_subscriber::filter::{LevelFilter, LevelParseError, Targets};
 ///
 /// The [`Targets`] parser is not used because it treats spaces as part of a name and accepts any
 /// text as a name.
-pub(super) fn log_filter(text: &str) -> Result<Targets, LevelParseError> {
+pub(super) fn parse_log_filter(text: &str) -> Result<Targets, LevelParseError> {
     let mut filter = Targets::new();
     let is_read = |part: &&str| !part.is_empty() && !part.contains(['[', ']']);
     for part in split_directives(text).into_iter().map(str::trim).filter(is_read) {
@@ -55,7 +55,7 @@ fn is_module(text: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::log_filter;
+    use super::parse_log_filter;
 
     #[test]
     fn filter_accepts_common_syntax() {
@@ -73,11 +73,11 @@ mod tests {
             ("off", "off"),
             ("", ""),
         ] {
-            let filter = log_filter(text).unwrap_or_else(|error| panic!("{text:?}: {error}"));
+            let filter = parse_log_filter(text).unwrap_or_else(|error| panic!("{text:?}: {error}"));
             assert_eq!(filter.to_string(), read, "{text:?}");
         }
         for text in ["node=loud", "=info", "*=info", "node=info=debug"] {
-            assert!(log_filter(text).is_err(), "{text:?}");
+            assert!(parse_log_filter(text).is_err(), "{text:?}");
         }
     }
 }

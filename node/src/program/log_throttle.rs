@@ -13,14 +13,16 @@ use tracing_subscriber::filter::Targets;
 use tracing_subscriber::layer::Context;
 
 const TARGET: &str = "openraft";
-/// The shortest time between two events of one log statement.
+/// Minimum interval between two messages from the same openraft log statement.
 const INTERVAL: Duration = Duration::from_secs(60);
 
 /// A layer that passes each of openraft's warning and error statements at most once per [`INTERVAL`].
 pub(super) struct RaftLogThrottle {
-    /// Off if the filter selects openraft's `info` events: that reader wants the details.
+    /// Whether throttling is on. It is off if the log filter selects openraft's `info` events,
+    /// since the operator then wants the details.
     is_active: bool,
-    /// When each statement last passed, by its name, which has the file and line.
+    /// When each log statement was last let through, keyed by its name, which includes the file and
+    /// line.
     last_logged: Mutex<BTreeMap<&'static str, Instant>>,
 }
 

@@ -23,15 +23,16 @@ use crate::panics::contain_panic;
 
 use super::failure::Failure;
 use super::json_output;
-use super::log_filter::log_filter;
+use super::log_filter::parse_log_filter;
 use super::log_throttle::RaftLogThrottle;
 use super::{LogFormat, RunOptions};
 
-/// Capacity of the buffer, in lines. An incident produces a few hundred lines per second.
+/// Capacity of the log buffer, in lines. An incident produces a few hundred lines per second.
 const BUFFER_LINES_MAX: usize = 8_192;
 /// The message that reports dropped lines.
 const DROPPED_LINES_MESSAGE: &str = "log lines dropped: the log reader was too slow";
-/// Maximum time to wait for the final flush. On a busy disk, writing a line can take seconds.
+/// Maximum time to wait for the final flush of log output. On a busy disk, writing a line can take
+/// seconds.
 const FLUSH_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The log writer thread, until logging ends.
@@ -46,8 +47,8 @@ struct LogWriterThread {
 
 /// Initialises logging. The process must call [`flush_log`] before exiting.
 pub(super) fn start_logging(options: &RunOptions) -> Result<(), Failure> {
-    json_output::select(options.log_format);
-    let filter = log_filter(&options.log).map_err(|error| {
+    json_output::set_output_format(options.log_format);
+    let filter = parse_log_filter(&options.log).map_err(|error| {
         Explanation::new(
             "E-LOG-FILTER",
             tr!("log-filter-invalid", text = options.log),
@@ -90,16 +91,17 @@ pub(super) fn flush_log() {
     let _ = written.recv_timeout(FLUSH_TIMEOUT);
 }
 
-/// Spawns the writer thread, with a buffer of `waiting_max` lines.
+/// Spawns the log writer thread, with a buffer of `capacity` lines.
 fn spawn_log_writer(
-    to: impl Write + Send + 'static,
+    output: impl Write + Send + 'static,
     format: LogFormat,
-    waiting_max: usize,
+    capacity: usize,
 ) -> (NonBlocking, LogWriterThread) {
     let left_out = Arc::<OnceLock<ErrorCounter>>::default();
     let (running, written) = channel();
-    let lines = LogOutput { to, format, dropped: left_out.clone(), reported: 0, _running: running };
-    let thread = NonBlockingBuilder::default().buffered_lines_limit(waiting_max).thread_name("log");
+    let lines =
+        LogOutput { to: output, format, dropped: left_out.clone(), reported: 0, _running: running };
+    let thread = NonBlockingBuilder::default().buffered_lines_limit(capacity).thread_name("log");
     let (writer, guard) = thread.finish(lines);
     // Cannot fail: this is the only place that sets it.
     let _ = left_out.set(writer.error_counter());
@@ -114,7 +116,7 @@ struct LogOutput<W> {
     dropped: Arc<OnceLock<ErrorCounter>>,
     /// Number of dropped lines already reported.
     reported: usize,
-    /// Dropped when the thread exits.
+    /// Dropped when the log writer thread exits, which signals that all lines have been written.
     _running: Sender<()>,
 }
 
@@ -123,8 +125,8 @@ impl<W: Write> Write for LogOutput<W> {
         self.to.write(bytes)
     }
 
-    /// Called when the buffer is empty and at shutdown. Errors are ignored, as there is nowhere to
-    /// report them.
+    /// Reports any newly dropped log lines. Called when the buffer is empty and at shutdown. Errors
+    /// are ignored, as there is nowhere to report them.
     fn flush(&mut self) -> io::Result<()> {
         let left_out = self.dropped.get().map_or(0, ErrorCounter::dropped_lines);
         if left_out > self.reported {

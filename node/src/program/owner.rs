@@ -9,13 +9,13 @@ use language::tr;
 use super::failure::Failure;
 
 /// Rejects a directory owned by another user, such as the service's directory when running as root.
-pub fn check_owner(data: &Path) -> Result<(), Failure> {
-    if !is_foreign_owned(data) {
+pub fn check_owner(data_dir: &Path) -> Result<(), Failure> {
+    if !is_foreign_owned(data_dir) {
         return Ok(());
     }
     Err(Explanation::new(
         "E-FOLDER-OWNER",
-        tr!("node-directory-other-owner", file = data.display()),
+        tr!("node-directory-other-owner", file = data_dir.display()),
         "the directory belongs to another user, whose node could not read files that you create",
         "run the same command as that user; for the service: `runuser -u quorumcall -- …`",
     )

@@ -11,7 +11,7 @@ use openraft_rt::watch::WatchReceiver;
 
 use super::say::say;
 
-/// Polling interval.
+/// Interval between checks of a joining node's progress.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Prints the node's progress to standard output until it has its intended role.

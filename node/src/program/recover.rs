@@ -16,7 +16,7 @@ use super::owner::check_owner;
 use super::run::build_runtime;
 use super::say::{command, detail, say};
 
-/// Maximum size of a survivor report, in bytes.
+/// Maximum size of a surviving node's report file for cluster recovery, in bytes.
 const REPORT_BYTES_MAX: u64 = 8 << 20;
 
 /// Recovers a cluster from a single node.
@@ -117,7 +117,7 @@ fn format_plan(plan: &RecoveryPlan, survey: &DirInspection) -> String {
         0 => tr!("recover-plan-no-later-entries").to_owned(),
         count => tr!("recover-plan-undecided-entries", count),
     });
-    for other in &plan.others {
+    for other in &plan.other_survivors {
         more(&tr!(
             "recover-plan-survivor-not-ahead",
             node = other.node,
@@ -125,7 +125,7 @@ fn format_plan(plan: &RecoveryPlan, survey: &DirInspection) -> String {
         ));
     }
     let RecoveryPlan { voters, unknown_voters, .. } = plan;
-    more(&match plan.others.len() {
+    more(&match plan.other_survivors.len() {
         0 => tr!("recover-plan-loss-one-survivor", voters, silent = unknown_voters),
         _ => tr!("recover-plan-loss-several-survivors", voters, silent = unknown_voters),
     });
@@ -145,7 +145,7 @@ fn format_plan(plan: &RecoveryPlan, survey: &DirInspection) -> String {
         more(tr!("recover-plan-no-ca-key"));
     }
     for remark in &plan.remarks {
-        more(&tr!("recover-plan-note", remark = received(remark)));
+        more(&tr!("recover-plan-note", remark = localise_received(remark)));
     }
     text.push_str("\n\n");
     text.push_str(tr!("recover-plan-split-brain-warning"));

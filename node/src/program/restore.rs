@@ -74,7 +74,7 @@ fn try_restore(arguments: &RestoreArguments) -> Result<(), Failure> {
     let now_ms = SystemClock.now_ms();
     let request = Request {
         file: file.clone(),
-        data: data.clone(),
+        data_dir: data.clone(),
         site: site.clone(),
         listen: listen.clone(),
         address: address(listen, advertised.as_ref())?,
@@ -84,7 +84,7 @@ fn try_restore(arguments: &RestoreArguments) -> Result<(), Failure> {
         new_ca: *new_authority,
         admin: admin.clone(),
         validity: CertificateValidities {
-            nodes: Validity::of_node(now_ms),
+            nodes: Validity::for_node(now_ms),
             long_lived: Validity::long_lived(now_ms),
         },
         // Set the top bit, because a cluster's first epoch is a small number.
@@ -96,7 +96,7 @@ fn try_restore(arguments: &RestoreArguments) -> Result<(), Failure> {
     let (name, id, node) = (&restored.name, restored.cluster, restored.node.0);
     let (data, taken) = (data.display(), format_time(restored.taken_ms));
     say(&tr!("restore-succeeded", name, id, node, site));
-    let (entry, hash) = (restored.at, format!("{:032x}", restored.state_hash));
+    let (entry, hash) = (restored.last_index, format!("{:032x}", restored.state_hash));
     detail(&tr!("restore-state-summary", entry, hash));
     detail(&tr!("restore-record-files", count = restored.segments));
     detail(&tr!("recover-start-hint", data));

@@ -32,9 +32,9 @@ pub fn run(arguments: &RunArguments) -> ExitCode {
 }
 
 /// Flushes the log, reports any failure and returns the exit code.
-pub(super) fn exit(ended: Result<(), Failure>) -> ExitCode {
-    end_foreground(ended.as_ref().err().map(|failure| failure.code));
-    match ended {
+pub(super) fn exit(result: Result<(), Failure>) -> ExitCode {
+    end_foreground(result.as_ref().err().map(|failure| failure.code));
+    match result {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => failure.report(),
     }
@@ -42,10 +42,10 @@ pub(super) fn exit(ended: Result<(), Failure>) -> ExitCode {
 
 /// Flushes and ends the log.
 ///
-/// After a failure, pass its exit code as `failed` and then print the explanation. The process is
-/// forced to exit after a timeout, even if printing blocks.
-pub fn end_foreground(failed: Option<u8>) {
-    if let Some(exit_code) = failed {
+/// After a failure, pass its exit code as `failure_code` and then print the explanation. The
+/// process is forced to exit after a timeout, even if printing blocks.
+pub fn end_foreground(failure_code: Option<u8>) {
+    if let Some(exit_code) = failure_code {
         exit_after_timeout(exit_code.into());
     }
     flush_log();
@@ -59,31 +59,32 @@ fn try_run(arguments: &RunArguments) -> Result<(), Failure> {
         let end_of_input = arguments.run.stop_at_end_of_input;
         let stop = shutdown_signal(end_of_input).map_err(|error| Failure::system(&error))?;
         let listen = setup.config.listen.clone();
-        let acceptor =
-            TcpAcceptor::bind(&listen).await.map_err(|error| Failure::listen(&listen, &error))?;
+        let acceptor = TcpAcceptor::bind(&listen)
+            .await
+            .map_err(|error| Failure::listen_failed(&listen, &error))?;
         serve(setup, acceptor, stop, |_| std::future::ready(())).await
     })
 }
 
 /// Loads a node's data directory. If the certificate expired while the node was down and the node
 /// holds the CA key, renews the certificate first.
-pub(super) fn load(data: &Path) -> Result<NodeSetup, Failure> {
+pub(super) fn load(data_dir: &Path) -> Result<NodeSetup, Failure> {
     let now_ms = SystemClock.now_ms();
     // A missing directory is reported below.
-    if let Err(error) = dir::restrict_permissions(data)
+    if let Err(error) = dir::restrict_permissions(data_dir)
         && error.kind() != io::ErrorKind::NotFound
     {
         tracing::warn!(%error, "the data directory may be accessible to other users");
     }
     // An unreadable identity is reported below.
-    if let Ok(identity) = Identity::load(&data.join(IDENTITY_FILE))
-        && renew_at_start(&FileSecretStore::new(data), &identity, now_ms)?.is_some()
+    if let Ok(identity) = Identity::load(&data_dir.join(IDENTITY_FILE))
+        && renew_at_start(&FileSecretStore::new(data_dir), &identity, now_ms)?.is_some()
     {
         tracing::warn!(
             "renewed the node certificate, which was not valid according to the local clock"
         );
     }
-    Ok(NodeSetup::load(data, now_ms)?)
+    Ok(NodeSetup::load(data_dir, now_ms)?)
 }
 
 /// Builds a node's runtime with the configured thread count. With one thread, all short tasks run
@@ -111,7 +112,7 @@ pub(super) fn run_to_completion(
     ended
 }
 
-/// Runs the node until `stop` completes or the node fails. `beside` runs concurrently.
+/// Runs the node until `stop` completes or the node fails. `background` runs concurrently.
 pub(super) async fn serve<B: Future<Output = ()> + Send + 'static>(
     setup: NodeSetup,
     acceptor: TcpAcceptor,
@@ -190,7 +191,7 @@ pub fn run_in_foreground<T, F: Future<Output = T>>(
 
 /// Returns a future that resolves with the reason when the process is asked to stop.
 pub(super) fn shutdown_signal(
-    end_of_input: bool,
+    stop_on_stdin_eof: bool,
 ) -> io::Result<impl Future<Output = &'static str>> {
     // Register before anything else starts, so that no early signal is lost.
     let mut terminate = signal(SignalKind::terminate())?;
@@ -206,7 +207,7 @@ pub(super) fn shutdown_signal(
             "Ctrl-C"
         });
         let input_ended = pin!(async {
-            match end_of_input {
+            match stop_on_stdin_eof {
                 true => wait_for_stdin_eof().await,
                 false => std::future::pending().await,
             }

@@ -49,7 +49,7 @@ const PLAN: &str = "cluster = \"Two cities\"\nadmin = \"olena\"\nprofile = \"cit
                     [[nodes]]\nsite = \"kyiv\"\naddress = \"kyiv-1:7400\"\n\
                     [[nodes]]\nsite = \"lviv\"\naddress = \"lviv-1:7400\"\n";
 
-/// Returns the errors from parsing `good` with each of `changes` applied.
+/// Returns the errors from parsing `valid` with each of `changes` applied.
 fn parse_errors<T, E: Explain>(
     valid: &str,
     changes: &[(&str, &str)],
@@ -350,7 +350,7 @@ fn command_errors() -> Vec<Explanation> {
         out: own.path().to_owned(),
     };
     let name = "failed to lookup address information: Name or service not known";
-    let listen = |error| Failure::listen("kyiv-1:7400", &error);
+    let listen = |error| Failure::listen_failed("kyiv-1:7400", &error);
     let failures = [
         init::address("0.0.0.0:7400", None).err().unwrap(),
         issue::try_issue(&issued).err().unwrap(),
@@ -378,7 +378,7 @@ fn find_english(text: &str) -> Option<String> {
 }
 
 fn assert_translated(text: &str) {
-    let translated = received(text);
+    let translated = localise_received(text);
     assert_eq!(
         find_english(&translated),
         None,
@@ -389,8 +389,8 @@ fn assert_translated(text: &str) {
 
 #[test]
 fn every_failure_is_translated_when_it_is_printed() {
-    Language::Ukrainian.within(assert_all_translated);
-    Language::Russian.within(assert_all_translated);
+    Language::Ukrainian.scope(assert_all_translated);
+    Language::Russian.scope(assert_all_translated);
 }
 
 fn assert_all_translated() {
@@ -430,7 +430,7 @@ fn parser_error_is_quoted_after_its_line_number() {
     let text = NODE.replace("city", "galaxy");
     let failure = || Failure::from(NodeConfig::parse(&text, Path::new("node.toml")).unwrap_err());
     assert_eq!(failure().text(), failure().explanation.to_string());
-    let translated = Language::Ukrainian.within(|| failure().text());
+    let translated = Language::Ukrainian.scope(|| failure().text());
     let prefix = "помилка E-CONFIG-SYNTAX: не вдалося розібрати node.toml, рядок 5\n  \
                   чому: «unknown variant `galaxy`";
     assert!(translated.starts_with(prefix), "{translated}");

@@ -19,7 +19,7 @@ pub type LeaderId = leader_id_adv::LeaderId<u64, NodeId>;
 /// The position of an entry in the log.
 pub type LogId = openraft::LogId<LeaderId>;
 pub type Vote = openraft::impls::Vote<LeaderId>;
-/// Voters and learners.
+/// The Raft membership: the cluster's voters and learners.
 pub type Membership = openraft::Membership<NodeId, Member>;
 /// A membership and the entry that set it.
 pub type StoredMembership = openraft::StoredMembership<LeaderId, NodeId, Member>;
@@ -34,7 +34,8 @@ pub struct Member {
     /// The address advertised to peers and clients, as `host:port`.
     pub address: String,
     pub site: String,
-    /// The incarnation of the node's disk.
+    /// The incarnation of the node's disk: a random number chosen when its data directory was
+    /// created.
     pub incarnation: u128,
 }
 

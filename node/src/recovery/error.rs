@@ -24,7 +24,7 @@ pub enum RecoveryError {
     Unfinished {
         folder: PathBuf,
     },
-    /// The data is unreliable.
+    /// The node's data is too unreliable to recover the cluster from.
     UnreliableData {
         folder: String,
         finding: Box<Finding>,
@@ -37,7 +37,7 @@ pub enum RecoveryError {
     Inconsistent {
         what: String,
     },
-    /// Another survivor has a more recent log.
+    /// Another surviving node has a more recent log.
     Behind {
         own: Option<LogPosition>,
         node: u64,

@@ -27,7 +27,7 @@ pub struct DirInspection {
     pub data: PathBuf,
     /// The node's `node.toml`, if readable.
     pub config: Option<NodeConfig>,
-    /// The disk marker, if readable.
+    /// The identity in the data directory's marker file, if readable.
     pub identity: Option<DiskIdentity>,
     /// The state at the end of the log, if the whole log is readable.
     pub(crate) replay: Option<Replay>,
@@ -98,10 +98,10 @@ pub fn inspect_dir(dir: &Path, now_ms: u64) -> Result<DirInspection, StorageErro
 }
 
 /// Returns the hexadecimal epochs of the islands in a data directory.
-fn island_epochs(data: &Path) -> Vec<String> {
+fn island_epochs(data_dir: &Path) -> Vec<String> {
     // Ignore errors: most nodes have no island directory, and an unreadable one is reported at
     // startup.
-    let entries = std::fs::read_dir(data.join(crate::dir::ISLANDS)).into_iter().flatten();
+    let entries = std::fs::read_dir(data_dir.join(crate::dir::ISLANDS)).into_iter().flatten();
     let mut epochs: Vec<_> = entries
         .flatten()
         .filter(|entry| entry.path().join(crate::storage::disk_identity::MARKER).exists())
@@ -116,33 +116,33 @@ fn island_epochs(data: &Path) -> Vec<String> {
 struct Findings(Vec<Finding>);
 
 impl Findings {
-    /// Returns the value, or records the error as a finding.
-    fn check<T, E: Explain>(&mut self, part: &str, found: Result<T, E>) -> Option<T> {
-        match found {
+    /// Returns the value of `result`, or records its error as a finding about `component`.
+    fn check<T, E: Explain>(&mut self, component: &str, result: Result<T, E>) -> Option<T> {
+        match result {
             Ok(value) => Some(value),
             Err(error) => {
-                self.0.push(Finding::new(part, error.explain(), false));
+                self.0.push(Finding::new(component, error.explain(), false));
                 None
             }
         }
     }
 
-    /// Like [`check`](Self::check), for storage errors. A missing file is not a finding. A locked log
-    /// or an I/O error aborts the survey.
+    /// Returns the value of `result`, or records its storage error as a finding about `component`.
+    /// A missing file is not a finding. A locked log or an I/O error aborts the inspection.
     fn check_storage<T>(
         &mut self,
-        part: &str,
+        component: &str,
         state_in_doubt: bool,
-        found: Result<T, StorageError>,
+        result: Result<T, StorageError>,
     ) -> Result<Option<T>, StorageError> {
-        match found {
+        match result {
             Ok(value) => Ok(Some(value)),
             Err(StorageError::Io { source, .. }) if source.kind() == io::ErrorKind::NotFound => {
                 Ok(None)
             }
             Err(error @ (StorageError::LogInUse { .. } | StorageError::Io { .. })) => Err(error),
             Err(error) => {
-                self.0.push(Finding::new(part, error.explain(), state_in_doubt));
+                self.0.push(Finding::new(component, error.explain(), state_in_doubt));
                 Ok(None)
             }
         }

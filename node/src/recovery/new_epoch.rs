@@ -29,7 +29,7 @@ use crate::storage::{DiskIdentity, FileLog, LogSettings, SnapshotStore, StorageE
 /// A single-node log that continues from an existing state.
 pub(crate) struct InitialLog<'a> {
     /// The last entry applied to the state.
-    pub at: LogId,
+    pub last_applied: LogId,
     /// A term greater than all known terms.
     pub term: u64,
     pub identity: &'a DiskIdentity,
@@ -45,8 +45,8 @@ impl InitialLog<'_> {
         let membership = Membership::new(vec![[node].into()], members)
             .map_err(|error| RecoveryError::Inconsistent { what: error.to_string() })?;
         Ok(SnapshotMeta {
-            last_log_id: Some(self.at),
-            last_membership: StoredMembership::new(Some(self.at), membership),
+            last_log_id: Some(self.last_applied),
+            last_membership: StoredMembership::new(Some(self.last_applied), membership),
         })
     }
 
@@ -59,8 +59,8 @@ impl InitialLog<'_> {
     ) -> io::Result<()> {
         let leader = LeaderId { term: self.term, node_id: self.identity.node };
         log.save_vote(&Vote { leader_id: leader, committed: true }).await?;
-        log.purge(self.at).await?;
-        let committed = LogId::new(leader, self.at.index + 1);
+        log.purge(self.last_applied).await?;
+        let committed = LogId::new(leader, self.last_applied.index + 1);
         let payload = Payload::Normal(EntryBytes(commands.into()));
         let (sender, receiver) = Types::<RT>::oneshot();
         log.append([Entry { log_id: committed, payload }], IOFlushed::signal(sender)).await?;
@@ -71,11 +71,11 @@ impl InitialLog<'_> {
     }
 }
 
-/// The start of a new epoch with a single node.
+/// The inputs for starting a new cluster epoch with a single node.
 pub(crate) struct NewEpoch<'a> {
     pub centre: &'a mut Centre,
     /// The last entry applied to the state.
-    pub at: LogId,
+    pub last_applied: LogId,
     /// A term greater than all known terms.
     pub term: u64,
     /// The node's identity, with a new disk incarnation.
@@ -86,12 +86,13 @@ pub(crate) struct NewEpoch<'a> {
     /// Whether the cluster switches to a new CA.
     pub new_ca: bool,
     pub reason: Label,
-    /// Customers erased after the last entry.
+    /// Customers erased after the last entry applied to the state.
     pub erased: ErasedList,
 }
 
 impl NewEpoch<'_> {
-    /// Writes the snapshot, the log and finally the marker to a directory that has none of them.
+    /// Writes the snapshot, the log and finally the disk identity file to a directory that has none
+    /// of them.
     ///
     /// # Errors
     ///
@@ -100,7 +101,7 @@ impl NewEpoch<'_> {
         let commands = self.encode_first_entry()?;
         self.centre.leave_out_numbers();
         let first = InitialLog {
-            at: self.at,
+            last_applied: self.last_applied,
             term: self.term,
             identity: &self.identity,
             address: &self.address,
@@ -118,7 +119,7 @@ impl NewEpoch<'_> {
         written.map_err(StorageError::io("write", "log"))?;
         let (marker, disk) = (self.identity, disk.clone());
         blocking(move || {
-            log.save_mark()?;
+            log.save_durable_position()?;
             // Close the log so that it can be moved.
             drop(log);
             marker.create(&disk)
@@ -127,7 +128,7 @@ impl NewEpoch<'_> {
         Ok(())
     }
 
-    /// Encodes the first entry.
+    /// Encodes the first log entry of the new epoch.
     fn encode_first_entry(&self) -> Result<Vec<u8>, RecoveryError> {
         let DiskIdentity { node, incarnation, ref site, .. } = self.identity;
         let unsuitable = |rejection: acd::rejection::Rejection| RecoveryError::Inconsistent {

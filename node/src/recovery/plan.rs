@@ -20,12 +20,13 @@ pub struct RecoveryPlan {
     pub last: LogPosition,
     /// The last entry known to be committed.
     pub committed: Option<LogPosition>,
-    /// Number of later entries, which may or may not have been acknowledged. Recovery commits them.
+    /// Number of entries after the last one known to be committed, which may or may not have been
+    /// acknowledged. Recovery commits them.
     pub uncommitted: u64,
     /// Log time at the end of the log.
     pub log_time_ms: u64,
-    /// The other survivors that were compared.
-    pub others: Vec<Survivor>,
+    /// The other surviving nodes whose logs were compared with this node's.
+    pub other_survivors: Vec<Survivor>,
     /// The members to be dropped, with their sites.
     pub dropped: Vec<MemberReport>,
     /// The number of voters in the membership.
@@ -47,8 +48,11 @@ impl RecoveryPlan {
     ///
     /// Returns [`RecoveryError::UnreliableData`], [`RecoveryError::MissingData`], [`RecoveryError::Behind`],
     /// [`RecoveryError::HasQuorum`] or [`RecoveryError::Inconsistent`].
-    pub fn build(survey: &DirInspection, others: &[DirReport]) -> Result<Self, RecoveryError> {
-        let own = &survey.report;
+    pub fn build(
+        inspection: &DirInspection,
+        survivor_reports: &[DirReport],
+    ) -> Result<Self, RecoveryError> {
+        let own = &inspection.report;
         if let Some(doubt) = own.blocking_finding() {
             let (dir, finding) = (own.folder.clone(), Box::new(doubt.clone()));
             return Err(RecoveryError::UnreliableData { folder: dir, finding });
@@ -69,7 +73,7 @@ impl RecoveryPlan {
         let mut survivors = vec![node];
         let mut committed = own.committed();
         let mut standings = Vec::new();
-        for other in others {
+        for other in survivor_reports {
             let survivor = check_survivor(own, node, other)?;
             if let Some(other_last) = survivor.last.filter(|other_last| *other_last > last) {
                 let (own, node) = (Some(last), survivor.node);
@@ -109,7 +113,7 @@ impl RecoveryPlan {
             committed,
             uncommitted: (last.index + 1).saturating_sub(committed_len),
             log_time_ms: own.log_time_ms.unwrap_or_default(),
-            others: standings,
+            other_survivors: standings,
             dropped: own.members.iter().filter(|member| member.node != node).cloned().collect(),
             voters: voters.len(),
             unknown_voters: voters.len() - alive.len(),

@@ -16,14 +16,14 @@ use crate::storage::records::{MemoryIndex, RecordStore};
 /// The result of a recovery.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Recovered {
-    /// The directory holding the replaced files.
+    /// The directory holding the old files that the recovery replaced.
     pub replaced_dir: PathBuf,
 }
 
-/// Recovers the cluster from the surveyed node.
+/// Recovers the cluster from the inspected node.
 ///
-/// `chance` holds two random numbers: the new disk incarnation and the new epoch. `stamp` becomes
-/// part of the name of the directory for the replaced files.
+/// `random_ids` holds the new disk incarnation and the new epoch. `dir_suffix` becomes part of the
+/// name of the directory for the replaced files.
 ///
 /// Recovery can be interrupted at any point: either nothing has changed, or [`finish`] completes
 /// it.
@@ -32,29 +32,31 @@ pub struct Recovered {
 ///
 /// Returns a [`RecoveryError`] if the data is incomplete or cannot be written.
 pub async fn recover(
-    mut survey: DirInspection,
+    mut inspection: DirInspection,
     plan: &RecoveryPlan,
     reason: Label,
-    chance: (u128, u64),
-    stamp: &str,
+    random_ids: (u128, u64),
+    dir_suffix: &str,
 ) -> Result<Recovered, RecoveryError> {
-    let data = survey.data.clone();
+    let data = inspection.data.clone();
     let nothing = |what: &str| RecoveryError::MissingData { what: what.to_owned() };
-    let marker =
-        survey.identity.clone().ok_or_else(|| nothing("the data directory has no marker file"))?;
+    let marker = inspection
+        .identity
+        .clone()
+        .ok_or_else(|| nothing("the data directory has no marker file"))?;
     let config =
-        survey.config.as_ref().ok_or_else(|| nothing("the data directory has no node.toml"))?;
+        inspection.config.as_ref().ok_or_else(|| nothing("the data directory has no node.toml"))?;
     let address = config.address.clone();
     let replay =
-        survey.replay.as_mut().ok_or_else(|| nothing("the node's log cannot be replayed"))?;
-    let at = replay.applied().ok_or_else(|| nothing("the node's log is empty"))?;
+        inspection.replay.as_mut().ok_or_else(|| nothing("the node's log cannot be replayed"))?;
+    let last_applied = replay.applied().ok_or_else(|| nothing("the node's log is empty"))?;
 
     let new = swap::begin(&data)?;
     write_records(replay, &data, &new)?;
-    let (incarnation, epoch) = chance;
+    let (incarnation, epoch) = random_ids;
     let beginning = NewEpoch {
         centre: replay.centre_mut(),
-        at,
+        last_applied,
         term: plan.term,
         identity: DiskIdentity { incarnation, ..marker },
         address,
@@ -64,7 +66,7 @@ pub async fn recover(
         erased: Default::default(),
     };
     beginning.write(&new).await?;
-    swap::commit(&data, &format!("before-recovery-{stamp}"))?;
+    swap::commit(&data, &format!("before-recovery-{dir_suffix}"))?;
     finish(&data)
 }
 
@@ -74,12 +76,12 @@ pub async fn recover(
 /// abandoned, the log may still be truncated and other entries may take these positions.
 pub(super) fn write_records(
     replay: &mut Replay,
-    data: &Path,
-    new: &RealDisk,
+    data_dir: &Path,
+    staging: &RealDisk,
 ) -> Result<(), RecoveryError> {
-    let existing = RecordStore::inspect(Arc::new(RealDisk::new(data)))?;
+    let existing = RecordStore::inspect(Arc::new(RealDisk::new(data_dir)))?;
     // The node adds them to its own index at startup.
-    let staged = RecordStore::open(Arc::new(new.clone()), Box::new(MemoryIndex::default()))?;
+    let staged = RecordStore::open(Arc::new(staging.clone()), Box::new(MemoryIndex::default()))?;
     Ok(replay.write_records(&existing, &staged)?)
 }
 
@@ -87,7 +89,7 @@ pub(super) fn write_records(
 ///
 /// # Errors
 ///
-/// Returns [`RecoveryError::Folder`] on an I/O error. The caller may retry.
-pub fn finish(data: &Path) -> Result<Recovered, RecoveryError> {
-    Ok(Recovered { replaced_dir: swap::finish(data)? })
+/// Returns `RecoveryError::Dir` on an I/O error. The caller may retry.
+pub fn finish(data_dir: &Path) -> Result<Recovered, RecoveryError> {
+    Ok(Recovered { replaced_dir: swap::finish(data_dir)? })
 }

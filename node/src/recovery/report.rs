@@ -13,13 +13,13 @@ use crate::raft::{LogId, Vote};
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DirReport {
     pub folder: String,
-    /// The cluster id from the marker.
+    /// The cluster id from the directory's `marker` file.
     pub cluster: Option<String>,
-    /// The node id from the marker.
+    /// The node id from the directory's `marker` file.
     pub node: Option<u64>,
-    /// The site from the marker.
+    /// The site from the directory's `marker` file.
     pub site: Option<String>,
-    /// The disk incarnation from the marker.
+    /// The disk incarnation from the directory's `marker` file.
     pub incarnation: Option<String>,
     pub name: Option<String>,
     /// The cluster's epoch.
@@ -31,7 +31,7 @@ pub struct DirReport {
     /// The last entry that can be applied.
     pub applied: Option<u64>,
     pub state_hash: Option<String>,
-    /// Log time at the `applied` entry, in milliseconds since the Unix epoch.
+    /// Log time at the last entry that can be applied, in milliseconds since the Unix epoch.
     pub log_time_ms: Option<u64>,
     pub rules_version: Option<u32>,
     pub members: Vec<MemberReport>,

@@ -21,7 +21,7 @@ use super::RecoveryError;
 use crate::environment::RealDisk;
 use crate::identity::write_private;
 use crate::storage::disk_identity::MARKER;
-use crate::storage::log::{LOG_DIR, MARK};
+use crate::storage::log::{DURABLE_POSITION_FILE, LOG_DIR};
 use crate::storage::records::RECORD_DIR;
 use crate::storage::snapshots::SNAPSHOT_DIR;
 use language::tr;
@@ -30,14 +30,15 @@ use language::tr;
 const RECOVERY_DIR: &str = "recovery";
 const STAGING_DIR: &str = "new";
 const READY_FILE: &str = "ready";
-/// The parts replaced between removing the old marker and installing the new one.
-const PARTS: [&str; 3] = [LOG_DIR, MARK, SNAPSHOT_DIR];
+/// The entries of a data directory that a recovery replaces between removing the old disk identity
+/// file and installing the new one.
+const SWAPPED_ENTRIES: [&str; 3] = [LOG_DIR, DURABLE_POSITION_FILE, SNAPSHOT_DIR];
 /// Maximum length of a directory name, in bytes.
 const NAME_BYTES_MAX: usize = 255;
 
-/// Returns whether the data directory has an unfinished swap.
-pub fn is_unfinished(data: &Path) -> bool {
-    data.join(RECOVERY_DIR).join(READY_FILE).exists()
+/// Returns whether a recovery was interrupted while swapping the files of the data directory.
+pub fn is_unfinished(data_dir: &Path) -> bool {
+    data_dir.join(RECOVERY_DIR).join(READY_FILE).exists()
 }
 
 pub(super) fn unfinished_error(data: &Path) -> RecoveryError {
@@ -49,12 +50,12 @@ fn map_io_error(path: &Path) -> impl FnOnce(io::Error) -> RecoveryError {
     move |error| RecoveryError::Dir { path, error }
 }
 
-/// Checks that the parts can be swapped by renaming. A rename fails across file systems, and would
-/// move a symlink instead of its target.
-fn check_swappable(data: &Path) -> Result<(), RecoveryError> {
-    let device = fs::metadata(data).map_err(map_io_error(data))?.dev();
-    for part in PARTS.into_iter().chain([MARKER, RECORD_DIR, RECOVERY_DIR]) {
-        let path = data.join(part);
+/// Checks that the log and snapshots can be swapped by renaming. A rename fails across file
+/// systems, and would move a symlink instead of its target.
+fn check_swappable(data_dir: &Path) -> Result<(), RecoveryError> {
+    let device = fs::metadata(data_dir).map_err(map_io_error(data_dir))?.dev();
+    for part in SWAPPED_ENTRIES.into_iter().chain([MARKER, RECORD_DIR, RECOVERY_DIR]) {
+        let path = data_dir.join(part);
         let found = match fs::symlink_metadata(&path) {
             Ok(found) => found,
             Err(error) if error.kind() == ErrorKind::NotFound => continue,
@@ -71,11 +72,11 @@ fn check_swappable(data: &Path) -> Result<(), RecoveryError> {
     Ok(())
 }
 
-/// Removes leftovers of an earlier attempt and returns a disk for staging the new parts. Fails if
-/// they could not be swapped with the old ones.
-pub(super) fn begin(data: &Path) -> Result<RealDisk, RecoveryError> {
-    check_swappable(data)?;
-    let dir = data.join(RECOVERY_DIR);
+/// Removes leftovers of an earlier recovery attempt and returns a disk for staging the new files.
+/// Fails if they could not be swapped with the old ones.
+pub(super) fn begin(data_dir: &Path) -> Result<RealDisk, RecoveryError> {
+    check_swappable(data_dir)?;
+    let dir = data_dir.join(RECOVERY_DIR);
     match fs::remove_dir_all(&dir) {
         Err(error) if error.kind() != ErrorKind::NotFound => {
             return Err(map_io_error(&dir)(error));
@@ -87,25 +88,26 @@ pub(super) fn begin(data: &Path) -> Result<RealDisk, RecoveryError> {
     Ok(RealDisk::new(new))
 }
 
-/// Commits the recovery by marking the staged parts as complete. `aside` names the directory for
-/// the old parts.
-pub(super) fn commit(data: &Path, aside: &str) -> Result<(), RecoveryError> {
-    check_swappable(data)?;
-    let new = data.join(RECOVERY_DIR).join(STAGING_DIR);
-    for dir in [&new, &data.join(RECOVERY_DIR), &data.to_owned()] {
+/// Commits the recovery by marking the staged files as complete. `replaced_dir_name` names the
+/// directory for the old files.
+pub(super) fn commit(data_dir: &Path, replaced_dir_name: &str) -> Result<(), RecoveryError> {
+    check_swappable(data_dir)?;
+    let new = data_dir.join(RECOVERY_DIR).join(STAGING_DIR);
+    for dir in [&new, &data_dir.join(RECOVERY_DIR), &data_dir.to_owned()] {
         sync(dir)?;
     }
-    Ok(write_private(&data.join(RECOVERY_DIR).join(READY_FILE), aside.as_bytes())?)
+    Ok(write_private(&data_dir.join(RECOVERY_DIR).join(READY_FILE), replaced_dir_name.as_bytes())?)
 }
 
-/// Swaps the parts, or resumes an interrupted swap. Returns the directory holding the old parts.
-pub(super) fn finish(data: &Path) -> Result<PathBuf, RecoveryError> {
-    let mut change = Swap::of(data)?;
+/// Swaps the staged files into the data directory, or resumes an interrupted swap. Returns the
+/// directory holding the old files.
+pub(super) fn finish(data_dir: &Path) -> Result<PathBuf, RecoveryError> {
+    let mut change = Swap::of(data_dir)?;
     while change.step()? {}
     Ok(change.replaced_dir)
 }
 
-/// A swap in progress.
+/// An in-progress replacement of a data directory's files with those staged by a recovery.
 pub(super) struct Swap {
     data: PathBuf,
     replaced_dir: PathBuf,
@@ -141,7 +143,7 @@ impl Swap {
             if self.move_aside(MARKER)? {
                 return Ok(true);
             }
-            for part in PARTS {
+            for part in SWAPPED_ENTRIES {
                 if self.staged_path(part).exists() {
                     return match self.move_aside(part)? {
                         true => Ok(true),
@@ -169,10 +171,10 @@ impl Swap {
         self.sync_step(&[])
     }
 
-    /// Moves the old part aside, which must happen before the new part is placed. Returns `false`
-    /// if it is already gone.
-    fn move_aside(&self, part: &str) -> Result<bool, RecoveryError> {
-        let (old, to) = (self.data.join(part), self.replaced_dir.join(part));
+    /// Moves the old file or subdirectory `name` aside, which must happen before its replacement is
+    /// installed. Returns `false` if it is already gone.
+    fn move_aside(&self, name: &str) -> Result<bool, RecoveryError> {
+        let (old, to) = (self.data.join(name), self.replaced_dir.join(name));
         if !old.exists() {
             return Ok(false);
         }

@@ -123,7 +123,7 @@ impl ClusterDirs {
         log.append(entries, IOFlushed::signal(sender)).await.unwrap();
         receiver.await.unwrap().unwrap();
         log.save_committed(Some(LogId::new(leader, committed))).await.unwrap();
-        log.save_mark().unwrap();
+        log.save_durable_position().unwrap();
         drop(log);
         let founder = self.cluster.bootstrap.member(NodeId(node)).unwrap();
         let marker = DiskIdentity {
@@ -153,19 +153,19 @@ impl ClusterDirs {
         centre
     }
 
-    /// Writes a node's snapshot and records up to entry `at`.
-    fn write_snapshot(&self, node: u64, at: u64) {
+    /// Writes a node's snapshot and records up to entry `last`.
+    fn write_snapshot(&self, node: u64, last: u64) {
         let disk = Arc::new(RealDisk::new(self.node(node)));
         let records = RecordStore::open(disk.clone(), Box::new(MemoryIndex::default())).unwrap();
-        records.write_segment(0..=at, Vec::new()).unwrap();
+        records.write_segment(0..=last, Vec::new()).unwrap();
         let membership = Membership::new(vec![[1, 2, 3].into()], self.members()).unwrap();
         let leader = LeaderId { term: 3, node_id: 1 };
         let meta = SnapshotMeta {
-            last_log_id: Some(LogId::new(leader, at)),
+            last_log_id: Some(LogId::new(leader, last)),
             last_membership: StoredMembership::new(Some(LogId::new(leader, 0)), membership),
         };
         let mut writer = SnapshotStore::open(disk).unwrap().writer(&meta).unwrap();
-        self.state(at).snapshot().write(&mut |chunk| writer.write(chunk).unwrap());
+        self.state(last).snapshot().write(&mut |chunk| writer.write(chunk).unwrap());
         writer.finish().unwrap();
     }
 
@@ -356,7 +356,7 @@ async fn surviving_learner_does_not_count_as_voter() {
     let mut survey = world.inspect(1);
     survey.report.members[2].voter = false;
     let plan = RecoveryPlan::build(&survey, &world.reports(&[3])).unwrap();
-    assert_eq!((plan.others.len(), plan.voters, plan.unknown_voters), (1, 2, 1));
+    assert_eq!((plan.other_survivors.len(), plan.voters, plan.unknown_voters), (1, 2, 1));
 }
 
 #[tokio::test]
@@ -387,8 +387,8 @@ async fn foreign_and_empty_disks_are_rejected() {
 }
 
 /// Returns whether the recovered disk marker is in place.
-fn is_recovered(world: &ClusterDirs) -> bool {
-    world.inspect(1).report.incarnation.as_deref() == Some("0000000000000000000000000000feed")
+fn is_recovered(dirs: &ClusterDirs) -> bool {
+    dirs.inspect(1).report.incarnation.as_deref() == Some("0000000000000000000000000000feed")
 }
 
 #[tokio::test]
@@ -415,10 +415,10 @@ async fn interrupted_recovery_resumes_or_has_no_effect() {
         let mut replay = survey.replay.take().unwrap();
         let new = swap::begin(&world.node(1)).unwrap();
         recover::write_records(&mut replay, &world.node(1), &new).unwrap();
-        let at = replay.applied().unwrap();
+        let last_applied = replay.applied().unwrap();
         let beginning = NewEpoch {
             centre: replay.centre_mut(),
-            at,
+            last_applied,
             term: plan.term,
             identity: DiskIdentity { incarnation: 0xfeed, ..survey.identity.clone().unwrap() },
             address: "kyiv-1:7401".into(),

@@ -16,7 +16,7 @@ use crate::storage::records::{ErasedCustomers, LoggedRecord, RecordStore};
 
 /// Interval between checks for expired events and erased customers.
 const CHECK_INTERVAL: Duration = Duration::from_secs(60);
-/// Retry delay after a failed write, for example on a full disk.
+/// Retry delay after a failed write of events, for example on a full disk.
 const RETRY_DELAY: Duration = Duration::from_secs(10);
 
 /// Flushes accumulated events and deletes expired ones, until the runtime shuts down.

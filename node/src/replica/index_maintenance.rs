@@ -8,14 +8,14 @@ use openraft_rt::{AsyncRuntime, Instant as _};
 
 use crate::storage::records::RecordStore;
 
-/// Retry delay after a failure, for example on a full disk.
+/// Retry delay after record index maintenance fails, for example on a full disk.
 const RETRY_DELAY: Duration = Duration::from_secs(10);
 /// Time without a new segment after which index files are merged. On a busy day, a segment is
 /// written every few minutes.
 const QUIET_PERIOD: Duration = Duration::from_secs(5);
 
-/// Maintains the index until the runtime shuts down, using at most half a core in slices of a few
-/// milliseconds.
+/// Maintains the record index until the runtime shuts down, using at most half a core in slices of
+/// a few milliseconds.
 pub(crate) async fn maintain_index<RT: AsyncRuntime>(records: Arc<RecordStore>) {
     // Do not compete with startup for CPU.
     wait_for_quiet::<RT>(&records).await;

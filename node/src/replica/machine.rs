@@ -58,12 +58,12 @@ pub struct StateMachineParts {
 #[derive(Clone, Copy, Debug)]
 pub enum LogTimeEvent {
     Set(LogTime),
-    /// This node has applied its first entry from this leader. The gap before the leader's term is
-    /// already in the log, because a leader writes it first.
+    /// This node has applied its first entry from this leader. The leaderless period before its
+    /// term is already in the log, because a leader records it first.
     NewLeader(LeaderId),
 }
 
-/// Raft with this state machine.
+/// The openraft handle, specialised for this crate's types and state machine.
 pub type Raft<RT> = openraft::Raft<Types<RT>, StateMachine>;
 
 pub struct StateMachine {
@@ -101,7 +101,7 @@ impl StateMachine {
         if let Some(news) = DrillTransition::latest_in(&inner.centre, inner.applied) {
             (parts.on_drill_transition)(news);
         }
-        let pending = PendingRecords::after(inner.applied.map(|id| id.index));
+        let pending = PendingRecords::starting_after(inner.applied.map(|id| id.index));
         parts.events.check_unsynced(inner.applied.map(|id| id.index));
         if let Some(last) = inner.applied {
             parts.events.on_restored(last.index);
@@ -194,7 +194,7 @@ impl StateMachine {
         }
         let ends_admission = others.iter().any(|event| may_revoke_access(event));
         let records = self.pending.buffer(log_id.index, &inner.centre, &events);
-        self.state.cache_records(records, self.parts.segments.written());
+        self.state.cache_records(records, self.parts.segments.last_written_index());
         if self.pending.is_due(inner.centre.now()) {
             self.parts.segments.write(self.pending.take(log_id.index));
         }
@@ -265,7 +265,7 @@ pub(super) fn execute_entry(
     (CommandResults(answers), events)
 }
 
-/// Returns a halt reason if the state's feature level exceeds `known`.
+/// Returns a halt reason if the state's feature level exceeds `supported`.
 pub(super) fn check_feature_level(centre: &Centre, supported: u32) -> Option<HaltReason> {
     let version = centre.version();
     (version > supported).then_some(HaltReason::VersionUnknown { version, known: supported })
@@ -395,7 +395,7 @@ impl<RT: AsyncRuntime> RaftStateMachine<Types<RT>> for StateMachine {
         if let Some(observer) = &self.parts.observer {
             observer.on_restored(inner.applied, inner.centre.state_hash());
         }
-        self.pending = PendingRecords::after(inner.applied.map(|id| id.index));
+        self.pending = PendingRecords::starting_after(inner.applied.map(|id| id.index));
         self.log_bytes = 0;
         if let Some(news) = DrillTransition::latest_in(&inner.centre, inner.applied) {
             (self.parts.on_drill_transition)(news);

@@ -14,7 +14,7 @@ pub trait Observer: Send + Sync + 'static {
     /// Called after an entry with commands is applied.
     fn applied(&self, entry: ObservedEntry<'_>);
     /// Called when the state is loaded at startup or replaced by a snapshot.
-    fn on_restored(&self, at: Option<LogId>, hash: u128);
+    fn on_restored(&self, last_applied: Option<LogId>, hash: u128);
     /// Called when a Raft membership entry is applied.
     fn on_membership_changed(&self, _at: LogId, _membership: &Membership) {}
     /// Returns the bug to inject into this replica's state, if any.
@@ -22,17 +22,19 @@ pub trait Observer: Send + Sync + 'static {
     fn mutation(&self) -> Option<acd::Mutation> {
         None
     }
-    /// Injected bug: as leader, omit the gap before this node's term.
+    /// Returns whether to inject this bug: as leader, do not record the leaderless period before
+    /// this node's term.
     #[cfg(any(debug_assertions, feature = "mutations"))]
     fn hides_gaps(&self) -> bool {
         false
     }
-    /// Injected bug: accept from a former leader a commit index that a later leader set.
+    /// Returns whether to inject this bug: accept from a former leader a commit index that a later
+    /// leader set.
     #[cfg(any(debug_assertions, feature = "mutations"))]
     fn takes_later_commits(&self) -> bool {
         false
     }
-    /// Injected bug: as leader, choose voters incorrectly.
+    /// Returns the voter selection bug to inject while this node is the leader, if any.
     #[cfg(any(debug_assertions, feature = "mutations"))]
     fn voter_mutation(&self) -> Option<VoterMutation> {
         None
@@ -49,7 +51,7 @@ pub enum VoterMutation {
     DemoteUnresponsive,
 }
 
-/// An entry and its results.
+/// An applied log entry and its results, as passed to an `Observer`.
 #[derive(Clone, Copy)]
 pub struct ObservedEntry<'a> {
     pub log_id: LogId,

@@ -25,8 +25,8 @@ pub(super) const RECORDS_PER_SEGMENT: usize = 10_000;
 /// Delay between an erasure and the segment write that it triggers. Further erasures within this
 /// time share the segment.
 const ERASURE_FLUSH_DELAY: Millis = Millis::minutes(1);
-/// Retry delays for a failed write, since a disk may be only briefly full. Meanwhile, readers get
-/// the records from memory.
+/// Retry delays for a failed segment write, since a disk may be only briefly full. Meanwhile,
+/// readers get the records from memory.
 const RETRY_DELAYS: [Duration; 3] =
     [Duration::from_secs(1), Duration::from_secs(2), Duration::from_secs(4)];
 
@@ -35,15 +35,16 @@ const RETRY_DELAYS: [Duration; 3] =
 pub(super) struct PendingRecords {
     /// The first log index covered by this buffer.
     from: u64,
-    /// Shared with the [state](super::ReplicaState), whose readers need the most recent records.
+    /// The buffered records, shared with the [state](super::ReplicaState), whose readers need the
+    /// most recent ones.
     records: Vec<Arc<LoggedRecord>>,
-    /// The write deadline set by an erasure, if any.
+    /// The deadline for writing the buffered records, if a customer erasure has set one.
     due: Option<LogTime>,
 }
 
 impl PendingRecords {
     /// Creates an empty buffer that starts after log index `index`.
-    pub(super) fn after(index: Option<u64>) -> Self {
+    pub(super) fn starting_after(index: Option<u64>) -> Self {
         Self { from: index.map_or(0, |index| index + 1), ..Self::default() }
     }
 
@@ -126,7 +127,7 @@ impl SegmentWriter {
 
     /// Returns the last entry whose records are readable from disk. Later records must stay in
     /// memory.
-    pub(super) fn written(&self) -> u64 {
+    pub(super) fn last_written_index(&self) -> u64 {
         self.progress.written.load(Ordering::Acquire)
     }
 
@@ -241,7 +242,7 @@ mod tests {
 
     #[test]
     fn records_are_flushed_one_minute_after_erasure() {
-        let (mut centre, mut pending) = (Centre::new(), PendingRecords::after(None));
+        let (mut centre, mut pending) = (Centre::new(), PendingRecords::starting_after(None));
         let mut are_due = |second: u64, command: ClusterCommand| {
             let olena = PrincipalId::new("olena").unwrap();
             let audit = AuditRecord::new(LogTime(1_000 * second), olena, command.into());
@@ -303,7 +304,7 @@ mod tests {
         let writer = SegmentWriter::start::<TokioRuntime>(store.clone());
         writer.write(batch(0, 9));
         writer.write_and_wait(batch(10, 19)).await.unwrap();
-        assert_eq!((writer.has_failed(), writer.written()), (false, 19));
+        assert_eq!((writer.has_failed(), writer.last_written_index()), (false, 19));
         assert_eq!((store.covered_to(), store.missing()), (Some(19), vec![]));
     }
 
@@ -319,7 +320,7 @@ mod tests {
         std::fs::write(dir.path().join(RECORD_DIR), "in the way").unwrap();
         writer.write(batch(10, 19));
         assert!(writer.write_and_wait(batch(20, 29)).await.is_err());
-        assert_eq!((writer.has_failed(), writer.written()), (true, 9));
+        assert_eq!((writer.has_failed(), writer.last_written_index()), (true, 9));
         assert_eq!(store.covered_to(), Some(9), "incomplete data is not reported as complete");
     }
 

@@ -19,28 +19,30 @@ const RECENT_RECORDS: usize = 2 * RECORDS_PER_SEGMENT;
 
 #[derive(Default)]
 pub(super) struct RecentRecords {
-    /// In log order. Holding this lock blocks the application of entries.
+    /// The cached records, in log order. Holding this lock blocks the application of entries.
     records: Mutex<VecDeque<Arc<LoggedRecord>>>,
-    /// In log order. Must be locked before `records`.
+    /// The search index of the cached records, in log order. Must be locked before `records`.
     index: Mutex<VecDeque<RecentIndexEntry>>,
 }
 
-/// An index entry. Keys are hashed, so a search must verify its matches.
+/// An entry in the search index of recent records. Keys are hashed, so a search must verify its
+/// matches.
 struct RecentIndexEntry {
     /// The log index and the record's ordinal within that entry.
     position: (u64, u32),
     /// Hash of the contact id, or 0 if there is none.
-    contact: u64,
+    contact_hash: u64,
     /// Hash of the customer, or 0 if there is none.
     customer_hash: u64,
 }
 
 impl RecentIndexEntry {
     fn of(logged: &LoggedRecord) -> Self {
-        let contact = logged.record.contact().map(|id| hash_key(id.as_str()));
+        let contact_hash = logged.record.contact().map(|id| hash_key(id.as_str()));
         let customer_hash = customer(&logged.record).map(|customer_hash| hash_key(&customer_hash));
-        let [contact, customer_hash] = [contact, customer_hash].map(Option::unwrap_or_default);
-        Self { position: position(logged), contact, customer_hash }
+        let [contact_hash, customer_hash] =
+            [contact_hash, customer_hash].map(Option::unwrap_or_default);
+        Self { position: position(logged), contact_hash, customer_hash }
     }
 }
 
@@ -85,15 +87,15 @@ impl RecentRecords {
     }
 
     /// Returns a contact's record and its associated records.
-    pub fn of_contact(&self, id: &ContactId) -> Vec<Arc<LoggedRecord>> {
+    pub fn for_contact(&self, id: &ContactId) -> Vec<Arc<LoggedRecord>> {
         let is_wanted = |record: &Record| record.contact() == Some(id);
-        self.find(id.as_str(), |indexed| indexed.contact, &is_wanted)
+        self.find(id.as_str(), |indexed| indexed.contact_hash, &is_wanted)
     }
 
     /// Returns the contact records of a [customer](acd::record::ContactRecord::customer_hash).
-    pub fn of_customer(&self, name: &str) -> Vec<Arc<LoggedRecord>> {
-        let is_wanted = |record: &Record| customer(record).as_deref() == Some(name);
-        self.find(name, |indexed| indexed.customer_hash, &is_wanted)
+    pub fn for_customer(&self, customer_id: &str) -> Vec<Arc<LoggedRecord>> {
+        let is_wanted = |record: &Record| customer(record).as_deref() == Some(customer_id);
+        self.find(customer_id, |indexed| indexed.customer_hash, &is_wanted)
     }
 
     fn find(
@@ -162,7 +164,7 @@ mod tests {
     }
 
     /// Returns a CSAT amendment for the contact created at index `call`.
-    fn score(index: u64, call: u64) -> Arc<LoggedRecord> {
+    fn csat_amendment(index: u64, call: u64) -> Arc<LoggedRecord> {
         let (contact, what) = (contact(call).contact, Amended::Csat(90));
         logged(index, Record::Amendment(Box::new(Amendment { contact, what })))
     }
@@ -179,14 +181,14 @@ mod tests {
         let places = |found: Vec<Arc<LoggedRecord>>| -> Vec<u64> {
             found.iter().map(|logged| logged.index).collect()
         };
-        let of_customer = |name| places(recent.of_customer(name));
-        let of_call = |index| places(recent.of_contact(&contact(index).contact));
+        let of_customer = |name| places(recent.for_customer(name));
+        let of_call = |index| places(recent.for_contact(&contact(index).contact));
         assert!(of_customer(OLENA).is_empty());
 
-        recent.extend(&[audit_record(0), call(1, OLENA), call(2, PETRO), score(3, 1)], 0);
+        recent.extend(&[audit_record(0), call(1, OLENA), call(2, PETRO), csat_amendment(3, 1)], 0);
         assert_eq!((of_customer(OLENA), of_customer(PETRO)), (vec![1], vec![2]));
         assert_eq!((of_call(1), of_call(2)), (vec![1, 3], vec![2]));
-        recent.extend(&[call(4, OLENA), score(5, 2)], 0);
+        recent.extend(&[call(4, OLENA), csat_amendment(5, 2)], 0);
         assert_eq!((of_customer(OLENA), of_call(2)), (vec![1, 4], vec![2, 5]));
 
         // The audit entry that precedes them is kept.

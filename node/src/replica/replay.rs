@@ -32,7 +32,7 @@ impl Replay {
                 membership: StoredMembership::default(),
             },
         };
-        let pending = PendingRecords::after(inner.applied.map(|id| id.index));
+        let pending = PendingRecords::starting_after(inner.applied.map(|id| id.index));
         Ok(Self { inner, pending })
     }
 
@@ -91,8 +91,8 @@ impl Replay {
         &self.inner.membership
     }
 
-    /// Durably writes the records not covered by the segments in `there` to the empty store
-    /// `beside`.
+    /// Durably writes the records not covered by the `existing` segments to the empty store
+    /// `staged`.
     ///
     /// # Errors
     ///

@@ -68,9 +68,9 @@ fn run_retention_step(
     state: &ReplicaState,
 ) -> [Result<bool, StorageError>; 2] {
     state.drop_expired(&expiry);
-    let expired = records.expire(expiry, || state.unrecorded());
+    let expired = records.expire(expiry, || state.unrecorded_contacts());
     let forgotten = match erased.filter(|_| !matches!(expired, Ok(true))) {
-        Some(erased) => records.erase_step(erased, || state.unrecorded()),
+        Some(erased) => records.erase_step(erased, || state.unrecorded_contacts()),
         None => Ok(false),
     };
     [expired, forgotten]

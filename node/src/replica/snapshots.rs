@@ -27,7 +27,7 @@ pub struct SnapshotDue {
 
 impl SnapshotDue {
     /// Waits until a snapshot should be taken.
-    pub async fn next<RT: AsyncRuntime>(&self) {
+    pub async fn wait<RT: AsyncRuntime>(&self) {
         loop {
             self.due.notified().await;
             if !self.must_wait::<RT>().await {

@@ -31,7 +31,7 @@ pub enum HaltReason {
     )]
     Diverged {
         index: u64,
-        /// This replica's hash at that index.
+        /// This replica's state hash at the log index where it diverged.
         own: u128,
     },
     /// The cluster's feature level is not supported by this binary.
@@ -168,19 +168,19 @@ impl ReplicaState {
 
     /// Returns the [recent records](Self::recent_records) of a contact.
     pub fn recent_of_contact(&self, id: &ContactId) -> Vec<LoggedRecord> {
-        let records = self.shared.records.of_contact(id).into_iter();
+        let records = self.shared.records.for_contact(id).into_iter();
         records.map(Arc::unwrap_or_clone).collect()
     }
 
     /// Returns the [recent records](Self::recent_records) of a
     /// [customer](acd::record::ContactRecord::customer)'s contacts.
-    pub fn recent_of_customer(&self, name: &str) -> Vec<Arc<LoggedRecord>> {
-        self.shared.records.of_customer(name)
+    pub fn recent_of_customer(&self, customer_id: &str) -> Vec<Arc<LoggedRecord>> {
+        self.shared.records.for_customer(customer_id)
     }
 
     /// Returns the contacts whose records may not be in a segment yet: live contacts and those in
     /// the recent records.
-    pub fn unrecorded(&self) -> UnrecordedContacts {
+    pub fn unrecorded_contacts(&self) -> UnrecordedContacts {
         let (index, board) = {
             let view = self.view();
             (index(view.applied()), view.centre().board())
@@ -263,8 +263,8 @@ impl ReplicaState {
         Watch::resume::<RT>(self.shared.ring.clone(), epoch, token).await
     }
 
-    /// Returns a watch for a token older than the ring, or `None` if the token is from another
-    /// epoch.
+    /// Returns a watch for a token older than the buffered events, or `None` if the token is from
+    /// another epoch.
     ///
     /// The watcher must read the older events from elsewhere before requesting the
     /// [next](Watch::next) entry.
@@ -291,10 +291,10 @@ impl ReplicaState {
     }
 
     /// Halts this replica and ends all watches. The last state remains readable for diagnosis.
-    pub(crate) fn halt(&self, why: HaltReason) {
-        tracing::error!(%why, "halting the node");
+    pub(crate) fn halt(&self, reason: HaltReason) {
+        tracing::error!(%reason, "halting the node");
         // Keep only the first reason.
-        let _ = self.shared.halt.set(why);
+        let _ = self.shared.halt.set(reason);
         self.shared.halting.notify_waiters();
         self.close();
     }

@@ -41,7 +41,8 @@ pub enum WatchEnd {
 /// How long to wait for this replica to catch up with a token that is ahead of it.
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// Number of newest entries to check linearly before using a binary search.
+/// Number of newest entries in the event ring buffer to check linearly before using a binary
+/// search.
 const LINEAR_SEARCH_ENTRIES: usize = 4;
 
 /// The events of the latest entries, and a notifier for waiting watchers.
@@ -55,10 +56,10 @@ pub(super) struct EventRing {
 #[derive(Debug)]
 struct RingEntries {
     retained: VecDeque<Arc<EntryEvents>>,
-    /// The number of events in `kept`.
+    /// The total number of events in the retained entries.
     events: usize,
     events_max: usize,
-    /// `kept` has all entries with events after this index.
+    /// The ring buffer retains every entry with events after this log index.
     floor: u64,
     applied: u64,
     closed: bool,
@@ -126,7 +127,7 @@ impl EventRing {
 
     /// Returns the first entry with events after `index`, if there is one yet. Fails if it has been
     /// evicted.
-    fn after(&self, index: u64) -> Result<Option<Arc<EntryEvents>>, WatchEnd> {
+    fn first_after(&self, index: u64) -> Result<Option<Arc<EntryEvents>>, WatchEnd> {
         let entries = self.entries();
         if index < entries.floor {
             return Err(WatchEnd::Compacted);
@@ -188,7 +189,7 @@ impl Watch {
             Ok(caught_up) => caught_up?,
             Err(_) => return Err(WatchEnd::Behind),
         }
-        ring.after(token.index)?;
+        ring.first_after(token.index)?;
         Ok(Self::at(ring, epoch, token.index))
     }
 
@@ -213,7 +214,7 @@ impl Watch {
             let ring = self.ring.clone();
             let mut changed = pin!(ring.applied.notified());
             changed.as_mut().enable();
-            if let Some(entry) = self.ring.after(self.position)? {
+            if let Some(entry) = self.ring.first_after(self.position)? {
                 self.position = entry.index;
                 return Ok(entry);
             }

@@ -19,8 +19,9 @@ use crate::identity::CertificateInfo;
 pub struct Caller {
     pub principal: PrincipalId,
     pub credential: CallerCredential,
-    /// The origin of the calls, for the audit log: `from 10.0.0.7`, `by web-kyiv from 10.0.0.8` or
-    /// `from 10.1.0.9 by web-kyiv from 10.0.0.8`. Empty for local callers.
+    /// The origin of the caller's requests, for the audit log: `from 10.0.0.7`,
+    /// `by web-kyiv from 10.0.0.8` or `from 10.1.0.9 by web-kyiv from 10.0.0.8`. Empty for local
+    /// callers.
     pub from: Arc<str>,
 }
 
@@ -54,7 +55,7 @@ impl CallerCredential {
     }
 }
 
-/// Authorises connections and calls before they reach any service.
+/// Authorises connections and RPCs before they reach any service.
 pub trait Gate: Send + Sync + 'static {
     /// Checks whether a caller may be connected. Returns how long the permission lasts unless
     /// something changes, or `None` if it does not expire.
@@ -72,8 +73,9 @@ pub trait Gate: Send + Sync + 'static {
     /// Returns the status to send to the caller.
     fn check_call(&self, caller: Option<&Caller>, path: &str) -> Result<(), Status>;
 
-    /// Resolves an API key or session secret to its owner, as distinct from the `carrier` whose
-    /// connection the call uses. The owner is then authorised with [`Gate::check_call`].
+    /// Resolves an API key or session secret to its owner, as distinct from `carrier`, the
+    /// principal whose connection carries the RPC. The owner is then authorised with
+    /// [`Gate::check_call`].
     fn resolve_secret(
         &self,
         carrier: Option<&Caller>,
@@ -98,10 +100,10 @@ pub trait Gate: Send + Sync + 'static {
     fn disconnect_signal(&self) -> BoxFuture<'static, ()>;
 }
 
-/// Returns the status for a call that this node has not started, which the client may safely retry
+/// Returns the status for an RPC that this node has not started, which the client may safely retry
 /// on another node.
-pub fn not_started(why: &str) -> Status {
-    let mut status = Status::unavailable(why);
+pub fn not_started(reason: &str) -> Status {
+    let mut status = Status::unavailable(reason);
     status.metadata_mut().insert(proto::NOT_DONE, MetadataValue::from_static("1"));
     status
 }

@@ -24,15 +24,14 @@ use crate::drill::Fence;
 use crate::environment::Connector;
 use crate::identity::Credentials;
 
-/// Maximum number of cancelled calls per connection whose late responses are still recognised
-/// (about 100 KiB). A response to a forgotten call is a connection error.
+/// Maximum number of cancelled RPCs per connection whose late responses are still recognised (about
+/// 100 KiB). A response to a forgotten RPC is a connection error.
 const CANCELLED_CALLS_MAX: usize = 1_024;
-/// How long cancelled calls are remembered. This is measured by the system clock, not the
-/// runtime's, so it must exceed both any response delay and the duration of any simulation on a
-/// busy machine.
+/// How long cancelled RPCs are remembered. This is measured by the system clock, not the runtime's,
+/// so it must exceed both any response delay and the duration of any simulation on a busy machine.
 const CANCELLED_CALL_RETENTION: Duration = Duration::from_secs(3_600);
 
-/// Longer than any live connection takes to answer a ping.
+/// Timeout for the response to an HTTP/2 ping, set longer than any live connection takes to answer.
 const PONG_TIMEOUT: Duration = Duration::from_secs(3_600);
 
 /// A channel's target and connection settings.
@@ -44,7 +43,7 @@ pub struct DialConfig {
     /// The name that the server's certificate must have.
     pub server_name: ServerName<'static>,
     pub tls: ClientTls,
-    /// Headers added to every call.
+    /// Headers added to every RPC.
     pub headers: Vec<(HeaderName, HeaderValue)>,
     /// Timeout for connecting, including the TLS and HTTP/2 handshakes.
     pub connect_timeout: Duration,
@@ -100,7 +99,7 @@ impl RpcError {
     }
 }
 
-/// A connection to one node. Clones share it and multiplex their calls.
+/// A gRPC connection to one node. Clones share it and multiplex their RPCs.
 pub struct Channel<RT: AsyncRuntime> {
     shared: Arc<Shared<RT>>,
 }
@@ -129,13 +128,13 @@ impl<RT: AsyncRuntime> Clone for Channel<RT> {
 }
 
 impl<RT: AsyncRuntime> Channel<RT> {
-    /// Creates a channel that connects on its first call.
+    /// Creates a channel that connects on its first RPC.
     pub fn new(dial: DialConfig, timer: Timer<RT>) -> Self {
         Self::with_dial(dial, timer, None)
     }
 
-    /// Like [`new`](Self::new), but raising `fence` drops the connection and blocks new ones until
-    /// it is lifted.
+    /// Creates a channel that connects on its first RPC. Raising the drill `fence` drops the
+    /// connection and blocks new ones until it is lifted.
     pub fn with_fence(fence: Fence, dial: DialConfig, timer: Timer<RT>) -> Self {
         Self::with_dial(dial, timer, Some(fence))
     }
@@ -157,7 +156,7 @@ impl<RT: AsyncRuntime> Channel<RT> {
 }
 
 impl<RT: AsyncRuntime> Shared<RT> {
-    /// Fails while the fence is raised.
+    /// Fails while a drill's fence isolates this node.
     fn check_fence(&self) -> Result<(), RpcError> {
         let Some(up) = self.fence.as_ref().and_then(Fence::active) else { return Ok(()) };
         let source = Arc::new(io::Error::other(up.to_string()));
@@ -253,7 +252,7 @@ async fn dial<RT: AsyncRuntime>(shared: Arc<Shared<RT>>) -> DialResult {
 /// Flow-control window per stream and per connection: eight times the 1 MB bandwidth-delay product
 /// of 100 Mbit/s at 80 ms.
 pub(super) const WINDOW_BYTES: u32 = 8 << 20;
-/// Maximum size of a call's headers in bytes. Peer calls use about 300.
+/// Maximum size of an RPC's headers, in bytes. Peer RPCs use about 300.
 pub(super) const HEADERS_BYTES_MAX: u32 = 16 << 10;
 
 impl<RT: AsyncRuntime> tower_service::Service<Request<Body>> for Channel<RT> {

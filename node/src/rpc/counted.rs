@@ -7,7 +7,7 @@ use hyper::body::{Body, Frame, SizeHint};
 
 use super::stats::CallGuard;
 
-/// A response body that records its call's status.
+/// A response body that records its RPC's status in the server's metrics.
 pub(super) struct CountedBody<B> {
     body: B,
     call: CallGuard,

@@ -12,7 +12,7 @@ use std::time::Duration;
 use openraft_rt::{AsyncRuntime, Instant as _};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
-/// A stream that fails after `patience` without traffic.
+/// A stream that fails after a configured time without traffic.
 pub(super) struct IdleTimeoutStream<RT: AsyncRuntime, S> {
     stream: S,
     timeout: Duration,

@@ -13,32 +13,33 @@ use tonic::Status;
 use super::caller::{Caller, Gate, not_started};
 use super::routes::Routes;
 
-/// The gate that authorises calls and the services that handle them.
+/// A set of gRPC services together with the gate that authorises RPCs to them.
 #[derive(Clone)]
 pub struct GatedRoutes {
     pub gate: Arc<dyn Gate>,
     pub routes: Routes,
 }
 
-/// Routes calls to islands by epoch, both the active island and those that are only being merged.
+/// Routes RPCs to islands by epoch, both the active island and those that are only being merged.
 /// Clones share state.
 #[derive(Clone, Default)]
 pub struct IslandRouter(Arc<RwLock<BTreeMap<u64, GatedRoutes>>>);
 
 impl IslandRouter {
-    /// Starts routing calls for the island with this epoch to `side`.
-    pub fn open(&self, epoch: u64, side: GatedRoutes) {
-        self.0.write().unwrap_or_else(PoisonError::into_inner).insert(epoch, side);
+    /// Starts routing RPCs for the island with this epoch to `routes`.
+    pub fn open(&self, epoch: u64, routes: GatedRoutes) {
+        self.0.write().unwrap_or_else(PoisonError::into_inner).insert(epoch, routes);
     }
 
-    /// Stops routing calls to the island with this epoch.
+    /// Stops routing RPCs to the island with this epoch.
     pub fn close(&self, epoch: u64) {
         let closed = self.0.write().unwrap_or_else(PoisonError::into_inner).remove(&epoch);
         // Drop outside the lock, as this may be expensive.
         drop(closed);
     }
 
-    /// Returns the island that a call addresses, or `None` if the call is for the node itself.
+    /// Returns the routes of the island that an RPC addresses, or `None` if the RPC is for the node
+    /// itself.
     pub(super) fn addressed_island(&self, uri: &Uri) -> Option<GatedRoutes> {
         let epoch = proto::island_of(uri.authority()?.as_str())?;
         let open = self.0.read().unwrap_or_else(PoisonError::into_inner);
@@ -46,7 +47,7 @@ impl IslandRouter {
     }
 }
 
-/// Returns a stand-in that rejects calls for an island not running here.
+/// Returns placeholder routes that reject RPCs for an island that is not running on this node.
 fn unknown_island() -> GatedRoutes {
     GatedRoutes { gate: Arc::new(IslandNotFound), routes: Routes::default() }
 }
@@ -98,7 +99,7 @@ mod tests {
 
     use super::*;
 
-    /// Returns the status code for a call to `authority`, if it addresses an island.
+    /// Returns the status code for an RPC to `authority`, if it addresses an island.
     fn refused(router: &IslandRouter, authority: &str) -> Option<Code> {
         let uri =
             format!("https://{authority}/quorumcall.api.v1.Reads/GetCluster").parse().unwrap();

@@ -15,7 +15,7 @@ use tonic::body::Body;
 
 /// A response body that ends when its caller's access is revoked.
 pub(super) struct RevocableBody {
-    /// `None` once access has been revoked.
+    /// The wrapped response body, or `None` once access has been revoked.
     body: Option<Body>,
     /// Resolves to the reason for the revocation.
     revoked: BoxFuture<'static, String>,

@@ -40,16 +40,15 @@ use crate::shutdown::Shutdown;
 const CLIENT_WINDOW_BYTES: u32 = 1 << 20;
 /// Maximum concurrent connections, sized for 10,000 agents plus ingresses and peers.
 const CONNECTIONS_MAX: u64 = 16_384;
-/// Maximum concurrent calls per connection. A gateway with 10,000 sessions opens 40 connections, so
+/// Maximum concurrent RPCs per connection. A gateway with 10,000 sessions opens 40 connections, so
 /// one lost packet stalls at most 2.5 % of the sessions.
 const STREAMS_PER_CONNECTION_MAX: u32 = 256;
-/// Maximum concurrent calls on a brief connection, that is, one whose caller has no valid
-/// certificate.
+/// Maximum concurrent RPCs on a short-lived connection from a caller without a valid certificate.
 const BRIEF_STREAMS_MAX: u32 = 2;
-/// Flow-control window for a brief connection.
+/// Flow-control window for a short-lived connection from a caller without a valid certificate.
 const BRIEF_WINDOW_BYTES: u32 = 64 << 10;
-/// Maximum lifetime of a brief connection: enough to find and call the leader. Otherwise the caller
-/// retries.
+/// Maximum lifetime of a connection from a caller without a valid certificate: enough to find and
+/// call the leader. Otherwise the caller retries.
 const BRIEF_LIFETIME_MAX: Duration = Duration::from_secs(30);
 /// Timeout for the TLS handshake.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
@@ -67,7 +66,7 @@ pub struct Server<RT: AsyncRuntime> {
     pub cluster: ClusterId,
     pub gate: Arc<dyn Gate>,
     pub routes: Routes,
-    /// Routes calls to this node's islands, which have their own gates and services.
+    /// Routes RPCs to this node's islands, which have their own authorisation and services.
     pub islands: IslandRouter,
     pub timer: Timer<RT>,
     pub stats: Arc<RpcStats>,
@@ -77,10 +76,16 @@ pub struct Server<RT: AsyncRuntime> {
 
 impl<RT: AsyncRuntime> Server<RT> {
     /// Serves a local caller who was authenticated by an SSH login.
-    pub async fn serve_ssh_login(&self, stream: BoxByteStream, caller: Caller, from: &str) {
+    pub async fn serve_ssh_login(
+        &self,
+        stream: BoxByteStream,
+        caller: Caller,
+        remote_address: &str,
+    ) {
         let _open = OpenConnection::count(&self.stats);
         let (shutdown, cut) = (self.shutdown.clone(), self.gate.disconnect_signal());
-        let served = pin!(self.serve_authenticated(stream, caller, CLIENT_WINDOW_BYTES, from));
+        let served =
+            pin!(self.serve_authenticated(stream, caller, CLIENT_WINDOW_BYTES, remote_address));
         RT::select3(pin!(shutdown.wait()), pin!(cut), served).await;
     }
 
@@ -184,12 +189,12 @@ impl<RT: AsyncRuntime> Server<RT> {
     async fn serve_relayed_login(
         &self,
         mut stream: BoxByteStream,
-        place: AdmittedCaller<RT>,
-        from: &str,
+        slot: AdmittedCaller<RT>,
+        remote_address: &str,
     ) {
         let found = {
             let found = pin!(authenticate_ssh_login(&mut stream, &*self.gate));
-            match RT::select2(pin!(place.caller().wait_disconnect()), found).await {
+            match RT::select2(pin!(slot.caller().wait_disconnect()), found).await {
                 Select2::First(why) => Err(why.to_string()),
                 Select2::Second(Ok(caller)) => caller.ok_or_else(|| "no valid session".to_owned()),
                 Select2::Second(Err(error)) => Err(error.to_string()),
@@ -199,12 +204,12 @@ impl<RT: AsyncRuntime> Server<RT> {
             Ok(caller) => caller,
             Err(why) => {
                 self.stats.refused(ConnectionRejection::UnknownPrincipal);
-                return tracing::info!(%from, why, "client rejected");
+                return tracing::info!(%remote_address, why, "client rejected");
             }
         };
-        drop(place);
-        let caller = Caller { from: format!("by {}", host_of(from)).into(), ..caller };
-        self.serve_authenticated(stream, caller, CLIENT_WINDOW_BYTES, from).await;
+        drop(slot);
+        let caller = Caller { from: format!("by {}", host_of(remote_address)).into(), ..caller };
+        self.serve_authenticated(stream, caller, CLIENT_WINDOW_BYTES, remote_address).await;
     }
 
     /// Serves an authenticated caller until its access is revoked.
@@ -213,19 +218,20 @@ impl<RT: AsyncRuntime> Server<RT> {
         stream: BoxByteStream,
         caller: Caller,
         window: u32,
-        from: &str,
+        remote_address: &str,
     ) {
         if let Err(why) = self.gate.check_connection(&caller) {
             self.stats.refused(ConnectionRejection::Revoked);
-            tracing::info!(%from, caller = %caller.principal, why, "client rejected");
+            tracing::info!(%remote_address, caller = %caller.principal, why, "client rejected");
             // Keep the connection only long enough for its first calls to receive the reason.
-            return self.serve_brief_connection(stream, Some(caller), None, from).await;
+            return self.serve_brief_connection(stream, Some(caller), None, remote_address).await;
         }
         let dismissed = wait_revoked::<RT>(self.gate.clone(), caller.clone());
         let limits = ConnectionLimits { window, streams: STREAMS_PER_CONNECTION_MAX };
-        let connection = pin!(self.serve_http2(stream, Some(caller.clone()), None, limits, from));
+        let connection =
+            pin!(self.serve_http2(stream, Some(caller.clone()), None, limits, remote_address));
         if let Select2::First(why) = RT::select2(pin!(dismissed), connection).await {
-            tracing::info!(%from, caller = %caller.principal, why, "connection closed");
+            tracing::info!(%remote_address, caller = %caller.principal, why, "connection closed");
         }
     }
 
@@ -244,19 +250,20 @@ impl<RT: AsyncRuntime> Server<RT> {
         Ok((start.into_stream(config.clone()).await?, is_nameless))
     }
 
-    /// Serves a brief connection, on which an unauthenticated caller obtains an identity or a
+    /// Serves a short-lived connection, on which an unauthenticated caller obtains an identity or a
     /// rejected caller learns the reason.
     async fn serve_brief_connection(
         &self,
         stream: BoxByteStream,
         caller: Option<Caller>,
         unauthenticated: Option<&Arc<UnauthenticatedCaller<RT>>>,
-        from: &str,
+        remote_address: &str,
     ) {
         let limits = ConnectionLimits { window: BRIEF_WINDOW_BYTES, streams: BRIEF_STREAMS_MAX };
-        let answered = self.serve_http2(stream, caller, unauthenticated.cloned(), limits, from);
+        let answered =
+            self.serve_http2(stream, caller, unauthenticated.cloned(), limits, remote_address);
         if RT::timeout(BRIEF_LIFETIME_MAX, answered).await.is_err() {
-            tracing::debug!(%from, "short-lived connection reached its time limit");
+            tracing::debug!(%remote_address, "short-lived connection reached its time limit");
         }
     }
 
@@ -345,9 +352,11 @@ impl<RT: AsyncRuntime> Server<RT> {
 }
 
 /// Returns an address without its port, which is of no use to a reader.
-fn host_of(from: &str) -> String {
-    let address = from.parse::<SocketAddr>().map(|from| from.ip().to_canonical());
-    address.map_or_else(|_| from.to_owned(), |address| address.to_string())
+fn host_of(remote_address: &str) -> String {
+    let address = remote_address
+        .parse::<SocketAddr>()
+        .map(|remote_address| remote_address.ip().to_canonical());
+    address.map_or_else(|_| remote_address.to_owned(), |address| address.to_string())
 }
 
 /// Waits until a caller's access is revoked or expires, and returns the reason.
@@ -373,7 +382,7 @@ fn take_secret(headers: &mut HeaderMap) -> Option<Vec<u8>> {
     Some(secret)
 }
 
-/// Returns the client address that a gateway reports for a proxied call.
+/// Returns the client address that a gateway reports for a proxied RPC.
 fn proxied_client_address(headers: &HeaderMap) -> Option<IpAddr> {
     headers.get(proto::PROGRAM_ADDRESS)?.to_str().ok()?.parse().ok()
 }

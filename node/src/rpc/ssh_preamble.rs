@@ -9,7 +9,7 @@ use tonic::{Code, Status};
 use super::caller::{Caller, Gate};
 use crate::environment::BoxByteStream;
 
-/// Maximum line length in bytes, enough for a key and a few words.
+/// Maximum length of a line in the SSH login preamble, in bytes: enough for a key and a few words.
 const LINE_BYTES_MAX: usize = 4_096;
 
 /// Reads exactly one line without reading ahead, since another protocol may follow.
@@ -31,16 +31,16 @@ pub(crate) async fn read_line(stream: &mut BoxByteStream) -> io::Result<String> 
 /// and returns `None`.
 pub(crate) async fn respond_to_session<T>(
     stream: &mut BoxByteStream,
-    found: Result<T, Status>,
+    lookup: Result<T, Status>,
 ) -> io::Result<Option<T>> {
-    let answer = match &found {
+    let answer = match &lookup {
         Ok(_) => "ok\n".to_owned(),
         Err(why) if why.code() == Code::Unauthenticated => format!("over {}\n", why.message()),
         Err(why) => format!("refused {}\n", why.message()),
     };
     stream.write_all(answer.as_bytes()).await?;
-    match found {
-        Ok(found) => stream.flush().await.map(|()| Some(found)),
+    match lookup {
+        Ok(lookup) => stream.flush().await.map(|()| Some(lookup)),
         Err(_) => stream.shutdown().await.map(|()| None),
     }
 }

@@ -10,7 +10,7 @@ use hyper::http::HeaderMap;
 
 use crate::metric_types::{Counter, Gauge};
 
-/// The label for all methods outside the API contract.
+/// The metrics label for all RPC methods outside the API contract.
 pub const OTHER: &str = "other";
 
 /// The older name of the reflection method, which some tools still use.
@@ -37,9 +37,9 @@ pub const STATUSES: [&str; 17] = [
     "UNAUTHENTICATED",
 ];
 
-/// The status of a call that was cancelled or lost its connection.
+/// The gRPC status code of an RPC that was cancelled or lost its connection.
 const CANCELLED: usize = 1;
-/// The status of a call whose response has no status.
+/// The gRPC status code of an RPC whose response has no status.
 const UNKNOWN: usize = 2;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -68,22 +68,22 @@ impl ConnectionRejection {
     }
 }
 
-/// A server's connection and call counters since startup.
+/// A server's connection and RPC counters since startup.
 #[derive(Debug)]
 pub struct RpcStats {
     /// Open connections, including those not yet authenticated.
     pub connections: Gauge,
     rejected: [Counter; ConnectionRejection::ALL.len()],
-    /// Keyed by path, without the leading slash.
+    /// Counters per RPC method, keyed by path without the leading slash.
     methods: BTreeMap<&'static str, Arc<MethodStats>>,
     other: Arc<MethodStats>,
 }
 
 #[derive(Debug, Default)]
 pub struct MethodStats {
-    /// Calls in progress. A stream counts as one call.
+    /// RPCs in progress. A stream counts as one.
     pub in_flight: Gauge,
-    /// Finished calls, by status.
+    /// Finished RPCs, by gRPC status.
     finished: [Counter; STATUSES.len()],
 }
 
@@ -105,8 +105,8 @@ impl RpcStats {
     }
 
     /// Returns the number of connections rejected for this reason.
-    pub fn rejections(&self, why: ConnectionRejection) -> u64 {
-        self.rejected[why as usize].get()
+    pub fn rejections(&self, reason: ConnectionRejection) -> u64 {
+        self.rejected[reason as usize].get()
     }
 
     pub fn begin(&self, path: &str) -> CallGuard {
@@ -124,13 +124,13 @@ impl RpcStats {
 }
 
 impl MethodStats {
-    /// Returns the number of finished calls per status name.
+    /// Returns the number of finished RPCs per gRPC status name.
     pub fn finished(&self) -> impl Iterator<Item = (&'static str, u64)> {
         STATUSES.iter().zip(&self.finished).map(|(status, counter)| (*status, counter.get()))
     }
 }
 
-/// A call in progress, counted as finished when dropped. Without a status, it counts as cancelled.
+/// An RPC in progress, counted as finished when dropped. Without a status, it counts as cancelled.
 #[derive(Debug)]
 pub struct CallGuard {
     method: Arc<MethodStats>,

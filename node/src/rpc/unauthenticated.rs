@@ -17,9 +17,11 @@ use tokio::sync::Notify;
 
 /// Maximum number of concurrent unauthenticated callers. Sites join one at a time.
 pub const UNAUTHENTICATED_MAX: usize = 16;
-/// Idle timeout. A complete request normally arrives within the first few round trips.
+/// Idle timeout for an unauthenticated connection. A complete request normally arrives within the
+/// first few round trips.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(5);
-/// Maximum requests per connection. A joining node sends one and retries on a new connection.
+/// Maximum requests per unauthenticated connection. A joining node sends one and retries on a new
+/// connection.
 const REQUESTS_MAX: u32 = 8;
 
 /// A server's unauthenticated callers. Clones share state.
@@ -91,7 +93,7 @@ impl<RT: AsyncRuntime> UnauthenticatedCallers<RT> {
     }
 }
 
-/// A caller's slot, released on drop.
+/// An unauthenticated caller's connection slot, released on drop.
 pub(super) struct AdmittedCaller<RT: AsyncRuntime> {
     callers: UnauthenticatedCallers<RT>,
     id: u64,

@@ -52,9 +52,9 @@ use crate::sessions::{Sessions, hash_secret, new_ssh_login_secret};
 use crate::shutdown::Shutdown;
 use crate::submit::Answer;
 
-/// Timeout for a connection to send its request.
+/// Timeout for a connection to the SSH login socket to send its request.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
-/// Maximum concurrent connections that have not yet sent a request.
+/// Maximum concurrent connections to the SSH login socket that have not yet sent a request.
 const WAITING_MAX: usize = 256;
 /// How long to wait for a quorum, measured from when one was last confirmed. A login during an
 /// outage therefore waits at most this long in total, however often `sshd` queries, and later
@@ -100,12 +100,12 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
     }
 
     /// Serves logins until shutdown.
-    pub async fn run(self, mut threshold: Box<dyn LocalAcceptor>) {
+    pub async fn run(self, mut acceptor: Box<dyn LocalAcceptor>) {
         let login = Arc::new(self);
         loop {
             let next = {
                 let shutdown = pin!(login.shutdown.wait());
-                match RT::select2(shutdown, threshold.next()).await {
+                match RT::select2(shutdown, acceptor.accept()).await {
                     Select2::First(()) => return,
                     Select2::Second(next) => next,
                 }
@@ -135,12 +135,13 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
         self.logins.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Handles one connection. `waits` is its slot, held until it has sent its request.
+    /// Handles one connection to the SSH login socket. `permit` is its slot, held until it has sent
+    /// its request.
     async fn handle_connection(
         self: &Arc<Self>,
         mut stream: BoxByteStream,
         uid: u32,
-        waits: OwnedSemaphorePermit,
+        permit: OwnedSemaphorePermit,
     ) -> io::Result<()> {
         let late = |_| io::Error::from(io::ErrorKind::TimedOut);
         let line = RT::timeout(REQUEST_TIMEOUT, read_line(&mut stream)).await.map_err(late)??;
@@ -153,7 +154,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
             ["enter", ticket, connection, ref from @ ..] => {
                 match self.redeem_ticket(uid, ticket, connection, &from.join(" ")).await {
                     Ok(session) => {
-                        drop(waits);
+                        drop(permit);
                         return self.hold_session(stream, &session).await;
                     }
                     refused => refused,
@@ -165,7 +166,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
                 let Some((caller, left)) = respond_to_session(&mut stream, found).await? else {
                     return Ok(());
                 };
-                drop(waits);
+                drop(permit);
                 let served = self.server.serve_ssh_login(stream, caller, "this machine");
                 if RT::timeout(left, served).await.is_err() {
                     tracing::info!(uid, "SSH session reached its maximum duration");
@@ -203,19 +204,20 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
         Ok(self.issue_ticket(uid, caller, left))
     }
 
-    /// Issues a ticket for a certificate that OpenSSH has verified. `from` and `until` are its
-    /// validity, in seconds since the Unix epoch.
+    /// Issues a login ticket for a certificate that OpenSSH has verified. `valid_from` and
+    /// `valid_until` are in seconds since the Unix epoch.
     fn name(
         &self,
         peer_uid: u32,
         uid: &str,
         name: &str,
-        until: &str,
-        from: &str,
+        valid_until: &str,
+        valid_from: &str,
     ) -> Result<String, String> {
         let uid = parse_trusted_uid(peer_uid, uid)?;
         let seconds = |text: &str| text.parse::<u64>().map_err(|_| UNKNOWN_REQUEST.to_owned());
-        let (until, from) = (seconds(until)?, LogTime(seconds(from)?.saturating_mul(1_000)));
+        let (valid_until, valid_from) =
+            (seconds(valid_until)?, LogTime(seconds(valid_from)?.saturating_mul(1_000)));
         let principal = PrincipalId::new(name).map_err(|why| why.to_string())?;
         let (roles, now) = {
             let view = self.node.state().view();
@@ -224,10 +226,10 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
         if roles.is_empty() || node_of(&principal).is_some() {
             return Err(format!("{name} is not a known user"));
         }
-        let left = Duration::from_secs(until).saturating_sub(Duration::from_millis(now.0));
+        let left = Duration::from_secs(valid_until).saturating_sub(Duration::from_millis(now.0));
         Ok(self.issue_ticket(
             uid,
-            Caller::new(principal, CallerCredential::SshCertificate(from)),
+            Caller::new(principal, CallerCredential::SshCertificate(valid_from)),
             left,
         ))
     }
@@ -239,7 +241,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
         format!("ticket {ticket:032x}")
     }
 
-    /// Handles the forced command, which redeems its ticket for a session.
+    /// Redeems the login ticket presented by the OpenSSH forced command for a session.
     async fn redeem_ticket(
         self: &Arc<Self>,
         uid: u32,
@@ -315,14 +317,14 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
     /// Commits a login accepted without a quorum once the quorum returns, unless the user has left.
     /// An attempt with an unknown outcome may take effect after the user has left, in which case it
     /// is undone.
-    async fn commit_login(&self, uid: u32, key: &PublicKey, signs_in: &Submission) {
+    async fn commit_login(&self, uid: u32, key: &PublicKey, sign_in: &Submission) {
         while self.local_session(uid, key).is_some() {
             // An earlier attempt with an unknown outcome may have succeeded.
             if self.sessions.find_local(key).is_none() {
-                match self.node.router().call(signs_in).await {
+                match self.node.router().call(sign_in).await {
                     Answer::Committed { .. } => {}
                     Answer::Rejected { message: why, .. } => {
-                        let principal = &signs_in.principal;
+                        let principal = &sign_in.principal;
                         tracing::warn!(%principal, why, "SSH login rejected after the quorum returned");
                     }
                     Answer::Unavailable { .. } | Answer::Unknown { .. } => {
@@ -339,7 +341,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
             RT::sleep(COMMIT_RETRY_INTERVAL).await;
         }
         if self.sessions.find_local(key).is_some() {
-            self.sign_out(signs_in.principal.clone(), key.clone()).await;
+            self.sign_out(sign_in.principal.clone(), key.clone()).await;
         }
     }
 
@@ -391,7 +393,7 @@ fn parse_trusted_uid(peer_uid: u32, uid: &str) -> Result<u32, String> {
     uid.parse().map_err(|_| "invalid account ID".to_owned())
 }
 
-/// Parses a ticket.
+/// Parses an SSH login ticket from 32 hexadecimal digits.
 fn number(text: &str) -> Option<u128> {
     (text.len() == 32).then(|| u128::from_str_radix(text, 16).ok())?
 }

@@ -10,13 +10,13 @@ use tokio::net::UnixListener;
 
 use crate::environment::BoxByteStream;
 
-/// The socket's file name in the service's runtime directory.
+/// The file name of the SSH login socket in the service's runtime directory.
 pub const SOCKET: &str = "ssh";
 
 /// Accepts local connections.
 pub trait LocalAcceptor: Send + 'static {
     /// Accepts the next connection and returns it with the peer's UID.
-    fn next(&mut self) -> BoxFuture<'_, io::Result<(BoxByteStream, u32)>>;
+    fn accept(&mut self) -> BoxFuture<'_, io::Result<(BoxByteStream, u32)>>;
 }
 
 pub struct Socket {
@@ -42,7 +42,7 @@ impl Socket {
 }
 
 impl LocalAcceptor for Socket {
-    fn next(&mut self) -> BoxFuture<'_, io::Result<(BoxByteStream, u32)>> {
+    fn accept(&mut self) -> BoxFuture<'_, io::Result<(BoxByteStream, u32)>> {
         Box::pin(async move {
             let (stream, _) = self.listener.accept().await?;
             let uid = stream.peer_cred()?.uid();

@@ -11,8 +11,8 @@ use crate::rpc::Caller;
 /// Time allowed between key validation and the start of the forced command, for the handshake and
 /// possibly a second factor.
 const TICKET_LIFETIME: Duration = Duration::from_secs(120);
-/// Maximum number of concurrent tickets, and of sessions. At the limit, the next to expire is
-/// evicted.
+/// Maximum number of concurrent SSH login tickets, and of local sessions. At the limit, the next to
+/// expire is evicted.
 const LOGINS_MAX: usize = 1_024;
 
 /// A user with a ticket or a session.
@@ -75,9 +75,9 @@ impl<I: Copy + Ord + Add<Duration, Output = I>> LocalLogins<I> {
     }
 
     /// Opens a session that is local to this node.
-    pub fn open_session(&mut self, key: PublicKey, visitor: SshUser<I>, now: I) {
-        evict_entries(&mut self.sessions, |visitor| visitor.expires_at, now);
-        self.sessions.insert(key, visitor);
+    pub fn open_session(&mut self, key: PublicKey, user: SshUser<I>, now: I) {
+        evict_entries(&mut self.sessions, |user| user.expires_at, now);
+        self.sessions.insert(key, user);
     }
 
     /// Returns the owner of a local session.
@@ -93,14 +93,15 @@ impl<I: Copy + Ord + Add<Duration, Output = I>> LocalLogins<I> {
 
 /// Removes expired entries and, if the map is still full, the next entry to expire.
 fn evict_entries<K: Clone + Ord, V, I: Copy + Ord>(
-    all: &mut BTreeMap<K, V>,
-    until: impl Fn(&V) -> I,
+    entries: &mut BTreeMap<K, V>,
+    expires_at: impl Fn(&V) -> I,
     now: I,
 ) {
-    all.retain(|_, value| now < until(value));
-    if all.len() >= LOGINS_MAX {
-        let first = all.iter().min_by_key(|(_, value)| until(value)).map(|(key, _)| key.clone());
-        first.map(|first| all.remove(&first));
+    entries.retain(|_, value| now < expires_at(value));
+    if entries.len() >= LOGINS_MAX {
+        let first =
+            entries.iter().min_by_key(|(_, value)| expires_at(value)).map(|(key, _)| key.clone());
+        first.map(|first| entries.remove(&first));
     }
 }
 

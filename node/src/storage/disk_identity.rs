@@ -10,7 +10,7 @@ use super::framed::{self, FileFormat};
 use crate::environment::Disk;
 use crate::raft::NodeId;
 
-/// The marker's file name in the data directory.
+/// The name of the file in the data directory that holds the disk identity.
 pub const MARKER: &str = "marker";
 const MARKER_TEMPORARY: &str = "marker.tmp";
 
@@ -34,7 +34,7 @@ pub struct DiskIdentity {
 }
 
 impl DiskIdentity {
-    /// Durably writes the marker to a data directory.
+    /// Durably writes this identity to a data directory's marker file.
     ///
     /// # Errors
     ///
@@ -60,7 +60,7 @@ impl DiskIdentity {
         framed::publish(disk, "", MARKER_TEMPORARY, MARKER)
     }
 
-    /// Reads the marker of a data directory.
+    /// Reads the identity from a data directory's marker file.
     ///
     /// # Errors
     ///
@@ -163,7 +163,7 @@ mod tests {
         assert_eq!(DiskIdentity::open(&disk).unwrap_err().code(), "E-MARKER-DAMAGED");
     }
 
-    /// Existing disks depend on this encoding.
+    /// The marker file's encoding must not change, because existing disks depend on it.
     #[test]
     fn marker_encoding_is_stable() {
         let (dir, _disk) = marked_disk();

@@ -7,7 +7,7 @@ use super::StorageError;
 use super::framed::{self, FileFormat, TEMPORARY_SUFFIX, path};
 use crate::environment::Disk;
 
-/// The name of the progress file.
+/// The name of the file that records the progress of customer erasure.
 pub(super) const PROGRESS_FILE: &str = "forgotten";
 
 const FORMAT: FileFormat<u64> = FileFormat {
@@ -33,7 +33,7 @@ pub(super) struct ErasureProgress<W> {
 
 impl<W> ErasureProgress<W> {
     pub(super) fn open(disk: &dyn Disk, dir: &'static str) -> Self {
-        Self { dir, done_up_to: read(disk, dir), scan: None }
+        Self { dir, done_up_to: read_progress(disk, dir), scan: None }
     }
 
     /// Resets the progress, because new data is arriving from a peer that may not have finished
@@ -57,8 +57,9 @@ impl<W> ErasureProgress<W> {
     }
 }
 
-/// Returns 0 if the file is missing or corrupt, which causes a rescan.
-fn read(disk: &dyn Disk, dir: &str) -> u64 {
+/// Reads the log index up to which customer erasure is complete in `dir`. Returns 0 if the progress
+/// file is missing or corrupt, which causes a rescan.
+fn read_progress(disk: &dyn Disk, dir: &str) -> u64 {
     let name = path(dir, PROGRESS_FILE);
     let read = disk.open(&name).ok().and_then(|file| FORMAT.read(&*file, &name).ok());
     read.map_or(0, |(up_to, _)| up_to)

@@ -33,7 +33,7 @@ pub enum StorageError {
     MarkerExists {
         file: String,
     },
-    /// The data directory has no marker.
+    /// The data directory has no marker file to identify its node.
     NoMarker {
         file: String,
     },
@@ -45,7 +45,7 @@ pub enum StorageError {
     /// so the node must not participate as if it still had them.
     LogDamaged {
         file: String,
-        /// The offset in bytes.
+        /// The byte offset of the corruption in the file.
         at: u64,
         what: String,
     },
@@ -113,7 +113,7 @@ pub enum StorageError {
     /// The data directory belongs to another node.
     ForeignMarker {
         file: String,
-        /// The actual and the expected identity.
+        /// A description of the actual and the expected disk identity.
         what: String,
     },
 }

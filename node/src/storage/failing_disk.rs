@@ -19,7 +19,7 @@ pub struct FailingDisk {
 #[derive(Default)]
 struct CallFaults {
     count: usize,
-    /// Zero-based numbers of the calls that fail.
+    /// Zero-based sequence numbers of the disk operations that fail.
     failing: Range<usize>,
 }
 

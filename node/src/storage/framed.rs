@@ -22,9 +22,11 @@ use xxhash_rust::xxh3::Xxh3;
 use super::{StorageError, yield_cpu};
 use crate::environment::{Disk, DiskFile};
 
-/// Size of the frame that precedes the message.
+/// Size in bytes of the frame (format, version and checksum) that precedes the message in a storage
+/// file.
 pub(crate) const FRAME_BYTES: usize = 32;
-/// Maximum message size in bytes. A snapshot header has up to 256 members of about 400 bytes each.
+/// Maximum size of the framed message in a storage file, in bytes. A snapshot header has up to 256
+/// members of about 400 bytes each.
 pub(crate) const MESSAGE_BYTES_MAX: usize = 1 << 20;
 /// The suffix of temporary files.
 pub(crate) const TEMPORARY_SUFFIX: &str = ".tmp";
@@ -94,7 +96,7 @@ impl<T> FileFormat<T> {
             return Ok(*reader);
         }
         let file = name.to_string();
-        let known = known_versions(self.readers.iter().map(|(version, _)| *version));
+        let known = format_versions(self.readers.iter().map(|(version, _)| *version));
         if version > self.version() {
             Err(StorageError::NewerVersion { file, version, known })
         } else {
@@ -104,7 +106,7 @@ impl<T> FileFormat<T> {
 }
 
 /// Formats a version range as `version 1` or `versions 1 to 2`.
-pub(crate) fn known_versions(versions: impl Iterator<Item = u32> + Clone) -> String {
+pub(crate) fn format_versions(versions: impl Iterator<Item = u32> + Clone) -> String {
     match (versions.clone().min(), versions.max()) {
         (Some(first), Some(last)) if first < last => format!("versions {first} to {last}"),
         (Some(only), _) => format!("version {only}"),
@@ -143,12 +145,12 @@ fn split<const N: usize>(bytes: &[u8]) -> ([u8; N], &[u8]) {
 }
 
 /// Decodes a 16-byte field as a big-endian `u128`.
-pub(crate) fn number(bytes: &[u8], what: &str) -> Result<u128, String> {
-    let bytes = bytes.try_into().map_err(|_| format!("{what} is not 16 bytes long"))?;
+pub(crate) fn number(bytes: &[u8], field_name: &str) -> Result<u128, String> {
+    let bytes = bytes.try_into().map_err(|_| format!("{field_name} is not 16 bytes long"))?;
     Ok(u128::from_be_bytes(bytes))
 }
 
-/// Returns `folder/name`, or just `name` if `folder` is empty (the root).
+/// Returns `dir/name`, or just `name` if `dir` is empty (the root).
 pub(crate) fn path(dir: &str, name: &str) -> String {
     if dir.is_empty() { name.into() } else { format!("{dir}/{name}") }
 }
@@ -174,23 +176,24 @@ fn write_parts<'a>(
 /// Writes the next part of a file that will finally be synced, syncing periodically if it is large.
 ///
 /// After an error the file must be discarded, because a later sync may succeed despite lost bytes.
-pub(crate) fn write_part(file: &mut dyn DiskFile, at: u64, part: &[u8]) -> io::Result<()> {
-    file.write_at(at, part)?;
-    let is_due = (at + part.len() as u64) / BYTES_PER_SYNC > at / BYTES_PER_SYNC;
+pub(crate) fn write_part(file: &mut dyn DiskFile, offset: u64, part: &[u8]) -> io::Result<()> {
+    file.write_at(offset, part)?;
+    let is_due = (offset + part.len() as u64) / BYTES_PER_SYNC > offset / BYTES_PER_SYNC;
     if is_due { file.sync() } else { Ok(()) }
 }
 
-/// Removes the temporary file if `done` is an error, so that it does not hold space on a full disk.
+/// Removes the temporary file if `result` is an error, so that it does not hold space on a full
+/// disk.
 fn remove_on_error(
     disk: &dyn Disk,
     temporary: &str,
-    done: Result<(), StorageError>,
+    result: Result<(), StorageError>,
 ) -> Result<(), StorageError> {
-    if done.is_err() {
+    if result.is_err() {
         // The file may not exist.
         let _ = disk.remove(temporary);
     }
-    done
+    result
 }
 
 pub(crate) fn rename(disk: &dyn Disk, temporary: &str, name: &str) -> Result<(), StorageError> {
@@ -220,8 +223,8 @@ pub(crate) fn write_atomically<'a>(
     remove_on_error(disk, temporary, rename(disk, temporary, name))
 }
 
-/// Like [`write_atomically`], but without syncing. After a power cut, any of the file's bytes may be
-/// missing.
+/// Writes a temporary file and renames it to `name`, without syncing. After a power cut, any of the
+/// file's bytes may be missing.
 pub(crate) fn write_unsynced<'a>(
     disk: &dyn Disk,
     temporary: &str,
@@ -232,8 +235,8 @@ pub(crate) fn write_unsynced<'a>(
     remove_on_error(disk, temporary, written.and_then(|_| rename(disk, temporary, name)))
 }
 
-/// Like `write_unsynced`, with the contents produced by `write`. Returns `false`, leaving no file,
-/// if `write` does.
+/// Lets `write` fill a temporary file and renames it to `name`, without syncing. If `write` returns
+/// `false`, leaves no file and returns `false`.
 pub(crate) fn write_unsynced_with(
     disk: &dyn Disk,
     temporary: &str,
@@ -292,10 +295,10 @@ mod tests {
     /// A format that has only version 1, like all current formats.
     const FORMAT_V1: FileFormat<u64> =
         FileFormat { magic: *b"QC-TEST\n", readers: &[(1, seconds)], damaged };
-    /// Version 2 of the format, which stores milliseconds.
+    /// Version 2 of the test file format, which stores milliseconds.
     const FORMAT_V2: FileFormat<u64> =
         FileFormat { readers: &[(1, seconds), (2, milliseconds)], ..FORMAT_V1 };
-    /// Version 3 of the format.
+    /// Version 3 of the test file format.
     const FORMAT_V3: FileFormat<u64> =
         FileFormat { readers: &[(2, milliseconds), (3, milliseconds)], ..FORMAT_V1 };
 

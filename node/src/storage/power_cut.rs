@@ -16,7 +16,7 @@ pub struct PowerCutDisk {
 
 impl PowerCutDisk {
     /// Creates a disk whose power fails after `bytes` bytes.
-    pub fn after(bytes: usize, dir: &Path) -> Self {
+    pub fn failing_after(bytes: usize, dir: &Path) -> Self {
         Self { disk: RealDisk::new(dir), bytes_left: Arc::new(AtomicUsize::new(bytes)) }
     }
 }
@@ -55,7 +55,7 @@ impl Disk for PowerCutDisk {
         self.disk.remove(path)
     }
 
-    /// Writes are modelled as immediately durable.
+    /// Only checks that the power is still on, since writes are modelled as immediately durable.
     fn sync_dir(&self, _: &str) -> io::Result<()> {
         check_power(&self.bytes_left)
     }

@@ -21,12 +21,14 @@ use xxhash_rust::xxh3::xxh3_64;
 use super::StorageError;
 use crate::environment::Disk;
 
-/// The outbox subdirectory of the data directory.
+/// The subdirectory of the data directory that holds uncommitted audit entries for reads of
+/// customer data.
 pub const READ_DIR: &str = "reads";
-/// Repeated reads within one clock hour are audited once, because screens poll every few seconds.
+/// Window within which repeated reads of customer data are audited only once: one clock hour.
+/// Client views poll every few seconds.
 const DEDUP_WINDOW_MS: u64 = 3_600_000;
 
-/// The reads audited in one clock hour, by principal.
+/// The customer data reads audited in one clock hour, by principal.
 #[derive(Default)]
 struct AuditedReads {
     hour: u64,
@@ -51,8 +53,8 @@ impl ReadAuditOutbox {
 
     /// Returns the key for hashing search terms while the cluster has none. It is generated once,
     /// so that all of this node's searches use the key that the first one proposes.
-    pub fn proposed_key(&self, draw: impl FnOnce() -> u128) -> u128 {
-        *self.proposed_key.get_or_init(draw)
+    pub fn proposed_key(&self, generate: impl FnOnce() -> u128) -> u128 {
+        *self.proposed_key.get_or_init(generate)
     }
 
     /// Returns the reads audited in the hour of `now_ms`.
@@ -70,14 +72,15 @@ impl ReadAuditOutbox {
         self.files.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Returns whether this read was already audited for `who` in the same hour.
-    pub fn is_audited(&self, who: &PrincipalId, what: &str, now_ms: u64) -> bool {
-        self.audited(now_ms).by.get(who).is_some_and(|all| all.contains(what))
+    /// Returns whether the read that `description` identifies was already audited for `principal`
+    /// in the hour of `now_ms`.
+    pub fn is_audited(&self, principal: &PrincipalId, description: &str, now_ms: u64) -> bool {
+        self.audited(now_ms).by.get(principal).is_some_and(|all| all.contains(description))
     }
 
-    /// Returns the number of distinct reads by `who` in the same hour.
-    pub fn count(&self, who: &PrincipalId, now_ms: u64) -> usize {
-        self.audited(now_ms).by.get(who).map_or(0, BTreeSet::len)
+    /// Returns the number of distinct reads audited for `principal` in the hour of `now_ms`.
+    pub fn count(&self, principal: &PrincipalId, now_ms: u64) -> usize {
+        self.audited(now_ms).by.get(principal).map_or(0, BTreeSet::len)
     }
 
     /// Stores the audit entry for a read until it is committed. Blocks until the entry is durable.
@@ -85,20 +88,26 @@ impl ReadAuditOutbox {
     /// # Errors
     ///
     /// Returns `StorageError::Io` if the entry could not be stored.
-    pub fn add(&self, read: &Submission, what: String, now_ms: u64) -> Result<(), StorageError> {
+    pub fn add(
+        &self,
+        read: &Submission,
+        description: String,
+        now_ms: u64,
+    ) -> Result<(), StorageError> {
         let files = self.files();
         // Check again under the lock, since a principal's reads may be concurrent.
-        if self.is_audited(&read.principal, &what, now_ms) {
+        if self.is_audited(&read.principal, &description, now_ms) {
             return Ok(());
         }
         self.write(read, now_ms)?;
-        self.audited(now_ms).by.entry(read.principal.clone()).or_default().insert(what);
+        self.audited(now_ms).by.entry(read.principal.clone()).or_default().insert(description);
         drop(files);
         self.added.notify_one();
         Ok(())
     }
 
-    /// Like [`add`](Self::add), but without deduplication.
+    /// Stores the audit entry for a read until it is committed, even if the same read was already
+    /// audited this hour. Blocks until the entry is durable.
     ///
     /// # Errors
     ///

@@ -65,7 +65,8 @@ impl RecordingDisk {
         names.map(|name| framed::path(dir, &name)).filter(is_unsynced).collect()
     }
 
-    /// Asserts the exact sequence: writes, one sync, rename, directory syncs.
+    /// Asserts that the file was published by exactly this sequence of disk calls: writes, one
+    /// sync, rename, directory syncs.
     fn assert_published(&self, dir: &str, name: &str) {
         let own = DiskCall::SyncDir(dir.into());
         let above = DiskCall::SyncDir(String::new());
@@ -73,7 +74,8 @@ impl RecordingDisk {
         self.assert_renamed(dir, name, &dirs);
     }
 
-    /// Asserts the exact sequence: writes, one sync, rename, then the calls in `then`.
+    /// Asserts that the file was written by exactly this sequence of disk calls: writes, one sync,
+    /// rename, then the calls in `then`.
     fn assert_renamed(&self, dir: &str, name: &str, then: &[DiskCall]) {
         let calls = std::mem::take(&mut *self.calls.lock().unwrap());
         let wrote = calls.iter().take_while(|call| matches!(call, DiskCall::Write(_))).count();
@@ -266,14 +268,21 @@ fn power_cut_neither_loses_nor_resurrects_events() {
     }
 }
 
-/// The directory is not synced: peers also have the screens, so losing a file is acceptable.
+/// Checks that dashboard snapshots are synced before being renamed. The directory is not synced:
+/// peers also have the snapshots, so losing a file is acceptable.
 #[test]
 fn screens_are_synced_before_rename() {
     let (_dir, disk) = RecordingDisk::new();
     let store = dashboard_snapshots::ScreenStore::open(Arc::new(disk.clone()));
     for at in [0, 60_000] {
-        let screen = "shown".into();
-        store.add_screen(dashboard_snapshots::StoredScreen { at: LogTime(at), screen }).unwrap();
+        let encoded = "shown".into();
+        store
+            .add_snapshot(dashboard_snapshots::StoredDashboardSnapshot { at: LogTime(at), encoded })
+            .unwrap();
     }
-    disk.assert_renamed(dashboard_snapshots::SCREEN_DIR, "00000000000000000000.screens", &[]);
+    disk.assert_renamed(
+        dashboard_snapshots::DASHBOARD_SNAPSHOT_DIR,
+        "00000000000000000000.screens",
+        &[],
+    );
 }

@@ -11,7 +11,8 @@ use openraft_rt::{AsyncRuntime, Instant as _};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tonic::Status;
 
-/// Maximum wait for admission: three times the 10 s that 10,000 logins take on one node.
+/// Maximum time that a new stream waits for admission: three times the 10 s that 10,000 logins take
+/// on one node.
 const WAIT_MAX: Duration = Duration::from_secs(30);
 
 /// The rate limit for one kind of stream.
@@ -25,17 +26,19 @@ pub(super) struct AdmissionRate {
     pub(super) waiting_max: usize,
 }
 
-/// The limit for agent logins: 10,000 in 10 s, a third of the maximum wait. Per node, that is 1 %
-/// of a cluster's 100,000 commands per second. The wait queue is as long as the connection limit.
+/// The admission rate limit for agent logins: 10,000 in 10 s, a third of the maximum wait. Per
+/// node, that is 1 % of a cluster's 100,000 commands per second. The wait queue is as long as the
+/// connection limit.
 pub(super) const LOGIN_RATE: AdmissionRate =
     AdmissionRate { per_second: 1_000, concurrent_max: 64, waiting_max: 16_384 };
-/// The limit for ingresses. They are few, and each disconnect costs a scan of all contacts.
+/// The admission rate limit for ingress streams. Ingresses are few, and each disconnect costs a
+/// scan of all contacts.
 pub(super) const ATTACH_RATE: AdmissionRate =
     AdmissionRate { per_second: 100, concurrent_max: 16, waiting_max: 1_024 };
 
 pub(super) struct Admission<RT: AsyncRuntime> {
     rate: AdmissionRate,
-    /// Has no permits until [`open`](Self::open) is called.
+    /// Limits concurrent admissions. Has no permits until [`open`](Self::open) is called.
     permits: Arc<Semaphore>,
     waiting: AtomicUsize,
     /// The token bucket state: the theoretical arrival time of the generic cell rate algorithm.
@@ -90,7 +93,7 @@ impl<RT: AsyncRuntime> Admission<RT> {
         Ok(place)
     }
 
-    /// Returns the delay needed to maintain the rate.
+    /// Returns how long the next admission must wait to stay within the rate limit.
     fn delay(&self) -> Duration {
         let interval = Duration::from_secs(1) / self.rate.per_second;
         let ahead = interval * u32::try_from(self.rate.concurrent_max).unwrap_or(u32::MAX);
@@ -102,7 +105,7 @@ impl<RT: AsyncRuntime> Admission<RT> {
     }
 }
 
-/// A slot in the wait queue.
+/// A slot in the queue of streams that are waiting for admission.
 struct WaitSlot<'a>(&'a AtomicUsize);
 
 impl<'a> WaitSlot<'a> {

@@ -64,16 +64,18 @@ pub(super) struct Connections {
 #[derive(Default)]
 struct ConnectionTable {
     is_closed: bool,
-    /// Slots in use, including ended connections with unread messages.
+    /// The number of connection slots in use, including ended connections with unread messages.
     slots_used: usize,
     sessions: BTreeMap<AgentId, OpenSession>,
     logging_in: BTreeMap<AgentId, u32>,
-    /// Agents with an in-doubt login that may still commit. Bounded by the roster size. Entries are
-    /// kept until the node stops, because a log entry can commit at any later time.
+    /// Agents with an in-doubt login: its outcome is unknown and it may still commit. Bounded by
+    /// the roster size. Agents are kept until the node stops, because a log entry can commit at any
+    /// later time.
     in_doubt_agents: BTreeSet<AgentId>,
     /// Ingresses with open or opening streams to this node.
     ingresses: BTreeMap<PrincipalId, IngressSlots>,
-    /// Ingresses with an in-doubt attachment. Bounded by the number of principals with roles.
+    /// Ingresses with an attach command whose outcome is unknown. Bounded by the number of
+    /// principals with roles.
     in_doubt_ingresses: BTreeSet<PrincipalId>,
     last_stream: u64,
 }
@@ -92,7 +94,7 @@ struct IngressSlots {
 
 struct StreamSlot {
     number: u64,
-    /// Events up to this index are not sent.
+    /// Events up to this log index are not sent to the stream.
     after: u64,
     outbox: Arc<Outbox<IngressEvent>>,
 }
@@ -147,7 +149,7 @@ impl Connections {
         }
     }
 
-    /// Delivers the events of an entry.
+    /// Delivers a log entry's events to the connected desktops and ingresses.
     fn deliver(&self, entry: &EntryEvents) {
         let mut routes = self.table();
         let routes = &mut *routes;
@@ -270,13 +272,14 @@ impl Connections {
     }
 }
 
-/// Returns the agent whose desktop an event affects. `live` is the contact, unless it is closed.
+/// Returns the agent whose desktop `event` affects. `live` is the event's contact, or `None` if it
+/// is closed.
 fn agent_of<'a>(
     centre: &'a Centre,
     live: Option<&'a Contact>,
-    what: &'a ContactEvent,
+    event: &'a ContactEvent,
 ) -> Option<&'a AgentId> {
-    match what {
+    match event {
         ContactEvent::Offered { agent, .. }
         | ContactEvent::OfferEnded { agent, .. }
         | ContactEvent::Accepted { agent, .. }
@@ -301,20 +304,20 @@ fn agent_of<'a>(
     }
 }
 
-/// Returns the other agents whose desktops an event affects: for a consultation, the consulting
-/// agent; for a customer contact, the consulted agents, who may hear the customer and see the
-/// notes.
+/// Returns the agents, besides the contact's own, whose desktops `event` affects: for a
+/// consultation, the consulting agent; for a customer contact, the consulted agents, who may hear
+/// the customer and see the notes.
 fn affected_agents<'a>(
     centre: &'a Centre,
     live: Option<&'a Contact>,
-    what: &'a ContactEvent,
+    event: &'a ContactEvent,
 ) -> Vec<&'a AgentId> {
-    let asked_about = match what {
+    let asked_about = match event {
         ContactEvent::Closed(record) => record.consult_of.as_ref(),
         _ => live.and_then(Contact::consult_of),
     };
     let is_for_them = matches!(
-        what,
+        event,
         ContactEvent::ConferenceStarted { .. }
             | ContactEvent::Held
             | ContactEvent::Transferred { .. }
@@ -332,9 +335,9 @@ fn ingress_of<'a>(
     centre: &'a Centre,
     contact: &ContactId,
     live: Option<&'a Contact>,
-    what: &'a ContactEvent,
+    event: &'a ContactEvent,
 ) -> Option<&'a PrincipalId> {
-    match what {
+    match event {
         ContactEvent::Enqueued { ingress, .. } => Some(ingress),
         ContactEvent::Closed(record) => Some(&record.ingress),
         ContactEvent::RecordingPlayed { ingress, .. } => Some(ingress),
@@ -353,15 +356,15 @@ impl ConnectionTable {
             && self.in_doubt_ingresses.is_empty()
     }
 
-    /// Sends a session its state changes, or ends it. `by` is the principal who just forced the
-    /// logout, if any.
+    /// Sends a session its state changes, or ends it. `forced_by` is the principal who just forced
+    /// the logout, if any.
     fn sync_session(
         &mut self,
-        connected: &Connections,
+        connections: &Connections,
         view: &StateView<'_>,
         agent: &AgentId,
-        why_offline: Option<Why>,
-        by: Option<&PrincipalId>,
+        offline_reason: Option<Why>,
+        forced_by: Option<&PrincipalId>,
     ) {
         let Some(open) = self.sessions.get_mut(agent) else { return };
         let (centre, index) = (view.centre(), index_of(view));
@@ -373,15 +376,15 @@ impl ConnectionTable {
                 if let Err(OutboxFull) = sent {
                     tracing::info!(%agent, "session dropped: the desktop is not reading its messages");
                     outbox.fail(overflow_status(DESKTOP_OUTBOX_MAX));
-                    connected.reports.on_session_lost(agent.clone(), open.epoch);
+                    connections.reports.on_session_lost(agent.clone(), open.epoch);
                     self.sessions.remove(agent);
                 }
             }
             Err(why) => {
                 // If there is no reason yet, it comes with a later entry that the state already
                 // reflects.
-                if let Some(why) = why.or(why_offline) {
-                    self.end_session(agent, index, why, by.filter(|_| why == Why::Forced));
+                if let Some(why) = why.or(offline_reason) {
+                    self.end_session(agent, index, why, forced_by.filter(|_| why == Why::Forced));
                 }
             }
         }
@@ -418,28 +421,33 @@ impl ConnectionTable {
 
     /// Checks whether an in-doubt login has opened a session. Such a session has no stream, so it
     /// is reported as lost.
-    fn check_in_doubt_login(&mut self, connected: &Connections, centre: &Centre, agent: &AgentId) {
+    fn check_in_doubt_login(
+        &mut self,
+        connections: &Connections,
+        centre: &Centre,
+        agent: &AgentId,
+    ) {
         if !self.in_doubt_agents.contains(agent) || self.logging_in.contains_key(agent) {
             return;
         }
         let session = centre.agent(agent).and_then(|agent| agent.live_session());
-        let Some(session) = session.filter(|session| session.node == connected.node) else {
+        let Some(session) = session.filter(|session| session.node == connections.node) else {
             return;
         };
         if self.sessions.get(agent).is_none_or(|open| open.epoch != session.epoch) {
-            connected.reports.on_session_lost(agent.clone(), session.epoch);
+            connections.reports.on_session_lost(agent.clone(), session.epoch);
         }
     }
 
     /// Handles a change in the set of nodes to which an ingress is attached.
     fn check_streams(
         &mut self,
-        connected: &Connections,
+        connections: &Connections,
         centre: &Centre,
         ingress: &PrincipalId,
         index: u64,
     ) {
-        let is_attached = connected.is_attached(centre, ingress);
+        let is_attached = connections.is_attached(centre, ingress);
         match self.ingresses.get_mut(ingress) {
             // The cluster declared this node lost, or a late report about an earlier stream
             // detached this one. The ingress's contacts may be stranded.
@@ -450,18 +458,18 @@ impl ConnectionTable {
                 for stream in over {
                     stream.compact(index);
                 }
-                self.on_stream_closed(&connected.reports, ingress);
+                self.on_stream_closed(&connections.reports, ingress);
             }
             Some(_) => {}
             None if is_attached && self.in_doubt_ingresses.contains(ingress) => {
-                connected.reports.on_stream_lost(ingress.clone());
+                connections.reports.on_stream_lost(ingress.clone());
             }
             None => {}
         }
     }
 
     /// Handles the end of an ingress stream, and reports the loss to the cluster if it was the
-    /// last.
+    /// ingress's last stream to this node.
     fn on_stream_closed(&mut self, reports: &PendingReports, ingress: &PrincipalId) {
         let front_end = self.ingresses.get(ingress);
         if front_end.is_some_and(|f| f.streams.is_empty() && f.attaching == 0) {

@@ -145,7 +145,7 @@ struct Session<RT: AsyncRuntime> {
     caller: PrincipalId,
     agent: AgentId,
     guard: SessionGuard,
-    /// The number of the pending logout request.
+    /// The sequence number of the pending logout request, if any.
     pending_logout: Option<u64>,
     /// The final message, sent after the logout's response.
     final_message: Option<DesktopEvent>,

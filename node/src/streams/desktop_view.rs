@@ -94,7 +94,8 @@ struct ConsultView {
 }
 
 impl DesktopView {
-    /// Captures the current state and returns it with the message that conveys all of it.
+    /// Captures an agent's current desktop view, and returns it with the opening message that
+    /// carries the full state.
     pub(super) fn open(
         centre: &Centre,
         index: u64,
@@ -172,10 +173,15 @@ impl DesktopView {
     }
 }
 
-/// Builds the message that ends a session. `by` is the principal who forced the logout, if any.
-pub(super) fn ended_message(index: u64, why: Why, by: Option<&PrincipalId>) -> DesktopEvent {
-    let by = by.map(|who| who.as_str().into());
-    message(index, Event::Ended(wire::Ended { why: why as i32, by }))
+/// Builds the message that ends a session. `forced_by` is the principal who forced the logout, if
+/// any.
+pub(super) fn ended_message(
+    index: u64,
+    reason: Why,
+    forced_by: Option<&PrincipalId>,
+) -> DesktopEvent {
+    let forced_by = forced_by.map(|who| who.as_str().into());
+    message(index, Event::Ended(wire::Ended { why: reason as i32, by: forced_by }))
 }
 
 pub(super) fn message(index: u64, event: Event) -> DesktopEvent {
@@ -208,7 +214,7 @@ fn stage_of(contact: &Contact) -> Option<wire::Stage> {
 }
 
 impl ItemView {
-    /// Returns `None` if no agent has the contact.
+    /// Builds a contact's desktop view, or returns `None` if no agent has the contact.
     fn of(centre: &Centre, contact: &Contact) -> Option<Self> {
         let consults = contact.consults().iter().filter_map(|id| ConsultView::of(centre, id));
         Some(Self {

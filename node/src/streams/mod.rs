@@ -72,7 +72,7 @@ const CLEANUP_RETRY_DELAY: Duration = Duration::from_millis(200);
 const SHUTDOWN_GRACE: Duration = Duration::from_secs(1);
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
-/// A node's streams. Clones share state.
+/// A handle to a node's agent sessions and ingress streams. Clones share state.
 pub struct Streams<RT: AsyncRuntime> {
     shared: Arc<Shared<RT>>,
 }
@@ -244,7 +244,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
     }
 
     /// Retries a stream-opening command until it is committed or rejected, for at most
-    /// [`COMMAND_DEADLINE`] plus one attempt. `told` is called with every response.
+    /// [`COMMAND_DEADLINE`] plus one attempt. `notify` is called with every response.
     async fn submit_with_retry(
         &self,
         submission: &Submission,

@@ -18,7 +18,7 @@ pub(super) enum OutboxItem<M> {
     Message(M),
     /// The response to a command, with the command's number.
     Response(u64, Answer),
-    /// The final message.
+    /// The stream's final message.
     Last(M),
     /// The stream has failed.
     Failed(Status),
@@ -38,7 +38,8 @@ pub(super) struct Outbox<M> {
 
 #[derive(Debug)]
 struct Inner<M> {
-    /// Kept apart from responses, which are bounded by the number of in-flight commands.
+    /// The queued messages. They are kept apart from responses, which are bounded by the number of
+    /// in-flight commands.
     messages: VecDeque<M>,
     responses: VecDeque<(u64, Answer)>,
     end: OutboxEnd<M>,

@@ -27,10 +27,12 @@ use super::connected::Connections;
 use crate::shutdown::Shutdown;
 use crate::submit::{Answer, COMMAND_DEADLINE, ReplyTo, Submitted};
 
-/// Maximum number of concurrent reports. 10,000 simultaneous disconnects take 40 rounds of one
-/// commit each, and leave the inbox (32,768) free for other commands.
+/// Maximum number of concurrent reports of lost sessions and streams. 10,000 simultaneous
+/// disconnects take 40 rounds of one commit each, and leave the inbox (32,768) free for other
+/// commands.
 const CONCURRENT_REPORTS_MAX: usize = 256;
-/// Initial retry delay after a failed round. It doubles on each failure.
+/// Initial delay before retrying failed reports of lost sessions and streams. It doubles on each
+/// failure.
 const RETRY_DELAY: Duration = Duration::from_millis(50);
 const RETRY_DELAY_MAX: Duration = Duration::from_secs(1);
 
@@ -68,7 +70,7 @@ impl PendingReports {
         self.add(PendingReport::Stream(ingress));
     }
 
-    /// Cancels the report for an ingress that is about to reattach.
+    /// Cancels the pending lost-stream report for an ingress that is about to reattach.
     pub(super) fn cancel_stream_report(&self, ingress: &PrincipalId) {
         self.pending().streams.remove(ingress);
     }
@@ -104,7 +106,7 @@ impl PendingReports {
     }
 }
 
-/// Sends pending reports until the cluster acknowledges them.
+/// Reports lost sessions and streams to the cluster until it acknowledges them.
 pub(super) struct Reaper {
     pub(super) reports: Arc<PendingReports>,
     pub(super) connections: Arc<Connections>,

@@ -40,7 +40,7 @@ pub(super) enum StreamEvent<Q, M> {
     Closed,
 }
 
-/// An open stream.
+/// The event loop of an open stream, which reads requests and sends responses and events.
 pub(super) struct StreamLoop<RT: AsyncRuntime, Q, M> {
     requests: Streaming<Q>,
     outbox: Arc<Outbox<M>>,
@@ -53,7 +53,7 @@ pub(super) struct StreamLoop<RT: AsyncRuntime, Q, M> {
 }
 
 impl<RT: AsyncRuntime, Q, M: Send + 'static> StreamLoop<RT, Q, M> {
-    /// Creates an exchange that stops reading at `in_flight_max` in-flight requests.
+    /// Creates a stream loop that stops reading at `in_flight_max` in-flight requests.
     pub(super) fn new(
         requests: Streaming<Q>,
         outbox: Arc<Outbox<M>>,

@@ -28,11 +28,11 @@ pub enum Answer {
     Rejected {
         /// The log index of the command's entry, or 0 if it never reached the log.
         index: u64,
-        /// A stable code, documented in `docs/errors.md`.
+        /// A stable error code, documented in `docs/errors.md`.
         code: String,
         message: String,
-        /// The values interpolated in the message. Empty if there are none, or if the rejection was
-        /// stored or sent without them.
+        /// The values interpolated in the rejection message. Empty if there are none, or if the
+        /// rejection was stored or sent without them.
         values: BTreeMap<String, String>,
     },
     /// The command is not in the log, so the client may safely retry.
@@ -42,15 +42,15 @@ pub enum Answer {
 }
 
 impl Answer {
-    /// Builds the response for a rejection. `index` is that of the command's entry, or 0 if it
-    /// never reached the log.
-    pub fn refused(index: u64, why: &Rejection) -> Self {
-        if let Rejection::IslandOver { .. } = why {
+    /// Builds the response for a rejected command. `index` is the log index of the command's entry,
+    /// or 0 if it never reached the log.
+    pub fn refused(index: u64, rejection: &Rejection) -> Self {
+        if let Rejection::IslandOver { .. } = rejection {
             // Retryable: the cluster will execute the command when it is resent.
-            return Self::unavailable(&why.to_string(), None);
+            return Self::unavailable(&rejection.to_string(), None);
         }
-        let values = why.values().into_iter().map(|(name, value)| (name.to_owned(), value));
-        let (code, message) = (why.code().to_owned(), why.to_string());
+        let values = rejection.values().into_iter().map(|(name, value)| (name.to_owned(), value));
+        let (code, message) = (rejection.code().to_owned(), rejection.to_string());
         Self::Rejected { index, code, message, values: values.collect() }
     }
 
@@ -95,20 +95,20 @@ impl fmt::Debug for ReplyTo {
 }
 
 impl ReplyTo {
-    /// Creates a return path that sends the response to `to` with `tag`. The receiver must limit
-    /// its in-flight commands, which bounds the channel.
-    pub fn new(tag: u64, to: UnboundedSender<(u64, Answer)>) -> Self {
-        Self { tag, to: Some(To::Channel(to)), metrics: None }
+    /// Creates a return path that sends the response to `sender` with `tag`. The receiver must
+    /// limit its in-flight commands, which bounds the channel.
+    pub fn new(tag: u64, sender: UnboundedSender<(u64, Answer)>) -> Self {
+        Self { tag, to: Some(To::Channel(sender)), metrics: None }
     }
 
-    /// Creates a return path that passes the response to `taker`, which must limit its in-flight
+    /// Creates a return path that passes the response to `sink`, which must limit its in-flight
     /// commands.
-    pub fn with_sink(taker: Arc<dyn AnswerSink>, tag: u64) -> Self {
-        Self { tag, to: Some(To::Sink(taker)), metrics: None }
+    pub fn with_sink(sink: Arc<dyn AnswerSink>, tag: u64) -> Self {
+        Self { tag, to: Some(To::Sink(sink)), metrics: None }
     }
 
-    /// Counts the response under `origin`. `came` is the command's arrival time on the clock of
-    /// `tally`.
+    /// Arranges for the response to be counted in `stats` under `origin`. `arrived_at` is the
+    /// command's arrival time on the clock of `stats`.
     pub(super) fn track(&mut self, stats: &Arc<SubmitStats>, origin: Origin, arrived_at: Duration) {
         self.metrics = Some((stats.clone(), origin, arrived_at));
     }
@@ -117,10 +117,10 @@ impl ReplyTo {
         self.send(answer, None);
     }
 
-    /// Like `answer`, with the current time on the metrics clock supplied, so that a batch reads
-    /// the clock once.
-    pub(super) fn answer_at(mut self, now: Duration, answer: Answer) {
-        self.send(answer, Some(now));
+    /// Sends the response, taking `now` as the current time on the metrics clock so that a batch
+    /// reads the clock only once.
+    pub(super) fn respond_at(mut self, now: Duration, response: Answer) {
+        self.send(response, Some(now));
     }
 
     fn send(&mut self, answer: Answer, now: Option<Duration>) {

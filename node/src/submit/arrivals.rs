@@ -18,7 +18,7 @@ use acd::ids::{PrincipalId, Seq};
 use acd::level;
 use acd::reply::Reply;
 use acd::text::Attributes;
-use language::numbers::complete;
+use language::numbers::to_e164;
 use proto::api::v1 as api;
 use proto::api::v1::answer::Answer as Wire;
 
@@ -27,7 +27,7 @@ use super::phone_numbers::with_completed_numbers;
 use super::service::answer_to_wire;
 use crate::replica::ReplicaState;
 
-/// Maximum number of clients remembered as already warned about.
+/// Maximum number of clients for which a warning about a missing country code is remembered.
 const WARNED_CLIENTS_MAX: usize = 256;
 
 /// Inspects the contacts that clients enqueue. Clones share state.
@@ -42,7 +42,8 @@ impl ArrivalChecks {
         Self { state, named: Arc::default() }
     }
 
-    /// Returns a replacement submission if this node must complete its telephone numbers.
+    /// Returns a replacement submission with completed telephone numbers, or `None` if `submission`
+    /// needs no change.
     pub fn complete_numbers(&self, submission: &Submission) -> Option<Submission> {
         with_completed_numbers(&self.state, submission)
     }
@@ -90,7 +91,7 @@ impl ArrivalChecks {
                 .filter(|_| view.centre().version() >= level::CANONICAL_CUSTOMERS);
             plans.map(|(_, plan)| plan.clone()).collect()
         };
-        if plans.iter().any(|plan| complete(plan, number, NumberSource::Telephone).is_some()) {
+        if plans.iter().any(|plan| to_e164(plan, number, NumberSource::Telephone).is_some()) {
             return false;
         }
         let mut named = self.named.lock().unwrap_or_else(PoisonError::into_inner);
@@ -98,16 +99,17 @@ impl ArrivalChecks {
     }
 }
 
-/// Returns whether `answer` repeats the original response for the already closed contact `ended`.
-pub fn is_already_closed(ended: Option<Seq>, answer: &Answer) -> bool {
-    matches!(answer, Answer::Committed { reply: Reply::Enqueued { seq, .. }, .. } if ended == Some(*seq))
+/// Returns whether `response` repeats the original enqueue response of the already closed contact
+/// with sequence number `closed_seq`.
+pub fn is_already_closed(closed_seq: Option<Seq>, response: &Answer) -> bool {
+    matches!(response, Answer::Committed { reply: Reply::Enqueued { seq, .. }, .. } if closed_seq == Some(*seq))
 }
 
 /// Encodes a response, flagging whether the contact has already closed.
-pub fn encode_response(answer: Answer, over: bool) -> api::Answer {
+pub fn encode_response(answer: Answer, already_closed: bool) -> api::Answer {
     let mut response = answer_to_wire(answer);
     if let Some(Wire::Committed(committed)) = &mut response.answer {
-        committed.over = over;
+        committed.over = already_closed;
     }
     response
 }
@@ -121,9 +123,10 @@ impl Reenqueues {
         self.0.extend(ended.map(|ended| (number, ended)));
     }
 
-    /// Applies [`is_over`] to a command's response or timeout, and forgets the command.
-    pub fn take_already_closed(&mut self, number: u64, answer: &Answer) -> bool {
-        is_already_closed(self.0.remove(&number), answer)
+    /// Forgets command `number`, and returns whether its response shows that it re-enqueued an
+    /// already closed contact.
+    pub fn take_already_closed(&mut self, number: u64, response: &Answer) -> bool {
+        is_already_closed(self.0.remove(&number), response)
     }
 }
 

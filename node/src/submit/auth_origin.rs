@@ -66,7 +66,8 @@ mod tests {
             let caller = Caller { from: from.into(), ..Caller::new(olena.clone(), proof) };
             describe_auth_origin(state.view().centre(), &caller).unwrap().to_string()
         };
-        let certificate = CallerCredential::Certificate(CertificateInfo { serial: 0x3f, at: now });
+        let certificate =
+            CallerCredential::Certificate(CertificateInfo { serial: 0x3f, signed_at: now });
         let certificate = describe(certificate, "from 10.0.0.7");
         assert_eq!(certificate, format!("certificate {:032x} from 10.0.0.7", 0x3f));
         let between = "by web-kyiv from 10.0.0.8";

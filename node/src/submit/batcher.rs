@@ -22,10 +22,11 @@ use crate::raft::{EntryBytes, LeaderId, NodeId, Types};
 use crate::replica::Raft;
 use crate::shutdown::Shutdown;
 
-/// Target number of commands per entry while more entries can be in flight.
+/// Target number of commands per log entry while more entries can be in flight.
 ///
-/// Such an entry applies in under a millisecond, while later entries are being written and clients
-/// already have the first responses. A single large entry would leave the CPUs idle in turn.
+/// An entry of this size applies in under a millisecond, while later entries are being written and
+/// clients already have the first responses. A single large entry would leave the CPUs idle in
+/// turn.
 const BATCH_TARGET: usize = 256;
 
 #[derive(Clone, Copy, Debug)]
@@ -59,7 +60,8 @@ pub trait BeginTerm: Send + 'static {
     /// Starts the term of `leader`, unless it has already started.
     fn begin(&mut self, leader: LeaderId) -> impl Future<Output = TermStart> + Send;
 
-    /// Must be called when this node is not the leader, so that its next term starts correctly.
+    /// Notes that this node is not the leader. Must be called so that its next term starts
+    /// correctly.
     fn on_not_leader(&mut self);
 }
 
@@ -67,12 +69,12 @@ pub trait BeginTerm: Send + 'static {
 pub enum TermStart {
     /// The term has already started, so commands may be written.
     Started,
-    /// The term starts once these commands are written.
+    /// The term starts once its initial commands are written.
     Starting {
-        /// The timestamp of the term's first entry, to be used for these commands too. With a later
-        /// one, deadlines would expire before they are applied.
+        /// The timestamp of the term's first entry, which the term's initial commands must also
+        /// use. With a later timestamp, deadlines would expire before those commands are applied.
         timestamp: LogTime,
-        /// The initial commands, possibly none. Their responses are discarded.
+        /// The term's initial commands, possibly none. Their responses are discarded.
         first: Vec<Bytes>,
     },
     /// The term cannot start yet. The caller may retry immediately, as `begin` has already waited.
@@ -166,27 +168,28 @@ impl<RT: AsyncRuntime, T: BeginTerm> Batcher<RT, T> {
     async fn propose(
         &self,
         leader: LeaderId,
-        stamp: LogTime,
+        timestamp: LogTime,
         commands: Vec<Bytes>,
         replies: Vec<ReplyTo>,
-        place: OwnedSemaphorePermit,
-        sent: &UnboundedSender<InFlight<RT>>,
+        permit: OwnedSemaphorePermit,
+        in_flight_sender: &UnboundedSender<InFlight<RT>>,
     ) -> bool {
         self.stats.batches.observe(commands.len() as u64);
-        let entry = EntryBytes(encode_entry(stamp, commands).into());
+        let entry = EntryBytes(encode_entry(timestamp, commands).into());
         let (responder, outcome) = OneshotResponder::new_pair();
         // Restrict the write to this term, so that an entry from a later term is never reported
         // here.
         let written = self.raft.write(entry).with_leader(leader).responder(responder).await;
         // The receiver lives as long as the batcher.
-        let _ = sent.send(InFlight { outcome, replies, _permit: place });
+        let _ = in_flight_sender.send(InFlight { outcome, replies, _permit: permit });
         written.is_ok()
     }
 }
 
-/// Returns the command limit for the next entry, given `places` free in-flight slots.
-fn batch_limit(waiting: usize, places: usize, most: usize) -> usize {
-    waiting.div_ceil(places).max(BATCH_TARGET).min(most)
+/// Returns the maximum number of commands for the next log entry, given `free_slots` free in-flight
+/// slots.
+fn batch_limit(waiting: usize, free_slots: usize, commands_max: usize) -> usize {
+    waiting.div_ceil(free_slots).max(BATCH_TARGET).min(commands_max)
 }
 
 fn reject_not_leader(waiting: Vec<Submitted>, leader: Option<NodeId>) {
@@ -210,7 +213,7 @@ async fn send_responses<RT: AsyncRuntime>(
                         Ok(reply) => Answer::Committed { index, reply },
                         Err(rejection) => Answer::refused(index, &rejection),
                     };
-                    reply_to.answer_at(now, answer);
+                    reply_to.respond_at(now, answer);
                 }
             }
             Ok(Err(ClientWriteError::ForwardToLeader(redirect))) => {

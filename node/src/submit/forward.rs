@@ -100,7 +100,7 @@ impl LeaderLink {
         leader: NodeId,
     ) -> Option<Self> {
         let member = directory.get(leader)?;
-        let mut client = peers.commands(leader, &member);
+        let mut client = peers.commands_client(leader, &member);
         let (commands, queue) = mpsc::channel(QUEUE_MAX);
         let waiting: Arc<Mutex<PendingReplies>> = Arc::default();
         let answered = waiting.clone();

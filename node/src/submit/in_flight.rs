@@ -29,7 +29,8 @@ impl<RT: AsyncRuntime> InFlightWindow<RT> {
         self.first + self.requests.len() as u64 - 1
     }
 
-    /// Returns the number of requests from the oldest pending one on, including completed ones.
+    /// Returns the number of requests since the oldest pending request, including those that have
+    /// completed.
     pub fn len(&self) -> usize {
         self.requests.len()
     }

@@ -12,14 +12,14 @@ use tokio::sync::Notify;
 use super::answer::{Answer, COMMAND_DEADLINE, ReplyTo};
 use crate::stopwatch::Stopwatch;
 
-/// A command's load-shedding class. Arrivals are rejected first. Accepted commands keep their
-/// order, because a hang-up must not overtake its arrival.
+/// A command's load-shedding class. Commands that add contacts are rejected first. Accepted
+/// commands keep their order, because a hang-up must not overtake its call's arrival.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ShedClass {
-    /// Finishes or controls work: accept, complete, presence, administration and the leader's own
-    /// commands.
+    /// A command that finishes or controls work: accept, complete, presence, administration and the
+    /// leader's own commands.
     Work,
-    /// Adds new work: an enqueue or an agent's outbound call.
+    /// A command that adds new work: an enqueue or an agent's outbound call.
     Arrival,
 }
 
@@ -44,9 +44,10 @@ impl Submitted {
 
 #[derive(Clone, Copy, Debug)]
 pub struct InboxLimits {
-    /// Maximum number of commands. Arrivals are rejected at half of this.
+    /// Maximum number of queued commands. Commands that add contacts are rejected at half of this.
     pub commands_max: usize,
-    /// Maximum bytes of commands. Arrivals are rejected at half of this.
+    /// Maximum total size of queued commands in bytes. Commands that add contacts are rejected at
+    /// half of this.
     pub bytes_max: usize,
 }
 
@@ -68,7 +69,7 @@ pub struct Inbox {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum InboxFull {
-    /// There is no room for a command of this class.
+    /// There is no room for a command of this load-shedding class.
     ClassFull,
     Closed,
 }
@@ -88,7 +89,7 @@ impl Inbox {
         &self.now
     }
 
-    /// Queues a command that arrived at time `came` on the [clock](Self::clock).
+    /// Queues a command that arrived at time `arrived_at` on the [clock](Self::clock).
     ///
     /// # Errors
     ///

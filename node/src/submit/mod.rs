@@ -33,6 +33,6 @@ pub use in_flight::InFlightWindow;
 pub use inbox::{Inbox, InboxFull, InboxLimits, ShedClass, Submitted};
 pub use router::{CommandRouter, submit_with_deadline};
 pub use service::{
-    CommandsService, MESSAGE_BYTES_MAX, answer_from_wire, answer_to_wire, outcome_from_wire,
+    CommandsService, MESSAGE_BYTES_MAX, answer_to_wire, outcome_from_wire, response_from_wire,
 };
 pub use stats::{OUTCOMES, Origin, SubmitStats};

@@ -5,11 +5,12 @@ use acd::command::{CompletedNumber, Submission};
 use acd::config::PhoneNumber;
 use acd::limits::COMPLETED_NUMBERS_MAX;
 use acd::text::Label;
-use language::numbers::complete;
+use language::numbers::to_e164;
 
 use crate::replica::ReplicaState;
 
-/// Returns `submission` with the numbers for which libphonenumber corrects the state machine's own rule.
+/// Returns a copy of `submission` with the telephone numbers that libphonenumber completes
+/// differently from the state machine's own rule.
 ///
 /// Returns `None` if the submission can be proposed as it is, which is the usual case.
 pub(super) fn with_completed_numbers(
@@ -30,7 +31,7 @@ pub(super) fn with_completed_numbers(
             if texts[..at].iter().any(|(earlier, _)| earlier == written) {
                 continue;
             }
-            let full = complete(&plan, written.as_str(), *source);
+            let full = to_e164(&plan, written.as_str(), *source);
             if full != plan.in_full(written.as_str()) {
                 let full = full.and_then(|full| PhoneNumber::new(&full).ok());
                 numbers.push(CompletedNumber { written: written.clone(), full });

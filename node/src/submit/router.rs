@@ -108,8 +108,8 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
         self.submit_local(route, submitted, Origin::Peer);
     }
 
-    /// Returns whether the local state has no role for `principal`. Other nodes may still know it
-    /// if this node is lagging, for example just after joining.
+    /// Returns whether the local state has no role for `principal`. Other nodes may already know
+    /// the principal if this node is lagging, for example just after joining.
     pub(super) fn is_unknown_principal(&self, principal: &PrincipalId) -> bool {
         self.state.view().centre().roles_of(principal).is_empty()
     }
@@ -151,7 +151,8 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
         self.arrivals.closed_seq(&submission.principal, &submission.command)
     }
 
-    /// See [`ArrivalChecks::complete_numbers`].
+    /// Returns a replacement submission with completed telephone numbers, if it needs one. See
+    /// [`ArrivalChecks::complete_numbers`].
     pub(super) fn complete_numbers(&self, submission: &Submission) -> Option<Submission> {
         self.arrivals.complete_numbers(submission)
     }
@@ -165,9 +166,9 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
     }
 
     /// Responds to a client's command without submitting it.
-    pub(super) fn reject(&self, mut reply_to: ReplyTo, answer: Answer) {
+    pub(super) fn reject(&self, mut reply_to: ReplyTo, response: Answer) {
         reply_to.track(&self.stats, Origin::Client, self.stats.now());
-        reply_to.answer(answer);
+        reply_to.answer(response);
     }
 
     fn enqueue_in_inbox(&self, submitted: Submitted, arrived_at: Duration) {

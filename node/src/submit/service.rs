@@ -33,8 +33,8 @@ pub const MESSAGE_BYTES_MAX: usize = 8 << 20;
 /// Maximum in-flight commands per stream. Further commands are not read, which applies
 /// backpressure.
 const IN_FLIGHT_MAX: usize = 4_096;
-/// Maximum size of an encoded command, twice that of the largest valid one. `acd` limits the
-/// contents, but the log stores the original encoding, including unknown fields.
+/// Maximum size of an encoded command in bytes, twice that of the largest valid one. `acd` limits
+/// the contents, but the log stores the original encoding, including unknown fields.
 const SUBMISSION_BYTES_MAX: usize = 128 << 10;
 /// Maximum response messages buffered for a slow client. Beyond this, its commands are not read.
 const RESPONSES_WAITING_MAX: usize = 16;
@@ -48,7 +48,7 @@ pub struct CommandsService<RT: AsyncRuntime> {
 enum StreamClient {
     /// A node forwarding commands from clients that it has authenticated.
     Node,
-    /// Any other client, acting on its own behalf.
+    /// A client that is not a node, acting on its own behalf.
     Other(Caller),
 }
 
@@ -70,12 +70,12 @@ impl<RT: AsyncRuntime> Commands for CommandsService<RT> {
             StreamClient::Other(caller)
         };
         let (responses, out) = mpsc::channel(RESPONSES_WAITING_MAX);
-        let (answer_sender, answers) = mpsc::unbounded_channel();
+        let (response_sender, answers) = mpsc::unbounded_channel();
         let session = CommandStream::<RT> {
             router: self.router.clone(),
             client,
             requests: request.into_inner(),
-            answer_sender,
+            response_sender,
             answers,
             responses,
             unanswered: InFlightWindow::default(),
@@ -92,8 +92,8 @@ struct CommandStream<RT: AsyncRuntime> {
     router: CommandRouter<RT>,
     client: StreamClient,
     requests: Streaming<SubmitRequest>,
-    /// Responses arrive tagged with their command's number.
-    answer_sender: UnboundedSender<(u64, Answer)>,
+    /// The sender for command responses, each tagged with its command's number.
+    response_sender: UnboundedSender<(u64, Answer)>,
     answers: mpsc::UnboundedReceiver<(u64, Answer)>,
     responses: mpsc::Sender<Result<SubmitResponse, Status>>,
     unanswered: InFlightWindow<RT>,
@@ -179,7 +179,7 @@ impl<RT: AsyncRuntime> CommandStream<RT> {
     fn submit_command(&mut self, command: Command, route: &Route, now: RT::Instant) {
         let Command { tag, submission, arrival, leads: must_be_first } = command;
         let number = self.unanswered.add(tag, now);
-        let reply_to = ReplyTo::new(number, self.answer_sender.clone());
+        let reply_to = ReplyTo::new(number, self.response_sender.clone());
         let caller = match &self.client {
             StreamClient::Node => {
                 let class = if arrival { ShedClass::Arrival } else { ShedClass::Work };
@@ -275,7 +275,7 @@ pub fn answer_to_wire(answer: Answer) -> api::Answer {
 }
 
 /// Decodes a response. An invalid response is treated as an unknown outcome.
-pub fn answer_from_wire(answer: Option<api::Answer>) -> Answer {
+pub fn response_from_wire(answer: Option<api::Answer>) -> Answer {
     match answer.and_then(|answer| answer.answer) {
         Some(Wire::Committed(Committed { index, reply, .. })) => {
             match reply_from_stored(reply.unwrap_or_default()) {
@@ -298,5 +298,5 @@ pub fn answer_from_wire(answer: Option<api::Answer>) -> Answer {
 
 /// Decodes a stream response and its tag.
 pub fn outcome_from_wire(outcome: Outcome) -> (u64, Answer) {
-    (outcome.tag, answer_from_wire(outcome.answer))
+    (outcome.tag, response_from_wire(outcome.answer))
 }

@@ -7,7 +7,8 @@ use super::answer::Answer;
 use crate::metric_types::{Counter, Histogram};
 use crate::stopwatch::Stopwatch;
 
-/// Buckets for commands per entry: powers of two up to the default limit, plus one larger bucket.
+/// Histogram buckets for commands per log entry: powers of two up to the default limit, plus one
+/// larger bucket.
 const BATCH_SIZES: [u64; 12] = [1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1_024, 4_096];
 
 /// Latency buckets in µs, from half a millisecond on loopback to the command deadline.
@@ -20,7 +21,7 @@ const LATENCIES_US: [u64; 14] = [
 pub enum Origin {
     /// Sent by a client of this node, or by the node's own API.
     Client,
-    /// Forwarded by another node, which counts it as `Client`.
+    /// Forwarded by another node, whose own metrics count the command as `Client`.
     Peer,
     /// Issued by the leader itself.
     Node,
@@ -38,7 +39,7 @@ impl Origin {
     }
 }
 
-/// Outcome names, in counter order.
+/// The metric labels of command outcomes, in counter order.
 pub const OUTCOMES: [&str; 4] = ["committed", "refused", "unavailable", "unknown"];
 
 fn outcome(answer: &Answer) -> usize {
@@ -82,10 +83,10 @@ impl SubmitStats {
     }
 
     /// Counts a command's outcome and latency.
-    pub(super) fn record(&self, origin: Origin, took: Duration, answer: &Answer) {
-        self.answers[origin as usize][outcome(answer)].increment();
-        if origin == Origin::Client && matches!(answer, Answer::Committed { .. }) {
-            self.latencies_us.observe(u64::try_from(took.as_micros()).unwrap_or(u64::MAX));
+    pub(super) fn record(&self, origin: Origin, latency: Duration, response: &Answer) {
+        self.answers[origin as usize][outcome(response)].increment();
+        if origin == Origin::Client && matches!(response, Answer::Committed { .. }) {
+            self.latencies_us.observe(u64::try_from(latency.as_micros()).unwrap_or(u64::MAX));
         }
     }
 

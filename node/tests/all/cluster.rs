@@ -113,8 +113,8 @@ async fn lagging_node_catches_up_by_snapshot_with_all_records() {
     }
 }
 
-/// Returns the last entry covered by a node's records and their log positions, asserting that there
-/// are no gaps.
+/// Returns the last log index covered by a node's records, and the records' log positions. Asserts
+/// that there are no gaps.
 fn records(data: &Path) -> (u64, Vec<(u64, u32)>) {
     use node::storage::records::{MemoryIndex, RecordStore};
     let disk = Arc::new(node::environment::RealDisk::new(data));
@@ -162,7 +162,7 @@ async fn peers_reject_node_with_wiped_disk() {
     ];
     let headers = headers
         .map(|(name, value)| (hyper::http::HeaderName::from_static(name), value.parse().unwrap()));
-    let dial = DialConfig { headers: headers.into(), ..cluster.dial(1, &identity) };
+    let dial = DialConfig { headers: headers.into(), ..cluster.dial_config(1, &identity) };
     let channel = Channel::<TokioRuntime>::new(dial, Timer::start());
     let mut peer = proto::peer::v1::peer_client::PeerClient::with_origin(channel, origin());
     let status = peer.probe(proto::peer::v1::ProbeRequest::default()).await.unwrap_err();
@@ -180,7 +180,7 @@ async fn peers_reject_node_with_wiped_disk() {
 async fn cluster_survives_leadership_transfer_to_down_node() {
     let mut cluster = Cluster::bootstrap("").await;
     cluster.reply(1, ADMIN, put_skill("before")).await;
-    let leads = leader(&cluster).await;
+    let leads = wait_for_leader(&cluster).await;
     let gone = leads % 3 + 1;
     cluster.stop(gone).await;
     // The cluster accepts commands again, whether or not a third node led in the meantime.
@@ -194,10 +194,10 @@ async fn cluster_survives_leadership_transfer_to_down_node() {
 async fn quickly_restarted_follower_knows_its_staleness() {
     let mut cluster = Cluster::bootstrap("").await;
     cluster.reply(1, ADMIN, put_skill("before")).await;
-    let follows = leader(&cluster).await % 3 + 1;
+    let follows = wait_for_leader(&cluster).await % 3 + 1;
     cluster.stop(follows).await;
     cluster.start(follows).await;
-    let leads = leader(&cluster).await;
+    let leads = wait_for_leader(&cluster).await;
     cluster.reply(leads, ADMIN, put_skill("after")).await;
     cluster.assert_converged().await;
     let received = || {

@@ -15,7 +15,7 @@ use rand::SeedableRng;
 use rand::rngs::StdRng;
 use test_support::back_off;
 
-use crate::common::{TEST_TIMEOUT, host};
+use crate::common::{TEST_TIMEOUT, allocate_loopback_address};
 
 fn daemon() -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_quorumcall-node"));
@@ -102,7 +102,7 @@ fn init_on_loopback_explains_what_remote_nodes_need() {
 }
 
 /// Parses output in which every line must be a JSON log event.
-fn events(output: &[u8]) -> Vec<serde_json::Value> {
+fn parse_log_events(output: &[u8]) -> Vec<serde_json::Value> {
     let parse = |line| serde_json::from_str(line).unwrap_or_else(|_| panic!("not JSON: {line}"));
     text(output).lines().map(parse).collect()
 }
@@ -122,7 +122,10 @@ fn repeated_join_rejects_changed_arguments_and_prints_only_json() {
     node.wait().unwrap();
 
     let cluster = node::identity::Identity::load(&data.join("node.identity")).unwrap().cluster();
-    let free = TcpListener::bind(format!("{}:0", host())).unwrap().local_addr().unwrap();
+    let free = TcpListener::bind(format!("{}:0", allocate_loopback_address()))
+        .unwrap()
+        .local_addr()
+        .unwrap();
     let (listen, config) = (free.to_string(), data.join("node.toml"));
     let join = |site: &str, more: &[&str]| {
         let token = token_text(cluster, &[0; 32], 1, &listen, site);
@@ -132,7 +135,7 @@ fn repeated_join_rejects_changed_arguments_and_prints_only_json() {
     };
     let why = |output: Output| {
         assert!(!output.status.success());
-        let fields = events(&output.stderr).pop().unwrap()["fields"].take();
+        let fields = parse_log_events(&output.stderr).pop().unwrap()["fields"].take();
         assert_eq!(fields["code"], "E-JOIN-FOLDER");
         fields["why"].as_str().unwrap().to_owned()
     };
@@ -145,7 +148,7 @@ fn repeated_join_rejects_changed_arguments_and_prints_only_json() {
 
     let same = join("kyiv", &["--address", "127.0.0.1:7400"]);
     assert!(same.status.success(), "{}", text(&same.stderr));
-    let message = events(&same.stdout)[1]["fields"]["message"].take();
+    let message = parse_log_events(&same.stdout)[1]["fields"]["message"].take();
     assert_eq!(message, "the node had already joined, so the token was not used");
 }
 
@@ -227,7 +230,7 @@ fn scrape(mut stream: TcpStream) -> String {
 fn node_logs_metrics_address_and_serves_metrics() {
     let dir = tempfile::tempdir().unwrap();
     run_bootstrap(dir.path(), "127.0.0.1:0");
-    serve_metrics(dir.path(), &format!("{}:0", host()));
+    serve_metrics(dir.path(), &format!("{}:0", allocate_loopback_address()));
     let mut node = start(dir.path(), &["--log-format", "json"]);
     let mut log = BufReader::new(node.stderr.take().unwrap());
     let mut line = String::new();
@@ -253,7 +256,7 @@ fn node_logs_metrics_address_and_serves_metrics() {
 fn node_runs_while_log_output_is_blocked() {
     let dir = tempfile::tempdir().unwrap();
     run_bootstrap(dir.path(), "127.0.0.1:0");
-    let address = test_support::address(host());
+    let address = test_support::address(allocate_loopback_address());
     serve_metrics(dir.path(), &address.to_string());
     let (log, unread) = test_support::stalled_socket_pair();
     let mut node = start_with(dir.path(), &[], unread);

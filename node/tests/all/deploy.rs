@@ -56,7 +56,7 @@ fn sample_node_toml_lists_every_key_with_its_default() {
     assert_eq!(keys(&uncommented), keys(reference));
 }
 
-/// Returns the words that look like metric names.
+/// Returns the words in `text` that look like metric names.
 fn metrics(text: &str) -> BTreeSet<&str> {
     let is_part = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '_';
     text.split(|c| !is_part(c))
@@ -126,7 +126,7 @@ fn dashboards_never_show_stale_values_as_current() {
     }
 }
 
-/// Returns the link anchors of a page's headings.
+/// Returns the link anchors of a Markdown page's headings.
 fn anchors(page: &str) -> BTreeSet<String> {
     let letter = |c: char| match c {
         ' ' => Some('-'),
@@ -272,7 +272,8 @@ fn sizing_guide_matches_profile_timings() {
     }
 }
 
-/// Run with `--nocapture` to see which checks were skipped.
+/// Checks the files in `deploy/` with external validators. Run with `--nocapture` to see which
+/// checks were skipped.
 #[cfg(target_os = "linux")]
 #[test]
 fn deploy_files_pass_external_validators() {

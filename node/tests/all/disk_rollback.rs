@@ -24,9 +24,9 @@ fn copy(from: &Path, to: &Path) {
 }
 
 /// Waits for an alarm, and returns its text.
-async fn alarm(cluster: &Cluster, at: u64, id: &str) -> String {
+async fn wait_for_alarm(cluster: &Cluster, node_id: u64, id: &str) -> String {
     wait_for(id, async || {
-        let view = cluster.node(at).state().view();
+        let view = cluster.node(node_id).state().view();
         let found = view.centre().alarms().into_iter().find(|alarm| alarm.id.as_str() == id);
         found.map(|alarm| alarm.text.as_str().to_owned())
     })
@@ -37,7 +37,7 @@ async fn alarm(cluster: &Cluster, at: u64, id: &str) -> String {
 async fn rolled_back_voter_catches_up_and_restores_fault_tolerance() {
     let mut cluster = Cluster::bootstrap("").await;
     cluster.reply(1, ADMIN, put_skill("before")).await;
-    let leads = leader(&cluster).await;
+    let leads = wait_for_leader(&cluster).await;
     let (back, other) = (leads % 3 + 1, (leads + 1) % 3 + 1);
     cluster.stop(back).await;
     let (data, older) = (cluster.data(back), cluster.dir.path().join("older"));
@@ -51,7 +51,7 @@ async fn rolled_back_voter_catches_up_and_restores_fault_tolerance() {
     fs::remove_dir_all(&data).unwrap();
     fs::rename(&older, &data).unwrap();
     cluster.start(back).await;
-    let text = alarm(&cluster, leads, &format!("disk-went-back:{back}")).await;
+    let text = wait_for_alarm(&cluster, leads, &format!("disk-went-back:{back}")).await;
     assert!(text.contains("disk rollback"), "{text}");
     cluster.assert_converged().await;
 
@@ -64,13 +64,13 @@ async fn rolled_back_voter_catches_up_and_restores_fault_tolerance() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn cloned_disk_is_reported_with_both_addresses() {
     let mut cluster = Cluster::bootstrap("").await;
-    let copied = leader(&cluster).await % 3 + 1;
+    let copied = wait_for_leader(&cluster).await % 3 + 1;
     cluster.stop(copied).await;
     let data = cluster.dir.path().join("copy");
     copy(&cluster.data(copied), &data);
     cluster.start(copied).await;
 
-    let acceptor = TcpAcceptor::bind(&format!("{}:0", host())).await.unwrap();
+    let acceptor = TcpAcceptor::bind(&format!("{}:0", allocate_loopback_address())).await.unwrap();
     let (address, known) =
         (acceptor.address().unwrap().to_string(), cluster.setup(copied).config.address);
     let config = fs::read_to_string(data.join(CONFIG_FILE)).unwrap();
@@ -78,7 +78,7 @@ async fn cloned_disk_is_reported_with_both_addresses() {
     let setup = NodeSetup::load(&data, SystemClock.now_ms()).unwrap();
     let second = Daemon::start(setup, acceptor).await.unwrap();
 
-    let text = alarm(&cluster, copied % 3 + 1, &format!("disk-runs-twice:{copied}")).await;
+    let text = wait_for_alarm(&cluster, copied % 3 + 1, &format!("disk-runs-twice:{copied}")).await;
     assert!(text.contains(&address) && text.contains(&known), "{text}");
     second.stop().await;
     cluster.reply(copied, ADMIN, put_skill("after")).await;

@@ -10,7 +10,7 @@ fn page(name: &str) -> String {
     fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs").join(name)).unwrap()
 }
 
-/// Returns the TOML examples of a page.
+/// Returns the TOML examples in a documentation page.
 fn examples(name: &str) -> Vec<String> {
     let page = page(name);
     let mut parts = page.split("```");

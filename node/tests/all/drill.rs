@@ -22,7 +22,7 @@ use proto::peer::v1::{EndDrillRequest, VoteRequest};
 use proto::stored::v1::any_command::Command as Group;
 use tonic::{Code, Request};
 
-/// The shortest valid drill.
+/// The duration of the shortest valid drill.
 const SHORT: Millis = acd::limits::DRILL_MIN;
 /// Duration of a drill that the test aborts.
 const LONG: Millis = Millis::minutes(30);
@@ -38,29 +38,30 @@ fn plan_of(gone: u64, duration: Millis) -> DrillPlan {
 }
 
 impl Cluster {
-    /// Starts a drill of the site of node `gone`. Waits until that node has isolated itself and
-    /// node `at` knows of the drill.
-    async fn start_drill(&self, at: u64, gone: u64, duration: Millis) {
-        let mut config = SiteConfig::new(city(gone), label("City"));
+    /// Starts a drill of the site of `drilled_node`. Waits until that node has isolated itself and
+    /// `observer_node` knows of the drill.
+    async fn start_drill(&self, observer_node: u64, drilled_node: u64, duration: Millis) {
+        let mut config = SiteConfig::new(city(drilled_node), label("City"));
         config.return_mode = ReturnMode::After(Millis(300));
-        self.reply(at, ADMIN, SiteCommand::Put { config, expected: None }).await;
+        self.reply(observer_node, ADMIN, SiteCommand::Put { config, expected: None }).await;
         // The leader may have briefly lost contact with a site during bootstrap.
-        let is_well = |at: u64| {
-            let view = self.node(at).state().view();
+        let is_well = |observer_node: u64| {
+            let view = self.node(observer_node).state().view();
             SITES.iter().all(|id| {
                 let site = view.centre().site(&site(id));
                 site.is_some_and(|site| site.state == SiteState::Active && !site.silent)
             })
         };
         wait_until("all cities are well", || (1..=3).all(is_well)).await;
-        let start = DrillCommand::Start { plan: plan_of(gone, duration), expected: None };
+        let start = DrillCommand::Start { plan: plan_of(drilled_node, duration), expected: None };
         // Node `at` may be isolated before it can reply.
         let request = pin!(async {
-            self.reply(at, ADMIN, start).await;
+            self.reply(observer_node, ADMIN, start).await;
             std::future::pending::<()>().await;
         });
-        select(request, pin!(wait_until("it is cut off", || self.is_partitioned(gone)))).await;
-        let is_known = || !self.node(at).state().view().centre().drills().is_empty();
+        select(request, pin!(wait_until("it is cut off", || self.is_partitioned(drilled_node))))
+            .await;
+        let is_known = || !self.node(observer_node).state().view().centre().drills().is_empty();
         wait_until("the asked node knows it, too", is_known).await;
     }
 
@@ -69,16 +70,17 @@ impl Cluster {
     }
 
     /// Returns the latest drill in a node's state.
-    fn last_drill(&self, at: u64) -> Drill {
-        self.node(at).state().view().centre().drills().last().expect("a drill").clone()
+    fn last_drill(&self, node_id: u64) -> Drill {
+        self.node(node_id).state().view().centre().drills().last().expect("a drill").clone()
     }
 
     /// Waits until the drill has ended, the site has returned and the report is complete.
-    async fn wait_drill_end(&self, at: u64, gone: u64) -> Drill {
-        wait_until("it takes part again", || !self.is_partitioned(gone)).await;
-        self.wait_site_back(at, gone).await;
-        wait_until("the account is closed", || self.last_drill(at).ended.is_some()).await;
-        let drill = self.last_drill(at);
+    async fn wait_drill_end(&self, observer_node: u64, drilled_node: u64) -> Drill {
+        wait_until("it takes part again", || !self.is_partitioned(drilled_node)).await;
+        self.wait_site_back(observer_node, drilled_node).await;
+        wait_until("the account is closed", || self.last_drill(observer_node).ended.is_some())
+            .await;
+        let drill = self.last_drill(observer_node);
         assert_eq!(drill.nodes_that_differ(), Some(0), "{:?}", drill.logs);
         drill
     }
@@ -102,7 +104,7 @@ impl Cluster {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn drilled_site_neither_serves_nor_votes_until_aborted() {
     let cluster = Cluster::bootstrap("").await;
-    let leads = leader(&cluster).await;
+    let leads = wait_for_leader(&cluster).await;
     let (gone, observer) = (leads % 3 + 1, (leads + 1) % 3 + 1);
     let operator = &cluster.bootstrapped.operator;
     wait_until("it serves", || cluster.node(gone).is_serving()).await;
@@ -143,7 +145,7 @@ async fn drilled_site_neither_serves_nor_votes_until_aborted() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn drill_of_leader_site_runs_until_its_deadline() {
     let cluster = Cluster::bootstrap("").await;
-    let gone = leader(&cluster).await;
+    let gone = wait_for_leader(&cluster).await;
     let observer = gone % 3 + 1;
     cluster.start_drill(observer, gone, SHORT).await;
     // Another node takes over and accepts commands.
@@ -160,7 +162,7 @@ async fn drill_of_leader_site_runs_until_its_deadline() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn node_restarted_during_drill_stays_isolated() {
     let mut cluster = Cluster::bootstrap("").await;
-    let leads = leader(&cluster).await;
+    let leads = wait_for_leader(&cluster).await;
     let (gone, observer) = (leads % 3 + 1, (leads + 1) % 3 + 1);
     cluster.start_drill(observer, gone, LONG).await;
     cluster.stop(gone).await;
@@ -180,7 +182,7 @@ async fn node_restarted_during_drill_stays_isolated() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn drill_aborts_when_quorum_is_lost() {
     let mut cluster = Cluster::bootstrap("").await;
-    let leads = leader(&cluster).await;
+    let leads = wait_for_leader(&cluster).await;
     let (gone, other) = (leads % 3 + 1, (leads + 1) % 3 + 1);
     cluster.start_drill(leads, gone, LONG).await;
     wait_until("it is lost", || cluster.last_drill(leads).facts.lost.is_some()).await;
@@ -215,7 +217,7 @@ async fn drill_aborts_when_quorum_is_lost() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn abort_takes_effect_after_leader_dies() {
     let mut cluster = Cluster::bootstrap("").await;
-    let leads = leader(&cluster).await;
+    let leads = wait_for_leader(&cluster).await;
     let (gone, other) = (leads % 3 + 1, (leads + 1) % 3 + 1);
     cluster.start_drill(leads, gone, LONG).await;
     let why = label("enough seen");
@@ -229,7 +231,7 @@ async fn abort_takes_effect_after_leader_dies() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn peer_cannot_exempt_node_from_future_drills() {
     let cluster = Cluster::bootstrap("").await;
-    let leads = leader(&cluster).await;
+    let leads = wait_for_leader(&cluster).await;
     let (gone, observer) = (leads % 3 + 1, (leads + 1) % 3 + 1);
     let identity = Identity::load(&cluster.data(observer).join("node.identity")).unwrap();
     let mut peer = PeerClient::with_origin(cluster.channel(gone, &identity), origin());

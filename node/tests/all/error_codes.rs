@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
-/// Collects the quoted `"E-…"` codes in `text`.
-fn codes(text: &str, found: &mut BTreeSet<String>) {
+/// Collects the quoted `"E-…"` error codes in `text` into `found`.
+fn collect_error_codes(text: &str, found: &mut BTreeSet<String>) {
     for part in text.split('"').filter(|part| part.starts_with("E-")) {
         if part.bytes().all(|b| b.is_ascii_uppercase() || b == b'-') {
             found.insert(part.to_owned());
@@ -19,7 +19,7 @@ fn walk(dir: &Path, found: &mut BTreeSet<String>) {
         if path.is_dir() {
             walk(&path, found);
         } else {
-            codes(&fs::read_to_string(path).unwrap(), found);
+            collect_error_codes(&fs::read_to_string(path).unwrap(), found);
         }
     }
 }

@@ -11,7 +11,7 @@ use proto::peer::v1::peer_client::PeerClient;
 use proto::peer::v1::{AppendRequest, AppendResponse, LogEntry};
 
 /// Creates an entry without commands.
-fn blank(log_id: LogId) -> LogEntry {
+fn blank_entry(log_id: LogId) -> LogEntry {
     let payload = payload_to_bytes(&Payload::Blank).into();
     LogEntry { log_id: Some(log_id_to_stored(&log_id)), payload }
 }
@@ -28,7 +28,7 @@ async fn append(
         has_quorum: Some(true),
         vote: Some(vote_to_stored(&Vote { leader_id, committed: true })),
         previous: previous.as_ref().map(log_id_to_stored),
-        entries: entry.map(blank).into_iter().collect(),
+        entries: entry.map(blank_entry).into_iter().collect(),
         committed: committed.as_ref().map(log_id_to_stored),
     };
     let answers = follower.append(stream::iter([request])).await.unwrap();
@@ -62,7 +62,7 @@ async fn former_leader_cannot_commit_overwritten_entry() {
     // From here on the test impersonates node 2. Node 1 cannot elect a leader on its own.
     let peers = peers_of(marker, cluster.setup(2).identity, &(1, one.clone()));
     cluster.stop(2).await;
-    let (node, mut follower) = (cluster.node(1), peers.urgent(1, &one));
+    let (node, mut follower) = (cluster.node(1), peers.urgent_client(1, &one));
 
     let [first, later] = [100, 102].map(|term| LeaderId { term, node_id: 2 });
     append(&mut follower, first, None, None, None).await;

@@ -9,7 +9,7 @@ use node::environment::WallClock;
 use node::identity::{
     ALPN, CertificateAuthority, ClusterId, HandshakeError, Identity, KeyKind, NewKey,
     SigningRequest, Subject, Validity, client_config, join_name, joining_config, node_name,
-    peer_principal, pinned_config, serial, server_config, sha256,
+    peer_principal, pinned_config, server_config, sha256, to_serial_number,
 };
 use rand::SeedableRng;
 use rand::rngs::StdRng;
@@ -22,7 +22,7 @@ use webpki::ring::{ECDSA_P256_SHA256, ED25519};
 
 const CLUSTER: ClusterId = ClusterId(0xc0de);
 const DAY_MS: u64 = 86_400_000;
-/// 2026-01-01T00:00:00Z.
+/// The start time of the tests in Unix milliseconds: 2026-01-01T00:00:00Z.
 const START_MS: u64 = 1_767_225_600_000;
 const VALID: Validity = Validity { not_before_ms: START_MS, not_after_ms: START_MS + 100 * DAY_MS };
 
@@ -132,12 +132,12 @@ async fn client_of_another_cluster_is_rejected() {
 /// attacker would.
 fn spliced_client(
     trusted: &CertificateAuthority,
-    shown: &Identity,
+    presented: &Identity,
     now_ms: u64,
 ) -> rustls::ClientConfig {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("a.identity");
-    shown.save(&path).unwrap();
+    presented.save(&path).unwrap();
     let text = std::fs::read_to_string(&path).unwrap();
     let own = text.split_inclusive("-----END CERTIFICATE-----\n").next().unwrap();
     let key = &text[text.find("-----BEGIN PRIVATE KEY").unwrap()..];
@@ -319,7 +319,7 @@ async fn certificate_from_signing_request_authenticates() {
     let ca = authority();
     let key = NewKey::generate().unwrap();
     let request = SigningRequest::parse(&key.request().unwrap()).unwrap();
-    let sign = |subject: &Subject| ca.sign(subject, &request, serial(5), VALID).unwrap();
+    let sign = |subject: &Subject| ca.sign(subject, &request, to_serial_number(5), VALID).unwrap();
     let nine = Subject::Node(NodeId(9));
     assert_eq!(sign(&nine), sign(&nine), "the result is independent of where the CA key is");
     let nine = key.identity(sign(&nine), ca.certificate().clone()).unwrap();
@@ -331,7 +331,7 @@ async fn certificate_from_signing_request_authenticates() {
     let mixed_up = other.identity(nine.certificate().clone(), ca.certificate().clone());
     assert!(mixed_up.is_err(), "a certificate for another key is rejected");
     let node_by_trick = Subject::Client(PrincipalId::new("node-2").unwrap());
-    assert!(ca.sign(&node_by_trick, &request, serial(6), VALID).is_err());
+    assert!(ca.sign(&node_by_trick, &request, to_serial_number(6), VALID).is_err());
 }
 
 /// The relevant algorithms of a BoringSSL client, which verifies Ed25519 in certificates but not in

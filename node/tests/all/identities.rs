@@ -70,7 +70,7 @@ async fn issue_as(
 }
 
 /// Requests a certificate, retrying until there is a leader.
-async fn issued(
+async fn issue_certificate(
     cluster: &Cluster,
     node: u64,
     request: &api::IssueCertificateRequest,
@@ -87,7 +87,7 @@ async fn issued(
 
 async fn new_identity(cluster: &Cluster, who: &str) -> (Identity, api::IssuedCertificate) {
     let key = NewKey::generate().unwrap();
-    let issued = issued(cluster, 1, &certificate_request(&key, who)).await;
+    let issued = issue_certificate(cluster, 1, &certificate_request(&key, who)).await;
     let (certificate, ca) = (issued.certificate.to_vec(), issued.authority.to_vec());
     (key.identity(certificate.into(), ca.into()).unwrap(), issued)
 }
@@ -152,10 +152,10 @@ async fn issuance_is_idempotent_across_nodes_and_access_follows_roles() {
     let has_none = |node: u64| cluster.node(node).state().view().centre().subjects().count() == 0;
     assert!((1..=3).all(has_none), "nothing was listed");
     install_ca_key(&cluster);
-    let first = issued(&cluster, 1, &request).await;
+    let first = issue_certificate(&cluster, 1, &request).await;
     assert!(first.roles.is_empty());
     for node in [2, 3, 1] {
-        assert_eq!(issued(&cluster, node, &request).await, first);
+        assert_eq!(issue_certificate(&cluster, node, &request).await, first);
     }
     let listed = |node: u64| {
         let view = cluster.node(node).state().view();

@@ -8,7 +8,7 @@ use openraft_rt::watch::WatchReceiver;
 
 use crate::common::*;
 
-/// Longer than several heartbeats.
+/// How long a node is observed while idle: longer than several heartbeats.
 const IDLE_PERIOD: Duration = Duration::from_secs(1);
 
 /// Returns whether Raft's loop ran fewer times during an idle period than it would on ticks alone.

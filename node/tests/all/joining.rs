@@ -7,7 +7,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use crate::common::joining::{
-    HOUR, Joiner, bootstrap, bootstrap_with, first_node, grow_to_three, invite, secret,
+    HOUR, Joiner, bootstrap, bootstrap_with, first_node, grow_to_three, issue_join_token, secret,
     submit_site_command, token, token_of, voters,
 };
 use crate::common::*;
@@ -62,7 +62,7 @@ async fn joined_nodes_become_voters_and_store_ca_key() {
         role: NodeRole::Learner,
         ttl: HOUR,
     };
-    reply_of(lviv.daemon.node(), ADMIN, invite).await;
+    submit_with_retry(lviv.daemon.node(), ADMIN, invite).await;
     let address = lviv.daemon.node().directory().get(2).unwrap().address;
     let (id, ca) = (cluster.bootstrapped.bootstrap.cluster, &cluster.bootstrapped.ca);
     let token = token_of(id, ca, 3, &address);
@@ -85,7 +85,7 @@ async fn joined_nodes_become_voters_and_store_ca_key() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn rejected_joins_leave_no_trace() {
     let cluster = bootstrap(&["kyiv"]).await;
-    let valid_token = invite(&cluster, 1, "lviv", NodeRole::Learner).await;
+    let valid_token = issue_join_token(&cluster, 1, "lviv", NodeRole::Learner).await;
     let before = cluster.node(1).state().view().centre().state_hash();
     let joiner = Joiner::new(&cluster, "nowhere").await;
     let code = |error: &JoinError| match error {
@@ -106,12 +106,12 @@ async fn rejected_joins_leave_no_trace() {
 
     let member = Joiner::new(&cluster, "lviv").await.join(&valid_token).await;
     assert_eq!(code(&joiner.refused(&valid_token).await), "token-used");
-    invite(&cluster, 2, "lviv", NodeRole::Learner).await;
+    issue_join_token(&cluster, 2, "lviv", NodeRole::Learner).await;
     let tokens = cluster.node(1).state().view().centre().tokens().last().unwrap().id;
     submit_site_command(&cluster, 1, SiteCommand::RevokeToken { token: tokens }).await;
     assert_eq!(code(&joiner.refused(&token(&cluster, 2)).await), "token-revoked");
     // A joining node cannot use the address of a current member.
-    let third = invite(&cluster, 3, "lviv", NodeRole::Learner).await;
+    let third = issue_join_token(&cluster, 3, "lviv", NodeRole::Learner).await;
     let mut twin = Joiner::new(&cluster, "twin").await;
     twin.address = {
         let view = cluster.node(1).state().view();
@@ -165,7 +165,7 @@ async fn joining_or_returning_node_backfills_remaining_records() {
     }
 
     let oldest = delete_segments(&mut cluster, 0).await;
-    let token = invite(&cluster, 1, "lviv", NodeRole::Learner).await;
+    let token = issue_join_token(&cluster, 1, "lviv", NodeRole::Learner).await;
     let lviv = Joiner::new(&cluster, "lviv").await.join(&token).await;
     let has_caught_up = |lagging: &Daemon, ahead: &Daemon| {
         lagging.node().state().last_applied() >= ahead.node().state().last_applied()
@@ -179,7 +179,7 @@ async fn joining_or_returning_node_backfills_remaining_records() {
     wait_until("it has caught up", || has_caught_up(&lviv.daemon, first_node(&cluster))).await;
     wait_until("it has all records", || has_all(&lviv.daemon)).await;
     let applied = stop_for_restart(lviv.daemon, &lviv.dir).await.applied;
-    let joined = records(&lviv.dir);
+    let joined = inspect_records(&lviv.dir);
     assert_eq!((first_index(&joined), joined.missing), (Some(oldest), vec![]));
     let covered_to = joined.segments.last().unwrap().to;
 
@@ -191,20 +191,20 @@ async fn joining_or_returning_node_backfills_remaining_records() {
     wait_until("it has caught up", || has_caught_up(&back, first_node(&cluster))).await;
     wait_until("it has all records", || has_all(&back)).await;
     back.stop().await;
-    let retained = records(&lviv.dir);
+    let retained = inspect_records(&lviv.dir);
     assert_eq!((first_index(&retained), retained.missing), (Some(oldest), vec![]));
     assert!(retained.segments.last().unwrap().to > covered_to);
 }
 
 /// Inspects the records in a data directory.
-fn records(data: &Path) -> RecordCheck {
+fn inspect_records(data: &Path) -> RecordCheck {
     RecordStore::inspect(Arc::new(RealDisk::new(data))).unwrap()
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn interrupted_join_resumes_as_same_node() {
     let cluster = bootstrap(&["kyiv"]).await;
-    let token = invite(&cluster, 1, "lviv", NodeRole::Learner).await;
+    let token = issue_join_token(&cluster, 1, "lviv", NodeRole::Learner).await;
     let joiner = Joiner::new(&cluster, "lviv").await;
     let pending = joiner.begin(&token);
     let first = joiner.request_join(&token, &pending).await.unwrap();
@@ -234,7 +234,7 @@ async fn interrupted_join_resumes_as_same_node() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn unreachable_node_cannot_join_and_keeps_its_token() {
     let cluster = bootstrap(&["kyiv"]).await;
-    let token = invite(&cluster, 1, "lviv", NodeRole::Learner).await;
+    let token = issue_join_token(&cluster, 1, "lviv", NodeRole::Learner).await;
     let mut joiner = Joiner::new(&cluster, "lviv").await;
     let (host, _) = joiner.address.rsplit_once(':').unwrap();
     let closed = format!("{host}:1");
@@ -249,7 +249,7 @@ async fn unreachable_node_cannot_join_and_keeps_its_token() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn moved_member_is_reached_at_new_address() {
     let cluster = bootstrap(&["kyiv"]).await;
-    let token = invite(&cluster, 1, "lviv", NodeRole::Learner).await;
+    let token = issue_join_token(&cluster, 1, "lviv", NodeRole::Learner).await;
     let lviv = Joiner::new(&cluster, "lviv").await.join(&token).await;
     // The leader adds the node to Raft's membership shortly after responding.
     let old = wait_for("it is a member", async || cluster.node(1).directory().get(2)).await.address;
@@ -277,7 +277,7 @@ async fn unanswered_join_can_restart_with_new_token() {
     let cluster = bootstrap(&["kyiv"]).await;
     let joiner = Joiner::new(&cluster, "lviv").await;
     let (lost, valid_token) =
-        (token(&cluster, 7), invite(&cluster, 8, "lviv", NodeRole::Learner).await);
+        (token(&cluster, 7), issue_join_token(&cluster, 8, "lviv", NodeRole::Learner).await);
     let begin =
         |token| PendingJoin::resume_or_start(&joiner.dir, token, rand::random(), "lviv-1:7400");
     let pending_join = joiner.begin(&lost);
@@ -339,7 +339,7 @@ async fn unanswered_join_continues_with_new_token_after_expiry() {
     assert!(matches!(&error, JoinError::Rejected { code, .. } if code == "token-expired"));
     assert!(pending.is_unregistered_after(&error));
     pending.undo().unwrap();
-    let third = invite(&cluster, 102, "lviv", NodeRole::Learner).await;
+    let third = issue_join_token(&cluster, 102, "lviv", NodeRole::Learner).await;
     unheard.join(&third).await.daemon.stop().await;
 }
 
@@ -347,7 +347,7 @@ async fn unanswered_join_continues_with_new_token_after_expiry() {
 async fn retired_node_stops_and_is_replaced_as_voter() {
     let cluster = bootstrap(&["kyiv"]).await;
     let (lviv, dnipro) = grow_to_three(&cluster).await;
-    let odesa = invite(&cluster, 3, "odesa", NodeRole::Voter).await;
+    let odesa = issue_join_token(&cluster, 3, "odesa", NodeRole::Voter).await;
     let odesa = Joiner::new(&cluster, "odesa").await.join(&odesa).await;
     wait_until("it is known", || first_node(&cluster).node().directory().get(4).is_some()).await;
     let retire = SiteCommand::RetireNode { node: NodeId(2), fewer: false, expected: None };
@@ -366,7 +366,7 @@ async fn retired_node_stops_and_is_replaced_as_voter() {
 }
 
 /// Creates a runtime whose nodes log to a file.
-fn logging_into(log: File) -> Runtime {
+fn runtime_logging_to(log: File) -> Runtime {
     let log = Arc::new(log);
     let begin = move || {
         // Filter out spans: they move between threads, but only one subscriber would know them.
@@ -386,7 +386,7 @@ fn logging_into(log: File) -> Runtime {
 #[test]
 fn last_ca_key_copy_is_kept_until_voter_has_it() {
     let log = tempfile::NamedTempFile::new().unwrap();
-    let runtime = logging_into(log.reopen().unwrap());
+    let runtime = runtime_logging_to(log.reopen().unwrap());
     runtime.block_on(keep_the_last_copy(log.path()));
 }
 
@@ -403,7 +403,7 @@ async fn keep_the_last_copy(log: &Path) {
     })
     .await;
     wait_until("somebody leads", || cluster.node(1).is_serving()).await;
-    let learner = invite(&cluster, 1, "lviv", NodeRole::Learner).await;
+    let learner = issue_join_token(&cluster, 1, "lviv", NodeRole::Learner).await;
     let learner = Joiner::new(&cluster, "learner").await.join(&learner).await;
     let retire = SiteCommand::RetireNode { node: NodeId(1), fewer: true, expected: None };
     submit_site_command(&cluster, 2, retire).await;
@@ -483,7 +483,7 @@ async fn unauthenticated_client_can_only_join() {
     let id = cluster.bootstrapped.bootstrap.cluster;
     let pin = sha256(&[cluster.bootstrapped.ca.certificate()]);
     let tls = pinned_config(id, pin, Arc::new(SystemClock)).unwrap().into();
-    let known = cluster.dial(1, &cluster.bootstrapped.operator);
+    let known = cluster.dial_config(1, &cluster.bootstrapped.operator);
     let dial = DialConfig { server_name: join_name(id), tls, ..known };
     let channel = Channel::<TokioRuntime>::new(dial, Timer::start());
     let mut reads = ReadsClient::with_origin(channel, origin());

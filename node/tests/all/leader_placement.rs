@@ -22,9 +22,9 @@ fn transfer_request(choice: Choice) -> api::TransferLeaderRequest {
     api::TransferLeaderRequest { request, reason, to }
 }
 
-fn drain(city: &str, expected: Option<Revision>) -> SiteCommand {
+fn drain(site_name: &str, expected: Option<Revision>) -> SiteCommand {
     SiteCommand::Drain {
-        site: site(city),
+        site: site(site_name),
         deadline: Millis::minutes(10),
         expiry: Millis::hours(8),
         callback: false,
@@ -41,30 +41,33 @@ impl Cluster {
     /// Requests a leadership transfer once, as the operator.
     async fn request_transfer(
         &self,
-        at: u64,
+        node_id: u64,
         transfer: api::TransferLeaderRequest,
     ) -> (Outcome, Option<u64>) {
-        let mut operator = self.administration(at, &self.bootstrapped.operator);
+        let mut operator = self.administration(node_id, &self.bootstrapped.operator);
         let answer = operator.transfer_leader(transfer).await.unwrap().into_inner();
         (answer.answer.unwrap().answer.unwrap(), answer.leader)
     }
 
-    /// Retries a transfer until the leader knows enough about its peers. Returns the new leader.
-    async fn transfer_leader(&self, at: u64, transfer: api::TransferLeaderRequest) -> u64 {
-        wait_for("it leads", async || match self.request_transfer(at, transfer.clone()).await {
-            (Outcome::Committed(_), leader) => Some(leader.unwrap()),
-            (Outcome::Unavailable(_) | Outcome::Unknown(_), _) => None,
-            (Outcome::Refused(refused), _) if refused.message.contains("clock") => None,
-            other => panic!("{other:?}"),
+    /// Retries a leadership transfer until the leader knows enough about its peers. Returns the new
+    /// leader.
+    async fn transfer_leader(&self, node_id: u64, transfer: api::TransferLeaderRequest) -> u64 {
+        wait_for("it leads", async || {
+            match self.request_transfer(node_id, transfer.clone()).await {
+                (Outcome::Committed(_), leader) => Some(leader.unwrap()),
+                (Outcome::Unavailable(_) | Outcome::Unknown(_), _) => None,
+                (Outcome::Refused(refused), _) if refused.message.contains("clock") => None,
+                other => panic!("{other:?}"),
+            }
         })
         .await
     }
 
-    /// Retries a transfer until the leader knows enough about its peers. Returns the rejection code
-    /// and message.
-    async fn rejected_transfer(&self, at: u64, choice: Choice) -> (String, String) {
+    /// Retries a leadership transfer until the leader knows enough about its peers to reject it.
+    /// Returns the rejection code and message.
+    async fn rejected_transfer(&self, node_id: u64, choice: Choice) -> (String, String) {
         wait_for("it stays", async || {
-            match self.request_transfer(at, transfer_request(choice.clone())).await {
+            match self.request_transfer(node_id, transfer_request(choice.clone())).await {
                 (Outcome::Refused(refused), None) => Some((refused.code, refused.message)),
                 (Outcome::Unavailable(_) | Outcome::Unknown(_), _) => None,
                 other => panic!("{other:?}"),
@@ -74,14 +77,14 @@ impl Cluster {
     }
 
     /// Drains a site through the API, as the operator.
-    async fn drain(&self, at: u64, command: SiteCommand) -> Outcome {
+    async fn drain(&self, node_id: u64, command: SiteCommand) -> Outcome {
         let submission = submission(ADMIN, command);
         let stored = stored::Submission::decode(&*encode_submission(&submission)).unwrap();
         let Some(stored::submission::Command::Site(command)) = stored.command else { panic!() };
         let (request, reason) = (Some(request()), Some(REASON.to_owned()));
         let steer = api::SteerSiteRequest { request, reason, command: Some(command) };
         wait_for("carried out or refused", async || {
-            let mut operator = self.administration(at, &self.bootstrapped.operator);
+            let mut operator = self.administration(node_id, &self.bootstrapped.operator);
             match operator.steer_site(steer.clone()).await.unwrap().into_inner().answer.unwrap() {
                 // There is briefly no leader.
                 Outcome::Unavailable(_) | Outcome::Unknown(_) => None,
@@ -93,7 +96,7 @@ impl Cluster {
 
     /// Waits until the leader knows its peers' clocks and log positions.
     async fn wait_peers_probed(&self) {
-        let leads = leader(self).await;
+        let leads = wait_for_leader(self).await;
         let others = self.running.iter().flatten().count() - 1;
         wait_until("the others are known", || {
             self.node(leads).peer_probes().readings().len() == others
@@ -101,14 +104,17 @@ impl Cluster {
         .await;
     }
 
-    fn state(&self, at: u64, city: &str) -> SiteState {
+    fn state(&self, at: u64, site_name: &str) -> SiteState {
         let view = self.node(at).state().view();
-        view.centre().site(&site(city)).unwrap().state
+        view.centre().site(&site(site_name)).unwrap().state
     }
 }
 
 /// Collects audit entries from a watch, up to the first that matches `last`.
-async fn audited(watch: &mut Watch, last: impl Fn(&Command) -> bool) -> Vec<AuditRecord> {
+async fn collect_audit_entries(
+    watch: &mut Watch,
+    last: impl Fn(&Command) -> bool,
+) -> Vec<AuditRecord> {
     let mut seen = Vec::new();
     while !seen.last().is_some_and(|record: &AuditRecord| last(&record.command)) {
         let entry = tokio::time::timeout(TEST_TIMEOUT, watch.next()).await.unwrap().unwrap();
@@ -127,7 +133,7 @@ fn is_leader_transfer(command: &Command) -> bool {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn operator_transfers_leadership() {
     let cluster = Cluster::bootstrap("").await;
-    let leads = leader(&cluster).await;
+    let leads = wait_for_leader(&cluster).await;
     let (second, third) = (leads % 3 + 1, (leads + 1) % 3 + 1);
     cluster.wait_peers_probed().await;
     let ((), mut watch) = cluster.node(second).state().watch(|_| ());
@@ -137,7 +143,7 @@ async fn operator_transfers_leadership() {
     let request = transfer_request(Choice::Node(second));
     assert_eq!(cluster.transfer_leader(third, request.clone()).await, second);
     assert_eq!(cluster.node(third).freshness().leader, Some(second));
-    let records = audited(&mut watch, is_leader_transfer).await;
+    let records = collect_audit_entries(&mut watch, is_leader_transfer).await;
     let record = records.last().unwrap();
     assert_eq!((record.principal.as_str(), &record.refused), (ADMIN, &None));
     assert_eq!(record.reason.as_ref().unwrap().as_str(), REASON);
@@ -157,7 +163,7 @@ async fn operator_transfers_leadership() {
     assert_ne!(now, third);
     let now =
         cluster.transfer_leader(third, transfer_request(Choice::NotSite(city(now).into()))).await;
-    assert_eq!(leader(&cluster).await, now);
+    assert_eq!(wait_for_leader(&cluster).await, now);
     cluster.reply(third, ADMIN, put_skill("after")).await;
     cluster.assert_converged().await;
 }
@@ -165,7 +171,7 @@ async fn operator_transfers_leadership() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn rejected_leadership_transfer_gives_reason() {
     let mut cluster = Cluster::bootstrap("").await;
-    let leads = leader(&cluster).await;
+    let leads = wait_for_leader(&cluster).await;
     let (second, third) = (leads % 3 + 1, (leads + 1) % 3 + 1);
     cluster.wait_peers_probed().await;
     let ((), mut watch) = cluster.node(leads).state().watch(|_| ());
@@ -195,7 +201,7 @@ async fn rejected_leadership_transfer_gives_reason() {
         message.contains(&format!("node {third} is at site {}, which is drain", city(third))),
         "{message}"
     );
-    let records = audited(&mut watch, is_leader_transfer).await;
+    let records = collect_audit_entries(&mut watch, is_leader_transfer).await;
     assert_eq!(records.last().unwrap().refused.as_ref().unwrap().code(), "unknown");
 
     cluster.stop(third).await;
@@ -205,35 +211,35 @@ async fn rejected_leadership_transfer_gives_reason() {
         message.contains(&format!("node {third} is not responding")).then_some(())
     })
     .await;
-    assert_eq!(leader(&cluster).await, leads, "the leader matches the one reported");
+    assert_eq!(wait_for_leader(&cluster).await, leads, "the leader matches the one reported");
     let describe = |record: &AuditRecord| {
         let refused = record.refused.as_ref().map(|refused| refused.to_string());
         refused.is_some_and(|message| message.contains("is not responding"))
     };
     let mut records = Vec::new();
     while !records.iter().any(describe) {
-        records = audited(&mut watch, is_leader_transfer).await;
+        records = collect_audit_entries(&mut watch, is_leader_transfer).await;
     }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn leadership_moves_before_site_is_drained() {
     let cluster = Cluster::bootstrap("").await;
-    let leads = leader(&cluster).await;
+    let leads = wait_for_leader(&cluster).await;
     let third = (leads + 1) % 3 + 1;
     cluster.wait_peers_probed().await;
     let ((), mut watch) = cluster.node(third).state().watch(|_| ());
     let stale = cluster.drain(third, drain(city(leads), Some(Revision(77)))).await;
     let Outcome::Refused(refused) = stale else { panic!("{stale:?}") };
     assert_eq!(refused.code, "stale-revision");
-    assert_eq!(leader(&cluster).await, leads, "a stale plan transfers nothing");
+    assert_eq!(wait_for_leader(&cluster).await, leads, "a stale plan transfers nothing");
 
     let drained = cluster.drain(third, drain(city(leads), Some(Revision(1)))).await;
     assert!(matches!(drained, Outcome::Committed(_)), "{drained:?}");
-    assert_ne!(leader(&cluster).await, leads);
+    assert_ne!(wait_for_leader(&cluster).await, leads);
     let is_done = |command: &Command| matches!(command, Command::Site(SiteCommand::Drain { .. }));
-    let mut records = audited(&mut watch, is_done).await;
-    records.extend(audited(&mut watch, is_done).await);
+    let mut records = collect_audit_entries(&mut watch, is_done).await;
+    records.extend(collect_audit_entries(&mut watch, is_done).await);
     let entries: Vec<_> = records
         .iter()
         .map(|record| (is_leader_transfer(&record.command), &record.refused))
@@ -248,11 +254,14 @@ async fn leadership_moves_before_site_is_drained() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn drain_submitted_directly_also_moves_leadership() {
     let cluster = Cluster::bootstrap("").await;
-    let leads = leader(&cluster).await;
+    let leads = wait_for_leader(&cluster).await;
     let command = drain(city(leads), None);
     // Submit straight to the log, as the command stream does.
     cluster.reply(leads, ADMIN, command).await;
-    wait_for("another one leads", async || (leader(&cluster).await != leads).then_some(())).await;
+    wait_for("another one leads", async || {
+        (wait_for_leader(&cluster).await != leads).then_some(())
+    })
+    .await;
     cluster.reply(leads, ADMIN, put_skill("after")).await;
     cluster.assert_converged().await;
 }
@@ -264,13 +273,13 @@ async fn site_drains_even_without_another_leader_candidate() {
         ..ClusterOptions::default()
     })
     .await;
-    leader(&cluster).await;
+    wait_for_leader(&cluster).await;
     let ((), mut watch) = cluster.node(1).state().watch(|_| ());
     let drained = cluster.drain(1, drain("kyiv", None)).await;
     assert!(matches!(drained, Outcome::Committed(_)), "{drained:?}");
     assert!(matches!(cluster.state(1, "kyiv"), SiteState::Draining | SiteState::Drained));
-    let record = audited(&mut watch, is_leader_transfer).await.pop().unwrap();
+    let record = collect_audit_entries(&mut watch, is_leader_transfer).await.pop().unwrap();
     let message = record.refused.unwrap().to_string();
     assert_eq!(message, "the leader stays: the target has no other voter");
-    assert_eq!(leader(&cluster).await, 1);
+    assert_eq!(wait_for_leader(&cluster).await, 1);
 }

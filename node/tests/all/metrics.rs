@@ -34,7 +34,7 @@ async fn cluster_with_metrics(sites: &[&str]) -> Cluster {
 }
 
 /// Bootstraps three nodes with a queue, an offline agent and a waiting caller.
-async fn centre() -> Cluster {
+async fn bootstrap_centre() -> Cluster {
     let cluster = cluster_with_metrics(&SITES).await;
     cluster.grant("edge", &[Role::Ingress], Some("lviv")).await;
     let config = QueueConfig::new(queue(), label("Billing"));
@@ -62,7 +62,7 @@ impl Cluster {
         Scrape::parse(&answer)
     }
 
-    /// Scrapes all nodes until the results satisfy `is_so`.
+    /// Scrapes the metrics of all nodes until the results satisfy `condition`.
     async fn scrape_until(&self, what: &str, condition: impl Fn(&[Scrape]) -> bool) -> Vec<Scrape> {
         wait_for(what, async || {
             let mut scrapes = Vec::new();
@@ -104,20 +104,21 @@ async fn get(address: SocketAddr, headers: &str) -> String {
 
 type Labels = BTreeMap<String, String>;
 
-/// The result of a scrape.
+/// The parsed result of scraping a node's metrics.
 #[derive(Debug, Default)]
 struct Scrape {
     /// Metric types by sample name, including any `_total` or `_info` suffix.
     types: BTreeMap<String, String>,
-    /// The names and help texts of the families, in order.
+    /// The names and help texts of the metric families, in order.
     families: Vec<(String, String)>,
     samples: Vec<(String, Labels, f64)>,
 }
 
 impl Scrape {
     /// Parses an HTTP response in the OpenMetrics text format.
-    fn parse(answer: &str) -> Self {
-        let (head, body) = answer.split_once("\r\n\r\n").unwrap_or_else(|| panic!("{answer:?}"));
+    fn parse(response: &str) -> Self {
+        let (head, body) =
+            response.split_once("\r\n\r\n").unwrap_or_else(|| panic!("{response:?}"));
         assert!(head.starts_with("HTTP/1.1 200 OK\r\n"), "{head}");
         let head = head.to_ascii_lowercase();
         assert!(head.contains("\r\ncontent-type: application/openmetrics-text; version=1.0.0"));
@@ -192,7 +193,7 @@ fn parse_sample(line: &str) -> (String, Labels, f64) {
 
 // -- The document -------------------------------------------------------------------------------------
 
-/// Markers around the generated table in the page.
+/// The marker that precedes the generated table in the metrics documentation page.
 const TABLE_START: &str = "<!-- The table is made from a scrape. -->\n";
 const TABLE_END: &str = "<!-- End of the table. -->\n";
 
@@ -200,8 +201,9 @@ fn path() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/metrics.md")
 }
 
-/// Splits the page into the text before the table, the table, and the text after it.
-fn document() -> [String; 3] {
+/// Splits the metrics documentation page into the text before the generated table, the table, and
+/// the text after it.
+fn split_document() -> [String; 3] {
     let page = fs::read_to_string(path()).unwrap();
     let (before, rest) = page.split_once(TABLE_START).unwrap();
     let (table, after) = rest.split_once(TABLE_END).unwrap();
@@ -209,7 +211,7 @@ fn document() -> [String; 3] {
 }
 
 /// Renders one row per metric (name, type, labels, help text) in scrape order.
-fn table(scrape: &Scrape) -> String {
+fn render_table(scrape: &Scrape) -> String {
     let mut labels: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
     for (name, of_sample, _) in &scrape.samples {
         let keys = of_sample.keys().map(String::as_str).filter(|key| *key != "le");
@@ -225,7 +227,7 @@ fn table(scrape: &Scrape) -> String {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn documented_table_matches_scrape() {
-    let cluster = centre().await;
+    let cluster = bootstrap_centre().await;
     // Wait until every family has samples, except the Linux-only ones.
     let scrapes = cluster
         .scrape_until("all is known", |scrapes| {
@@ -238,15 +240,15 @@ async fn documented_table_matches_scrape() {
         })
         .await;
     if env::var_os("UPDATE_DOCS").is_some() {
-        let [before, _, after] = document();
-        let table = table(&scrapes[0]);
+        let [before, _, after] = split_document();
+        let table = render_table(&scrapes[0]);
         let page = format!("{before}{TABLE_START}{table}{TABLE_END}{after}");
         fs::write(path(), page).unwrap();
     }
-    let [_, documented, _] = document();
+    let [_, documented, _] = split_document();
     for scrape in &scrapes {
         assert!(
-            table(scrape) == documented,
+            render_table(scrape) == documented,
             "docs/metrics.md is out of date: run `UPDATE_DOCS=1 cargo test -p quorumcall-node --test all metrics::`"
         );
     }
@@ -254,7 +256,7 @@ async fn documented_table_matches_scrape() {
 
 #[test]
 fn documented_alert_metrics_exist() {
-    let document = document();
+    let document = split_document();
     let rows = document[1].lines().filter_map(|row| row.strip_prefix("| `")?.split('`').next());
     let rows: BTreeSet<&str> = rows.collect();
     let is_part = |c: char| c.is_ascii_alphanumeric() || c == '_';
@@ -275,7 +277,7 @@ fn documented_alert_metrics_exist() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn metrics_reflect_cluster_and_node_state() {
-    let cluster = centre().await;
+    let cluster = bootstrap_centre().await;
     let billing = [("queue", "billing")];
     let scrapes = cluster
         .scrape_until("all have applied the same and hear of each other", |scrapes| {
@@ -357,7 +359,7 @@ async fn metrics_reflect_cluster_and_node_state() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn commands_are_counted_at_receiving_node_and_leader() {
-    let cluster = centre().await;
+    let cluster = bootstrap_centre().await;
     let answers = |scrape: &Scrape, from, outcome| {
         scrape.value("quorumcall_commands_total", &[("from", from), ("outcome", outcome)])
     };

@@ -20,8 +20,9 @@ use openraft_rt::AsyncRuntime;
 /// Timeout for detecting a hung test.
 const TEST_TIMEOUT: Duration = Duration::from_secs(120);
 
-/// Runs on one thread, like a node on a small machine. The query finishes only after a linearizable
-/// read, which requires the nodes to respond to each other.
+/// Checks that a long query does not block nodes that run on one thread, as on a small machine. The
+/// query finishes only after a linearizable read, which requires the nodes to respond to each
+/// other.
 #[tokio::test]
 async fn long_query_does_not_block_single_threaded_nodes() {
     let dir = tempfile::tempdir().unwrap();
@@ -42,7 +43,7 @@ async fn long_query_does_not_block_single_threaded_nodes() {
     };
     let now_ms = SystemClock.now_ms();
     let terms = CertificateValidities {
-        nodes: Validity::of_node(now_ms),
+        nodes: Validity::for_node(now_ms),
         long_lived: Validity::long_lived(now_ms),
     };
     let new_cluster = NewCluster::from_plan(&plan, terms, &mut TokioRuntime::thread_rng()).unwrap();

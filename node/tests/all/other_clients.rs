@@ -7,9 +7,10 @@ use data_encoding::HEXLOWER;
 use prost::Message;
 use proto::api::v1::GetClusterResponse;
 
-/// Queries a node's cluster status with a script from `tests/clients`. `variable` names the
-/// language's library search path. Skips the test if `library` is not installed.
-async fn run_client(program: &str, script: &str, variable: &str, library: &str) {
+/// Queries a node's cluster status with a script from `tests/clients`. `path_variable` is the
+/// environment variable for the language's library search path. Skips the test if `library` is not
+/// installed.
+async fn run_client(program: &str, script: &str, path_variable: &str, library: &str) {
     let library = test_support::cache_dir().join("clients").join(library);
     if !library.exists() {
         let library = library.display();
@@ -25,7 +26,7 @@ async fn run_client(program: &str, script: &str, variable: &str, library: &str) 
         .arg(cluster.setup(1).config.address)
         .arg(format!("nodes.{}.quorumcall.internal", cluster.bootstrapped.bootstrap.cluster))
         .arg(cluster.dir.path().join("all/operator.identity"))
-        .env(variable, library.parent().unwrap())
+        .env(path_variable, library.parent().unwrap())
         .output()
         .unwrap();
     let stderr = String::from_utf8_lossy(&output.stderr);
@@ -36,13 +37,14 @@ async fn run_client(program: &str, script: &str, variable: &str, library: &str) 
     assert_eq!(answer.cluster.unwrap().name, "Test");
 }
 
-/// This client shares its BoringSSL-based core with gRPC for C++, Ruby and PHP.
+/// Checks that gRPC for Python can connect. It shares its BoringSSL-based core with gRPC for C++,
+/// Ruby and PHP.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn grpc_for_python_connects() {
     run_client("python3", "call.py", "PYTHONPATH", "python/grpc").await;
 }
 
-/// This client uses OpenSSL 3.
+/// Checks that gRPC for Node.js, which uses OpenSSL 3, can connect.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn grpc_for_node_js_connects() {
     run_client("node", "call.js", "NODE_PATH", "node_modules/@grpc").await;

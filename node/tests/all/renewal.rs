@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 
-use crate::common::joining::{Joiner, bootstrap, invite, submit_site_command};
+use crate::common::joining::{Joiner, bootstrap, issue_join_token, submit_site_command};
 use crate::common::*;
 use acd::command::SiteCommand;
 use acd::ids::NodeId;
@@ -151,7 +151,7 @@ async fn renewed_certificate_is_served_only_once_persisted() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn learner_certificate_is_renewed_by_voter() {
     let cluster = bootstrap(&["kyiv"]).await;
-    let token = invite(&cluster, 1, "lviv", NodeRole::Learner).await;
+    let token = issue_join_token(&cluster, 1, "lviv", NodeRole::Learner).await;
     let joiner = Joiner::new(&cluster, "lviv").await;
     let pending = joiner.begin(&token);
     let joined = joiner.request_join(&token, &pending).await.unwrap();
@@ -186,7 +186,7 @@ impl RenewalClient {
     async fn renew(&self, request: Vec<u8>) -> Result<RenewResponse, Status> {
         let (node, member) = &self.to;
         let renew_request = RenewRequest { signing_request: request.into() };
-        let answer = self.peers.urgent(*node, member).renew(renew_request).await;
+        let answer = self.peers.urgent_client(*node, member).renew(renew_request).await;
         answer.map(tonic::Response::into_inner)
     }
 }
@@ -195,7 +195,7 @@ impl RenewalClient {
 async fn only_current_members_can_renew_their_own_certificate() {
     let cluster = bootstrap(&["kyiv"]).await;
     let id = cluster.bootstrapped.bootstrap.cluster;
-    let token = invite(&cluster, 1, "lviv", NodeRole::Learner).await;
+    let token = issue_join_token(&cluster, 1, "lviv", NodeRole::Learner).await;
     let lviv = Joiner::new(&cluster, "lviv").await.join(&token).await;
     let incarnation = |node| {
         let one = cluster.node(1).directory().get(node);

@@ -12,7 +12,7 @@ use proto::api::v1::ListRecordsRequest;
 use proto::api::v1::reads_client::ReadsClient;
 
 use crate::common::joining::{
-    HOUR, JoinedNode, Joiner, bootstrap, first_node, grow_to_three, invite, secret,
+    HOUR, JoinedNode, Joiner, bootstrap, first_node, grow_to_three, issue_join_token, secret,
     submit_site_command, token, voters,
 };
 use crate::common::*;
@@ -34,11 +34,11 @@ fn members(cluster: &Cluster) -> Vec<u64> {
 async fn replacement_takes_the_address_and_the_vote_ahead_of_a_spare() {
     let cluster = bootstrap(&["kyiv"]).await;
     let (lviv, dnipro) = grow_to_three(&cluster).await;
-    let spare = invite(&cluster, 3, "odesa", NodeRole::Witness).await;
+    let spare = issue_join_token(&cluster, 3, "odesa", NodeRole::Witness).await;
     let spare = Joiner::new(&cluster, "odesa").await.join(&spare).await;
     let machine = wipe(&cluster, dnipro).await;
 
-    let ordinary = invite(&cluster, 4, "dnipro", NodeRole::Voter).await;
+    let ordinary = issue_join_token(&cluster, 4, "dnipro", NodeRole::Voter).await;
     let error = machine.refused(&ordinary).await;
     assert!(matches!(&error, JoinError::Rejected { code, .. } if code == "address-taken"));
     assert!(error.to_string().contains("join-token --replaces"), "{error}");
@@ -64,7 +64,7 @@ async fn removal_of_a_node_that_never_started_waits_for_no_island() {
     let config = SiteConfig::new(site("lviv"), label("Lviv"));
     let options = SiteOptions { island: Some(Millis::seconds(10)), ..SiteOptions::default() };
     cluster.reply(1, ADMIN, Put::new(WholeSite { config, options })).await;
-    let token = invite(&cluster, 1, "lviv", NodeRole::Learner).await;
+    let token = issue_join_token(&cluster, 1, "lviv", NodeRole::Learner).await;
     let machine = Joiner::new(&cluster, "lviv").await;
     let node = machine.request_join(&token, &machine.begin(&token)).await.unwrap().node;
     drop(machine);

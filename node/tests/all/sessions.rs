@@ -21,7 +21,7 @@ use futures::stream;
 use hyper::Uri;
 use node::TokioRuntime;
 use node::rpc::Channel;
-use node::submit::{Answer, answer_from_wire};
+use node::submit::{Answer, response_from_wire};
 use proto::api::v1::desktop_client::DesktopClient;
 use proto::api::v1::desktop_event::{Event as Told, Stage, Why};
 use proto::api::v1::desktop_request::{Open, Ready, Request as Ask};
@@ -116,8 +116,8 @@ impl<Q, M> TestStream<Q, M> {
     }
 
     /// Returns the next matching message, leaving other messages in the buffer.
-    async fn find<T>(&mut self, what: &str, mut is: impl FnMut(&M) -> Option<T>) -> T {
-        let buffered = self.received.iter().enumerate().find_map(|(at, m)| Some((at, is(m)?)));
+    async fn find<T>(&mut self, what: &str, mut matcher: impl FnMut(&M) -> Option<T>) -> T {
+        let buffered = self.received.iter().enumerate().find_map(|(at, m)| Some((at, matcher(m)?)));
         if let Some((at, found)) = buffered {
             self.received.remove(at);
             return found;
@@ -125,7 +125,7 @@ impl<Q, M> TestStream<Q, M> {
         loop {
             let message = self.next().await.unwrap_or_else(|status| panic!("{what}: {status}"));
             let message = message.unwrap_or_else(|| panic!("{what}: the stream ended"));
-            match is(&message) {
+            match matcher(&message) {
                 Some(found) => return found,
                 None => self.received.push_back(message),
             }
@@ -137,7 +137,7 @@ impl<Q, M> TestStream<Q, M> {
     }
 
     /// Reads the stream to its end and returns the final status.
-    async fn end(&mut self) -> Status {
+    async fn read_to_end(&mut self) -> Status {
         loop {
             match self.next().await {
                 Ok(Some(_)) => {}
@@ -185,10 +185,10 @@ async fn log_in(channel: Channel<TokioRuntime>, agent: &str) -> Desktop {
     open_desktop(channel, open(agent)).await.unwrap()
 }
 
-/// Opens a desktop stream with `first` and returns its final status.
-async fn refused(channel: Channel<TokioRuntime>, first: Ask) -> Status {
-    match open_desktop(channel, first).await {
-        Ok(mut line) => line.end().await,
+/// Opens a desktop stream with `first_request` and returns the stream's final status.
+async fn refused(channel: Channel<TokioRuntime>, first_request: Ask) -> Status {
+    match open_desktop(channel, first_request).await {
+        Ok(mut line) => line.read_to_end().await,
         Err(status) => status,
     }
 }
@@ -214,7 +214,7 @@ impl Desktop {
     async fn wait_answer(&mut self, tag: u64) -> Answer {
         self.find("an answer", |message| match &message.event {
             Some(Told::Answered(answered)) if answered.tag == tag => {
-                Some(answer_from_wire(answered.answer.clone()))
+                Some(response_from_wire(answered.answer.clone()))
             }
             _ => None,
         })
@@ -293,20 +293,20 @@ async fn attach(channel: Channel<TokioRuntime>, ingress: &str, held: &[&str]) ->
     open_ingress(channel, attach_request(ingress, held)).await.unwrap()
 }
 
-/// Opens an ingress stream with `first` and returns its final status.
-async fn attach_error(channel: Channel<TokioRuntime>, first: Report) -> Status {
-    match open_ingress(channel, first).await {
-        Ok(mut line) => line.end().await,
+/// Opens an ingress stream with `first_request` and returns the stream's final status.
+async fn attach_error(channel: Channel<TokioRuntime>, first_request: Report) -> Status {
+    match open_ingress(channel, first_request).await {
+        Ok(mut line) => line.read_to_end().await,
         Err(status) => status,
     }
 }
 
 impl TestIngress {
     /// Waits for the attach response and returns the verdicts on the claimed contacts.
-    async fn attached(&mut self) -> Vec<acd::reply::Verdict> {
+    async fn wait_attached(&mut self) -> Vec<acd::reply::Verdict> {
         let first = self.next().await.unwrap().unwrap();
         let Some(Heard::Attached(attached)) = first.event else { panic!("{first:?}") };
-        match answer_from_wire(attached.verdicts) {
+        match response_from_wire(attached.verdicts) {
             Answer::Committed { reply: acd::reply::Reply::Verdicts(verdicts), .. } => verdicts,
             other => panic!("{other:?}"),
         }
@@ -324,7 +324,7 @@ impl TestIngress {
     async fn wait_outcome(&mut self, tag: u64) -> Answer {
         self.find("an answer", |message| match &message.event {
             Some(Heard::Answered(answered)) if answered.tag == tag => {
-                Some(answer_from_wire(answered.answer.clone()))
+                Some(response_from_wire(answered.answer.clone()))
             }
             _ => None,
         })

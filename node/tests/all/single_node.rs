@@ -7,7 +7,7 @@ use node::config::Profile;
 
 use crate::common::*;
 
-/// Several times this profile's quorum timeout.
+/// How long the node is left idle: several times its timing profile's quorum timeout.
 const IDLE_PERIOD: Duration = Duration::from_secs(1);
 
 /// Commits a command and returns the total of all gaps in attended time so far.

@@ -15,7 +15,8 @@ use acd::time::Millis;
 use node::replica::Watch;
 
 const EDGE: &str = "edge";
-/// Eight heartbeats, at each of which the leader checks which nodes respond.
+/// How long the cluster is observed while idle: eight heartbeats, at each of which the leader
+/// checks which nodes respond.
 const IDLE_PERIOD: Duration = Duration::from_secs(2);
 
 fn agent(id: &str) -> AgentId {
@@ -26,12 +27,12 @@ fn queue() -> QueueId {
 }
 
 impl Cluster {
-    /// Sets up a queue with long timeouts, two agents, and an ingress at node `at`.
-    async fn staff(&self, at: u64) {
+    /// Sets up a queue with long timeouts, two agents, and an ingress at node `node_id`.
+    async fn set_up_queue(&self, node_id: u64) {
         let mut config = QueueConfig::new(queue(), label("Billing"));
         config.offer_timeout = Millis::minutes(10);
         config.handle_max = Millis::hours(1);
-        self.reply(at, ADMIN, ConfigCommand::PutQueue { config, expected: None }).await;
+        self.reply(node_id, ADMIN, ConfigCommand::PutQueue { config, expected: None }).await;
         for name in ["anna", "boris"] {
             let config = AgentConfig {
                 id: agent(name),
@@ -41,28 +42,28 @@ impl Cluster {
                 queues: vec![Assignment { queue: queue(), grade: Grade::new(1).unwrap() }],
                 capacity: Capacity::default(),
             };
-            self.reply(at, ADMIN, ConfigCommand::PutAgent { config, expected: None }).await;
+            self.reply(node_id, ADMIN, ConfigCommand::PutAgent { config, expected: None }).await;
         }
         self.grant(EDGE, &[Role::Ingress], Some("kyiv")).await;
-        self.wait_serving(at).await;
+        self.wait_serving(node_id).await;
         let ingress = principal(EDGE);
-        self.reply(at, EDGE, ContactCommand::Attach { ingress, node: NodeId(at) }).await;
+        self.reply(node_id, EDGE, ContactCommand::Attach { ingress, node: NodeId(node_id) }).await;
     }
 
     /// Logs an agent in at a node.
-    async fn log_in(&self, name: &str, at: u64) -> SessionEpoch {
-        self.wait_serving(at).await;
-        let log_in = AgentCommand::LogIn { agent: agent(name), node: NodeId(at) };
-        let Reply::LoggedIn { epoch, .. } = self.reply(at, name, log_in).await else {
+    async fn log_in(&self, name: &str, node_id: u64) -> SessionEpoch {
+        self.wait_serving(node_id).await;
+        let log_in = AgentCommand::LogIn { agent: agent(name), node: NodeId(node_id) };
+        let Reply::LoggedIn { epoch, .. } = self.reply(node_id, name, log_in).await else {
             panic!("{name} is not logged in")
         };
         epoch
     }
 
     /// Logs an agent in and makes them ready.
-    async fn log_in_ready(&self, name: &str, at: u64) {
-        let epoch = self.log_in(name, at).await;
-        self.reply(at, name, AgentCommand::Ready { agent: agent(name), epoch }).await;
+    async fn log_in_ready(&self, name: &str, node_id: u64) {
+        let epoch = self.log_in(name, node_id).await;
+        self.reply(node_id, name, AgentCommand::Ready { agent: agent(name), epoch }).await;
     }
 
     async fn enqueue_call(&self, id: &str, at: u64) {
@@ -70,14 +71,14 @@ impl Cluster {
         self.reply(at, EDGE, ContactCommand::Enqueue(enqueue)).await;
     }
 
-    /// Waits until a node's state satisfies `is_so`.
-    async fn wait_state(&self, at: u64, what: &str, condition: impl Fn(&Centre) -> bool) {
-        wait_until(what, || condition(self.node(at).state().view().centre())).await;
+    /// Waits until a node's state satisfies `condition`.
+    async fn wait_state(&self, node_id: u64, what: &str, condition: impl Fn(&Centre) -> bool) {
+        wait_until(what, || condition(self.node(node_id).state().view().centre())).await;
     }
 
     /// Waits until the log stays almost idle across many of the leader's liveness checks.
-    async fn wait_idle(&self, at: u64) {
-        let applied = || self.node(at).state().last_applied();
+    async fn wait_idle(&self, node_id: u64) {
+        let applied = || self.node(node_id).state().last_applied();
         let mut before = applied();
         wait_for("nothing is written while nothing happens", async || {
             tokio::time::sleep(IDLE_PERIOD).await;
@@ -88,8 +89,8 @@ impl Cluster {
     }
 
     /// Returns the events that a watch has received so far.
-    async fn received_events(&self, at: u64, watch: &mut Watch) -> Vec<Event> {
-        self.reply(at, ADMIN, put_skill("the-end")).await;
+    async fn received_events(&self, node_id: u64, watch: &mut Watch) -> Vec<Event> {
+        self.reply(node_id, ADMIN, put_skill("the-end")).await;
         let is_end = |event: &Event| matches!(event, Event::Config { id, .. } if id == "the-end");
         let mut seen = Vec::new();
         while !seen.iter().any(is_end) {
@@ -118,13 +119,13 @@ fn state(centre: &Centre, id: &str) -> Option<SiteState> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn offers_move_elsewhere_while_leader_site_is_lost() {
     let mut cluster = Cluster::bootstrap("").await;
-    let gone = leader(&cluster).await;
+    let gone = wait_for_leader(&cluster).await;
     let survivor = gone % 3 + 1;
-    let city = SITES[gone as usize - 1];
-    let mut config = SiteConfig::new(site(city), label(city));
+    let site_name = SITES[gone as usize - 1];
+    let mut config = SiteConfig::new(site(site_name), label(site_name));
     config.return_mode = ReturnMode::After(Millis(300));
     cluster.reply(survivor, ADMIN, SiteCommand::Put { config, expected: None }).await;
-    cluster.staff(survivor).await;
+    cluster.set_up_queue(survivor).await;
     cluster.log_in_ready("anna", gone).await;
     cluster.enqueue_call("call-1", survivor).await;
     cluster
@@ -136,7 +137,7 @@ async fn offers_move_elsewhere_while_leader_site_is_lost() {
 
     cluster.stop(gone).await;
     cluster
-        .wait_state(survivor, "the city is lost", |c| state(c, city) == Some(SiteState::Lost))
+        .wait_state(survivor, "the city is lost", |c| state(c, site_name) == Some(SiteState::Lost))
         .await;
     let is_elsewhere = |c: &Centre| offered_to(c, "call-1").as_deref() == Some("boris");
     cluster.wait_state(survivor, "the call rings elsewhere", is_elsewhere).await;
@@ -146,7 +147,9 @@ async fn offers_move_elsewhere_while_leader_site_is_lost() {
     cluster.wait_idle(survivor).await;
 
     cluster.start(gone).await;
-    cluster.wait_state(survivor, "it is back", |c| state(c, city) == Some(SiteState::Active)).await;
+    cluster
+        .wait_state(survivor, "it is back", |c| state(c, site_name) == Some(SiteState::Active))
+        .await;
     cluster.log_in("anna", gone).await;
     cluster.enqueue_call("call-2", survivor).await;
     let is_offered = |c: &Centre| offered_to(c, "call-2").as_deref() == Some("anna");
@@ -155,7 +158,7 @@ async fn offers_move_elsewhere_while_leader_site_is_lost() {
 
     let events = cluster.received_events(survivor, &mut watch).await;
     let states = events.iter().filter_map(|event| match event {
-        Event::Site { site, state } if site.as_str() == city => Some(state.word()),
+        Event::Site { site, state } if site.as_str() == site_name => Some(state.word()),
         _ => None,
     });
     let states: Vec<_> = states.collect();
@@ -181,10 +184,10 @@ async fn losing_one_node_of_site_loses_only_its_sessions() {
         ..ClusterOptions::default()
     })
     .await;
-    let leads = leader(&cluster).await;
+    let leads = wait_for_leader(&cluster).await;
     let gone = if leads == 1 { 2 } else { 1 };
     let neighbour = 3 - gone;
-    cluster.staff(3).await;
+    cluster.set_up_queue(3).await;
     cluster.log_in_ready("anna", gone).await;
     cluster.enqueue_call("call-1", 3).await;
     cluster.wait_state(3, "the call rings there", |c| offered_to(c, "call-1").is_some()).await;

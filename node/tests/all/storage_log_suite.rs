@@ -15,7 +15,8 @@ use openraft::type_config::alias::SnapshotOf;
 
 type Raft = Types<TokioRuntime>;
 
-/// A minimal state machine for the suite, which tracks only its log position.
+/// A minimal state machine for openraft's log storage test suite, which tracks only its log
+/// position.
 #[derive(Clone, Default)]
 struct MinimalStateMachine(Arc<Mutex<State>>);
 

@@ -5,7 +5,7 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll};
 
-use crate::common::joining::{Joiner, bootstrap, invite, submit_site_command, token};
+use crate::common::joining::{Joiner, bootstrap, issue_join_token, submit_site_command, token};
 use crate::common::*;
 use acd::command::SiteCommand;
 use acd::site::NodeRole;
@@ -32,7 +32,7 @@ fn tls(cluster: &Cluster) -> Arc<rustls::ClientConfig> {
 /// Opens an unauthenticated connection to node 1.
 fn channel(cluster: &Cluster) -> Channel<TokioRuntime> {
     let server_name = join_name(cluster.bootstrapped.bootstrap.cluster);
-    let known = cluster.dial(1, &cluster.bootstrapped.operator);
+    let known = cluster.dial_config(1, &cluster.bootstrapped.operator);
     Channel::new(DialConfig { server_name, tls: tls(cluster).into(), ..known }, Timer::start())
 }
 
@@ -55,7 +55,7 @@ fn request(token: &Token, address: &str) -> api::JoinRequest {
         rules: acd::limits::CLUSTER_VERSION_MAX,
         ..Default::default()
     };
-    token.key().prove(&mut request);
+    token.key().sign(&mut request);
     request
 }
 
@@ -66,7 +66,7 @@ fn code(outcome: Outcome) -> String {
     }
 }
 
-/// A body that never ends.
+/// An HTTP body that never ends.
 struct EndlessBody;
 
 impl Body for EndlessBody {
@@ -84,7 +84,7 @@ impl Body for EndlessBody {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn slow_unauthenticated_clients_do_not_block_joins() {
     let cluster = bootstrap(&["kyiv"]).await;
-    let token = invite(&cluster, 1, "lviv", NodeRole::Learner).await;
+    let token = issue_join_token(&cluster, 1, "lviv", NodeRole::Learner).await;
     let mut connections = Vec::new();
     let mut calls = Vec::new();
     for number in 0..2 * UNAUTHENTICATED_MAX {
@@ -117,8 +117,8 @@ async fn slow_unauthenticated_clients_do_not_block_joins() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn invalid_token_reveals_nothing_and_needs_no_quorum() {
     let mut cluster = bootstrap(&["kyiv", "lviv", "dnipro"]).await;
-    let valid_token = invite(&cluster, 1, "odesa", NodeRole::Learner).await;
-    let revoked = invite(&cluster, 2, "odesa", NodeRole::Learner).await;
+    let valid_token = issue_join_token(&cluster, 1, "odesa", NodeRole::Learner).await;
+    let revoked = issue_join_token(&cluster, 2, "odesa", NodeRole::Learner).await;
     let (state, hash) = (cluster.node(1).state(), revoked.hash());
     let id_here = || state.view().centre().tokens().find(|t| t.hash == hash).map(|token| token.id);
     // Here and below, the leader may reply before this node has applied the command.
@@ -148,7 +148,7 @@ async fn invalid_token_reveals_nothing_and_needs_no_quorum() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn man_in_the_middle_cannot_reuse_join_request() {
     let cluster = bootstrap(&["kyiv"]).await;
-    let token = invite(&cluster, 1, "lviv", NodeRole::Learner).await;
+    let token = issue_join_token(&cluster, 1, "lviv", NodeRole::Learner).await;
     let joiner = Joiner::new(&cluster, "lviv").await;
     let other = Joiner::new(&cluster, "elsewhere").await;
     let sent = request(&token, &joiner.address);

@@ -34,26 +34,29 @@ impl Cluster {
         operator.finalize_upgrade(upgrade_request).await.unwrap().into_inner().answer.unwrap()
     }
 
-    /// Retries until the outcome is final; a new leader cannot give one yet.
+    /// Retries finalising an upgrade until the outcome is final, which a newly elected leader
+    /// cannot give yet.
     async fn final_outcome(
         &self,
-        at: u64,
+        node_id: u64,
         upgrade_request: api::FinalizeUpgradeRequest,
     ) -> Outcome {
-        wait_for("an answer", async || match self.finalize(at, upgrade_request.clone()).await {
-            Outcome::Unavailable(_) | Outcome::Unknown(_) => None,
-            answer => Some(answer),
+        wait_for("an answer", async || {
+            match self.finalize(node_id, upgrade_request.clone()).await {
+                Outcome::Unavailable(_) | Outcome::Unknown(_) => None,
+                answer => Some(answer),
+            }
         })
         .await
     }
 
-    /// Waits until the reason why the upgrade is blocked contains `part`, and returns the reason.
-    /// Nodes report their versions once a second.
-    async fn wait_blocked(&self, at: u64, part: &str) -> String {
-        wait_for(part, async || match self.final_outcome(at, finalize(2)).await {
+    /// Waits until the reason why the upgrade is blocked contains `substring`, and returns the
+    /// reason. Nodes report their versions once a second.
+    async fn wait_blocked(&self, node_id: u64, substring: &str) -> String {
+        wait_for(substring, async || match self.final_outcome(node_id, finalize(2)).await {
             Outcome::Refused(refused) => {
                 assert_eq!(refused.code, "upgrade-waits", "{}", refused.message);
-                refused.message.contains(part).then_some(refused.message)
+                refused.message.contains(substring).then_some(refused.message)
             }
             other => panic!("{other:?}"),
         })
@@ -61,7 +64,7 @@ impl Cluster {
     }
 
     /// Cancels a node's retirement through the API.
-    async fn cancel_retirement(&self, at: u64, node: u64) -> Outcome {
+    async fn cancel_retirement(&self, via_node: u64, node: u64) -> Outcome {
         let command = SiteCommand::KeepNode { node: NodeId(node), expected: None };
         let submission = submission(ADMIN, command);
         let stored = stored::Submission::decode(&*encode_submission(&submission)).unwrap();
@@ -72,16 +75,16 @@ impl Cluster {
             command: Some(command),
         };
         wait_for("an answer", async || {
-            let mut operator = self.administration(at, &self.bootstrapped.operator);
+            let mut operator = self.administration(via_node, &self.bootstrapped.operator);
             let answer = operator.steer_site(steer.clone()).await.unwrap().into_inner().answer;
             answer.filter(|answer| !matches!(answer, Outcome::Unavailable(_) | Outcome::Unknown(_)))
         })
         .await
     }
 
-    /// Returns the feature level that each member supports, as known to node `at`.
-    async fn supported_levels(&self, at: u64) -> Vec<Option<u32>> {
-        let channel = self.channel(at, &self.bootstrapped.operator);
+    /// Returns the feature level that each member supports, as known to node `node_id`.
+    async fn supported_levels(&self, node_id: u64) -> Vec<Option<u32>> {
+        let channel = self.channel(node_id, &self.bootstrapped.operator);
         let mut reads = ReadsClient::with_origin(channel, origin());
         let upgrade_request = api::GetClusterRequest { linearizable: false };
         let cluster =
@@ -153,7 +156,7 @@ async fn feature_level_rises_once_all_nodes_support_it() {
     let ((), mut watch) = cluster.node(1).state().watch(|_| ());
     cluster.start_at_level(3, 2).await.unwrap();
     cluster.wait_supported_levels(1, [Some(2); 3]).await;
-    let leads = leader(&cluster).await;
+    let leads = wait_for_leader(&cluster).await;
     cluster.wait_supported_levels(leads, [Some(2); 3]).await;
     let too_high = cluster.final_outcome(leads % 3 + 1, finalize(3)).await;
     let Outcome::Refused(refused) = too_high else { panic!("{too_high:?}") };
@@ -193,7 +196,7 @@ async fn node_below_cluster_feature_level_stops_until_upgraded() {
     let upgrade_request = finalize(2);
     let done = cluster.final_outcome(1, upgrade_request).await;
     assert!(matches!(done, Outcome::Committed(_)), "{done:?}");
-    let older = leader(&cluster).await % 3 + 1;
+    let older = wait_for_leader(&cluster).await % 3 + 1;
     cluster.stop(older).await;
     let why = match cluster.start_at_level(older, 1).await {
         // The node applies entries known to be committed during start-up, and the rest shortly

@@ -8,11 +8,11 @@ use node::program::{LogFormat, RunOptions, run_in_foreground};
 use test_support::stalled_socket_pair;
 
 /// Runs one test of this binary in a child process.
-fn run(test: &str, errors: impl Into<Stdio>) -> Output {
+fn run(test: &str, stderr: impl Into<Stdio>) -> Output {
     let mut child = Command::new(std::env::current_exe().unwrap());
     // Backtraces are slow.
     child.args(["--exact", test, "--ignored", "--nocapture"]).env_remove("RUST_BACKTRACE");
-    child.stderr(errors).output().unwrap()
+    child.stderr(stderr).output().unwrap()
 }
 
 /// Runs `work` as the daemon would, until a concurrent task panics.

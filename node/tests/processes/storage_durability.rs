@@ -17,7 +17,7 @@ use openraft_rt_tokio::TokioRuntime;
 
 /// The environment variable that holds the traced process's data directory.
 const DIR: &str = "QUORUMCALL_TEST_FOLDER";
-/// The file that receives one line per acknowledgement or failure.
+/// The file to which the traced process writes one line per storage acknowledgement or failure.
 const ACK_FILE: &str = "told";
 const ROUNDS: u64 = 20;
 
@@ -63,13 +63,13 @@ async fn traced() {
 
 /// Runs the traced process. Returns the `strace` output and the recorded acknowledgements, or
 /// `None` if tracing is unavailable.
-fn trace(dir: &Path, more: &[&str]) -> Option<(String, Vec<String>)> {
+fn trace(dir: &Path, extra_args: &[&str]) -> Option<(String, Vec<String>)> {
     let output = dir.join("strace.out");
     let status = Command::new("strace")
         .args(["-f", "-y", "-o"])
         .arg(&output)
         .args(["-e", "trace=write,writev,pwrite64,fdatasync,fsync,unlink,unlinkat"])
-        .args(more)
+        .args(extra_args)
         .arg(std::env::current_exe().expect("the test binary's path"))
         .args(["--exact", "storage_durability::traced", "--ignored", "--quiet"])
         .env(DIR, dir)

@@ -7,8 +7,9 @@ use quorumcall_proto::stored::v1::LogId;
 use tonic::codec::{Decoder, Streaming};
 use tonic::{Code, Status};
 
-/// Returns the first message in a call's body, or the status that the sender would receive.
-fn first(
+/// Decodes the first message in a gRPC request body. On failure, returns the status code and
+/// message that the sender would receive.
+fn decode_first_message(
     decoder: impl Decoder<Item = AppendRequest, Error = Status> + Send + 'static,
     message: &str,
 ) -> Result<Option<AppendRequest>, (Code, String)> {
@@ -26,7 +27,7 @@ fn decoder_works_under_its_released_name() {
     let log_id = Some(LogId { term: 7, ..LogId::default() });
     let entries = vec![LogEntry { log_id, payload: "abc".into() }];
     let request = AppendRequest { entries, ..AppendRequest::default() };
-    assert_eq!(first(MessageDecoder::default(), whole), Ok(Some(request)));
-    let cut_short = first(MessageDecoder::default(), "\x1a\x09\n");
+    assert_eq!(decode_first_message(MessageDecoder::default(), whole), Ok(Some(request)));
+    let cut_short = decode_first_message(MessageDecoder::default(), "\x1a\x09\n");
     assert_eq!(cut_short.map_err(|(code, _)| code), Err(Code::Internal));
 }

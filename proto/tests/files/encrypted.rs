@@ -4,9 +4,9 @@ use std::io::{Cursor, Read};
 
 use quorumcall_proto::encrypted::{Encrypter, open};
 
-/// Sizes of the file header, a part and a tag.
+/// Size in bytes of an encrypted file's header.
 const FILE_HEADER_BYTES: usize = 28;
-const PART_BYTES: usize = 64 << 10;
+const CHUNK_BYTES: usize = 64 << 10;
 const TAG_BYTES: usize = 16;
 const PASSPHRASE: &[u8] = b"correct horse battery staple";
 
@@ -29,8 +29,8 @@ fn read(file: &[u8], passphrase: Option<&[u8]>) -> Result<Vec<u8>, String> {
 
 #[test]
 fn encryption_round_trips_at_any_length() {
-    let text: Vec<u8> = (0..3 * PART_BYTES).map(|n| (n % 251) as u8).collect();
-    for length in [0, 1, PART_BYTES - 1, PART_BYTES, PART_BYTES + 1, 3 * PART_BYTES] {
+    let text: Vec<u8> = (0..3 * CHUNK_BYTES).map(|n| (n % 251) as u8).collect();
+    for length in [0, 1, CHUNK_BYTES - 1, CHUNK_BYTES, CHUNK_BYTES + 1, 3 * CHUNK_BYTES] {
         let (first, second) = text[..length].split_at(length / 3);
         let file = encrypted(&[first, second]);
         assert_eq!(read(&file, Some(PASSPHRASE)).as_deref(), Ok(&text[..length]), "{length}");
@@ -40,13 +40,13 @@ fn encryption_round_trips_at_any_length() {
 
 #[test]
 fn wrong_passphrase_and_corruption_are_detected() {
-    let text = vec![7; 2 * PART_BYTES + 5];
+    let text = vec![7; 2 * CHUNK_BYTES + 5];
     let file = encrypted(&[&text]);
     assert_eq!(read(&file, None), Err("it is encrypted by a passphrase".into()));
     let other = read(&file, Some(b"another one"));
     let wrong_passphrase = "it is encrypted by another passphrase, or its beginning is damaged";
     assert_eq!(other, Err(wrong_passphrase.into()));
-    let part = PART_BYTES + TAG_BYTES;
+    let part = CHUNK_BYTES + TAG_BYTES;
     let (head, parts) = file.split_at(FILE_HEADER_BYTES);
     let swapped = [head, &parts[part..2 * part], &parts[..part], &parts[2 * part..]].concat();
     let mut changed = file.clone();

@@ -18,7 +18,8 @@ use quorumcall_proto::older;
 
 const DIR: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released");
 
-/// The members of each message, enum and service, keyed by kind and full name.
+/// A protobuf schema: the members of each message, enum and service, keyed by its kind and full
+/// name.
 type Contract = BTreeMap<String, BTreeSet<String>>;
 
 fn contract(files: &FileDescriptorSet) -> Contract {
@@ -51,7 +52,7 @@ fn contract(files: &FileDescriptorSet) -> Contract {
 
 fn add_message(scope: &str, message: &DescriptorProto, all: &mut Contract) {
     let name = format!("{scope}.{}", message.name());
-    let fields = message.field.iter().map(|field| field_text(message, field));
+    let fields = message.field.iter().map(|field| format_field(message, field));
     all.insert(format!("message {name}"), fields.collect());
     for inner in &message.nested_type {
         add_message(&name, inner, all);
@@ -66,9 +67,9 @@ fn add_enum(scope: &str, values: &EnumDescriptorProto, all: &mut Contract) {
     all.insert(format!("enum {scope}.{}", values.name()), texts.collect());
 }
 
-/// Formats a field, as in `7 optional uint32 grade` or
-/// `2 .quorumcall.api.v1.Refused refused of answer`.
-fn field_text(message: &DescriptorProto, field: &FieldDescriptorProto) -> String {
+/// Formats a protobuf field's number, label, type and name as one line, such as
+/// `7 optional uint32 grade`.
+fn format_field(message: &DescriptorProto, field: &FieldDescriptorProto) -> String {
     let label = match field.label() {
         Label::Repeated => "repeated ",
         _ if field.proto3_optional() => "optional ",
@@ -89,8 +90,8 @@ fn current_contract() -> Contract {
     contract(&FileDescriptorSet::decode(&*descriptors).expect("descriptors"))
 }
 
-/// Loads the contract of a release.
-fn released(path: &Path) -> Contract {
+/// Loads the protobuf schema of an earlier release from the file at `path`.
+fn load_released_contract(path: &Path) -> Contract {
     let text = fs::read_to_string(path).expect("a text");
     let lines = text.lines().map(|line| {
         let (name, released_members) =
@@ -102,30 +103,32 @@ fn released(path: &Path) -> Contract {
     lines.collect()
 }
 
-/// Collects the field-number paths of all fields in a message, recursively, that a release lacked.
+/// Recursively collects into `found` the field-number paths of the fields of `message` that an
+/// earlier release lacked. `contracts` holds the current schema, then that release's.
 fn find_newer_fields(
     message: &str,
     field_path: &[u32],
-    releases: [&Contract; 2],
+    contracts: [&Contract; 2],
     found: &mut Vec<Vec<u32>>,
 ) {
-    let [today, release] = releases.map(|contract| contract.get(&format!("message {message}")));
+    let [today, release] = contracts.map(|contract| contract.get(&format!("message {message}")));
     for field in today.into_iter().flatten() {
         let number = field.split(' ').next().and_then(|number| number.parse().ok());
         let field_path = [field_path, &[number.expect("a field has a number")]].concat();
         if release.is_none_or(|release| !release.contains(field)) {
             found.push(field_path);
         } else if let Some(inner) = field.split(' ').find_map(|word| word.strip_prefix('.')) {
-            find_newer_fields(inner, &field_path, releases, found);
+            find_newer_fields(inner, &field_path, contracts, found);
         }
     }
 }
 
-/// Otherwise nodes of that release and of this one would diverge during an upgrade.
+/// Checks that every log field added since a release is skipped at that release's feature level.
+/// Otherwise old and new nodes would diverge during an upgrade.
 #[test]
 fn new_log_fields_are_skipped_below_their_feature_level() {
     for (release, level) in [("5d74c742", 3), ("092e8bd4", 4)] {
-        let contract = released(&Path::new(DIR).join(release));
+        let contract = load_released_contract(&Path::new(DIR).join(release));
         let mut found = Vec::new();
         find_newer_fields(
             "quorumcall.stored.v1.Submission",
@@ -143,12 +146,14 @@ fn new_log_fields_are_skipped_below_their_feature_level() {
     }
 }
 
-/// An older binary rejects a command with an unknown enum value, so the command's row in
-/// `acd/src/command/metadata.rs` must require a later feature level for that value. Add a new value
-/// here only after doing so.
+/// Checks that every enum value added since the first release is known to require a later feature
+/// level.
+///
+/// An older binary rejects a command with an unknown enum value. Add a new value to this test only
+/// once the command's row in `acd/src/command/metadata.rs` requires a later level for it.
 #[test]
 fn new_enum_values_require_later_feature_level() {
-    let release = released(&Path::new(DIR).join("5d74c742"));
+    let release = load_released_contract(&Path::new(DIR).join("5d74c742"));
     let later = current_contract().into_iter().filter_map(|(name, current_members)| {
         let released_members =
             release.get(&name).filter(|_| name.starts_with("enum quorumcall.stored."))?;
@@ -174,7 +179,7 @@ fn released_contract_is_still_supported() {
         if path.extension().is_some_and(|extension| extension == "rs") {
             continue;
         }
-        for (name, released_members) in released(&path) {
+        for (name, released_members) in load_released_contract(&path) {
             let current_members = today.get(&name);
             if current_members.is_none() {
                 lost.push(name.clone());

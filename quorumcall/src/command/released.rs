@@ -21,22 +21,23 @@ fn parser_for(name: &str) -> Command {
     program
 }
 
-/// An argument in the list's notation: `SITE`, `[AGENT]…`, `[-o|--output table|json]`,
-/// `[--watch [DURATION]]`.
+/// A command-line argument of an earlier release, parsed from usage notation such as `SITE`,
+/// `[AGENT]…`, `[-o|--output table|json]` or `[--watch [DURATION]]`.
 #[derive(Debug)]
 struct ReleasedArgument<'a> {
-    /// The short and long names. Empty for a positional argument.
+    /// The option's short and long names. Empty for a positional argument.
     names: Vec<&'a str>,
-    /// The value's name, or its possible values.
+    /// The placeholder for the argument's value, or its possible values. `None` for a flag.
     value: Option<&'a str>,
     is_required: bool,
     /// Whether the argument may be repeated.
-    is_list: bool,
+    is_repeatable: bool,
 }
 
 impl<'a> ReleasedArgument<'a> {
     fn read(text: &'a str) -> Self {
-        let (text, is_list) = text.strip_suffix('…').map_or((text, false), |text| (text, true));
+        let (text, is_repeatable) =
+            text.strip_suffix('…').map_or((text, false), |text| (text, true));
         let inner = text.strip_prefix('[').and_then(|text| text.strip_suffix(']'));
         let (names, value) = match inner.unwrap_or(text).split_once(' ') {
             Some((names, value)) => (names, Some(value)),
@@ -44,7 +45,7 @@ impl<'a> ReleasedArgument<'a> {
             None => ("", inner.or(Some(text))),
         };
         let names = names.split('|').filter(|name| !name.is_empty()).collect();
-        Self { names, value, is_required: inner.is_none(), is_list }
+        Self { names, value, is_required: inner.is_none(), is_repeatable }
     }
 
     fn is_named(&self, arg: &Arg) -> bool {
@@ -57,8 +58,8 @@ impl<'a> ReleasedArgument<'a> {
         })
     }
 
-    /// Returns why the released usage of this argument is no longer accepted, or `None` if it still
-    /// is.
+    /// Returns why `arg` no longer accepts this argument's usage from the earlier release, or
+    /// `None` if it still does.
     fn incompatibility(&self, arg: &Arg) -> Option<&'static str> {
         let takes_value = arg.get_action().takes_values();
         let may_be_bare = arg.get_num_args().is_some_and(|values| values.min_values() == 0);
@@ -68,7 +69,7 @@ impl<'a> ReleasedArgument<'a> {
         };
         match self.value {
             _ if arg.is_required_set() && !self.is_required => Some("has to be given now"),
-            _ if self.is_list && !matches!(arg.get_action(), ArgAction::Append) => {
+            _ if self.is_repeatable && !matches!(arg.get_action(), ArgAction::Append) => {
                 Some("can be given only once")
             }
             None if takes_value && !may_be_bare => Some("needs a value now"),
@@ -80,7 +81,8 @@ impl<'a> ReleasedArgument<'a> {
     }
 }
 
-/// Returns the ways in which `command` is incompatible with its released arguments.
+/// Describes each incompatibility between `command` and the arguments that it accepted in an
+/// earlier release.
 fn incompatibilities(command: &Command, released: &[ReleasedArgument]) -> Vec<String> {
     let mut lost = Vec::new();
     let mut matched = Vec::new();

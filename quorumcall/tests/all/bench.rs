@@ -8,7 +8,7 @@ use serde_json::Value;
 use test_support::ClusterPermit;
 
 use crate::released::check_keys;
-use crate::world::{address, wait_for_listener};
+use crate::world::{reserve_address, wait_for_listener};
 
 fn bench(args: &[&str]) -> Output {
     let mut command = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
@@ -25,15 +25,16 @@ fn result(args: &[&str]) -> Value {
     serde_json::from_slice(&output.stdout).expect("JSON")
 }
 
-/// Checks a routed run, which takes three commands per contact.
-fn check(result: &Value, contacts: u64) {
+/// Checks the JSON result of a benchmark that routed `contacts` contacts, at three commands per
+/// contact.
+fn check_routed_result(result: &Value, contacts: u64) {
     assert_eq!(result["contacts"], contacts, "{result}");
     assert_eq!(result["committed"], contacts * 3, "{result}");
-    check_all(result);
+    check_invariants(result);
 }
 
-/// Checks the invariants of every run.
-fn check_all(result: &Value) {
+/// Checks the invariants that the JSON result of any benchmark run must satisfy.
+fn check_invariants(result: &Value) {
     check_keys("bench", result);
     assert_eq!(result["refused"], serde_json::json!({}));
     assert_eq!((&result["unavailable"], &result["unknown"]), (&0.into(), &0.into()));
@@ -46,7 +47,7 @@ fn check_all(result: &Value) {
 }
 
 const SMALL: [&str; 6] = ["--contacts", "60", "--in-flight", "4", "--agents", "9"];
-/// A timing profile that keeps the leader stable on a busy machine.
+/// Arguments that select the `wan` timing profile, which keeps the leader stable on a busy machine.
 const STABLE_PROFILE: [&str; 2] = ["--profile", "wan"];
 
 fn small<'a>(more: &[&'a str]) -> Vec<&'a str> {
@@ -55,28 +56,28 @@ fn small<'a>(more: &[&'a str]) -> Vec<&'a str> {
 
 #[test]
 fn routed_contact_takes_three_commands_on_every_path() {
-    let _turn = ClusterPermit::quiet();
+    let _turn = ClusterPermit::acquire_idle();
     let three = result(&small(&[]));
-    check(&three, 60);
+    check_routed_result(&three, 60);
     assert_eq!((&three["nodes"], &three["agents"]), (&3.into(), &9.into()));
     assert!(three["routed_per_s"].as_f64().is_some_and(|rate| rate > 0.0));
     assert!(three["routed_latency_ms"]["p50"].as_f64().is_some());
     let unary = result(&small(&["--nodes", "1", "--path", "unary", "--half-load"]));
-    check(&unary, 60);
+    check_routed_result(&unary, 60);
     let half = &unary["half_load"];
     assert!(half["begun_per_s"].as_f64().is_some_and(|rate| rate > 0.0), "{unary}");
     assert!(half["latency_ms"]["p99"].as_f64().is_some_and(|ms| ms > 0.0), "{unary}");
     let sessions = result(&small(&["--nodes", "1", "--path", "sessions"]));
-    check(&sessions, 60);
+    check_routed_result(&sessions, 60);
     assert_eq!(sessions["sessions"]["broken"], 0);
     assert!(sessions["sessions"]["back_s"].is_null());
 }
 
 #[test]
 fn agents_fail_over_when_their_node_dies() {
-    let _turn = ClusterPermit::quiet();
+    let _turn = ClusterPermit::acquire_idle();
     let lost = result(&small(&["--path", "sessions", "--lose-node"]));
-    check(&lost, 60);
+    check_routed_result(&lost, 60);
     assert!(lost["sessions"]["back_s"].as_f64().is_some_and(|seconds| seconds > 0.0), "{lost}");
     let single_node = bench(&["--path", "sessions", "--lose-node", "--nodes", "1"]);
     assert_eq!(single_node.status.code(), Some(2), "{}", text(&single_node.stderr));
@@ -89,7 +90,7 @@ fn agents_fail_over_when_their_node_dies() {
 
 #[test]
 fn command_mode_takes_two_commands_per_contact() {
-    let _turn = ClusterPermit::quiet();
+    let _turn = ClusterPermit::acquire_idle();
     let commands = ["--mode", "commands", "--nodes", "1"];
     // A unit with no contact to hang up enqueues another. Responses arrive in any order, so up to
     // four contacts (the in-flight limit) remain at the end: 120 = 2 × contacts − remaining.
@@ -97,7 +98,7 @@ fn command_mode_takes_two_commands_per_contact() {
         let contacts = result["contacts"].as_u64().expect("a number");
         assert!((60..=62).contains(&contacts), "{result}");
         assert_eq!(result["committed"], 120, "{result}");
-        check_all(result);
+        check_invariants(result);
     };
     let stream = result(&small(&[&commands[..], &["--waiting", "25"]].concat()));
     check_commands(&stream);
@@ -108,7 +109,8 @@ fn command_mode_takes_two_commands_per_contact() {
     assert_eq!((&sessions["committed"], &sessions["contacts"]), (&120.into(), &0.into()));
 }
 
-/// A node restarted from the directory left by a run. It exits with this process.
+/// A node process restarted from the data directory that a benchmark left behind. It exits when the
+/// test process does.
 struct RestartedNode {
     node: Child,
     dir: PathBuf,
@@ -135,13 +137,16 @@ impl Drop for RestartedNode {
 
 #[test]
 fn existing_cluster_accepts_bench_but_not_replay() {
-    let _turn = ClusterPermit::quiet();
+    let _turn = ClusterPermit::acquire_idle();
     let dir = test_support::folder(env!("CARGO_TARGET_TMPDIR"), "bench-left");
     let named = dir.display().to_string();
-    check(&result(&small(&["--nodes", "1", "--folder", &named])), 60);
+    check_routed_result(&result(&small(&["--nodes", "1", "--folder", &named])), 60);
     let _left = RestartedNode::start(&dir);
     let identity = dir.join("cluster/operator.identity").display().to_string();
-    check(&result(&[&SMALL[..], &["--warm-up", "0s", "--identity", &identity]].concat()), 60);
+    check_routed_result(
+        &result(&[&SMALL[..], &["--warm-up", "0s", "--identity", &identity]].concat()),
+        60,
+    );
 
     let header = "vru+line\tcall_id\tcustomer_id\tpriority\ttype\tdate\tvru_entry\tvru_exit\t\
                   q_start\tq_exit\tq_time\toutcome\tser_start\tser_exit\tser_time\tserver";
@@ -159,12 +164,12 @@ fn existing_cluster_accepts_bench_but_not_replay() {
 
 #[test]
 fn etcd_is_measured_with_same_client() {
-    let _turn = ClusterPermit::quiet();
+    let _turn = ClusterPermit::acquire_idle();
     let etcd = Path::new("/usr/bin/etcd");
     if !etcd.exists() {
         return test_support::skip(format_args!("there is no {}", etcd.display()));
     }
-    let [client, peer] = [address(), address()];
+    let [client, peer] = [reserve_address(), reserve_address()];
     let dir = test_support::folder(env!("CARGO_TARGET_TMPDIR"), "etcd").join("data");
     let mut command = Command::new(etcd);
     command.arg("--data-dir").arg(&dir);

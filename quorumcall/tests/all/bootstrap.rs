@@ -6,16 +6,16 @@ use std::time::{Duration, Instant};
 use test_support::ClusterPermit;
 
 use crate::console::pane::Pane;
-use crate::world::{TEST_TIMEOUT, World, address, json, text, voters, with_long_timeout};
+use crate::world::{TEST_TIMEOUT, World, json, reserve_address, text, voters, with_long_timeout};
 
-/// Returns a node's stdout.
-fn node_stdout(world: &World, data: &str) -> String {
-    std::fs::read_to_string(world.data_path(&format!("{data}.out"))).unwrap_or_default()
+/// Returns the captured standard output of the node whose data directory is `dir_name`.
+fn node_stdout(world: &World, dir_name: &str) -> String {
+    std::fs::read_to_string(world.data_path(&format!("{dir_name}.out"))).unwrap_or_default()
 }
 
 #[test]
 fn bootstrapped_cluster_survives_node_replacement_and_site_loss() {
-    let _turn = ClusterPermit::quiet();
+    let _turn = ClusterPermit::acquire_idle();
     let mut world = World::bootstrap_single("from-nothing");
     identity_is_issued_rotated_and_revoked(&world);
     let single_site = json(&world.must_run(&["cluster", "status", "-o", "json"]));
@@ -49,8 +49,8 @@ fn bootstrapped_cluster_survives_node_replacement_and_site_loss() {
     }
 
     // A token is single-use, and a rejected join leaves no files behind.
-    let again = ["join", "--token", &used, "--listen", &address()];
-    let again = world.node(&again, "again");
+    let again = ["join", "--token", &used, "--listen", &reserve_address()];
+    let again = world.run_node_command(&again, "again");
     assert_eq!(again.status.code(), Some(1));
     assert!(text(&again.stderr).contains("token-used"), "{}", text(&again.stderr));
     assert!(!world.data_path("again").exists());

@@ -17,8 +17,8 @@ AA0101\t2\t0\t2\tNW\t990201\t8:09:16\t8:09:22\t6\t8:09:22\t8:09:27\t5\tHANG\t0:0
 NO_SERVER\r
 AA0101\t3\t0\t2\tNW\t990201\t8:09:16\t8:09:22\t6\t8:09:22\t8:0";
 
-/// Writes a file private to the calling test.
-fn temp_file(name: &str, content: impl AsRef<[u8]>) -> PathBuf {
+/// Writes a temporary file that only the calling test uses, and returns its path.
+fn write_temp_file(name: &str, content: impl AsRef<[u8]>) -> PathBuf {
     test_support::file(env!("CARGO_TARGET_TMPDIR"), name, content)
 }
 
@@ -36,7 +36,7 @@ fn text(bytes: &[u8]) -> &str {
 
 #[test]
 fn printed_centre_is_valid_centre_file() {
-    let log = temp_file("printed-centre.tsv", LOG);
+    let log = write_temp_file("printed-centre.tsv", LOG);
     let output = replay(&log, &["--print-centre", "--cities", "odesa"]);
     assert_eq!(output.status.code(), Some(0), "{}", text(&output.stderr));
     let centre = admin_tui::centre_file::CentreFile::parse(text(&output.stdout)).expect("readable");
@@ -47,7 +47,7 @@ fn printed_centre_is_valid_centre_file() {
 
 #[test]
 fn replay_result_counts_every_line() {
-    let log = temp_file("result.tsv", LOG);
+    let log = write_temp_file("result.tsv", LOG);
     let output = replay(&log, &["--local", "-o", "json"]);
     assert_eq!(output.status.code(), Some(0), "{}", text(&output.stderr));
     let result: serde_json::Value = serde_json::from_slice(&output.stdout).expect("JSON");
@@ -66,7 +66,7 @@ fn replay_reads_all_asterisk_queue_log_files() {
     let new = "1792889480|1792889408.1|support|Olena Tkach|COMPLETECALLER|10|60|1\n\
                1792889500|1792889500.3|support|NONE|ENTERQUEUE||0001002|1\n\
                1792889503|1792889500.3|support|NONE|ABANDON|1|1|3\n";
-    let files = [temp_file("queue_log", new), temp_file("queue_log.1", old)];
+    let files = [write_temp_file("queue_log", new), write_temp_file("queue_log.1", old)];
     let replay = |args: &[&str]| {
         let mut command = quorumcall();
         command.arg("replay").args(&files).args(args).output().expect("the binary starts")
@@ -87,7 +87,7 @@ fn replay_reads_all_asterisk_queue_log_files() {
 
 #[test]
 fn replay_is_deterministic() {
-    let path = temp_file("alike.tsv", test_support::any_call_log());
+    let path = write_temp_file("alike.tsv", test_support::load_call_log());
     let output = replay(&path, &["--local", "-o", "json"]);
     let result: serde_json::Value = serde_json::from_slice(&output.stdout).expect("JSON");
     let lines = |value: &serde_json::Value| value.as_u64().expect("a number");
@@ -110,7 +110,7 @@ fn legacy_encoding_must_be_specified() {
     let mut bytes = LOG.replace('\t', ";").into_bytes();
     let name = LOG.find("DORIT").expect("a name");
     bytes.splice(name..name + 5, *b"\xce\xeb\xe5\xed\xe0");
-    let path = temp_file("windows-1251.csv", bytes);
+    let path = write_temp_file("windows-1251.csv", bytes);
     let output = replay(&path, &["--local"]);
     let stderr = text(&output.stderr);
     assert_eq!(output.status.code(), Some(2), "{stderr}");
@@ -122,12 +122,12 @@ fn legacy_encoding_must_be_specified() {
 
 #[test]
 fn failure_prints_code_reason_and_remedy_on_stderr() {
-    let log = temp_file("failure.tsv", LOG);
+    let log = write_temp_file("failure.tsv", LOG);
     let header = LOG.split('\n').next().expect("a header");
-    let nothing = temp_file("nothing.tsv", header);
-    let no_agents = temp_file("nobody.tsv", LOG.replace("DORIT", "NO_SERVER"));
-    let other = temp_file("other.tsv", "name\tage\nAnna\t30\n");
-    let empty = temp_file("empty.tsv", "");
+    let nothing = write_temp_file("nothing.tsv", header);
+    let no_agents = write_temp_file("nobody.tsv", LOG.replace("DORIT", "NO_SERVER"));
+    let other = write_temp_file("other.tsv", "name\tage\nAnna\t30\n");
+    let empty = write_temp_file("empty.tsv", "");
     let directory = PathBuf::from(env!("CARGO_TARGET_TMPDIR"));
     let missing = directory.join("missing.tsv");
     let long = "a".repeat(63);
@@ -165,7 +165,7 @@ fn usage_error_exits_2_and_help_exits_0() {
 
 #[test]
 fn broken_pipe_is_not_an_error() {
-    let log = temp_file("pipe.tsv", LOG);
+    let log = write_temp_file("pipe.tsv", LOG);
     let (reader, writer) = std::io::pipe().expect("a pipe");
     drop(reader);
     let mut command = quorumcall();
@@ -187,7 +187,8 @@ fn gateway_exits_on_startup_failure_with_unread_stderr() {
     assert_eq!(command.status().expect("the binary starts").code(), Some(2));
 }
 
-/// Writes an identity into `folder` for a cluster whose only node is not running.
+/// Writes an identity file into `dir` for a cluster whose only node is not running, and returns its
+/// path.
 fn identity(dir: &Path) -> PathBuf {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).expect("after 1970").as_millis() as u64;
     let hour = 3_600_000;

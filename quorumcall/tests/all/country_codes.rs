@@ -6,7 +6,7 @@ use test_support::ClusterPermit;
 
 use crate::credentials::wait_until;
 use crate::http::Gateway;
-use crate::world::{World, address, text, with_long_timeout};
+use crate::world::{World, reserve_address, text, with_long_timeout};
 
 const CENTRE: &str = r#"
 [settings]
@@ -32,7 +32,7 @@ country = "999"
 
 #[test]
 fn unknown_country_codes_are_accepted_with_a_warning() {
-    let _permit = ClusterPermit::quiet();
+    let _permit = ClusterPermit::acquire_idle();
     let world = World::bootstrap_single("country-codes");
     let [centre, identity] =
         ["centre.toml", "gateway.identity"].map(|name| world.data_path(name).display().to_string());
@@ -47,7 +47,7 @@ fn unknown_country_codes_are_accepted_with_a_warning() {
     }
 
     world.must_run(&["identity", "issue", "web", "--out", &identity]);
-    let gateway = Gateway::serve(&world, "kyiv", &address(), GATEWAY);
+    let gateway = Gateway::serve(&world, "kyiv", &reserve_address(), GATEWAY);
     let log = world.data_path(&format!("gateway-{}.err", gateway.address.replace(':', "-")));
     wait_until("both warnings", || {
         fs::read_to_string(&log).unwrap().matches("unknown country code").count() == 2

@@ -15,7 +15,7 @@ use serde_json::Value;
 use test_support::{ClusterPermit, principal};
 
 use crate::http::Gateway;
-use crate::world::{TEST_TIMEOUT, World, address, json, text};
+use crate::world::{TEST_TIMEOUT, World, json, reserve_address, text};
 
 const DAY_MS: u64 = 86_400_000;
 const CENTRE: &str = r#"
@@ -40,7 +40,7 @@ fn path(world: &World, name: &str) -> String {
 }
 
 /// Starts a cluster whose gateway certificate expires tomorrow.
-fn cluster(name: &str) -> World {
+fn start_cluster_with_expiring_certificate(name: &str) -> World {
     let world = World::bootstrap_single(name);
     fs::write(world.data_path("centre.toml"), CENTRE).unwrap();
     world.must_run(&["apply", "-f", &path(&world, "centre.toml"), "--yes"]);
@@ -59,7 +59,7 @@ fn alarms(world: &World) -> Value {
 }
 
 /// Writes an HTTPS certificate that expired on 2020-03-01, and returns its settings for `[http]`.
-fn expired_https_certificate(world: &World) -> &'static str {
+fn write_expired_https_certificate(world: &World) -> &'static str {
     let key = rcgen::KeyPair::generate().unwrap();
     let mut https = rcgen::CertificateParams::new(["desk.example".to_owned()]).unwrap();
     https.not_after = rcgen::date_time_ymd(2020, 3, 1);
@@ -70,14 +70,14 @@ fn expired_https_certificate(world: &World) -> &'static str {
 
 #[test]
 fn gateway_renews_and_revocation_covers_the_renewal_and_sighup_loads_a_new_identity() {
-    let _turn = ClusterPermit::quiet();
-    let mut world = cluster("renewal");
+    let _turn = ClusterPermit::acquire_idle();
+    let mut world = start_cluster_with_expiring_certificate("renewal");
     let (file, operator) = (world.data_path("gateway.identity"), world.identity.clone());
     let original = fs::read_to_string(&file).unwrap();
     let key = world.must_run(&["identity", "key", "add", "crm", "--name", "crm"]);
     wait_until("the alarm", || alarm_text(&alarms(&world), "certificate-expires:web").is_some());
 
-    let gateway = Gateway::serve(&world, "kyiv", &address(), "");
+    let gateway = Gateway::serve(&world, "kyiv", &reserve_address(), "");
     let renewal = world.data_path("gateway.identity.renewed");
     wait_until("the renewal", || renewal.exists());
     wait_until("no alarm", || alarm_text(&alarms(&world), "certificate-expires:web").is_none());
@@ -98,7 +98,7 @@ fn gateway_renews_and_revocation_covers_the_renewal_and_sighup_loads_a_new_ident
 
     let out = path(&world, "gateway.identity");
     world.must_run(&["identity", "issue", "web", "--out", &out, "--replace"]);
-    kill_process(gateway.id(), Signal::HUP).unwrap();
+    kill_process(gateway.pid(), Signal::HUP).unwrap();
     let log = world.data_path(&format!("gateway-{}.err", gateway.address.replace(':', "-")));
     wait_until("the reload", || {
         fs::read_to_string(&log).unwrap().contains("certificates reloaded")
@@ -119,15 +119,16 @@ fn gateway_renews_and_revocation_covers_the_renewal_and_sighup_loads_a_new_ident
 
 #[test]
 fn alarms_cover_every_credential_and_give_the_offline_command() {
-    let _turn = ClusterPermit::quiet();
-    let mut world = cluster("expiry-alarms");
+    let _turn = ClusterPermit::acquire_idle();
+    let mut world = start_cluster_with_expiring_certificate("expiry-alarms");
     world.must_run(&["identity", "key", "add", "crm", "--name", "crm", "--days", "1"]);
     world.kill("kyiv");
     fs::rename(world.data_path("kyiv/authority.pem"), world.data_path("ca.pem")).unwrap();
     world.start(&["run"], "kyiv");
     world.wait_for_status("a leader", |status| status["leader"] == 1);
 
-    let _gateway = Gateway::serve(&world, "kyiv", &address(), expired_https_certificate(&world));
+    let _gateway =
+        Gateway::serve(&world, "kyiv", &reserve_address(), write_expired_https_certificate(&world));
 
     for (id, expected) in [
         ("certificate-expires:web", "quorumcall node issue --authority ca.pem --principal web"),
@@ -141,12 +142,13 @@ fn alarms_cover_every_credential_and_give_the_offline_command() {
 
 #[test]
 fn https_certificate_of_a_viewer_only_gateway_raises_an_alarm() {
-    let _turn = ClusterPermit::quiet();
-    let world = cluster("viewer-https");
+    let _turn = ClusterPermit::acquire_idle();
+    let world = start_cluster_with_expiring_certificate("viewer-https");
     let identity = path(&world, "gateway.identity");
     fs::remove_file(&identity).unwrap();
     world.must_run(&["identity", "issue", "crm", "--out", &identity]);
-    let _gateway = Gateway::serve(&world, "kyiv", &address(), expired_https_certificate(&world));
+    let _gateway =
+        Gateway::serve(&world, "kyiv", &reserve_address(), write_expired_https_certificate(&world));
     wait_until("the alarm", || {
         alarm_text(&alarms(&world), "https-certificate-expires:crm")
             .is_some_and(|text| text.contains("expired on 2020-03-01"))
@@ -160,10 +162,10 @@ fn expired_identity_is_reported_as_expired() {
     let ca = CertificateAuthority::create(cluster, Validity::long_lived(0), rng).unwrap();
     let validity = Validity { not_before_ms: 0, not_after_ms: 31 * DAY_MS };
     let identity = ca.issue_to(&principal("web"), validity, rng).unwrap();
-    identity.save_with_endpoints(&dir.path().join("web.identity"), &[address()]).unwrap();
+    identity.save_with_endpoints(&dir.path().join("web.identity"), &[reserve_address()]).unwrap();
     let config = format!(
         "identity = \"web.identity\"\nsite = \"kyiv\"\n[http]\nlisten = \"{}\"\n",
-        address()
+        reserve_address()
     );
     fs::write(dir.path().join("gateway.toml"), config).unwrap();
     for args in [&["--identity", "web.identity", "queue", "list"][..], &["gateway", "run"]] {
@@ -176,7 +178,7 @@ fn expired_identity_is_reported_as_expired() {
 
 #[test]
 fn sighup_reloads_the_node_certificate_and_reopens_its_log() {
-    let _turn = ClusterPermit::quiet();
+    let _turn = ClusterPermit::acquire_idle();
     let world = World::bootstrap_single("sighup");
     let (identity, log) = (world.data_path("kyiv/node.identity"), world.data_path("kyiv.err"));
     let logged = |log: &Path, line| fs::read_to_string(log).is_ok_and(|log| log.contains(line));

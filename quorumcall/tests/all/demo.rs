@@ -25,7 +25,8 @@ use crate::released::check_keys;
 use crate::web_app;
 use crate::world::TEST_TIMEOUT;
 
-/// Options that minimise load. With this profile, a busy machine does not trigger elections.
+/// Options that minimise the demo's load. With the `wan` timing profile, a busy machine does not
+/// trigger elections.
 const LIGHT_LOAD: [&str; 4] = ["--profile", "wan", "--agents", "20"];
 
 fn demo(args: &[&str]) -> Output {
@@ -37,7 +38,7 @@ fn text(bytes: &[u8]) -> &str {
     str::from_utf8(bytes).expect("UTF-8")
 }
 
-/// Counts the node processes that use `folder`.
+/// Counts the node processes whose data is under `dir`.
 fn node_count(dir: &Path) -> usize {
     node_processes(dir).len()
 }
@@ -59,7 +60,8 @@ fn dir(name: &str) -> PathBuf {
     test_support::folder(env!("CARGO_TARGET_TMPDIR"), name)
 }
 
-/// Takes a call as a browser would. `address` is the URL that the demo prints, without `http://`.
+/// Answers a call through the demo's web app, as a browser would. `address` is the URL that the
+/// demo prints, without `http://`.
 fn take_a_call(address: &str) {
     let (host, ticket) = address.split_once('/').expect("a path");
     let sent_on = send(host, &format!("GET /{ticket}"), "", "");
@@ -100,10 +102,10 @@ fn take_a_call(address: &str) {
 
 #[test]
 fn site_failover_neither_loses_nor_duplicates_offers() {
-    let _turn = ClusterPermit::loaded();
-    let folder = dir("demo-headless");
+    let _turn = ClusterPermit::acquire_loaded();
+    let directory = dir("demo-headless");
     let mut command = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
-    command.args(["demo", "--headless", "--seed", "7", "-o", "json", "--data"]).arg(&folder);
+    command.args(["demo", "--headless", "--seed", "7", "-o", "json", "--data"]).arg(&directory);
     command.args(LIGHT_LOAD).args([
         "--kill",
         "leader@3s",
@@ -130,7 +132,7 @@ fn site_failover_neither_loses_nor_duplicates_offers() {
     assert_eq!(output.status.code(), Some(0), "{printed}");
     let pages = ["\nTake calls in a browser", "\nWallboard"];
     let pages = pages.map(|page| format!("{page}: http://127.0.0.1:"));
-    let logs = format!("{}; the logs are node-1.log", folder.display());
+    let logs = format!("{}; the logs are node-1.log", directory.display());
     for expected in pages.iter().chain([&logs]) {
         assert!(printed.contains(expected), "{expected}: {printed}");
     }
@@ -160,17 +162,19 @@ fn site_failover_neither_loses_nor_duplicates_offers() {
     let level = &report["service_level"];
     assert_eq!((&level["target_s"], &level["target_pct"]), (&5.0.into(), &80.into()));
 
-    assert_eq!(node_count(&folder), 0, "all processes have stopped");
-    assert!(folder.join("node-1.log").exists() && folder.join("cluster/node-1").exists());
-    std::fs::remove_dir_all(folder).expect("ours");
+    assert_eq!(node_count(&directory), 0, "all processes have stopped");
+    assert!(directory.join("node-1.log").exists() && directory.join("cluster/node-1").exists());
+    std::fs::remove_dir_all(directory).expect("ours");
 }
 
 #[test]
 fn manually_killed_node_fails_over_and_the_demo_continues() {
-    let _turn = ClusterPermit::loaded();
-    let folder = dir("demo-manual-kill");
+    let _turn = ClusterPermit::acquire_loaded();
+    let directory = dir("demo-manual-kill");
     let mut command = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
-    command.args(["demo", "--headless", "--duration", "5m", "-o", "json", "--data"]).arg(&folder);
+    command
+        .args(["demo", "--headless", "--duration", "5m", "-o", "json", "--data"])
+        .arg(&directory);
     let demo = command.args(LIGHT_LOAD).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
     let mut demo = demo.expect("the binary starts");
     let mut stderr = BufReader::new(demo.stderr.take().expect("a pipe"));
@@ -181,9 +185,9 @@ fn manually_killed_node_fails_over_and_the_demo_continues() {
         }
     };
     wait_for("Wallboard: http://");
-    let operator = Operator::at(folder.join("cluster/operator.identity"));
+    let operator = Operator::at(directory.join("cluster/operator.identity"));
     let status = operator.watch_until(&["cluster", "status"], |json| json["leader"].is_u64());
-    let leader = node_processes(&folder.join(format!("cluster/node-{}", status["leader"])));
+    let leader = node_processes(&directory.join(format!("cluster/node-{}", status["leader"])));
     kill_process(leader[0], Signal::KILL).expect("the process is running");
     wait_for("was stopped externally");
     wait_for("restarting node");
@@ -195,7 +199,7 @@ fn manually_killed_node_fails_over_and_the_demo_continues() {
     assert_eq!(report["contacts"]["lost"], 0);
     assert!(report["raft"]["leader_changes"].as_u64() >= Some(1), "{report}");
     assert_eq!(report["failover"].as_array().map(Vec::len), Some(1), "{report}");
-    std::fs::remove_dir_all(folder).expect("ours");
+    std::fs::remove_dir_all(directory).expect("ours");
 }
 
 /// Runs `work` while other threads saturate every CPU, as a build would.
@@ -218,7 +222,7 @@ fn under_cpu_load<T>(work: impl FnOnce() -> T) -> T {
 #[test]
 #[ignore = "it takes every processor for half a minute: `chaos-tests/before-release` has them"]
 fn beside_a_build_the_story_is_told_as_well() {
-    let _turn = ClusterPermit::loaded();
+    let _turn = ClusterPermit::acquire_loaded();
     let strikes = ["--headless", "--quiet", "--kill", "leader@10s", "--restore", "leader@20s"];
     let output = under_cpu_load(|| demo(&strikes));
     let printed = text(&output.stdout);
@@ -227,13 +231,13 @@ fn beside_a_build_the_story_is_told_as_well() {
     assert!(printed.contains("continue. 0 lost."), "{printed}");
 }
 
-/// Parses the number immediately before `words`.
-fn number_before(text: &str, expected: &str) -> Option<usize> {
-    text.split(expected).next()?.split_whitespace().next_back()?.parse().ok()
+/// Parses the number that immediately precedes `marker` in `text`.
+fn number_before(text: &str, marker: &str) -> Option<usize> {
+    text.split(marker).next()?.split_whitespace().next_back()?.parse().ok()
 }
 
-/// Returns all contact and leadership events, oldest first.
-fn events(identity: &Path) -> Vec<api::PastEvent> {
+/// Fetches all contact and leadership events from the demo cluster, oldest first.
+fn fetch_events(identity: &Path) -> Vec<api::PastEvent> {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).expect("a clock").as_millis() as u64;
     let hour = 3_600_000;
     let mut request = api::ListEventsRequest {
@@ -261,7 +265,8 @@ fn events(identity: &Path) -> Vec<api::PastEvent> {
     events
 }
 
-/// Returns the (waiting, talking) counts after each log entry in the seconds before a leader loss.
+/// Returns the numbers of waiting and of connected callers after each log entry in the 10 s before
+/// a leader was lost.
 fn callers_before_loss(events: &[api::PastEvent]) -> BTreeSet<(usize, usize)> {
     const WINDOW_MS: u64 = 10_000;
     let mut stages: BTreeMap<&str, &str> = BTreeMap::new();
@@ -293,13 +298,14 @@ fn callers_before_loss(events: &[api::PastEvent]) -> BTreeSet<(usize, usize)> {
     found
 }
 
-/// The first screen advertises a call and two keys, and the demo reports their effects accurately.
+/// Checks that the demo's opening screen explains how to take a call, kill a site and partition a
+/// site, and that the demo reports the effects accurately.
 #[test]
 fn interactive_demo_covers_call_site_loss_and_partition() {
-    let _turn = ClusterPermit::loaded();
-    let folder = dir("demo-terminal");
+    let _turn = ClusterPermit::acquire_loaded();
+    let directory = dir("demo-terminal");
     let expected = [&["demo"][..], &LIGHT_LOAD, &["--data"]].concat();
-    let expected: Vec<_> = expected.into_iter().map(Path::new).chain([&*folder]).collect();
+    let expected: Vec<_> = expected.into_iter().map(Path::new).chain([&*directory]).collect();
     let mut pane = Pane::run(&expected);
     let hints = ["New here?", "K: kill a site", "Wallboard: http://"];
     let screen = pane.wait_for_text(&hints);
@@ -312,7 +318,7 @@ fn interactive_demo_covers_call_site_loss_and_partition() {
     let (_, address) =
         screen.split_once("Take calls in a browser: http://").expect("a valid address");
     let address = address.split_whitespace().next().expect("a valid address");
-    web_app::demo::take_a_call(&folder, address);
+    web_app::demo::take_a_call(&directory, address);
     // An HTTP client does the same, or continues that call.
     take_a_call(address);
     pane.press("2");
@@ -323,11 +329,11 @@ fn interactive_demo_covers_call_site_loss_and_partition() {
         pane.wait_for_text(&["loss of ", "waiting: all positions kept.", "continue. 0 lost."]);
     let waited = number_before(&printed, " waiting: all").expect("a number");
     let talked = number_before(&printed, " conversations continue").expect("a number");
-    let identity = folder.join("cluster/operator.identity");
+    let identity = directory.join("cluster/operator.identity");
     let start = Instant::now();
     loop {
         // The responding node may not have all events yet.
-        let counts = callers_before_loss(&events(&identity));
+        let counts = callers_before_loss(&fetch_events(&identity));
         if counts.contains(&(waited, talked)) {
             break;
         }
@@ -350,13 +356,13 @@ fn interactive_demo_covers_call_site_loss_and_partition() {
     });
 
     pane.press("\u{3}");
-    let logs = format!("{}; the logs are node-1.log", folder.display());
+    let logs = format!("{}; the logs are node-1.log", directory.display());
     let printed = pane.wait_for_text(&["all nodes have the same state: ", &logs]);
     assert!(number_before(&printed, " ms, and later merged ") > Some(0), "{printed}");
     assert!(number_before(&printed, " finished and ") > Some(0), "{printed}");
     assert!(pane.wait_for_exit(), "something was lost or offered twice, or the nodes differ");
-    assert_eq!(node_count(&folder), 0, "all processes have stopped");
-    std::fs::remove_dir_all(folder).expect("ours");
+    assert_eq!(node_count(&directory), 0, "all processes have stopped");
+    std::fs::remove_dir_all(directory).expect("ours");
 }
 
 #[test]

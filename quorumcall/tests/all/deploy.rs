@@ -9,7 +9,7 @@ use acd::time::LogTime;
 use admin_tui::centre_file::CentreFile;
 
 const SAMPLE: &str = include_str!("../../../deploy/centre.toml");
-/// 2027-02-01T10:00:00Z.
+/// The fixed current time for the tests: 2027-02-01T10:00:00Z.
 const NOW: LogTime = LogTime(1_801_476_000_000);
 
 #[test]

@@ -20,16 +20,17 @@ use tokio::time::{sleep, timeout};
 use crate::cities::{SITES, TEST_TIMEOUT, bootstrap_sites, text};
 
 const RUN: [&str; 3] = ["drill", "run", "site-loss"];
-/// Drill options. The duration is well beyond the delay before island mode.
+/// Command-line options for starting the site-loss drill. Its duration is well beyond the delay
+/// before island mode starts.
 const DRILL_OPTIONS: [&str; 6] =
     ["--island", "--duration", "20s", "--reason", "twice a year", "--yes"];
 
-/// A drill aborts if another site is briefly unresponsive. The WAN profile tolerates the longest
-/// delays.
+/// The nodes' timing profile in drill tests. A drill aborts if another site is briefly
+/// unresponsive, and `wan` tolerates the longest delays.
 const PROFILE: &str = "wan";
 
 /// Configuration that enables island mode for a site.
-const CENTRE: &str = r#"
+const ISLAND_CONFIG: &str = r#"
 [[site]]
 id = "CITY"
 name = "City"
@@ -45,16 +46,16 @@ id = "pbx"
 roles = ["ingress", "gateway"]
 site = "CITY"
 "#;
-/// Delay between retries to the site's node.
+/// Delay between retries of a request to the partitioned site's node.
 const RETRY_DELAY: Duration = Duration::from_millis(100);
 
-/// Acts as the site's connector during the partition: one of two callers abandons, and the other
-/// waits until the site returns. `near` is the site's node.
-async fn serve_on_island(connector: &Identity, near: &str) {
+/// Acts as a partitioned site's connector: one of two callers abandons, and the other waits until
+/// the site returns. `local_node` is the address of the site's node.
+async fn serve_on_island(connector: &Identity, local_node: &str) {
     let cluster = Client::new(connector, &[], TEST_TIMEOUT).expect("nodes");
     let start = Instant::now();
     let epoch = loop {
-        match cluster.begin_island(near, None).await {
+        match cluster.begin_island(local_node, None).await {
             Ok(status) => break status.island.expect("the field is set").epoch,
             Err(error) => {
                 assert!(start.elapsed() < TEST_TIMEOUT, "the node still reaches its peers: {error}")
@@ -62,7 +63,7 @@ async fn serve_on_island(connector: &Identity, near: &str) {
         }
         sleep(RETRY_DELAY).await;
     };
-    let island = Client::new(&connector.on_island(epoch), &[near.to_owned()], TEST_TIMEOUT);
+    let island = Client::new(&connector.on_island(epoch), &[local_node.to_owned()], TEST_TIMEOUT);
     let island = island.expect("a node");
     let mut ingress = Ingress::new("pbx", endpoints(&island), 1, TEST_TIMEOUT);
     for contact in ["hangs-up", "waits"] {
@@ -77,7 +78,7 @@ async fn serve_on_island(connector: &Identity, near: &str) {
     send_ok(&mut ingress, hang_up("hangs-up")).await;
 
     let is_merged = async || {
-        let ended = cluster.end_island(near, epoch, None).await;
+        let ended = cluster.end_island(local_node, epoch, None).await;
         ended.is_ok_and(|status| status.state() == State::GivenBack)
     };
     while !is_merged().await {
@@ -126,13 +127,13 @@ async fn send_ok(ingress: &mut Ingress, command: Command) {
 
 #[test]
 fn leader_site_drill_ends_after_terminal_is_killed() {
-    let _turn = ClusterPermit::quiet();
+    let _turn = ClusterPermit::acquire_idle();
     let (cluster, operator) = bootstrap_sites(&SITES, "drill-orphan", PROFILE);
     let status = operator.watch_until(&["cluster", "status"], |json| json["leader"].is_u64());
     let leader = status["leader"].as_u64().expect("a leader");
     let site = SITES[leader as usize - 1];
     let file = cluster.dir().join("centre.toml");
-    fs::write(&file, CENTRE.replace("CITY", site)).expect("writable");
+    fs::write(&file, ISLAND_CONFIG.replace("CITY", site)).expect("writable");
     let file = file.display().to_string();
     operator.run_ok(&["apply", "-f", &file, "--yes", "--reason", "test"]);
     let connector = cluster.identity(&PrincipalId::new("pbx").expect("a name"));

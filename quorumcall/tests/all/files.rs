@@ -9,9 +9,10 @@ use serde_json::{Value, json};
 use test_support::ClusterPermit;
 
 use crate::http::Gateway;
-use crate::world::{TEST_TIMEOUT, World, address, json, text, wait_for_listener};
+use crate::world::{TEST_TIMEOUT, World, json, reserve_address, text, wait_for_listener};
 
-/// Encrypted by release 092e8bd4, with a passphrase file that began with a byte-order mark.
+/// A backup that release 092e8bd4 encrypted, using a passphrase file that began with a byte-order
+/// mark.
 const RELEASED_BACKUP: &str =
     concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released/backup-092e8bd4-encrypted-bom.qc");
 const PRELUDE: &str = r#"
@@ -21,8 +22,9 @@ fails() { local expected=$1; shift; if "$@" 2>error; then exit 1; fi; grep -q --
 place='--site kyiv --listen 127.0.0.1:7800 --profile city'
 "#;
 
-/// Runs a bash script in the world's directory. Any command that fails ends it, and fails the test.
-fn shell(world: &World, script: &str) {
+/// Runs a bash script in the test's working directory. The test fails if any command in the script
+/// fails.
+fn run_script(world: &World, script: &str) {
     let output = Command::new("bash")
         .args(["-c", &format!("{PRELUDE}{script}")])
         .current_dir(world.data_path(""))
@@ -38,8 +40,8 @@ fn shell(world: &World, script: &str) {
 
 #[test]
 fn backups_follow_unix_file_conventions() {
-    let _turn = ClusterPermit::quiet();
-    shell(
+    let _turn = ClusterPermit::acquire_idle();
+    run_script(
         &World::bootstrap_single("files-backups"),
         r#"
         echo 'correct horse battery' >p
@@ -75,8 +77,8 @@ fn backups_follow_unix_file_conventions() {
 
 #[test]
 fn other_commands_follow_unix_file_conventions() {
-    let _turn = ClusterPermit::quiet();
-    shell(
+    let _turn = ClusterPermit::acquire_idle();
+    run_script(
         &World::bootstrap_single("files-others"),
         r#"
         umask 077
@@ -108,8 +110,8 @@ fn other_commands_follow_unix_file_conventions() {
 
 #[test]
 fn encrypted_backup_needs_no_ca_key() {
-    let _turn = ClusterPermit::quiet();
-    shell(
+    let _turn = ClusterPermit::acquire_idle();
+    run_script(
         &World::bootstrap_single("files-offline-key"),
         r#"
         echo 'correct horse battery' >p
@@ -128,8 +130,8 @@ fn encrypted_backup_needs_no_ca_key() {
 
 #[test]
 fn passphrase_on_paper_opens_new_and_released_backups() {
-    let _turn = ClusterPermit::quiet();
-    shell(
+    let _turn = ClusterPermit::acquire_idle();
+    run_script(
         &World::bootstrap_single("files-passphrase"),
         r#"
         echo 'correct horse battery staple' >paper
@@ -143,10 +145,11 @@ fn passphrase_on_paper_opens_new_and_released_backups() {
     );
 }
 
-/// The value of `quorumcall_backup_last_timestamp_seconds`.
-fn last_backup_s(metrics: &str) -> u64 {
-    wait_for_listener(metrics);
-    let mut stream = TcpStream::connect(metrics).expect("a listen address");
+/// Scrapes `quorumcall_backup_last_timestamp_seconds` from the metrics endpoint at
+/// `metrics_address`.
+fn last_backup_s(metrics_address: &str) -> u64 {
+    wait_for_listener(metrics_address);
+    let mut stream = TcpStream::connect(metrics_address).expect("a listen address");
     let request = b"GET /metrics HTTP/1.1\r\nHost: node\r\nConnection: close\r\n\r\n";
     stream.write_all(request).expect("a request");
     let page = std::io::read_to_string(stream).expect("a response");
@@ -158,14 +161,17 @@ fn last_backup_s(metrics: &str) -> u64 {
 
 #[test]
 fn time_of_the_last_backup_is_a_metric_that_survives_a_restart() {
-    let _turn = ClusterPermit::quiet();
-    let (mut world, metrics) = (World::bootstrap_single("files-metric"), address());
+    let _turn = ClusterPermit::acquire_idle();
+    let (mut world, metrics) = (World::bootstrap_single("files-metric"), reserve_address());
     let restart = |world: &mut World| {
         world.kill("kyiv");
         world.start(&["run"], "kyiv");
         world.wait_for_status("it leads again", |status| status["leader"] == 1);
     };
-    shell(&world, &format!("printf '\\n[metrics]\\nlisten = \"{metrics}\"\\n' >>kyiv/node.toml"));
+    run_script(
+        &world,
+        &format!("printf '\\n[metrics]\\nlisten = \"{metrics}\"\\n' >>kyiv/node.toml"),
+    );
     restart(&mut world);
     assert_eq!(last_backup_s(&metrics), 0);
     let save = ["snapshot", "save", "/dev/null", "--without-authority", "-o", "json"];
@@ -203,17 +209,17 @@ id = "lobby"
 roles = ["wallboard"]
 "#;
 
-/// The audit entries that match, once there are `count` of them.
+/// Waits until `count` audit entries match `predicate`, and returns them.
 fn wait_for_audit_entries(
     world: &World,
     count: usize,
-    is_wanted: impl Fn(&Value) -> bool,
+    predicate: impl Fn(&Value) -> bool,
 ) -> Vec<Value> {
     let start = Instant::now();
     loop {
         let log = json(&world.must_run(&["audit", "list", "-o", "json"]));
         let all = log["acts"].as_array().expect("entries").iter();
-        let wanted: Vec<_> = all.filter(|entry| is_wanted(entry)).cloned().collect();
+        let wanted: Vec<_> = all.filter(|entry| predicate(entry)).cloned().collect();
         if wanted.len() >= count {
             return wanted;
         }
@@ -225,14 +231,14 @@ fn wait_for_audit_entries(
 #[test]
 fn reads_of_customer_data_are_audited_without_search_terms() {
     const CUSTOMER: &str = "+380441234567";
-    let _turn = ClusterPermit::quiet();
+    let _turn = ClusterPermit::acquire_idle();
     let world = World::bootstrap_single("files-audit");
     std::fs::write(world.data_path("centre.toml"), CENTRE).expect("a file");
-    shell(
+    run_script(
         &world,
         "q apply -f centre.toml --yes --reason setup; q identity issue web --out gateway.identity",
     );
-    let gateway = Gateway::serve(&world, "kyiv", &address(), "");
+    let gateway = Gateway::serve(&world, "kyiv", &reserve_address(), "");
     let key = |owner| world.must_run(&["identity", "key", "add", owner, "--name", "test"]);
     let (crm, lobby) = (key("crm"), key("lobby"));
     let mail = json!({"queue": "billing", "channel": "email", "attributes": {"from": CUSTOMER}})
@@ -278,7 +284,7 @@ fn reads_of_customer_data_are_audited_without_search_terms() {
     );
 
     // The language and the time zone of the export do not matter to the verifier.
-    shell(
+    run_script(
         &world,
         r#"
         q queue close billing --for 1h --yes --reason test

@@ -13,24 +13,25 @@ use rustix::process::{Pid, Signal, geteuid, kill_process_group};
 use serde_json::{Value, json};
 use test_support::ClusterPermit;
 
-use crate::receiver::receiver;
+use crate::receiver::start_receiver;
 use crate::web_app::browser::Browser;
-use crate::world::{TEST_TIMEOUT, address, json as parsed, wait_for_listener};
+use crate::world::{TEST_TIMEOUT, json as parsed, reserve_address, wait_for_listener};
 
 const HTTP_GUIDE: &str = include_str!("../../../docs/http.md");
 const WEB_APP_GUIDE: &str = include_str!("../../../docs/pages.md");
-/// Prefixes that identify shell blocks. Other blocks are file contents or responses.
+/// Prefixes that identify a code block in a guide as shell commands. Other code blocks are file
+/// contents or responses.
 const COMMAND_PREFIXES: [&str; 8] =
     ["cat >", "chown ", "chromium ", "curl ", "key=", "quorumcall ", "systemctl ", "umask "];
-/// Marker printed after each command's output.
+/// Marker that the test shell prints after each command's output.
 const END_MARKER: &str = "that was all";
-/// Marker printed last by a shell in which a command failed. Its background processes may keep
-/// running.
+/// Marker that the test shell prints last if a command fails. End of output is not a reliable
+/// signal, because background processes may keep running.
 const FAILURE_MARKER: &str = "that did not work";
 /// Headless browser command, with background networking disabled.
 const CHROMIUM: &str = "chromium-headless-shell --disable-gpu --disable-background-networking \
     --user-data-dir=browser --dump-dom";
-/// Additional agents and principals that the guides mention.
+/// Configuration for the additional agents and principals that the HTTP and web app guides mention.
 const EXTRA_CONFIG: &str = r#"
 [[agent]]
 id = "anna"
@@ -109,11 +110,11 @@ impl Shell {
     }
 }
 
-/// The commands of a guide that have not been run yet.
+/// The commands from a documentation page that the test has not run yet.
 struct Guide {
     blocks: Vec<&'static str>,
-    /// Inline commands.
-    lines: Vec<String>,
+    /// Commands that appear inline in the guide's text, rather than in code blocks.
+    inline_commands: Vec<String>,
 }
 
 impl Guide {
@@ -128,28 +129,28 @@ impl Guide {
         });
         Self {
             blocks: blocks.filter(is_typed).collect(),
-            lines: lines.map(|line| line.replace('\n', " ")).collect(),
+            inline_commands: lines.map(|line| line.replace('\n', " ")).collect(),
         }
     }
 
-    /// Removes and returns the block that starts with `beginning`.
-    fn take_block(&mut self, beginning: &str) -> &'static str {
-        let at = self.blocks.iter().position(|block| block.starts_with(beginning));
-        self.blocks.remove(at.unwrap_or_else(|| panic!("no block begins with {beginning:?}")))
+    /// Removes and returns the guide's code block that starts with `prefix`.
+    fn take_block(&mut self, prefix: &str) -> &'static str {
+        let at = self.blocks.iter().position(|block| block.starts_with(prefix));
+        self.blocks.remove(at.unwrap_or_else(|| panic!("no block begins with {prefix:?}")))
     }
 
-    /// Removes and returns the inline command that starts with `beginning`.
-    fn take_line(&mut self, beginning: &str) -> String {
-        let at = self.lines.iter().position(|line| line.starts_with(beginning));
-        self.lines.remove(at.unwrap_or_else(|| panic!("no line begins with {beginning:?}")))
+    /// Removes and returns the guide's inline command that starts with `prefix`.
+    fn take_inline_command(&mut self, prefix: &str) -> String {
+        let at = self.inline_commands.iter().position(|line| line.starts_with(prefix));
+        self.inline_commands.remove(at.unwrap_or_else(|| panic!("no line begins with {prefix:?}")))
     }
 }
 
-/// Polls until `is_so` returns `true`.
-fn wait_until(what: &str, mut condition: impl FnMut() -> bool) {
+/// Polls until `condition` returns `true`. Panics with `description` on timeout.
+fn wait_until(description: &str, mut condition: impl FnMut() -> bool) {
     let start = Instant::now();
     while !condition() {
-        assert!(start.elapsed() < TEST_TIMEOUT, "timed out: {what}");
+        assert!(start.elapsed() < TEST_TIMEOUT, "timed out: {description}");
         test_support::back_off(start);
     }
 }
@@ -161,10 +162,10 @@ fn http_and_web_app_guides_work_as_documented() {
             return test_support::skip(format_args!("{program} is not on this machine"));
         }
     }
-    let _turn = ClusterPermit::quiet();
+    let _turn = ClusterPermit::acquire_idle();
     let dir = test_support::folder(env!("CARGO_TARGET_TMPDIR"), "guides");
-    let (node, gateway, pages) = (address(), address(), address());
-    let (hook, deliveries) = receiver();
+    let (node, gateway, pages) = (reserve_address(), reserve_address(), reserve_address());
+    let (hook, deliveries) = start_receiver();
     let put_in = |commands: &str| {
         let commands =
             commands.replace("127.0.0.1:7400", &node).replace("127.0.0.1:8080", &gateway);
@@ -195,7 +196,7 @@ fn http_and_web_app_guides_work_as_documented() {
     let mut put = put_in(programs.take_block("curl -X PUT http://127.0.0.1:8080/v1/contacts"));
     let printed = shell.run(&put);
     assert!(printed.contains(r#""state":"queued""#), "{printed}");
-    let events = put_in(&programs.take_line("curl -N"));
+    let events = put_in(&programs.take_inline_command("curl -N"));
     shell.run(&format!("{events} >events &"));
     // The subscription races with the contact, so keep enqueuing.
     wait_until("the next contact is told", || {
@@ -203,9 +204,10 @@ fn http_and_web_app_guides_work_as_documented() {
         shell.run(&put);
         fs::read_to_string(dir.join("events")).is_ok_and(|told| told.contains("ticket-1"))
     });
-    let page = shell.run(&put_in(&programs.take_line("curl http://127.0.0.1:8080/v1/errors")));
+    let page =
+        shell.run(&put_in(&programs.take_inline_command("curl http://127.0.0.1:8080/v1/errors")));
     assert!(page.contains("contact"), "{page}");
-    let secret = shell.run(&programs.take_line("echo "));
+    let secret = shell.run(&programs.take_inline_command("echo "));
     assert!(secret.starts_with("whsec_"), "{secret}");
     let report = shell.run(&put_in(programs.take_block("curl \"http://127.0.0.1:8080/v1/reports")));
     assert!(report.contains(r#""rows":["#), "{report}");
@@ -255,7 +257,7 @@ fn http_and_web_app_guides_work_as_documented() {
     let id = night["id"].as_str().expect("a valid ID");
     shell.run(&format!("quorumcall identity key revoke {}", revoke.replace("5f2b01c47a9e", id)));
     assert_eq!(
-        (programs.blocks, programs.lines),
+        (programs.blocks, programs.inline_commands),
         (Vec::new(), Vec::new()),
         "all examples were run"
     );
@@ -276,5 +278,9 @@ fn http_and_web_app_guides_work_as_documented() {
     for systemd in ["quorumcall identity issue web-kyiv", "chown quorumcall-gateway"] {
         guide.take_block(systemd);
     }
-    assert_eq!((guide.blocks, guide.lines), (Vec::new(), Vec::new()), "all examples were run");
+    assert_eq!(
+        (guide.blocks, guide.inline_commands),
+        (Vec::new(), Vec::new()),
+        "all examples were run"
+    );
 }

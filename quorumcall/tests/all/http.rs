@@ -14,13 +14,13 @@ use rustix::process::Pid;
 use serde_json::{Value, json};
 use test_support::ClusterPermit;
 
-use crate::receiver::receiver;
-use crate::world::{TEST_TIMEOUT, World, address, json as parsed, wait_for_listener};
+use crate::receiver::start_receiver;
+use crate::world::{TEST_TIMEOUT, World, json as parsed, reserve_address, wait_for_listener};
 
 const GUIDE: &str = include_str!("../../../docs/http.md");
 
-/// Expected authorisation per route: any one of the listed roles suffices. Routes without roles are
-/// for signed-in users.
+/// The roles that each HTTP route is expected to require; any one of them suffices. Routes without
+/// roles are for signed-in users.
 const EXPECTED_ROLES: &str = "
     GET    /v1/contacts                    viewer supervisor operator admin gateway
     POST   /v1/contacts                    ingress gateway
@@ -56,8 +56,8 @@ const EXPECTED_ROLES: &str = "
     DELETE /v1/webhooks/{webhook}          admin
 ";
 
-/// Objects exposed by both `-o json` and HTTP, with the field names that appear in only one of
-/// them.
+/// Objects exposed by both the CLI's `-o json` and the HTTP API, with the field names that appear
+/// in only one of the two.
 ///
 /// These names date from release 5d74c742 and clients depend on them. New fields have the same name
 /// in both, so the lists must never grow.
@@ -90,7 +90,7 @@ const DIFFERING_FIELDS: [(&str, &str, &str); 4] = [
     ),
 ];
 
-/// A gateway process.
+/// A running `quorumcall gateway` process under test.
 pub struct Gateway {
     process: Child,
     pub address: String,
@@ -113,7 +113,7 @@ pub struct HttpResponse {
     pub body: BufReader<TcpStream>,
 }
 
-/// Sends a request and reads the response head.
+/// Sends an HTTP request to `address` and reads the response's status line and headers.
 pub fn send(address: &str, request: &str, headers: &str, body: &str) -> HttpResponse {
     let mut stream = TcpStream::connect(address).expect("a listen address");
     stream.set_read_timeout(Some(TEST_TIMEOUT)).expect("a time");
@@ -172,38 +172,46 @@ impl HttpResponse {
 
 impl Gateway {
     /// Returns the process ID.
-    pub fn id(&self) -> Pid {
+    pub fn pid(&self) -> Pid {
         Pid::from_child(&self.process)
     }
 
     fn start(world: &World) -> Self {
         let identity = world.data_path("gateway.identity").display().to_string();
         world.must_run(&["identity", "issue", "web-kyiv", "--out", &identity]);
-        Self::serve(world, "kyiv", &address(), "")
+        Self::serve(world, "kyiv", &reserve_address(), "")
     }
 
-    /// Starts a gateway for a site, using `gateway.identity` and the extra settings in `more`.
-    pub fn serve(world: &World, site: &str, address: &str, more: &str) -> Self {
-        Self::run(
+    /// Starts a gateway for `site`, using the identity file `gateway.identity` and appending
+    /// `extra_settings` to its configuration.
+    pub fn serve(world: &World, site: &str, address: &str, extra_settings: &str) -> Self {
+        Self::start_binary(
             Path::new(env!("CARGO_BIN_EXE_quorumcall")),
             &world.data_path(""),
             site,
             address,
-            more,
+            extra_settings,
         )
     }
 
-    /// Like `serve`, with the given binary and directory.
-    pub fn run(program: &Path, dir: &Path, site: &str, address: &str, more: &str) -> Self {
+    /// Starts a gateway for `site` from `binary`, with its files in `dir` and `extra_settings`
+    /// appended to its configuration.
+    pub fn start_binary(
+        binary: &Path,
+        dir: &Path,
+        site: &str,
+        address: &str,
+        extra_settings: &str,
+    ) -> Self {
         // Several gateways may share a directory.
         let file = |kind: &str| dir.join(format!("gateway-{}.{kind}", address.replace(':', "-")));
         let config = file("toml");
         let text = format!(
-            "identity = \"gateway.identity\"\nsite = \"{site}\"\n[http]\nlisten = \"{address}\"\n{more}"
+            "identity = \"gateway.identity\"\nsite = \"{site}\"\n[http]\nlisten = \"{address}\"\n{extra_settings}"
         );
         fs::write(&config, text).expect("writable");
         let log = fs::File::create(file("err")).expect("writable");
-        let process = Command::new(program)
+        let process = Command::new(binary)
             .args(["gateway", "run", "--config"])
             .arg(config)
             .stdin(Stdio::null())
@@ -221,14 +229,15 @@ impl Gateway {
     }
 }
 
-/// Bootstraps a cluster with the guide's centre file plus `more`.
-fn bootstrap_for_http(name: &str, more: &str) -> World {
+/// Bootstraps a single-node cluster with the contact centre configuration from the HTTP guide, plus
+/// `extra_config`.
+fn bootstrap_for_http(name: &str, extra_config: &str) -> World {
     let world = World::bootstrap_single(name);
     let (_, centre) =
         GUIDE.split_once("cat >first.toml <<'END'\n").expect("the guide contains the example");
     let (centre, _) = centre.split_once("\nEND\n").expect("the guide contains the example");
     let file = world.data_path("first.toml");
-    fs::write(&file, format!("{centre}\n{more}")).expect("writable");
+    fs::write(&file, format!("{centre}\n{extra_config}")).expect("writable");
     let file = file.display().to_string();
     world.must_run(&["apply", "-f", &file, "--yes", "--reason", "first contact"]);
     world
@@ -238,11 +247,12 @@ fn create_api_key(world: &World, principal: &str, name: &str) -> String {
     world.must_run(&["identity", "key", "add", principal, "--name", name]).trim().to_owned()
 }
 
-/// Checks that the CLI and HTTP report the same fields, except for those in `DIFFERING_FIELDS`.
-fn check_names(world: &World, gateway: &Gateway, key: &str) {
+/// Checks that the CLI and the HTTP API report the same fields, except for those in
+/// `DIFFERING_FIELDS`.
+fn check_field_names(world: &World, gateway: &Gateway, api_key: &str) {
     for (thing, id, apart) in DIFFERING_FIELDS {
         let listed = parsed(&world.must_run(&[thing, "list", "-o", "json"]));
-        let shown = gateway.request(key, &format!("GET /v1/{thing}s/{id}"), "", "").json();
+        let shown = gateway.request(api_key, &format!("GET /v1/{thing}s/{id}"), "", "").json();
         let names = |object: &Value| -> BTreeSet<String> {
             let object =
                 object.as_object().unwrap_or_else(|| panic!("no {thing}: {listed} {shown}"));
@@ -256,7 +266,7 @@ fn check_names(world: &World, gateway: &Gateway, key: &str) {
 
 #[test]
 fn gateway_rejects_unknown_site() {
-    let _turn = ClusterPermit::quiet();
+    let _turn = ClusterPermit::acquire_idle();
     let world = bootstrap_for_http("unknown-site", "");
     // Windows PowerShell writes UTF-16 with a byte-order mark.
     let save = |path: &Path, text: &str| {
@@ -267,7 +277,7 @@ fn gateway_rejects_unknown_site() {
     let (identity, config) = (world.data_path("gateway.identity"), world.data_path("gateway.toml"));
     world.must_run(&["identity", "issue", "web-kyiv", "--out", &identity.display().to_string()]);
     save(&identity, &fs::read_to_string(&identity).expect("an identity"));
-    let listen = address();
+    let listen = reserve_address();
     save(
         &config,
         &format!("identity = \"gateway.identity\"\nsite = \"kiev\"\n[http]\nlisten = \"{listen}\""),
@@ -285,7 +295,7 @@ fn gateway_rejects_unknown_site() {
 
 #[test]
 fn client_enqueues_and_follows_contact_until_key_is_revoked() {
-    let _turn = ClusterPermit::quiet();
+    let _turn = ClusterPermit::acquire_idle();
     let anna = "[[agent]]\nid = \"anna\"\nname = \"Anna\"\nhome_site = \"kyiv\"\nqueues = { support = 1 }\n";
     let world = bootstrap_for_http("http", anna);
     let gateway = Gateway::start(&world);
@@ -304,7 +314,7 @@ fn client_enqueues_and_follows_contact_until_key_is_revoked() {
     assert_eq!((other.status, &other.json()["code"]), (409, &json!("contact-id-reused")));
     let contact = gateway.request(&key, "GET /v1/contacts/t-1", "", "").json();
     assert_eq!(contact["attributes"]["from"], "\"<b>\r\n", "text is preserved verbatim");
-    check_names(&world, &gateway, &key);
+    check_field_names(&world, &gateway, &key);
 
     // Events are streamed, including those that occurred while no client was connected.
     let mut events = gateway.request(&key, "GET /v1/events?about=contact", "", "");
@@ -354,7 +364,7 @@ fn client_enqueues_and_follows_contact_until_key_is_revoked() {
 
 #[test]
 fn webhook_receives_events_from_before_sender_started() {
-    let _turn = ClusterPermit::quiet();
+    let _turn = ClusterPermit::acquire_idle();
     let world = bootstrap_for_http(
         "http-webhooks",
         "[[principal]]\nid = \"hooks\"\nroles = [\"gateway\"]\n",
@@ -362,7 +372,7 @@ fn webhook_receives_events_from_before_sender_started() {
     // This gateway is read-only.
     let gateway = Gateway::start(&world);
     let key = create_api_key(&world, "crm", "import");
-    let (at, events) = receiver();
+    let (at, events) = start_receiver();
     let url = format!("http://{at}/hook");
     let add = ["webhook", "add", "crm", "--url", &url, "--event", "contact", "--yes"];
     let secret = world.must_run(&[&add[..], &["--allow-address", "127.0.0.1"]].concat());
@@ -373,7 +383,7 @@ fn webhook_receives_events_from_before_sender_started() {
 
     let identity = world.data_path("gateway.identity").display().to_string();
     world.must_run(&["identity", "issue", "hooks", "--replace", "--out", &identity]);
-    let _sends = Gateway::serve(&world, "kyiv", &address(), "");
+    let _sends = Gateway::serve(&world, "kyiv", &reserve_address(), "");
     let mut kinds: Vec<String> = Vec::new();
     while kinds.last().is_none_or(|kind| kind != "quorumcall.contact.closed") {
         let event = events.recv_timeout(TEST_TIMEOUT).expect("the send succeeds").event();
@@ -387,15 +397,15 @@ fn webhook_receives_events_from_before_sender_started() {
 
 #[test]
 fn admin_client_registers_webhook_and_reads_delivery_progress() {
-    let _turn = ClusterPermit::quiet();
+    let _turn = ClusterPermit::acquire_idle();
     let more = "[[principal]]\nid = \"setup\"\nroles = [\"admin\"]\n\
                 [[principal]]\nid = \"hooks\"\nroles = [\"gateway\"]\n";
     let world = bootstrap_for_http("http-register", more);
     let identity = world.data_path("gateway.identity").display().to_string();
     world.must_run(&["identity", "issue", "hooks", "--out", &identity]);
-    let gateway = Gateway::serve(&world, "kyiv", &address(), "");
+    let gateway = Gateway::serve(&world, "kyiv", &reserve_address(), "");
     let key = create_api_key(&world, "setup", "set-up");
-    let (at, events) = receiver();
+    let (at, events) = start_receiver();
     let hook = json!({
         "url": format!("http://{at}/hook"),
         "events": ["contact.closed"],
@@ -450,7 +460,7 @@ fn admin_client_registers_webhook_and_reads_delivery_progress() {
 fn reports_add_up_and_drill_down_to_contacts() {
     const IDS: [&str; 3] = ["r-1", "r-2", "r-3"];
 
-    let _turn = ClusterPermit::quiet();
+    let _turn = ClusterPermit::acquire_idle();
     let world = bootstrap_for_http("http-reports", "");
     let gateway = Gateway::start(&world);
     let key = create_api_key(&world, "crm", "reports");
@@ -517,7 +527,7 @@ fn reports_add_up_and_drill_down_to_contacts() {
 
 #[test]
 fn every_route_admits_only_its_intended_roles() {
-    let _turn = ClusterPermit::quiet();
+    let _turn = ClusterPermit::acquire_idle();
     // The agent role comes from the roster, and the node role from membership.
     let roles = Role::ALL.iter().filter(|role| !matches!(role, Role::Agent | Role::Node));
     let roles: Vec<_> = roles.map(|role| role.word()).collect();

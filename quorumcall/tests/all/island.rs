@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use test_support::ClusterPermit;
 
 use crate::http::{Gateway, HttpResponse, send};
-use crate::world::{TEST_TIMEOUT, World, address, json as parsed};
+use crate::world::{TEST_TIMEOUT, World, json as parsed, reserve_address};
 
 const CENTRE: &str = r#"
 [[site]]
@@ -44,7 +44,7 @@ const PASSWORD: &str = "four words nobody combines";
 struct WebUser<'a> {
     gateway: &'a Gateway,
     cookie: String,
-    /// Number of the agent's last session, or 0 if the page has had none.
+    /// Number of the agent's latest session, or 0 if the web app has not opened one yet.
     session: u64,
 }
 
@@ -69,8 +69,8 @@ impl<'a> WebUser<'a> {
         send_request(self.gateway, request, &format!("Cookie: {}\r\n", self.cookie), body)
     }
 
-    /// Follows the agent's session, as the web app does, until its island (or lack of one) matches
-    /// `island`. Returns the state at that point.
+    /// Follows the agent's session, as the web app does, until its reported island status equals
+    /// `island`. Returns the session state at that point.
     fn wait_for_island(&mut self, island: &Value) -> Value {
         let start = Instant::now();
         while start.elapsed() < TEST_TIMEOUT {
@@ -98,12 +98,13 @@ fn send_request(gateway: &Gateway, request: &str, headers: &str, body: &str) -> 
     send(&gateway.address, request, &format!("{page}{headers}"), body)
 }
 
-/// Returns the page's next event, or `None` at the end of the stream.
-fn next_event(page: &mut HttpResponse) -> Option<(String, Value)> {
+/// Reads the name and data of the next server-sent event, or returns `None` at the end of the
+/// stream.
+fn next_event(response: &mut HttpResponse) -> Option<(String, Value)> {
     let mut name = String::new();
     loop {
         let mut line = String::new();
-        if page.body.read_line(&mut line).ok()? == 0 {
+        if response.body.read_line(&mut line).ok()? == 0 {
             return None;
         }
         if let Some(event) = line.strip_prefix("event: ") {
@@ -116,7 +117,7 @@ fn next_event(page: &mut HttpResponse) -> Option<(String, Value)> {
 
 #[test]
 fn partitioned_agents_keep_working_without_signing_in_again() {
-    let _turn = ClusterPermit::loaded();
+    let _turn = ClusterPermit::acquire_loaded();
     let mut world = World::bootstrap_single("island");
     let file = world.data_path("centre.toml").display().to_string();
     fs::write(&file, CENTRE).expect("writable");
@@ -124,7 +125,7 @@ fn partitioned_agents_keep_working_without_signing_in_again() {
     world.grow_to_three();
     let identity = world.data_path("gateway.identity").display().to_string();
     world.must_run(&["identity", "issue", "web", "--out", &identity]);
-    let gateway_address = address();
+    let gateway_address = reserve_address();
     let pages = format!("[pages]\naddress = \"http://{gateway_address}\"\n");
     let gateway = Gateway::serve(&world, "kyiv", &gateway_address, &pages);
     let mut anna = WebUser::accept_invitation(&world, &gateway, "anna");

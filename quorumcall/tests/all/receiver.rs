@@ -9,7 +9,7 @@ use serde_json::Value;
 
 /// A received webhook request.
 pub struct Delivery {
-    /// Headers, keyed by lower-case name.
+    /// The request's HTTP headers, keyed by lower-case name.
     pub headers: BTreeMap<String, String>,
     pub body: Vec<u8>,
 }
@@ -20,8 +20,8 @@ impl Delivery {
     }
 }
 
-/// Reads one delivery. Fails if the gateway was killed mid-request, in which case another gateway
-/// redelivers the event.
+/// Reads one webhook request. Fails if the gateway was killed mid-request, in which case another
+/// gateway redelivers the event.
 fn read_delivery(mut stream: BufReader<TcpStream>) -> io::Result<Delivery> {
     let mut headers = BTreeMap::new();
     loop {
@@ -40,8 +40,9 @@ fn read_delivery(mut stream: BufReader<TcpStream>) -> io::Result<Delivery> {
     Ok(Delivery { headers, body })
 }
 
-/// Starts a receiver that accepts every event. Returns its address and a channel of deliveries.
-pub fn receiver() -> (String, mpsc::Receiver<Delivery>) {
+/// Starts a webhook receiver that accepts every event. Returns its address and a channel of the
+/// received requests.
+pub fn start_receiver() -> (String, mpsc::Receiver<Delivery>) {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
     let address = listener.local_addr().expect("bound").to_string();
     let (sender, events) = mpsc::channel();

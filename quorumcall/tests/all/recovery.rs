@@ -10,11 +10,13 @@ use proto::erased::ErasedList;
 use test_support::ClusterPermit;
 
 use crate::http::Gateway;
-use crate::world::{TEST_TIMEOUT, World, address, json, ok, text, voters, with_long_timeout};
+use crate::world::{
+    TEST_TIMEOUT, World, expect_success, json, reserve_address, text, voters, with_long_timeout,
+};
 
 const SECRET: &str = "correct horse battery staple";
 /// Configuration that enables island mode.
-const ISLANDS: &str = r#"
+const ISLAND_CONFIG: &str = r#"
 [[site]]
 id = "kyiv"
 name = "Kyiv"
@@ -45,8 +47,8 @@ roles = ["ingress"]
 site = "kyiv"
 "#;
 
-/// Bootstraps the first site with a configured centre, and keeps the operator's identity outside
-/// the node directories.
+/// Bootstraps a single-site cluster with a configured contact centre, and keeps the operator's
+/// identity outside the node directories.
 fn bootstrap(name: &str) -> World {
     let mut world = World::bootstrap_single(name);
     let identity = world.data_path("operator.identity");
@@ -63,11 +65,11 @@ fn apply(world: &World, centre: &str) {
     world.must_run(&["apply", "-f", &file, "--yes", "--reason", "begin"]);
 }
 
-/// Polls until `is_so` returns `true`.
-fn wait_until(what: &str, condition: impl Fn() -> bool) {
+/// Polls until `condition` returns `true`. Panics with `description` on timeout.
+fn wait_until(description: &str, condition: impl Fn() -> bool) {
     let started = Instant::now();
     while !condition() {
-        assert!(started.elapsed() < TEST_TIMEOUT, "timed out: {what}");
+        assert!(started.elapsed() < TEST_TIMEOUT, "timed out: {description}");
         test_support::back_off(started);
     }
 }
@@ -82,7 +84,7 @@ fn start_island(world: &World) {
 fn create_contacts(world: &World, customers: [&str; 2]) {
     let identity = world.data_path("gateway.identity").display().to_string();
     world.must_run(&["identity", "issue", "web", "--out", &identity]);
-    let gateway = Gateway::serve(world, "kyiv", &address(), "");
+    let gateway = Gateway::serve(world, "kyiv", &reserve_address(), "");
     let key = world.must_run(&["identity", "key", "add", "crm", "--name", "test"]);
     for (number, customer) in customers.iter().enumerate() {
         let mail = format!(
@@ -105,7 +107,7 @@ fn audit_entries(world: &World) -> Vec<(String, Option<String>)> {
 
 #[test]
 fn cluster_recovers_from_permanent_quorum_loss() {
-    let _turn = ClusterPermit::quiet();
+    let _turn = ClusterPermit::acquire_idle();
     let mut world = bootstrap("recovery");
     world.join("lviv", "lviv");
     world.wait_for_status("two", |status| {
@@ -113,7 +115,7 @@ fn cluster_recovers_from_permanent_quorum_loss() {
     });
     world.join("dnipro", "dnipro");
     let three = world.wait_for_status("three vote", |status| voters(status) == [1, 2, 3]);
-    apply(&world, ISLANDS);
+    apply(&world, ISLAND_CONFIG);
     let open = world.join_token("odesa", "voter");
     world.wait_for_status("the others have all of that", |status| {
         (0..3_usize).all(|node| status["nodes"][node]["lag"] == 0)
@@ -121,7 +123,7 @@ fn cluster_recovers_from_permanent_quorum_loss() {
     let before = audit_entries(&world);
 
     // `check` rejects a running node.
-    let running = world.node(&["check"], "kyiv");
+    let running = world.run_node_command(&["check"], "kyiv");
     assert_eq!(running.status.code(), Some(3), "{}", text(&running.stderr));
     assert!(text(&running.stderr).contains("E-LOG-IN-USE"));
 
@@ -140,7 +142,7 @@ fn cluster_recovers_from_permanent_quorum_loss() {
     world.kill("lviv");
     std::fs::remove_dir_all(world.data_path("dnipro")).expect("gone");
 
-    let checked = json(&ok(world.node(&["check", "-o", "json"], "kyiv")));
+    let checked = json(&expect_success(world.run_node_command(&["check", "-o", "json"], "kyiv")));
     assert_eq!(
         (&checked["node"], checked["findings"].as_array().map(Vec::len)),
         (&1.into(), Some(0))
@@ -148,7 +150,7 @@ fn cluster_recovers_from_permanent_quorum_loss() {
     // The survivors together form a quorum, so recovery is rejected.
     let lviv = world.data_path("lviv");
     let lviv = lviv.to_str().expect("UTF-8");
-    let with_quorum = world.node(&["recover", "--survivor", lviv], "kyiv");
+    let with_quorum = world.run_node_command(&["recover", "--survivor", lviv], "kyiv");
     assert_eq!(with_quorum.status.code(), Some(1));
     assert!(
         text(&with_quorum.stderr).contains("E-RECOVER-QUORUM"),
@@ -156,7 +158,7 @@ fn cluster_recovers_from_permanent_quorum_loss() {
         text(&with_quorum.stderr)
     );
 
-    let plan = ok(world.node(&["recover"], "kyiv"));
+    let plan = expect_success(world.run_node_command(&["recover"], "kyiv"));
     for expected in [
         "removed: node 2 at lviv",
         "removed: node 3",
@@ -166,18 +168,18 @@ fn cluster_recovers_from_permanent_quorum_loss() {
     ] {
         assert!(plan.contains(expected), "{expected}: {plan}");
     }
-    let plan = ok(world.node(&["recover", "--lang", "uk"], "kyiv"));
+    let plan = expect_success(world.run_node_command(&["recover", "--lang", "uk"], "kyiv"));
     assert!(
         plan.contains("\n  прибрано: вузол 2 у lviv (") && plan.contains("нічого не змінено"),
         "{plan}"
     );
-    let again = json(&ok(world.node(&["check", "-o", "json"], "kyiv")));
+    let again = json(&expect_success(world.run_node_command(&["check", "-o", "json"], "kyiv")));
     assert_eq!(again, checked, "nothing was changed");
     let why = "two cities burnt down";
-    let without_reason = world.node(&["recover", "--yes"], "kyiv");
+    let without_reason = world.run_node_command(&["recover", "--yes"], "kyiv");
     assert_eq!(without_reason.status.code(), Some(2));
-    ok(world.node(&["recover", "--yes", "--reason", why], "kyiv"));
-    ok(world.node(&["check"], "kyiv"));
+    expect_success(world.run_node_command(&["recover", "--yes", "--reason", why], "kyiv"));
+    expect_success(world.run_node_command(&["check"], "kyiv"));
 
     world.start(&["run"], "kyiv");
     let sole_leader = world.wait_for_status("it leads alone", |status| status["leader"] == 1);
@@ -191,8 +193,8 @@ fn cluster_recovers_from_permanent_quorum_loss() {
     wait_until("the island ends", || world.run_as_operator(&end).status.success());
 
     // The old join token is revoked, and the old member is rejected.
-    let refused = ["join", "--token", &open, "--listen", &address()];
-    let refused = world.node(&refused, "odesa");
+    let refused = ["join", "--token", &open, "--listen", &reserve_address()];
+    let refused = world.run_node_command(&refused, "odesa");
     assert!(text(&refused.stderr).contains("token-revoked"), "{}", text(&refused.stderr));
     // A site's island data is merged when its machine rejoins as a new node.
     std::fs::create_dir(world.data_path("lviv-2")).expect("a folder");
@@ -218,8 +220,8 @@ fn cluster_recovers_from_permanent_quorum_loss() {
     );
 }
 
-/// Returns the paths under `path` that other users can access.
-fn accessible_to_others(path: &Path) -> Vec<String> {
+/// Returns the files and directories under `path` whose permissions let other users access them.
+fn paths_accessible_to_others(path: &Path) -> Vec<String> {
     let Ok(found) = path.symlink_metadata() else { return Vec::new() };
     let mut open = Vec::new();
     // The test itself created `lost+found`.
@@ -227,7 +229,7 @@ fn accessible_to_others(path: &Path) -> Vec<String> {
         open.push(path.display().to_string());
     }
     let below = std::fs::read_dir(path).into_iter().flatten().flatten();
-    open.extend(below.flat_map(|entry| accessible_to_others(&entry.path())));
+    open.extend(below.flat_map(|entry| paths_accessible_to_others(&entry.path())));
     open
 }
 
@@ -236,7 +238,7 @@ fn backup_restores_cluster_without_customers_erased_since() {
     const ERASED: &str = "+380441234567";
     const OTHER: &str = "+380447654321";
 
-    let _turn = ClusterPermit::quiet();
+    let _turn = ClusterPermit::acquire_idle();
     let mut world = bootstrap("backup");
     create_contacts(&world, [ERASED, OTHER]);
     let secret = world.data_path("secret");
@@ -254,13 +256,15 @@ fn backup_restores_cluster_without_customers_erased_since() {
     let ca = world.data_path("kyiv/authority.pem");
     let mut issue = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
     issue.args(["node", "issue"]).arg("--authority").arg(ca).args(["--principal", "petro"]);
-    ok(issue
-        .arg("--endpoint")
-        .arg(endpoint)
-        .arg("--out")
-        .arg(&petro)
-        .output()
-        .expect("the process starts"));
+    expect_success(
+        issue
+            .arg("--endpoint")
+            .arg(endpoint)
+            .arg("--out")
+            .arg(&petro)
+            .output()
+            .expect("the process starts"),
+    );
     let own = std::mem::replace(&mut world.identity, petro);
     let denied = world.run_as_operator(&save);
     world.identity = own;
@@ -286,7 +290,7 @@ fn backup_restores_cluster_without_customers_erased_since() {
         world.run_as_operator(&with_long_timeout(&["snapshot", "save", &plain, "-o", "json"]));
     let stderr = text(&unsealed.stderr).to_owned();
     assert!(stderr.contains("QUORUMCALL_PASSPHRASE_FILE"), "{stderr}");
-    assert_eq!(json(&ok(unsealed))["authority"], false);
+    assert_eq!(json(&expect_success(unsealed))["authority"], false);
     let mut by_environment = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
     by_environment.env("QUORUMCALL_IDENTITY", world.data_path("operator.identity"));
     by_environment.env("QUORUMCALL_PASSPHRASE_FILE", &secret).stdin(Stdio::null());
@@ -299,7 +303,7 @@ fn backup_restores_cluster_without_customers_erased_since() {
         "-o",
         "json",
     ]));
-    let sealed = json(&ok(by_environment.output().expect("the process starts")));
+    let sealed = json(&expect_success(by_environment.output().expect("the process starts")));
     assert_eq!((&sealed["authority"], &sealed["encrypted"]), (&true.into(), &true.into()));
     let bytes = std::fs::read(&plain).expect("a file");
     assert!(!bytes.windows(OTHER.len()).any(|part| part == OTHER.as_bytes()));
@@ -319,10 +323,10 @@ fn backup_restores_cluster_without_customers_erased_since() {
     let erased = world.data_path("erased.txt").display().to_string();
     world.must_run(&["customer", "erase", ERASED, "--yes", "--erased", &erased]);
 
-    assert_eq!(accessible_to_others(&world.data_path("kyiv")), [""; 0]);
+    assert_eq!(paths_accessible_to_others(&world.data_path("kyiv")), [""; 0]);
     world.kill("kyiv");
     std::fs::remove_dir_all(world.data_path("kyiv")).expect("gone");
-    let listen = address();
+    let listen = reserve_address();
     let data = world.data_path("odesa");
     let data = data.to_str().expect("UTF-8").to_owned();
     let restore = |secret: &str| {
@@ -340,7 +344,7 @@ fn backup_restores_cluster_without_customers_erased_since() {
     assert_eq!(rejected.status.code(), Some(1));
     assert!(text(&rejected.stderr).contains("E-PASSPHRASE-WRONG"), "{}", text(&rejected.stderr));
     assert!(!world.data_path("odesa").exists());
-    ok(run(&world, restore(&secret)));
+    expect_success(run(&world, restore(&secret)));
 
     // The operator's identity, stored elsewhere, is still valid.
     world.start(&["run"], "odesa");
@@ -375,7 +379,8 @@ fn backup_restores_cluster_without_customers_erased_since() {
     recovers_with_new_ca_after_losing_all_voters(world);
 }
 
-/// Recovers at lviv with a new CA after odesa, which had all the voters, is destroyed.
+/// Checks that the cluster can be recovered at a surviving site, with a new CA, after the site that
+/// had all the voters is destroyed.
 fn recovers_with_new_ca_after_losing_all_voters(mut world: World) {
     let two = world.wait_for_status("the second city has everything", |status| {
         let node = &status["nodes"][1];
@@ -388,9 +393,11 @@ fn recovers_with_new_ca_after_losing_all_voters(mut world: World) {
     std::fs::remove_dir_all(world.data_path("odesa")).expect("gone");
     world.kill("lviv");
 
-    let plan = ok(world.node(&["recover"], "lviv"));
+    let plan = expect_success(world.run_node_command(&["recover"], "lviv"));
     assert!(plan.contains("NO CA KEY") && plan.contains("--new-authority"), "{plan}");
-    ok(world.node(&["recover", "--yes", "--reason", "odesa burnt down"], "lviv"));
+    expect_success(
+        world.run_node_command(&["recover", "--yes", "--reason", "odesa burnt down"], "lviv"),
+    );
     world.start(&["run"], "lviv");
     world.wait_for_status("it leads alone", |status| status["leader"] == 1_003);
     let file = world.data_path("all.qc");
@@ -398,12 +405,14 @@ fn recovers_with_new_ca_after_losing_all_voters(mut world: World) {
     world.must_run(&["snapshot", "save", &file, "--without-authority"]);
     world.kill("lviv");
 
-    let listen = address();
+    let listen = reserve_address();
     let restore = ["restore", &file, "--new-authority", "--site", "lviv", "--listen", &listen];
-    let unsaid = world.node(&restore, "anew");
+    let unsaid = world.run_node_command(&restore, "anew");
     assert_eq!(unsaid.status.code(), Some(2));
     assert!(text(&unsaid.stderr).contains("--profile <city|metro|wan>"), "{unsaid:?}");
-    ok(world.node(&[&restore[..], &["--profile", "metro"]].concat(), "anew"));
+    expect_success(
+        world.run_node_command(&[&restore[..], &["--profile", "metro"]].concat(), "anew"),
+    );
     world.start(&["run"], "anew");
     (world.identity, world.endpoint) = (world.data_path("anew/operator.identity"), None);
     world.wait_for_status("it leads", |status| status["leader"].is_u64());
@@ -414,7 +423,7 @@ fn recovers_with_new_ca_after_losing_all_voters(mut world: World) {
 
 #[test]
 fn backup_to_closed_standard_output_fails() {
-    let _turn = ClusterPermit::quiet();
+    let _turn = ClusterPermit::acquire_idle();
     let world = World::bootstrap_single("closed-output");
     let save = |redirection: &str| {
         let mut shell = Command::new("sh");
@@ -427,5 +436,5 @@ fn backup_to_closed_standard_output_fails() {
     };
     let closed = save(">&-");
     assert!(!closed.status.success() && text(&closed.stderr).contains("E-OUTPUT"), "{closed:?}");
-    ok(save(">/dev/null"));
+    expect_success(save(">/dev/null"));
 }

@@ -36,8 +36,9 @@ use crate::world::EXTERNAL_CAS_FILE;
 const DIR: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released");
 const PROGRAM: &str = env!("CARGO_BIN_EXE_quorumcall");
 
-/// Suffixes of JSON paths whose values may differ, as long as the type is the same: human-readable
-/// text, and values that depend on the time, node, leader, connections or binary.
+/// Suffixes of JSON paths whose values may differ from an earlier release's output, as long as the
+/// type is the same: human-readable text, and values that depend on the time, node, leader,
+/// connections or binary.
 const VOLATILE_PATHS: [&str; 45] = [
     "/age_ms",
     "/agents/node",
@@ -85,8 +86,9 @@ const VOLATILE_PATHS: [&str; 45] = [
     "/upgrade/next",
     "/waited_ms",
 ];
-/// Human-readable strings in fields that are otherwise compared exactly, as (released, current)
-/// pairs. Those that [`language::received`] rewords need no entry.
+/// Human-readable strings that have been reworded since an earlier release, as (old, new) pairs, in
+/// fields that are otherwise compared exactly. Strings that [`language::localise_received`] rewords need no
+/// entry.
 const REWORDED: [(&str, &str); 4] = [
     ("2 openings", "2 opening periods"),
     ("from node 1, with the authority's key", "from node 1, including the CA key"),
@@ -96,7 +98,8 @@ const REWORDED: [(&str, &str); 4] = [
         "offline; 1 conversation continues WITHOUT THE AGENT",
     ),
 ];
-/// Table headers, as (released, current) pairs. A renamed column keeps its position.
+/// Table column headers that have been renamed since an earlier release, as (old, new) pairs. A
+/// renamed column keeps its position.
 const RENAMED_COLUMNS: [(&str, &str); 17] = [
     ("ACT", "ACTION"),
     ("AGENTS THEN", "AGENTS AFTER"),
@@ -116,8 +119,8 @@ const RENAMED_COLUMNS: [(&str, &str); 17] = [
     ("THEN", "AFTER"),
     ("THERE", "AT SITE"),
 ];
-/// Commands whose output is random, or depends on when the cluster detects lost agents and elapsed
-/// days.
+/// CLI commands whose output is random, or depends on when the cluster detects lost agents and on
+/// how many days have passed.
 const UNSTABLE_COMMANDS: [&str; 7] = [
     "identity key add",
     "identity invite",
@@ -127,7 +130,7 @@ const UNSTABLE_COMMANDS: [&str; 7] = [
     "report queues --repeats",
     "report sites",
 ];
-/// Lists that vary with time or with the leader.
+/// Lists in the CLI's JSON output whose contents vary with time or with the leader.
 const TRANSIENT_LISTS: [&str; 8] = [
     "/acts",
     "/alarms",
@@ -138,15 +141,16 @@ const TRANSIENT_LISTS: [&str; 8] = [
     "/tokens",
     "/upgrade/waits_for",
 ];
-/// Commands that execute a dry run from `lines`, each with the line number of that dry run.
+/// CLI commands that execute a change previewed by a dry run in the `lines` fixture file, each with
+/// the line number of that dry run.
 const DRY_RUN_EXECUTIONS: [(usize, &str); 3] = [
     (18, "apply -f centre.toml --yes --reason again -o json"),
     (20, "agent move anna --to billing --for 1h --yes --reason rush -o json"),
     (5, "site drain lviv --yes --reason works -o json"),
 ];
 
-/// Commands whose output is checked against `keys`.
-const KEYED: [&str; 8] = [
+/// CLI commands whose JSON keys are checked against the `keys` fixture file.
+const KEY_CHECKED_COMMANDS: [&str; 8] = [
     "cluster finalize-upgrade --dry-run",
     "node keep 2",
     "cluster join-token --site odesa",
@@ -156,7 +160,7 @@ const KEYED: [&str; 8] = [
     "context use released",
     "context remove released",
 ];
-/// Commands that refer to an inactive alarm.
+/// CLI commands that are expected to be rejected, because they refer to an inactive alarm.
 const REJECTED_COMMANDS: [&str; 2] =
     ["alarm shelve site-lost:lviv --for 1h -o json", "alarm unshelve site-lost:lviv -o json"];
 
@@ -173,8 +177,8 @@ impl Drop for Nodes {
     }
 }
 
-/// Unpacks a release's data directories. The nodes are switched to WAN timing, since shorter
-/// timeouts make sites suspect or trigger elections on a busy machine.
+/// Unpacks an archive of data directories written by an earlier release. The nodes are switched to
+/// WAN timing, since shorter timeouts make sites suspect or trigger elections on a busy machine.
 fn unpack(archive: &str) -> PathBuf {
     let dir = test_support::folder(env!("CARGO_TARGET_TMPDIR"), &format!("released-{archive}"));
     let mut tar = Command::new("tar");
@@ -190,23 +194,23 @@ fn unpack(archive: &str) -> PathBuf {
 }
 
 /// Returns a node's data directory.
-fn data_dir(dir: &Path, number: u64) -> PathBuf {
-    dir.join(format!("cluster/node-{number}"))
+fn data_dir(dir: &Path, node_id: u64) -> PathBuf {
+    dir.join(format!("cluster/node-{node_id}"))
 }
 
 fn read_output(dir: &Path, name: &str) -> String {
     std::fs::read_to_string(dir.join("said").join(name)).expect("the saved output exists")
 }
 
-/// Builds a `node` subcommand for a data directory.
-fn daemon(program: &Path, verb: &str, data: &Path) -> Command {
-    let mut command = Command::new(program);
-    command.args(["node", verb, "--data"]).arg(data);
+/// Builds the command `node SUBCOMMAND` for the node in `data_dir`.
+fn node_command(binary: &Path, subcommand: &str, data_dir: &Path) -> Command {
+    let mut command = Command::new(binary);
+    command.args(["node", subcommand, "--data"]).arg(data_dir);
     command
 }
 
-/// Normalises a path to the form used in the lists above: `agent list -o json/agents/3/site`
-/// becomes `/agents/site`.
+/// Normalises the path of a value in JSON output by removing the command and array indexes:
+/// `agent list -o json/agents/3/site` becomes `/agents/site`.
 fn normalise_path(path: &str) -> String {
     let names = path.split('/').skip(1).filter(|name| name.parse::<usize>().is_err());
     names.flat_map(|name| ["/", name]).collect()
@@ -221,19 +225,19 @@ fn is_volatile(place: &str) -> bool {
         || VOLATILE_PATHS.iter().any(|end| place.ends_with(end))
 }
 
-/// Returns whether `new` is the current wording of the released text `old`.
+/// Returns whether `new` is the current wording of the text `old` from an earlier release.
 fn is_reworded(old: &Value, new: &Value) -> bool {
     let (Some(old), Some(new)) = (old.as_str(), new.as_str()) else { return false };
-    REWORDED.contains(&(old, new)) || language::received(old) == new
+    REWORDED.contains(&(old, new)) || language::localise_received(old) == new
 }
 
-/// Collects the differences that would break a client of the old output. `is_open` decides whether
-/// the value at a path may differ.
-fn differences(
+/// Collects the differences between `old` and `new` JSON output that would break a client of `old`.
+/// `may_differ` decides whether the value at a path is allowed to change.
+fn collect_differences(
     old: &Value,
     new: &Value,
     path: &str,
-    is_open: &dyn Fn(&str, &Value) -> bool,
+    may_differ: &dyn Fn(&str, &Value) -> bool,
     found: &mut Vec<String>,
 ) {
     match (old, new) {
@@ -241,7 +245,7 @@ fn differences(
             for (key, old) in old {
                 let path = format!("{path}/{key}");
                 match new.get(key) {
-                    Some(new) => differences(old, new, &path, is_open, found),
+                    Some(new) => collect_differences(old, new, &path, may_differ, found),
                     None => found.push(format!("{path} is gone")),
                 }
             }
@@ -259,7 +263,7 @@ fn differences(
                     None => new.get(at),
                 };
                 if let Some(new) = new {
-                    differences(old, new, &format!("{path}/{at}"), is_open, found);
+                    collect_differences(old, new, &format!("{path}/{at}"), may_differ, found);
                 }
             }
         }
@@ -270,7 +274,7 @@ fn differences(
                 || std::mem::discriminant(old) == std::mem::discriminant(new);
             if old != new
                 && !is_reworded(old, new)
-                && !(is_open(&normalise_path(path), old) && is_alike)
+                && !(may_differ(&normalise_path(path), old) && is_alike)
             {
                 found.push(format!("{path}: {old} is now {new}"));
             }
@@ -278,9 +282,9 @@ fn differences(
     }
 }
 
-/// Checks that `answer` has the keys listed in `keys` for its command. Missing objects are allowed,
-/// since they depend on options.
-pub fn check_keys(line: &str, answer: &Value) {
+/// Checks that the JSON `output` of `command_line` has the keys listed for that command in the
+/// `keys` fixture file. Missing objects are allowed, since they depend on options.
+pub fn check_keys(command_line: &str, output: &Value) {
     let recorded = std::fs::read_to_string(format!("{DIR}/keys")).expect("a list");
     let mut is_known = false;
     for recorded in recorded.lines() {
@@ -288,42 +292,42 @@ pub fn check_keys(line: &str, answer: &Value) {
         let &[command, place, keys] = &parts[..] else {
             panic!("{recorded}: expected a command, a path and its keys")
         };
-        if !format!("{line} ").starts_with(&format!("{command} ")) {
+        if !format!("{command_line} ").starts_with(&format!("{command} ")) {
             continue;
         }
         is_known = true;
-        if let Some(Value::Object(object)) = answer.pointer(place.trim_end_matches('/')) {
+        if let Some(Value::Object(object)) = output.pointer(place.trim_end_matches('/')) {
             let gone: Vec<_> = keys.split(' ').filter(|key| !object.contains_key(*key)).collect();
-            assert!(gone.is_empty(), "{command}: {place} has no {gone:?}: {answer}");
+            assert!(gone.is_empty(), "{command}: {place} has no {gone:?}: {output}");
         }
     }
-    assert!(is_known, "no keys recorded for {line}");
+    assert!(is_known, "no keys recorded for {command_line}");
 }
 
 /// Splits a table header into column names, which are separated by at least two spaces.
-fn columns(header: &str) -> Vec<&str> {
+fn split_columns(header: &str) -> Vec<&str> {
     header.split("  ").map(str::trim).filter(|name| !name.is_empty()).collect()
 }
 
-/// Returns whether a table in `printed` starts with the columns in `old`, as scripts that select
-/// columns by position require.
-pub fn has_columns(printed: &str, old: &str) -> bool {
-    let mut expected = columns(old);
+/// Returns whether a table in `output` starts with the columns of `old_header`, as required by
+/// scripts that select columns by position.
+pub fn has_columns(output: &str, old_header: &str) -> bool {
+    let mut expected = split_columns(old_header);
     for name in &mut expected {
         if let Some((_, current)) = RENAMED_COLUMNS.iter().find(|(released, _)| released == name) {
             *name = current;
         }
     }
-    printed.lines().any(|line| columns(line).starts_with(&expected))
+    output.lines().any(|line| split_columns(line).starts_with(&expected))
 }
 
-/// Returns the error code, or the first words of a usage error.
-fn first_words(err: &str) -> &str {
-    err.split(['\n', ':']).next().unwrap_or_default()
+/// Extracts the error code from a command's `stderr`, or the first words of a usage error.
+fn error_code(stderr: &str) -> &str {
+    stderr.split(['\n', ':']).next().unwrap_or_default()
 }
 
-/// Checks that reports for the release's 15-minute interval match its dashboard figures, and that
-/// every node returns identical bytes.
+/// Checks that reports on the 15-minute interval stored by an earlier release match that release's
+/// dashboard figures, and that every node returns identical bytes.
 fn check_reports(operator: &Operator, dir: &Path) {
     const COUNTERS: [&str; 5] =
         ["offered", "answered", "answered_in_target", "abandoned", "talk_ms"];
@@ -355,21 +359,21 @@ fn check_reports(operator: &Operator, dir: &Path) {
     }
 }
 
-/// A cluster stored by an earlier release and run by the current binary.
+/// A cluster whose data was written by an earlier release and is now run by the current binary.
 struct ReleasedCluster {
     dir: PathBuf,
-    /// The record index in the format of feature level 2.
+    /// The contents of the record index file, in the format of feature level 2, if there is one.
     index: Option<Vec<u8>>,
     operator: Operator,
     _nodes: Nodes,
 }
 
 impl ReleasedCluster {
-    /// Checks every node's data directory and starts the nodes.
+    /// Unpacks `archive`, checks every node's data directory and starts the nodes.
     fn new(archive: &str) -> Self {
         let (program, dir) = (Path::new(PROGRAM), unpack(archive));
         for number in 1..=3 {
-            let mut check = daemon(program, "check", &data_dir(&dir, number));
+            let mut check = node_command(program, "check", &data_dir(&dir, number));
             let checked = check.args(["-o", "json"]).output().expect("the process is running");
             assert_eq!(checked.status.code(), Some(0), "{}", text(&checked.stderr));
             let new: Value = serde_json::from_slice(&checked.stdout).expect("JSON");
@@ -383,11 +387,11 @@ impl ReleasedCluster {
         Self::start(program, dir)
     }
 
-    /// Starts the nodes stored in `folder`.
-    fn start(program: &Path, dir: PathBuf) -> Self {
+    /// Starts the nodes whose data directories are in `dir`, using `binary`.
+    fn start(binary: &Path, dir: PathBuf) -> Self {
         let index = index(&dir);
         let start = |number| {
-            let mut run = daemon(program, "run", &data_dir(&dir, number));
+            let mut run = node_command(binary, "run", &data_dir(&dir, number));
             run.env("SSL_CERT_FILE", dir.join(EXTERNAL_CAS_FILE));
             run.arg("--stop-at-end-of-input").stdin(Stdio::piped()).stderr(Stdio::null());
             run.spawn().expect("the binary starts")
@@ -408,7 +412,8 @@ impl ReleasedCluster {
         Self { dir, index, operator, _nodes: nodes }
     }
 
-    /// Waits until the agents that were ready at shutdown have been reported lost by their nodes.
+    /// Waits until the agents who were ready when the earlier release shut down have been reported
+    /// as lost by their nodes.
     fn wait_for_lost_agents(&self) {
         self.operator
             .watch_until(&["agent", "list", "--presence", "ready", "--linearizable"], |json| {
@@ -416,24 +421,25 @@ impl ReleasedCluster {
             });
     }
 
-    /// Runs a command line in the fixture directory, against which its file names resolve.
+    /// Runs a CLI command line in the fixture directory, so that relative file names refer to
+    /// fixtures.
     fn run_line(&self, line: &str) -> Output {
         let mut invocation = self.operator.command(&line.split(' ').collect::<Vec<_>>());
         invocation.current_dir(DIR).output().expect("the binary starts")
     }
 
-    /// Runs `lines` and returns what is missing compared with the release's output.
-    fn compare(&self, lines: &str, contact: &str) -> Vec<String> {
+    /// Runs the command lines in the fixture file `fixture`, and describes what their output lacks
+    /// compared with that of the earlier release.
+    fn compare(&self, fixture: &str, contact: &str) -> Vec<String> {
         let mut found = Vec::new();
-        for (number, line) in (1..).zip(read_fixture(lines).lines()) {
+        for (number, line) in (1..).zip(read_fixture(fixture).lines()) {
             // The fixture's entries are now more than a day old.
             let invocation =
                 line.replace("audit list", "audit list --since 3650d").replace("CONTACT", contact);
             let Output { status, stdout, stderr } = self.run_line(&invocation);
             let recorded = |kind: &str| read_output(&self.dir, &format!("{number}.{kind}"));
             let code = recorded("code").trim().parse().ok();
-            if (status.code(), first_words(text(&stderr))) != (code, first_words(&recorded("err")))
-            {
+            if (status.code(), error_code(text(&stderr))) != (code, error_code(&recorded("err"))) {
                 found.push(format!("{line}: {code:?} is now {status}: {}", text(&stderr)));
                 continue;
             }
@@ -441,7 +447,7 @@ impl ReleasedCluster {
             if let Ok(old) = serde_json::from_str::<Value>(&recorded("out")) {
                 let new = serde_json::from_slice(&stdout).expect("the output is still JSON");
                 let is_open = |place: &str, _: &Value| is_loose || is_volatile(place);
-                differences(&old, &new, line, &is_open, &mut found);
+                collect_differences(&old, &new, line, &is_open, &mut found);
             } else if line.ends_with("--file -") {
                 // New columns are appended after the existing ones.
                 let (old, new) = (recorded("out"), text(&stdout));
@@ -470,7 +476,7 @@ fn released_data_opens_intact_with_compatible_cli_output() {
     // The nodes use the addresses stored in their logs and snapshots: 127.66.90.1 to 3, and
     // 127.66.91.1 to 3.
     let _addresses = test_support::lock_resource("released");
-    let _turn = ClusterPermit::quiet();
+    let _turn = ClusterPermit::acquire_idle();
     let opened = ReleasedCluster::new("5d74c742.tar.xz");
     opened.wait_for_lost_agents();
     let found = opened.compare("lines-5d74c742", "");
@@ -491,7 +497,7 @@ fn released_data_opens_intact_with_compatible_cli_output() {
     }
     let backup = opened.dir.join("again.qc").display().to_string();
     let mut token = String::new();
-    for line in KEYED {
+    for line in KEY_CHECKED_COMMANDS {
         let args = line.split(' ').map(|word| match word {
             "FILE" => backup.as_str(),
             "TOKEN" => token.as_str(),
@@ -509,7 +515,7 @@ fn released_data_opens_intact_with_compatible_cli_output() {
     for line in REJECTED_COMMANDS {
         let Output { status, stderr, .. } = opened.run_line(line);
         assert_eq!(status.code(), Some(1), "{line}: {}", text(&stderr));
-        assert_eq!(first_words(text(&stderr)), "error E-REFUSED", "{line}");
+        assert_eq!(error_code(text(&stderr)), "error E-REFUSED", "{line}");
     }
     for (planned, line) in DRY_RUN_EXECUTIONS {
         let Output { status, stdout, stderr } = opened.run_line(line);
@@ -520,7 +526,7 @@ fn released_data_opens_intact_with_compatible_cli_output() {
         // A plan does not include the outcome yet.
         let is_open =
             |place: &str, old: &Value| is_volatile(place) || old.is_null() || old == "planned";
-        differences(&old, &new, line, &is_open, &mut found);
+        collect_differences(&old, &new, line, &is_open, &mut found);
         let is_still_planned = text(&stdout).contains("\"planned\"");
         assert!(!is_still_planned, "{line} did nothing: {}", text(&stdout));
     }
@@ -533,7 +539,7 @@ fn released_data_opens_intact_with_compatible_cli_output() {
 #[test]
 fn level_4_data_opens_with_same_state_and_output() {
     let _addresses = test_support::lock_resource("released");
-    let _turn = ClusterPermit::quiet();
+    let _turn = ClusterPermit::acquire_idle();
     let opened = ReleasedCluster::new("092e8bd4.tar.xz");
     opened.wait_for_lost_agents();
     let found = opened.compare("lines-092e8bd4", "");
@@ -543,7 +549,7 @@ fn level_4_data_opens_with_same_state_and_output() {
 #[test]
 fn unmerged_level_4_island_is_merged() {
     let _addresses = test_support::lock_resource("released");
-    let _turn = ClusterPermit::quiet();
+    let _turn = ClusterPermit::acquire_idle();
     let opened = ReleasedCluster::start(Path::new(PROGRAM), unpack("092e8bd4-island.tar.xz"));
     // Without a gateway, the node would end the island only after three minutes.
     let end = "node island end 1 --endpoint 127.66.90.1:7800 --yes --reason upgrade";

@@ -6,15 +6,15 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
 use serde_json::Value;
-use test_support::{CALL_LOG, ClusterPermit, any_call_log};
+use test_support::{CALL_LOG, ClusterPermit, load_call_log};
 
 use crate::released::check_keys;
 
-/// Sites of the replay cluster.
+/// Comma-separated sites of the cluster through which call logs are replayed.
 const SITES: &str = "kyiv,lviv,dnipro";
 
-/// Writes a file private to the calling test.
-fn temp_file(name: &str, content: &[u8]) -> PathBuf {
+/// Writes a temporary file that only the calling test uses, and returns its path.
+fn write_temp_file(name: &str, content: &[u8]) -> PathBuf {
     test_support::file(env!("CARGO_TARGET_TMPDIR"), name, content)
 }
 
@@ -37,8 +37,8 @@ fn json(output: &Output) -> Value {
     serde_json::from_slice(&output.stdout).expect("JSON")
 }
 
-/// Replays `log` on a cluster and in process, and checks that all fields match. Hashes are excluded
-/// because the cluster's state also records who bootstrapped it.
+/// Replays the call log `log` both on a cluster and in process, and asserts that all result fields
+/// match. State hashes are excluded because the cluster's state also records who bootstrapped it.
 fn assert_same_results(log: &Path, args: &[&str]) -> Value {
     let of = |more: &[&str]| json(&replay(log, &[&["-o", "json"], more, args].concat()));
     let mut local = of(&["--local"]);
@@ -58,11 +58,11 @@ fn assert_same_results(log: &Path, args: &[&str]) -> Value {
 
 #[test]
 fn cluster_replay_matches_local_replay() {
-    let _turn = ClusterPermit::loaded();
+    let _turn = ClusterPermit::acquire_loaded();
     // Use only the first calls: the full log would take many minutes in this build.
-    let all = any_call_log();
+    let all = load_call_log();
     let some: Vec<_> = all.split_inclusive(|byte| *byte == b'\n').take(301).collect();
-    let log = temp_file("some-calls.tsv", &some.concat());
+    let log = write_temp_file("some-calls.tsv", &some.concat());
     let asked = json(&replay(&log, &["--local", "-o", "json"]));
     let asked =
         asked["replayed"]["longest_waits"][0]["contact"].as_str().expect("a contact waited");
@@ -78,7 +78,7 @@ fn cluster_replay_matches_local_replay() {
 
 #[test]
 fn replay_cluster_has_at_most_five_sites() {
-    let log = temp_file("six-cities.tsv", CALL_LOG.as_bytes());
+    let log = write_temp_file("six-cities.tsv", CALL_LOG.as_bytes());
     let mut command = quorumcall();
     let output = command.arg("replay").arg(&log).args(["--cities", "a,b,c,d,e,f"]).output();
     let output = output.expect("the binary starts");
@@ -88,7 +88,7 @@ fn replay_cluster_has_at_most_five_sites() {
 
 #[test]
 fn invalid_cluster_options_report_code_and_remedy() {
-    let log = temp_file("no-cluster.tsv", CALL_LOG.as_bytes());
+    let log = write_temp_file("no-cluster.tsv", CALL_LOG.as_bytes());
     let missing = Path::new(env!("CARGO_TARGET_TMPDIR")).join("nobody.identity");
     let missing = missing.display().to_string();
     let full = test_support::folder(env!("CARGO_TARGET_TMPDIR"), "full");
@@ -108,8 +108,8 @@ fn invalid_cluster_options_report_code_and_remedy() {
 
 #[test]
 fn interrupt_stops_nodes_and_prints_log_location() {
-    let _turn = ClusterPermit::quiet();
-    let log = temp_file("interrupted.tsv", CALL_LOG.as_bytes());
+    let _turn = ClusterPermit::acquire_idle();
+    let log = write_temp_file("interrupted.tsv", CALL_LOG.as_bytes());
     let mut command = quorumcall();
     command.arg("replay").arg(&log).args(["--cities", "kyiv", "--speed", "1"]);
     command.stdout(Stdio::null()).stderr(Stdio::piped());

@@ -3,19 +3,19 @@
 
 use crate::console::pane::Pane;
 
-/// A released backup without the CA key.
+/// Path of a backup, made by an earlier release, that does not contain the CA key.
 const BACKUP: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released/backup.qc");
 const PROMPT: &str = "List of erased customers";
 const WARNING: &str = "warning: no list of erased customers";
 
 /// Opens a shell in a fresh directory, where `$RESTORE` and `$SNAPSHOT` both restore the backup.
-fn shell(name: &str) -> Pane {
+fn open_restore_shell(name: &str) -> Pane {
     let dir = test_support::folder(env!("CARGO_TARGET_TMPDIR"), &format!("restore-{name}"));
     let program = env!("CARGO_BIN_EXE_quorumcall");
     // The address is unused, since the node is never started.
     let place = "--site kyiv --listen 127.0.0.1:7800 --profile city --data node";
     let restore = |noun| format!("{program} {noun} restore {BACKUP} {place}");
-    Pane::shell(&dir, &[("RESTORE", &restore("node")), ("SNAPSHOT", &restore("snapshot"))])
+    Pane::run_shell(&dir, &[("RESTORE", &restore("node")), ("SNAPSHOT", &restore("snapshot"))])
 }
 
 #[test]
@@ -27,9 +27,9 @@ fn interactive_restore_prompts_for_erased_customers() {
         ("end", "$RESTORE", "\u{4}", true),
         ("snapshot", "$SNAPSHOT", "none\r", false),
     ] {
-        let mut pane = shell(name);
+        let mut pane = open_restore_shell(name);
         pane.press(&format!("{command}; echo code $?\r"));
-        pane.answer(PROMPT, answer);
+        pane.answer_prompt(PROMPT, answer);
         let text = pane.wait_for_text(&["code 0"]);
         assert_eq!(text.contains(WARNING), is_warned, "{name}: {text}");
     }
@@ -43,7 +43,7 @@ fn restore_does_not_prompt_scripts_or_when_list_given() {
         ("background", "$RESTORE & wait $!; echo code $?\r", true),
         ("no-list", "$RESTORE --erased /dev/null; echo code $?\r", false),
     ] {
-        let mut pane = shell(name);
+        let mut pane = open_restore_shell(name);
         pane.press(line);
         let text = pane.wait_for_text(&["code 0"]);
         assert!(!text.contains(PROMPT), "{name}: {text}");
@@ -57,9 +57,9 @@ fn typed_passphrase_is_not_taken_as_erasure_list() {
         ("passphrase", "correct horse battery staple\r", "code 0"),
         ("short-passphrase", "too short\r", "code 2"),
     ] {
-        let mut pane = shell(name);
+        let mut pane = open_restore_shell(name);
         pane.press("$RESTORE --passphrase-file -; echo code $?\r");
-        pane.answer(WARNING, passphrase);
+        pane.answer_prompt(WARNING, passphrase);
         let text = pane.wait_for_text(&[end]);
         assert!(!text.contains(PROMPT), "{name}: {text}");
         assert_eq!(text.contains("E-PASSPHRASE"), end == "code 2", "{name}: {text}");

@@ -27,7 +27,8 @@ use test_support::{ClusterPermit, label, principal};
 
 use crate::world::{TEST_TIMEOUT, World, text};
 
-/// Roles available to users and clients. Each gets a principal with only that role.
+/// The roles that can be granted to users and clients. The RBAC tests create one principal per
+/// role.
 const ROLES: [Role; 9] =
     [Viewer, Supervisor, Operator, Admin, Listener, Wallboard, Ingress, Gateway, Agent];
 const CENTRE: &str = r#"
@@ -50,10 +51,10 @@ id = "the-lead"
 roles = ["supervisor"]
 only = { queues = ["post"] }
 "#;
-/// Placeholder for the test directory. SSH users cannot read or write files.
-const DIR: &str = "FOLDER/";
-/// Roles that may read statistics. `READ_ROLES` lists those that may read everything except the audit
-/// log.
+/// Placeholder for the test directory in command lines that use files. SSH users cannot read or
+/// write files.
+const DIR_PLACEHOLDER: &str = "FOLDER/";
+/// The roles that may read statistics.
 const STATS_ROLES: &[Role] = &[Viewer, Supervisor, Operator, Admin, Gateway, Wallboard];
 const READ_ROLES: &[Role] = &[Viewer, Supervisor, Operator, Admin, Gateway];
 const READS: [(&str, &[Role]); 8] = [
@@ -67,7 +68,8 @@ const READS: [(&str, &[Role]); 8] = [
     ("customer erased", &[Admin, Ingress, Gateway]),
 ];
 
-/// Command lines, and whether a supervisor restricted to part of the centre may run them.
+/// CLI command lines, each with whether a team lead (a supervisor restricted to part of the contact
+/// centre) may run it.
 const TEAM_LEAD_COMMANDS: [(&str, bool); 4] = [
     ("queue list", true),
     ("queue close post --for 1h --yes --reason test", true),
@@ -75,13 +77,14 @@ const TEAM_LEAD_COMMANDS: [(&str, bool); 4] = [
     ("audit list", false),
 ];
 
-/// Returns the principal that has only `role`. The prefix avoids `operator`, the admin who
-/// bootstrapped the cluster.
+/// Returns the name of the test principal that has only `role`. The name is prefixed to avoid
+/// clashing with `operator`, the admin who bootstrapped the cluster.
 fn principal_with(role: Role) -> String {
     format!("the-{}", role.word())
 }
 
-/// Returns mutating command lines, each with a command of the kind that it sends.
+/// Returns CLI command lines that change state, each with a sample of the cluster command that it
+/// sends.
 fn mutating_commands() -> [(&'static str, Command); 13] {
     let (queue, site) = (QueueId::new("billing").unwrap(), SiteId::new("kyiv").unwrap());
     let (agent, alarm) =
@@ -151,7 +154,8 @@ fn mutating_commands() -> [(&'static str, Command); 13] {
     ]
 }
 
-/// Requests an elevation as the console does. Returns its ID, or 0 if the role cannot be elevated.
+/// Requests time-limited write access (an elevation), as the console does. Returns the elevation's
+/// ID, or 0 if the role cannot be elevated.
 fn request_elevation(identity: &Path) -> u64 {
     let runtime = tokio::runtime::Runtime::new().expect("threads");
     let response = runtime.block_on(async {
@@ -167,21 +171,22 @@ fn request_elevation(identity: &Path) -> u64 {
 }
 
 /// Opens an SSH session, as `sshd` does after verifying the user's certificate.
-fn open_ssh_session(world: &World, who: &str) -> Result<SshSession, String> {
+fn open_ssh_session(world: &World, principal: &str) -> Result<SshSession, String> {
     let (socket, uid) = (world.data_path("kyiv.run/ssh"), rustix::process::getuid().as_raw());
-    let ticket = ticket_for_certificate(&socket, uid, who, 0, u64::MAX)?;
-    SshSession::begin(&socket, &ticket, who, "ssh from 127.0.0.1")
+    let ticket = ticket_for_certificate(&socket, uid, principal, 0, u64::MAX)?;
+    SshSession::begin(&socket, &ticket, principal, "ssh from 127.0.0.1")
 }
 
-/// Returns the access paths available to `who`.
-fn access_paths(world: &World, who: &str) -> Vec<(&'static str, Options)> {
-    let identity = world.data_path(&format!("{who}.identity"));
-    world.must_run(&["identity", "issue", who, "--out", &identity.display().to_string()]);
+/// Returns CLI options for each way in which `principal` can access the cluster: the command line,
+/// the console and, if permitted, SSH.
+fn access_paths(world: &World, principal: &str) -> Vec<(&'static str, Options)> {
+    let identity = world.data_path(&format!("{principal}.identity"));
+    world.must_run(&["identity", "issue", principal, "--out", &identity.display().to_string()]);
     let elevation = Some(request_elevation(&identity));
-    let own = Options { knows_nodes: true, ..Options::of(identity) };
+    let own = Options { knows_nodes: true, ..Options::with_identity(identity) };
     let console = Options { elevation, ..own.clone() };
-    let session = open_ssh_session(world, who);
-    let is_screen = who == principal_with(Wallboard);
+    let session = open_ssh_session(world, principal);
+    let is_screen = principal == principal_with(Wallboard);
     assert_eq!(session.is_err(), is_screen, "wallboards do not sign in: {session:?}");
     let by_ssh = session.ok().map(|session| Options { visit: Some(session), ..own.clone() });
     let doors = [("command line", own), ("console", console)].into_iter();
@@ -189,26 +194,27 @@ fn access_paths(world: &World, who: &str) -> Vec<(&'static str, Options)> {
 }
 
 /// Runs a CLI command in process and returns its exit code and stderr.
-fn run(options: &Options, line: &str) -> (ExitCode, String) {
-    let args = std::iter::once("quorumcall").chain(line.split(' '));
-    let mut cli = Cli::try_parse_from(args).unwrap_or_else(|error| panic!("{line}: {error}"));
+fn run(options: &Options, command_line: &str) -> (ExitCode, String) {
+    let args = std::iter::once("quorumcall").chain(command_line.split(' '));
+    let mut cli =
+        Cli::try_parse_from(args).unwrap_or_else(|error| panic!("{command_line}: {error}"));
     cli.options = options.clone();
     let mut err = Vec::<u8>::new();
     let code = admin_tui::run(cli, &mut std::io::sink(), &mut err);
     (code, text(&err).to_owned())
 }
 
-/// Returns whether `line` is rejected for lack of a role.
-fn is_rejected(options: &Options, line: &str) -> bool {
-    let (code, printed) = run(options, line);
+/// Returns whether `command_line` is rejected because the caller lacks the required role.
+fn is_rejected(options: &Options, command_line: &str) -> bool {
+    let (code, printed) = run(options, command_line);
     let is_refused = printed.starts_with("error E-NOT-PERMITTED: ");
-    assert!(!is_refused || code == ExitCode::from(5), "{line}");
+    assert!(!is_refused || code == ExitCode::from(5), "{command_line}");
     is_refused
 }
 
 #[test]
 fn every_access_path_enforces_declared_roles() {
-    let _turn = ClusterPermit::quiet();
+    let _turn = ClusterPermit::acquire_idle();
     let world = World::bootstrap_single("roles");
     let principals = ROLES.into_iter().filter(|role| *role != Agent).map(|role| {
         let (who, role) = (principal_with(role), role.word());
@@ -225,8 +231,8 @@ fn every_access_path_enforces_declared_roles() {
     let dir = world.data_path("").display().to_string();
     let holders = ROLES.map(|role| (role, access_paths(&world, &principal_with(role))));
     let compare = |line: &str, allowed: &dyn Fn(Role) -> bool| {
-        let has_files = line.contains(DIR);
-        let line = line.replace(DIR, &dir);
+        let has_files = line.contains(DIR_PLACEHOLDER);
+        let line = line.replace(DIR_PLACEHOLDER, &dir);
         // Run the denied roles first, since a successful command changes the state for the others.
         let (able, barred): (Vec<_>, Vec<_>) = holders.iter().partition(|(role, _)| allowed(*role));
         for (role, doors) in barred.into_iter().chain(able) {

@@ -23,15 +23,16 @@ use test_support::ClusterPermit;
 use crate::world::{TEST_TIMEOUT, World, json, text};
 use sshd::{SHORT_TIMEOUT_SOURCE, Sshd, skip_reason};
 
-/// Registers another operator key with a shorter validity than the CLI's minimum of one day.
-fn register_key_for(world: &World, key: &str, time: Millis) {
+/// Registers an additional SSH key for the operator, valid for `validity`, which may be shorter
+/// than the CLI's minimum of one day.
+fn register_short_lived_key(world: &World, key: &str, validity: Millis) {
     let words: Vec<_> = key.split_whitespace().take(2).collect();
     let now = SystemTime::now().duration_since(UNIX_EPOCH).expect("the clock is after 1970");
     let command = Command::Identity(IdentityCommand::PutSshKey {
         principal: PrincipalId::new("operator").expect("a slug"),
         key: PublicKey::new(&words.join(" ")).expect("a key"),
         name: Label::new("guest").expect("short"),
-        expires: Some(LogTime(now.as_millis() as u64).plus(time)),
+        expires: Some(LogTime(now.as_millis() as u64).plus(validity)),
     });
     let runtime = tokio::runtime::Runtime::new().expect("threads");
     runtime.block_on(async {
@@ -46,7 +47,7 @@ fn key_logs_in_as_owner_without_shell() {
     if let Some(why) = skip_reason() {
         return test_support::skip(why);
     }
-    let _turn = ClusterPermit::quiet();
+    let _turn = ClusterPermit::acquire_idle();
     let mut world = World::bootstrap_single("ssh");
     let sshd = Sshd::start(&world);
     let status = ["cluster", "status", "-o", "json"];
@@ -108,13 +109,13 @@ fn key_logs_in_as_owner_without_shell() {
     // A command cancelled at its prompt leaves no session behind, as checked below.
     let key = format!("'{}'", sshd.public_key("olena").trim());
     let revoke_args = ["identity", "ssh-key", "revoke", &key];
-    let mut terminal = sshd.terminal("olena", &[], &revoke_args);
+    let mut terminal = sshd.run_in_terminal("olena", &[], &revoke_args);
     terminal.wait_for_text(&["[y/N]"]);
     terminal.press("\u{3}");
     assert!(!terminal.wait_for_exit());
 
     // Nor does a vanished client, whose connection stays open but unresponsive.
-    let vanished = sshd.terminal("olena", &["-b", SHORT_TIMEOUT_SOURCE], &revoke_args);
+    let vanished = sshd.run_in_terminal("olena", &["-b", SHORT_TIMEOUT_SOURCE], &revoke_args);
     vanished.wait_for_text(&["[y/N]"]);
     vanished.signal_foreground(Signal::STOP);
     sshd.wait_for_sessions_at_most(0);
@@ -122,7 +123,7 @@ fn key_logs_in_as_owner_without_shell() {
     assert!(!vanished.wait_for_exit());
 
     // The console survives a node restart and runs until the key is revoked.
-    let console = sshd.console("olena");
+    let console = sshd.open_console("olena");
     console.wait_for_text(&["Three cities", "kyiv"]);
     world.kill("kyiv");
     console.wait_for_text(&["NO RESPONSE for", "log in on another machine"]);
@@ -144,11 +145,11 @@ fn key_logs_in_as_owner_without_shell() {
     assert!(!console.wait_for_exit());
 
     // An expiring key and certificate end their sessions while others keep working.
-    register_key_for(&world, &sshd.public_key("guest"), Millis::seconds(30));
+    register_short_lived_key(&world, &sshd.public_key("guest"), Millis::seconds(30));
     let output = sshd.ssh("guest", &status);
     assert_eq!(output.status.code(), Some(0), "{}\n{}", text(&output.stderr), sshd.log());
     sshd.certify("other", "authority", ("operator", "operator"), "+30s");
-    let guests = ["guest", "other"].map(|key| sshd.console(key));
+    let guests = ["guest", "other"].map(|key| sshd.open_console(key));
     for guest in &guests {
         guest.wait_for_text(&["Three cities"]);
     }

@@ -13,8 +13,8 @@ use crate::console::pane::Pane;
 
 const PROGRAM: &str = env!("CARGO_BIN_EXE_quorumcall");
 
-/// Creates a directory private to the calling test.
-fn dir(name: &str) -> PathBuf {
+/// Creates a temporary directory that only the calling test uses.
+fn create_test_dir(name: &str) -> PathBuf {
     test_support::folder(env!("CARGO_TARGET_TMPDIR"), name)
 }
 
@@ -31,21 +31,21 @@ fn identity(dir: &Path, node: &TcpListener) -> PathBuf {
     path
 }
 
-/// Starts a console in a shell, through the wrapper command `by` if one is given. The returned
-/// listener is the unresponsive node.
-fn console(name: &str, by: &str) -> (Pane, TcpListener) {
-    let folder = dir(name);
+/// Starts the console in a shell, prefixed with the command `wrapper` unless that is empty. The
+/// returned listener stands in for an unresponsive node.
+fn start_console(name: &str, wrapper: &str) -> (Pane, TcpListener) {
+    let directory = create_test_dir(name);
     let node = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("a port");
-    let identity = identity(&folder, &node);
-    let mut pane = Pane::shell(&folder, &[]);
-    pane.press(&format!("{by} {PROGRAM} --identity {} console\r", identity.display()));
+    let identity = identity(&directory, &node);
+    let mut pane = Pane::run_shell(&directory, &[]);
+    pane.press(&format!("{wrapper} {PROGRAM} --identity {} console\r", identity.display()));
     (pane, node)
 }
 
 #[test]
 fn ctrl_c_at_hidden_prompt_restores_echo() {
-    let folder = dir("terminal-hidden");
-    let mut pane = Pane::shell(&folder, &[]);
+    let directory = create_test_dir("terminal-hidden");
+    let mut pane = Pane::run_shell(&directory, &[]);
     pane.press(&format!("{PROGRAM} snapshot save backup.qc; echo code $?; stty -a\r"));
     pane.wait_for_text(&["CA key passphrase:"]);
     pane.press("half a passph\u{3}");
@@ -56,14 +56,14 @@ fn ctrl_c_at_hidden_prompt_restores_echo() {
 
 #[test]
 fn signal_at_hidden_prompt_restores_terminal() {
-    let folder = dir("terminal-signalled");
+    let directory = create_test_dir("terminal-signalled");
     // Use a script, since an interactive shell would restore the terminal itself.
     let script =
         format!("trap : TERM HUP; {PROGRAM} snapshot save backup.qc; echo code $?; stty -a");
-    std::fs::write(folder.join("script"), script).expect("writable");
+    std::fs::write(directory.join("script"), script).expect("writable");
     for (signal, code) in [(Signal::TERM, "code 143"), (Signal::HUP, "code 129")] {
         // Use a fresh screen, since the previous one still shows the prompt.
-        let mut pane = Pane::shell(&folder, &[]);
+        let mut pane = Pane::run_shell(&directory, &[]);
         pane.press("sh script\r");
         pane.wait_for_text(&["CA key passphrase:"]);
         pane.signal_foreground(signal);
@@ -74,24 +74,25 @@ fn signal_at_hidden_prompt_restores_terminal() {
 
 #[test]
 fn redirected_errors_are_english_in_ukrainian_locale() {
-    let folder = dir("terminal-language");
+    let directory = create_test_dir("terminal-language");
     let script = format!(
         "unset QUORUMCALL_IDENTITY QUORUMCALL_CONTEXT\n\
          export LC_ALL=uk_UA.UTF-8 HOME=\"$PWD\" XDG_CONFIG_HOME=\"$PWD\"\n\
          {PROGRAM} queue list 2>said\n{PROGRAM} queue list\necho code $?\n\
          {PROGRAM} node run --data nowhere\n"
     );
-    std::fs::write(folder.join("script"), script).expect("writable");
-    let mut pane = Pane::shell(&folder, &[]);
+    std::fs::write(directory.join("script"), script).expect("writable");
+    let mut pane = Pane::run_shell(&directory, &[]);
     pane.press("sh script\r");
     pane.wait_for_text(&["помилка E-IDENTITY-MISSING", "code 2", "помилка E-CONFIG-FILE"]);
-    let printed = std::fs::read_to_string(folder.join("said")).expect("the process wrote output");
+    let printed =
+        std::fs::read_to_string(directory.join("said")).expect("the process wrote output");
     assert!(printed.starts_with("error E-IDENTITY-MISSING"), "{printed}");
 }
 
 #[test]
 fn suspended_console_releases_terminal_until_resumed() {
-    let (mut pane, _node) = console("terminal-stopped", "");
+    let (mut pane, _node) = start_console("terminal-stopped", "");
     // Suspend both by key and by signal.
     for stop in ["\u{1a}", "kill"] {
         pane.wait_for_text(&["Retrying; press q to quit."]);
@@ -116,7 +117,7 @@ fn suspended_console_releases_terminal_until_resumed() {
 
 #[test]
 fn console_detects_resize_without_sigwinch() {
-    let (pane, _node) = console("terminal-resized", "env --block-signal=WINCH");
+    let (pane, _node) = start_console("terminal-resized", "env --block-signal=WINCH");
     pane.wait_for_text(&["Retrying; press q to quit."]);
     pane.resize(9, 60);
     pane.wait_for_text(&["Terminal is 60x9;"]);
@@ -126,7 +127,7 @@ fn console_detects_resize_without_sigwinch() {
 
 #[test]
 fn key_press_during_resize_is_handled_immediately() {
-    let (mut pane, _node) = console("terminal-key", "");
+    let (mut pane, _node) = start_console("terminal-key", "");
     pane.wait_for_text(&["Retrying; press q to quit."]);
     let mut line = ":".to_owned();
     pane.press(&line);
@@ -140,12 +141,13 @@ fn key_press_during_resize_is_handled_immediately() {
 
 #[test]
 fn dumb_terminal_gets_plain_error() {
-    let folder = dir("terminal-dumb");
-    let mut pane = Pane::shell(&folder, &[("TERM", "dumb")]);
+    let directory = create_test_dir("terminal-dumb");
+    let mut pane = Pane::run_shell(&directory, &[("TERM", "dumb")]);
     pane.press(&format!("{PROGRAM} console 2>said; echo code $?\r"));
     pane.wait_for_text(&["code 2"]);
     assert!(!pane.is_alternate_screen());
-    let printed = std::fs::read_to_string(folder.join("said")).expect("the process wrote output");
+    let printed =
+        std::fs::read_to_string(directory.join("said")).expect("the process wrote output");
     assert!(printed.starts_with("error E-NO-TERMINAL") && printed.contains("`dumb`"), "{printed}");
     assert!(!printed.contains('\u{1b}'), "{printed:?}");
 }

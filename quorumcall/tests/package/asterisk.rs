@@ -16,8 +16,8 @@ use tokio::time::timeout;
 
 use crate::{Machine, wait_for};
 
-/// Part of `pjsip.conf` common to all phones. The address is the one that the lab assigns to
-/// Asterisk.
+/// The part of `pjsip.conf` that is common to all phones. Its address is the one that the phone lab
+/// assigns to Asterisk.
 const PJSIP_COMMON: &str = "\
 [global]
 type = global
@@ -39,13 +39,13 @@ bind_rtp_to_media_address = yes
 rtp_symmetric = yes
 ";
 
-/// Number of call attempts. On a busy machine, a phone may ring too late.
+/// Maximum number of attempts at the test call. On a busy machine, a phone may ring too late.
 const ATTEMPTS_MAX: usize = 5;
 /// Timeout for the agent's phone to ring.
 const RING_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// Returns the `pjsip.conf` sections for a phone.
-fn phone(name: &str, address: &str) -> String {
+fn phone_config(name: &str, address: &str) -> String {
     format!(
         "\n[{name}](phone)\naors = {name}\n\
          [{name}]\ntype = aor\ncontact = sip:{name}@{address}:5060\n\
@@ -54,9 +54,9 @@ fn phone(name: &str, address: &str) -> String {
 }
 
 /// Returns the configuration files of a plain Asterisk with phones 201 and 202.
-fn files() -> [(&'static str, String); 4] {
+fn config_files() -> [(&'static str, String); 4] {
     // The lab assigns these addresses to the first two phones.
-    let phones = [phone("201", "127.0.1.31"), phone("202", "127.0.1.32")].concat();
+    let phones = [phone_config("201", "127.0.1.31"), phone_config("202", "127.0.1.32")].concat();
     let dial_plan = "[from-internal]\nexten => _20[12],1,Dial(PJSIP/${EXTEN})\n";
     [
         ("ari.conf", "[general]\n".to_owned()),
@@ -66,29 +66,30 @@ fn files() -> [(&'static str, String); 4] {
     ]
 }
 
-/// Returns the commands of a step in the guide.
-fn step(number: usize) -> &'static str {
+/// Returns the shell commands of step `number` in the Asterisk guide.
+fn guide_step(number: usize) -> &'static str {
     let page = include_str!("../../../docs/asterisk.md");
     page.split("```\n").nth(2 * number - 1).expect("a step")
 }
 
-/// Prepares the Asterisk without starting it.
+/// Configures an Asterisk instance with two phones, without starting it.
 pub fn set_up() -> Asterisk {
     let config = Config::new("pbx", 1).phone("201", "201").phone("202", "202");
     let with_file = |config: Config, (name, text): (&str, String)| config.replace_file(name, text);
-    Asterisk::set_up(files().into_iter().fold(config, with_file))
+    Asterisk::prepare(config_files().into_iter().fold(config, with_file))
 }
 
-/// Runs step 1 on a machine that already has the package.
+/// Bootstraps a node as in step 1 of the Asterisk guide, on a machine that already has the package
+/// installed.
 pub fn bootstrap_cluster(machine: &Machine) {
-    let (install, others) = step(1).split_once('\n').unwrap();
+    let (install, others) = guide_step(1).split_once('\n').unwrap();
     assert!(install.starts_with("apt install ./quorumcall_"), "{install}");
     machine.run(others);
 }
 
-/// Runs steps 2 to 5. Without an Asterisk, only its configuration exists and the connector keeps
-/// waiting.
-pub fn connect(machine: &Machine, asterisk: Option<Asterisk>) {
+/// Connects Asterisk and makes a call, following steps 2 to 5 of the Asterisk guide. If `asterisk`
+/// is `None`, only its configuration files exist and the connector keeps waiting for it.
+pub fn connect_asterisk(machine: &Machine, asterisk: Option<Asterisk>) {
     machine.run("useradd --system --user-group asterisk; install -d /etc/asterisk");
     // The Asterisk CLI is outside the container, so stub it to report every number as free to
     // `set-up`. The phone tests cover numbers that are taken.
@@ -96,7 +97,7 @@ pub fn connect(machine: &Machine, asterisk: Option<Asterisk>) {
     fs::write(&console, "#!/bin/sh\necho There is no existence of it\n").unwrap();
     fs::set_permissions(console, Permissions::from_mode(0o755)).unwrap();
     let Some(mut asterisk) = asterisk else {
-        for (name, text) in files() {
+        for (name, text) in config_files() {
             fs::write(machine.root.join("etc/asterisk").join(name), text).unwrap();
         }
         start_connector(machine, |_| {});
@@ -109,25 +110,26 @@ pub fn connect(machine: &Machine, asterisk: Option<Asterisk>) {
             let kind = Some(LinkNameSpaceType::Network);
             move_into_link_name_space(network.as_fd(), kind).unwrap();
             asterisk.boot();
-            start_connector(machine, |command| drop(asterisk.cli(command)));
+            start_connector(machine, |command| drop(asterisk.run_cli(command)));
             wait_for_connector_log(machine, "connected to Asterisk");
             wait_for_connector_log(machine, "connected to the cluster");
             let runtime = runtime::Builder::new_current_thread().enable_all().build().unwrap();
-            runtime.block_on(call(&asterisk));
+            runtime.block_on(make_first_call(&asterisk));
         });
     });
 }
 
-/// Runs steps 2 to 4. `tell_asterisk` executes Asterisk CLI commands.
-fn start_connector(machine: &Machine, tell_asterisk: impl Fn(&str)) {
-    machine.run(&format!("{}\n{}", step(2), step(3)));
+/// Configures the contact centre and Asterisk, and starts the connector, following steps 2 to 4 of
+/// the Asterisk guide. `run_asterisk_cli` executes Asterisk CLI commands.
+fn start_connector(machine: &Machine, run_asterisk_cli: impl Fn(&str)) {
+    machine.run(&format!("{}\n{}", guide_step(2), guide_step(3)));
     machine.run("! grep -r CHANGE-ME /etc/asterisk /etc/quorumcall");
     let dial_plan = machine.run("cat /etc/asterisk/extensions.conf");
-    let before = files().into_iter().find(|(name, _)| *name == "extensions.conf").unwrap().1;
+    let before = config_files().into_iter().find(|(name, _)| *name == "extensions.conf").unwrap().1;
     assert_eq!(dial_plan, before + "\n#include extensions-quorumcall.conf\n");
-    for line in step(4).lines() {
+    for line in guide_step(4).lines() {
         if let Some(command) = line.strip_prefix("asterisk -rx ") {
-            tell_asterisk(command.trim_matches('"'));
+            run_asterisk_cli(command.trim_matches('"'));
         } else if !line.starts_with("journalctl -f") {
             machine.run(line);
         }
@@ -141,8 +143,9 @@ fn wait_for_connector_log(machine: &Machine, text: &str) {
     });
 }
 
-/// Runs step 5. After a RONA, retries as the guide describes.
-async fn call(asterisk: &Asterisk) {
+/// Makes the first call, following step 5 of the Asterisk guide. After a missed offer (RONA),
+/// retries as the guide describes.
+async fn make_first_call(asterisk: &Asterisk) {
     let (anna, caller) = (asterisk.phone("201"), asterisk.phone("202"));
     for _ in 0..ATTEMPTS_MAX {
         if anna.call("*45").until_ended().await.code != 0 {

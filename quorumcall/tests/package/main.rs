@@ -15,7 +15,7 @@ use std::time::{Duration, Instant};
 use phone_lab::Asterisk;
 use rcgen::{CertificateParams, KeyPair};
 
-/// Returns the reason why the test cannot run here, if any.
+/// Returns the reason why the package test cannot run on this machine, or `None` if it can.
 fn reason_to_skip() -> Option<String> {
     if fs::metadata("/proc/self").is_ok_and(|process| process.uid() != 0) {
         return Some("only root can start a container".into());
@@ -39,15 +39,15 @@ fn run(command: &mut Command) -> String {
     printed
 }
 
-/// Polls `ask` until it returns a value. Booting and elections take seconds, or longer on a busy
+/// Polls `probe` until it returns a value. Booting and elections take seconds, or longer on a busy
 /// machine.
-fn wait_for<T>(what: &str, mut probe: impl FnMut() -> Option<T>) -> T {
+fn wait_for<T>(description: &str, mut probe: impl FnMut() -> Option<T>) -> T {
     let start = Instant::now();
     loop {
         if let Some(answer) = probe() {
             return answer;
         }
-        assert!(start.elapsed() < Duration::from_secs(120), "no {what}");
+        assert!(start.elapsed() < Duration::from_secs(120), "no {description}");
         thread::sleep(Duration::from_millis(50));
     }
 }
@@ -92,7 +92,7 @@ fn minimal_debian() -> PathBuf {
     archive
 }
 
-/// A container with only a loopback network.
+/// A Debian container, booted by systemd, with only a loopback network.
 struct Machine {
     root: PathBuf,
     /// Host directory to mount as `/etc/asterisk`, or `None` for no mount.
@@ -100,7 +100,7 @@ struct Machine {
     container: Option<Child>,
     /// Host PID of the container's init process.
     init: String,
-    /// Lock against concurrent runs, whose containers would share cgroups.
+    /// File lock that prevents concurrent test runs, whose containers would share cgroups.
     _lock: File,
 }
 
@@ -126,8 +126,8 @@ impl Machine {
     }
 
     /// Runs a shell command without booting the container, as image builders do.
-    fn prepare(&self, line: &str) -> String {
-        run(self.nspawn().args(["sh", "-ec", line]))
+    fn run_unbooted(&self, command: &str) -> String {
+        run(self.nspawn().args(["sh", "-ec", command]))
     }
 
     fn boot(&mut self) {
@@ -153,12 +153,12 @@ impl Machine {
     }
 
     /// Runs a shell command in the booted container.
-    fn run(&self, line: &str) -> String {
-        run(&mut self.command(line))
+    fn run(&self, command: &str) -> String {
+        run(&mut self.command(command))
     }
 
     /// Waits until the node is the leader and returns its main PID.
-    fn node(&self) -> String {
+    fn wait_for_leader_pid(&self) -> String {
         wait_for("leader", || {
             let status = self.command("quorumcall cluster status").output().unwrap();
             String::from_utf8_lossy(&status.stdout).contains("leading").then_some(())
@@ -212,8 +212,8 @@ fn build_packages(machine: &Machine) {
         .envs([COMPRESSOR]));
 }
 
-/// Runs the report timer as if it had missed two mornings, which it makes up for at once. A stub
-/// mailer stores the messages.
+/// Triggers the report's systemd timer as if it had missed two daily runs, which it then catches up
+/// on at once. A stub mailer stores the messages.
 fn write_reports(machine: &Machine) {
     machine.run(
         "install -m 0700 -d -o quorumcall-report /etc/quorumcall-report
@@ -249,11 +249,11 @@ fn write_reports(machine: &Machine) {
     assert_eq!(sent, format!("To: noc@example.com\n{}", files.concat()));
 }
 
-/// Script that enables SSH login.
+/// Path of the packaged script that enables SSH login.
 const SET_UP_SSH: &str = "/usr/share/doc/quorumcall/deploy/ssh/set-up";
 
-/// Sets up SSH while the node runs under an earlier release's unit, which prevents it from opening
-/// the SSH socket.
+/// Sets up SSH login while the node runs under an earlier release's systemd unit, which prevents it
+/// from opening the SSH socket, and checks that the script asks for a restart.
 fn set_up_ssh_under_an_older_unit(machine: &Machine) {
     const OLDER_UNIT: &str = "/etc/systemd/system/quorumcall-node.service";
     machine.run(&format!(
@@ -263,12 +263,12 @@ fn set_up_ssh_under_an_older_unit(machine: &Machine) {
          systemctl daemon-reload
          systemctl start quorumcall-node"
     ));
-    let node = machine.node();
+    let node = machine.wait_for_leader_pid();
     let printed = machine.run(SET_UP_SSH);
     assert!(printed.contains("systemctl restart quorumcall-node"), "{printed}");
-    assert_eq!(machine.node(), node, "the operator chooses when to restart");
+    assert_eq!(machine.wait_for_leader_pid(), node, "the operator chooses when to restart");
     machine.run("systemctl restart quorumcall-node");
-    machine.node();
+    machine.wait_for_leader_pid();
     machine.run("test -S /run/quorumcall/ssh");
 
     machine.run(&format!(
@@ -277,10 +277,10 @@ fn set_up_ssh_under_an_older_unit(machine: &Machine) {
          systemctl daemon-reload
          systemctl start quorumcall-node"
     ));
-    machine.node();
+    machine.wait_for_leader_pid();
 }
 
-/// Serves the web app as its guide describes, including on the default HTTPS port.
+/// Serves the web app as `docs/pages.md` describes, including on the default HTTPS port.
 fn serve_web_app(machine: &Machine) {
     let page = include_str!("../../../docs/pages.md");
     let block = |beginning: &str| {
@@ -334,17 +334,17 @@ fn package_installs_upgrades_and_purges_safely() {
 
     // Install without a running systemd, as in an image build. There is no network, so every
     // dependency must already be present.
-    machine.prepare("apt-get install --yes /root/1.0.deb");
+    machine.run_unbooted("apt-get install --yes /root/1.0.deb");
     for unit in ["quorumcall-node", "quorumcall-gateway"] {
-        let state = machine.prepare(&format!("systemctl is-enabled {unit} || true"));
+        let state = machine.run_unbooted(&format!("systemctl is-enabled {unit} || true"));
         assert_eq!(state.trim(), "disabled", "{unit}");
     }
 
     machine.boot();
     asterisk::bootstrap_cluster(&machine);
-    let node = machine.node();
+    let node = machine.wait_for_leader_pid();
     write_reports(&machine);
-    asterisk::connect(&machine, asterisk);
+    asterisk::connect_asterisk(&machine, asterisk);
     // The gateway caches the node list for its next start, when the node in its identity may be
     // down.
     wait_for("memory of the nodes", || {
@@ -371,10 +371,10 @@ fn package_installs_upgrades_and_purges_safely() {
     ] {
         machine.run(&format!("test -s /usr/share/{file}"));
     }
-    assert_eq!(machine.node(), node, "the same process is still running");
+    assert_eq!(machine.wait_for_leader_pid(), node, "the same process is still running");
     assert_eq!(machine.main_pid("quorumcall-gateway"), connector);
     machine.run("systemctl restart quorumcall-node");
-    assert_ne!(machine.node(), node);
+    assert_ne!(machine.wait_for_leader_pid(), node);
 
     machine.run("apt-get remove --yes quorumcall");
     machine.run("! systemctl is-active quorumcall-node quorumcall-gateway");
@@ -387,7 +387,7 @@ fn package_installs_upgrades_and_purges_safely() {
     assert!(!left.contains("/etc"), "no unit is enabled any more: {left}");
 
     machine.run("apt-get install --yes /root/1.1.deb && systemctl start quorumcall-node");
-    machine.node();
+    machine.wait_for_leader_pid();
     serve_web_app(&machine);
 
     // SSH login also works with a socket-activated sshd.

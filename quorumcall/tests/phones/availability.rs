@@ -11,18 +11,20 @@ use serde_json::Value;
 use tokio::time::sleep;
 
 use crate::cities::TEST_TIMEOUT;
-use crate::fixture::{CENTRE, PhoneFixture};
-use crate::{connect_call, kyiv};
+use crate::fixture::{DEFAULT_CENTRE_CONFIG, PhoneFixture};
+use crate::{connect_call, kyiv_config};
 
-/// Time from a change of the network until a caller is connected, in addition to the time that a call usually takes.
+/// Maximum time from a network change until a caller is connected, on top of the normal call set-up
+/// time.
 const RECOVERY_BOUND: Duration = Duration::from_secs(15);
 const LVIV: u64 = 2;
 const DNIPRO: u64 = 3;
-/// A source address that no cut affects.
-const UNAFFECTED: Ipv4Addr = Ipv4Addr::new(127, 0, 110, 1);
+/// A client source address that no simulated partition affects.
+const UNPARTITIONED_ADDRESS: Ipv4Addr = Ipv4Addr::new(127, 0, 110, 1);
 
-/// Kyiv stays `returning` until an operator acts, and never starts an island within a test.
-const SITES: &str = r#"
+/// Site configuration in which Kyiv stays `returning` until an operator returns it to service, and
+/// does not enter island mode within a test's duration.
+const SITE_CONFIG: &str = r#"
 [[site]]
 id = "kyiv"
 name = "kyiv"
@@ -35,10 +37,10 @@ name = "lviv"
 leader_priority = 90
 "#;
 
-/// Three sites with one node each, led from Lviv.
-fn led_from_lviv(name: &str) -> PhoneFixture {
-    let centre = PhoneFixture::with_links(name, CENTRE);
-    centre.apply(SITES);
+/// Bootstraps three sites with one node each, with the leader in Lviv.
+fn bootstrap_with_leader_in_lviv(name: &str) -> PhoneFixture {
+    let centre = PhoneFixture::with_partitionable_links(name, DEFAULT_CENTRE_CONFIG);
+    centre.apply(SITE_CONFIG);
     let transfer = ["cluster", "transfer-leader", "--to-site", "lviv", "--yes", "--reason", "test"];
     let operator = centre.operator();
     operator.retry_until(&transfer, |output| output.status.success());
@@ -46,9 +48,9 @@ fn led_from_lviv(name: &str) -> PhoneFixture {
     centre
 }
 
-/// Waits until Kyiv's state, as committed by the quorum, matches.
-async fn wait_for_kyiv_state(centre: &PhoneFixture, matches: fn(&State) -> bool) {
-    let identity = centre.identity("pbx-lviv").from_address(UNAFFECTED.into());
+/// Waits until the state of the Kyiv site, as committed by the quorum, satisfies `predicate`.
+async fn wait_for_kyiv_state(centre: &PhoneFixture, predicate: fn(&State) -> bool) {
+    let identity = centre.identity("pbx-lviv").from_address(UNPARTITIONED_ADDRESS.into());
     let client = Client::new(&identity, &[], TEST_TIMEOUT).expect("the identity lists nodes");
     let started = Instant::now();
     loop {
@@ -56,7 +58,7 @@ async fn wait_for_kyiv_state(centre: &PhoneFixture, matches: fn(&State) -> bool)
         let sites = response.ok().and_then(|response| response.cluster).unwrap_or_default().sites;
         let site = sites.into_iter().find(|site| site.id == "kyiv");
         let state = site.and_then(|site| site.state?.state);
-        if state.as_ref().is_some_and(matches) {
+        if state.as_ref().is_some_and(predicate) {
             return;
         }
         assert!(started.elapsed() < TEST_TIMEOUT, "Kyiv is still {state:?}");
@@ -64,8 +66,9 @@ async fn wait_for_kyiv_state(centre: &PhoneFixture, matches: fn(&State) -> bool)
     }
 }
 
-/// Makes one call that Anna answers, and returns when the caller first heard her.
-async fn serve(caller: &Phone, anna: &Phone) -> Instant {
+/// Makes one call that the agent Anna answers, and returns the time at which the caller first heard
+/// her.
+async fn make_answered_call(caller: &Phone, anna: &Phone) -> Instant {
     let (call, answered) = connect_call(caller, anna, "anna").await;
     let connected = Instant::now();
     call.hang_up();
@@ -73,7 +76,8 @@ async fn serve(caller: &Phone, anna: &Phone) -> Instant {
     connected
 }
 
-/// Logs Anna in and makes a call. Returns the time limit for a call after a change of the network.
+/// Logs the agent Anna in and times one call. Returns the resulting time limit for connecting a
+/// call after a network change.
 async fn start_shift(centre: &PhoneFixture, caller: &Phone, anna: &Phone) -> Duration {
     // On a busy machine, an election can outlast one attempt.
     let started = Instant::now();
@@ -82,7 +86,7 @@ async fn start_shift(centre: &PhoneFixture, caller: &Phone, anna: &Phone) -> Dur
     }
     centre.wait_until_ready("anna");
     let dialled = Instant::now();
-    let usual = serve(caller, anna).await - dialled;
+    let usual = make_answered_call(caller, anna).await - dialled;
     centre.wait_for_no_contacts();
     RECOVERY_BOUND + usual
 }
@@ -90,38 +94,41 @@ async fn start_shift(centre: &PhoneFixture, caller: &Phone, anna: &Phone) -> Dur
 #[test]
 fn site_is_served_when_only_its_link_to_the_leader_is_down() {
     with_asterisk(async || {
-        let centre = led_from_lviv("partial-partition");
-        let kyiv = Asterisk::start(kyiv());
-        let _connector = centre.connect("kyiv", &kyiv);
+        let centre = bootstrap_with_leader_in_lviv("partial-partition");
+        let kyiv = Asterisk::start(kyiv_config());
+        let _connector = centre.start_connector("kyiv", &kyiv);
         let (anna, caller) = (kyiv.phone("anna"), kyiv.caller("ann"));
         let limit = start_shift(&centre, &caller, &anna).await;
 
         centre.partition_from(&[LVIV]);
         let cut = Instant::now();
-        let waited = serve(&caller, &anna).await - cut;
+        let waited = make_answered_call(&caller, &anna).await - cut;
         assert!(waited < limit, "connected {waited:?} after the partition");
 
         // Dnipro reaches both other sites, so it takes over despite Lviv's priority.
         wait_for_kyiv_state(&centre, |state| matches!(state, State::Returning(_))).await;
         let is_led_from_dnipro = |json: &Value| json["leader"] == DNIPRO;
         centre.operator().watch_until(&["cluster", "status"], is_led_from_dnipro);
-        serve(&caller, &anna).await;
+        make_answered_call(&caller, &anna).await;
     });
 }
 
 #[test]
 fn site_is_served_when_its_connector_reaches_a_quorum_and_its_node_does_not() {
     with_asterisk(async || {
-        let centre = led_from_lviv("isolated-node");
-        let kyiv = Asterisk::start(kyiv());
-        let mut connector = centre.connect("kyiv", &kyiv);
-        connector.reconfigure("identity = ", &format!("source = \"{UNAFFECTED}\"\nidentity = "));
+        let centre = bootstrap_with_leader_in_lviv("isolated-node");
+        let kyiv = Asterisk::start(kyiv_config());
+        let mut connector = centre.start_connector("kyiv", &kyiv);
+        connector.reconfigure(
+            "identity = ",
+            &format!("source = \"{UNPARTITIONED_ADDRESS}\"\nidentity = "),
+        );
         let (anna, caller) = (kyiv.phone("anna"), kyiv.caller("ann"));
         let limit = start_shift(&centre, &caller, &anna).await;
 
         centre.partition_kyiv();
         let cut = Instant::now();
-        let waited = serve(&caller, &anna).await - cut;
+        let waited = make_answered_call(&caller, &anna).await - cut;
         assert!(waited < limit, "connected {waited:?} after the partition");
         let log_in = kyiv.phone("borys").call("*45").until_ended().await;
         assert_eq!(log_in.code, 0, "a new session avoids the isolated node");
@@ -136,16 +143,16 @@ fn site_is_served_when_its_connector_reaches_a_quorum_and_its_node_does_not() {
             let sites = json["sites"].as_array().map_or(&[][..], Vec::as_slice);
             sites.iter().any(|site| site["id"] == "kyiv" && site["agents_by_state"]["free"] == 2)
         });
-        serve(&caller, &anna).await;
+        make_answered_call(&caller, &anna).await;
     });
 }
 
 #[test]
 fn returning_site_serves_its_callers_after_a_short_outage() {
     with_asterisk(async || {
-        let centre = led_from_lviv("short-outage");
-        let kyiv = Asterisk::start(kyiv());
-        let _connector = centre.connect("kyiv", &kyiv);
+        let centre = bootstrap_with_leader_in_lviv("short-outage");
+        let kyiv = Asterisk::start(kyiv_config());
+        let _connector = centre.start_connector("kyiv", &kyiv);
         let (anna, caller) = (kyiv.phone("anna"), kyiv.caller("ann"));
         let limit = start_shift(&centre, &caller, &anna).await;
 
@@ -154,7 +161,7 @@ fn returning_site_serves_its_callers_after_a_short_outage() {
         network::heal();
         let healed = Instant::now();
         wait_for_kyiv_state(&centre, |state| matches!(state, State::Returning(_))).await;
-        let waited = serve(&caller, &anna).await - healed;
+        let waited = make_answered_call(&caller, &anna).await - healed;
         assert!(waited < limit, "connected {waited:?} after the network healed");
     });
 }

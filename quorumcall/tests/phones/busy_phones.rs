@@ -5,7 +5,7 @@ use proto::api::v1::desktop_request::{Ready, Request};
 
 use crate::desktop::TestDesktop;
 use crate::fixture::PhoneFixture;
-use crate::{connect_call, kyiv};
+use crate::{connect_call, kyiv_config};
 
 const AGENTS: &str = r#"
 [[queue]]
@@ -39,13 +39,13 @@ fn phone_in_call_is_busy_for_other_sites() {
         let kyiv = Asterisk::start(kyiv);
         let lviv = Asterisk::start(lviv.trunk_to_site("kyiv", 1).trunk_to_site("dnipro", 3));
         let dnipro = Asterisk::start(dnipro.trunk_to_site("lviv", 2));
-        let mut in_kyiv = centre.connect("kyiv", &kyiv);
-        let mut in_lviv = centre.connect("lviv", &lviv);
-        let _in_dnipro = centre.connect("dnipro", &dnipro);
+        let mut in_kyiv = centre.start_connector("kyiv", &kyiv);
+        let mut in_lviv = centre.start_connector("lviv", &lviv);
+        let _in_dnipro = centre.start_connector("dnipro", &dnipro);
         let (lena, marko, vira) = (lviv.phone("lena"), lviv.phone("marko"), dnipro.phone("vira"));
         let (ann, oleh) = (kyiv.caller("ann"), dnipro.caller("oleh"));
-        kyiv.until_reachable("lviv");
-        dnipro.until_reachable("lviv");
+        kyiv.wait_until_reachable("lviv");
+        dnipro.wait_until_reachable("lviv");
 
         // Lena is available in the backup.
         lena.call("*45").until_ended().await;
@@ -109,11 +109,11 @@ fn busy_phone_does_not_ring_while_its_connector_is_down() {
         let kyiv = Config::new("kyiv", 1).queue("600", "support").trunk_to_site("lviv", 2);
         let lviv = Config::new("lviv", 2).phone("lena", "301").phone("marko", "302");
         let (kyiv, lviv) = (Asterisk::start(kyiv), Asterisk::start(lviv.trunk_to_site("kyiv", 1)));
-        let _in_kyiv = centre.connect("kyiv", &kyiv);
+        let _in_kyiv = centre.start_connector("kyiv", &kyiv);
         let (lena, marko, ann) = (lviv.phone("lena"), lviv.phone("marko"), kyiv.caller("ann"));
-        kyiv.until_reachable("lviv");
+        kyiv.wait_until_reachable("lviv");
 
-        let mut at_lena = TestDesktop::open(&centre, "lena").await;
+        let mut at_lena = TestDesktop::log_in(&centre, "lena").await;
         let lenas = lena.call("302");
         marko.next_incoming_call().await.answer();
         lenas.until_hears("marko").await;
@@ -136,8 +136,8 @@ fn busy_phone_does_not_ring_while_its_connector_is_down() {
 fn dialling_out_cancels_ringing_for_offer_or_monitoring() {
     with_asterisk(async || {
         let centre = PhoneFixture::bootstrap_centre("calls-instead");
-        let kyiv = Asterisk::start(kyiv());
-        let _connector = centre.connect("kyiv", &kyiv);
+        let kyiv = Asterisk::start(kyiv_config());
+        let _connector = centre.start_connector("kyiv", &kyiv);
         let (anna, borys, ann) = (kyiv.phone("anna"), kyiv.phone("borys"), kyiv.caller("ann"));
         let vira = kyiv.phone("vira");
         anna.call("*45").until_ended().await;
@@ -157,7 +157,7 @@ fn dialling_out_cancels_ringing_for_offer_or_monitoring() {
         anna.next_incoming_call().await.answer();
         anns.until_hears("anna").await;
         // The cluster is notified slightly later.
-        centre.wait_for_stage(&centre.contact(), "connected");
+        centre.wait_for_stage(&centre.wait_for_only_contact(), "connected");
 
         centre
             .must_succeed(&["agent", "listen", "anna", "--phone", "vira", "--reason", "coaching"]);

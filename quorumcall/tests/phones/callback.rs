@@ -8,9 +8,9 @@ use std::time::Duration;
 use phone_lab::{Asterisk, Dial, with_asterisk};
 
 use crate::fixture::PhoneFixture;
-use crate::kyiv;
+use crate::kyiv_config;
 
-/// The CRM's lookup response. Its preferred agent, Vera, has left.
+/// The mock CRM's response to a customer lookup. It names a preferred agent who has left.
 const CRM_RESPONSE: &str =
     r#"{"priority":9,"preferred_agent":"vera","attributes":{"customer":"4711"}}"#;
 
@@ -26,7 +26,7 @@ fn start_crm() -> String {
     url
 }
 
-/// Serves one request.
+/// Serves one HTTP request to the mock CRM.
 fn serve_request(stream: TcpStream) -> Option<()> {
     let mut stream = BufReader::new(stream);
     let mut head = String::new();
@@ -54,13 +54,13 @@ fn callback_keeps_queue_position_and_ends_with_survey() {
             start_crm()
         ));
         let long = Duration::from_millis(800);
-        let kyiv = kyiv().prompt("how-was-it", long).prompt("press-1", long);
+        let kyiv = kyiv_config().prompt("how-was-it", long).prompt("press-1", long);
         let kyiv = kyiv.prompt("queue-youarenext", long);
         let survey = ("Set(QC_SURVEY=)", "Set(QC_SURVEY=${DB(survey/sound)})");
         let kyiv = Asterisk::start(kyiv.substitute("extensions.conf", survey.0, survey.1));
-        kyiv.cli("database put survey sound how-was-it");
+        kyiv.run_cli("database put survey sound how-was-it");
         let offers = "announce_every = \"1s\"\ncallback_sound = \"press-1\"";
-        let mut connector = centre.connect_with("kyiv", &kyiv, offers);
+        let mut connector = centre.start_connector_with("kyiv", &kyiv, offers);
         let (anna, ann) = (kyiv.phone("anna"), kyiv.caller("ann"));
 
         let call = ann.dial(Dial::to("600").from("+380441234567"));
@@ -68,7 +68,7 @@ fn callback_keeps_queue_position_and_ends_with_survey() {
         call.until_hears("press-1").await;
         call.send_dtmf("1");
         call.until_ended().await;
-        let contact = centre.contact();
+        let contact = centre.wait_for_only_contact();
         centre.wait_for_attribute(&contact, "customer", "4711");
         // The number is stored in the cluster, so a restarted connector can still place the
         // callback.

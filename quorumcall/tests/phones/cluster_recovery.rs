@@ -2,15 +2,15 @@
 
 use phone_lab::{Asterisk, Config, with_asterisk};
 
-use crate::fixture::{CENTRE, PhoneFixture};
-use crate::{connect_call, kyiv};
+use crate::fixture::{DEFAULT_CENTRE_CONFIG, PhoneFixture};
+use crate::{connect_call, kyiv_config};
 
 #[test]
 fn connector_survives_recovery_and_restore_without_restart() {
     with_asterisk(async || {
-        let mut centre = PhoneFixture::with_three_nodes("new-beginning", CENTRE);
-        let kyiv = Asterisk::start(kyiv());
-        let _connector = centre.connect("kyiv", &kyiv);
+        let mut centre = PhoneFixture::with_three_nodes("new-beginning", DEFAULT_CENTRE_CONFIG);
+        let kyiv = Asterisk::start(kyiv_config());
+        let _connector = centre.start_connector("kyiv", &kyiv);
         let (anna, borys, vira) = (kyiv.phone("anna"), kyiv.phone("borys"), kyiv.phone("vira"));
         let [ann, oleh, lena] = ["ann", "oleh", "lena"].map(|name| kyiv.caller(name));
         anna.call("*45").until_ended().await;
@@ -51,7 +51,8 @@ fn connector_survives_recovery_and_restore_without_restart() {
     });
 }
 
-/// Lena and Vira answer the callers of Kyiv, and Borys and Olha those of Lviv.
+/// Configuration for two sites, in which Lena and Vira answer Kyiv's callers, and Borys and Olha
+/// answer Lviv's.
 const TWO_SITES: &str = r#"
 [[queue]]
 id = "support"
@@ -102,13 +103,14 @@ fn cross_site_calls_survive_restore_and_keep_phones_busy() {
         let lviv = Config::new("lviv", 2).phone("lena", "301").phone("olha", "302");
         let kyiv = Asterisk::start(kyiv.queue("600", "support").trunk_to_site("lviv", 2));
         let lviv = Asterisk::start(lviv.queue("601", "sales").trunk_to_site("kyiv", 1));
-        let _connectors = [centre.connect("kyiv", &kyiv), centre.connect("lviv", &lviv)];
+        let _connectors =
+            [centre.start_connector("kyiv", &kyiv), centre.start_connector("lviv", &lviv)];
         let (borys, vira) = (kyiv.phone("borys"), kyiv.phone("vira"));
         let (lena, olha) = (lviv.phone("lena"), lviv.phone("olha"));
         let (ann, nina) = (kyiv.caller("ann"), kyiv.caller("nina"));
         let (oleh, taras) = (lviv.caller("oleh"), lviv.caller("taras"));
-        kyiv.until_reachable("lviv");
-        lviv.until_reachable("kyiv");
+        kyiv.wait_until_reachable("lviv");
+        lviv.wait_until_reachable("kyiv");
 
         // Both agents are available in the backup.
         for (phone, agent) in [(&lena, "lena"), (&borys, "borys")] {

@@ -34,17 +34,17 @@ phone = "borys"
 queues = { sales = 1, support = 1 }
 "#;
 
-/// Dial plans that route from Lviv to Borys in Kyiv, and from Kyiv to Lena in Lviv.
+/// Dial plan that routes calls from Lviv to the agent Borys in Kyiv.
 const ROUTE_TO_BORYS: &str = "[from-agents]\nexten => borys,1,Dial(PJSIP/borys@kyiv,30)\n";
 const ROUTE_TO_LENA: &str = "[from-agents]\nexten => lena,1,Dial(PJSIP/lena@lviv,30)\n";
 
 /// Performs an attended transfer to the colleague `name`. The phone signals the transfer on the
-/// caller's leg, or on the colleague's leg if `joins` is set.
+/// caller's leg, or on the colleague's leg if `on_colleague_leg` is set.
 async fn attended_transfer(
     caller: &Call,
     [agent, colleague]: [&Phone; 2],
     name: &str,
-    joins: bool,
+    on_colleague_leg: bool,
 ) {
     let agent_leg = agent.last_call();
     agent_leg.until_hears("ann").await;
@@ -54,9 +54,9 @@ async fn attended_transfer(
     let consulted_leg = colleague.next_incoming_call().await;
     consulted_leg.answer();
     consult_leg.until_hears(name).await;
-    let accepted = match joins {
-        true => consult_leg.transfer_to(&agent_leg).await,
-        false => agent_leg.transfer_to(&consult_leg).await,
+    let accepted = match on_colleague_leg {
+        true => consult_leg.attended_transfer(&agent_leg).await,
+        false => agent_leg.attended_transfer(&consult_leg).await,
     };
     assert_eq!(accepted, 202);
     consulted_leg.until_ended().await;
@@ -76,9 +76,10 @@ fn remote_phone_rings_transfers_and_survives_asterisk_stop() {
         let lviv = lviv.append("extensions.conf", ROUTE_TO_BORYS);
         let kyiv = Asterisk::start(kyiv.trunk_to_site("lviv", 2));
         let mut lviv = Asterisk::start(lviv.trunk_to_site("kyiv", 1).music("lviv's music"));
-        let _connectors = [centre.connect("kyiv", &kyiv), centre.connect("lviv", &lviv)];
+        let _connectors =
+            [centre.start_connector("kyiv", &kyiv), centre.start_connector("lviv", &lviv)];
         let (lena, borys, ann) = (lviv.phone("lena"), kyiv.phone("borys"), kyiv.caller("ann"));
-        poll_until("the trunk is up", || kyiv.cli("pjsip show contacts").contains("lviv"));
+        poll_until("the trunk is up", || kyiv.run_cli("pjsip show contacts").contains("lviv"));
 
         lena.call("*45").until_ended().await;
         centre.wait_until_ready("lena");
@@ -152,7 +153,8 @@ fn remote_phone_rings_transfers_and_survives_asterisk_stop() {
     });
 }
 
-/// Configuration patch that makes Asterisk qualify Lena's phone periodically.
+/// The `pjsip.conf` line with the contact address of Lena's phone. Tests replace it to make
+/// Asterisk probe (qualify) that phone periodically.
 const LENAS_PHONE: &str = "contact = sip:lena@127.0.2.31:5060\n";
 const QUALIFIED_PHONE: &str =
     "contact = sip:lena@127.0.2.31:5060\nqualify_frequency = 2\nqualify_timeout = 1.6\n";
@@ -169,10 +171,10 @@ fn caller_is_rerouted_when_remote_phone_or_link_fails() {
         let lviv = Config::new("lviv", 2).phone("lena", "301").trunk_to_site("kyiv", 1);
         let lviv =
             Asterisk::start(soon(lviv.substitute("pjsip.conf", LENAS_PHONE, QUALIFIED_PHONE)));
-        let _in_kyiv = centre.connect("kyiv", &kyiv);
-        let mut in_lviv = centre.connect("lviv", &lviv);
+        let _in_kyiv = centre.start_connector("kyiv", &kyiv);
+        let mut in_lviv = centre.start_connector("lviv", &lviv);
         let (lena, borys, ann) = (lviv.phone("lena"), kyiv.phone("borys"), kyiv.caller("ann"));
-        kyiv.until_reachable("lviv");
+        kyiv.wait_until_reachable("lviv");
         lena.call("*45").until_ended().await;
         centre.wait_until_ready("lena");
         let (call, lenas) = connect_call(&ann, &lena, "lena").await;
@@ -193,7 +195,7 @@ fn caller_is_rerouted_when_remote_phone_or_link_fails() {
         // A held call is silent anyway, so Asterisk detects the failure by qualifying phones and
         // trunks.
         network::heal();
-        kyiv.until_reachable("lviv");
+        kyiv.wait_until_reachable("lviv");
         for (is_cut, is_unheard) in [(false, false), (false, true), (true, false)] {
             borys.call("*461").until_ended().await;
             lena.call("*45").until_ended().await;
@@ -210,7 +212,7 @@ fn caller_is_rerouted_when_remote_phone_or_link_fails() {
             }
             if is_unheard {
                 // Asterisk reports only changes, and no connector is running to receive this one.
-                lviv.until_unreachable("lena");
+                lviv.wait_until_unreachable("lena");
                 in_lviv.start();
             }
             let boryss = borys.next_incoming_call().await;
@@ -220,7 +222,7 @@ fn caller_is_rerouted_when_remote_phone_or_link_fails() {
             boryss.until_ended().await;
             if !is_cut {
                 lena.switch_on();
-                lviv.until_reachable("lena");
+                lviv.wait_until_reachable("lena");
             }
         }
     });

@@ -5,9 +5,9 @@ use phone_lab::{Asterisk, Config, with_asterisk};
 use crate::connect_call;
 use crate::fixture::PhoneFixture;
 
-/// Returns a configuration in which Anna's phone registers and Asterisk detects dead phones after 2
-/// s.
-fn kyiv() -> Config {
+/// Returns an Asterisk configuration in which the agent's phone registers, and dead phones are
+/// detected after 2 s.
+fn kyiv_config() -> Config {
     let kyiv = Config::new("kyiv", 1).queue("600", "support");
     let kyiv = kyiv.registering_phone("anna", "201").phone("vira", "203");
     let of_customers = "could transfer the agent\nrtp_timeout = ";
@@ -20,8 +20,8 @@ fn kyiv() -> Config {
 fn surviving_party_is_rerouted_when_phone_dies() {
     with_asterisk(async || {
         let centre = PhoneFixture::bootstrap_centre("dead-phones");
-        let kyiv = Asterisk::start(kyiv());
-        let _connector = centre.connect("kyiv", &kyiv);
+        let kyiv = Asterisk::start(kyiv_config());
+        let _connector = centre.start_connector("kyiv", &kyiv);
         let (anna, vira) = (kyiv.phone("anna"), kyiv.phone("vira"));
         let (ann, oleh) = (kyiv.caller("ann"), kyiv.caller("oleh"));
 

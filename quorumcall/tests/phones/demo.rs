@@ -48,17 +48,17 @@ impl Demo {
         Self { path, _dir: dir, process }
     }
 
-    /// Waits until `file` contains `words` and returns the matching line.
-    fn wait_for_line(&mut self, file: &str, words: &str) -> String {
+    /// Waits until `file` contains `expected`, and returns the matching line.
+    fn wait_for_line(&mut self, file: &str, expected: &str) -> String {
         let start = Instant::now();
         loop {
             let text = fs::read_to_string(self.path.join(file)).unwrap_or_default();
-            if let Some(line) = text.lines().find(|line| line.contains(words)) {
+            if let Some(line) = text.lines().find(|line| line.contains(expected)) {
                 return line.to_owned();
             }
             let ended = self.process.try_wait().expect("a child");
             assert!(ended.is_none(), "the process exited: {ended:?}");
-            assert!(start.elapsed() < TEST_TIMEOUT, "{file} never contained {words:?}");
+            assert!(start.elapsed() < TEST_TIMEOUT, "{file} never contained {expected:?}");
             sleep(Duration::from_millis(50));
         }
     }

@@ -12,9 +12,9 @@ use proto::stored::v1::work_command::{self as work, Command};
 
 use crate::cities::TEST_TIMEOUT;
 use crate::fixture::PhoneFixture;
-use crate::kyiv;
+use crate::kyiv_config;
 
-/// An agent's desktop.
+/// An agent's desktop client, driven by a test.
 pub struct TestDesktop {
     desktop: Desktop,
     items: BTreeMap<String, Item>,
@@ -22,7 +22,7 @@ pub struct TestDesktop {
 
 impl TestDesktop {
     /// Logs an agent in and makes them ready.
-    pub async fn open(centre: &PhoneFixture, agent: &str) -> Self {
+    pub async fn log_in(centre: &PhoneFixture, agent: &str) -> Self {
         let identity = centre.identity(agent);
         let client = Client::new(&identity, &[], TEST_TIMEOUT).expect("nodes");
         let endpoints = client.nodes().map(|(address, channel)| Endpoint {
@@ -100,7 +100,7 @@ impl TestDesktop {
 }
 
 /// Returns an agent as a transfer or consultation target.
-pub fn agent(name: &str) -> Option<stored::TransferTarget> {
+pub fn agent_target(name: &str) -> Option<stored::TransferTarget> {
     Some(stored::TransferTarget { target: Some(Target::Agent(name.to_owned())) })
 }
 
@@ -108,12 +108,14 @@ pub fn agent(name: &str) -> Option<stored::TransferTarget> {
 fn consultation_plays_music_and_transfer_reuses_channel() {
     with_asterisk(async || {
         let centre = PhoneFixture::bootstrap_centre("asked");
-        let kyiv = Asterisk::start(kyiv());
-        let mut connector = centre.connect("kyiv", &kyiv);
+        let kyiv = Asterisk::start(kyiv_config());
+        let mut connector = centre.start_connector("kyiv", &kyiv);
         let (anna, borys, ann) = (kyiv.phone("anna"), kyiv.phone("borys"), kyiv.caller("ann"));
         let vira = kyiv.phone("vira");
-        let (mut at_anna, mut at_borys) =
-            (TestDesktop::open(&centre, "anna").await, TestDesktop::open(&centre, "borys").await);
+        let (mut at_anna, mut at_borys) = (
+            TestDesktop::log_in(&centre, "anna").await,
+            TestDesktop::log_in(&centre, "borys").await,
+        );
 
         let call = ann.call("600");
         let (contact, token) = at_anna.accept().await;
@@ -141,7 +143,7 @@ fn consultation_plays_music_and_transfer_reuses_channel() {
 
         let consult = "question".to_owned();
         let consult_command =
-            work::Consult { contact: contact.clone(), token, consult, to: agent("borys") };
+            work::Consult { contact: contact.clone(), token, consult, to: agent_target("borys") };
         at_anna.send_work(Command::Consult(consult_command)).await;
         at_borys.accept().await;
         let boryss = borys.next_incoming_call().await;
@@ -152,7 +154,8 @@ fn consultation_plays_music_and_transfer_reuses_channel() {
         connector.kill();
         connector.start();
 
-        let transfer = work::Transfer { contact: contact.clone(), token, to: agent("borys") };
+        let transfer =
+            work::Transfer { contact: contact.clone(), token, to: agent_target("borys") };
         at_anna.send_work(Command::Transfer(transfer)).await;
         call.until_hears("borys").await;
         boryss.until_hears("ann").await;

@@ -5,15 +5,15 @@ use std::time::Duration;
 use phone_lab::{Asterisk, with_asterisk};
 
 use crate::fixture::PhoneFixture;
-use crate::{connect_call, kyiv};
+use crate::{connect_call, kyiv_config};
 
-/// Dials external numbers through a database lookup, as FreePBX does.
+/// Dial plan that routes external numbers through a database lookup, as FreePBX does.
 const DATABASE_ROUTE: &str =
     "[from-agents]\nexten => _0XXXXXXXXX,1,Dial(PJSIP/${EXTEN}@${DB(trunks/first)},30)\n";
-/// Builds the survey prompt's name from all the functions that Asterisk may restrict.
-/// `live_dangerously` in `asterisk.conf` lifts the restrictions, but is off by default and in this
-/// test.
-const SURVEY: (&str, &str) = (
+/// A dial plan substitution, as (old, new), that builds the survey prompt's name from every
+/// function that Asterisk may restrict. `live_dangerously` in `asterisk.conf` lifts the
+/// restrictions, but is off by default and in this test.
+const SURVEY_SUBSTITUTION: (&str, &str) = (
     "Set(QC_SURVEY=)",
     "Set(QC_SURVEY=${DB(survey/sound)}-${SHELL(printf was)}-${FILE(FOLDER/etc/survey,0,2)}\
      -${STAT(e,FOLDER/etc/survey)}-${LOCK(survey)})",
@@ -26,13 +26,13 @@ fn dial_plan_may_use_every_function_after_queue() {
     with_asterisk(async || {
         let centre = PhoneFixture::bootstrap_centre("database");
         let long = Duration::from_millis(800);
-        let kyiv = kyiv().prompt(SURVEY_PROMPT, long).prompt("queue-youarenext", long);
+        let kyiv = kyiv_config().prompt(SURVEY_PROMPT, long).prompt("queue-youarenext", long);
         let kyiv = kyiv.append("modules.conf", MODULES).replace_file("survey", "it");
-        let kyiv = kyiv.substitute("extensions.conf", SURVEY.0, SURVEY.1);
+        let kyiv = kyiv.substitute("extensions.conf", SURVEY_SUBSTITUTION.0, SURVEY_SUBSTITUTION.1);
         let kyiv = Asterisk::start(kyiv.append("extensions.conf", DATABASE_ROUTE));
-        kyiv.cli("database put survey sound how");
-        kyiv.cli("database put trunks first trunk");
-        let _connector = centre.connect_with("kyiv", &kyiv, "announce_every = \"1s\"");
+        kyiv.run_cli("database put survey sound how");
+        kyiv.run_cli("database put trunks first trunk");
+        let _connector = centre.start_connector_with("kyiv", &kyiv, "announce_every = \"1s\"");
         // External numbers route to the first external phone.
         let (taxi, ann, anna) = (kyiv.caller("taxi"), kyiv.caller("ann"), kyiv.phone("anna"));
 

@@ -8,10 +8,10 @@ use proto::stored::v1::work_command::{self as work, Command};
 
 use crate::desktop::TestDesktop;
 use crate::fixture::PhoneFixture;
-use crate::kyiv;
+use crate::kyiv_config;
 
 /// Returns an external number as a transfer target.
-pub fn bank() -> Option<stored::TransferTarget> {
+pub fn external_target() -> Option<stored::TransferTarget> {
     Some(stored::TransferTarget { target: Some(Target::Number("0447654321".to_owned())) })
 }
 
@@ -19,11 +19,11 @@ pub fn bank() -> Option<stored::TransferTarget> {
 fn external_consultation_ends_in_transfer_or_conference() {
     with_asterisk(async || {
         let centre = PhoneFixture::bootstrap_centre("asks-outside");
-        let kyiv = Asterisk::start(kyiv());
-        let mut connector = centre.connect("kyiv", &kyiv);
+        let kyiv = Asterisk::start(kyiv_config());
+        let mut connector = centre.start_connector("kyiv", &kyiv);
         // External numbers route to the first external phone.
         let (bank_phone, ann, anna) = (kyiv.caller("bank"), kyiv.caller("ann"), kyiv.phone("anna"));
-        let mut at_anna = TestDesktop::open(&centre, "anna").await;
+        let mut at_anna = TestDesktop::log_in(&centre, "anna").await;
 
         for (consult, in_conference) in [("first", false), ("second", true)] {
             let call = ann.call("600");
@@ -33,7 +33,7 @@ fn external_consultation_ends_in_transfer_or_conference() {
             call.until_hears("anna").await;
             at_anna.wait_for_item(Stage::Connected).await;
 
-            let (consult_id, to) = (consult.to_owned(), bank());
+            let (consult_id, to) = (consult.to_owned(), external_target());
             let consult_command =
                 work::Consult { contact: contact.clone(), token, consult: consult_id.clone(), to };
             at_anna.send_work(Command::Consult(consult_command)).await;
@@ -51,7 +51,8 @@ fn external_consultation_ends_in_transfer_or_conference() {
                 annas.until_hears("ann+bank").await;
                 annas.hang_up();
             } else {
-                let transfer = work::Transfer { contact: contact.clone(), token, to: bank() };
+                let transfer =
+                    work::Transfer { contact: contact.clone(), token, to: external_target() };
                 at_anna.send_work(Command::Transfer(transfer)).await;
             }
             call.until_hears("bank").await;

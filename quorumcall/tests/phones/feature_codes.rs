@@ -5,14 +5,14 @@ use proto::api::v1::desktop_request::{NotReady, Ready, Request};
 
 use crate::desktop::TestDesktop;
 use crate::fixture::PhoneFixture;
-use crate::kyiv;
+use crate::kyiv_config;
 
 #[test]
 fn feature_codes_change_presence_and_blf_lamp() {
     with_asterisk(async || {
         let centre = PhoneFixture::bootstrap_centre("keys");
-        let kyiv = Asterisk::start(kyiv());
-        let mut connector = centre.connect("kyiv", &kyiv);
+        let kyiv = Asterisk::start(kyiv_config());
+        let mut connector = centre.start_connector("kyiv", &kyiv);
         let (anna, borys) = (kyiv.phone("anna"), kyiv.phone("borys"));
         // The BLF lamp is on a colleague's phone.
         let lamp = borys.subscribe("*45201");
@@ -50,8 +50,8 @@ fn feature_codes_change_presence_and_blf_lamp() {
 fn agent_on_another_call_gets_no_offers() {
     with_asterisk(async || {
         let centre = PhoneFixture::bootstrap_centre("another-call");
-        let kyiv = Asterisk::start(kyiv());
-        let _connector = centre.connect("kyiv", &kyiv);
+        let kyiv = Asterisk::start(kyiv_config());
+        let _connector = centre.start_connector("kyiv", &kyiv);
         let (anna, borys, ann) = (kyiv.phone("anna"), kyiv.phone("borys"), kyiv.caller("ann"));
         anna.call("*45").until_ended().await;
         centre.wait_until_ready("anna");
@@ -78,8 +78,8 @@ fn agent_on_another_call_gets_no_offers() {
 fn going_ready_during_another_call_yields_no_offers() {
     with_asterisk(async || {
         let centre = PhoneFixture::bootstrap_centre("ready-on-a-call");
-        let kyiv = Asterisk::start(kyiv());
-        let connector = centre.connect("kyiv", &kyiv);
+        let kyiv = Asterisk::start(kyiv_config());
+        let connector = centre.start_connector("kyiv", &kyiv);
         let (anna, borys, ann) = (kyiv.phone("anna"), kyiv.phone("borys"), kyiv.caller("ann"));
 
         // The call starts before she logs in.
@@ -89,7 +89,7 @@ fn going_ready_during_another_call_yields_no_offers() {
         private.until_hears("borys").await;
         connector
             .wait_for_any_log("reported phone state to the cluster agent=\"anna\" in_use=true");
-        let mut at_anna = TestDesktop::open(&centre, "anna").await;
+        let mut at_anna = TestDesktop::log_in(&centre, "anna").await;
         centre.wait_until_not_ready("anna", "other-call");
         let call = ann.call("600");
         call.until_hears("music").await;

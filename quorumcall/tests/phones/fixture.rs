@@ -20,8 +20,8 @@ use crate::cities::{self, Operator, TEST_TIMEOUT};
 /// Number of connector log lines printed when a test fails.
 const LOG_LINES: usize = 60;
 
-/// Default queues and agents.
-pub const CENTRE: &str = r#"
+/// The default queue and agent configuration for phone tests.
+pub const DEFAULT_CENTRE_CONFIG: &str = r#"
 [[queue]]
 id = "support"
 name = "Support"
@@ -68,24 +68,27 @@ fn source_address(node: u64) -> IpAddr {
     Ipv4Addr::new(127, 0, 100 + node as u8, 1).into()
 }
 
-/// A cluster and its operator.
+/// A phone test fixture: a running cluster, and an operator that runs CLI commands against it.
 pub struct PhoneFixture {
     cluster: LocalCluster,
     operator: Operator,
 }
 
 impl PhoneFixture {
-    /// Bootstraps three sites, with the only node and all phones in Kyiv.
+    /// Bootstraps a contact centre with three sites and the default queues and agents. The only
+    /// node and all phones are in Kyiv.
     pub fn bootstrap_centre(name: &str) -> Self {
-        Self::bootstrap_with(name, CENTRE)
+        Self::bootstrap_with(name, DEFAULT_CENTRE_CONFIG)
     }
 
-    /// Like `found`, with the given queues and agents.
+    /// Bootstraps a contact centre with a single node in Kyiv, and the given queue and agent
+    /// configuration.
     pub fn bootstrap_with(name: &str, queues_and_agents: &str) -> Self {
         Self::bootstrap_in(&["kyiv"], name, queues_and_agents)
     }
 
-    /// Like `bootstrap_with`, with a node at each site.
+    /// Bootstraps a contact centre with a node at each of three sites, and the given queue and
+    /// agent configuration.
     pub fn with_three_nodes(name: &str, queues_and_agents: &str) -> Self {
         Self::bootstrap_in(&cities::SITES, name, queues_and_agents)
     }
@@ -97,9 +100,9 @@ impl PhoneFixture {
         Self::configure_cluster(cities::bootstrap_sites(sites, &name, "wan"), queues_and_agents)
     }
 
-    /// Like `with_three_nodes`, with metro timing and links that allow Kyiv to be
-    /// [partitioned](Self::cut_off).
-    pub fn with_links(name: &str, queues_and_agents: &str) -> Self {
+    /// Bootstraps a three-node contact centre with the `metro` timing profile, and with links that
+    /// allow Kyiv to be partitioned.
+    pub fn with_partitionable_links(name: &str, queues_and_agents: &str) -> Self {
         let cluster = cities::set_up(&cities::SITES, &format!("phones-{name}"), "metro");
         for node in REMOTE_NODES {
             let path = cluster.data_dir(node).join("node.toml");
@@ -131,7 +134,7 @@ impl PhoneFixture {
         self.partition_from(&REMOTE_NODES);
     }
 
-    /// Cuts only the links between Kyiv and these nodes.
+    /// Cuts only the links between Kyiv and `nodes`.
     pub fn partition_from(&self, nodes: &[u64]) {
         let listens = |node| -> SocketAddr {
             self.cluster.endpoint(node).and_then(|at| at.parse().ok()).expect("a valid address")
@@ -141,8 +144,8 @@ impl PhoneFixture {
         network::partition(listens(1), &others);
     }
 
-    /// Waits until the sites on the other side of the [partition](Self::cut_off) have closed
-    /// `contact`, and returns the outcome recorded there.
+    /// Waits until the sites that Kyiv is partitioned from have closed `contact`, and returns the
+    /// outcome recorded there.
     pub async fn wait_for_remote_close(&self, contact: &str) -> stored::Outcome {
         let operator = self.cluster.operator().expect("an identity");
         let others = REMOTE_NODES.iter().filter_map(|node| self.cluster.endpoint(*node));
@@ -169,15 +172,15 @@ impl PhoneFixture {
     }
 
     /// Waits until a site is in service.
-    pub fn wait_until_in_service(&self, city: &str) {
+    pub fn wait_until_in_service(&self, site_name: &str) {
         self.operator.watch_until(&["cluster", "status", "--linearizable"], |json| {
             let all = json["sites"].as_array().map_or(&[][..], Vec::as_slice);
-            all.iter().any(|site| site["id"] == city && site["state"] == "active")
+            all.iter().any(|site| site["id"] == site_name && site["state"] == "active")
         });
     }
 
-    /// Returns the report of closed contacts.
-    pub fn report(&self) -> Vec<Value> {
+    /// Returns the rows of the report on closed contacts.
+    pub fn contact_report(&self) -> Vec<Value> {
         let args = ["report", "contacts", "-o", "json"];
         let parse = |output: &Output| serde_json::from_slice::<Value>(&output.stdout);
         let is_whole = |output: &Output| parse(output).is_ok_and(|it| it["incomplete"] == false);
@@ -185,10 +188,10 @@ impl PhoneFixture {
         report["contacts"].as_array().expect("a list").clone()
     }
 
-    /// Applies the given centre file contents.
-    pub fn apply(&self, file: &str) {
+    /// Applies `config`, the contents of a `centre.toml`, to the cluster.
+    pub fn apply(&self, config: &str) {
         let path = self.cluster.dir().join("centre.toml");
-        fs::write(&path, file).expect("writable");
+        fs::write(&path, config).expect("writable");
         self.must_succeed(&[
             "apply",
             "-f",
@@ -204,13 +207,14 @@ impl PhoneFixture {
         self.cluster.identity(&PrincipalId::new(name).expect("a name")).expect("an identity")
     }
 
-    /// Runs a command and asserts that it succeeds.
+    /// Runs a CLI command as the operator and asserts that it succeeds.
     pub fn must_succeed(&self, args: &[&str]) {
         self.operator.run_ok(args);
     }
 
-    /// Retries a command until it is rejected with `words`. The cluster waits only briefly for that
-    /// reason, which a busy machine may report too late.
+    /// Retries a CLI command until it is rejected with a message that contains `expected`. Retrying
+    /// is needed because the cluster waits only briefly for the rejection reason, which may arrive
+    /// too late on a busy machine.
     pub fn wait_for_rejection(&self, args: &[&str], expected: &str) {
         let is_refused = |output: &Output| {
             !output.status.success() && cities::text(&output.stderr).contains(expected)
@@ -219,20 +223,24 @@ impl PhoneFixture {
     }
 
     /// Starts a site's connector.
-    pub fn connect(&self, site: &str, asterisk: &Asterisk) -> Connector {
-        self.connect_with(site, asterisk, "")
+    pub fn start_connector(&self, site: &str, asterisk: &Asterisk) -> Connector {
+        self.start_connector_with(site, asterisk, "")
     }
 
-    /// Like `connect`, with extra settings for what waiting callers hear.
-    pub fn connect_with(&self, site: &str, asterisk: &Asterisk, waiting: &str) -> Connector {
-        let mut connector = self.connector(site, asterisk, waiting);
+    /// Starts a site's connector, with extra `waiting_settings` for what waiting callers hear.
+    pub fn start_connector_with(
+        &self,
+        site: &str,
+        asterisk: &Asterisk,
+        waiting_settings: &str,
+    ) -> Connector {
+        let mut connector = self.connector(site, asterisk, waiting_settings);
         connector.start();
         connector
     }
 
-    /// Starts the Lviv connector, which stays on the quorum side when Kyiv is
-    /// [partitioned](Self::cut_off).
-    pub fn connect_lviv(&self, asterisk: &Asterisk) -> Connector {
+    /// Starts the Lviv connector, which stays on the side with the quorum when Kyiv is partitioned.
+    pub fn start_lviv_connector(&self, asterisk: &Asterisk) -> Connector {
         let mut connector = self.connector("lviv", asterisk, "");
         let path = connector.dir.join("gateway.toml");
         let settings = fs::read_to_string(&path).expect("a configuration");
@@ -242,8 +250,8 @@ impl PhoneFixture {
         connector
     }
 
-    /// Configures a connector that knows only `node`, without starting it.
-    pub fn connector_of(&self, node: u64, site: &str, asterisk: &Asterisk) -> Connector {
+    /// Configures a connector whose only cluster endpoint is `node`, without starting it.
+    pub fn connector_for_node(&self, node: u64, site: &str, asterisk: &Asterisk) -> Connector {
         let connector = self.connector(site, asterisk, "");
         let path = self.cluster.dir().join(format!("cluster/pbx-{site}.identity"));
         let identity = fs::read_to_string(&path).expect("an identity");
@@ -293,11 +301,11 @@ impl PhoneFixture {
             .watch_until(&["contact", "show", contact], |json| json["live"]["stage"] == stage);
     }
 
-    /// Waits until an offer of `contact` to `agent` has ended with `end`.
-    pub fn wait_for_offer_end(&self, contact: &str, agent: &str, end: &str) {
+    /// Waits until an offer of `contact` to `agent` has ended with `outcome`.
+    pub fn wait_for_offer_end(&self, contact: &str, agent: &str, outcome: &str) {
         self.operator.watch_until(&["contact", "explain", contact], |json| {
             let all = json["past_offers"].as_array().map_or(&[][..], Vec::as_slice);
-            all.iter().any(|offer| offer["agent"] == agent && offer["end"] == end)
+            all.iter().any(|offer| offer["agent"] == agent && offer["end"] == outcome)
         });
     }
 
@@ -324,7 +332,7 @@ impl PhoneFixture {
     }
 
     /// Waits until there is exactly one contact and returns its ID.
-    pub fn contact(&self) -> String {
+    pub fn wait_for_only_contact(&self) -> String {
         let list = self.operator.watch_until(&["contact", "list"], |json| json["total"] == 1);
         list["contacts"][0]["id"].as_str().expect("a valid ID").to_owned()
     }
@@ -344,7 +352,7 @@ impl PhoneFixture {
         self.operator.watch_until(&show, |json| find_key(json, "disposition") == disposition);
     }
 
-    /// Returns another operator handle.
+    /// Returns a new handle for running CLI commands as the operator.
     pub fn operator(&self) -> Operator {
         Operator::at(self.cluster.operator_path())
     }
@@ -360,7 +368,7 @@ impl PhoneFixture {
         self.operator.watch_until(&["contact", "list"], |json| json["total"] == 0);
     }
 
-    /// Kills the leader and waits for a new one.
+    /// Kills the leader, waits for a new one to be elected, and returns the killed node's ID.
     pub fn kill_leader(&mut self) -> u64 {
         let leader = |json: &Value| json["leader"].as_u64();
         let status =
@@ -440,15 +448,15 @@ fn run_recovery(args: &[&str]) {
 }
 
 /// Polls a condition for which there is no notification.
-pub fn poll_until(what: &str, condition: impl Fn() -> bool) {
+pub fn poll_until(description: &str, condition: impl Fn() -> bool) {
     let start = Instant::now();
     while !condition() {
-        assert!(start.elapsed() < TEST_TIMEOUT, "timed out: {what}");
+        assert!(start.elapsed() < TEST_TIMEOUT, "timed out: {description}");
         std::thread::sleep(Duration::from_millis(20));
     }
 }
 
-/// Returns the first value with the key `name`, at any depth.
+/// Searches `json` at any depth and returns the first value with the key `name`.
 fn find_key(json: &Value, name: &str) -> Value {
     let within = |mut values: Box<dyn Iterator<Item = &Value> + '_>| {
         values.find_map(|value| Some(find_key(value, name)).filter(|found| !found.is_null()))
@@ -467,7 +475,8 @@ fn find_key(json: &Value, name: &str) -> Value {
 pub struct Connector {
     dir: PathBuf,
     process: Option<Child>,
-    /// Length of the log in bytes at the last start.
+    /// Length of the connector's log in bytes when it was last started. Searches of the current run
+    /// begin at this offset.
     log_offset: usize,
 }
 
@@ -520,7 +529,7 @@ impl Connector {
         self.dir.join("recordings")
     }
 
-    /// Waits until the log contains `text`, from any run.
+    /// Waits until the connector has logged `text`, before or after any restart.
     pub fn wait_for_any_log(&self, text: &str) {
         poll_until(text, || self.log().contains(text));
     }

@@ -12,7 +12,7 @@ use std::process::{Command, Output};
 
 use phone_lab::{Asterisk, Config, with_asterisk};
 
-use crate::fixture::{CENTRE, PhoneFixture};
+use crate::fixture::{DEFAULT_CENTRE_CONFIG, PhoneFixture};
 
 const FILES: [(&str, &str); 14] = [
     (
@@ -61,7 +61,8 @@ const FILES: [(&str, &str); 14] = [
     ),
 ];
 
-/// Runs the guide's set-up command against `asterisk`, with extra `options`.
+/// Runs the FreePBX set-up command from `docs/asterisk.md` against `asterisk`, with extra
+/// `options`.
 fn set_up(asterisk: &Asterisk, options: &str) -> Output {
     let page = include_str!("../../../docs/asterisk.md");
     let dir = "/usr/share/doc/quorumcall/deploy/asterisk/";
@@ -107,7 +108,7 @@ fn files(dir: &Path) -> BTreeMap<String, String> {
 #[test]
 fn freepbx_set_up_preserves_numbers_and_files() {
     with_asterisk(async || {
-        let agents = CENTRE.replace("phone = \"anna\"", "phone = \"201\"");
+        let agents = DEFAULT_CENTRE_CONFIG.replace("phone = \"anna\"", "phone = \"201\"");
         let centre = PhoneFixture::bootstrap_with("freepbx", &agents);
         let config = Config::new("kyiv", 1).replace_file("ari_additional_custom.conf", "");
         let config =
@@ -115,7 +116,7 @@ fn freepbx_set_up_preserves_numbers_and_files() {
         let names = ["201", "202", "203"];
         let config = names.iter().fold(config, |config, name| config.phone(name, name));
         let kyiv = Asterisk::start(config);
-        kyiv.cli("database put DEVICE 202/dial PJSIP/202");
+        kyiv.run_cli("database put DEVICE 202/dial PJSIP/202");
 
         // 600 is already taken by a ring group.
         let before = files(&kyiv.config_dir());
@@ -142,11 +143,11 @@ fn freepbx_set_up_preserves_numbers_and_files() {
         fs::write(ari_config, text).expect("writable");
         let (loopback, bound) = ("bindaddr = 127.0.0.1\n", "bindaddr = 127.0.1.10\n");
         kyiv.edit_config("http-quorumcall.conf", loopback, bound, "http");
-        kyiv.cli("core reload");
-        let shown = kyiv.cli("dialplan show *45@from-internal");
+        kyiv.run_cli("core reload");
+        let shown = kyiv.run_cli("dialplan show *45@from-internal");
         assert!(shown.contains("from-internal-additional") && !shown.contains("quorumcall"));
 
-        let _connector = centre.connect("kyiv", &kyiv);
+        let _connector = centre.start_connector("kyiv", &kyiv);
         let (anna, colleague, ann) = (kyiv.phone("201"), kyiv.phone("202"), kyiv.caller("ann"));
         assert_eq!(anna.call("*15").until_ended().await.code, 0);
         let call = ann.call("0441234567");

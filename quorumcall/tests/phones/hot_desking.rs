@@ -8,7 +8,7 @@ use proto::stored::v1 as stored;
 
 use crate::desktop::TestDesktop;
 use crate::fixture::PhoneFixture;
-use crate::kyiv;
+use crate::kyiv_config;
 
 const GUEST_AGENT_CONFIG: &str = r#"
 [[queue]]
@@ -43,11 +43,11 @@ phone = "borys"
 queues = { sales = 1 }
 "#;
 
-/// Returns a configuration in which agents dial customers without a feature code, as in the sample
-/// dial plan.
+/// Returns an Asterisk configuration in which agents dial customers without a feature code, as in
+/// the sample dial plan.
 fn without_feature_code() -> Config {
     const PATTERN: &str = "exten => _0XXXXXXXXX,1,Stasis(";
-    kyiv().substitute("extensions.conf", &format!(";{PATTERN}"), PATTERN)
+    kyiv_config().substitute("extensions.conf", &format!(";{PATTERN}"), PATTERN)
 }
 
 #[test]
@@ -55,7 +55,7 @@ fn hot_desk_agent_logs_in_dials_out_and_transfers() {
     with_asterisk(async || {
         let centre = PhoneFixture::bootstrap_with("free-desk", GUEST_AGENT_CONFIG);
         let kyiv = Asterisk::start(without_feature_code());
-        let _connector = centre.connect("kyiv", &kyiv);
+        let _connector = centre.start_connector("kyiv", &kyiv);
         let (ann, vira, borys) = (kyiv.caller("ann"), kyiv.phone("vira"), kyiv.phone("borys"));
         assert_eq!(vira.call("*44999").until_ended().await.code, 486, "no agent has this phone");
         assert_eq!(vira.call("*44204").until_ended().await.code, 0);
@@ -63,14 +63,14 @@ fn hot_desk_agent_logs_in_dials_out_and_transfers() {
         centre.wait_for_presence("vira", "offline");
 
         // Starting a break from the phone keeps the desktop session.
-        let mut at_borys = TestDesktop::open(&centre, "borys").await;
+        let mut at_borys = TestDesktop::log_in(&centre, "borys").await;
         assert_eq!(borys.call("*461").until_ended().await.code, 0);
         centre.wait_until_not_ready("borys", "lunch");
         at_borys.request_ok(Request::Ready(Ready {})).await;
 
         let doras = vira.call("0441234567");
         let anns = ann.next_incoming_call().await;
-        let contact = centre.contact();
+        let contact = centre.wait_for_only_contact();
         anns.refuse(486);
         assert_eq!(doras.until_ended().await.code, 486);
         assert_eq!(centre.wait_until_closed(&contact), ("busy".into(), "dora".into()));
@@ -79,7 +79,7 @@ fn hot_desk_agent_logs_in_dials_out_and_transfers() {
         let anns = ann.next_incoming_call().await;
         anns.answer();
         doras.until_hears("ann").await;
-        let contact = centre.contact();
+        let contact = centre.wait_for_only_contact();
         doras.transfer("601").await;
         assert_eq!(doras.until_transferred().await, 200);
         at_borys.accept().await;
@@ -108,20 +108,20 @@ fn hot_desking_without_password_allows_any_login() {
         let visits = GUEST_AGENT_CONFIG.replace("home_site = \"kyiv\"\nphone = \"204\"", at_lviv);
         assert!(visits.contains(at_lviv));
         let centre = PhoneFixture::bootstrap_with("no-password", &visits);
-        let kyiv = Asterisk::start(kyiv());
-        let _connector = centre.connect("kyiv", &kyiv);
+        let kyiv = Asterisk::start(kyiv_config());
+        let _connector = centre.start_connector("kyiv", &kyiv);
         let (ann, vira) = (kyiv.caller("ann"), kyiv.phone("vira"));
         assert_eq!(vira.call("*45").until_ended().await.code, 0);
         centre.wait_until_ready("vira");
         // A login at Vira's phone takes over Dora's desktop session.
-        let _at_dora = TestDesktop::open(&centre, "dora").await;
+        let _at_dora = TestDesktop::log_in(&centre, "dora").await;
         assert_eq!(vira.call("*44204").until_ended().await.code, 0);
         centre.wait_for_presence("vira", "offline");
         let call = ann.call("600");
         let rings = vira.next_incoming_call().await;
         rings.answer();
         call.until_hears("vira").await;
-        let contact = centre.contact();
+        let contact = centre.wait_for_only_contact();
         call.hang_up();
         rings.until_ended().await;
         centre.wait_for_stage(&contact, "wrap-up");
@@ -134,12 +134,12 @@ fn hot_desking_without_password_allows_any_login() {
 fn desktop_agent_takes_calls_at_hot_desk_and_home() {
     with_asterisk(async || {
         let centre = PhoneFixture::bootstrap_centre("named-phones");
-        let kyiv = Asterisk::start(kyiv());
-        let _connector = centre.connect("kyiv", &kyiv);
+        let kyiv = Asterisk::start(kyiv_config());
+        let _connector = centre.start_connector("kyiv", &kyiv);
         // External numbers route to the first external phone.
         let (home, ann, borys) = (kyiv.caller("home"), kyiv.caller("ann"), kyiv.phone("borys"));
         let oleh = kyiv.caller("oleh");
-        let mut at_anna = TestDesktop::open(&centre, "anna").await;
+        let mut at_anna = TestDesktop::log_in(&centre, "anna").await;
         for (name, phone, voice) in [("borys", &borys, "borys"), ("+380441112233", &home, "home")] {
             let desk_phone = stored::Phone { name: name.to_owned(), site: "kyiv".to_owned() };
             at_anna
@@ -166,7 +166,7 @@ fn desktop_agent_takes_calls_at_hot_desk_and_home() {
         borys.next_incoming_call().await.answer();
         call.until_hears("borys").await;
         at_anna.request_ok(Request::UsePhone(UsePhone { phone: None, alone: false })).await;
-        let mut at_borys = TestDesktop::open(&centre, "borys").await;
+        let mut at_borys = TestDesktop::log_in(&centre, "borys").await;
         let next = oleh.call("601");
         next.until_hears("music").await;
         centre.wait_for_queue_length(1);
@@ -179,12 +179,13 @@ fn desktop_agent_takes_calls_at_hot_desk_and_home() {
     });
 }
 
-/// Returns a configuration that requires a password for hot desking, as in the sample dial plan.
+/// Returns an Asterisk configuration that requires a password for hot desking, as in the sample
+/// dial plan.
 fn with_passwords() -> Config {
     const HOT_DESK_EXTENSION: &str = "exten => _*44X.,1,";
     const PASSWORD_STEPS: &str = "Answer()\n same => n,VMAuthenticate(${EXTEN:3},s)\n same => n,";
     let with_password = format!("{HOT_DESK_EXTENSION}{PASSWORD_STEPS}");
-    let config = kyiv().substitute("extensions.conf", HOT_DESK_EXTENSION, &with_password);
+    let config = kyiv_config().substitute("extensions.conf", HOT_DESK_EXTENSION, &with_password);
     let config = config.append("modules.conf", "load = app_voicemail.so");
     let config = config.append("voicemail.conf", "[general]\n[default]\n204 => 1234,Dora");
     let long_enough = Duration::from_secs(1);
@@ -196,7 +197,7 @@ fn hot_desking_requires_configured_password() {
     with_asterisk(async || {
         let centre = PhoneFixture::bootstrap_with("passwords", GUEST_AGENT_CONFIG);
         let kyiv = Asterisk::start(with_passwords());
-        let _connector = centre.connect("kyiv", &kyiv);
+        let _connector = centre.start_connector("kyiv", &kyiv);
         let vira = kyiv.phone("vira");
         assert_eq!(vira.call("*45").until_ended().await.code, 0);
         centre.wait_until_ready("vira");

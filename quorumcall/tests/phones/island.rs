@@ -14,10 +14,10 @@ use tokio::task::JoinSet;
 use tokio::time::{interval, sleep};
 
 use crate::cities::TEST_TIMEOUT;
-use crate::fixture::{CENTRE, Connector, PhoneFixture};
-use crate::kyiv;
-use crate::receiver::{Delivery, receiver};
-use crate::recording::files;
+use crate::fixture::{Connector, DEFAULT_CENTRE_CONFIG, PhoneFixture};
+use crate::kyiv_config;
+use crate::receiver::{Delivery, start_receiver};
+use crate::recording::recording_files;
 
 const AGENTS: [&str; 3] = ["anna", "borys", "vira"];
 const ISLAND: &str = r#"
@@ -58,27 +58,28 @@ id = "solved"
 name = "Solved"
 key = "1"
 "#;
-/// Enables HTTP, so that the connector's gateway also delivers webhooks.
-const HTTP: &str = "[http]\nlisten = \"127.0.0.1:8080\"";
+/// Gateway settings that enable HTTP, so that the connector's gateway also delivers webhooks.
+const HTTP_SETTINGS: &str = "[http]\nlisten = \"127.0.0.1:8080\"";
 /// Maximum time from the partition until a new caller is answered, on top of the normal call set-up
 /// time.
 const ANSWER_BOUND: Duration = Duration::from_secs(15);
-/// Minimum duration of the partition.
+/// Minimum time for which the site stays partitioned in the island test.
 const PARTITION_DURATION: Duration = Duration::from_secs(60);
-/// Maximum time for an island to disappear after its site rejoins the cluster.
+/// Maximum time for an island to be merged and removed after its site rejoins the cluster.
 const MERGE_TIMEOUT: Duration = Duration::from_secs(60);
-/// Interval between calls. `TALK_TIME` is their duration.
+/// Interval between the generated calls.
 const CALL_INTERVAL: Duration = Duration::from_secs(2);
 const TALK_TIME: Duration = Duration::from_millis(500);
-/// Duration of a link flap right after recovery. Too short for the site to be declared lost.
+/// How long the link fails again right after it has recovered. Too short for the site to be
+/// declared lost.
 const FLAP_DURATION: Duration = Duration::from_secs(2);
-/// Polling interval.
+/// Interval between checks while the island test waits for a condition.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
-/// Tolerance for wait times: reports measure until the call is bridged, phones until audio arrives.
+/// Allowed difference between a reported wait time and the one that a phone observed. Reports
+/// measure until the call is bridged, phones until audio arrives.
 const WAIT_TOLERANCE: Duration = Duration::from_secs(3);
 
-/// Ann stays on a call throughout. Oleh waits until an agent logs in on the island. Ivan calls Lviv
-/// during the partition.
+/// Phone number of Ann, the customer who stays on a call throughout the partition.
 const ANN: &str = "+380441110001";
 const OLEH: &str = "+380441110002";
 const IVAN: &str = "+380321110003";
@@ -120,7 +121,7 @@ impl CallLog {
 }
 
 /// Places a call, waits for an agent, and talks briefly.
-async fn call(phone: Arc<Phone>, floor: Arc<CallLog>, number: String) {
+async fn place_call(phone: Arc<Phone>, call_log: Arc<CallLog>, number: String) {
     let call = phone.dial(Dial::to("600").from(number.as_str()));
     let agent = loop {
         assert!(!call.has_ended(), "{number} was disconnected");
@@ -139,19 +140,19 @@ async fn call(phone: Arc<Phone>, floor: Arc<CallLog>, number: String) {
     call.until_ended().await;
     let served =
         ServedCall { number, agent, called: call.started_at(), answered, ended: Instant::now() };
-    floor.served.lock().unwrap_or_else(PoisonError::into_inner).push(served);
+    call_log.served.lock().unwrap_or_else(PoisonError::into_inner).push(served);
 }
 
-/// Generates calls until the floor is closed.
-async fn generate_calls(phone: Arc<Phone>, floor: Arc<CallLog>) -> JoinSet<()> {
+/// Generates calls at regular intervals until `call_log` is closed.
+async fn generate_calls(phone: Arc<Phone>, call_log: Arc<CallLog>) -> JoinSet<()> {
     let (mut customers, mut next) = (JoinSet::new(), interval(CALL_INTERVAL));
     for number in 0..10_000 {
         next.tick().await;
-        if floor.is_closed.load(Ordering::Relaxed) {
+        if call_log.is_closed.load(Ordering::Relaxed) {
             break;
         }
         let number = format!("+38044200{number:04}");
-        customers.spawn(call(phone.clone(), floor.clone(), number));
+        customers.spawn(place_call(phone.clone(), call_log.clone(), number));
     }
     customers
 }
@@ -171,41 +172,41 @@ async fn wait_for_no_island(centre: &PhoneFixture) {
     }
 }
 
-/// Has Borys transfer a customer: a transfer to Lviv fails, and an attended transfer to Maria
-/// succeeds. He then enters a disposition.
+/// Makes the agent Borys transfer a customer while the site is partitioned: a transfer to Lviv
+/// fails, and an attended transfer to Maria succeeds. Borys then enters a disposition.
 async fn transfer_customer(
     customer: &Call,
-    boryss: &Call,
+    agent_leg: &Call,
     [borys, maria]: [&Phone; 2],
     connector: &Connector,
 ) -> Call {
-    boryss.transfer("lena").await;
-    assert!(boryss.until_transferred().await >= 400, "the transfer target is unreachable");
+    agent_leg.transfer("lena").await;
+    assert!(agent_leg.until_transferred().await >= 400, "the transfer target is unreachable");
     connector.wait_for_log("this site is partitioned from the phone's site");
     customer.until_hears("borys").await;
 
     assert_eq!(maria.call("*45").until_ended().await.code, 0);
-    boryss.hold().await;
+    agent_leg.hold().await;
     customer.until_hears("music").await;
     let consult_leg = borys.call("204");
     let consulted_leg = maria.next_incoming_call().await;
     consulted_leg.answer();
     consult_leg.until_hears("maria").await;
-    boryss.transfer_to(&consult_leg).await;
-    assert_eq!(boryss.until_transferred().await, 200);
+    agent_leg.attended_transfer(&consult_leg).await;
+    assert_eq!(agent_leg.until_transferred().await, 200);
     consulted_leg.until_ended().await;
-    boryss.until_ended().await;
+    agent_leg.until_ended().await;
     let marias = maria.next_incoming_call().await;
     marias.answer();
     customer.until_hears("maria").await;
-    wrap_up(borys, "*481").await;
+    end_wrap_up(borys, "*481").await;
     marias
 }
 
-/// Dials `keys` repeatedly until they end a wrap-up.
-async fn wrap_up(phone: &Phone, keys: &str) {
+/// Dials the feature code `digits` repeatedly until that ends the agent's wrap-up.
+async fn end_wrap_up(phone: &Phone, digits: &str) {
     let start = Instant::now();
-    while phone.call(keys).until_ended().await.code != 0 {
+    while phone.call(digits).until_ended().await.code != 0 {
         assert!(start.elapsed() < TEST_TIMEOUT, "there is nothing to wrap up");
         sleep(POLL_INTERVAL).await;
     }
@@ -228,7 +229,7 @@ fn wait_for_closures(events: &Receiver<Delivery>, contacts: &[String]) -> Vec<St
     told
 }
 
-/// Returns the wait time of a report row.
+/// Returns a contact's wait time from its row in the contact report.
 fn wait_time(contact: &Value) -> Duration {
     let time = |name: &str| contact[name].as_u64().expect("a time");
     Duration::from_millis(time("answered_ms") - time("arrived_ms"))
@@ -237,15 +238,15 @@ fn wait_time(contact: &Value) -> Duration {
 #[test]
 fn island_serves_callers_and_reports_count_each_once() {
     with_asterisk(async || {
-        let mut centre = PhoneFixture::with_links("island", CENTRE);
+        let mut centre = PhoneFixture::with_partitionable_links("island", DEFAULT_CENTRE_CONFIG);
         centre.apply(ISLAND);
-        let kyiv = Asterisk::start(kyiv().phone("maria", "204"));
-        let mut connector = centre.connect_with("kyiv", &kyiv, HTTP);
+        let kyiv = Asterisk::start(kyiv_config().phone("maria", "204"));
+        let mut connector = centre.start_connector_with("kyiv", &kyiv, HTTP_SETTINGS);
         let lviv =
             Asterisk::start(Config::new("lviv", 2).queue("601", "sales").phone("lena", "301"));
-        let of_lviv = centre.connect_lviv(&lviv);
+        let of_lviv = centre.start_lviv_connector(&lviv);
         let (lena, ivan) = (lviv.phone("lena"), lviv.caller("ivan"));
-        let (at, events) = receiver();
+        let (at, events) = start_receiver();
         let url = format!("http://{at}/hook");
         let add = ["webhook", "add", "crm", "--url", &url, "--event", "contact.closed", "--yes"];
         centre.must_succeed(&[&add[..], &["--allow-address", "127.0.0.1"]].concat());
@@ -280,7 +281,10 @@ fn island_serves_callers_and_reports_count_each_once() {
         let oleh_waited = waits.started_at().elapsed();
         let marias = transfer_customer(&waits, &boryss, [&borys, &maria], &connector).await;
 
-        assert!(!files(&kyiv.recordings_dir()).is_empty(), "the island records Oleh's call");
+        assert!(
+            !recording_files(&kyiv.recordings_dir()).is_empty(),
+            "the island records Oleh's call"
+        );
 
         // The quorum side serves its own callers, and none from Kyiv.
         assert_eq!(lena.call("*45").until_ended().await.code, 0);
@@ -336,7 +340,7 @@ fn island_serves_callers_and_reports_count_each_once() {
         waits.hang_up();
         viras.until_ended().await;
         marias.until_ended().await;
-        wrap_up(&maria, "*48").await;
+        end_wrap_up(&maria, "*48").await;
         centre.wait_for_no_contacts();
 
         let mut served = floor.served();
@@ -344,7 +348,7 @@ fn island_serves_callers_and_reports_count_each_once() {
         for pair in served.windows(2) {
             assert!(pair[0].ended <= pair[1].answered, "Anna has two overlapping calls: {pair:?}");
         }
-        let report = centre.report();
+        let report = centre.contact_report();
         let told = |contact: &Value, name: &str| contact[name].as_str().unwrap_or("–").to_owned();
         // A call that was answered and ended while the connector was down has no recorded agent.
         let unheard = served.iter().find(|one| one.answered < restarted && one.ended > killed);

@@ -18,22 +18,24 @@ island = "10s"
 return_after = "1s"
 "#;
 const ISLAND_STARTED: &str = "it serves its own callers";
-/// The allowed difference between a record and what the phones saw. An event dated at the island's start is 10 s off.
+/// Allowed difference between a time in a contact record and the one that the phones observed. An
+/// event wrongly dated at the island's start would be 10 s off.
 const TOLERANCE: Duration = Duration::from_secs(4);
 
-/// Starts the Asterisks of Kyiv, with Borys, and of Lviv, with Lena, and their connectors.
+/// Starts an Asterisk and a connector in both Kyiv, where Borys works, and Lviv, where Lena works.
 fn start_sites(centre: &PhoneFixture) -> ([Asterisk; 2], [Connector; 2]) {
     centre.apply(ISLAND);
     let kyiv = Config::new("kyiv", 1).queue("600", "support").phone("borys", "202");
     let lviv = Config::new("lviv", 2).queue("600", "support").phone("lena", "301");
     let kyiv = Asterisk::start(kyiv.trunk_to_site("lviv", 2));
     let lviv = Asterisk::start(lviv.trunk_to_site("kyiv", 1));
-    let connectors = [centre.connect("kyiv", &kyiv), centre.connect_lviv(&lviv)];
-    kyiv.until_reachable("lviv");
+    let connectors = [centre.start_connector("kyiv", &kyiv), centre.start_lviv_connector(&lviv)];
+    kyiv.wait_until_reachable("lviv");
     ([kyiv, lviv], connectors)
 }
 
-/// Logs in the agent at this phone. On a busy machine, an election can outlast one attempt.
+/// Logs in the agent at `phone`, retrying because an election on a busy machine can outlast one
+/// attempt.
 async fn log_in(phone: &Phone) {
     let started = Instant::now();
     while phone.call("*45").until_ended().await.code != 0 {
@@ -53,13 +55,13 @@ fn assert_close(recorded: Duration, real: Duration) {
 #[test]
 fn cross_site_conversation_survives_an_island_if_the_trunk_works() {
     with_asterisk(async || {
-        let centre = PhoneFixture::with_links("trunk-works", TWO_SITES);
+        let centre = PhoneFixture::with_partitionable_links("trunk-works", TWO_SITES);
         let ([kyiv, lviv], [at_kyiv, _at_lviv]) = start_sites(&centre);
         let (ann, ivan, lena) = (kyiv.caller("ann"), lviv.caller("ivan"), lviv.phone("lena"));
         log_in(&lena).await;
         centre.wait_until_ready("lena");
         let (call, lenas) = connect_call(&ann, &lena, "lena").await;
-        let (answered, contact) = (Instant::now(), centre.contact());
+        let (answered, contact) = (Instant::now(), centre.wait_for_only_contact());
         centre.wait_for_stage(&contact, "connected");
 
         centre.partition_kyiv();
@@ -78,7 +80,7 @@ fn cross_site_conversation_survives_an_island_if_the_trunk_works() {
         assert_eq!(centre.wait_until_closed(&contact), ("handled".into(), "lena".into()));
         lena.next_incoming_call().await.answer();
         second.until_hears("lena").await;
-        let report = centre.report();
+        let report = centre.contact_report();
         let [record] = &report[..] else { panic!("{report:?}") };
         assert_eq!(record["transfers"], 0, "{record}");
         assert_close(millis(record, "talk_ms"), talked);
@@ -88,14 +90,14 @@ fn cross_site_conversation_survives_an_island_if_the_trunk_works() {
 #[test]
 fn caller_keeps_their_place_if_the_trunk_fails_with_the_partition() {
     with_asterisk(async || {
-        let centre = PhoneFixture::with_links("trunk-fails", TWO_SITES);
+        let centre = PhoneFixture::with_partitionable_links("trunk-fails", TWO_SITES);
         let ([kyiv, lviv], [at_kyiv, _at_lviv]) = start_sites(&centre);
         let (ann, oleh) = (kyiv.caller("ann"), kyiv.caller("oleh"));
         let (borys, lena) = (kyiv.phone("borys"), lviv.phone("lena"));
         log_in(&lena).await;
         centre.wait_until_ready("lena");
         let (call, _lenas) = connect_call(&ann, &lena, "lena").await;
-        let contact = centre.contact();
+        let contact = centre.wait_for_only_contact();
         centre.wait_for_stage(&contact, "connected");
         let later = oleh.call("600");
         centre.wait_for_queue_length(1);
@@ -116,7 +118,7 @@ fn caller_keeps_their_place_if_the_trunk_fails_with_the_partition() {
         at_kyiv.wait_for_log("site left island mode and rejoined the cluster");
         centre.wait_for_no_contacts();
         assert_eq!(centre.wait_until_closed(&contact), ("handled".into(), "borys".into()));
-        assert_eq!(centre.report().len(), 2, "each caller has one record");
+        assert_eq!(centre.contact_report().len(), 2, "each caller has one record");
     });
 }
 
@@ -127,12 +129,12 @@ fn drill_sees_the_real_times_of_calls_in_the_gap_before_the_island() {
         centre.apply(ISLAND);
         let kyiv = Config::new("kyiv", 1).queue("600", "support").phone("borys", "202");
         let kyiv = Asterisk::start(kyiv);
-        let _connector = centre.connect("kyiv", &kyiv);
+        let _connector = centre.start_connector("kyiv", &kyiv);
         let (ann, oleh, borys) = (kyiv.caller("ann"), kyiv.caller("oleh"), kyiv.phone("borys"));
         log_in(&borys).await;
         centre.wait_until_ready("borys");
         let (first, _boryss) = connect_call(&ann, &borys, "borys").await;
-        let (answered, contact) = (Instant::now(), centre.contact());
+        let (answered, contact) = (Instant::now(), centre.wait_for_only_contact());
         centre.wait_for_stage(&contact, "connected");
 
         let drill = "drill run site-loss --site kyiv --island --duration 2m --abort-if longest-wait=5s \
@@ -155,7 +157,7 @@ fn drill_sees_the_real_times_of_calls_in_the_gap_before_the_island() {
             service["during"]["answered"] == 1 || service["after"]["answered"] == 1
         });
         centre.wait_for_no_contacts();
-        let report = centre.report();
+        let report = centre.contact_report();
         assert_eq!(report.len(), 2, "{report:?}");
         for record in &report {
             match record["contact"] == contact.as_str() {

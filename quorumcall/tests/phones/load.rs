@@ -32,21 +32,22 @@ use crate::fixture::{Connector, PhoneFixture};
 use agent::Agent;
 use floor::LoadTracker;
 
-/// Environment variable that sets the number of calls.
+/// Environment variable that sets the number of calls in the phone load test.
 const CALLS_VAR: &str = "QUORUMCALL_PHONE_CALLS";
-/// Sites with an Asterisk. The third site has only a node.
+/// The sites that have an Asterisk in the load test. The third site has only a node.
 const SITES: [&str; 2] = ["kyiv", "lviv"];
-/// PSTN phones per site, each carrying many concurrent calls.
-const CALLERS: usize = 4;
-/// Polling interval.
+/// Number of simulated PSTN phones per site, each carrying many concurrent calls.
+const CALLER_PHONES_PER_SITE: usize = 4;
+/// Interval between checks of the load test's progress.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// Interval at which the supervisor checks for agents that are not ready.
 const SUPERVISE_INTERVAL: Duration = Duration::from_secs(1);
-/// Time within which all channels must be gone after the last call.
+/// Time within which all Asterisk channels must be gone after the last call.
 const CLEAN_UP_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Keeps new callers waiting for a leader, even on a busy machine. By default they return to the
-/// dial plan after 15 s, which has no fallback queue here.
+/// Connector setting that keeps new callers waiting until a leader is elected, even on a busy
+/// machine. By default they return to the dial plan after 15 s, and this test's dial plan has no
+/// fallback queue.
 const WAITING_SETTINGS: &str = "patience = \"2m\"";
 
 /// Queue configuration with a short offer timeout.
@@ -59,7 +60,7 @@ cool_down = "5s"
 wrap_up = "0s"
 "#;
 
-/// Call volume and staffing of a run.
+/// Call volume and staffing of a phone load test.
 #[derive(Clone, Copy)]
 struct RunSize {
     calls: usize,
@@ -98,13 +99,13 @@ fn how_soon_a_phone_rings() {
     with_asterisk(async || LoadRun::start("rings", LONG.or_env_override()).finish().await);
 }
 
-/// All participants of a run.
+/// The cluster, Asterisks, connectors, agents and callers of a phone load test.
 struct LoadRun {
     tracker: Arc<LoadTracker>,
     agents: JoinSet<Agent>,
     callers: JoinSet<JoinSet<()>>,
-    /// Kept alive so that the phones respond until the run ends.
-    _phones: [[Arc<Phone>; CALLERS]; 2],
+    /// The callers' phones, kept alive so that they respond until the test ends.
+    _phones: [[Arc<Phone>; CALLER_PHONES_PER_SITE]; 2],
     supervisor: JoinHandle<()>,
     connectors: [Connector; 2],
     centre: PhoneFixture,
@@ -112,14 +113,15 @@ struct LoadRun {
 }
 
 impl LoadRun {
-    /// Starts everything, waits until all agents are ready, and starts generating calls.
+    /// Starts the cluster, Asterisks and connectors, waits until all agents are ready, and starts
+    /// generating calls.
     fn start(name: &str, size: RunSize) -> Self {
         let centre = PhoneFixture::with_three_nodes(name, &roster(size.agents));
         let asterisks = [0, 1].map(|site| Asterisk::start(pbx_config(site, size.agents)));
-        asterisks[0].until_reachable(SITES[1]);
-        asterisks[1].until_reachable(SITES[0]);
+        asterisks[0].wait_until_reachable(SITES[1]);
+        asterisks[1].wait_until_reachable(SITES[0]);
         let connectors = [0, 1].map(|site: usize| {
-            centre.connect_with(SITES[site], &asterisks[site], WAITING_SETTINGS)
+            centre.start_connector_with(SITES[site], &asterisks[site], WAITING_SETTINGS)
         });
 
         let tracker = Arc::new(LoadTracker::default());
@@ -135,8 +137,9 @@ impl LoadRun {
         let supervisor = supervise(centre.operator(), tracker.clone());
         centre.wait_for_ready_count(2 * size.agents);
 
-        let phones = [0, 1]
-            .map(|site: usize| [(); CALLERS].map(|()| Arc::new(asterisks[site].caller("callers"))));
+        let phones = [0, 1].map(|site: usize| {
+            [(); CALLER_PHONES_PER_SITE].map(|()| Arc::new(asterisks[site].caller("callers")))
+        });
         let mut callers = JoinSet::new();
         let (shared, lines) = (tracker.clone(), phones.clone());
         callers.spawn(async move {
@@ -145,8 +148,8 @@ impl LoadRun {
             for number in 0..size.calls {
                 next.tick().await;
                 let site = number % 2;
-                let phone = lines[site][number / 2 % CALLERS].clone();
-                calls.spawn(caller::call(shared.clone(), phone, site, number));
+                let phone = lines[site][number / 2 % CALLER_PHONES_PER_SITE].clone();
+                calls.spawn(caller::run_caller(shared.clone(), phone, site, number));
             }
             calls
         });
@@ -169,27 +172,30 @@ impl LoadRun {
         }
     }
 
-    /// Kills the leader with SIGKILL and restarts it.
-    async fn kill_leader_site(&mut self, after: usize) {
-        self.wait_for_calls(after).await;
+    /// Waits until `after_calls` calls have been placed, then kills the leader with SIGKILL and
+    /// restarts it.
+    async fn kill_leader_site(&mut self, after_calls: usize) {
+        self.wait_for_calls(after_calls).await;
         self.tracker.record_failure_start();
         let node = self.centre.kill_leader();
         self.centre.restart_node(node);
         self.tracker.record_failure_end();
     }
 
-    /// Kills a connector with SIGKILL and restarts it, as systemd would.
-    async fn kill_connector(&mut self, after: usize) {
-        self.wait_for_calls(after).await;
+    /// Waits until `after_calls` calls have been placed, then kills a connector with SIGKILL and
+    /// restarts it, as systemd would.
+    async fn kill_connector(&mut self, after_calls: usize) {
+        self.wait_for_calls(after_calls).await;
         self.tracker.record_failure_start();
         self.connectors[0].kill();
         self.connectors[0].start();
         self.tracker.record_failure_end();
     }
 
-    /// Kills an Asterisk with SIGKILL, dropping all of its calls.
-    async fn kill_asterisk(&mut self, after: usize) {
-        self.wait_for_calls(after).await;
+    /// Waits until `after_calls` calls have been placed, then kills an Asterisk with SIGKILL,
+    /// dropping all of its calls.
+    async fn kill_asterisk(&mut self, after_calls: usize) {
+        self.wait_for_calls(after_calls).await;
         self.tracker.record_failure_start();
         self.asterisks[1].kill();
         self.tracker.record_pbx_down(1);
@@ -198,7 +204,8 @@ impl LoadRun {
         self.tracker.record_failure_end();
     }
 
-    /// Waits until all callers have been served, then checks for leftovers.
+    /// Waits until all callers have been served, then checks that no contacts or channels are left
+    /// over.
     async fn finish(mut self) {
         while let Some(calls) = self.callers.join_next().await {
             let mut calls = calls.expect("callers arrive");
@@ -206,7 +213,7 @@ impl LoadRun {
                 call.expect("a caller's phone works");
             }
         }
-        self.tracker.close();
+        self.tracker.signal_stop();
         // Keep the agents' phones responding until the end.
         let mut at_home = Vec::new();
         while let Some(agent) = self.agents.join_next().await {
@@ -223,18 +230,19 @@ impl LoadRun {
     }
 }
 
-/// Prompts agents that are not ready to dial the ready code, as a BLF lamp would.
-fn supervise(operator: Operator, floor: Arc<LoadTracker>) -> JoinHandle<()> {
+/// Starts a supervisor that prompts not-ready agents to dial the ready feature code, as a busy lamp
+/// field (BLF) would.
+fn supervise(operator: Operator, tracker: Arc<LoadTracker>) -> JoinHandle<()> {
     let args = ["agent", "list", "--presence", "not-ready", "--limit", "1000", "-o", "json"];
     thread::spawn(move || {
-        while !floor.is_closed() {
+        while !tracker.is_closed() {
             // The query fails while there is no leader.
             let list = operator.run(&args).stdout;
             let list: serde_json::Value = serde_json::from_slice(&list).unwrap_or_default();
             for agent in list["agents"].as_array().into_iter().flatten() {
                 // An agent on another call becomes ready automatically afterwards.
                 if agent["reason"]["kind"] != "other-call" {
-                    floor.request_ready(agent["id"].as_str().unwrap_or_default());
+                    tracker.request_ready(agent["id"].as_str().unwrap_or_default());
                 }
             }
             thread::sleep(SUPERVISE_INTERVAL);
@@ -245,31 +253,32 @@ fn supervise(operator: Operator, floor: Arc<LoadTracker>) -> JoinHandle<()> {
 async fn wait_for_no_channels(asterisk: &Asterisk) {
     let start = Instant::now();
     let is_free = |line: &str| line.starts_with("0 active channels");
-    while !asterisk.cli("core show channels count").lines().any(is_free) {
+    while !asterisk.run_cli("core show channels count").lines().any(is_free) {
         assert!(
             start.elapsed() < CLEAN_UP_TIMEOUT,
             "channels remain:\n{}",
-            asterisk.cli("core show channels concise")
+            asterisk.run_cli("core show channels concise")
         );
         sleep(POLL_INTERVAL).await;
     }
 }
 
-/// Returns the name shared by an agent, their phone and their voice.
+/// Returns the name that identifies an agent, the agent's phone and the agent's test audio signal.
 fn agent_name(site: usize, number: usize) -> String {
     format!("{}{number}", SITES[site])
 }
 
-/// Returns whether `voice` is an agent's, rather than a caller's or music.
+/// Returns whether the test audio signal `voice` belongs to an agent, rather than to a caller or
+/// hold music.
 fn is_agent(voice: &str) -> bool {
     SITES.iter().any(|site| voice.starts_with(site))
 }
 
 fn roster(agents: usize) -> String {
     let mut file = QUEUE.to_owned();
-    for (city, site) in SITES.iter().enumerate() {
+    for (site_name, site) in SITES.iter().enumerate() {
         for number in 0..agents {
-            let name = agent_name(city, number);
+            let name = agent_name(site_name, number);
             file += &format!(
                 "[[agent]]\nid = \"{name}\"\nname = \"{name}\"\nhome_site = \"{site}\"\n\
                  phone = \"{name}\"\nqueues = {{ support = 1 }}\n"

@@ -44,15 +44,15 @@ use std::time::Duration;
 
 use phone_lab::{Asterisk, Call, Config, Phone, with_asterisk};
 
-use fixture::{CENTRE, PhoneFixture};
+use fixture::{DEFAULT_CENTRE_CONFIG, PhoneFixture};
 
 /// Returns an Asterisk configuration that routes 600 and 601 to the queues `support` and `sales`.
-fn kyiv() -> Config {
+fn kyiv_config() -> Config {
     let kyiv = Config::new("kyiv", 1).queue("600", "support").queue("601", "sales");
     kyiv.phone("anna", "201").phone("borys", "202").phone("vira", "203")
 }
 
-/// Calls 600 and has `agent` answer. Returns the caller's and the agent's legs.
+/// Calls the support queue and has `agent` answer. Returns the caller's and the agent's call legs.
 async fn connect_call(caller: &Phone, agent: &Phone, voice: &str) -> (Call, Call) {
     let call = caller.call("600");
     let rings = agent.next_incoming_call().await;
@@ -65,8 +65,8 @@ async fn connect_call(caller: &Phone, agent: &Phone, voice: &str) -> (Call, Call
 fn caller_hears_music_until_agent_answers() {
     with_asterisk(async || {
         let centre = PhoneFixture::bootstrap_centre("picks-up");
-        let kyiv = Asterisk::start(kyiv());
-        let _connector = centre.connect("kyiv", &kyiv);
+        let kyiv = Asterisk::start(kyiv_config());
+        let _connector = centre.start_connector("kyiv", &kyiv);
         let (anna, borys, caller) = (kyiv.phone("anna"), kyiv.phone("borys"), kyiv.caller("ann"));
 
         let call = caller.call("600");
@@ -94,7 +94,7 @@ fn caller_hears_music_until_agent_answers() {
         let rings = borys.next_incoming_call().await;
         rings.answer();
         call.until_hears("borys").await;
-        let contact = centre.contact();
+        let contact = centre.wait_for_only_contact();
         rings.hang_up();
         call.until_ended().await;
         assert_eq!(centre.wait_until_closed(&contact), ("handled".into(), "borys".into()));
@@ -105,8 +105,8 @@ fn caller_hears_music_until_agent_answers() {
 fn unanswered_or_offline_phone_gets_no_further_calls() {
     with_asterisk(async || {
         let centre = PhoneFixture::bootstrap_centre("not-picked-up");
-        let kyiv = Asterisk::start(kyiv());
-        let _connector = centre.connect("kyiv", &kyiv);
+        let kyiv = Asterisk::start(kyiv_config());
+        let _connector = centre.start_connector("kyiv", &kyiv);
         let (anna, vira, caller) = (kyiv.phone("anna"), kyiv.phone("vira"), kyiv.caller("ann"));
         anna.call("*45").until_ended().await;
         centre.wait_until_ready("anna");
@@ -128,9 +128,9 @@ fn unanswered_or_offline_phone_gets_no_further_calls() {
 #[test]
 fn calls_continue_while_connector_and_cluster_are_down() {
     with_asterisk(async || {
-        let mut centre = PhoneFixture::with_three_nodes("away", CENTRE);
-        let kyiv = Asterisk::start(kyiv().prompt("vm-nobodyavail", Duration::from_secs(5)));
-        let mut connector = centre.connect("kyiv", &kyiv);
+        let mut centre = PhoneFixture::with_three_nodes("away", DEFAULT_CENTRE_CONFIG);
+        let kyiv = Asterisk::start(kyiv_config().prompt("vm-nobodyavail", Duration::from_secs(5)));
+        let mut connector = centre.start_connector("kyiv", &kyiv);
         let (anna, ann, oleh) = (kyiv.phone("anna"), kyiv.caller("ann"), kyiv.caller("oleh"));
         anna.call("*45").until_ended().await;
         centre.wait_until_ready("anna");
@@ -143,7 +143,7 @@ fn calls_continue_while_connector_and_cluster_are_down() {
         // A call that arrives before Asterisk notices the disconnect would ring until the connector
         // returns.
         fixture::poll_until("Asterisk knows", || {
-            kyiv.log().contains("Deactivating Stasis app 'quorumcall'")
+            kyiv.log_tail().contains("Deactivating Stasis app 'quorumcall'")
         });
         let waits = oleh.call("600");
         waits.until_hears("music").await;

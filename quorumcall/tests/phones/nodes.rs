@@ -2,16 +2,16 @@
 
 use phone_lab::{Asterisk, with_asterisk};
 
-use crate::fixture::{CENTRE, PhoneFixture};
-use crate::{connect_call, kyiv};
+use crate::fixture::{DEFAULT_CENTRE_CONFIG, PhoneFixture};
+use crate::{connect_call, kyiv_config};
 
 #[test]
 fn connector_fails_over_to_discovered_nodes() {
     with_asterisk(async || {
-        let mut centre = PhoneFixture::with_three_nodes("nodes", CENTRE);
-        let kyiv = Asterisk::start(kyiv());
+        let mut centre = PhoneFixture::with_three_nodes("nodes", DEFAULT_CENTRE_CONFIG);
+        let kyiv = Asterisk::start(kyiv_config());
         // The only node that the connector knows is down.
-        let mut connector = centre.connector_of(1, "kyiv", &kyiv);
+        let mut connector = centre.connector_for_node(1, "kyiv", &kyiv);
         centre.kill(1);
         connector.spawn();
         connector.wait_for_log("no cluster node is reachable yet");

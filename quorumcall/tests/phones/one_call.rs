@@ -9,22 +9,22 @@ use proto::stored::v1::transfer_target::Target;
 use proto::stored::v1::work_command::{self as work, Command};
 
 use crate::desktop::TestDesktop;
-use crate::fixture::{CENTRE, PhoneFixture};
+use crate::fixture::{DEFAULT_CENTRE_CONFIG, PhoneFixture};
 use crate::outbound::EXTERNAL_ROUTE;
-use crate::{connect_call, kyiv};
+use crate::{connect_call, kyiv_config};
 
 #[test]
 fn agent_gets_next_caller_after_orphaned_call_ends() {
     with_asterisk(async || {
-        let impatient = format!("{CENTRE}[settings]\norphan_after = \"2s\"\n");
+        let impatient = format!("{DEFAULT_CENTRE_CONFIG}[settings]\norphan_after = \"2s\"\n");
         let centre = PhoneFixture::bootstrap_with("outlasts", &impatient);
-        let kyiv = Asterisk::start(kyiv());
-        let mut connector = centre.connect("kyiv", &kyiv);
+        let kyiv = Asterisk::start(kyiv_config());
+        let mut connector = centre.start_connector("kyiv", &kyiv);
         let (anna, ann, oleh) = (kyiv.phone("anna"), kyiv.caller("ann"), kyiv.caller("oleh"));
         anna.call("*45").until_ended().await;
         centre.wait_until_ready("anna");
         let (call, annas) = connect_call(&ann, &anna, "anna").await;
-        let contact = centre.contact();
+        let contact = centre.wait_for_only_contact();
         let next = oleh.call("600");
         next.until_hears("music").await;
 
@@ -48,23 +48,24 @@ fn agent_gets_next_caller_after_orphaned_call_ends() {
     });
 }
 
-/// Disables island mode for Kyiv, and returns it to service as soon as it is reachable.
-const KYIV: &str =
+/// Site configuration that disables island mode for Kyiv, and returns Kyiv to service as soon as it
+/// is reachable.
+const KYIV_SITE_CONFIG: &str =
     "[[site]]\nid = \"kyiv\"\nname = \"kyiv\"\nisland = \"never\"\nreturn_after = \"0s\"\n";
 
 #[test]
 fn agent_talking_through_long_partition_gets_next_caller() {
     with_asterisk(async || {
-        let impatient = format!("{CENTRE}[settings]\norphan_after = \"1s\"\n");
-        let mut centre = PhoneFixture::with_links("talks-on", &impatient);
-        centre.apply(KYIV);
-        let kyiv = Asterisk::start(kyiv());
-        let connector = centre.connect("kyiv", &kyiv);
+        let impatient = format!("{DEFAULT_CENTRE_CONFIG}[settings]\norphan_after = \"1s\"\n");
+        let mut centre = PhoneFixture::with_partitionable_links("talks-on", &impatient);
+        centre.apply(KYIV_SITE_CONFIG);
+        let kyiv = Asterisk::start(kyiv_config());
+        let connector = centre.start_connector("kyiv", &kyiv);
         let (anna, ann, oleh) = (kyiv.phone("anna"), kyiv.caller("ann"), kyiv.caller("oleh"));
         anna.call("*45").until_ended().await;
         centre.wait_until_ready("anna");
         let (call, annas) = connect_call(&ann, &anna, "anna").await;
-        let contact = centre.contact();
+        let contact = centre.wait_for_only_contact();
         let next = oleh.call("600");
         centre.wait_for_queue_length(1);
 
@@ -100,13 +101,14 @@ fn scheduled_callback_waits_for_customer_and_dials_once() {
 
     with_asterisk(async || {
         // Do not reserve the callback for the agent who scheduled it.
-        let anybody = CENTRE.replace("offer_timeout", "preferred_wait = \"0s\"\noffer_timeout");
+        let anybody = DEFAULT_CENTRE_CONFIG
+            .replace("offer_timeout", "preferred_wait = \"0s\"\noffer_timeout");
         let centre = PhoneFixture::bootstrap_with("promised", &anybody);
-        let kyiv = Asterisk::start(kyiv());
-        let _connector = centre.connect("kyiv", &kyiv);
+        let kyiv = Asterisk::start(kyiv_config());
+        let _connector = centre.start_connector("kyiv", &kyiv);
         let (anna, borys, vira) = (kyiv.phone("anna"), kyiv.phone("borys"), kyiv.phone("vira"));
         let ann = kyiv.caller("ann");
-        let mut at_anna = TestDesktop::open(&centre, "anna").await;
+        let mut at_anna = TestDesktop::log_in(&centre, "anna").await;
         let call = ann.dial(Dial::to("600").from("+380441234567"));
         let (contact, token) = at_anna.accept().await;
         let annas = anna.next_incoming_call().await;
@@ -166,14 +168,15 @@ fn no_callback_during_survey_or_ivr_menu() {
     const NUMBER: &str = "0441234567";
 
     with_asterisk(async || {
-        let anybody = CENTRE.replace("offer_timeout", "preferred_wait = \"0s\"\noffer_timeout");
+        let anybody = DEFAULT_CENTRE_CONFIG
+            .replace("offer_timeout", "preferred_wait = \"0s\"\noffer_timeout");
         let anybody = anybody.replacen("wrap_up = \"0s\"", "wrap_up = \"10m\"", 1);
         let centre = PhoneFixture::bootstrap_with("open-lines", &anybody);
-        let kyiv = kyiv().prompt("how-was-it", Duration::from_secs(60));
+        let kyiv = kyiv_config().prompt("how-was-it", Duration::from_secs(60));
         let kyiv = Asterisk::start(kyiv.append("extensions.conf", MENU_AND_SURVEY));
-        let mut connector = centre.connect("kyiv", &kyiv);
+        let mut connector = centre.start_connector("kyiv", &kyiv);
         let (anna, vira, ann) = (kyiv.phone("anna"), kyiv.phone("vira"), kyiv.caller("ann"));
-        let mut at_anna = TestDesktop::open(&centre, "anna").await;
+        let mut at_anna = TestDesktop::log_in(&centre, "anna").await;
         let call = ann.dial(Dial::to("600").from(NUMBER));
         let (contact, token) = at_anna.accept().await;
         let annas = anna.next_incoming_call().await;
@@ -226,8 +229,8 @@ fn no_callback_during_survey_or_ivr_menu() {
     });
 }
 
-/// Olha works at Anna's phone.
-const OLHA: &str = r#"
+/// Configuration of an additional agent, Olha, who shares Anna's phone.
+const OLHA_CONFIG: &str = r#"
 [[agent]]
 id = "olha"
 name = "Olha"
@@ -241,9 +244,12 @@ fn busy_customers_and_phones_are_not_rung() {
     const NUMBER: &str = "0441234567";
 
     with_asterisk(async || {
-        let centre = PhoneFixture::bootstrap_with("one-line", &format!("{CENTRE}{OLHA}"));
-        let kyiv = Asterisk::start(kyiv().append("extensions.conf", EXTERNAL_ROUTE));
-        let _connector = centre.connect("kyiv", &kyiv);
+        let centre = PhoneFixture::bootstrap_with(
+            "one-line",
+            &format!("{DEFAULT_CENTRE_CONFIG}{OLHA_CONFIG}"),
+        );
+        let kyiv = Asterisk::start(kyiv_config().append("extensions.conf", EXTERNAL_ROUTE));
+        let _connector = centre.start_connector("kyiv", &kyiv);
         let (anna, borys, vira) = (kyiv.phone("anna"), kyiv.phone("borys"), kyiv.phone("vira"));
         let (ann, oleh) = (kyiv.caller("ann"), kyiv.caller("oleh"));
 
@@ -252,7 +258,7 @@ fn busy_customers_and_phones_are_not_rung() {
         first.until_hears("music").await;
         first.send_dtmf("1");
         first.until_ended().await;
-        let callback = centre.contact();
+        let callback = centre.wait_for_only_contact();
         let call = ann.dial(Dial::to("600").from(NUMBER));
         centre.wait_for_queue_length(2);
         anna.call("*45").until_ended().await;
@@ -280,7 +286,7 @@ fn busy_customers_and_phones_are_not_rung() {
         next.until_hears("vira").await;
 
         // Olha is next for a call, but Anna is using their shared phone.
-        let mut at_olha = TestDesktop::open(&centre, "olha").await;
+        let mut at_olha = TestDesktop::log_in(&centre, "olha").await;
         centre.wait_until_ready("olha");
         next.hang_up();
         viras.until_ended().await;

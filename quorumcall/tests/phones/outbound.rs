@@ -7,12 +7,12 @@ use proto::stored::v1 as stored;
 use proto::stored::v1::transfer_target::Target;
 use proto::stored::v1::work_command::{self as work, Command};
 
-use crate::desktop::{TestDesktop, agent};
+use crate::desktop::{TestDesktop, agent_target};
 use crate::fixture::{PhoneFixture, poll_until};
-use crate::kyiv;
-use crate::recording::files;
+use crate::kyiv_config;
+use crate::recording::recording_files;
 
-/// Dial plan that routes external numbers to the first external phone.
+/// Dial plan that routes external numbers to the first simulated customer phone.
 pub const EXTERNAL_ROUTE: &str =
     "[from-agents]\nexten => _0XXXXXXXXX,1,Dial(PJSIP/${EXTEN}@trunk,30)\n";
 
@@ -20,11 +20,11 @@ pub const EXTERNAL_ROUTE: &str =
 fn outbound_call_supports_conference_and_external_transfer() {
     with_asterisk(async || {
         let centre = PhoneFixture::bootstrap_centre("calls-out");
-        let kyiv = Asterisk::start(kyiv().append("extensions.conf", EXTERNAL_ROUTE));
-        let mut connector = centre.connect("kyiv", &kyiv);
+        let kyiv = Asterisk::start(kyiv_config().append("extensions.conf", EXTERNAL_ROUTE));
+        let mut connector = centre.start_connector("kyiv", &kyiv);
         let (ann, anna, borys) = (kyiv.caller("ann"), kyiv.phone("anna"), kyiv.phone("borys"));
-        let mut at_anna = TestDesktop::open(&centre, "anna").await;
-        let mut at_borys = TestDesktop::open(&centre, "borys").await;
+        let mut at_anna = TestDesktop::log_in(&centre, "anna").await;
+        let mut at_borys = TestDesktop::log_in(&centre, "borys").await;
 
         let (contact, queue) = ("to-ann".to_owned(), "support".to_owned());
         let number = "0441234567".to_owned();
@@ -51,7 +51,7 @@ fn outbound_call_supports_conference_and_external_transfer() {
 
         // Anna consults Borys, then starts a conference.
         let consult = "question".to_owned();
-        let (consult_id, to) = (consult.clone(), agent("borys"));
+        let (consult_id, to) = (consult.clone(), agent_target("borys"));
         let consult_command =
             work::Consult { contact: contact.clone(), token, consult: consult_id, to };
         at_anna.send_work(Command::Consult(consult_command)).await;
@@ -126,8 +126,8 @@ key = "3"
 fn feature_code_call_gets_disposition_and_playable_recording() {
     with_asterisk(async || {
         let centre = PhoneFixture::bootstrap_with("by-keys", LISTS);
-        let kyiv = Asterisk::start(kyiv());
-        let connector = centre.connect("kyiv", &kyiv);
+        let kyiv = Asterisk::start(kyiv_config());
+        let connector = centre.start_connector("kyiv", &kyiv);
         let (ann, anna, vira) = (kyiv.caller("ann"), kyiv.phone("anna"), kyiv.phone("vira"));
         // An agent must be logged in to call on behalf of a queue.
         assert_eq!(anna.call("*490441234567").until_ended().await.code, 486);
@@ -140,12 +140,12 @@ fn feature_code_call_gets_disposition_and_playable_recording() {
         anns.answer();
         annas.until_hears("ann").await;
         anns.until_hears("anna").await;
-        let contact = centre.contact();
+        let contact = centre.wait_for_only_contact();
         connector.wait_for_any_log("RecordingSet");
         // Asterisk acknowledges a recording request before it starts recording.
         let both = "ann+anna".to_owned();
         poll_until("both are recorded", || {
-            let mut all = files(&kyiv.recordings_dir()).into_iter();
+            let mut all = recording_files(&kyiv.recordings_dir()).into_iter();
             all.any(|file| recorded_voices(&file).is_ok_and(|voices| voices.contains(&both)))
         });
         anns.hang_up();

@@ -7,9 +7,9 @@ use proto::api::v1::desktop_event::Stage;
 use proto::stored::v1::work_command::{self as work, Command};
 
 use crate::desktop::TestDesktop;
-use crate::external_parties::bank;
+use crate::external_parties::external_target;
 use crate::fixture::PhoneFixture;
-use crate::kyiv;
+use crate::kyiv_config;
 use crate::outbound::EXTERNAL_ROUTE;
 
 /// Dial plan with a survey for all callers. Calls to 602 carry digits from an IVR menu.
@@ -22,16 +22,16 @@ fn caller_gets_announcement_survey_and_fallback_without_connector() {
     with_asterisk(async || {
         let centre = PhoneFixture::bootstrap_centre("told");
         let long = Duration::from_millis(800);
-        let kyiv = kyiv().prompt("queue-youarenext", long).prompt("how-was-it", long);
+        let kyiv = kyiv_config().prompt("queue-youarenext", long).prompt("how-was-it", long);
         let kyiv = kyiv.prompt("vm-nobodyavail", Duration::from_secs(5));
         let kyiv = Asterisk::start(kyiv.append("extensions.conf", MENU_AND_SURVEY));
-        let mut connector = centre.connect_with("kyiv", &kyiv, "announce_every = \"1s\"");
+        let mut connector = centre.start_connector_with("kyiv", &kyiv, "announce_every = \"1s\"");
         let (anna, ann) = (kyiv.phone("anna"), kyiv.caller("ann"));
         let call = ann.call("602");
         call.until_hears("music").await;
         call.until_hears("queue-youarenext").await;
         call.until_hears("music").await;
-        let contact = centre.contact();
+        let contact = centre.wait_for_only_contact();
         centre.wait_for_attribute(&contact, "to", "602");
         centre.wait_for_attribute(&contact, "digits", "123456");
 
@@ -54,10 +54,10 @@ fn caller_gets_announcement_survey_and_fallback_without_connector() {
         connector.kill();
         call.until_hears("music").await;
         // Simulate the expiry of the 10-minute timeout.
-        let channels = kyiv.cli("core show channels concise");
+        let channels = kyiv.run_cli("core show channels concise");
         let line = channels.lines().find(|line| line.starts_with("PJSIP/trunk"));
         let line = line.and_then(|line| line.split('!').next()).expect("the caller's channel");
-        kyiv.cli(&format!("dialplan set chanvar {line} TIMEOUT(absolute) 1"));
+        kyiv.run_cli(&format!("dialplan set chanvar {line} TIMEOUT(absolute) 1"));
         call.until_hears("vm-nobodyavail").await;
         call.hang_up();
         call.until_ended().await;
@@ -68,8 +68,8 @@ fn caller_gets_announcement_survey_and_fallback_without_connector() {
 fn agent_transfers_caller_to_external_number() {
     with_asterisk(async || {
         let centre = PhoneFixture::bootstrap_centre("outside");
-        let kyiv = Asterisk::start(kyiv().append("extensions.conf", EXTERNAL_ROUTE));
-        let _connector = centre.connect("kyiv", &kyiv);
+        let kyiv = Asterisk::start(kyiv_config().append("extensions.conf", EXTERNAL_ROUTE));
+        let _connector = centre.start_connector("kyiv", &kyiv);
         // External numbers route to the first external phone.
         let (taxi, ann, anna) = (kyiv.caller("taxi"), kyiv.caller("ann"), kyiv.phone("anna"));
         anna.call("*45").until_ended().await;
@@ -78,7 +78,7 @@ fn agent_transfers_caller_to_external_number() {
         let rings = anna.next_incoming_call().await;
         rings.answer();
         call.until_hears("anna").await;
-        let contact = centre.contact();
+        let contact = centre.wait_for_only_contact();
 
         rings.transfer("0441112233").await;
         assert_eq!(rings.until_transferred().await, 200);
@@ -94,14 +94,14 @@ fn agent_transfers_caller_to_external_number() {
         let annas = anna.next_incoming_call().await;
         annas.answer();
         call.until_hears("anna").await;
-        let contact = centre.contact();
+        let contact = centre.wait_for_only_contact();
         annas.hold().await;
         call.until_hears("music").await;
         let consult_leg = anna.call("0441112233");
         let consulted_leg = taxi.next_incoming_call().await;
         consulted_leg.answer();
         consult_leg.until_hears("taxi").await;
-        annas.transfer_to(&consult_leg).await;
+        annas.attended_transfer(&consult_leg).await;
         assert_eq!(annas.until_transferred().await, 200);
         consulted_leg.until_ended().await;
         let rings = taxi.next_incoming_call().await;
@@ -127,14 +127,14 @@ fn unreachable_customer_is_retried_as_configured() {
     with_asterisk(async || {
         let centre = PhoneFixture::bootstrap_centre("unreached");
         centre.apply(CALLED_TWICE);
-        let kyiv = Asterisk::start(kyiv());
-        let _connector = centre.connect("kyiv", &kyiv);
+        let kyiv = Asterisk::start(kyiv_config());
+        let _connector = centre.start_connector("kyiv", &kyiv);
         let (ann, anna) = (kyiv.caller("ann"), kyiv.phone("anna"));
         let call = ann.dial(phone_lab::Dial::to("600").from("0441234567"));
         call.until_hears("music").await;
         call.send_dtmf("1");
         call.until_ended().await;
-        let contact = centre.contact();
+        let contact = centre.wait_for_only_contact();
         anna.call("*45").until_ended().await;
         for _ in 0..2 {
             let rings = anna.next_incoming_call().await;
@@ -152,16 +152,16 @@ fn unreachable_customer_is_retried_as_configured() {
 fn transfer_to_unassigned_number_requeues_caller() {
     with_asterisk(async || {
         let centre = PhoneFixture::bootstrap_centre("nobodys-number");
-        let kyiv = Asterisk::start(kyiv());
-        let _connector = centre.connect("kyiv", &kyiv);
+        let kyiv = Asterisk::start(kyiv_config());
+        let _connector = centre.start_connector("kyiv", &kyiv);
         let (ann, anna) = (kyiv.caller("ann"), kyiv.phone("anna"));
-        let mut at_anna = TestDesktop::open(&centre, "anna").await;
+        let mut at_anna = TestDesktop::log_in(&centre, "anna").await;
         let call = ann.call("600");
         let (contact, token) = at_anna.accept().await;
         let annas = anna.next_incoming_call().await;
         call.until_hears("anna").await;
         at_anna.wait_for_item(Stage::Connected).await;
-        let transfer = work::Transfer { contact: contact.clone(), token, to: bank() };
+        let transfer = work::Transfer { contact: contact.clone(), token, to: external_target() };
         at_anna.send_work(Command::Transfer(transfer)).await;
         annas.until_ended().await;
         assert_eq!(centre.wait_until_closed(&contact), ("passed-out".into(), "anna".into()));

@@ -3,7 +3,7 @@
 use phone_lab::{Asterisk, with_asterisk};
 
 use crate::fixture::PhoneFixture;
-use crate::kyiv;
+use crate::kyiv_config;
 
 #[test]
 fn connector_reports_wrong_password_and_recovers() {
@@ -12,8 +12,8 @@ fn connector_reports_wrong_password_and_recovers() {
         const NEW_PASSWORD: &str = "password = changed";
 
         let centre = PhoneFixture::bootstrap_centre("password");
-        let kyiv = Asterisk::start(kyiv());
-        let connector = centre.connect("kyiv", &kyiv);
+        let kyiv = Asterisk::start(kyiv_config());
+        let connector = centre.start_connector("kyiv", &kyiv);
         let (anna, ann) = (kyiv.phone("anna"), kyiv.caller("ann"));
         anna.call("*45").until_ended().await;
         centre.wait_until_ready("anna");

@@ -7,7 +7,7 @@ use std::time::Duration;
 use phone_lab::{Asterisk, Call, Phone, recorded_voices, with_asterisk};
 
 use crate::fixture::{Connector, PhoneFixture, poll_until};
-use crate::kyiv;
+use crate::kyiv_config;
 
 const SUPPORT: &str = r#"
 [[queue]]
@@ -26,8 +26,8 @@ phone = "anna"
 queues = { support = 1 }
 "#;
 
-/// Returns the recordings in the per-day subdirectories of `folder`.
-pub fn files(dir: &Path) -> Vec<PathBuf> {
+/// Returns the recording files in the per-day subdirectories of `dir`.
+pub fn recording_files(dir: &Path) -> Vec<PathBuf> {
     let days = fs::read_dir(dir).expect("a folder").flatten();
     let files = days.flat_map(|day| fs::read_dir(day.path()).into_iter().flatten().flatten());
     let mut found: Vec<_> = files.map(|file| file.path()).collect();
@@ -36,7 +36,7 @@ pub fn files(dir: &Path) -> Vec<PathBuf> {
     found
 }
 
-/// Fixture: a call between Ann and Anna, who serves one queue.
+/// A test fixture with a recorded call between the customer Ann and the agent Anna.
 struct RecordedCall {
     _phones: [Phone; 2],
     ann_leg: Call,
@@ -49,8 +49,8 @@ struct RecordedCall {
 impl RecordedCall {
     async fn start(name: &str, queue: &str) -> Self {
         let centre = PhoneFixture::bootstrap_with(name, &format!("{queue}{ANNA}"));
-        let kyiv = Asterisk::start(kyiv().prompt("beep", Duration::from_millis(500)));
-        let connector = centre.connect("kyiv", &kyiv);
+        let kyiv = Asterisk::start(kyiv_config().prompt("beep", Duration::from_millis(500)));
+        let connector = centre.start_connector("kyiv", &kyiv);
         let (anna, ann) = (kyiv.phone("anna"), kyiv.caller("ann"));
         anna.call("*45").until_ended().await;
         let ann_leg = ann.call("600");
@@ -67,8 +67,9 @@ impl RecordedCall {
         self.ann_leg.until_hears("anna").await;
     }
 
-    /// Has only Anna speak for a moment. This marker must not appear in a recording.
-    async fn anna_speaks_alone(&self) {
+    /// Mutes the customer so that only the agent speaks for a moment. This passage serves as a
+    /// marker that must not appear in any recording.
+    async fn speak_agent_only(&self) {
         self.ann_leg.mute(true);
         self.anna_leg.until_silent().await;
         self.ann_leg.until_hears("anna").await;
@@ -76,21 +77,21 @@ impl RecordedCall {
         self.anna_leg.until_hears("ann").await;
     }
 
-    /// Sends rapid DTMF from Anna and waits for the confirmation beep. The beep must not leave Ann
-    /// with a stuck tone.
-    async fn press(&self, keys: &str) {
-        self.anna_leg.send_short_dtmf(keys);
+    /// Sends rapid DTMF `digits` from the agent's phone and waits for the confirmation beep. The
+    /// beep must not leave the customer with a stuck tone.
+    async fn send_dtmf(&self, digits: &str) {
+        self.anna_leg.send_short_dtmf(digits);
         self.anna_leg.until_hears("beep").await;
     }
 
-    /// Ends the call and returns the copy of its only recording, in which Anna must never speak
-    /// alone.
+    /// Ends the call and returns the path of the copy of its only recording. Asserts that the
+    /// recording has no passage in which only the agent speaks.
     async fn finish(&self) -> PathBuf {
         self.anna_leg.hang_up();
         self.ann_leg.until_ended().await;
         let copies = self.connector.recordings_dir();
-        poll_until("it is copied", || files(&copies).len() == 1);
-        let copy = files(&copies).remove(0);
+        poll_until("it is copied", || recording_files(&copies).len() == 1);
+        let copy = recording_files(&copies).remove(0);
         let voices = recorded_voices(&copy).expect("a recording");
         assert!(voices.contains(&"ann+anna".to_owned()), "{voices:?}");
         assert!(!voices.contains(&"anna".to_owned()), "{voices:?}");
@@ -104,7 +105,7 @@ fn recording_covers_whole_call_except_pauses() {
         let mut recorded_call = RecordedCall::start("recording", SUPPORT).await;
         let (own, copies) =
             (recorded_call.kyiv.recordings_dir(), recorded_call.connector.recordings_dir());
-        poll_until("it is recorded", || files(&own).len() == 1);
+        poll_until("it is recorded", || recording_files(&own).len() == 1);
 
         // Ann hears hold music and then Anna, even if the hold ends while the connector is down.
         for is_restarted in [false, true] {
@@ -120,8 +121,8 @@ fn recording_covers_whole_call_except_pauses() {
             recorded_call.both_speak().await;
         }
 
-        recorded_call.press("*3").await;
-        recorded_call.anna_speaks_alone().await;
+        recorded_call.send_dtmf("*3").await;
+        recorded_call.speak_agent_only().await;
         // Ann's phone can also put Anna on hold.
         recorded_call.ann_leg.hold().await;
         recorded_call.anna_leg.until_hears("music").await;
@@ -129,9 +130,9 @@ fn recording_covers_whole_call_except_pauses() {
         recorded_call.ann_leg.resume().await;
         recorded_call.connector.start();
         recorded_call.both_speak().await;
-        recorded_call.press("*3").await;
+        recorded_call.send_dtmf("*3").await;
         recorded_call.both_speak().await;
-        let contact = recorded_call.centre.contact();
+        let contact = recorded_call.centre.wait_for_only_contact();
         let copy = recorded_call.finish().await;
         let voices = recorded_voices(&copy).expect("a recording");
         let is_ongoing = |heard: &[String]| heard == ["ann", "ann+anna"];
@@ -149,7 +150,9 @@ fn recording_covers_whole_call_except_pauses() {
         recorded_call.connector.kill();
         recorded_call.centre.apply(&SUPPORT.replace("90d", "1ms"));
         recorded_call.connector.start();
-        poll_until("both are deleted", || files(&own).is_empty() && files(&copies).is_empty());
+        poll_until("both are deleted", || {
+            recording_files(&own).is_empty() && recording_files(&copies).is_empty()
+        });
     });
 }
 
@@ -158,11 +161,11 @@ fn agent_records_and_pauses_on_demand() {
     with_asterisk(async || {
         let on_demand = SUPPORT.replace("share = 100", "share = 0");
         let recorded_call = RecordedCall::start("on-demand", &on_demand).await;
-        recorded_call.anna_speaks_alone().await;
-        recorded_call.press("*2").await;
+        recorded_call.speak_agent_only().await;
+        recorded_call.send_dtmf("*2").await;
         recorded_call.both_speak().await;
-        recorded_call.press("*3").await;
-        recorded_call.anna_speaks_alone().await;
+        recorded_call.send_dtmf("*3").await;
+        recorded_call.speak_agent_only().await;
         recorded_call.finish().await;
     });
 }

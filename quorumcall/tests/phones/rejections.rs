@@ -7,11 +7,12 @@ use proto::api::v1::desktop_request::{Call, NotReady, Ready, Request};
 use proto::stored::v1::work_command::{self as work, Command};
 
 use crate::desktop::TestDesktop;
-use crate::external_parties::bank;
+use crate::external_parties::external_target;
 use crate::fixture::PhoneFixture;
-use crate::kyiv;
+use crate::kyiv_config;
 
-/// Queue that never offers a caller to the same agent twice and does not retry failed callbacks.
+/// Configuration of a queue that never offers a caller to the same agent twice and does not retry
+/// failed callbacks.
 const QUEUE: &str = r#"
 [[queue]]
 id = "support"
@@ -22,7 +23,7 @@ callbacks = { attempts = 1, pause = "10m" }
 "#;
 
 /// Returns the configuration of an agent in the queue, with their phone.
-fn agent(name: &str, site: &str, phone: &str) -> String {
+fn agent_config(name: &str, site: &str, phone: &str) -> String {
     format!(
         "[[agent]]\nid = \"{name}\"\nname = \"{name}\"\nhome_site = \"{site}\"\nphone = \"{phone}\"\n\
          queues = {{ support = 1 }}\n"
@@ -32,19 +33,20 @@ fn agent(name: &str, site: &str, phone: &str) -> String {
 const AT_KYIV: [&str; 6] = ["anna", "borys", "vira", "dora", "ira", "egor"];
 const AT_LVIV: [&str; 4] = ["lena", "marko", "ihor", "olha"];
 
-/// First dial plan step for calls from other sites. `TRUNK_FULL` replaces it to simulate a full trunk.
+/// The first dial plan step for calls from other sites. Tests replace it with `TRUNK_FULL` to
+/// simulate a full trunk.
 const TRUNK_ACCEPTS: &str = ",1,Set(__QC_CONTACT=";
 const TRUNK_FULL: &str = ",1,Hangup(34) ; ";
 
 #[test]
 fn rejecting_phone_is_blamed_but_full_trunk_is_not() {
     with_asterisk(async || {
-        let at_kyiv = AT_KYIV.map(|name| agent(name, "kyiv", name)).concat();
-        let at_lviv = AT_LVIV.map(|name| agent(name, "lviv", name)).concat();
+        let at_kyiv = AT_KYIV.map(|name| agent_config(name, "kyiv", name)).concat();
+        let at_lviv = AT_LVIV.map(|name| agent_config(name, "lviv", name)).concat();
         let centre =
             PhoneFixture::with_three_nodes("refusals", &format!("{QUEUE}{at_kyiv}{at_lviv}"));
         let kyiv = Asterisk::start(
-            kyiv()
+            kyiv_config()
                 .phone("dora", "204")
                 .phone("ira", "205")
                 .phone("egor", "206")
@@ -54,15 +56,16 @@ fn rejecting_phone_is_blamed_but_full_trunk_is_not() {
         let lviv = lviv.phone("lena", "301").phone("marko", "302").phone("ihor", "304");
         let lviv = lviv.phone("olha", "303");
         let lviv = Asterisk::start(lviv);
-        let _connectors = [centre.connect("kyiv", &kyiv), centre.connect("lviv", &lviv)];
+        let _connectors =
+            [centre.start_connector("kyiv", &kyiv), centre.start_connector("lviv", &lviv)];
         let [anna, borys, vira, dora, ira, egor] = AT_KYIV.map(|name| kyiv.phone(name));
         let [lena, marko, ihor, olha] = AT_LVIV.map(|name| lviv.phone(name));
         let (ann, oleh, ivan) = (kyiv.caller("ann"), kyiv.caller("oleh"), lviv.caller("ivan"));
-        kyiv.until_reachable("lviv");
+        kyiv.wait_until_reachable("lviv");
 
         let call = ann.call("600");
         call.until_hears("music").await;
-        let contact = centre.contact();
+        let contact = centre.wait_for_only_contact();
         for (phone, agent, code, declines) in [
             (&anna, "anna", 480, false),
             (&borys, "borys", 486, true),
@@ -103,7 +106,7 @@ fn rejecting_phone_is_blamed_but_full_trunk_is_not() {
         lviv.edit_config("extensions.conf", TRUNK_ACCEPTS, TRUNK_FULL, "pbx_config.so");
         let call = ann.call("600");
         call.until_hears("music").await;
-        centre.wait_for_offer_end(&centre.contact(), "olha", "bridge-failed");
+        centre.wait_for_offer_end(&centre.wait_for_only_contact(), "olha", "bridge-failed");
         centre.wait_until_ready("olha");
         assert_eq!(olha.incoming_count(), 2);
         // Local callers still reach her, and the Kyiv caller gets an agent in Kyiv.
@@ -126,15 +129,16 @@ fn rejecting_phone_is_blamed_but_full_trunk_is_not() {
 #[test]
 fn full_outbound_trunk_blames_no_agent_and_loses_no_customer() {
     with_asterisk(async || {
-        let agents = agent("anna", "kyiv", "anna") + &agent("vira", "kyiv", "+380441112233");
+        let agents =
+            agent_config("anna", "kyiv", "anna") + &agent_config("vira", "kyiv", "+380441112233");
         let centre = PhoneFixture::bootstrap_with("no-line", &format!("{QUEUE}{agents}"));
-        let kyiv = Asterisk::start(kyiv());
-        let _connector = centre.connect("kyiv", &kyiv);
+        let kyiv = Asterisk::start(kyiv_config());
+        let _connector = centre.start_connector("kyiv", &kyiv);
         // All external calls go to this phone.
         let provider = kyiv.caller("provider");
         provider.set_auto_response(AutoResponse::Reject(503));
         let (ann, oleh, anna) = (kyiv.caller("ann"), kyiv.caller("oleh"), kyiv.phone("anna"));
-        let mut at_anna = TestDesktop::open(&centre, "anna").await;
+        let mut at_anna = TestDesktop::log_in(&centre, "anna").await;
         let unreached = ("unreached".to_owned(), "anna".to_owned());
 
         // Anna calls a customer.
@@ -151,14 +155,14 @@ fn full_outbound_trunk_blames_no_agent_and_loses_no_customer() {
         annas.answer();
         call.until_hears("anna").await;
         at_anna.wait_for_item(Stage::Connected).await;
-        let (consult, to) = ("question".to_owned(), bank());
+        let (consult, to) = ("question".to_owned(), external_target());
         at_anna.send_work(Command::Consult(work::Consult { contact, token, consult, to })).await;
         assert_eq!(centre.wait_until_closed("question"), unreached);
         call.until_hears("anna").await;
         annas.until_hears("ann").await;
 
         // Vira works from home, so her caller goes to Anna.
-        let mut at_vira = TestDesktop::open(&centre, "vira").await;
+        let mut at_vira = TestDesktop::log_in(&centre, "vira").await;
         let next = oleh.call("600");
         let (contact, _) = at_vira.accept().await;
         centre.wait_for_offer_end(&contact, "vira", "bridge-failed");

@@ -3,9 +3,10 @@
 use phone_lab::{Asterisk, Call, Phone, with_asterisk};
 
 use crate::fixture::{Connector, PhoneFixture, poll_until};
-use crate::{connect_call, kyiv};
+use crate::{connect_call, kyiv_config};
 
-/// Fixture: a call between Ann and Anna. Vira serves the same queue, and Borys a different one.
+/// A test fixture with a call between the customer Ann and the agent Anna. Vira serves the same
+/// queue as Anna, and Borys a different one.
 struct TransferFixture {
     centre: PhoneFixture,
     connector: Connector,
@@ -21,8 +22,8 @@ struct TransferFixture {
 impl TransferFixture {
     async fn start_call(name: &str) -> Self {
         let centre = PhoneFixture::bootstrap_centre(name);
-        let kyiv = Asterisk::start(kyiv());
-        let connector = centre.connect("kyiv", &kyiv);
+        let kyiv = Asterisk::start(kyiv_config());
+        let connector = centre.start_connector("kyiv", &kyiv);
         let (anna, borys, vira) = (kyiv.phone("anna"), kyiv.phone("borys"), kyiv.phone("vira"));
         let ann = kyiv.caller("ann");
         anna.call("*45").until_ended().await;
@@ -36,8 +37,8 @@ impl TransferFixture {
         Self { centre, connector, anna, borys, vira, ann_leg, anna_leg, _ann: ann, kyiv }
     }
 
-    /// Has Anna consult Borys and join her two channels, and kills the connector during the half
-    /// second that Asterisk needs for the join.
+    /// Makes Anna consult Borys and complete an attended transfer, and kills the connector during
+    /// the half second that Asterisk needs to join the two channels.
     async fn transfer_while_connector_dies(&mut self) {
         self.anna_leg.hold().await;
         self.ann_leg.until_hears("music").await;
@@ -45,10 +46,10 @@ impl TransferFixture {
         let consulted_leg = self.borys.next_incoming_call().await;
         consulted_leg.answer();
         consult_leg.until_hears("borys").await;
-        assert_eq!(consult_leg.transfer_to(&self.anna_leg).await, 202);
+        assert_eq!(consult_leg.attended_transfer(&self.anna_leg).await, 202);
         poll_until("Asterisk joins the two lines", || {
             consulted_leg.has_ended()
-                || self.kyiv.cli("core show channels concise").contains("_attended@transfer")
+                || self.kyiv.run_cli("core show channels concise").contains("_attended@transfer")
         });
         self.connector.kill();
     }
@@ -100,7 +101,7 @@ fn ended_call_is_not_transferred_to_stale_consult_target() {
         fixture.connector.start();
         fixture.anna_leg.resume().await;
         fixture.ann_leg.until_hears("anna").await;
-        let contact = fixture.centre.contact();
+        let contact = fixture.centre.wait_for_only_contact();
         fixture.centre.wait_for_stage(&contact, "connected");
         fixture.connector.kill();
         fixture.anna_leg.hang_up();
@@ -115,7 +116,7 @@ fn ended_call_is_not_transferred_to_stale_consult_target() {
 fn call_ending_after_hold_closes_despite_connector_restart() {
     with_asterisk(async || {
         let mut fixture = TransferFixture::start_call("over-after-hold").await;
-        let contact = fixture.centre.contact();
+        let contact = fixture.centre.wait_for_only_contact();
         fixture.anna_leg.hold().await;
         fixture.centre.wait_for_stage(&contact, "held");
         fixture.anna_leg.resume().await;

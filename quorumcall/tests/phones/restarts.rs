@@ -3,14 +3,14 @@
 use phone_lab::{Asterisk, with_asterisk};
 
 use crate::fixture::PhoneFixture;
-use crate::{connect_call, kyiv};
+use crate::{connect_call, kyiv_config};
 
 #[test]
 fn hang_ups_during_outage_are_reconciled() {
     with_asterisk(async || {
         let centre = PhoneFixture::bootstrap_centre("restarts");
-        let mut kyiv = Asterisk::start(kyiv());
-        let mut connector = centre.connect_with("kyiv", &kyiv, "announce_every = \"1s\"");
+        let mut kyiv = Asterisk::start(kyiv_config());
+        let mut connector = centre.start_connector_with("kyiv", &kyiv, "announce_every = \"1s\"");
         let (anna, ann, oleh) = (kyiv.phone("anna"), kyiv.caller("ann"), kyiv.caller("oleh"));
 
         // This Asterisk lacks the announcement prompts, so the music continues.
@@ -28,7 +28,7 @@ fn hang_ups_during_outage_are_reconciled() {
         annas.until_hears("oleh").await;
 
         // The agent hangs up while the connector is down.
-        let contact = centre.contact();
+        let contact = centre.wait_for_only_contact();
         connector.kill();
         annas.hang_up();
         olehs.until_silent().await;
@@ -59,7 +59,7 @@ fn hang_ups_during_outage_are_reconciled() {
         anna.call("*461").until_ended().await;
         let anns = ann.call("600");
         anns.until_hears("music").await;
-        let contact = centre.contact();
+        let contact = centre.wait_for_only_contact();
         kyiv.signal("STOP");
         centre.wait_for_stage(&contact, "stranded");
         kyiv.signal("CONT");

@@ -4,7 +4,7 @@ use phone_lab::{Asterisk, AutoResponse, Call, Dial, Phone, with_asterisk};
 
 use crate::desktop::TestDesktop;
 use crate::fixture::{Connector, PhoneFixture};
-use crate::kyiv;
+use crate::kyiv_config;
 
 /// Queue configuration with a short offer timeout.
 const QUEUE: &str = r#"
@@ -32,8 +32,8 @@ fn agents() -> String {
 fn phone_rings_while_caller_waits_and_survives_connector_restart() {
     with_asterisk(async || {
         let centre = PhoneFixture::bootstrap_with("ringing", &format!("{QUEUE}{}", agents()));
-        let kyiv = Asterisk::start(kyiv());
-        let mut connector = centre.connect("kyiv", &kyiv);
+        let kyiv = Asterisk::start(kyiv_config());
+        let mut connector = centre.start_connector("kyiv", &kyiv);
         let (anna, vira, ann) = (kyiv.phone("anna"), kyiv.phone("vira"), kyiv.caller("ann"));
         anna.call("*45").until_ended().await;
         centre.wait_until_ready("anna");
@@ -85,13 +85,13 @@ fn phone_rings_while_caller_waits_and_survives_connector_restart() {
 fn ringing_times_out_after_accept_and_on_callback() {
     with_asterisk(async || {
         let centre = PhoneFixture::bootstrap_with("in-vain", &format!("{QUEUE}{}", agents()));
-        let kyiv = Asterisk::start(kyiv());
-        let mut connector = centre.connect("kyiv", &kyiv);
+        let kyiv = Asterisk::start(kyiv_config());
+        let mut connector = centre.start_connector("kyiv", &kyiv);
         let soon = "[phones]\nring_for = \"4s\"\nring_customers_for = \"4s\"\n";
         connector.reconfigure("[phones]\n", soon);
         let (anna, vira, ann) = (kyiv.phone("anna"), kyiv.phone("vira"), kyiv.caller("ann"));
         anna.set_auto_response(AutoResponse::KeepRinging);
-        let mut at_anna = TestDesktop::open(&centre, "anna").await;
+        let mut at_anna = TestDesktop::log_in(&centre, "anna").await;
         let call = ann.dial(Dial::to("600").from("0441234567"));
         at_anna.accept().await;
         anna.next_incoming_call().await.until_ended().await;
@@ -100,7 +100,7 @@ fn ringing_times_out_after_accept_and_on_callback() {
 
         call.send_dtmf("1");
         call.until_ended().await;
-        let contact = centre.contact();
+        let contact = centre.wait_for_only_contact();
         vira.call("*45").until_ended().await;
         let viras = vira.next_incoming_call().await;
         viras.answer();
@@ -111,7 +111,8 @@ fn ringing_times_out_after_accept_and_on_callback() {
     });
 }
 
-/// Fixture: Anna has accepted Ann's call on her desktop, and her phone is ringing.
+/// A test fixture in which the agent Anna has accepted a customer's call on her desktop, and her
+/// phone is ringing.
 struct AcceptedCall {
     anna: Phone,
     _ann: Phone,
@@ -124,19 +125,19 @@ struct AcceptedCall {
 }
 
 impl AcceptedCall {
-    /// Creates the fixture and returns it with Anna's desktop. The other timeouts are long, since
-    /// restarts are slow on a busy machine.
+    /// Creates the fixture and returns it with the agent's desktop. All timeouts except
+    /// `connect_timeout` are long, since restarts are slow on a busy machine.
     async fn start(name: &str, connect_timeout: &str) -> (Self, TestDesktop) {
         let times = format!("\"2m\"\nconnect_timeout = \"{connect_timeout}\"");
         let queue = QUEUE.replace("\"4s\"", &times);
         let centre = PhoneFixture::bootstrap_with(name, &format!("{queue}{}", agents()));
-        let kyiv = Asterisk::start(kyiv());
-        let mut connector = centre.connect("kyiv", &kyiv);
+        let kyiv = Asterisk::start(kyiv_config());
+        let mut connector = centre.start_connector("kyiv", &kyiv);
         connector.reconfigure("[phones]\n", "[phones]\nring_for = \"2m\"\n");
         let (anna, ann) = (kyiv.phone("anna"), kyiv.caller("ann"));
         // Her phone does not auto-answer.
         anna.set_auto_response(AutoResponse::KeepRinging);
-        let mut at_anna = TestDesktop::open(&centre, "anna").await;
+        let mut at_anna = TestDesktop::log_in(&centre, "anna").await;
         let call = ann.call("600");
         let (contact, _) = at_anna.accept().await;
         let ringing_leg = anna.next_incoming_call().await;
@@ -145,7 +146,7 @@ impl AcceptedCall {
         (fixture, at_anna)
     }
 
-    /// Has Anna answer, and kills the connector before it can notify the cluster.
+    /// Answers the agent's phone, and kills the connector before it can notify the cluster.
     async fn answer_while_connector_dies(&mut self) {
         self.centre.kill(1);
         self.ringing_leg.answer();
@@ -154,8 +155,8 @@ impl AcceptedCall {
         self.centre.restart_node(1);
     }
 
-    /// Checks that the call is still up, has Ann hang up, and checks that Anna's phone rang only
-    /// once.
+    /// Checks that the call is still connected, makes the customer hang up, and checks that the
+    /// agent's phone rang only once.
     async fn hang_up(&self) {
         self.call.until_hears("anna").await;
         self.ringing_leg.until_hears("ann").await;

@@ -5,7 +5,7 @@ use proto::api::v1::desktop_event::Stage;
 
 use crate::desktop::TestDesktop;
 use crate::fixture::{Connector, PhoneFixture, poll_until};
-use crate::recording::files;
+use crate::recording::recording_files;
 
 const LVIV: &str = r#"
 [[queue]]
@@ -28,8 +28,8 @@ fn start_sites(centre: &PhoneFixture) -> ([Asterisk; 2], [Connector; 2]) {
     let lviv = Config::new("lviv", 2).queue("600", "support").phone("lena", "301");
     let kyiv = Asterisk::start(kyiv.trunk_to_site("lviv", 2));
     let lviv = Asterisk::start(lviv.trunk_to_site("kyiv", 1));
-    let connectors = [centre.connect("kyiv", &kyiv), centre.connect("lviv", &lviv)];
-    poll_until("the trunk is up", || kyiv.cli("pjsip show contacts").contains("lviv"));
+    let connectors = [centre.start_connector("kyiv", &kyiv), centre.start_connector("lviv", &lviv)];
+    poll_until("the trunk is up", || kyiv.run_cli("pjsip show contacts").contains("lviv"));
     ([kyiv, lviv], connectors)
 }
 
@@ -46,7 +46,7 @@ fn another_site_places_callbacks_of_lost_site() {
         call.until_hears("music").await;
         call.send_dtmf("1");
         call.until_ended().await;
-        let contact = centre.contact();
+        let contact = centre.wait_for_only_contact();
         centre.wait_for_stage(&contact, "queued");
         at_kyiv.kill();
         kyiv.kill();
@@ -78,7 +78,7 @@ async fn ring_until_kyiv_dies(name: &str, with_connector: bool) {
     call.until_hears("music").await;
     call.send_dtmf("1");
     call.until_ended().await;
-    let contact = centre.contact();
+    let contact = centre.wait_for_only_contact();
     lena.call("*45").until_ended().await;
     let lenas = lena.next_incoming_call().await;
     lenas.answer();
@@ -122,10 +122,10 @@ fn lost_call_frees_agent_and_erasure_reaches_both_sites() {
         let lenas = lena.next_incoming_call().await;
         lenas.answer();
         call.until_hears("lena").await;
-        let contact = centre.contact();
+        let contact = centre.wait_for_only_contact();
         at_kyiv.wait_for_any_log("RecordingSet");
         // Asterisk acknowledges a recording request before it starts recording.
-        poll_until("it is recorded", || !files(&kyiv.recordings_dir()).is_empty());
+        poll_until("it is recorded", || !recording_files(&kyiv.recordings_dir()).is_empty());
 
         at_kyiv.kill();
         kyiv.kill();
@@ -136,9 +136,9 @@ fn lost_call_frees_agent_and_erasure_reaches_both_sites() {
         lenas.answer();
         next.until_hears("lena").await;
         assert_eq!(centre.wait_until_closed(&contact), ("handled".into(), "lena".into()));
-        let contact = centre.contact();
+        let contact = centre.wait_for_only_contact();
         at_lviv.wait_for_any_log("RecordingSet");
-        poll_until("it is recorded", || !files(&lviv.recordings_dir()).is_empty());
+        poll_until("it is recorded", || !recording_files(&lviv.recordings_dir()).is_empty());
         next.hang_up();
         lenas.until_ended().await;
         centre.wait_until_closed(&contact);
@@ -149,11 +149,13 @@ fn lost_call_frees_agent_and_erasure_reaches_both_sites() {
         kyiv.boot();
         for (asterisk, connector) in [(&kyiv, &mut at_kyiv), (&lviv, &mut at_lviv)] {
             let own = asterisk.recordings_dir();
-            assert!(!files(&own).is_empty());
+            assert!(!recording_files(&own).is_empty());
             connector.kill();
             connector.start();
             let copies = connector.recordings_dir();
-            poll_until("both are deleted", || files(&own).is_empty() && files(&copies).is_empty());
+            poll_until("both are deleted", || {
+                recording_files(&own).is_empty() && recording_files(&copies).is_empty()
+            });
         }
     });
 }
@@ -167,7 +169,7 @@ fn home_agent_gets_next_call_after_asterisk_dies() {
         // Her phone, as reached through each site's carrier.
         let (by_kyiv, by_lviv) = (kyiv.caller("lena"), lviv.caller("lena-by-lviv"));
         let (ann, olha) = (kyiv.caller("ann"), lviv.caller("olha"));
-        let mut at_lena = TestDesktop::open(&centre, "lena").await;
+        let mut at_lena = TestDesktop::log_in(&centre, "lena").await;
         let call = ann.call("600");
         let (contact, _) = at_lena.accept().await;
         by_kyiv.next_incoming_call().await.answer();

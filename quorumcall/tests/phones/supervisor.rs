@@ -4,15 +4,15 @@ use std::time::Duration;
 
 use phone_lab::{Asterisk, with_asterisk};
 
-use crate::fixture::{CENTRE, PhoneFixture};
-use crate::{connect_call, kyiv};
+use crate::fixture::{DEFAULT_CENTRE_CONFIG, PhoneFixture};
+use crate::{connect_call, kyiv_config};
 
 #[test]
 fn supervisor_monitors_whispers_and_barges_from_phone() {
     with_asterisk(async || {
         let centre = PhoneFixture::bootstrap_centre("supervisor");
-        let kyiv = Asterisk::start(kyiv().prompt("beep", Duration::from_millis(800)));
-        let mut connector = centre.connect("kyiv", &kyiv);
+        let kyiv = Asterisk::start(kyiv_config().prompt("beep", Duration::from_millis(800)));
+        let mut connector = centre.start_connector("kyiv", &kyiv);
         let (anna, vira, ann) = (kyiv.phone("anna"), kyiv.phone("vira"), kyiv.caller("ann"));
         anna.call("*45").until_ended().await;
         centre.wait_until_ready("anna");
@@ -21,7 +21,7 @@ fn supervisor_monitors_whispers_and_barges_from_phone() {
         annas.answer();
         call.until_hears("anna").await;
         // The cluster is notified slightly later.
-        centre.wait_for_stage(&centre.contact(), "connected");
+        centre.wait_for_stage(&centre.wait_for_only_contact(), "connected");
 
         let listen = ["agent", "listen", "anna", "--phone", "vira", "--reason", "coaching"];
         for (how, agent_hears, caller_hears) in [
@@ -69,18 +69,18 @@ roles = ["viewer", "supervisor", "operator", "admin", "listener"]
 fn monitoring_request_reports_why_phone_does_not_ring() {
     with_asterisk(async || {
         let recorded = "recording = { share = 100, keep = \"90d\" }\noffer_timeout";
-        let recorded = CENTRE.replacen("offer_timeout", recorded, 1);
+        let recorded = DEFAULT_CENTRE_CONFIG.replacen("offer_timeout", recorded, 1);
         let centre =
             PhoneFixture::bootstrap_with("does-not-ring", &format!("{recorded}{LISTENER}"));
-        let kyiv = Asterisk::start(kyiv());
-        let connector = centre.connect("kyiv", &kyiv);
+        let kyiv = Asterisk::start(kyiv_config());
+        let connector = centre.start_connector("kyiv", &kyiv);
         let (anna, borys, vira) = (kyiv.phone("anna"), kyiv.phone("borys"), kyiv.phone("vira"));
         for (phone, agent) in [(&anna, "anna"), (&vira, "vira")] {
             phone.call("*45").until_ended().await;
             centre.wait_until_ready(agent);
         }
         let (call, annas) = connect_call(&kyiv.caller("ann"), &anna, "anna").await;
-        let contact = centre.contact();
+        let contact = centre.wait_for_only_contact();
         connector.wait_for_any_log("RecordingSet");
         // Vira makes an internal call, which only the PBX knows about.
         let viras = vira.call("202");

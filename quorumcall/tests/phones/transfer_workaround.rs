@@ -5,16 +5,17 @@ use phone_lab::{Asterisk, Config, Phone, with_asterisk};
 
 use crate::cross_site::TWO_SITES;
 use crate::fixture::{PhoneFixture, TRANSFER_FIX_SETTING, poll_until};
-use crate::{connect_call, kyiv};
+use crate::{connect_call, kyiv_config};
 
-/// Waits until transfers on this phone's channel are handled by Asterisk itself.
+/// Waits until the transfer crash workaround is active on `phone`'s channel, so that Asterisk
+/// itself handles its transfers.
 fn wait_until_protected(asterisk: &Asterisk, phone: &str) {
     poll_until("the line is protected", || {
-        let lines = asterisk.cli("core show channels concise");
+        let lines = asterisk.run_cli("core show channels concise");
         let mut names = lines.lines().filter_map(|line| line.split('!').next());
         let line = names.find(|name| name.starts_with(&format!("PJSIP/{phone}-")));
         line.is_some_and(|line| {
-            asterisk.cli(&format!("core show channel {line}")).contains("stasis-quorumcall")
+            asterisk.run_cli(&format!("core show channel {line}")).contains("stasis-quorumcall")
         })
     });
 }
@@ -31,8 +32,8 @@ async fn blind_transfer(phone: &Phone, to: &str) {
 fn calls_survive_transfer_without_notifications() {
     with_asterisk(async || {
         let centre = PhoneFixture::bootstrap_centre("transfer-fault");
-        let kyiv = Asterisk::start(kyiv());
-        let mut connector = centre.connect("kyiv", &kyiv);
+        let kyiv = Asterisk::start(kyiv_config());
+        let mut connector = centre.start_connector("kyiv", &kyiv);
         let (anna, borys, vira) = (kyiv.phone("anna"), kyiv.phone("borys"), kyiv.phone("vira"));
         let (ann, oleh) = (kyiv.caller("ann"), kyiv.caller("oleh"));
         anna.call("*45").until_ended().await;
@@ -71,7 +72,7 @@ fn calls_survive_transfer_without_notifications() {
         let consulted_leg = borys.next_incoming_call().await;
         consulted_leg.answer();
         consult_leg.until_hears("borys").await;
-        annas.transfer_to(&consult_leg).await;
+        annas.attended_transfer(&consult_leg).await;
         annas.until_ended().await;
         let boryss = borys.next_incoming_call().await;
         boryss.answer();
@@ -101,9 +102,10 @@ fn calls_survive_cross_site_transfer_without_notifications() {
         let kyiv = Asterisk::start(kyiv.trunk_to_site("lviv", 2));
         let lviv = Config::new("lviv", 2).phone("lena", "301").phone("marko", "302");
         let lviv = Asterisk::start(lviv.phone("olha", "303").trunk_to_site("kyiv", 1));
-        kyiv.until_reachable("lviv");
-        lviv.until_reachable("kyiv");
-        let mut connectors = [centre.connect("kyiv", &kyiv), centre.connect("lviv", &lviv)];
+        kyiv.wait_until_reachable("lviv");
+        lviv.wait_until_reachable("kyiv");
+        let mut connectors =
+            [centre.start_connector("kyiv", &kyiv), centre.start_connector("lviv", &lviv)];
         for connector in &mut connectors {
             connector.reconfigure(TRANSFER_FIX_SETTING, "");
             connector.wait_for_log("can crash this Asterisk version");

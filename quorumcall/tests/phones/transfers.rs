@@ -3,7 +3,7 @@
 use phone_lab::{Asterisk, Call, with_asterisk};
 
 use crate::fixture::{PhoneFixture, poll_until};
-use crate::kyiv;
+use crate::kyiv_config;
 
 #[test]
 fn caller_follows_phone_transfers_and_survives_dead_phone() {
@@ -12,9 +12,9 @@ fn caller_follows_phone_transfers_and_survives_dead_phone() {
         // Asterisk detects a dead phone by the RTP timeout.
         let (usual, soon) =
             ("rtp_timeout = 30                ; a phone", "rtp_timeout = 2 ; a phone");
-        let kyiv = kyiv().substitute("pjsip.conf", usual, soon);
+        let kyiv = kyiv_config().substitute("pjsip.conf", usual, soon);
         let kyiv = Asterisk::start(kyiv);
-        let mut connector = centre.connect("kyiv", &kyiv);
+        let mut connector = centre.start_connector("kyiv", &kyiv);
         let (anna, borys, vira) = (kyiv.phone("anna"), kyiv.phone("borys"), kyiv.phone("vira"));
         let ann = kyiv.caller("ann");
         anna.call("*45").until_ended().await;
@@ -30,7 +30,7 @@ fn caller_follows_phone_transfers_and_survives_dead_phone() {
         let annas = anna.next_incoming_call().await;
         annas.answer();
         consult_leg.until_hears("anna").await;
-        viras.transfer_to(&consult_leg).await;
+        viras.attended_transfer(&consult_leg).await;
         viras.until_ended().await;
         call.until_hears("anna").await;
         annas.hold().await;
@@ -68,7 +68,7 @@ fn caller_follows_phone_transfers_and_survives_dead_phone() {
         let consulted_leg = borys.next_incoming_call().await;
         consulted_leg.answer();
         consult_leg.until_hears("borys").await;
-        annas.transfer_to(&consult_leg).await;
+        annas.attended_transfer(&consult_leg).await;
         assert_eq!(annas.until_transferred().await, 200);
         consulted_leg.until_ended().await;
         annas.until_ended().await;
@@ -83,7 +83,7 @@ fn caller_follows_phone_transfers_and_survives_dead_phone() {
         let consulted_leg = anna.next_incoming_call().await;
         consulted_leg.answer();
         consult_leg.until_hears("anna").await;
-        boryss.transfer_to(&consult_leg).await;
+        boryss.attended_transfer(&consult_leg).await;
         assert_eq!(boryss.until_transferred().await, 200);
         consulted_leg.until_ended().await;
         boryss.until_ended().await;
@@ -135,10 +135,10 @@ fn caller_follows_phone_transfers_and_survives_dead_phone() {
         let consulted_leg = borys.next_incoming_call().await;
         consulted_leg.answer();
         consult_leg.until_hears("borys").await;
-        assert_eq!(consult_leg.transfer_to(&current_leg).await, 202);
+        assert_eq!(consult_leg.attended_transfer(&current_leg).await, 202);
         let until_joins = |consulted_leg: &Call| {
             poll_until("Asterisk joins the two lines", || {
-                let lines = kyiv.cli("core show channels concise");
+                let lines = kyiv.run_cli("core show channels concise");
                 consulted_leg.has_ended() || lines.contains("_attended@transfer")
             });
         };
@@ -161,7 +161,7 @@ fn caller_follows_phone_transfers_and_survives_dead_phone() {
         let consulted_leg = anna.next_incoming_call().await;
         consulted_leg.answer();
         consult_leg.until_hears("anna").await;
-        assert_eq!(consult_leg.transfer_to(&boryss).await, 202);
+        assert_eq!(consult_leg.attended_transfer(&boryss).await, 202);
         until_joins(&consulted_leg);
         connector.kill();
         boryss.until_ended().await;
@@ -172,7 +172,7 @@ fn caller_follows_phone_transfers_and_survives_dead_phone() {
 
         // A second connector takes over without affecting the call. The first logs an error and
         // exits.
-        let mut second = centre.connect("kyiv", &kyiv);
+        let mut second = centre.start_connector("kyiv", &kyiv);
         connector.wait_until_exited();
         connector.wait_for_any_log("E-GATEWAY-REPLACED");
         call.until_hears("vira").await;

@@ -42,7 +42,7 @@ pub(super) fn config() -> Vec<ConfigCommand> {
     for set in [true, false] {
         let expected = set.then_some(Revision(0));
         samples
-            .extend(whole_objects(set).map(|object| C::Put(Put { expected, ..Put::new(object) })));
+            .extend(sample_objects(set).map(|object| C::Put(Put { expected, ..Put::new(object) })));
         samples.extend([
             C::PutQueue { config: QueueConfig::new(queue(), label()), expected },
             C::DeleteQueue { queue: queue(), successor: set.then(queue), expected },
@@ -128,41 +128,45 @@ pub(super) fn config() -> Vec<ConfigCommand> {
     samples
 }
 
-/// Returns objects that are fully populated if `set`, and minimal otherwise.
-fn whole_objects(set: bool) -> [Object; 8] {
+/// Returns sample configuration objects that are fully populated if `populated`, and minimal
+/// otherwise.
+fn sample_objects(populated: bool) -> [Object; 8] {
     let billing = WholeQueue::from(QueueConfig::new(queue(), label()));
     let callbacks =
-        if set { CallbackRules { attempts: 2, pause: Millis(7) } } else { billing.callbacks };
-    let recording = set.then_some(RecordingRules { share: 20, keep: Millis::days(3_660) });
-    let card = if set { screen_pop(true) } else { ScreenPopRules::default() };
-    let teams = if set { vec![TeamId::new("night").unwrap()] } else { vec![] };
-    let rules = set.then(|| Rules::new("09:00-18:00, Київ").unwrap());
+        if populated { CallbackRules { attempts: 2, pause: Millis(7) } } else { billing.callbacks };
+    let recording = populated.then_some(RecordingRules { share: 20, keep: Millis::days(3_660) });
+    let card = if populated { screen_pop(true) } else { ScreenPopRules::default() };
+    let teams = if populated { vec![TeamId::new("night").unwrap()] } else { vec![] };
+    let rules = populated.then(|| Rules::new("09:00-18:00, Київ").unwrap());
     [
         WholeSite::from(SiteConfig::new(site(), label())).into(),
         WholeSkill { id: skill(), name: label(), options: SkillOptions::default() }.into(),
         WholeCalendar {
-            config: opening_hours(set),
+            config: opening_hours(populated),
             rules: rules.clone(),
             options: CalendarOptions::default(),
         }
         .into(),
         WholeQueue { callbacks, recording, card, ..billing }.into(),
-        WholeAgent { phone: set.then(phone), teams, ..agent_config().into() }.into(),
-        WholeChoice::from(code(set)).into(),
+        WholeAgent { phone: populated.then(phone), teams, ..agent_config().into() }.into(),
+        WholeChoice::from(code(populated)).into(),
         WholePrincipal {
             id: principal(),
-            roles: if set { Roles::of(&Role::ALL) } else { Roles::NONE },
-            site: set.then(site),
-            scope: if set { scope() } else { Scope::default() },
+            roles: if populated { Roles::of(&Role::ALL) } else { Roles::NONE },
+            site: populated.then(site),
+            scope: if populated { scope() } else { Scope::default() },
             options: PrincipalOptions::default(),
         }
         .into(),
         WholeSettings {
-            config: settings(set),
+            config: settings(populated),
             days: rules,
-            keep: Retention { contacts: set.then_some(Millis::days(400)), ..Retention::default() },
-            provider: set.then(provider),
-            customer_attributes: if set { vec![label()] } else { vec![] },
+            keep: Retention {
+                contacts: populated.then_some(Millis::days(400)),
+                ..Retention::default()
+            },
+            provider: populated.then(provider),
+            customer_attributes: if populated { vec![label()] } else { vec![] },
             options: SettingsOptions::default(),
         }
         .into(),
@@ -179,15 +183,15 @@ fn screen_pop(is_page: bool) -> ScreenPopRules {
     ScreenPopRules { page, look_up }
 }
 
-/// Returns a webhook that is fully populated if `limited`, and minimal otherwise.
-fn webhook(limited: bool) -> WebhookConfig {
+/// Returns a sample webhook that is fully populated if `populated`, and minimal otherwise.
+fn webhook(populated: bool) -> WebhookConfig {
     let addresses = ["10.1.2.3", "fd00::1"].map(|address| address.parse::<IpAddr>().unwrap());
     WebhookConfig {
         id: WebhookId::new("crm").unwrap(),
         url: WebUrl::new("https://crm.example/hook?from=qc").unwrap(),
-        events: if limited { vec![EventName::new("contact.closed").unwrap()] } else { vec![] },
-        queues: if limited { vec![queue()] } else { vec![] },
-        addresses: if limited { addresses.into() } else { vec![] },
+        events: if populated { vec![EventName::new("contact.closed").unwrap()] } else { vec![] },
+        queues: if populated { vec![queue()] } else { vec![] },
+        addresses: if populated { addresses.into() } else { vec![] },
     }
 }
 
@@ -220,7 +224,8 @@ fn code(is_break: bool) -> CodeConfig {
     }
 }
 
-/// Returns queues that together cover every variant.
+/// Returns sample queue configurations that together cover every enum variant used in a queue's
+/// configuration.
 fn queue_configs() -> Vec<QueueConfig> {
     let policies = [
         SitePolicy::Any,

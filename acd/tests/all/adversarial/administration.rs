@@ -25,10 +25,10 @@ use super::rng::TestRng;
 use crate::scene::provider;
 
 /// Returns an expected revision: usually `None`, otherwise the current or a random one.
-fn expected(rng: &mut TestRng, is: Option<u64>) -> Option<Revision> {
+fn random_expected_revision(rng: &mut TestRng, current: Option<u64>) -> Option<Revision> {
     match rng.below(10) {
         0 => Some(Revision(rng.below(5))),
-        1 | 2 => Some(Revision(is.unwrap_or(0))),
+        1 | 2 => Some(Revision(current.unwrap_or(0))),
         _ => None,
     }
 }
@@ -41,7 +41,7 @@ pub fn site(world: &Driver, rng: &mut TestRng) -> Submission {
     };
     let site = configs::site(name);
     let found = world.model.sites.get(&site);
-    let expected = expected(rng, found.map(|s| s.revision));
+    let expected = random_expected_revision(rng, found.map(|s| s.revision));
     let leader = leader_principal(world);
     let state = found.map(|s| s.state);
     // Usually pick a command that returns the site to service.
@@ -101,7 +101,7 @@ pub fn site(world: &Driver, rng: &mut TestRng) -> Submission {
 }
 
 /// Generates a drill command.
-pub fn drill(world: &Driver, rng: &mut TestRng) -> Submission {
+pub fn drill_command(world: &Driver, rng: &mut TestRng) -> Submission {
     let last = world.model.drills.last();
     let id = |rng: &mut TestRng| match last {
         Some(last) if rng.percent(90) => last.id,
@@ -130,7 +130,8 @@ pub fn drill(world: &Driver, rng: &mut TestRng) -> Submission {
         }
         _ => {
             let site = configs::site(rng.name(&SITES));
-            let expected = expected(rng, world.model.sites.get(&site).map(|s| s.revision));
+            let expected =
+                random_expected_revision(rng, world.model.sites.get(&site).map(|s| s.revision));
             let stop = StopRule {
                 longest_wait: rng.percent(20).then(|| random_duration(rng)),
                 service_level: rng.percent(20).then(|| rng.below(103) as u8),
@@ -154,7 +155,7 @@ pub fn drill(world: &Driver, rng: &mut TestRng) -> Submission {
 
 /// Generates a command for join tokens or node roles.
 fn members(world: &Driver, rng: &mut TestRng, site: SiteId) -> Submission {
-    let expected = expected(rng, Some(world.model.members_revision));
+    let expected = random_expected_revision(rng, Some(world.model.members_revision));
     let role = NodeRole::ALL[rng.below(3) as usize];
     let few = |rng: &mut TestRng| u128::from(rng.below(4));
     let address =
@@ -212,12 +213,12 @@ pub fn config(world: &Driver, rng: &mut TestRng) -> Submission {
         _ => other_config(world, rng),
     };
     debug_assert!(matches!(submission.command, Command::Config(_)));
-    if rng.percent(25) { to_whole_put(rng, submission) } else { submission }
+    if rng.percent(25) { to_full_put(rng, submission) } else { submission }
 }
 
-/// Converts a command that puts an object into one that puts the whole object with all its fields.
-/// Other commands are unchanged.
-fn to_whole_put(rng: &mut TestRng, submission: Submission) -> Submission {
+/// Converts a command that creates or updates an object into a `Put` of the object with all its
+/// fields. Any other command is returned unchanged.
+fn to_full_put(rng: &mut TestRng, submission: Submission) -> Submission {
     let put = |object: Object, expected| Put { expected, ..Put::new(object) }.into();
     let command = match submission.command {
         Command::Config(ConfigCommand::PutQueue { config, expected }) => {
@@ -270,7 +271,7 @@ fn queues(world: &Driver, rng: &mut TestRng) -> Submission {
     let name = if rng.percent(96) { rng.name(&QUEUES) } else { "nowhere" };
     let queue = configs::queue(name);
     let found = world.model.queues.get(&queue);
-    let expected = expected(rng, found.map(|q| q.revision));
+    let expected = random_expected_revision(rng, found.map(|q| q.revision));
     let now = world.model.now.0;
     let missing = QUEUES.iter().find(|q| !world.model.queues.contains_key(&configs::queue(q)));
     let exists = |q: &str| world.model.queues.contains_key(&configs::queue(q));
@@ -335,7 +336,7 @@ fn roster(world: &Driver, rng: &mut TestRng) -> Submission {
     let name = rng.name(&AGENTS);
     let agent = configs::agent(name);
     let found = world.model.agents.get(&agent);
-    let expected = expected(rng, found.map(|a| a.revision));
+    let expected = random_expected_revision(rng, found.map(|a| a.revision));
     let existing = |queues: &mut Vec<acd::config::Assignment>, rng: &mut TestRng| {
         if rng.percent(97) {
             queues.retain(|a| world.model.queues.contains_key(&a.queue));
@@ -381,7 +382,7 @@ fn roster(world: &Driver, rng: &mut TestRng) -> Submission {
 fn code_command(world: &Driver, rng: &mut TestRng) -> Submission {
     let config = configs::code(rng);
     let old = world.model.codes.get(&(config.list, config.id.clone()));
-    let expected = expected(rng, old.map(|(_, revision)| *revision));
+    let expected = random_expected_revision(rng, old.map(|(_, revision)| *revision));
     let command = match rng.below(4) {
         0 => ConfigCommand::DeleteChoice { list: config.list, choice: config.id, expected },
         _ => ConfigCommand::PutChoice { config, expected },
@@ -396,11 +397,17 @@ fn other_config(world: &Driver, rng: &mut TestRng) -> Submission {
     let command = match rng.below(15) {
         13 | 14 => return code_command(world, rng),
         0 | 1 => {
-            let expected = expected(rng, model.skills.get(&skill).map(|(_, revision)| *revision));
+            let expected = random_expected_revision(
+                rng,
+                model.skills.get(&skill).map(|(_, revision)| *revision),
+            );
             ConfigCommand::PutSkill { skill, name: label("a skill"), expected }
         }
         2 | 3 => {
-            let expected = expected(rng, model.skills.get(&skill).map(|(_, revision)| *revision));
+            let expected = random_expected_revision(
+                rng,
+                model.skills.get(&skill).map(|(_, revision)| *revision),
+            );
             ConfigCommand::DeleteSkill { skill, expected }
         }
         4 => {
@@ -416,7 +423,7 @@ fn other_config(world: &Driver, rng: &mut TestRng) -> Submission {
                 let covers_until = LogTime(old.config.covers_until.0 + rng.below(600_000));
                 config = Calendar { covers_until, ..old.config.clone() };
             }
-            ConfigCommand::PutCalendar { config, expected: expected(rng, old) }
+            ConfigCommand::PutCalendar { config, expected: random_expected_revision(rng, old) }
         }
         12 => {
             let existing = model.calendars.contains_key(&configs::calendar_id());
@@ -427,7 +434,7 @@ fn other_config(world: &Driver, rng: &mut TestRng) -> Submission {
             let days = |rng: &mut TestRng| *rng.of(&[None, Some(0), Some(1), Some(400)]);
             let [contacts, audit, counters] =
                 [days(rng), days(rng), days(rng)].map(|days| days.map(Millis::days));
-            let expected = expected(rng, Some(model.settings_revision));
+            let expected = random_expected_revision(rng, Some(model.settings_revision));
             // A retention of zero is invalid, so use this draw for a different command.
             if contacts == Some(Millis::ZERO) {
                 let provider = audit.is_none().then(|| {
@@ -448,11 +455,14 @@ fn other_config(world: &Driver, rng: &mut TestRng) -> Submission {
         }
         5 => {
             let calendar = configs::calendar_id();
-            ConfigCommand::DeleteCalendar { calendar, expected: expected(rng, None) }
+            ConfigCommand::DeleteCalendar {
+                calendar,
+                expected: random_expected_revision(rng, None),
+            }
         }
         6 => {
             let settings = configs::settings(rng, model.now);
-            let expected = expected(rng, Some(model.settings_revision));
+            let expected = random_expected_revision(rng, Some(model.settings_revision));
             ConfigCommand::PutSettings { settings, expected }
         }
         // Roles are granted and revoked at random; restore those of ingresses.
@@ -475,7 +485,10 @@ fn other_config(world: &Driver, rng: &mut TestRng) -> Submission {
                 _ => principal("mallory"),
             };
             let old = model.principals.get(&who).map(|p| p.revision);
-            ConfigCommand::DeletePrincipal { principal: who, expected: expected(rng, old) }
+            ConfigCommand::DeletePrincipal {
+                principal: who,
+                expected: random_expected_revision(rng, old),
+            }
         }
     };
     by(OPERATOR, command)

@@ -10,7 +10,7 @@ use acd::limits;
 use acd::text::Attributes;
 use acd::time::{LogTime, Millis};
 
-use super::commands::{leader_principal, new_contact, owner, random_contact, random_node};
+use super::commands::{leader_principal, new_contact, random_contact, random_node, random_sender};
 use super::configs::{self, ACCOUNT, AGENTS, QUEUES, SITES};
 use super::driver::Driver;
 use super::initial_state::{GATEWAY, OPERATOR, by, ingress_name, principal};
@@ -78,9 +78,9 @@ pub fn enqueue(world: &mut Driver, rng: &mut TestRng) -> Submission {
     by(&who, ContactCommand::Enqueue(command))
 }
 
-/// Generates more simultaneous callbacks than one entry can fire, plus a later deadline on every
-/// queue, agent and site.
-pub fn crowd(world: &mut Driver, not_before: LogTime) -> Vec<Submission> {
+/// Generates more simultaneous callbacks than one log entry can fire, plus a later deadline on
+/// every queue, agent and site.
+pub fn deadline_burst(world: &mut Driver, not_before: LogTime) -> Vec<Submission> {
     let mut queues = world.model.queues.values().map(|q| &q.config);
     let queue = queues.find(|q| q.channels.contains(Channel::Callback)).map(|q| q.id.clone());
     let Some(queue) = queue else { return Vec::new() };
@@ -136,7 +136,7 @@ pub fn customer(world: &Driver, rng: &mut TestRng) -> Submission {
     let past = found.and_then(|c| c.past_offers.last()).map(|o| o.token);
     let closed = world.model.closed.iter().find(|c| c.id == contact).and_then(|c| c.token);
     let token = token.or(past).or(closed).unwrap_or(acd::ids::OfferToken(1));
-    let who = owner(world, rng, &contact);
+    let who = random_sender(world, rng, &contact);
     let now = world.model.now.0;
     let command = match kind {
         0..36 => ContactCommand::Bridged { contact, token },

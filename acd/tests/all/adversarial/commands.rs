@@ -13,13 +13,13 @@ use super::configs::{self, AGENTS, QUEUES, SITES, label};
 use super::driver::Driver;
 use super::initial_state::{GATEWAY, LISTENER, OPERATOR, by, ingress_name, principal};
 use super::rng::TestRng;
-use super::webhooks::webhook;
+use super::webhooks::webhook_command;
 use super::{administration, arrivals, identities, operations_commands};
 use crate::model::entities::{Contact, Presence, Stage};
 
-/// Advances the clock and submits the entry seeded by `number`.
-pub fn next(world: &mut Driver, number: u64) -> Result<(), String> {
-    let rng = &mut TestRng::new(number);
+/// Advances the clock and submits a random log entry generated from `seed`.
+pub fn submit_random_entry(world: &mut Driver, seed: u64) -> Result<(), String> {
+    let rng = &mut TestRng::new(seed);
     let later = advance_time(world, rng);
     let mut entry = Vec::new();
     if world.model.replay && later > 0 {
@@ -32,16 +32,20 @@ pub fn next(world: &mut Driver, number: u64) -> Result<(), String> {
         perturb(&mut submission, world, rng);
         entry.push(submission);
     }
-    if number.is_multiple_of(31) {
-        entry.push(webhook(world, number / 31));
+    if seed.is_multiple_of(31) {
+        entry.push(webhook_command(world, seed / 31));
     }
     world.apply_entry(entry).map(|_| ())
 }
 
-/// Submits a large entry after a long gap, in which more deadlines may have become due than one
-/// entry can fire.
-pub fn after_a_gap(world: &mut Driver, rng: &mut TestRng, later: u64) -> Result<(), String> {
-    let to = LogTime(world.model.now.0 + later);
+/// Submits a large log entry after a gap of `delay_ms`, in which more deadlines may have become due
+/// than one entry can fire.
+pub fn submit_after_gap(
+    world: &mut Driver,
+    rng: &mut TestRng,
+    delay_ms: u64,
+) -> Result<(), String> {
+    let to = LogTime(world.model.now.0 + delay_ms);
     world.timestamp = to;
     let mut entry = Vec::new();
     if world.model.replay {
@@ -81,11 +85,11 @@ fn command(world: &mut Driver, rng: &mut TestRng) -> Submission {
         37..68 => work(world, rng),
         68..81 => presence(world, rng),
         81..86 => administration::site(world, rng),
-        86 => administration::drill(world, rng),
+        86 => administration::drill_command(world, rng),
         87..93 => administration::config(world, rng),
-        93 => supervision(world, rng),
-        94 if rng.percent(50) => supervision(world, rng),
-        94 => identities::certificates(world, rng),
+        93 => supervisor_command(world, rng),
+        94 if rng.percent(50) => supervisor_command(world, rng),
+        94 => identities::credential_command(world, rng),
         95..98 => leader(world, rng),
         _ => match rng.maybe(&world.past_submissions) {
             Some(again) => again.clone(),
@@ -139,13 +143,14 @@ pub fn leader_principal(world: &Driver) -> String {
     format!("node-{}", first.map_or(1, |node| node.0))
 }
 
-/// Returns a contact that satisfies `which`, or occasionally any live, closed or unknown contact.
+/// Returns a contact that satisfies `predicate`, or occasionally any live, closed or unknown
+/// contact.
 pub fn random_contact(
     world: &Driver,
     rng: &mut TestRng,
-    which: impl Fn(&Contact) -> bool,
+    predicate: impl Fn(&Contact) -> bool,
 ) -> ContactId {
-    let fits: Vec<&Contact> = world.model.contacts.values().filter(|c| which(c)).collect();
+    let fits: Vec<&Contact> = world.model.contacts.values().filter(|c| predicate(c)).collect();
     if rng.percent(93)
         && let Some(contact) = rng.maybe(&fits)
     {
@@ -164,8 +169,9 @@ fn old_contact(world: &Driver, rng: &mut TestRng) -> ContactId {
     ContactId::new(&format!("c{}", newest.saturating_sub(back))).expect("a valid ID")
 }
 
-/// Returns a contact's ingress, or a gateway.
-pub fn owner(world: &Driver, rng: &mut TestRng, contact: &ContactId) -> String {
+/// Randomly picks the sender of a command for `contact`: its ingress with a probability of 85 %,
+/// otherwise a gateway.
+pub fn random_sender(world: &Driver, rng: &mut TestRng, contact: &ContactId) -> String {
     let live = world.model.contacts.get(contact).map(|c| c.ingress.to_string());
     let closed = world.model.closed.iter().find(|c| c.id == *contact);
     let ingress = live.or(closed.map(|c| c.ingress.to_string()));
@@ -371,7 +377,7 @@ fn outbound_call(
 }
 
 /// Generates a supervisor command on a contact.
-fn supervision(world: &Driver, rng: &mut TestRng) -> Submission {
+fn supervisor_command(world: &Driver, rng: &mut TestRng) -> Submission {
     if rng.percent(15) {
         let contact = random_contact(world, rng, Contact::is_talking);
         let how = *rng.of(&[MonitorMode::Listen, MonitorMode::Whisper, MonitorMode::Barge]);
@@ -396,7 +402,7 @@ fn supervision(world: &Driver, rng: &mut TestRng) -> Submission {
 }
 
 /// Generates a single-node recovery, usually from an existing node and sometimes from a new one.
-fn recovery(world: &Driver, rng: &mut TestRng) -> Submission {
+fn recovery_command(world: &Driver, rng: &mut TestRng) -> Submission {
     let next = NodeId(world.model.last_node + 1_001);
     let node = match rng.below(20) {
         0..14 => random_node(world, rng),
@@ -498,7 +504,7 @@ fn leader(world: &Driver, rng: &mut TestRng) -> Submission {
             let command = ClusterCommand::Erase { key, customers, recordings, contacts };
             return by(if rng.percent(80) { "olena" } else { OPERATOR }, command);
         }
-        9 if rng.percent(20) => return recovery(world, rng),
+        9 if rng.percent(20) => return recovery_command(world, rng),
         _ => ClusterCommand::Init {
             cluster: label("again"),
             site: configs::site("kyiv"),

@@ -24,12 +24,12 @@ fn check_eq<T: PartialEq + Debug>(what: &str, is: T, should: T) -> CheckResult {
 
 /// Checks that replies are equal and that rejections have the same code. Hashes are ignored,
 /// because the model has none.
-pub fn outcomes(is: &Outcome, should: &Outcome) -> CheckResult {
-    match (is, should) {
+pub fn compare_outcomes(actual: &Outcome, expected: &Outcome) -> CheckResult {
+    match (actual, expected) {
         (Ok(Reply::Checkpoint { .. }), Ok(Reply::Checkpoint { .. })) => Ok(()),
-        (Ok(is), Ok(should)) => check_eq("reply", is, should),
-        (Err(is), Err(should)) if is.code() == should.code() => Ok(()),
-        (is, should) => check_eq("outcome", format!("{is:?}"), format!("{should:?}")),
+        (Ok(actual), Ok(expected)) => check_eq("reply", actual, expected),
+        (Err(actual), Err(expected)) if actual.code() == expected.code() => Ok(()),
+        (actual, expected) => check_eq("outcome", format!("{actual:?}"), format!("{expected:?}")),
     }
 }
 
@@ -63,8 +63,8 @@ pub fn events(is: &[Event], should: &[Event]) -> CheckResult {
     }
 }
 
-/// Compares the whole state.
-pub fn states(centre: &Centre, model: &Model) -> CheckResult {
+/// Compares the centre's entire state with the reference model's.
+pub fn compare_states(centre: &Centre, model: &Model) -> CheckResult {
     check_eq("initialised", centre.cluster(), model.cluster.as_ref())?;
     check_eq("now", centre.clocks().now, model.now)?;
     check_eq("gaps", centre.clocks().gaps, model.gaps)?;

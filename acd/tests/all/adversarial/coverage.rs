@@ -9,7 +9,8 @@ use acd::reply::Reply;
 
 use crate::model::Outcome;
 
-/// Occurrence counts by kind and name.
+/// Counts how often each command, event, outcome and rejection occurred in the random sequences, by
+/// kind and name.
 #[derive(Clone, Default)]
 pub struct Coverage {
     pub seen: BTreeMap<(&'static str, String), u64>,
@@ -29,10 +30,10 @@ impl Write for FirstWord {
 }
 
 /// Returns the name of an enum variant.
-fn name(of: &impl Debug) -> String {
+fn variant_name(value: &impl Debug) -> String {
     let mut name = FirstWord::default();
     // An error only means that the name is complete.
-    let _ = write!(name, "{of:?}");
+    let _ = write!(name, "{value:?}");
     name.0
 }
 
@@ -55,23 +56,25 @@ impl Coverage {
     ) {
         for (submission, outcome) in submissions.iter().zip(outcomes) {
             let command = match &submission.command {
-                Command::Cluster(c) => name(c),
-                Command::Contact(c) => name(c),
-                Command::Work(c) => name(c),
-                Command::Agent(c) => name(c),
-                Command::Site(c) => name(c),
-                Command::Config(ConfigCommand::Put(put)) => format!("Whole{}", name(&put.object)),
-                Command::Config(c) => name(c),
-                Command::Identity(c) => name(c),
-                Command::Drill(c) => format!("Drill{}", name(c)),
-                Command::Duty(c) => name(c),
+                Command::Cluster(c) => variant_name(c),
+                Command::Contact(c) => variant_name(c),
+                Command::Work(c) => variant_name(c),
+                Command::Agent(c) => variant_name(c),
+                Command::Site(c) => variant_name(c),
+                Command::Config(ConfigCommand::Put(put)) => {
+                    format!("Whole{}", variant_name(&put.object))
+                }
+                Command::Config(c) => variant_name(c),
+                Command::Identity(c) => variant_name(c),
+                Command::Drill(c) => format!("Drill{}", variant_name(c)),
+                Command::Duty(c) => variant_name(c),
             };
             match outcome {
                 Ok(reply) => {
                     self.record_name("carried out", command);
-                    self.record_name("reply", name(reply));
+                    self.record_name("reply", variant_name(reply));
                     if let Reply::Verdicts(verdicts) = reply {
-                        verdicts.iter().for_each(|v| self.record_name("verdict", name(v)));
+                        verdicts.iter().for_each(|v| self.record_name("verdict", variant_name(v)));
                     }
                 }
                 Err(rejection) => {
@@ -83,36 +86,36 @@ impl Coverage {
         for event in events {
             match event {
                 Event::Contact { what, .. } => {
-                    self.record_name("contact", name(what));
+                    self.record_name("contact", variant_name(what));
                     match what {
                         ContactEvent::OfferEnded { end, .. } => {
-                            self.record_name("offer end", name(end))
+                            self.record_name("offer end", variant_name(end))
                         }
                         ContactEvent::Overflowed { cause, .. } => {
-                            self.record_name("overflow", name(cause));
+                            self.record_name("overflow", variant_name(cause));
                         }
                         ContactEvent::BecameCallback { cause } => {
                             self.record_name(
                                 "callback",
-                                cause.map_or("Asked".into(), |c| name(&c)),
+                                cause.map_or("Asked".into(), |c| variant_name(&c)),
                             );
                         }
                         ContactEvent::Closed(record) => {
-                            self.record_name("ending", name(&record.outcome))
+                            self.record_name("ending", variant_name(&record.outcome))
                         }
                         ContactEvent::Offered { reason, .. } => {
-                            self.record_name("strategy", name(&reason.strategy));
-                            self.record_name("site choice", name(&reason.site));
+                            self.record_name("strategy", variant_name(&reason.strategy));
+                            self.record_name("site choice", variant_name(&reason.site));
                             self.record_name("step", reason.step.to_string());
                             self.record_name("preferred", reason.preferred.to_string());
                         }
                         _ => {}
                     }
                 }
-                Event::Agent { what, .. } => self.record_name("agent", name(what)),
-                Event::Site { state, .. } => self.record_name("site", name(state)),
-                Event::Alarm(alarm) => self.record_name("alarm", name(alarm)),
-                other => self.record_name("event", name(other)),
+                Event::Agent { what, .. } => self.record_name("agent", variant_name(what)),
+                Event::Site { state, .. } => self.record_name("site", variant_name(state)),
+                Event::Alarm(alarm) => self.record_name("alarm", variant_name(alarm)),
+                other => self.record_name("event", variant_name(other)),
             }
         }
     }

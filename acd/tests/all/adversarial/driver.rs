@@ -14,10 +14,10 @@ use super::compare;
 use super::coverage::Coverage;
 use crate::model::{Model, Outcome};
 
-/// Entries between two restores.
+/// Number of log entries between two restores of the centre from a snapshot.
 const RESTORE_INTERVAL: u64 = 7;
 
-/// Number of entries printed when a sequence fails.
+/// Number of most recent log entries printed when a random sequence fails.
 const TRACE_ENTRIES_SHOWN: usize = 40;
 
 pub struct Driver {
@@ -37,7 +37,7 @@ pub struct Driver {
     /// Number of contact ids allocated.
     pub contact_count: u64,
     pub coverage: Coverage,
-    /// The entries so far.
+    /// The log entries applied so far, kept for failure reports.
     trace: Vec<(LogTime, Vec<Submission>)>,
 }
 
@@ -58,8 +58,8 @@ impl Driver {
         }
     }
 
-    /// Applies one entry to all three. An error describes the difference and the entries that led
-    /// to it.
+    /// Applies one log entry to the centre, its replica and the reference model. An error describes
+    /// how they differ and the entries that led to it.
     pub fn apply_entry(&mut self, submissions: Vec<Submission>) -> Result<Vec<Outcome>, String> {
         self.trace.push((self.timestamp, submissions.clone()));
         let result = catch_unwind(AssertUnwindSafe(|| self.apply(&submissions)));
@@ -99,26 +99,26 @@ impl Driver {
         let expected_events = std::mem::take(&mut self.model.events);
 
         for (number, (is, should)) in outcomes.iter().zip(&expected).enumerate() {
-            compare::outcomes(is, should).map_err(|e| format!("command {number}: {e}"))?;
+            compare::compare_outcomes(is, should).map_err(|e| format!("command {number}: {e}"))?;
             if let Ok(Reply::Checkpoint { hash }) = is {
                 self.model.checkpoint = Some((self.index, *hash));
             }
         }
         compare::events(&events, &expected_events)?;
-        compare::states(&self.centre, &self.model)?;
+        compare::compare_states(&self.centre, &self.model)?;
         if *again != events {
             return Err("a second centre told something else".into());
         }
         self.coverage.record_entry(submissions, &outcomes, &events);
         self.tokens.extend(offers(&events));
-        self.restore()?;
+        self.restore_if_due()?;
         Ok(outcomes)
     }
 
-    /// Periodically compares the centre with its twin and replaces it with a copy restored from a
-    /// snapshot, which must behave identically from then on. The twin is never replaced. Both are
-    /// checked in full.
-    fn restore(&mut self) -> Result<(), String> {
+    /// Every `RESTORE_INTERVAL` entries, compares the centre with its replica and replaces the
+    /// centre with a copy restored from a snapshot, which must behave identically from then on. The
+    /// replica is never replaced. Both are checked in full.
+    fn restore_if_due(&mut self) -> Result<(), String> {
         if !self.index.is_multiple_of(RESTORE_INTERVAL) {
             return Ok(());
         }

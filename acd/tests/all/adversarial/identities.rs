@@ -13,9 +13,14 @@ use super::driver::Driver;
 use super::initial_state::{GATEWAY, OPERATOR, by, ingress_name, principal};
 use super::rng::TestRng;
 
-/// Generates an invitation or a password deletion. The already drawn arguments serve as the source
-/// of randomness.
-fn password(world: &Driver, who: PrincipalId, serial: u128, expires: u64) -> IdentityCommand {
+/// Generates an invitation or a password deletion. `serial` and `expires`, which are already
+/// random, serve as the source of randomness.
+fn password_command(
+    world: &Driver,
+    who: PrincipalId,
+    serial: u128,
+    expires: u64,
+) -> IdentityCommand {
     let existing = world.model.passwords.keys().next().filter(|_| serial.is_multiple_of(2));
     if let Some(principal) = existing.cloned() {
         return IdentityCommand::DeletePassword { principal };
@@ -29,7 +34,7 @@ fn password(world: &Driver, who: PrincipalId, serial: u128, expires: u64) -> Ide
 }
 
 /// Generates commands that issue and revoke credentials, mostly leaving principals able to work.
-pub fn certificates(world: &Driver, rng: &mut TestRng) -> Submission {
+pub fn credential_command(world: &Driver, rng: &mut TestRng) -> Submission {
     let name = match rng.below(12) {
         0 => "node-1".to_owned(),
         1 => "nobody".to_owned(),
@@ -55,7 +60,7 @@ pub fn certificates(world: &Driver, rng: &mut TestRng) -> Submission {
     // Passwords are rarely set, so delete one soon after it is.
     let is_chosen = !world.model.passwords.is_empty() && expires.is_multiple_of(2);
     if expires.is_multiple_of(5) || is_chosen {
-        return by(OPERATOR, password(world, who, serial, expires));
+        return by(OPERATOR, password_command(world, who, serial, expires));
     }
     if expires.is_multiple_of(7) {
         let roles = if serial.is_multiple_of(2) { Roles::of(&[Role::Viewer]) } else { Roles::NONE };

@@ -7,7 +7,7 @@ use acd::command::{
 use acd::ids::NodeId;
 use acd::roles::{Role, Roles};
 use acd::time::LogTime;
-pub use test_support::{MORNING, principal};
+pub use test_support::{MORNING_MS, principal};
 
 use super::configs::{self, AGENTS, QUEUES, SITES, SKILLS};
 use super::driver::Driver;
@@ -37,7 +37,7 @@ pub fn grant(who: &str, roles: &[Role], site: Option<&str>) -> Submission {
 }
 
 pub fn found(rng: &mut TestRng) -> Result<Driver, String> {
-    let mut world = Driver::new(LogTime(MORNING));
+    let mut world = Driver::new(LogTime(MORNING_MS));
     world.pace = *rng.of(&[50, 300, 1_500]);
     let replay = rng.percent(12);
     let init = ClusterCommand::Init {
@@ -50,7 +50,7 @@ pub fn found(rng: &mut TestRng) -> Result<Driver, String> {
     world.apply_entry(vec![by("node-1", ClusterCommand::Tick)])?;
     world.apply_entry(vec![by("anybody", init)])?;
     if replay {
-        let to = LogTime(MORNING);
+        let to = LogTime(MORNING_MS);
         world.apply_entry(vec![by("node-1", ClusterCommand::AdvanceTo { to })])?;
     }
     let mut all = vec![grant(GATEWAY, &[Role::Gateway], None)];
@@ -73,7 +73,7 @@ pub fn found(rng: &mut TestRng) -> Result<Driver, String> {
         let config = configs::queue_config(rng, queue, |q| QUEUES[..number].contains(&q));
         all.push(by(OPERATOR, ConfigCommand::PutQueue { config, expected: None }));
     }
-    let settings = configs::settings(rng, LogTime(MORNING));
+    let settings = configs::settings(rng, LogTime(MORNING_MS));
     all.push(by(OPERATOR, ConfigCommand::PutSettings { settings, expected: None }));
     let alike = *rng.of(&[20, 50, 100]);
     for agent in AGENTS {

@@ -9,7 +9,7 @@ impl TestRng {
         Self(seed)
     }
 
-    /// SplitMix64.
+    /// Returns the next pseudo-random number, using SplitMix64.
     pub fn next_u64(&mut self) -> u64 {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut z = self.0;

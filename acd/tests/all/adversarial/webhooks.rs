@@ -9,12 +9,12 @@ use super::configs::{self, QUEUES, label};
 use super::driver::Driver;
 use super::initial_state::{GATEWAY, OPERATOR, by};
 
-/// Generates a webhook command from `chance` alone, so that it does not affect the sequence's other
+/// Generates a webhook command from `seed` alone, so that it does not affect the sequence's other
 /// random draws.
-pub fn webhook(world: &Driver, mut chance: u64) -> Submission {
+pub fn webhook_command(world: &Driver, mut seed: u64) -> Submission {
     let mut below = |limit| {
-        let drawn = chance % limit;
-        chance /= limit;
+        let drawn = seed % limit;
+        seed /= limit;
         drawn
     };
     let webhook = WebhookId::new(if below(3) == 0 { "crm" } else { "desk" }).expect("a slug");

@@ -13,8 +13,8 @@ use acd::time::Millis;
 use crate::callbacks::request_callback;
 use crate::scene::*;
 
-/// Creates two callbacks for Kyiv callers, one due now and one in an hour. The sites in `cities`
-/// have connectors.
+/// Creates two callbacks for Kyiv callers, one due now and one in an hour. Each of `sites` has a
+/// connector.
 fn kyiv_callbacks(sites: &[&str]) -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
@@ -205,9 +205,9 @@ fn late_no_line_report_triggers_prompt_retry() {
     assert_eq!(s.state("now"), "offered");
 }
 
-/// Seconds since an agent accepted a callback whose connector is then lost, with the resulting
-/// state: within the connect timeout, within the retry pause, and after both, when only a possible
-/// conversation remains.
+/// Test cases for a callback whose connector is lost after an agent accepts it: seconds since
+/// acceptance, and the expected stage. They fall within the connect timeout, within the retry
+/// pause, and after both, when the callback waits only because a conversation may be in progress.
 const LOST_SINCE: [(u64, &str); 3] = [(10, "accepted"), (60, "scheduled"), (31 * 60, "stranded")];
 
 #[test]

@@ -70,7 +70,7 @@ impl CommandGenerator {
         format!("c{}", self.contacts.saturating_sub(back))
     }
 
-    /// Returns the delay before the next entry.
+    /// Returns a random delay in ms before the next log entry.
     pub fn next_delay(&mut self) -> u64 {
         match self.below(60) {
             0 => self.below(20) * 60_000,
@@ -195,14 +195,14 @@ impl CommandGenerator {
             enqueue.requirements = requires(&[("english", 5)]);
         }
         if enqueue.channel == Channel::Callback && self.one_in(2) {
-            enqueue.not_before = Some(LogTime(MORNING + self.below(7_200_000)));
+            enqueue.not_before = Some(LogTime(MORNING_MS + self.below(7_200_000)));
         }
         let edge = format!("edge-{}", self.city());
         Submission::new(principal(&edge), ContactCommand::Enqueue(enqueue).into())
     }
 
     /// Returns a random contact that is with an agent, and its offer token.
-    fn engaged(&mut self, centre: &Centre) -> Option<(Contact, OfferToken)> {
+    fn random_engaged_contact(&mut self, centre: &Centre) -> Option<(Contact, OfferToken)> {
         let with = |c: &&Contact| c.stage.engagement().is_some();
         let mut engaged: Vec<&Contact> = centre.tables().contacts().filter(with).collect();
         engaged.sort_by_key(|contact| contact.seq);
@@ -223,7 +223,7 @@ impl CommandGenerator {
     }
 
     fn work(&mut self, centre: &Centre) -> Command {
-        let Some((found, token)) = self.engaged(centre) else {
+        let Some((found, token)) = self.random_engaged_contact(centre) else {
             return ContactCommand::HangUp { contact: contact(&self.contact_name()) }.into();
         };
         let contact = found.id.clone();
@@ -347,7 +347,10 @@ impl CommandGenerator {
                 config: Calendar {
                     id: acd::ids::CalendarId::new("office").unwrap(),
                     name: label("office"),
-                    open: vec![Interval { start: LogTime(0), end: LogTime(MORNING + 3_600_000) }],
+                    open: vec![Interval {
+                        start: LogTime(0),
+                        end: LogTime(MORNING_MS + 3_600_000),
+                    }],
                     covers_until: LogTime(centre.now().0 + Millis::days(30).0 + 20_000),
                 },
                 expected,

@@ -16,8 +16,8 @@ use acd::time::{LogTime, Millis};
 
 use super::randomised::check_time;
 use super::{
-    centre, closed, connect_site, end_island, fork_scene, heal, isolated, merge, merge_commands,
-    partition, waiting,
+    centre, closed_contacts, connect_site, end_island, fork_scene, heal, isolated, merge,
+    merge_commands, partition, waiting,
 };
 use crate::scene::*;
 
@@ -41,10 +41,10 @@ fn contact_closed_meanwhile_only_receives_amendments() {
     });
     s.apply_ok("olena", SiteCommand::DeclareLost { site: site("kyiv"), expected: None });
     s.advance(Millis::minutes(11));
-    assert_eq!(closed(&s), ["c2", "c1"], "no contact waits for the site any longer");
+    assert_eq!(closed_contacts(&s), ["c2", "c1"], "no contact waits for the site any longer");
 
     merge(&mut s, &mut island);
-    assert_eq!(closed(&s), ["c2", "c1"]);
+    assert_eq!(closed_contacts(&s), ["c2", "c1"]);
     assert_eq!(s.record("c1").outcome, Outcome::Orphaned);
     let is_agent_input = |record: &Record| match record {
         Record::Amendment(amendment) => match &amendment.what {
@@ -101,7 +101,7 @@ fn cluster_recovered_from_island_node_merges_all_its_work() {
     let second = island.token("c2");
     let verdicts = connect_site(&mut s, &["anna"], &[("c2", Some(second)), ("c3", None)]);
     assert_eq!(verdicts, [Verdict::WithAgent(second), Verdict::Waiting]);
-    assert_eq!((closed(&s), s.contact("c2").place()), (vec!["c1".to_owned()], place));
+    assert_eq!((closed_contacts(&s), s.contact("c2").place()), (vec!["c1".to_owned()], place));
     s.complete("c2");
     assert_eq!(s.with("c3").as_deref(), Some("anna"));
 }
@@ -140,7 +140,7 @@ fn restored_cluster_merges_island_except_erased_customers() {
         restored.apply_ok(&by, part);
     }
     assert_eq!(
-        closed(&restored),
+        closed_contacts(&restored),
         ["talks", "c1"],
         "contacts from before the partition are included"
     );
@@ -183,13 +183,13 @@ fn only_possible_island_keeps_queue_positions() {
     s.apply_ok("olena", SiteCommand::Return { site: site("kyiv"), expected: None });
     s.attach("edge-kyiv", "kyiv");
     s.advance(Millis::minutes(20));
-    assert_eq!(closed(&s), ["c1"]);
+    assert_eq!(closed_contacts(&s), ["c1"]);
     s.call("c2", "billing", "kyiv");
     // The connector fails long after the site has returned.
     s.detach("edge-kyiv", "kyiv");
     assert_eq!((s.state("c2"), waiting(&s)), ("stranded", 1));
     s.advance(Millis::minutes(6));
-    assert_eq!(closed(&s), ["c1", "c2"]);
+    assert_eq!(closed_contacts(&s), ["c1", "c2"]);
 
     // The site is lost again, and drained as soon as it returns.
     s.lose("kyiv");
@@ -222,7 +222,7 @@ fn site_partitioned_before_seeing_its_drain_still_serves() {
     island.complete("c1");
     island.connect("c2");
     s.advance(Millis::minutes(20));
-    assert_eq!((closed(&s), s.state("c2"), waiting(&s)), (vec![], "stranded", 0));
+    assert_eq!((closed_contacts(&s), s.state("c2"), waiting(&s)), (vec![], "stranded", 0));
 
     s.now = s.now.max(island.now);
     island.now = s.now;
@@ -232,7 +232,10 @@ fn site_partitioned_before_seeing_its_drain_still_serves() {
     for part in merge_commands(&island) {
         s.apply_ok("node-1", part);
     }
-    assert_eq!((closed(&s), s.record("c1").outcome), (vec!["c1".to_owned()], Outcome::Handled));
+    assert_eq!(
+        (closed_contacts(&s), s.record("c1").outcome),
+        (vec!["c1".to_owned()], Outcome::Handled)
+    );
     let second = island.token("c2");
     let verdicts = connect_site(&mut s, &["anna"], &[("c2", Some(second))]);
     assert_eq!(verdicts, [Verdict::WithAgent(second)], "the call is not disconnected");
@@ -371,7 +374,10 @@ fn connector_that_stayed_with_cluster_keeps_its_calls() {
     merge(&mut s, &mut island);
     assert_eq!((s.state("c1"), s.state("c2")), ("connected", "queued"));
     s.complete("c1");
-    assert_eq!((closed(&s), s.with("c2").as_deref()), (vec!["c1".to_owned()], Some("lesia")));
+    assert_eq!(
+        (closed_contacts(&s), s.with("c2").as_deref()),
+        (vec!["c1".to_owned()], Some("lesia"))
+    );
 }
 
 #[test]
@@ -406,7 +412,7 @@ fn late_merge_does_not_change_calls_continued_elsewhere() {
         for part in merge_commands(&first) {
             s.apply_ok("node-1", part);
         }
-        assert_eq!((s.state("c1"), closed(&s)), ("connected", vec![]));
+        assert_eq!((s.state("c1"), closed_contacts(&s)), ("connected", vec![]));
     }
 }
 
@@ -450,7 +456,10 @@ fn two_islands_of_one_site_merge_only_their_own_calls() {
         for part in sides.into_iter().flatten() {
             s.apply_ok("node-1", part);
         }
-        assert_eq!((closed(&s), s.state("c1"), s.state("c2")), (vec![], "connected", "connected"));
+        assert_eq!(
+            (closed_contacts(&s), s.state("c1"), s.state("c2")),
+            (vec![], "connected", "connected")
+        );
         assert_eq!((s.token("c1"), s.token("c2")), (first, second));
         for agent in ["anna", "borys"] {
             s.log_in(agent, "kyiv");
@@ -521,6 +530,6 @@ fn node_offline_for_months_merges_nothing_twice() {
         for part in merge_commands(&next).into_iter().chain([part]) {
             s.apply_ok("node-1", part);
         }
-        assert_eq!(closed(&s), ["c1"]);
+        assert_eq!(closed_contacts(&s), ["c1"]);
     }
 }

@@ -10,13 +10,15 @@ use acd::time::Millis;
 
 use super::randomised::check_time;
 use super::{
-    centre, closed, connect_site, enable_island_mode, fork_scene, isolated, merge, partition,
+    centre, closed_contacts, connect_site, enable_island_mode, fork_scene, isolated, merge,
+    partition,
 };
 use crate::histories::restore;
 use crate::scene::*;
 
-/// Lesia in Lviv has accepted the call `c1` from Kyiv. Anna in Kyiv is logged out.
-fn accepted(mut s: Scene) -> (Scene, OfferToken) {
+/// Sets up a scene in which Lesia in Lviv has accepted the call `c1` from Kyiv, and Anna in Kyiv is
+/// logged out.
+fn accept_cross_site_call(mut s: Scene) -> (Scene, OfferToken) {
     s.add_ready_agent("lesia", "lviv", &[("billing", 1)]);
     s.put_agent(roster_entry("anna", "kyiv", &[("billing", 1)]));
     s.call("c1", "billing", "kyiv");
@@ -26,7 +28,7 @@ fn accepted(mut s: Scene) -> (Scene, OfferToken) {
 }
 
 fn talking() -> (Scene, OfferToken) {
-    let (mut s, token) = accepted(centre());
+    let (mut s, token) = accept_cross_site_call(centre());
     s.bridge("c1");
     (s, token)
 }
@@ -86,7 +88,7 @@ fn conversation_that_ends_on_the_island_has_one_record_with_its_agent() {
     assert_eq!(*s.presence("lesia"), Presence::Ready, "the agent's connector saw the call end");
 
     merge(&mut s, &mut island);
-    assert_eq!(closed(&s), ["c1"]);
+    assert_eq!(closed_contacts(&s), ["c1"]);
     let record = s.record("c1");
     assert_eq!((record.outcome, &record.agent), (Outcome::Handled, &Some(agent("lesia"))));
     assert_eq!((record.talk, record.transfers), (seconds(30), 0));
@@ -128,7 +130,7 @@ fn caller_keeps_their_place_when_the_trunk_fails() {
         merge(&mut s, &mut island);
         connect_site(&mut s, &["anna"], &held);
         s.complete("c1");
-        assert_eq!(closed(&s), ["c1"]);
+        assert_eq!(closed_contacts(&s), ["c1"]);
         assert_eq!(
             s.record("c1").disposition,
             Some(label("moving")),
@@ -140,7 +142,7 @@ fn caller_keeps_their_place_when_the_trunk_fails() {
 #[test]
 fn accepted_call_continues_only_if_it_was_bridged() {
     for is_bridged in [false, true] {
-        let (mut s, token) = accepted(centre());
+        let (mut s, token) = accept_cross_site_call(centre());
         let mut island = partition(&mut s);
         let held = [("c1", is_bridged.then_some(token))];
         let verdict = if is_bridged { Verdict::WithAgent(token) } else { Verdict::Waiting };
@@ -194,7 +196,7 @@ fn level_4_still_parts_the_two_when_the_island_starts() {
     s.apply_ok("olena", ClusterCommand::RaiseVersion { to: 4 });
     enable_island_mode(&mut s);
     s.put_queue(queue_config("billing"));
-    let (mut s, token) = accepted(s);
+    let (mut s, token) = accept_cross_site_call(s);
     s.bridge("c1");
     let mut island = fork_scene(&s);
     island.apply_ok("node-1", isolated(7));

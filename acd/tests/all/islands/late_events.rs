@@ -9,13 +9,13 @@ use acd::time::{LogTime, Millis};
 use super::{centre, connect_site, merge, offered_by_interval, partition};
 use crate::scene::*;
 
-/// Kyiv's connector reports an event that happened `age` ago.
-fn late(age: Millis, command: impl Into<Command>) -> Submission {
+/// Returns a submission in which Kyiv's connector reports an event that happened `age` ago.
+fn late_submission(age: Millis, command: impl Into<Command>) -> Submission {
     Submission { age: Some(age), ..Submission::new(principal("edge-kyiv"), command.into()) }
 }
 
 fn report(s: &mut Scene, age_s: u64, command: impl Into<Command>) {
-    s.submit(late(seconds(age_s), command)).expect("the command is applied");
+    s.submit(late_submission(seconds(age_s), command)).expect("the command is applied");
 }
 
 fn arrival(id: &str) -> ContactCommand {
@@ -85,7 +85,7 @@ fn answer_hold_and_end_are_backdated() {
 fn event_is_never_dated_before_the_previous_one_or_the_limit() {
     let mut s = centre();
     s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
-    s.submit(late(Millis::days(9), arrival("c1"))).expect("the command is applied");
+    s.submit(late_submission(Millis::days(9), arrival("c1"))).expect("the command is applied");
     assert_eq!(LogTime(s.now).since(s.contact("c1").arrived), limits::EVENT_AGE_MAX);
     s.connect("c1");
     let answered = s.now;
@@ -112,7 +112,7 @@ fn hang_up_from_before_the_current_tally_is_counted() {
 fn level_4_ignores_the_age() {
     let mut s = Scene::at_level(4);
     s.put_queue(queue_config("billing"));
-    let bytes = encode_submission(&late(seconds(5), arrival("c1")));
+    let bytes = encode_submission(&late_submission(seconds(5), arrival("c1")));
     s.centre.begin(s.index + 1, LogTime(s.now));
     s.centre.execute_encoded(&bytes, &mut s.events).expect("the command is applied");
     assert_eq!(s.contact("c1").arrived, LogTime(s.now));

@@ -11,11 +11,13 @@ use prost::Message;
 use proto::stored::v1;
 use v1::snapshot_item::Item;
 
-use super::{centre, closed, connect_site, heal, merge_commands, offered_by_interval, partition};
+use super::{
+    centre, closed_contacts, connect_site, heal, merge_commands, offered_by_interval, partition,
+};
 use crate::generator::CommandGenerator;
 use crate::scene::*;
 
-/// Number of random runs.
+/// Number of randomised partition scenarios to run.
 const RUNS: u64 = 30;
 
 /// One side of the partition: its site, agents, queue and call counter.
@@ -73,7 +75,8 @@ impl Side {
     }
 }
 
-/// Returns all snapshot items except this site's calls and agents.
+/// Returns the snapshot items that a merge of Kyiv's island must not affect. Omits Kyiv's calls and
+/// agents, closed contacts, statistics, merge progress and cluster-wide data.
 fn unrelated_items(s: &Scene) -> Vec<Item> {
     let mut bytes = Vec::new();
     s.centre.snapshot().write(&mut |chunk| bytes.extend_from_slice(chunk));
@@ -94,7 +97,7 @@ fn unrelated_items(s: &Scene) -> Vec<Item> {
     items
 }
 
-/// Returns the offer tokens and session epochs that a side has allocated.
+/// Returns the offer tokens and session epochs allocated in `events`.
 fn allocated_numbers(events: &[Event]) -> BTreeSet<u64> {
     let numbers = events.iter().filter_map(|event| match event {
         Event::Contact { what: ContactEvent::Offered { token, .. }, .. } => Some(token.0),
@@ -108,7 +111,7 @@ fn allocated_numbers(events: &[Event]) -> BTreeSet<u64> {
 fn occurrences(s: &Scene) -> BTreeMap<String, u32> {
     let live = s.centre.tables().contacts().map(|contact| contact.id.to_string());
     let mut places = BTreeMap::new();
-    closed(s).into_iter().chain(live).for_each(|id| *places.entry(id).or_default() += 1);
+    closed_contacts(s).into_iter().chain(live).for_each(|id| *places.entry(id).or_default() += 1);
     places
 }
 
@@ -124,14 +127,14 @@ pub(super) fn check_time(s: &Scene) -> Result<(), String> {
             *spent.entry(agent).or_insert(0) += time.handling.0 + time.available.0;
         }
     }
-    match spent.into_iter().find(|(_, spent)| *spent > s.now - MORNING) {
+    match spent.into_iter().find(|(_, spent)| *spent > s.now - MORNING_MS) {
         Some((agent, _)) => Err(format!("{agent} worked longer than there was time")),
         None => Ok(()),
     }
 }
 
-/// Runs one scenario after applying `change` to the state machine. An error describes the violated
-/// invariant.
+/// Runs one random partition scenario after applying `change` to the state machine. An error
+/// describes the violated invariant.
 fn run_scenario(seed: u64, change: impl FnOnce(&mut acd::Centre)) -> Result<(), String> {
     let (mut chance, mut kyiv, mut lviv) = (CommandGenerator::new(seed), Side::KYIV, Side::LVIV);
     let mut s = centre();
@@ -186,7 +189,7 @@ fn run_scenario(seed: u64, change: impl FnOnce(&mut acd::Centre)) -> Result<(), 
     if let Some(id) = acknowledged.iter().find(|id| places.get(*id) != Some(&1)) {
         return Err(format!("{id} is there {:?} times", places.get(id)));
     }
-    let closed = closed(&s).len() as u32;
+    let closed = closed_contacts(&s).len() as u32;
     let ended: u32 = offered_by_interval(&s).into_iter().map(|(_, ended)| ended).sum();
     if ended != closed {
         return Err(format!("{ended} were counted of {closed}"));

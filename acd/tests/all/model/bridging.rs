@@ -47,7 +47,7 @@ impl Model {
     }
 
     pub fn on_bridged(&mut self, who: &PrincipalId, id: &ContactId, token: OfferToken) -> Outcome {
-        if !self.own_contact(who, id)? {
+        if !self.check_contact_owner(who, id)? {
             let same = self.find_closed(id).is_some_and(|c| c.token == Some(token));
             return if same { Ok(Reply::Done) } else { Err(self.closed_or_unknown(id)) };
         }
@@ -62,8 +62,8 @@ impl Model {
         Ok(Reply::Done)
     }
 
-    /// Adjusts a bridge failure: a phone at another site says nothing about the site where its
-    /// agent works.
+    /// Adjusts the reason for a bridge failure, because a failure of a phone at another site says
+    /// nothing about the site where its agent works.
     fn adjust_failure(
         &self,
         agent: &AgentId,
@@ -85,7 +85,7 @@ impl Model {
         token: OfferToken,
         why: Option<BridgeFailure>,
     ) -> Outcome {
-        if !self.own_contact(who, id)? {
+        if !self.check_contact_owner(who, id)? {
             return Err(self.closed_or_unknown(id));
         }
         if self.is_foreign_report(who, id, token) {

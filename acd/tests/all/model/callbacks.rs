@@ -89,7 +89,7 @@ impl Model {
         if self.feature_level < 3 {
             return;
         }
-        for contact in self.pick(|c| c.queue == *queue, Contact::queue_position) {
+        for contact in self.select_contacts(|c| c.queue == *queue, Contact::queue_position) {
             let found = self.c(&contact);
             if found.stage == Stage::Queued && found.queueing_channel() == Channel::Callback {
                 self.start_waiting(&contact);
@@ -111,7 +111,7 @@ impl Model {
         queues.sort_by_key(|queue| queue.seq);
         let queues: Vec<_> = queues.into_iter().map(|queue| queue.config.id.clone()).collect();
         queues.iter().for_each(|queue| self.review_callbacks(queue));
-        for id in self.pick(|c| c.stage == Stage::Stranded, Contact::queue_position) {
+        for id in self.select_contacts(|c| c.stage == Stage::Stranded, Contact::queue_position) {
             let Some(contact) = self.contacts.get(&id) else { continue };
             if contact.queueing_channel() != Channel::Callback {
                 continue;
@@ -138,7 +138,7 @@ impl Model {
     }
 
     pub fn withdraw_callback(&mut self, who: &PrincipalId, id: &ContactId) -> Outcome {
-        if !self.own_contact(who, id)? {
+        if !self.check_contact_owner(who, id)? {
             let existing = self.find_closed(id).is_some();
             return if existing {
                 Ok(Reply::Done)
@@ -221,8 +221,8 @@ impl Model {
             return;
         }
         let is_attached = self.ingresses.get(ingress).is_some_and(|nodes| !nodes.is_empty());
-        let city = self.connector_site(ingress).filter(|_| is_attached);
-        if city.is_some() {
+        let site_name = self.connector_site(ingress).filter(|_| is_attached);
+        if site_name.is_some() {
             self.expedite_callbacks(ingress);
         }
         let waits = |c: &Contact| {
@@ -231,14 +231,14 @@ impl Model {
             let is_left = c.deadline.is_some_and(|deadline| deadline >= c.wait_deadline)
                 && self.attended() >= c.callback.unwrap_or_default().called_until
                 && self.is_replaceable(&c.ingress);
-            is_stranded && (c.ingress == *ingress || city.is_some() && is_left)
+            is_stranded && (c.ingress == *ingress || site_name.is_some() && is_left)
         };
-        for id in self.pick(waits, Contact::queue_position) {
+        for id in self.select_contacts(waits, Contact::queue_position) {
             if !self.contacts.contains_key(&id) {
                 continue;
             }
             if self.c(&id).ingress != *ingress {
-                let site = city.clone().expect("the connector has a site");
+                let site = site_name.clone().expect("the connector has a site");
                 self.assign_connector(&id, ingress.clone(), site);
             }
             self.emit_contact_event(&id, ContactEvent::Resumed);
@@ -254,7 +254,7 @@ impl Model {
             let is_later = c.unreported_retry_time().is_some_and(|until| until > soon);
             c.ingress == *connector && !has_hung_up && is_later
         };
-        for id in self.pick(waits, Contact::queue_position) {
+        for id in self.select_contacts(waits, Contact::queue_position) {
             self.schedule(&id, soon);
         }
     }
@@ -281,7 +281,7 @@ impl Model {
             let called_until = c.callback.unwrap_or_default().called_until;
             connectors.contains(&c.ingress) && called_until.0 > 0
         };
-        for id in self.pick(may_talk, Contact::queue_position) {
+        for id in self.select_contacts(may_talk, Contact::queue_position) {
             let contact = self.c(&id).clone();
             let callback = self.cm(&id).callback.get_or_insert_default();
             callback.called_until = Default::default();
@@ -305,7 +305,7 @@ impl Model {
     }
 
     /// Assigns a callback to the next connector, round-robin by name. Skips connectors at
-    /// out-of-service sites if there are others.
+    /// out-of-service sites unless no other connector exists.
     pub fn assign_next_connector(&mut self, id: &ContactId) -> bool {
         let own = self.c(id).ingress.clone();
         if !self.is_replaceable(&own) {

@@ -188,7 +188,11 @@ impl Model {
     }
 
     /// Checks that `who` owns or owned the contact, and returns whether it is live.
-    pub fn own_contact(&mut self, who: &PrincipalId, id: &ContactId) -> Result<bool, Rejection> {
+    pub fn check_contact_owner(
+        &mut self,
+        who: &PrincipalId,
+        id: &ContactId,
+    ) -> Result<bool, Rejection> {
         self.fire_overdue_contact(id);
         if let Some(contact) = self.contacts.get(id) {
             self.check_owner(who, contact.ingress.as_str())?;

@@ -117,8 +117,8 @@ impl Model {
         })
     }
 
-    /// Ends the agent's part in a conference and leaves the customer to a connected colleague.
-    /// Returns `None` if there is none.
+    /// Removes the agent from a conference and leaves the customer with a connected colleague.
+    /// Returns `None` if there is no such colleague.
     pub fn leave_conference(&mut self, id: &ContactId, command: &WorkCommand) -> Option<Outcome> {
         let (disposition, resolved, wraps_up) = match command {
             WorkCommand::End { .. } => (None, None, true),

@@ -24,9 +24,9 @@ use super::{Model, Outcome, unknown_object};
 pub fn check_revision(
     id: &str,
     expected: Option<Revision>,
-    is: Option<u64>,
+    actual_revision: Option<u64>,
 ) -> Result<(), Rejection> {
-    let actual = Revision(is.unwrap_or(0));
+    let actual = Revision(actual_revision.unwrap_or(0));
     match expected {
         Some(expected) if expected != actual => {
             Err(Rejection::StaleRevision { id: id.into(), expected, actual })
@@ -50,7 +50,7 @@ pub fn within(duration: Millis, min: u64) -> Result<(), Rejection> {
 
 /// Returns the assignments with `from` replaced by `to`, keeping the better grade if both are
 /// present.
-pub fn merged(queues: &[Assignment], from: &QueueId, to: &QueueId) -> Vec<Assignment> {
+pub fn merge_assignments(queues: &[Assignment], from: &QueueId, to: &QueueId) -> Vec<Assignment> {
     let mut merged: Vec<Assignment> = Vec::new();
     for assignment in queues {
         let queue = if assignment.queue == *from { to.clone() } else { assignment.queue.clone() };
@@ -78,7 +78,7 @@ impl Model {
     pub fn config_command(&mut self, command: ConfigCommand) -> Outcome {
         use ConfigCommand as C;
         match command {
-            C::Put(put) => self.put_whole(put),
+            C::Put(put) => self.put_object(put),
             C::PutQueue { config, expected } => self.put_queue(config, expected),
             C::DeleteQueue { queue, successor, expected } => {
                 self.delete_queue(&queue, successor.as_ref(), expected)
@@ -295,8 +295,9 @@ impl Model {
         Ok(provider)
     }
 
-    /// Applies a whole-object put, equivalent to the commands for its parts but atomic.
-    fn put_whole(&mut self, Put { rules: _, object, expected }: Put) -> Outcome {
+    /// Applies a put of an object with all its fields, which is equivalent to the separate commands
+    /// for those fields but atomic.
+    fn put_object(&mut self, Put { rules: _, object, expected }: Put) -> Outcome {
         use ConfigCommand as C;
         match object {
             Object::Queue(queue) => {

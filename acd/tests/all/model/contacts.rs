@@ -43,7 +43,7 @@ impl Model {
             }
             ContactCommand::SetRecording { contact, reference } => {
                 let what = ContactEvent::RecordingSet { reference: reference.clone() };
-                match self.own_contact(who, &contact)? {
+                match self.check_contact_owner(who, &contact)? {
                     true if self.is_called_by_another(who, &contact) => return Ok(Reply::Done),
                     true => {}
                     false if self.feature_level >= 3 => {
@@ -72,7 +72,7 @@ impl Model {
             }
             ContactCommand::RecordCsat { contact, score } => {
                 // The owner of a closed contact is remembered only for a while.
-                self.own_contact(who, &contact)?;
+                self.check_contact_owner(who, &contact)?;
                 let what = ContactEvent::CsatReceived { score };
                 self.events.push(Event::Contact { contact, what });
                 Ok(Reply::Done)
@@ -333,7 +333,7 @@ impl Model {
             (contact.about, contact.erased) = (customer.named(), customer.erased);
         }
         if contact.consult_of.is_none() {
-            self.name_customer(&mut contact);
+            self.copy_customer_identifiers(&mut contact);
         }
         let (id, seq) = (contact.id.clone(), acd::ids::Seq(contact.seq));
         let event = ContactEvent::Enqueued {
@@ -350,7 +350,7 @@ impl Model {
     }
 
     /// Copies the configured customer attributes into the standard `customer` attribute.
-    fn name_customer(&self, contact: &mut Contact) {
+    fn copy_customer_identifiers(&self, contact: &mut Contact) {
         for attribute in &self.customer_attributes {
             let Some(value) = contact.attributes.value(attribute.as_str()) else { continue };
             if !acd::record::customers(contact.channel, &contact.attributes).contains(&value) {
@@ -378,8 +378,8 @@ impl Model {
         is_connector && contact.channel == Channel::Callback && contact.ingress != *who
     }
 
-    /// Returns whether `who` reports on the latest attempt of another connector's callback while
-    /// that connector is attached to report it.
+    /// Returns whether `who` is reporting on the latest attempt of a callback whose own connector
+    /// is a different one and is still attached to report it.
     pub fn is_foreign_report(&self, who: &PrincipalId, id: &ContactId, token: OfferToken) -> bool {
         let contact = self.c(id);
         let latest = match contact.stage {
@@ -394,7 +394,7 @@ impl Model {
     }
 
     fn hang_up(&mut self, who: &PrincipalId, id: &ContactId) -> Outcome {
-        if !self.own_contact(who, id)? {
+        if !self.check_contact_owner(who, id)? {
             let existing = self.find_closed(id).is_some();
             return if existing {
                 Ok(Reply::Done)
@@ -432,7 +432,7 @@ impl Model {
         id: &ContactId,
         not_before: Option<LogTime>,
     ) -> Outcome {
-        if !self.own_contact(who, id)? {
+        if !self.check_contact_owner(who, id)? {
             return Err(self.closed_or_unknown(id));
         }
         let contact = self.c(id);

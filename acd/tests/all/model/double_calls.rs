@@ -98,7 +98,7 @@ impl Model {
                 && names(c).iter().any(|name| customer.contains(name))
                 && !self.is_on_another_call(&c.id)
         };
-        for id in self.pick(is_due, Contact::queue_position) {
+        for id in self.select_contacts(is_due, Contact::queue_position) {
             self.review_held(&id);
         }
     }
@@ -123,7 +123,8 @@ impl Model {
             self.call_leases.remove(&(number.clone(), contact));
             return self.release_callbacks_of(&[number], None);
         }
-        let customer_calls = self.pick(|c| names(c).contains(&number), Contact::queue_position);
+        let customer_calls =
+            self.select_contacts(|c| names(c).contains(&number), Contact::queue_position);
         self.call_leases.insert((number, contact), self.attended().plus(limits::OPEN_LINE_FOR));
         self.hold_callbacks(&customer_calls);
     }
@@ -135,7 +136,7 @@ impl Model {
                 && is_pending_callback(c)
                 && !self.is_ingress_lost(&c.ingress)
         };
-        for other in self.pick(is_called, Contact::queue_position) {
+        for other in self.select_contacts(is_called, Contact::queue_position) {
             if let Some(callback) = &mut self.cm(&other).callback {
                 callback.called_until = Default::default();
             }
@@ -161,7 +162,7 @@ impl Model {
         };
         let is_target =
             |c: &Contact| others.contains(&c.id) && is_pending_callback(c) && is_too_soon(c);
-        for other in self.pick(is_target, Contact::queue_position) {
+        for other in self.select_contacts(is_target, Contact::queue_position) {
             if let Some(callback) = &mut self.cm(&other).callback {
                 callback.held = false;
             }
@@ -194,10 +195,10 @@ impl Model {
             })
     }
 
-    /// Returns whether `one` may have a call on the phone of `other`.
-    fn shares_phone(&self, one: &AgentId, other: &AgentId) -> bool {
+    /// Returns whether `agent` may have a call on the phone of `other`.
+    fn shares_phone(&self, agent: &AgentId, other: &AgentId) -> bool {
         let phone = self.own_phone(other).map(phone_key);
-        one != other && phone.is_some_and(|phone| self.phones_of(one).contains(&phone))
+        agent != other && phone.is_some_and(|phone| self.phones_of(agent).contains(&phone))
     }
 
     /// Returns the phones on which an agent may have a call.
@@ -233,8 +234,8 @@ impl Model {
         }
     }
 
-    /// Returns whether the phone may have rung for an offer. It has not if its connector reports
-    /// another call.
+    /// Returns whether the agent's phone may have rung for an offer. It cannot have if its
+    /// connector reports another call on it.
     pub fn was_rung(&self, id: &AgentId) -> bool {
         let agent = &self.agents[id];
         self.feature_level < 4 || !agent.phone_in_use || agent.pending.is_none()
@@ -245,7 +246,8 @@ impl Model {
         self.ingresses.keys().any(|name| self.connector_site(name).as_ref() == Some(site))
     }
 
-    /// Handles a conversation that is given up but may still be in progress.
+    /// Handles a conversation that the cluster has stopped tracking but that may still be in
+    /// progress.
     pub fn on_conversation_lost(&mut self, id: &ContactId) {
         let contact = self.c(id).clone();
         let agent = contact.with.clone().expect("an agent").agent;

@@ -241,7 +241,8 @@ impl Model {
         }
     }
 
-    /// Records the time that passed before an entry.
+    /// Records the gap since the previous log entry as the running drill's longest stall, if it is
+    /// the longest so far.
     pub fn record_stall(&mut self) {
         let (from, still) = (self.previous, Millis(self.now.0 - self.previous.0));
         if let Some(drill) = self.drills.iter_mut().find(|d| d.ended.is_none())
@@ -264,15 +265,15 @@ impl Model {
 
     fn record_drill_event(&self, drill: &mut Drill, event: Event) {
         let now = self.now;
-        let city = drill.plan.site().clone();
+        let site_name = drill.plan.site().clone();
         let is_failing = drill.aborted.is_none() && now < drill.until;
         let facts = &mut drill.facts;
         let was_there = |agent: &AgentId| {
             let session = self.agents.get(agent).and_then(|a| a.session.as_ref());
-            session.is_some_and(|s| s.site == city)
+            session.is_some_and(|s| s.site == site_name)
         };
         match event {
-            Event::Site { site, state } if site == city => {
+            Event::Site { site, state } if site == site_name => {
                 let is_gone = matches!(state, SiteState::Suspect | SiteState::Lost);
                 if is_gone && is_failing {
                     facts.active = None;
@@ -292,7 +293,7 @@ impl Model {
                 facts.leader = Some(NewLeader { node: leader, site, at: now, gap });
             }
             Event::Contact { contact, what: ContactEvent::Offered { site, .. } }
-                if is_failing && site != city =>
+                if is_failing && site != site_name =>
             {
                 facts.offer = facts.offer.or(Some(now));
                 let last = self.contacts.get(&contact).and_then(|c| c.past_offers.last());
@@ -317,7 +318,7 @@ impl Model {
                 facts.agents_unreachable += u32::from(was_there(&agent));
             }
             Event::Agent { what: AgentEvent::LoggedIn { site, .. }, .. } => {
-                facts.log_ins_elsewhere += u32::from(is_failing && site != city);
+                facts.log_ins_elsewhere += u32::from(is_failing && site != site_name);
             }
             _ => {}
         }

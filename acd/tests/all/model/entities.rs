@@ -77,7 +77,7 @@ pub struct Contact {
     pub wait_deadline: AttendedTime,
     pub review: Option<LogTime>,
     pub stage: Stage,
-    /// The deadline of the stage. `None` while queued or scheduled.
+    /// The deadline of the contact's current stage. `None` while queued or scheduled.
     pub deadline: Option<AttendedTime>,
     pub with: Option<Engagement>,
     pub past_offers: Vec<PastOffer>,
@@ -103,7 +103,7 @@ pub struct Contact {
     pub about: Attributes,
     /// The customer's hash, if the customer was erased after the contact arrived.
     pub erased: Option<u128>,
-    /// The complete history.
+    /// The contact's complete event history.
     pub history: Vec<HistoryEntry>,
     /// Number of history events already recorded in chunks.
     pub recorded: usize,
@@ -258,7 +258,7 @@ pub struct Agent {
     pub previous_phone: Option<Phone>,
     pub teams: Vec<TeamId>,
     pub options: AgentOptions,
-    /// The agent's eligibility and free media at the end of the last matching.
+    /// The agent's eligibility and available media at the end of the last matching pass.
     pub last_matched: Option<(Eligibility, Media)>,
 }
 

@@ -41,26 +41,31 @@ impl Model {
     /// Lists recordings and contacts of an erased customer for deletion, newest first.
     fn list_for_deletion(
         &mut self,
-        who: u128,
+        customer_hash: u128,
         index: u64,
         recordings: &[Label],
         contacts: &[ContactId],
     ) {
-        let (_, named, others) = self.erased.1.remove(&who).unwrap_or_default();
+        let (_, named, others) = self.erased.1.remove(&customer_hash).unwrap_or_default();
         let mut all = recordings.to_vec();
         all.extend(named.into_iter().filter(|existing| !recordings.contains(existing)));
         let mut ids = contacts.to_vec();
         ids.extend(others.into_iter().filter(|existing| !contacts.contains(existing)));
-        self.erased.1.insert(who, (index, all, ids));
+        self.erased.1.insert(customer_hash, (index, all, ids));
     }
 
     /// Removes all customer data from a contact's record.
-    pub fn anonymise(&mut self, record: &mut ContactRecord, who: u128) {
+    pub fn anonymise(&mut self, record: &mut ContactRecord, customer_hash: u128) {
         (record.attributes, record.about) = (Attributes::default(), Attributes::default());
         record.notes = None;
         let recordings: Vec<Label> = record.recording.take().into_iter().collect();
-        let (index, ..) = self.erased.1[&who];
-        self.list_for_deletion(who, index, &recordings, std::slice::from_ref(&record.contact));
+        let (index, ..) = self.erased.1[&customer_hash];
+        self.list_for_deletion(
+            customer_hash,
+            index,
+            &recordings,
+            std::slice::from_ref(&record.contact),
+        );
     }
 
     /// Returns whether a contact belongs to an erased customer.

@@ -50,7 +50,7 @@ impl Model {
         Ok(reply)
     }
 
-    /// Ends the agent's part in a conference with an external party.
+    /// Removes the agent from a conference, leaving the customer with the external party.
     pub fn leave_to_external(&mut self, id: &ContactId) {
         let number = self.conference_legs(id).into_iter().find_map(|consult| {
             match &self.c(&consult).request {

@@ -26,7 +26,7 @@ impl Model {
         &mut self,
         id: &ContactId,
         first: (QueueId, Millis),
-        what: HistoryEvent,
+        event: HistoryEvent,
     ) {
         if self.feature_level < 3 {
             return;
@@ -44,7 +44,7 @@ impl Model {
                 contact.recorded += 1;
             }
         }
-        contact.history.push(HistoryEntry { after, what });
+        contact.history.push(HistoryEntry { after, what: event });
     }
 
     pub fn record_event(&mut self, id: &ContactId, event: &ContactEvent) {
@@ -141,7 +141,7 @@ impl Contact {
             queue: queues(history).last()?,
             entered: history.iter().rfind(|event| is_queue_entry(event))?.after,
             is_call: self.was_outbound(history),
-            with: with_agent(history),
+            with: final_engagement(history),
             wrap_ups: self.wrap_ups(history),
         };
         let agents = (0..history.len()).filter(|at| is(history, *at, SimpleEvent::Connected));
@@ -159,14 +159,14 @@ impl Contact {
         })
     }
 
-    /// Returns whether the contact was still an outbound call at the end of `way`.
+    /// Returns whether the contact was still an outbound call at the end of `history`.
     fn was_outbound(&self, history: &[HistoryEntry]) -> bool {
         let came_as = self.origin.as_ref().map_or(self.channel, |origin| origin.channel);
         let is_transfer = |event: &HistoryEntry| matches!(event.what, HistoryEvent::Transferred(_));
         came_as == Channel::Outgoing && !history.iter().any(is_transfer)
     }
 
-    /// Returns the wrap-ups after transfers that are still in progress at the end of `way`.
+    /// Returns the wrap-ups after transfers that are still in progress at the end of `history`.
     fn wrap_ups(&self, history: &[HistoryEntry]) -> Vec<OpenWrapUp> {
         let mut open: Vec<OpenWrapUp> = Vec::new();
         for (at, event) in history.iter().enumerate() {
@@ -219,8 +219,8 @@ fn last_offer(history: &[HistoryEntry]) -> Option<(usize, AgentId, SiteId)> {
     })
 }
 
-/// Returns the offer or conversation in progress at the end of `way`.
-fn with_agent(history: &[HistoryEntry]) -> Option<WithAgent> {
+/// Returns the offer or conversation in progress at the end of `history`.
+fn final_engagement(history: &[HistoryEntry]) -> Option<WithAgent> {
     let (at, agent, site) = last_offer(history)?;
     let since = &history[at..];
     let is_over = |event: &HistoryEntry| {
@@ -244,10 +244,10 @@ fn with_agent(history: &[HistoryEntry]) -> Option<WithAgent> {
     Some(WithAgent { agent, site, answered, held, hold, over })
 }
 
-/// Returns the first distinct items, up to the limit.
-fn first_distinct<T: PartialEq>(all: impl Iterator<Item = T>) -> Vec<T> {
+/// Returns the first `limits::PASSED_MAX` distinct items.
+fn first_distinct<T: PartialEq>(items: impl Iterator<Item = T>) -> Vec<T> {
     let mut first = Vec::new();
-    for one in all {
+    for one in items {
         if first.len() < limits::PASSED_MAX && !first.contains(&one) {
             first.push(one);
         }

@@ -24,7 +24,7 @@ impl Model {
         existing.is_some_and(|subject| is_revoked(subject, is_nobody))
     }
 
-    /// Returns whether an admin other than `but` has a valid, unexpired certificate.
+    /// Returns whether an admin other than `except` has a valid, unexpired certificate.
     pub fn other_admin_can_act(&self, except: &PrincipalId) -> bool {
         let mut admins = self.principals.iter().filter(|(_, p)| p.roles.contains(Role::Admin));
         admins.any(|(id, _)| {
@@ -222,7 +222,7 @@ impl Model {
         }
     }
 
-    /// Removes the credentials of all names that have neither roles nor an IdP assertion.
+    /// Removes the credentials of all principals that have neither roles nor an IdP assertion.
     pub fn prune_roleless(&mut self) {
         let names = self.subjects.iter().map(|subject| subject.id.clone());
         let is_nobody = |id: &PrincipalId| {
@@ -359,9 +359,9 @@ fn invalidates_any(before: &CertificateSubject, after: &CertificateSubject) -> b
     (0..50).chain([u128::MAX]).any(is_lost)
 }
 
-/// Returns whether a name has no valid certificate. `is_nobody` means that it has no explicitly
-/// granted role.
-fn is_revoked(subject: &CertificateSubject, is_nobody: bool) -> bool {
+/// Returns whether `subject` has no valid certificate. `has_no_role` means that it has no
+/// explicitly granted role.
+fn is_revoked(subject: &CertificateSubject, has_no_role: bool) -> bool {
     subject.certificates.is_empty()
-        && subject.unlisted.as_ref().is_none_or(|unlisted| unlisted.barred && is_nobody)
+        && subject.unlisted.as_ref().is_none_or(|unlisted| unlisted.barred && has_no_role)
 }

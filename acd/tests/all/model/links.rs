@@ -36,9 +36,10 @@ impl Model {
     }
 
     fn requeue_at_site(&mut self, site: &SiteId) {
-        for contact in
-            self.pick(|c| c.site == *site && c.stage == Stage::Queued, Contact::queue_position)
-        {
+        for contact in self.select_contacts(
+            |c| c.site == *site && c.stage == Stage::Queued,
+            Contact::queue_position,
+        ) {
             self.start_waiting(&contact);
         }
     }

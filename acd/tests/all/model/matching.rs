@@ -19,7 +19,8 @@ struct Fit {
     step: usize,
     grade: Grade,
     remote: bool,
-    /// Negated so that more skill sorts first. Zero unless the queue's strategy is most skilled.
+    /// The sum of the agent's skill levels, negated so that more skill sorts first. Zero unless the
+    /// queue's strategy is most skilled.
     skill: i32,
 }
 
@@ -82,8 +83,8 @@ impl Model {
         self.offer(contact, &agent, reason);
     }
 
-    /// Returns the agents who gained capacity since the last matching, longest idle first. Also
-    /// clears preferences for agents who are absent.
+    /// Returns the agents who gained capacity since the last matching pass, longest idle first.
+    /// Also clears contacts' preferences for agents who are absent.
     fn take_newly_available(&mut self) -> Vec<AgentId> {
         self.release_previous_phones();
         for agent in self.agents_by_seq() {
@@ -91,7 +92,7 @@ impl Model {
                 let wanted = c.preferred.as_ref().is_some_and(|(who, _)| *who == agent);
                 wanted && c.stage == Stage::Queued && !self.can_wait_for(&agent, &c.id)
             };
-            for contact in self.pick(wants, Contact::queue_position) {
+            for contact in self.select_contacts(wants, Contact::queue_position) {
                 self.start_waiting(&contact);
             }
         }

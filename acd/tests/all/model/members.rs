@@ -363,21 +363,22 @@ impl Model {
         Ok(Reply::Revised { revision: Revision(self.members_revision) })
     }
 
-    /// Rejects a change that leaves no voter, or fewer voters unless `fewer` is set.
+    /// Rejects a membership change that leaves no voter, or fewer voters unless `allow_fewer` is
+    /// set.
     fn check_voters(
         &self,
         node: NodeId,
         changed: Option<&Node>,
-        fewer: bool,
+        allow_fewer: bool,
     ) -> Result<(), Rejection> {
         let mut then_nodes = self.nodes.clone();
         then_nodes.remove(&node);
         then_nodes.extend(changed.map(|changed| (node, changed.clone())));
-        let (now, then) = (voters_of(&self.nodes), voters_of(&then_nodes));
+        let (now, then) = (intended_voter_count(&self.nodes), intended_voter_count(&then_nodes));
         if then == 0 {
             return Err(Rejection::LastVoter);
         }
-        if !fewer && then < now {
+        if !allow_fewer && then < now {
             return Err(Rejection::FewerVoters { now, then });
         }
         Ok(())
@@ -386,7 +387,7 @@ impl Model {
 
 /// Returns the intended number of voters: five or three if no site would then hold a quorum alone,
 /// otherwise the largest of five, three or one for which a single site can hold a quorum.
-fn voters_of(nodes: &BTreeMap<NodeId, Node>) -> u64 {
+fn intended_voter_count(nodes: &BTreeMap<NodeId, Node>) -> u64 {
     let mut sites: BTreeMap<&SiteId, u64> = BTreeMap::new();
     for node in nodes.values() {
         if !node.leaving && matches!(node.role, NodeRole::Voter | NodeRole::Witness) {

@@ -97,14 +97,14 @@ pub struct Model {
     pub agents: BTreeMap<AgentId, Agent>,
     pub queues: BTreeMap<QueueId, Queue>,
     pub sites: BTreeMap<SiteId, Site>,
-    /// Name and revision.
+    /// The name and revision of each skill.
     pub skills: BTreeMap<SkillId, (Label, u64)>,
     pub calendars: BTreeMap<CalendarId, CalendarEntry>,
     pub principals: BTreeMap<PrincipalId, Principal>,
     pub nodes: BTreeMap<NodeId, Node>,
     pub members_revision: u64,
     pub tokens: Vec<JoinToken>,
-    /// The member that each replacement token replaces, by token id.
+    /// The member that each node replacement token replaces, by token id.
     pub replacements: BTreeMap<u64, NodeId>,
     /// Epoch and time of the last recovery.
     pub recovery: Option<(u64, LogTime)>,
@@ -118,9 +118,9 @@ pub struct Model {
     pub alarms: Vec<Alarm>,
     /// Timetable rules, each with whether it is still in force.
     pub timetables: BTreeMap<Option<CalendarId>, (Rules, bool)>,
-    /// List entries with their revisions.
+    /// Break reason and disposition codes, each with its revision.
     pub codes: BTreeMap<(CodeList, ChoiceId), (CodeConfig, u64)>,
-    /// The hash key and the erased customers.
+    /// The key used to hash customer identifiers, and the erased customers.
     pub erased: (Option<u128>, Erased),
     pub ssh_keys: BTreeMap<PublicKey, SshKey>,
     /// Sign-in sessions.
@@ -131,8 +131,8 @@ pub struct Model {
     pub assertions: BTreeMap<PrincipalId, IdpAssertion>,
     /// The time until which each customer counts as on the line, by customer and contact.
     pub call_leases: BTreeMap<(String, ContactId), acd::time::AttendedTime>,
-    /// Every ingress that has ever had a stream. An empty set means that the ingress is
-    /// disconnected.
+    /// The nodes to which each ingress has streams. Includes every ingress that has ever had a
+    /// stream; an empty set means that it is disconnected.
     pub ingresses: BTreeMap<PrincipalId, BTreeSet<NodeId>>,
     pub closed: Vec<ClosedEntry>,
     pub requests: Vec<AnsweredRequest>,
@@ -148,7 +148,8 @@ pub struct Model {
     /// The agent whose state a supervisor is currently setting, and that supervisor.
     state_setter: Option<(AgentId, PrincipalId)>,
     pub events: Vec<Event>,
-    /// Contacts that started waiting or whose demand changed.
+    /// Contacts that need matching, because they started waiting or their routing requirements
+    /// changed.
     to_match: Vec<ContactId>,
 }
 
@@ -488,14 +489,14 @@ impl Model {
         with.filter(|with| with.site == *site).count() as u32
     }
 
-    /// Returns the contacts that satisfy `test`, sorted by the key `by`.
-    fn pick<K: Ord>(
+    /// Returns the ids of the contacts that satisfy `predicate`, sorted by `sort_key`.
+    fn select_contacts<K: Ord>(
         &self,
-        test: impl Fn(&Contact) -> bool,
-        by: impl Fn(&Contact) -> K,
+        predicate: impl Fn(&Contact) -> bool,
+        sort_key: impl Fn(&Contact) -> K,
     ) -> Vec<ContactId> {
-        let mut found: Vec<&Contact> = self.contacts.values().filter(|c| test(c)).collect();
-        found.sort_by_key(|c| by(c));
+        let mut found: Vec<&Contact> = self.contacts.values().filter(|c| predicate(c)).collect();
+        found.sort_by_key(|c| sort_key(c));
         found.into_iter().map(|c| c.id.clone()).collect()
     }
 

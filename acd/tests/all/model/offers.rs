@@ -32,7 +32,8 @@ impl Model {
         self.ring(id, false);
     }
 
-    /// Ends an agent's part in a contact that continues, leaving it unassigned.
+    /// Ends an agent's offer or conversation for a contact that stays live, leaving the contact
+    /// unassigned.
     pub fn end_offer(&mut self, id: &ContactId, end: OfferEnd) {
         let now = self.now;
         let with = self.c(id).with.clone().expect("the contact has an agent");
@@ -132,7 +133,7 @@ impl Model {
         (agent.idle, agent.idle_since, agent.occupancy_ppm) = (idle, now, occupancy);
     }
 
-    /// Accounts for the agent's time since the last call.
+    /// Adds the time since the agent's time was last accounted for to the agent's counters.
     pub fn account_time(&mut self, agent: &AgentId) {
         let now = self.now;
         let busy = self.is_busy(agent);

@@ -85,7 +85,8 @@ impl Model {
         Ok(reply)
     }
 
-    /// Returns an attached connector of `site`: `who` if it qualifies, otherwise the first.
+    /// Returns an attached connector of `site`: `who` if it qualifies, otherwise the first one
+    /// found.
     pub fn connector_at(&self, site: &str, who: &PrincipalId) -> Result<PrincipalId, Rejection> {
         let mut found = Vec::new();
         for (id, nodes) in &self.ingresses {

@@ -10,7 +10,7 @@ use acd::rejection::Rejection;
 use acd::time::LogTime;
 
 use super::callbacks::Admission;
-use super::config::{check_revision, check_unused, merged};
+use super::config::{check_revision, check_unused, merge_assignments};
 use super::entities::{Contact, Queue, Stage};
 use super::{Model, Outcome, unknown_object};
 
@@ -114,8 +114,8 @@ impl Model {
         false
     }
 
-    /// Updates a queue. Waiting contacts adopt the new demands and keep their step, clamped to the
-    /// number of steps.
+    /// Updates a queue. Waiting contacts adopt the new routing requirements and keep their routing
+    /// step, clamped to the number of steps.
     fn change_queue(&mut self, config: QueueConfig) {
         let id = config.id.clone();
         let last_step = config.steps.len() - 1;
@@ -126,14 +126,14 @@ impl Model {
         }
         queue.config = config;
         queue.revision += 1;
-        for contact in self.pick(|c| c.queue == id, Contact::queue_position) {
+        for contact in self.select_contacts(|c| c.queue == id, Contact::queue_position) {
             let step = self.c(&contact).step.min(last_step);
             self.cm(&contact).step = step;
             if self.c(&contact).stage == Stage::Queued {
                 self.start_waiting(&contact);
             }
         }
-        for contact in self.pick(|c| c.queue == id, Contact::queue_position) {
+        for contact in self.select_contacts(|c| c.queue == id, Contact::queue_position) {
             self.review_held(&contact);
         }
     }
@@ -164,13 +164,13 @@ impl Model {
         self.emit_deleted(ObjectKind::Queue, id.as_str())
     }
 
-    /// Redirects contacts, agents and queues to the successor.
+    /// Redirects the contacts, agents and queues that refer to queue `id` to its successor `to`.
     fn redirect_to_successor(&mut self, id: &QueueId, to: &QueueId) -> Result<(), Rejection> {
         let taken = self.find_queue(to)?.config.clone();
         if id == to {
             return Err(Rejection::InvalidConfig { what: "a queue cannot succeed itself" });
         }
-        let contacts = self.pick(|c| c.queue == *id, Contact::queue_position);
+        let contacts = self.select_contacts(|c| c.queue == *id, Contact::queue_position);
         if contacts.iter().any(|c| !self.c(c).is_accepted_by(&taken)) {
             return Err(Rejection::ChannelNotTaken { queue: to.as_str().into() });
         }
@@ -208,9 +208,9 @@ impl Model {
             if !found.config.queues.iter().chain(moved).any(|a| a.queue == *id) {
                 continue;
             }
-            found.config.queues = merged(&found.config.queues, id, to);
+            found.config.queues = merge_assignments(&found.config.queues, id, to);
             if let Some(moved) = &mut found.moved {
-                moved.queues = merged(&moved.queues, id, to);
+                moved.queues = merge_assignments(&moved.queues, id, to);
             }
             found.revision += 1;
             let revision = found.revision;
@@ -258,7 +258,7 @@ impl Model {
                 let waits = matches!(c.stage, Stage::Queued | Stage::Stranded);
                 c.queue == *id && waits && c.queueing_channel() != Channel::Callback
             };
-            for contact in self.pick(on_the_line, Contact::queue_position) {
+            for contact in self.select_contacts(on_the_line, Contact::queue_position) {
                 // This may be a consultation that just ended with its parent.
                 if self.contacts.contains_key(&contact) {
                     self.close_unanswered(&contact, Ending::Flushed);

@@ -258,7 +258,7 @@ impl Model {
                 let local = matches!(policy, SitePolicy::LocalFirst { .. });
                 local && c.site == *id && !c.spilled && c.stage == Stage::Queued
             };
-            for contact in self.pick(stuck, Contact::queue_position) {
+            for contact in self.select_contacts(stuck, Contact::queue_position) {
                 self.start_waiting(&contact);
             }
         }
@@ -343,7 +343,8 @@ impl Model {
         }
     }
 
-    /// Keeps the cordon and raises an alarm.
+    /// Handles a drain that expires while the site is unhealthy: keeps the site out of service and
+    /// raises an alarm.
     fn on_unhealthy_drain_expiry(&mut self, id: &SiteId, drain: Drain) {
         self.sm(id).drain = Some(Drain { expired: true, ..drain });
         self.events.push(Event::Alarm(Alarm::DrainExpiredUnwell { site: id.clone() }));
@@ -363,7 +364,7 @@ impl Model {
             None => c.site == *site,
         };
         let (mut withdrawn, mut live, mut waiting) = (0, 0, 0);
-        for id in self.pick(concerned, |c| c.seq) {
+        for id in self.select_contacts(concerned, |c| c.seq) {
             // Terminating a contact also ends its consultations.
             if !self.contacts.contains_key(&id) {
                 continue;

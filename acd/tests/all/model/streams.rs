@@ -66,7 +66,9 @@ impl Model {
         if !exists {
             self.ingresses.remove(ingress);
         }
-        for id in self.pick(|c| c.ingress == *ingress && c.channel.needs_ingress(), |c| c.seq) {
+        for id in
+            self.select_contacts(|c| c.ingress == *ingress && c.channel.needs_ingress(), |c| c.seq)
+        {
             match self.c(&id).stage {
                 Stage::Accepted if self.feature_level >= 3 => {}
                 Stage::Queued => self.strand(&id),
@@ -177,7 +179,7 @@ impl Model {
     }
 
     fn claim(&mut self, who: &PrincipalId, id: &ContactId, token: Option<OfferToken>) -> Verdict {
-        match self.own_contact(who, id) {
+        match self.check_contact_owner(who, id) {
             Err(_) => return Verdict::NotYours,
             Ok(false) if self.find_closed(id).is_some() => return Verdict::Closed,
             Ok(false) => return Verdict::Unknown,

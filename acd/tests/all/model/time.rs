@@ -35,43 +35,44 @@ enum DeadlineOwner {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Deadline {
     due: LogTime,
-    /// `false` sorts first, so attended time precedes log time.
+    /// Whether the deadline is in log time rather than attended time. `false` sorts first, so
+    /// attended-time deadlines fire first.
     on_log_clock: bool,
     owner: DeadlineOwner,
 }
 
 impl Model {
-    /// Calls `note` for each deadline with its due time, whether it is in log time, and its owner.
-    fn deadlines(&self, mut note: impl FnMut(LogTime, bool, &dyn Fn() -> DeadlineOwner)) {
+    /// Calls `visit` for each deadline with its due time, whether it is in log time, and its owner.
+    fn for_each_deadline(&self, mut visit: impl FnMut(LogTime, bool, &dyn Fn() -> DeadlineOwner)) {
         for site in self.sites.values() {
             let owner = || DeadlineOwner::Site(site.seq, site.config.id.clone());
             if let SiteState::Returning { until: Some(until) } = site.state {
-                note(until, true, &owner);
+                visit(until, true, &owner);
             }
             if let Some(drain) = site.drain {
                 // A drain's deadline does not fire while the site is lost.
                 if !drain.expired && !drain.deadline_passed && site.state != SiteState::Lost {
-                    note(drain.deadline, true, &owner);
+                    visit(drain.deadline, true, &owner);
                 }
                 if !drain.expired {
-                    note(drain.expiry, true, &owner);
+                    visit(drain.expiry, true, &owner);
                 }
             }
             for link in &site.failed_links {
-                note(link.until, true, &owner);
+                visit(link.until, true, &owner);
             }
             if let Some(at) = site.calls_over {
-                note(at, true, &owner);
+                visit(at, true, &owner);
             }
         }
         for queue in self.queues.values() {
             if let Some(until) = queue.closed_until {
-                note(until, true, &|| DeadlineOwner::Queue(queue.seq, queue.config.id.clone()));
+                visit(until, true, &|| DeadlineOwner::Queue(queue.seq, queue.config.id.clone()));
             }
         }
         for calendar in self.calendars.values() {
             if let Some(alarm) = calendar.alarm {
-                note(alarm, true, &|| {
+                visit(alarm, true, &|| {
                     DeadlineOwner::Calendar(calendar.seq, calendar.config.id.clone())
                 });
             }
@@ -79,13 +80,13 @@ impl Model {
         for agent in self.agents.values() {
             let owner = || DeadlineOwner::Agent(agent.seq, agent.config.id.clone());
             if let Presence::Unreachable { deadline, .. } = agent.presence {
-                note(LogTime(deadline.0).plus(self.gaps), false, &owner);
+                visit(LogTime(deadline.0).plus(self.gaps), false, &owner);
             }
             for transferred in &agent.transferred {
-                note(LogTime(transferred.deadline.0).plus(self.gaps), false, &owner);
+                visit(LogTime(transferred.deadline.0).plus(self.gaps), false, &owner);
             }
             if let Some(moved) = &agent.moved {
-                note(moved.until, true, &owner);
+                visit(moved.until, true, &owner);
             }
         }
         for contact in self.contacts.values() {
@@ -95,27 +96,27 @@ impl Model {
                 _ => contact.deadline,
             };
             if let Some(deadline) = deadline {
-                note(LogTime(deadline.0).plus(self.gaps), false, &owner);
+                visit(LogTime(deadline.0).plus(self.gaps), false, &owner);
             }
             if let Some(review) = contact.review {
-                note(review, true, &owner);
+                visit(review, true, &owner);
             }
         }
     }
 
     pub fn next_deadline(&self) -> Option<LogTime> {
         let mut next: Option<LogTime> = None;
-        self.deadlines(|due, _, _| next = Some(next.map_or(due, |next| next.min(due))));
+        self.for_each_deadline(|due, _, _| next = Some(next.map_or(due, |next| next.min(due))));
         next
     }
 
-    /// Returns the first due deadline whose owner satisfies `of`.
-    fn first_due(&self, of: impl Fn(&DeadlineOwner) -> bool) -> Option<Deadline> {
+    /// Returns the first due deadline whose owner satisfies `predicate`.
+    fn first_due(&self, predicate: impl Fn(&DeadlineOwner) -> bool) -> Option<Deadline> {
         let mut first: Option<Deadline> = None;
-        self.deadlines(|due, on_log_clock, owner| {
+        self.for_each_deadline(|due, on_log_clock, owner| {
             if due <= self.now {
                 let found = Deadline { due, on_log_clock, owner: owner() };
-                if of(&found.owner) && first.as_ref().is_none_or(|first| found < *first) {
+                if predicate(&found.owner) && first.as_ref().is_none_or(|first| found < *first) {
                     first = Some(found);
                 }
             }
@@ -135,10 +136,10 @@ impl Model {
         }
     }
 
-    /// Fires the overdue deadlines, left by an overfull entry, whose owner satisfies `of`. They
-    /// must precede any command on that owner.
-    fn fire_overdue(&mut self, of: impl Fn(&DeadlineOwner) -> bool) {
-        while let Some(first) = self.first_due(&of) {
+    /// Fires the overdue deadlines whose owner satisfies `predicate`. Such deadlines remain when a
+    /// log entry exceeds its deadline limit, and must fire before any command on that owner.
+    fn fire_overdue(&mut self, predicate: impl Fn(&DeadlineOwner) -> bool) {
+        while let Some(first) = self.first_due(&predicate) {
             self.fire(first);
             self.settle();
         }
@@ -154,8 +155,8 @@ impl Model {
         self.fire_overdue(|owner| matches!(owner, DeadlineOwner::Agent(_, agent) if agent == id));
     }
 
-    /// Fires the overdue deadlines of a command's agent, queue or site. Those of contacts fire on
-    /// lookup.
+    /// Fires the overdue deadlines of a command's agent, queue or site. A contact's overdue
+    /// deadlines fire when it is looked up.
     pub fn fire_overdue_subject(&mut self, command: &Command) {
         use ConfigCommand as C;
         let agent = |id: &AgentId| Some(id.as_str().to_owned());
@@ -453,7 +454,7 @@ impl Model {
         Ok(())
     }
 
-    /// Adds a leaderless gap, capped at the time since the last entry.
+    /// Adds a period without a leader, capped at the time since the last log entry.
     fn add_gap(&mut self, gap: Millis) {
         self.gaps.0 += gap.0.min(self.now.0 - self.previous.0);
     }

@@ -42,8 +42,8 @@ impl Model {
     }
 
     /// Marks a timetable as outdated, so that its rules must be set again.
-    pub fn mark_outdated(&mut self, of: Option<CalendarId>) {
-        self.timetables.entry(of).and_modify(|(_, holds)| *holds = false);
+    pub fn mark_outdated(&mut self, calendar: Option<CalendarId>) {
+        self.timetables.entry(calendar).and_modify(|(_, holds)| *holds = false);
     }
 
     fn is_extended(&self, of: Option<CalendarId>) -> bool {

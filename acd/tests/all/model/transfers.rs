@@ -142,8 +142,8 @@ impl Model {
         }
     }
 
-    /// Hands a written contact whose agent is lost to the colleague in its conference, or else back
-    /// to its queue. Returns whether the contact was handed on.
+    /// Reassigns a text contact whose agent is lost to the colleague in its conference, or else
+    /// returns it to its queue. Returns whether the contact was reassigned or requeued.
     pub fn reassign(&mut self, id: &ContactId) -> bool {
         let contact = self.c(id);
         let agent = &contact.with.as_ref().expect("an agent").agent;
@@ -167,7 +167,7 @@ impl Model {
         true
     }
 
-    /// Returns the contact's data about the earlier agent with offer `token`.
+    /// Returns the contact's segment for the earlier agent who handled it under offer `token`.
     fn transferred_segment(
         &mut self,
         id: &ContactId,

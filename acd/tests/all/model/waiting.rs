@@ -18,7 +18,7 @@ use super::outbound::with_callback;
 use super::sites::is_out_of_service;
 
 impl Model {
-    /// Queues a contact with its current demand.
+    /// Queues a contact with its current routing requirements.
     pub fn start_waiting(&mut self, id: &ContactId) {
         if self.hold_if_closed(id) {
             return;

@@ -27,7 +27,7 @@ use acd::roles::{Role, Roles};
 use acd::text::Notes;
 use acd::time::{LogTime, Millis};
 use acd::webhook::{WebhookConfig, WebhookSecret};
-pub use test_support::{MORNING, label, principal};
+pub use test_support::{MORNING_MS, label, principal};
 
 pub fn agent(id: &str) -> AgentId {
     AgentId::new(id).unwrap()
@@ -47,8 +47,8 @@ pub fn skill(id: &str) -> SkillId {
 pub fn contact(id: &str) -> ContactId {
     ContactId::new(id).unwrap()
 }
-pub fn phone(name: &str, city: &str) -> Phone {
-    Phone { name: PhoneName::new(name).unwrap(), site: site(city) }
+pub fn phone(name: &str, site_name: &str) -> Phone {
+    Phone { name: PhoneName::new(name).unwrap(), site: site(site_name) }
 }
 /// Returns a break reason that does not count as work.
 pub fn break_reason(id: &str) -> CodeConfig {
@@ -76,7 +76,7 @@ pub fn webhook(id: &str) -> WebhookConfig {
 pub fn webhook_secret() -> WebhookSecret {
     WebhookSecret::new("whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw").unwrap()
 }
-/// An OpenID provider with a group of supervisors.
+/// Returns an OpenID provider with a group of supervisors.
 pub fn provider() -> Provider {
     let roles = Roles::of(&[Role::Supervisor]);
     Provider {
@@ -120,13 +120,13 @@ pub fn queue_config(id: &str) -> QueueConfig {
 }
 
 /// Returns a default enqueue request for a voice call.
-pub fn call(id: &str, to: &str) -> Enqueue {
-    Enqueue::new(contact(id), queue(to), Channel::Voice)
+pub fn call(id: &str, queue_id: &str) -> Enqueue {
+    Enqueue::new(contact(id), queue(queue_id), Channel::Voice)
 }
 
 /// Returns an enqueue request for another channel, such as e-mail or chat.
-pub fn on_channel(channel: Channel, id: &str, to: &str) -> Enqueue {
-    Enqueue { channel, ..call(id, to) }
+pub fn on_channel(channel: Channel, id: &str, queue_id: &str) -> Enqueue {
+    Enqueue { channel, ..call(id, queue_id) }
 }
 
 /// Returns the set of all channels.
@@ -141,9 +141,9 @@ pub fn step_at(after: u64) -> Step {
 
 /// Returns a command that drains a site with a 60 s deadline and a 600 s expiry, without callbacks
 /// or disconnects.
-pub fn drain(city: &str) -> SiteCommand {
+pub fn drain(site_id: &str) -> SiteCommand {
     SiteCommand::Drain {
-        site: site(city),
+        site: site(site_id),
         deadline: seconds(60),
         expiry: seconds(600),
         callback: false,
@@ -153,9 +153,9 @@ pub fn drain(city: &str) -> SiteCommand {
 }
 
 /// Returns a drill plan that simulates the loss of a site for 20 s.
-pub fn drill_of(city: &str) -> DrillPlan {
+pub fn drill_of(site_id: &str) -> DrillPlan {
     DrillPlan {
-        scenario: Scenario::SiteLoss { site: site(city) },
+        scenario: Scenario::SiteLoss { site: site(site_id) },
         duration: seconds(20),
         objective: None,
         stop: StopRule::default(),
@@ -173,11 +173,11 @@ pub fn to_agent(id: &str) -> TransferTarget {
     TransferTarget::Agent(agent(id))
 }
 
-/// Number of initial entries that are each followed by a full invariant check, which is much slower
-/// than the commands.
+/// Number of initial log entries of a test that are each followed by a full invariant check, which
+/// is much slower than the commands.
 const FULLY_CHECKED_ENTRIES: u64 = 100;
 
-/// A contact centre and its clock.
+/// A test fixture: a contact centre and its simulated clock.
 pub struct Scene {
     pub centre: Centre,
     pub now: u64,
@@ -194,7 +194,7 @@ impl Scene {
     /// Creates an uninitialised centre.
     pub fn blank() -> Self {
         let (events, log, records) = (Vec::new(), Vec::new(), Vec::new());
-        Self { centre: Centre::new(), now: MORNING, index: 0, events, log, records }
+        Self { centre: Centre::new(), now: MORNING_MS, index: 0, events, log, records }
     }
 
     /// Creates a centre without queues, with the sites kyiv (node 1), lviv (node 2) and dnipro
@@ -217,13 +217,13 @@ impl Scene {
                 rules: Some(level),
             },
         );
-        for city in ["lviv", "dnipro"] {
-            let config = SiteConfig::new(site(city), label(city));
+        for site_name in ["lviv", "dnipro"] {
+            let config = SiteConfig::new(site(site_name), label(site_name));
             scene.apply_ok("olena", SiteCommand::Put { config, expected: None });
-            scene.apply_ok("olena", SiteCommand::AddNode { site: site(city) });
+            scene.apply_ok("olena", SiteCommand::AddNode { site: site(site_name) });
         }
-        for city in ["kyiv", "lviv", "dnipro"] {
-            scene.grant(&format!("edge-{city}"), &[Role::Ingress], Some(city));
+        for site_name in ["kyiv", "lviv", "dnipro"] {
+            scene.grant(&format!("edge-{site_name}"), &[Role::Ingress], Some(site_name));
         }
         scene.grant("desk", &[Role::Gateway], None);
         scene
@@ -324,20 +324,20 @@ impl Scene {
 
     // -- Sites --------------------------------------------------------------------------------------
 
-    pub fn site_state(&self, city: &str) -> &'static str {
-        self.centre.site(&site(city)).unwrap().state.word()
+    pub fn site_state(&self, site_name: &str) -> &'static str {
+        self.centre.site(&site(site_name)).unwrap().state.word()
     }
 
-    pub fn suspect(&mut self, city: &str) {
-        self.apply_ok("node-1", SiteCommand::Suspect { site: site(city) });
+    pub fn suspect(&mut self, site_name: &str) {
+        self.apply_ok("node-1", SiteCommand::Suspect { site: site(site_name) });
     }
 
-    pub fn lose(&mut self, city: &str) {
-        self.apply_ok("node-1", SiteCommand::Lost { site: site(city) });
+    pub fn lose(&mut self, site_name: &str) {
+        self.apply_ok("node-1", SiteCommand::Lost { site: site(site_name) });
     }
 
-    pub fn caught_up(&mut self, city: &str) {
-        self.apply_ok("node-1", SiteCommand::CaughtUp { site: site(city) });
+    pub fn caught_up(&mut self, site_name: &str) {
+        self.apply_ok("node-1", SiteCommand::CaughtUp { site: site(site_name) });
     }
 
     /// Drains a site with a 60 s deadline and a 600 s expiry, without callbacks or disconnects.
@@ -420,7 +420,8 @@ impl Scene {
         self.add_ready_agent_with(roster_entry(id, site, queues));
     }
 
-    /// Like `staff`, but takes a full configuration. The agent logs in at their home site.
+    /// Adds an agent with the given configuration, logs them in at their home site and sets them
+    /// ready.
     pub fn add_ready_agent_with(&mut self, config: AgentConfig) {
         let (id, site) = (config.id.to_string(), config.home_site.to_string());
         self.put_agent(config);
@@ -431,8 +432,8 @@ impl Scene {
     // -- Contacts -----------------------------------------------------------------------------------
 
     /// Enqueues a call at a site.
-    pub fn call(&mut self, id: &str, to: &str, site: &str) {
-        self.enqueue(call(id, to), site);
+    pub fn call(&mut self, id: &str, queue_id: &str, site: &str) {
+        self.enqueue(call(id, queue_id), site);
     }
 
     pub fn enqueue(&mut self, enqueue: Enqueue, site: &str) {
@@ -608,7 +609,7 @@ impl Scene {
         history
     }
 
-    /// The record of a closed contact.
+    /// Returns the record of a closed contact.
     pub fn record(&self, id: &str) -> &ContactRecord {
         let closed = self.history(id).into_iter().find_map(|what| match what {
             ContactEvent::Closed(record) => Some(&**record),

@@ -116,7 +116,7 @@ fn restored_centre_matches_original_through_all_deadlines() {
         twins.scene.now = twins.scene.now.max(next.0);
         twins.tick();
     }
-    assert!(twins.scene.now > MORNING + 7_200_000, "the callback was made");
+    assert!(twins.scene.now > MORNING_MS + 7_200_000, "the callback was made");
     twins.finish();
 }
 
@@ -218,7 +218,7 @@ fn deduplication_survives_restore() {
         _ = twins.submit(request_submission(n as u128, command));
     }
     let time = twins.submit(request_submission(4, requests().remove(4))).unwrap();
-    assert!(matches!(time, Reply::Time { now: LogTime(now), .. } if now == MORNING + 5_000));
+    assert!(matches!(time, Reply::Time { now: LogTime(now), .. } if now == MORNING_MS + 5_000));
     let rejection = twins.submit(request_submission(5, requests().remove(5))).unwrap_err();
     assert!(
         matches!(&rejection, Rejection::FirstAnswer { code, .. } if &**code == "wrong-site-state")

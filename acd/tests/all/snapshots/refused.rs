@@ -119,7 +119,8 @@ fn unknown_format_version_error_names_supported_version() {
 #[test]
 fn error_names_the_invalid_item() {
     use v1::snapshot_item::Item;
-    /// Modifies the first item of the given kind and returns the resulting error.
+    /// Modifies the first snapshot item of the given kind and returns the error from restoring the
+    /// snapshot.
     macro_rules! first {
         ($kind:ident, $stored:ident => $change:expr) => {
             refusal(|items| {

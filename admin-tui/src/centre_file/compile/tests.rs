@@ -43,8 +43,8 @@ fn spans(list: &[(&str, &str)]) -> Vec<(LogTime, LogTime)> {
     list.iter().map(|(start, end)| (at(start), at(end))).collect()
 }
 
-/// In Kyiv, DST starts on 2026-03-29 and 2027-03-28 at 03:00, and ends on 2026-10-25 and 2027-10-31
-/// at 04:00.
+/// Checks that the opening time follows daylight saving time. In Kyiv, DST starts on 2026-03-29 and
+/// 2027-03-28 at 03:00, and ends on 2026-10-25 and 2027-10-31 at 04:00.
 #[test]
 fn opening_time_follows_dst() {
     let weekly = "time_zone = \"Europe/Kyiv\"\nweekly = { mon = [\"09:00-18:00\"], fri = [\"09:00-18:00\"] }\n";
@@ -136,7 +136,8 @@ fn ambiguous_times_open_at_first_and_close_at_second() {
     }
 }
 
-/// In Cairo, the clock jumps from 00:00 to 01:00 on Friday 2026-04-24.
+/// Checks that a day whose midnight is skipped by DST opens at its first instant. In Cairo, the
+/// clock jumps from 00:00 to 01:00 on Friday 2026-04-24.
 #[test]
 fn day_without_midnight_opens_at_its_first_instant() {
     let gap = "2026-04-23T22:00:00Z";
@@ -290,7 +291,7 @@ fn clock_is_open(hours: &LocalHours, local: DateTime) -> bool {
         u16::from(local.hour().unsigned_abs()) * 60 + u16::from(local.minute().unsigned_abs());
     let yesterday = local.date().yesterday().expect("a date");
     let is_open_at = |date, minute| {
-        hours.of(date).openings().iter().any(|o| (o.from()..o.until()).contains(&minute))
+        hours.of(date).openings().iter().any(|o| (o.from()..o.end_minute()).contains(&minute))
     };
     !hours.is_holiday(local.date())
         && (is_open_at(local.date(), minute) || is_open_at(yesterday, minute + DAY_MINUTES))

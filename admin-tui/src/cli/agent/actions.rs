@@ -22,7 +22,7 @@ use crate::cli::preview::{Preview, describe_rejection};
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::{Freshness, Printable, Table, incomplete, left, print, right};
+use crate::output::{Freshness, Printable, Table, left, missing_field_failure, print, right};
 use crate::terminal::Terminal;
 use crate::values::parse_reason;
 
@@ -74,7 +74,7 @@ pub(super) fn not_ready(
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum AgentAction {
     Ready,
-    /// Holds the reason shown to the agents.
+    /// Makes the agents not ready, with an optional reason that is shown to them.
     NotReady(Option<Label>),
     LogOut,
     EndMove,
@@ -150,21 +150,21 @@ impl AgentAction {
 #[derive(Debug, Serialize)]
 struct AgentPlan {
     freshness: Freshness,
-    /// `ready`, `not-ready`, `log-out` or `end-move`.
+    /// The action's name: `ready`, `not-ready`, `log-out` or `end-move`.
     action: &'static str,
-    /// Sorted by agent.
+    /// The affected agents, sorted by id.
     agents: Vec<ActionRow>,
 }
 
-/// An agent to change.
+/// One agent's row in the plan of a supervisor action.
 #[derive(Debug, Serialize)]
 struct ActionRow {
     agent: String,
-    /// `offline`, `ready`, `not-ready` or `unreachable`.
+    /// The agent's presence: `offline`, `ready`, `not-ready` or `unreachable`.
     presence: &'static str,
-    /// The site of the session.
+    /// The site of the agent's session.
     site: Option<String>,
-    /// The number of contacts and offers.
+    /// The number of contacts and offers that the agent holds.
     contacts: usize,
     /// The agent's revision when the plan was made.
     revision: u64,
@@ -204,7 +204,7 @@ impl ActionRow {
         let usual = queues_text(&usual.map(|a| (a.queue, a.grade)).collect());
         let row = AgentRow::of(stored)?;
         let id = AgentId::new(&row.id);
-        let id = id.map_err(|_| incomplete(tr!("response-invalid-agent-id")))?;
+        let id = id.map_err(|_| missing_field_failure(tr!("response-invalid-agent-id")))?;
         Ok(Self {
             presence_text: row.presence_text(),
             state_text: row.state_text(),
@@ -223,8 +223,8 @@ impl ActionRow {
         })
     }
 
-    /// Returns the rejection that is certain even without a preview, which nodes of earlier
-    /// releases do not support.
+    /// Returns the rejection that `action` is certain to get for this agent, if any. Needs no
+    /// preview, which nodes of earlier releases do not support.
     fn certain_rejection(&self, action: &AgentAction) -> Option<Refused> {
         let code = match (action, self.presence) {
             (AgentAction::EndMove, _) if !self.is_moved => "invalid-config",
@@ -242,12 +242,12 @@ impl ActionRow {
     fn apply_preview(
         &mut self,
         action: &AgentAction,
-        refused: Option<&Refused>,
+        rejection: Option<&Refused>,
         effect: Option<&AgentFate>,
     ) {
         let serves = || tr!("agent-plan-serves", queues = self.usual);
         let offline = self.presence == "offline";
-        let (step, then) = match (action, refused.map(|refused| &*refused.code)) {
+        let (step, then) = match (action, rejection.map(|rejection| &*rejection.code)) {
             (AgentAction::EndMove, Some("invalid-config")) => (ChangeNeed::AlreadyDone, serves()),
             (AgentAction::EndMove, _) => (ChangeNeed::Do, serves()),
             (AgentAction::LogOut, Some("stale-session")) => {
@@ -260,7 +260,7 @@ impl ActionRow {
                 let lost = tr!("agent-plan-unreachable");
                 (ChangeNeed::Impossible, lost.into())
             }
-            (_, Some(_)) => (ChangeNeed::Do, describe_rejection(refused)),
+            (_, Some(_)) => (ChangeNeed::Do, describe_rejection(rejection)),
             (_, None) => match effect {
                 Some(AgentFate { left: count @ 1.., .. }) => {
                     let then = tr!("agent-plan-log-out-orphans", count = *count);
@@ -293,7 +293,7 @@ impl AgentPlan {
         ))
     }
 
-    /// Returns the agents that need changing.
+    /// Returns the agents that are not yet in the target state and can be changed.
     fn pending(&self) -> impl Iterator<Item = &ActionRow> {
         self.agents.iter().filter(|row| row.step == ChangeNeed::Do)
     }
@@ -301,14 +301,14 @@ impl AgentPlan {
 
 /// Previews the action on `agents`. Returns `None` if no node can provide a preview.
 fn preview_action(
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
     action: &AgentAction,
     agents: &[ActionRow],
 ) -> Option<Preview> {
     // The reason does not affect the preview.
     let reason = Label::new("?").ok();
     let commands = agents.iter().filter_map(|row| action.command(row, reason.as_ref()));
-    Preview::of(conversation, &commands.collect::<Vec<_>>())
+    Preview::request(connection, &commands.collect::<Vec<_>>())
 }
 
 fn run_action(

@@ -46,12 +46,12 @@ pub(in crate::cli) async fn send_each(
 
 /// Returns the failure to report if any command failed.
 ///
-/// `agents` is in the same order as `sent`. `done` is the past participle for the change, such as
+/// `agents` is in the same order as `sent`. `past_participle` describes the change, such as
 /// `moved`.
 pub(super) fn failure_of(
     agents: &[&str],
     sent: &[Option<SentCommand>],
-    done: &str,
+    past_participle: &str,
 ) -> Option<Failure> {
     let errors = agents.iter().zip(sent).filter_map(|(agent, sent)| {
         let sent = sent.as_ref()?;
@@ -63,13 +63,13 @@ pub(super) fn failure_of(
     let (agent, sent, error) = worst.or(errors.first())?;
     let failure = Failure::from_error(error);
     if failure.code == ErrorCode::OutcomeUnknown {
-        let whether = tr!("agent-change-outcome-unknown", agent, done);
+        let whether = tr!("agent-change-outcome-unknown", agent, done = past_participle);
         let hint = format!("`quorumcall agent show {agent}`");
-        return Some(failure.in_doubt(&whether, &hint, sent.request));
+        return Some(failure.with_unknown_outcome(&whether, &hint, sent.request));
     }
     let what = match errors.len() {
-        1 => tr!("agent-change-failed", agent, done),
-        all => tr!("agent-change-failed-many", agent, others = all - 1, done),
+        1 => tr!("agent-change-failed", agent, done = past_participle),
+        all => tr!("agent-change-failed-many", agent, others = all - 1, done = past_participle),
     };
     let remedy = match failure.code {
         ErrorCode::StalePlan => tr!("agent-change-stale-remedy").into(),

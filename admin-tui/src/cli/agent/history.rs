@@ -21,7 +21,7 @@ use crate::output::{
 use crate::terminal::Terminal;
 use crate::values::parse_agent;
 
-/// States per page.
+/// The number of agent state records requested per page.
 const PAGE_SIZE: u32 = 1_000;
 
 /// Arguments of `quorumcall agent history`.
@@ -88,13 +88,13 @@ struct History {
 /// A period that the agent spent in one state.
 #[derive(Debug, Serialize)]
 struct StateRow {
-    /// `ready`, `not-ready` or `unreachable`.
+    /// The agent's state: `ready`, `not-ready` or `unreachable`.
     state: &'static str,
     /// Why the agent was not ready.
     reason: Option<NotReady>,
     site: String,
     began_ms: u64,
-    /// `None` if the state is current.
+    /// When the state ended, or `None` if it is current.
     ended_ms: Option<u64>,
     duration_ms: u64,
     /// The principal that set the state. `None` if it was set by the agent or automatically.

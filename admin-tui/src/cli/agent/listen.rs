@@ -14,7 +14,7 @@ use crate::cli::flow::SentCommand;
 use crate::connection::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::{Printable, incomplete, print};
+use crate::output::{Printable, missing_field_failure, print};
 use crate::values::{parse_agent, parse_contact, parse_phone, parse_reason, parse_site};
 
 /// Arguments of `quorumcall agent listen`.
@@ -50,7 +50,7 @@ struct MonitorResult {
     contact: String,
     phone: String,
     site: String,
-    /// `listen`, `whisper` or `barge`.
+    /// The monitoring mode: `listen`, `whisper` or `barge`.
     how: &'static str,
 }
 
@@ -71,16 +71,16 @@ pub(super) fn run(options: &Options, args: &AgentListenArgs) -> Result<String, F
     let conversation = ClusterConnection::open(options)?;
     let request = api::GetAgentRequest { linearizable: true, agent: args.agent.to_string() };
     let answer = conversation.read(request)?;
-    let agent = answer.agent.ok_or_else(|| incomplete(tr!("response-missing-agent")))?;
+    let agent = answer.agent.ok_or_else(|| missing_field_failure(tr!("response-missing-agent")))?;
     let agent = AgentRow::of(agent)?;
     let contact = conversation_of(&agent, args.contact.as_ref())?;
     let site = match (&args.site, &agent.site) {
         (Some(site), _) => site.clone(),
         (None, Some(site)) => {
-            SiteId::new(site).map_err(|_| incomplete(tr!("response-invalid-site-id")))?
+            SiteId::new(site).map_err(|_| missing_field_failure(tr!("response-invalid-site-id")))?
         }
         (None, None) => {
-            return Err(incomplete(tr!("response-agent-without-site")));
+            return Err(missing_field_failure(tr!("response-agent-without-site")));
         }
     };
     let (how, word) = match (args.whisper, args.barge) {
@@ -102,15 +102,16 @@ pub(super) fn run(options: &Options, args: &AgentListenArgs) -> Result<String, F
     print(&listens, options.output)
 }
 
-/// Selects the conversation to monitor. The command names the contact, so that the next caller
-/// cannot be monitored by accident.
+/// Selects which of the agent's contacts to monitor. The cluster command names the contact rather
+/// than the agent, so that the next caller cannot be monitored by accident.
 fn conversation_of(agent: &AgentRow, requested: Option<&ContactId>) -> Result<ContactId, Failure> {
     let is_talking = |work: &&WorkRow| matches!(&*work.stage, "connected" | "held");
     let all: Vec<&str> = agent.work.iter().filter(is_talking).map(|work| &*work.contact).collect();
     let found = match (requested, &all[..]) {
         (Some(requested), all) if all.contains(&requested.as_str()) => return Ok(requested.clone()),
         (None, [one]) => {
-            return ContactId::new(one).map_err(|_| incomplete(tr!("response-invalid-contact-id")));
+            return ContactId::new(one)
+                .map_err(|_| missing_field_failure(tr!("response-invalid-contact-id")));
         }
         (_, []) => tr!("agent-monitor-no-conversation", agent = agent.id),
         (Some(requested), all) => tr!(
@@ -164,12 +165,12 @@ mod tests {
     fn supervisor_monitors_current_conversation() {
         let (node, agent) = connected_node();
         let listen = ["agent", "listen", &agent, "--phone", "7001", "--reason", "training"];
-        let output = node.run(&listen).ok();
+        let output = node.run(&listen).assert_ok();
         assert_eq!(
             output.out,
             format!("calling 7001 at kyiv: answer to monitor {agent} on contact c-1\n")
         );
-        let output = node.run(&[&listen[..], &["--whisper", "-o", "json"]].concat()).ok();
+        let output = node.run(&[&listen[..], &["--whisper", "-o", "json"]].concat()).assert_ok();
         assert_documented(&output.json());
         let how: Vec<_> = node
             .sent_commands()

@@ -28,7 +28,7 @@ pub use history::AgentHistoryArgs;
 pub use list::AgentListArgs;
 pub use listen::AgentListenArgs;
 pub use moves::AgentMoveArgs;
-pub(crate) use row::{AgentRow, states};
+pub(crate) use row::{AgentRow, state_keywords};
 pub use show::AgentShowArgs;
 
 /// Agent subcommands.

@@ -12,18 +12,18 @@ use stored::presence::Presence as State;
 
 use crate::failure::Failure;
 use crate::labels::{self, NotReady};
-use crate::output::{AgentMetrics, OutgoingMetrics, duration, incomplete};
+use crate::output::{AgentMetrics, OutgoingMetrics, duration, missing_field_failure};
 
 #[derive(Debug, Serialize)]
 pub(crate) struct AgentRow {
     pub id: String,
-    /// `offline`, `ready`, `not-ready` or `unreachable`.
+    /// The agent's presence: `offline`, `ready`, `not-ready` or `unreachable`.
     pub presence: &'static str,
     /// Why the agent is not ready.
     pub reason: Option<NotReady>,
     /// The not-ready reason that takes effect once the agent is idle.
     pub pending: Option<NotReady>,
-    /// The node of the session.
+    /// The id of the node that holds the agent's session.
     pub node: Option<u64>,
     /// When the agent last became busy or idle.
     pub since_ms: u64,
@@ -40,7 +40,7 @@ pub(crate) struct AgentRow {
     pub moved: Option<MoveStatus>,
     /// Offers and contacts, in order of arrival.
     pub work: Vec<WorkRow>,
-    /// Media closed to the agent after a missed offer (RONA).
+    /// The media for which the agent gets no offers after missing one (RONA).
     pub closed_media: Vec<&'static str>,
     /// The agent's phone.
     pub phone: Option<PhoneRow>,
@@ -48,7 +48,7 @@ pub(crate) struct AgentRow {
     pub alone: bool,
     /// The revision, for optimistic concurrency in plans.
     pub revision: u64,
-    /// `None` if the caller may not see this agent's metrics.
+    /// The agent's metrics, or `None` if the user may not see them.
     pub metrics: Option<AgentMetrics>,
     /// Metrics of the agent's outbound calls, if there were any.
     pub outgoing: Option<OutgoingMetrics>,
@@ -104,7 +104,8 @@ impl AgentRow {
             teams: _,
             options: _,
         } = stored;
-        let config = config.ok_or_else(|| incomplete(tr!("response-agent-without-name")))?;
+        let config =
+            config.ok_or_else(|| missing_field_failure(tr!("response-agent-without-name")))?;
         let (presence, reason) = match presence.and_then(|presence| presence.presence) {
             Some(State::Ready(_)) => ("ready", None),
             Some(State::NotReady(reason)) => ("not-ready", Some(NotReady::of(&reason))),
@@ -212,7 +213,7 @@ impl AgentRow {
 
 /// Returns the machine-readable keyword of each activity and not-ready reason, with the prefix that
 /// [`AgentRow::state_text`] shows for it.
-pub(crate) fn states() -> Vec<(&'static str, String)> {
+pub(crate) fn state_keywords() -> Vec<(&'static str, String)> {
     let activity = AgentActivity::ALL
         .map(AgentActivity::word)
         .map(|word| (word, state_label(word).into_owned()));

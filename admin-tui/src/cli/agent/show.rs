@@ -2,19 +2,19 @@
 
 use acd::ids::AgentId;
 use clap::Args;
-use language::{fixed, tr};
+use language::{localise_static, tr};
 use proto::api::v1 as api;
 use serde::Serialize;
 
 use super::row::{AgentRow, PhoneRow, WorkRow};
 use crate::centre_file::{ObjectEntry, agent_file_form};
-use crate::cli::queue::configuration;
+use crate::cli::queue::format_configuration;
 use crate::connection::ClusterConnection;
 use crate::failure::Failure;
 use crate::options::{Options, ReadArgs};
 use crate::output::{
-    AgentMetrics, Freshness, Printable, PropertyList, Table, ago, ahead, incomplete,
-    is_machine_readable, left, percent,
+    AgentMetrics, Freshness, Printable, PropertyList, Table, format_future, format_past,
+    is_machine_readable, left, missing_field_failure, percent,
 };
 use crate::values::parse_agent;
 
@@ -44,10 +44,11 @@ impl AgentDetails {
             api::GetAgentRequest { linearizable: *linearizable, agent: agent.to_string() };
         let answer = ClusterConnection::open(options)?.read(request)?;
         let freshness = Freshness::of(answer.freshness)?;
-        let stored = answer.agent.ok_or_else(|| incomplete(tr!("response-missing-agent")))?;
+        let stored =
+            answer.agent.ok_or_else(|| missing_field_failure(tr!("response-missing-agent")))?;
         let config = stored.config.clone().unwrap_or_default();
         let config = agent_file_form(config, stored.options)
-            .map_err(|_| incomplete(tr!("response-unknown-configuration")))?;
+            .map_err(|_| missing_field_failure(tr!("response-unknown-configuration")))?;
         Ok(Self { freshness, agent: AgentRow::of(stored)?, config })
     }
 }
@@ -66,18 +67,18 @@ impl Printable for AgentDetails {
             // Scripts depend on these names.
             true => facts
                 .fact("presence", agent.presence_text())
-                .fact("since", ago(agent.since_ms, now_ms))
+                .fact("since", format_past(agent.since_ms, now_ms))
                 .fact("activity", agent.contact_activity_text(now_ms)),
             false => facts
                 .fact("state", agent.state_text())
-                .fact("since", ago(agent.doing_since_ms, now_ms)),
+                .fact("since", format_past(agent.doing_since_ms, now_ms)),
         };
         facts
             .fact("session", session)
             .fact("home site", &agent.home_site)
             .fact("serves", agent.queues_text());
         if let Some(moved) = &agent.moved {
-            let until = ahead(moved.until_ms, now_ms);
+            let until = format_future(moved.until_ms, now_ms);
             let site = &moved.home_site;
             facts.fact("moved", tr!("agent-show-moved", until, site));
         }
@@ -92,7 +93,7 @@ impl Printable for AgentDetails {
             facts.fact("teams", agent.teams.join(", "));
         }
         if !agent.closed_media.is_empty() {
-            let media: Vec<_> = agent.closed_media.iter().copied().map(fixed).collect();
+            let media: Vec<_> = agent.closed_media.iter().copied().map(localise_static).collect();
             facts.fact("closed media", media.join(", "));
         }
         if let Some(today) = agent.metrics.as_ref().map(AgentMetrics::today) {
@@ -114,7 +115,7 @@ impl Printable for AgentDetails {
             "{}\n{}\n{}\n{}",
             facts.text(),
             work.text("no contacts"),
-            configuration(&self.config),
+            format_configuration(&self.config),
             self.freshness.footer()
         )
     }

@@ -52,7 +52,7 @@ fn partitioned(island: &Freshness) -> Failure {
 struct AlarmList {
     freshness: Freshness,
     alarms: Vec<ListedAlarm>,
-    /// Manually closed queues. They raise no alarm, but turn customers away.
+    /// Manually closed queues. They raise no alarm, but reject new contacts.
     closed_queues: Vec<ClosedQueue>,
 }
 
@@ -66,7 +66,7 @@ struct ClosedQueue {
 }
 
 impl ClosedQueue {
-    /// Returns `None` unless the queue was closed manually.
+    /// Converts a queue's row. Returns `None` unless the queue was closed manually.
     fn of(row: &QueueRow) -> Option<Self> {
         let (until_ms, queue) = (row.manually_closed_until()?, row.id.clone());
         let text = tr!(
@@ -98,7 +98,7 @@ impl ListedAlarm {
     fn description(&self) -> Cow<'_, str> {
         match (self.alarm.id.strip_prefix(UNSERVED_PREFIX), self.unserved) {
             (Some(queue), Some(count)) => unserved_message(queue, count).into(),
-            _ => received(&self.alarm.text),
+            _ => localise_received(&self.alarm.text),
         }
     }
 }

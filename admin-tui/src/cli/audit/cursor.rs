@@ -12,10 +12,11 @@ use serde::{Deserialize, Serialize};
 use super::AuditRow;
 use crate::failure::{ErrorCode, Failure};
 
-/// A cursor is about 130 bytes.
+/// The maximum size of an audit export's cursor file. A cursor takes about 130 bytes.
 const FILE_BYTES_MAX: u64 = 4_096;
 
-/// The last exported entry. An exported line also deserialises as a cursor.
+/// The position of the last exported audit entry. A line of the export also deserialises as a
+/// cursor.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Cursor {
     pub at_ms: u64,
@@ -36,7 +37,7 @@ impl Cursor {
         Some(AuditLink { number: self.number?, hash })
     }
 
-    /// Reads a cursor file. None: the file is missing or empty.
+    /// Reads a cursor file. Returns `None` if the file is missing or empty.
     pub fn load(path: &Path) -> Result<Option<Self>, Failure> {
         let mut bytes = Vec::new();
         match files::open(path).and_then(|file| file.take(FILE_BYTES_MAX).read_to_end(&mut bytes)) {
@@ -50,7 +51,7 @@ impl Cursor {
                 )
             }),
             Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
-            Err(error) => Err(Failure::unreadable(path, &error)),
+            Err(error) => Err(Failure::read_failed(path, &error)),
         }
     }
 
@@ -59,12 +60,14 @@ impl Cursor {
     }
 }
 
-/// The default cursor file of an export: `.NAME.cursor` beside it. It is hidden so that logrotate's wildcards skip it.
+/// Returns the default cursor file of an audit export: `.NAME.cursor` in the same directory. It is
+/// hidden so that logrotate's wildcards skip it.
 pub(super) fn default_cursor_path(export: &Path) -> PathBuf {
     files::hidden_sibling(export, "cursor")
 }
 
-/// Whether the directory has a rotated copy of an export, such as `audit.log.1`, `audit.log.gz` or `audit-20270101.log`.
+/// Returns whether the export's directory has a rotated copy of it, such as `audit.log.1`,
+/// `audit.log.gz` or `audit-20270101.log`.
 pub(super) fn has_rotated_copy(export: &Path) -> bool {
     const SEPARATORS: [char; 3] = ['.', '-', '_'];
     let name = export.file_name().unwrap_or_default().to_string_lossy();

@@ -22,7 +22,7 @@ use crate::cli::output_file::keep_stdout_for_data;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::plain;
+use crate::output::sanitise;
 use crate::terminal::Terminal;
 
 /// Arguments of `quorumcall audit export`.
@@ -49,15 +49,15 @@ impl AuditExportArgs {
     }
 }
 
-/// Returns whether the audit log still contains `act`. If not, the entry was deleted or the cluster
-/// was restored from an older backup.
+/// Returns whether the audit log still contains `entry`. If not, the entry was deleted or the
+/// cluster was restored from an older backup.
 fn audit_log_contains(
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
     mut request: api::ListAuditRequest,
     entry: AuditLink,
 ) -> Result<bool, Failure> {
     loop {
-        let page = conversation.read(request.clone())?;
+        let page = connection.read(request.clone())?;
         let mut links = page.entries.iter().filter_map(link_of);
         if let Some(found) = links.find(|link| link.number >= entry.number) {
             return Ok(found == entry);
@@ -78,9 +78,9 @@ fn send_failure(server: &str, error: &io::Error) -> Failure {
     )
 }
 
-/// The error for an incomplete page. A gap in the file would be permanent, since the next export
-/// resumes after it.
-fn incomplete() -> Failure {
+/// Returns the error for a page of audit entries that may be incomplete. A gap in the exported file
+/// would be permanent, since the next export resumes after it.
+fn incomplete_page_failure() -> Failure {
     Failure::new(
         ErrorCode::Unavailable,
         tr!("audit-export-failed"),
@@ -89,18 +89,18 @@ fn incomplete() -> Failure {
     )
 }
 
-/// The error for a cluster whose feature level is newer than this binary, which would omit unknown
-/// data.
-fn binary_too_old(version: u32) -> Failure {
+/// Returns the error for a cluster whose feature level is newer than this binary supports, so that
+/// an export would omit unknown data.
+fn binary_too_old(feature_level: u32) -> Failure {
     Failure::new(
         ErrorCode::Precondition,
         tr!("audit-export-failed"),
-        tr!("feature-level-unsupported", version, known = CLUSTER_VERSION_MAX),
+        tr!("feature-level-unsupported", version = feature_level, known = CLUSTER_VERSION_MAX),
         tr!("audit-export-outdated-remedy"),
     )
 }
 
-/// A request for the entries from a log time on.
+/// Builds a request for the audit entries from log time `from_ms` onwards.
 fn entries_since(from_ms: u64) -> api::ListAuditRequest {
     api::ListAuditRequest {
         linearizable: true,
@@ -170,7 +170,7 @@ pub(super) fn run(
     loop {
         let page = conversation.read(request.clone())?;
         if page.incomplete && cursor_file.is_some() {
-            return Err(incomplete());
+            return Err(incomplete_page_failure());
         }
         let cluster = page.freshness.map(|freshness| freshness.cluster).unwrap_or_default();
         let mut entries = Vec::new();
@@ -199,7 +199,7 @@ pub(super) fn run(
                 Err(_) => followed = AuditVerifier::after(link),
             }
             reached = Cursor::at(act);
-            let json = json(&line)?;
+            let json = to_json_line(&line)?;
             entries.push((line.act, json));
         }
         count += entries.len() as u64;
@@ -227,7 +227,7 @@ pub(super) fn run(
         Target::Text(text) => return Ok(CommandOutput { text, failure }),
         Target::Stream(stream) => stream.publish()?,
         Target::File(path, file) => {
-            file.sync_all().map_err(|error| Failure::unwritable(&path, &error))?;
+            file.sync_all().map_err(|error| Failure::write_failed(&path, &error))?;
         }
     }
     let mut text = tr!("audit-export-done", count, file = args.file.display()) + "\n";
@@ -235,7 +235,7 @@ pub(super) fn run(
         && let Err(error) = reached.save(&path)
     {
         if args.cursor_file.is_some() {
-            return Err(Failure::unwritable(&path, &error));
+            return Err(Failure::write_failed(&path, &error));
         }
         text += &tr!("audit-cursor-unwritable-warning", file = path.display(), error);
         text.push('\n');
@@ -252,13 +252,14 @@ fn previous_hash(before: Option<AuditLink>, link: Option<AuditLink>) -> Option<u
 }
 
 /// Serialises an entry as one line of JSON.
-fn json(line: &ExportLine) -> Result<String, Failure> {
-    serde_json::to_string(line).map_err(|error| Failure::unwritable(Path::new("-"), &error.into()))
+fn to_json_line(line: &ExportLine) -> Result<String, Failure> {
+    serde_json::to_string(line)
+        .map_err(|error| Failure::write_failed(Path::new("-"), &error.into()))
 }
 
 /// The error for an audit log with missing or modified entries.
-fn broken_chain_failure(broken: &[AuditViolation]) -> Failure {
-    let described = broken.iter().map(|broken| match broken {
+fn broken_chain_failure(violations: &[AuditViolation]) -> Failure {
+    let described = violations.iter().map(|violations| match violations {
         AuditViolation::Missing(from, to) if from == to => tr!("audit-gap-entry-missing", from),
         AuditViolation::Missing(from, to) => tr!("audit-gap-entries-missing", from, to),
         AuditViolation::Changed(number) => tr!("audit-gap-entry-altered", number),
@@ -269,7 +270,7 @@ fn broken_chain_failure(broken: &[AuditViolation]) -> Failure {
     Failure::new(
         ErrorCode::AuditBroken,
         tr!("audit-gap"),
-        plain(&described.collect::<Vec<_>>().join("; ")).into_owned(),
+        sanitise(&described.collect::<Vec<_>>().join("; ")).into_owned(),
         tr!("audit-gap-remedy"),
     )
 }

@@ -13,32 +13,37 @@ use super::AuditRow;
 use crate::failure::Failure;
 use crate::output::with_machine_output;
 
-/// The fields that only verification needs.
+/// The JSON fields of an exported audit entry that are needed only to verify the hash chain.
 pub(super) const PROOF_FIELDS: [&str; 3] = ["previous", "covered", "context"];
 
-/// One exported entry.
+/// One audit entry, as a line of an export.
 #[derive(Serialize)]
 pub(super) struct ExportLine {
     #[serde(flatten)]
     pub act: AuditRow,
-    /// The hash of the preceding entry, in hex. Null: the cluster no longer has that entry.
+    /// The hash of the preceding audit entry, in hex, or `None` if the cluster no longer has that
+    /// entry.
     previous: Option<String>,
-    /// The bytes that the hash covers, in base64. Null: the entry predates the chain.
+    /// The bytes that the entry's hash covers, in base64, or `None` if the entry predates the hash
+    /// chain.
     covered: Option<String>,
     /// The rest of the entry, which the hash does not cover: an `AuditEntry` message in base64.
     context: Option<String>,
 }
 
 impl ExportLine {
-    /// `previous`: the hash of the preceding entry, if known. The text is English with times in UTC, so that it does not
-    /// depend on who exports or verifies.
+    /// Builds the export line for an audit entry. `previous` is the hash of the preceding entry, if
+    /// known.
+    ///
+    /// The text is English with times in UTC, so that it does not depend on who exports or
+    /// verifies.
     pub fn of(entry: api::AuditEntry, previous: Option<u128>) -> Result<Self, Failure> {
         let record = entry.record.clone().unwrap_or_default();
         // An entry of a later release cannot be decoded, and so has no covered bytes.
         let covered = audit_record_from_stored(record.clone())
             .ok()
             .and_then(|record| Some(AuditLink::covered_bytes(record.link?.number, &record)));
-        let context = covered.as_ref().map(|_| context_of(&entry, record));
+        let context = covered.as_ref().map(|_| encode_context(&entry, record));
         Self::with(entry, previous, covered.as_deref(), context.as_deref())
     }
 
@@ -49,14 +54,15 @@ impl ExportLine {
         context: Option<&[u8]>,
     ) -> Result<Self, Failure> {
         Ok(Self {
-            act: Language::English.within(|| with_machine_output(|| AuditRow::of(entry)))?,
+            act: Language::English.scope(|| with_machine_output(|| AuditRow::of(entry)))?,
             previous: previous.map(hex),
             covered: covered.map(|bytes| BASE64.encode(bytes)),
             context: context.map(|bytes| BASE64.encode(bytes)),
         })
     }
 
-    /// Rebuilds the line that an export writes for these bytes. None: they are malformed.
+    /// Rebuilds an export line from an audit entry's hashed bytes (`covered`) and unhashed bytes
+    /// (`context`). Returns `None` if they are malformed.
     pub fn rebuild(
         covered: &[u8],
         context: &[u8],
@@ -91,8 +97,8 @@ impl ExportLine {
     }
 }
 
-/// Encodes the parts of an entry that its hash does not cover.
-fn context_of(entry: &api::AuditEntry, record: stored::AuditRecord) -> Vec<u8> {
+/// Encodes the fields of an audit entry that its hash does not cover.
+fn encode_context(entry: &api::AuditEntry, record: stored::AuditRecord) -> Vec<u8> {
     let stored::AuditRecord { refused, inverse, before, .. } = record;
     let record = Some(stored::AuditRecord { refused, inverse, before, ..Default::default() });
     api::AuditEntry { index: entry.index, ordinal: entry.ordinal, record }.encode_to_vec()
@@ -107,7 +113,7 @@ pub(super) fn hex(hash: u128) -> String {
     format!("{hash:032x}")
 }
 
-/// The JSON of a line, without a syslog header or a byte-order mark.
+/// Returns the JSON in an export line, without any syslog header or byte-order mark.
 pub(super) fn json_of(line: &[u8]) -> Option<&[u8]> {
     line.iter().position(|byte| *byte == b'{').map(|start| &line[start..])
 }

@@ -11,16 +11,17 @@ use serde_json::Value;
 
 use super::AuditRow;
 
-/// RFC 5424 priorities: facility "log audit", with severity "notice" for successes and "warning"
-/// for rejections.
+/// The RFC 5424 priority of a successful command: facility "log audit", severity "notice".
+/// Rejections have severity "warning".
 const PRIORITY_SUCCESS: u8 = 13 * 8 + 5;
 const PRIORITY_REJECTED: u8 = 13 * 8 + 4;
-/// The timeout for connecting to, writing to and reading from the server.
+/// The timeout for connecting to, writing to and reading from the syslog server.
 const IO_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// The maximum size of a truncated entry, in bytes. rsyslog accepts 8 KiB by default.
+/// The maximum size of an audit entry that is truncated for syslog, in bytes. rsyslog accepts 8 KiB
+/// by default.
 const TRUNCATED_BYTES_MAX: usize = 8_000;
-/// The maximum number of characters per string in a truncated entry.
+/// The maximum number of characters per string in an audit entry that is truncated for syslog.
 const TRUNCATED_CHARS_MAX: usize = 200;
 
 fn severity(entry: &AuditRow) -> u8 {
@@ -45,7 +46,7 @@ fn host_name(cluster: &str) -> String {
     if name.is_empty() { "-".to_owned() } else { name }
 }
 
-/// Sends entries to a local socket or to `HOST:PORT`.
+/// Sends audit entries to a syslog server, at a local socket path or at `HOST:PORT`.
 pub(super) fn send(server: &str, entries: &[(AuditRow, String)], cluster: &str) -> io::Result<()> {
     match entries.is_empty() {
         true => Ok(()),
@@ -54,8 +55,8 @@ pub(super) fn send(server: &str, entries: &[(AuditRow, String)], cluster: &str) 
     }
 }
 
-/// Sends in the format of syslog(3), because rsyslog and journald do not parse RFC 5424 headers on
-/// local sockets.
+/// Sends audit entries to a local socket in the format of syslog(3), because rsyslog and journald
+/// do not parse RFC 5424 headers on local sockets.
 fn send_local(socket: &str, entries: &[(AuditRow, String)]) -> io::Result<()> {
     let server = UnixDatagram::unbound()?;
     server.connect(socket)?;
@@ -113,7 +114,8 @@ fn shorten(value: &mut Value) {
     }
 }
 
-/// Sends with RFC 6587 octet counting, and waits until the server has read everything.
+/// Sends audit entries to a syslog server over TCP with RFC 6587 octet counting, and waits until
+/// the server has read everything.
 fn send_by_tcp(address: &str, entries: &[(AuditRow, String)], cluster: &str) -> io::Result<()> {
     let mut lines = Vec::new();
     for (entry, json) in entries {
@@ -131,10 +133,10 @@ fn send_by_tcp(address: &str, entries: &[(AuditRow, String)], cluster: &str) -> 
     Ok(())
 }
 
-/// Connects to the first reachable address of `name`.
-fn connect(name: &str) -> io::Result<TcpStream> {
+/// Connects to the first reachable address of `host`, given as `HOST:PORT`.
+fn connect(host: &str) -> io::Result<TcpStream> {
     let mut failure = io::Error::from(io::ErrorKind::NotFound);
-    for address in name.to_socket_addrs()? {
+    for address in host.to_socket_addrs()? {
         match TcpStream::connect_timeout(&address, IO_TIMEOUT) {
             Ok(server) => return Ok(server),
             Err(error) => failure = error,

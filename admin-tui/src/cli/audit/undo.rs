@@ -18,7 +18,7 @@ use crate::cli::preview::{Preview, preview_caveat};
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
-use crate::output::{Freshness, Printable, Table, left, plain, print};
+use crate::output::{Freshness, Printable, Table, left, print, sanitise};
 use crate::terminal::Terminal;
 
 /// Arguments of `quorumcall audit undo`.
@@ -59,8 +59,9 @@ struct UndoItem {
 }
 
 impl UndoItem {
-    /// Plans the undo of `act`, given the `later` entries. Returns `None` if it has no inverse.
-    fn of(entry: &AuditRow, later: &[AuditRow]) -> Option<Self> {
+    /// Plans the undo of `entry`, given the `later` audit entries. Returns `None` if its command
+    /// has no inverse.
+    fn plan(entry: &AuditRow, later: &[AuditRow]) -> Option<Self> {
         let (undo, back) = (entry.undo.clone()?, entry.back.clone()?);
         let inverse = entry.inverse.as_ref().map(|inverse| inverse.command);
         let is_same = |other: &&AuditRow| {
@@ -81,7 +82,7 @@ impl UndoPlan {
             |entry: &AuditRow| entry.request.as_ref().is_some_and(|id| id.starts_with(request));
         let all = entries.iter().enumerate().filter(|(_, entry)| is_of_it(entry));
         let undone =
-            all.filter_map(|(at, entry)| UndoItem::of(entry, &entries[at + 1..])).collect();
+            all.filter_map(|(at, entry)| UndoItem::plan(entry, &entries[at + 1..])).collect();
         Self { freshness, acts: undone, consequences: Vec::new() }
     }
 
@@ -111,7 +112,7 @@ pub(super) fn run(
     if commands.is_empty() {
         return print(&plan, options.output).map(CommandOutput::from);
     }
-    let forecast = Preview::of(&conversation, &commands);
+    let forecast = Preview::request(&conversation, &commands);
     plan.consequences = forecast.as_ref().map(Preview::describe).unwrap_or_default();
     plan.consequences.extend(preview_caveat(forecast.as_ref()));
     let count = commands.len();
@@ -142,7 +143,7 @@ fn failure(sent: &SentCommand) -> Option<Failure> {
     Some(match failure.code {
         ErrorCode::OutcomeUnknown => {
             let whether = tr!("audit-undo-outcome-unknown");
-            failure.in_doubt(whether, "`quorumcall audit list`", sent.request)
+            failure.with_unknown_outcome(whether, "`quorumcall audit list`", sent.request)
         }
         _ => Failure { what: tr!("audit-undo-incomplete").into(), ..failure },
     })
@@ -163,7 +164,7 @@ impl Printable for UndoPlan {
             ]);
         }
         let more: String =
-            self.consequences.iter().map(|text| format!("{}\n", plain(text))).collect();
+            self.consequences.iter().map(|text| format!("{}\n", sanitise(text))).collect();
         format!("{}{more}\n{}", table.text("no audit entries"), self.freshness.footer())
     }
 }
@@ -190,8 +191,8 @@ mod tests {
     fn undo_reverts_whole_action_but_keeps_later_changes() {
         let node = TestNode::with_live_work();
         let for_an_hour = "--to general --for 1h --reason rush --yes";
-        run(&node, &format!("agent move anna olha petro {for_an_hour}")).ok();
-        let audit_log = run(&node, "audit list -o json").ok().json();
+        run(&node, &format!("agent move anna olha petro {for_an_hour}")).assert_ok();
+        let audit_log = run(&node, "audit list -o json").assert_ok().json();
         let entries = audit_log["acts"].as_array().expect("acts").iter();
         let moves: Vec<_> = entries
             .filter(|entry| entry["command"] == "agent move")
@@ -201,8 +202,8 @@ mod tests {
         let entry = &moves[0][..16];
         assert!(moves.iter().all(|id| id.starts_with(entry)), "{moves:?}");
 
-        run(&node, "agent move petro --to billing --for 2h").ok();
-        let plan = run(&node, &format!("audit undo {entry} --dry-run -o json")).ok().json();
+        run(&node, "agent move petro --to billing --for 2h").assert_ok();
+        let plan = run(&node, &format!("audit undo {entry} --dry-run -o json")).assert_ok().json();
         assert_documented(&plan);
         let changed = ["anna", "olha", "petro"].map(|agent| {
             let entries = plan["acts"].as_array().expect("acts");
@@ -214,10 +215,10 @@ mod tests {
         assert_eq!(serde_json::json!(changed), serde_json::json!([null, null, "olena"]));
         assert_eq!(run(&node, &format!("audit undo {entry}")).error(), "E-NEEDS-YES");
 
-        let done = run(&node, &format!("audit undo {entry} --yes")).ok();
+        let done = run(&node, &format!("audit undo {entry} --yes")).assert_ok();
         assert!(done.out.contains("agent end-move anna"), "{}", done.out);
         assert_eq!(["anna", "olha", "petro"].map(|it| is_moved(&node, it)), [false, false, true]);
-        let again = run(&node, &format!("audit undo {entry} --yes")).ok();
+        let again = run(&node, &format!("audit undo {entry} --yes")).assert_ok();
         assert!(again.out.contains("skipped: since changed by olena"), "{}", again.out);
         assert_eq!(run(&node, "audit undo 0123456789abcdef").error(), "E-NOT-FOUND");
     }
@@ -225,15 +226,15 @@ mod tests {
     #[test]
     fn undo_restores_each_agents_own_queues() {
         let node = TestNode::with_live_work();
-        run(&node, "agent move olha --serve billing=2,general=1 --reason usual --yes").ok();
-        run(&node, "agent move anna olha --to post --reason mail --yes").ok();
-        let audit_log = run(&node, "audit list -o json").ok().json();
+        run(&node, "agent move olha --serve billing=2,general=1 --reason usual --yes").assert_ok();
+        run(&node, "agent move anna olha --to post --reason mail --yes").assert_ok();
+        let audit_log = run(&node, "audit list -o json").assert_ok().json();
         let last = audit_log["acts"]
             .as_array()
             .and_then(|entries| entries.last())
             .expect("an audit entry");
         let entry = &last["request"].as_str().expect("a valid ID")[..16];
-        run(&node, &format!("audit undo {entry} --yes")).ok();
+        run(&node, &format!("audit undo {entry} --yes")).assert_ok();
         let serves = |agent: &str| {
             let agent = AgentId::new(agent).expect("a slug");
             let inside = node.state();

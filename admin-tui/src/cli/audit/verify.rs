@@ -18,11 +18,12 @@ use serde_json::Value;
 use super::line::{ExportLine, hex, json_of};
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::{Printable, PropertyList, plain, print};
+use crate::output::{Printable, PropertyList, print, sanitise};
 
-/// The longest line: an entry has at most three objects of 128 KiB, each as text and as base64.
+/// The maximum length of a line in an audit export. An entry has at most three objects of 128 KiB,
+/// each as text and as base64.
 const LINE_BYTES_MAX: u64 = 4 << 20;
-/// Verification stops after this many problems.
+/// The number of problems after which verification of an audit export stops.
 const PROBLEMS_MAX: usize = 20;
 const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
 
@@ -39,7 +40,8 @@ pub struct AuditVerifyArgs {
 struct VerificationResult {
     /// Entries whose hash and fields were checked.
     verified: u64,
-    /// Leading entries that cannot be checked: those that predate the chain, or the first one if its predecessor had expired.
+    /// The number of leading entries that cannot be checked: those that predate the hash chain, or
+    /// the first one if its predecessor had expired.
     unverified: u64,
     first_number: u64,
     last_number: u64,
@@ -64,7 +66,7 @@ impl Printable for VerificationResult {
     }
 }
 
-/// The fields of a line that the chain is recomputed from.
+/// The fields of an export line from which the audit log's hash chain is recomputed.
 #[derive(Deserialize)]
 struct ChainProof {
     index: u64,
@@ -93,7 +95,7 @@ impl<'a> Input<'a> {
                 false => Box::new(file),
             })
         };
-        let reader = open().map_err(|error| Failure::unreadable(path, &error))?;
+        let reader = open().map_err(|error| Failure::read_failed(path, &error))?;
         let mut input = Self { path, reader, line: Vec::new(), line_number: 0 };
         input.advance()?;
         if input.line.starts_with(&[0xff, 0xfe]) || input.line.starts_with(&[0xfe, 0xff]) {
@@ -113,7 +115,7 @@ impl<'a> Input<'a> {
             self.line.clear();
             self.line_number += 1;
             let read = (&mut self.reader).take(LINE_BYTES_MAX).read_until(b'\n', &mut self.line);
-            let read = read.map_err(|error| Failure::unreadable(self.path, &error))?;
+            let read = read.map_err(|error| Failure::read_failed(self.path, &error))?;
             if read == 0 || !self.line.trim_ascii().is_empty() {
                 return Ok(());
             }
@@ -126,7 +128,7 @@ impl<'a> Input<'a> {
     }
 }
 
-/// The chain so far.
+/// The portion of the audit log's hash chain that has been verified so far.
 #[derive(Default)]
 struct Chain {
     /// The hash of each entry, by number: a later file may repeat entries of an earlier one.
@@ -135,12 +137,14 @@ struct Chain {
     last_in_file: Option<AuditLink>,
     verified: u64,
     unverified: u64,
-    /// Lines without covered bytes, which releases before `audit verify` wrote.
+    /// The number of lines without a `covered` field, as written by releases that predate
+    /// `audit verify`.
     without_proof: u64,
 }
 
 impl Chain {
-    /// Checks the next line. The error describes its problem.
+    /// Verifies the next line of an export and appends it to the hash chain. The error describes
+    /// what is wrong with the line.
     fn push(&mut self, line: &[u8]) -> Result<(), String> {
         let malformed = || tr!("audit-verify-malformed-line").to_owned();
         let json = json_of(line).ok_or_else(malformed)?;
@@ -211,7 +215,8 @@ impl Chain {
     }
 }
 
-/// The name of a field that is different, missing or additional.
+/// Returns the name of the first field that differs between two JSON objects, or that only one of
+/// them has.
 fn first_difference<'a>(found: &'a Value, expected: &'a Value) -> Option<&'a str> {
     let names = [expected, found].into_iter().filter_map(Value::as_object).flat_map(|it| it.keys());
     names.map(String::as_str).find(|name| found.get(name) != expected.get(name))
@@ -296,7 +301,7 @@ pub(super) fn run(options: &Options, args: &AuditVerifyArgs) -> Result<CommandOu
             tr!("audit-verify-failed"),
             match problems.is_empty() {
                 true => tr!("audit-verify-no-entries").to_owned(),
-                false => plain(&problems.join("; ")).into_owned(),
+                false => sanitise(&problems.join("; ")).into_owned(),
             },
             tr!("audit-verify-failed-remedy"),
         )),
@@ -315,11 +320,11 @@ mod tests {
     use crate::cli::tests::assert_documented;
     use crate::testing::{CliRun, TestNode};
 
-    /// A node with six entries, and the lines of its export.
-    fn exported(options: &[&str]) -> (TestNode, Vec<String>) {
+    /// Starts a node with six audit entries, and returns it with the lines of its export.
+    fn export_sample(options: &[&str]) -> (TestNode, Vec<String>) {
         let (node, all) = (TestNode::start(), audit_records(6));
         serve_records(&node, &all, &all);
-        let text = node.run(&[&["audit", "export", "-"], options].concat()).ok().out;
+        let text = node.run(&[&["audit", "export", "-"], options].concat()).assert_ok().out;
         let lines = text.lines().map(|line| format!("{line}\n")).collect();
         (node, lines)
     }
@@ -338,10 +343,10 @@ mod tests {
     #[test]
     fn intact_export_prints_the_last_hash_of_the_cluster() {
         for options in [&[][..], &["--syslog"]] {
-            let (node, lines) = exported(options);
+            let (node, lines) = export_sample(options);
             let from_notepad = format!("\u{feff}{}\r\n", lines.concat().replace('\n', "\r\n"));
             for text in [lines.concat(), from_notepad] {
-                let result = verify(&node, &[text.as_bytes()]).ok().json();
+                let result = verify(&node, &[text.as_bytes()]).assert_ok().json();
                 assert_documented(&result);
                 assert_eq!(
                     result["last_hash"],
@@ -354,14 +359,14 @@ mod tests {
 
     #[test]
     fn rotated_files_verify_in_any_order() {
-        let (node, lines) = exported(&[]);
+        let (node, lines) = export_sample(&[]);
         let mut oldest = GzEncoder::new(Vec::new(), flate2::Compression::fast());
         oldest.write_all(lines[..2].concat().as_bytes()).expect("an in-memory write succeeds");
         let oldest = oldest.finish().expect("an in-memory write succeeds");
         let (middle, newest) = (lines[1..4].concat(), lines[4..].concat());
         let all = verify(&node, &[b"", newest.as_bytes(), middle.as_bytes(), &oldest]);
-        assert_eq!(all.ok().json()["verified"], 6);
-        let single = verify(&node, &[newest.as_bytes()]).ok().json();
+        assert_eq!(all.assert_ok().json()["verified"], 6);
+        let single = verify(&node, &[newest.as_bytes()]).assert_ok().json();
         assert_eq!((&single["verified"], &single["first_number"]), (&2.into(), &5.into()));
         let gap = verify(&node, &[newest.as_bytes(), &oldest]);
         assert!(gap.err.contains("entries 3 to 4 are missing"), "{gap:?}");
@@ -369,7 +374,7 @@ mod tests {
 
     #[test]
     fn altering_any_field_is_detected() {
-        let (node, lines) = exported(&[]);
+        let (node, lines) = export_sample(&[]);
         let original: Value = serde_json::from_str(&lines[2]).expect("JSON");
         let names = original.as_object().expect("an object").keys().cloned();
         for name in names.chain(["added".to_owned()]) {
@@ -387,7 +392,7 @@ mod tests {
 
     #[test]
     fn tampering_with_lines_is_detected() {
-        let (node, lines) = exported(&[]);
+        let (node, lines) = export_sample(&[]);
         let picked = |numbers: &[usize]| numbers.iter().map(|n| &*lines[n - 1]).collect::<String>();
         let mut stripped: Value = serde_json::from_str(&lines[1]).expect("JSON");
         stripped["covered"].take();
@@ -397,7 +402,7 @@ mod tests {
         forged[1].principal = acd::ids::PrincipalId::new("olena").expect("a name");
         forged[1].link = Some(AuditLink::after(forged[0].link, &forged[1]));
         serve_records(&node, &forged, &forged);
-        let forged = node.run(&["audit", "export", "-"]).ok().out;
+        let forged = node.run(&["audit", "export", "-"]).assert_ok().out;
         for (text, problem) in [
             (picked(&[1, 2, 4]), "entry 3 is missing"),
             (picked(&[1, 3, 2]), "entry 2 is repeated or out of order"),
@@ -417,7 +422,7 @@ mod tests {
 
     #[test]
     fn no_single_byte_of_a_line_can_change_unnoticed() {
-        let (_node, lines) = exported(&[]);
+        let (_node, lines) = export_sample(&[]);
         let line = lines[1].trim_end().as_bytes();
         for at in 0..line.len() {
             let (mut chain, mut damaged) = (Chain::default(), line.to_vec());

@@ -6,7 +6,7 @@ use std::io::Write;
 use acd::command::ContactCommand;
 use acd::ids::{ContactId, QueueId};
 use clap::Args;
-use language::{fixed, tr};
+use language::{localise_static, tr};
 use proto::api::v1 as api;
 use proto::api::v1::preview_response::Fate;
 use proto::api::v1::preview_response::fate::State;
@@ -15,14 +15,14 @@ use serde::Serialize;
 use super::ContactRow;
 use crate::cli::consent::{Confirmation, Consent};
 use crate::cli::flow::{ChangeFlow, PlannedCommand};
-use crate::cli::plan::{Plan, Precondition, outline};
+use crate::cli::plan::{Plan, Precondition, format_outline};
 use crate::cli::preview::{Preview, preview_caveat};
 use crate::cli::queue::read_queue;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::labels;
 use crate::options::Options;
-use crate::output::{AgentCounts, Freshness, PropertyList, duration, incomplete};
+use crate::output::{AgentCounts, Freshness, PropertyList, duration, missing_field_failure};
 use crate::terminal::Terminal;
 use crate::values::{parse_contact, parse_queue};
 
@@ -60,10 +60,10 @@ pub(super) fn move_to_queue(
 ) -> Result<CommandOutput, Failure> {
     let ContactMoveArgs { contact, to, consent } = args;
     let conversation = ClusterConnection::open(options)?;
-    let (freshness, live) = find(&conversation, contact)?;
+    let (freshness, live) = read_live_contact(&conversation, contact)?;
     let (_, queue) = read_queue(&conversation, true, to)?;
     let command = ContactCommand::Move { contact: contact.clone(), to: to.clone() }.into();
-    let forecast = Preview::of(&conversation, [&command]);
+    let forecast = Preview::request(&conversation, [&command]);
     let plan = ContactPlan::for_move(freshness, live, Destination::of(queue)?, forecast.as_ref());
     let change = PlannedCommand {
         failed_precondition: plan.failed_precondition(),
@@ -83,9 +83,9 @@ pub(super) fn remove(
 ) -> Result<CommandOutput, Failure> {
     let ContactRemoveArgs { contact, consent } = args;
     let conversation = ClusterConnection::open(options)?;
-    let (freshness, live) = find(&conversation, contact)?;
+    let (freshness, live) = read_live_contact(&conversation, contact)?;
     let command = ContactCommand::Remove { contact: contact.clone() }.into();
-    let forecast = Preview::of(&conversation, [&command]);
+    let forecast = Preview::request(&conversation, [&command]);
     let plan = ContactPlan::for_removal(freshness, live, forecast.as_ref());
     let change = PlannedCommand {
         failed_precondition: plan.failed_precondition(),
@@ -97,12 +97,12 @@ pub(super) fn remove(
 }
 
 /// Reads a live contact.
-fn find(
-    conversation: &ClusterConnection,
+fn read_live_contact(
+    connection: &ClusterConnection,
     contact: &ContactId,
 ) -> Result<(Freshness, ContactRow), Failure> {
     let request = api::GetContactRequest { linearizable: true, contact: contact.to_string() };
-    let answer = conversation.read(request)?;
+    let answer = connection.read(request)?;
     let freshness = Freshness::of(answer.freshness)?;
     let live = answer.live.ok_or_else(|| {
         Failure::new(
@@ -129,7 +129,9 @@ struct Destination {
 
 impl Destination {
     fn of(queue: api::QueueStatus) -> Result<Self, Failure> {
-        let config = queue.config.ok_or_else(|| incomplete(tr!("response-queue-without-name")))?;
+        let config = queue
+            .config
+            .ok_or_else(|| missing_field_failure(tr!("response-queue-without-name")))?;
         Ok(Self {
             channels: config.channels().map(labels::channel).collect(),
             id: config.id,
@@ -144,7 +146,7 @@ impl Destination {
 struct ContactPlan {
     freshness: Freshness,
     contact: String,
-    /// `move` or `remove`.
+    /// The action's name: `move` or `remove`.
     action: &'static str,
     preconditions: Vec<Precondition>,
     consequences: Vec<String>,
@@ -162,7 +164,7 @@ impl ContactPlan {
         freshness: Freshness,
         live: ContactRow,
         to: Destination,
-        forecast: Option<&Preview>,
+        preview: Option<&Preview>,
     ) -> Self {
         let other_queue = Precondition {
             holds: live.queue != to.id,
@@ -171,7 +173,7 @@ impl ContactPlan {
         let queue = &to.id;
         let kinds = [live.channel, live.waits_as];
         let taken = kinds.into_iter().find(|kind| to.channels.contains(kind));
-        let channel = fixed(taken.unwrap_or(live.channel));
+        let channel = localise_static(taken.unwrap_or(live.channel));
         let accepts = Precondition {
             holds: taken.is_some(),
             text: match taken {
@@ -182,15 +184,15 @@ impl ContactPlan {
         let mut preconditions = vec![require_unanswered(&live), other_queue, accepts];
         let mut consequences = Vec::new();
         if preconditions.iter().all(|precondition| precondition.holds) {
-            match forecast.and_then(Preview::refusal) {
+            match preview.and_then(Preview::refusal) {
                 Some("queue-closed") => preconditions.push(Precondition {
                     holds: false,
                     text: tr!("contact-plan-queue-closed").into(),
                 }),
-                _ => consequences.extend(preview_caveat(forecast)),
+                _ => consequences.extend(preview_caveat(preview)),
             }
         }
-        let effect = forecast.and_then(|forecast| forecast.contact_effect(&live.id));
+        let effect = preview.and_then(|preview| preview.contact_effect(&live.id));
         consequences.extend(effect.into_iter().flat_map(|effect| describe_move(effect, &to)));
         consequences.extend(describe_withdrawn_offer(&live));
         consequences
@@ -293,7 +295,7 @@ impl Plan for ContactPlan {
         if let Some(waited) = waited_ms {
             facts.fact("waited", duration(*waited));
         }
-        let outline = outline(&self.preconditions, &self.consequences);
+        let outline = format_outline(&self.preconditions, &self.consequences);
         let plan = tr!("plan-title", plan = self.name());
         format!("{plan}\n{outline}\n{}\n{}", facts.text(), self.freshness.footer())
     }
@@ -322,7 +324,7 @@ mod tests {
     }
 
     /// Closes the queue `general`, with `closed` as the treatment of new contacts.
-    fn close(node: &TestNode, closed: Overflow) {
+    fn close_queue(node: &TestNode, closed: Overflow) {
         let mut config =
             QueueConfig::new(queue("general"), Label::new("General").expect("a label"));
         config.closed = closed;
@@ -344,10 +346,11 @@ mod tests {
     fn waiting_contact_is_moved_to_another_queue() {
         let node = TestNode::with_live_work();
         let general = ["contact", "move", "c-3", "--to", "general"];
-        let plan = node.run(&[&general[..], &["--dry-run", "-o", "json"]].concat()).ok().json();
+        let plan =
+            node.run(&[&general[..], &["--dry-run", "-o", "json"]].concat()).assert_ok().json();
         assert_documented(&plan);
         assert_eq!(node.sent_commands(), []);
-        let output = node.run(&[&general[..], &["--yes"]].concat()).ok();
+        let output = node.run(&[&general[..], &["--yes"]].concat()).assert_ok();
         assert!(
             output.out.contains("waits in general and keeps its arrival time"),
             "{}",
@@ -373,7 +376,7 @@ mod tests {
         let to_general = ["contact", "move", "c-3", "--to", "general"];
         // The contact is in `billing` and would overflow straight back.
         for closed in [Overflow::Reject, Overflow::Queue(queue("billing"))] {
-            close(&node, closed);
+            close_queue(&node, closed);
             let output = node.run(&[&to_general[..], &["--yes"]].concat());
             assert_eq!(output.error(), "E-PRECONDITION");
             assert!(
@@ -389,8 +392,8 @@ mod tests {
             (Overflow::Queue(queue("sales")), "waits in sales and keeps its", ("sales", "voice")),
             (Overflow::Callback, "called back when it opens", ("general", "callback")),
         ] {
-            close(&node, closed);
-            let output = node.run(&[&to_general[..], &["--yes"]].concat()).ok();
+            close_queue(&node, closed);
+            let output = node.run(&[&to_general[..], &["--yes"]].concat()).assert_ok();
             assert!(
                 output.out.contains("queue is CLOSED") && output.out.contains(expected),
                 "{output:?}"
@@ -403,13 +406,13 @@ mod tests {
         }
     }
 
-    /// The overflow target of a closed queue may itself be closed.
+    /// Checks that a contact cannot be moved to a closed queue whose overflow queue is also closed.
     #[test]
     fn move_is_blocked_if_overflow_queue_is_closed() {
         let node = TestNode::with_live_work();
         let config = QueueConfig::new(queue("sales"), Label::new("Sales").expect("a label"));
         node.state().must_apply(ADMIN, ConfigCommand::PutQueue { config, expected: None });
-        close(&node, Overflow::Queue(queue("sales")));
+        close_queue(&node, Overflow::Queue(queue("sales")));
         let close = ConfigCommand::CloseQueue {
             queue: queue("sales"),
             until: wall_time().plus(Millis::hours(1)),
@@ -428,7 +431,7 @@ mod tests {
     fn move_without_preview_warns_and_proceeds() {
         let node = TestNode::with_live_work();
         node.state().fault = Fault::NoPreviews;
-        let output = node.run(&["contact", "move", "c-3", "--to", "general", "--yes"]).ok();
+        let output = node.run(&["contact", "move", "c-3", "--to", "general", "--yes"]).assert_ok();
         assert!(
             output.out.contains("no node can preview the effect at the moment"),
             "{}",
@@ -454,9 +457,9 @@ mod tests {
             }
         };
         plan_text();
-        let plan = move_to_general().ok();
+        let plan = move_to_general().assert_ok();
         assert!(plan.out.contains("general accepts voice contacts"), "{}", plan.out);
-        close(&node, Overflow::Reject);
+        close_queue(&node, Overflow::Reject);
         plan_text();
         let plan = move_to_general();
         assert!(plan.out.contains("the queue is closed and rejects such contacts"), "{plan:?}");
@@ -465,7 +468,7 @@ mod tests {
     #[test]
     fn contact_waits_in_closed_queue_below_feature_level_3() {
         let node = TestNode::with_live_work();
-        close(&node, Overflow::Reject);
+        close_queue(&node, Overflow::Reject);
         node.state().canned.preview = Some(preview_with(Ok(Fate {
             queue: "general".into(),
             state: Some(State::Stage("queued".into())),
@@ -473,7 +476,8 @@ mod tests {
             first: vec!["c-3".into()],
             ..Fate::default()
         })));
-        let plan = node.run(&["contact", "move", "c-3", "--to", "general", "--dry-run"]).ok();
+        let plan =
+            node.run(&["contact", "move", "c-3", "--to", "general", "--dry-run"]).assert_ok();
         assert!(
             plan.out.contains("the queue is CLOSED, but the contact will still wait in it"),
             "{}",
@@ -488,7 +492,7 @@ mod tests {
         let unexplained = node.run(&remove);
         assert_eq!(unexplained.error(), "E-NEEDS-REASON");
         assert!(unexplained.out.contains("is withdrawn"), "{}", unexplained.out);
-        node.run(&[&remove[..], &["--reason", "a test call"]].concat()).ok();
+        node.run(&[&remove[..], &["--reason", "a test call"]].concat()).assert_ok();
         assert_eq!(node.state().centre.counts().0, 2);
         assert_eq!(node.run(&["contact", "remove", "c-9", "--yes"]).error(), "E-NOT-FOUND");
     }

@@ -17,7 +17,9 @@ use crate::connection::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::labels;
 use crate::options::{Options, ReadArgs};
-use crate::output::{Freshness, Printable, Table, ago, ahead, duration, left, plain, print, time};
+use crate::output::{
+    Freshness, Printable, Table, duration, format_future, format_past, left, print, sanitise, time,
+};
 
 pub(super) fn run(options: &Options, args: &ContactExplainArgs) -> Result<String, Failure> {
     let contact = &args.contact;
@@ -40,13 +42,13 @@ pub(super) fn run(options: &Options, args: &ContactExplainArgs) -> Result<String
     }
 }
 
-/// The responses to the reads about a contact.
+/// The cluster's responses that are needed to explain a contact.
 enum ContactReads {
     Live {
         explanation: Box<api::ExplainContactResponse>,
         /// The contact's status.
         status: Box<api::GetContactResponse>,
-        /// The configuration of its queue, if the queue still exists.
+        /// The configuration of the contact's queue, if the queue still exists.
         queue: Option<Box<stored::QueueConfig>>,
     },
     Closed(Box<api::GetContactResponse>),
@@ -105,10 +107,10 @@ struct ContactExplanation {
     with: Option<CurrentOffer>,
     /// Failed offers, oldest first.
     past_offers: Vec<PastOffer>,
-    /// For a waiting contact, how many agents each rule excludes. An agent is counted only under
-    /// the first rule that applies.
+    /// For a waiting contact, how many agents each routing rule excludes. An agent is counted only
+    /// under the first rule that applies.
     excluded: Vec<Exclusion>,
-    /// The first excluding rule for each of up to 1,000 agents, sorted by id.
+    /// The first routing rule that excludes each of up to 1,000 agents, sorted by agent id.
     agents: Vec<ExcludedAgent>,
     #[serde(skip)]
     with_agents: bool,
@@ -117,8 +119,8 @@ struct ContactExplanation {
 /// The next event of a contact.
 #[derive(Debug, Serialize)]
 struct NextEvent {
-    /// `step`, `spill`, `cool-down`, `preferred`, `scheduled` or `offer-timeout`. `None` if no
-    /// timed event is due.
+    /// The kind of event: `step`, `spill`, `cool-down`, `preferred`, `scheduled` or
+    /// `offer-timeout`. `None` if no timed event is due.
     kind: Option<&'static str>,
     /// When the event is due. `None` if it is not timed.
     at_ms: Option<u64>,
@@ -126,7 +128,7 @@ struct NextEvent {
     text: String,
 }
 
-/// A rule and the agents it excludes.
+/// A routing rule and the agents that it excludes from a waiting contact.
 #[derive(Debug, Serialize)]
 struct Exclusion {
     rule: String,
@@ -134,7 +136,7 @@ struct Exclusion {
     agents: u32,
 }
 
-/// An agent and the first rule that excludes them.
+/// An agent and the first routing rule that excludes them from a waiting contact.
 #[derive(Debug, Serialize)]
 struct ExcludedAgent {
     agent: String,
@@ -240,17 +242,18 @@ impl NextEvent {
     }
 }
 
-/// Returns the kind and description of the timed event due at `at`.
+/// Returns the kind and description of a contact's timed event that is due at `due_ms`.
 fn describe_timed_event(
-    at: u64,
-    why: &api::ExplainContactResponse,
+    due_ms: u64,
+    explanation: &api::ExplainContactResponse,
     live: Option<&ContactRow>,
     queue: Option<&stored::QueueConfig>,
 ) -> (&'static str, String) {
     let entered = live.map(|live| live.entered_queue_ms);
-    let is_after = |wait: u64| entered.is_some_and(|entered| entered.saturating_add(wait) == at);
+    let is_after =
+        |wait: u64| entered.is_some_and(|entered| entered.saturating_add(wait) == due_ms);
     if let Some(queue) = queue {
-        let next = (why.step as usize).saturating_add(1);
+        let next = (explanation.step as usize).saturating_add(1);
         if let Some(step) = queue.steps.get(next).filter(|step| is_after(step.after_ms)) {
             let agents = step_text(step);
             return ("step", tr!("contact-next-step", step = next + 1, agents));
@@ -262,7 +265,7 @@ fn describe_timed_event(
             return ("spill", tr!("contact-next-spill").into());
         }
     }
-    match why.past_offers.iter().find(|past| past.excluded_until_ms == Some(at)) {
+    match explanation.past_offers.iter().find(|past| past.excluded_until_ms == Some(due_ms)) {
         Some(past) => ("cool-down", tr!("contact-next-cool-down", agent = past.agent)),
         None => ("preferred", tr!("contact-next-preferred-ends").into()),
     }
@@ -298,7 +301,7 @@ impl Printable for ContactExplanation {
         let mut text = String::new();
         let mut line = |indent: &str, what: &str| {
             text.push_str(indent);
-            text.push_str(&plain(what));
+            text.push_str(&sanitise(what));
             text.push('\n');
         };
         let now_ms = self.freshness.now_ms;
@@ -316,7 +319,7 @@ impl Printable for ContactExplanation {
                 ingress
             );
             line("  ", &kind);
-            line("  ", &tr!("contact-explain-arrived", when = ago(*arrived_ms, now_ms)));
+            line("  ", &tr!("contact-explain-arrived", when = format_past(*arrived_ms, now_ms)));
             line("  ", &position_text(*arrived_ms, self.effective_ms));
             match (live.ahead, &*self.stage) {
                 (Some(0), _) => line("  ", tr!("contact-explain-first-in-queue")),
@@ -344,7 +347,7 @@ impl Printable for ContactExplanation {
                 "contact-explain-with-agent",
                 agent,
                 site,
-                when = ago(*offered_ms, now_ms),
+                when = format_past(*offered_ms, now_ms),
                 token
             );
             line("", &with);
@@ -355,7 +358,7 @@ impl Printable for ContactExplanation {
         line("", "");
         line("", tr!("contact-explain-next"));
         match self.next.at_ms {
-            Some(at) => line("  ", &format!("{}: {}", ahead(at, now_ms), self.next.text)),
+            Some(at) => line("  ", &format!("{}: {}", format_future(at, now_ms), self.next.text)),
             None => line("  ", &self.next.text),
         }
         if !self.excluded.is_empty() {
@@ -416,16 +419,16 @@ fn position_text(arrived_ms: u64, effective_ms: i64) -> String {
     }
 }
 
-/// A closed contact.
+/// The output of `contact explain` for a closed contact.
 #[derive(Debug, Serialize)]
 struct ClosedExplanation {
     freshness: Freshness,
     contact: String,
-    /// Always `closed`.
+    /// The contact's stage, which is always `closed`.
     stage: &'static str,
     /// The closing summary, if the contact closed recently.
     closed: Option<ClosedSummary>,
-    /// The node's records for this id, newest first.
+    /// The node's records with this contact id, newest first.
     records: Vec<Record>,
 }
 
@@ -461,13 +464,18 @@ impl Printable for ClosedExplanation {
         let contact = &self.contact;
         let mut text = match ended {
             Some((at, outcome)) => {
-                tr!("contact-explain-closed-outcome", contact, outcome, when = ago(at, now_ms))
+                tr!(
+                    "contact-explain-closed-outcome",
+                    contact,
+                    outcome,
+                    when = format_past(at, now_ms)
+                )
             }
             None => tr!("contact-explain-closed", contact),
         };
         text += "\n\n";
         for record in &self.records {
-            text += &record.facts(now_ms).text();
+            text += &record.properties(now_ms).text();
             text.push('\n');
         }
         text + &self.freshness.footer()

@@ -19,7 +19,7 @@ pub(in crate::cli) struct HistoryRow {
 }
 
 impl HistoryRow {
-    /// Returns `None` if the event is from a later release.
+    /// Converts a stored history event. Returns `None` if the event is from a later release.
     pub(super) fn of(stored: &stored::Moment) -> Option<Self> {
         let mut entry = client::record::Moment::of(stored)?;
         entry.what = labels::or_unknown(entry.what);
@@ -61,9 +61,9 @@ pub(super) fn agents_in_wrap_up(history: &[HistoryRow]) -> Vec<&str> {
     left
 }
 
-/// Describes an event.
-fn text(what: &What) -> String {
-    match what {
+/// Describes an event in a contact's history.
+fn text(event: &What) -> String {
+    match event {
         What::Enqueued(queue) => tr!("contact-event-queued", queue),
         What::Overflowed(moved) => {
             tr!("contact-event-overflowed", queue = moved.to, why = cause_text(moved.cause()))

@@ -2,7 +2,7 @@
 
 use acd::ids::{QueueId, SiteId};
 use clap::{Args, ValueEnum};
-use language::{fixed, tr};
+use language::{localise_static, tr};
 use proto::api::v1 as api;
 use serde::Serialize;
 
@@ -122,7 +122,7 @@ impl Printable for ContactList {
             let agent = contact.with.as_ref().map(|with| with.agent.clone());
             table.row([
                 contact.id.clone(),
-                fixed(contact.channel).into(),
+                localise_static(contact.channel).into(),
                 contact.queue.clone(),
                 contact.priority.to_string(),
                 contact.stage_text(),

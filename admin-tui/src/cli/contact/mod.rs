@@ -25,7 +25,7 @@ use crate::values::parse_contact;
 
 pub use actions::{ContactMoveArgs, ContactRemoveArgs};
 pub use list::ContactListArgs;
-pub(in crate::cli) use record::{Attribute, Record, add_multiline_fact};
+pub(in crate::cli) use record::{Attribute, Record, add_multiline_property};
 pub(in crate::cli) use show::LiveDetails;
 
 /// Contact subcommands.
@@ -99,7 +99,7 @@ struct ContactRow {
     id: String,
     /// The cluster-wide sequence number.
     seq: u64,
-    /// `voice`, `chat`, `email`, `message`, `callback` or `outgoing`.
+    /// The contact's channel: `voice`, `chat`, `email`, `message`, `callback` or `outgoing`.
     channel: &'static str,
     /// The channel as which the contact waits. A callback whose customer is already on the line
     /// waits as a voice call.
@@ -107,7 +107,8 @@ struct ContactRow {
     waits_as: &'static str,
     /// The principal that enqueued the contact.
     ingress: String,
-    /// `scheduled`, `queued`, `stranded`, `offered`, `accepted`, `connected`, `held` or `wrap-up`.
+    /// The contact's stage: `scheduled`, `queued`, `stranded`, `offered`, `accepted`, `connected`,
+    /// `held` or `wrap-up`.
     stage: String,
     arrived_ms: u64,
     /// The effective arrival time, which determines the queue position. Ties are broken by sequence

@@ -10,7 +10,7 @@ use serde::Serialize;
 
 use super::history::{HistoryRow, agents_in_wrap_up};
 use crate::labels;
-use crate::output::{PropertyList, ago, duration};
+use crate::output::{PropertyList, duration, format_past};
 
 /// Returns whether `record` already contains everything in the amendment.
 pub(super) fn is_already_applied(amendment: &Amendment, record: &ClosedContact) -> bool {
@@ -44,7 +44,7 @@ pub(super) fn format_amendment(amendment: &Amendment) -> String {
         facts.fact("recording", recording);
     }
     if let Some(notes) = &amendment.notes {
-        add_multiline_fact(&mut facts, tr!("label-notes"), notes);
+        add_multiline_property(&mut facts, tr!("label-notes"), notes);
     }
     facts.text()
 }
@@ -67,30 +67,35 @@ pub(super) fn attributes(encoded: &[u8]) -> Vec<Attribute> {
     items.into_iter().map(attribute).collect()
 }
 
-/// Adds a fact without translating its name again, which would rename an attribute such as `queue`.
-fn add_translated_fact(facts: &mut PropertyList, name: &str, value: &str) {
-    Language::English.within(|| {
-        facts.fact(name, value);
+/// Adds a property whose name is already translated. Translating it again would rename a contact
+/// attribute such as `queue`.
+fn add_translated_property(properties: &mut PropertyList, name: &str, value: &str) {
+    Language::English.scope(|| {
+        properties.fact(name, value);
     });
 }
 
-/// Adds a multi-line text under an already translated name.
-pub(in crate::cli) fn add_multiline_fact(facts: &mut PropertyList, name: &str, text: &str) {
+/// Adds a multi-line property whose name is already translated.
+pub(in crate::cli) fn add_multiline_property(
+    properties: &mut PropertyList,
+    name: &str,
+    text: &str,
+) {
     for (name, line) in iter::once(name).chain(iter::repeat("")).zip(text.lines()) {
-        add_translated_fact(facts, name, line);
+        add_translated_property(properties, name, line);
     }
 }
 
 /// Adds a contact's history, one event per line.
-pub(super) fn add_history_facts(facts: &mut PropertyList, history: &[HistoryRow]) {
+pub(super) fn add_history_properties(properties: &mut PropertyList, history: &[HistoryRow]) {
     for (after, what) in history.iter().map(HistoryRow::line) {
-        add_translated_fact(facts, &tr!("duration-after", duration = after), what);
+        add_translated_property(properties, &tr!("duration-after", duration = after), what);
     }
 }
 
 pub(super) fn add_attribute_facts(facts: &mut PropertyList, attributes: &[Attribute]) {
     for Attribute { name, value } in attributes {
-        add_translated_fact(facts, &tr!("label-attribute", name), value);
+        add_translated_property(facts, &tr!("label-attribute", name), value);
     }
 }
 
@@ -147,7 +152,7 @@ impl Record {
     }
 
     /// Returns the record in human-readable form.
-    pub(super) fn facts(&self, now_ms: u64) -> PropertyList {
+    pub(super) fn properties(&self, now_ms: u64) -> PropertyList {
         let contact = &self.contact;
         let mut facts = PropertyList::default();
         facts
@@ -189,14 +194,14 @@ impl Record {
             }
         }
         if let Some(notes) = &contact.notes {
-            add_multiline_fact(&mut facts, tr!("label-notes"), notes);
+            add_multiline_property(&mut facts, tr!("label-notes"), notes);
         }
         add_attribute_facts(&mut facts, &self.attributes);
-        add_history_facts(&mut facts, &self.way);
+        add_history_properties(&mut facts, &self.way);
         let after = duration(contact.closed_ms.saturating_sub(contact.arrived_ms));
         for agent in agents_in_wrap_up(&self.way) {
             let what = tr!("contact-wrap-up-continues", agent);
-            add_translated_fact(&mut facts, &tr!("duration-after", duration = after), &what);
+            add_translated_property(&mut facts, &tr!("duration-after", duration = after), &what);
         }
         facts
     }
@@ -204,7 +209,7 @@ impl Record {
 
 /// Formats a contact's closing time and outcome.
 pub(super) fn format_closing(closed_ms: u64, now_ms: u64, outcome: &str) -> String {
-    format!("{}: {outcome}", ago(closed_ms, now_ms))
+    format!("{}: {outcome}", format_past(closed_ms, now_ms))
 }
 
 pub(super) fn format_channel(channel: &str, priority: u32) -> String {
@@ -213,7 +218,7 @@ pub(super) fn format_channel(channel: &str, priority: u32) -> String {
 
 /// Formats a contact's arrival time and site.
 pub(super) fn format_arrival(arrived_ms: u64, now_ms: u64, site: &str) -> String {
-    tr!("contact-arrived-at-site", when = ago(arrived_ms, now_ms), site)
+    tr!("contact-arrived-at-site", when = format_past(arrived_ms, now_ms), site)
 }
 
 #[cfg(test)]
@@ -233,7 +238,7 @@ mod tests {
             resolved: Some(true),
             ..stored::ContactRecord::default()
         });
-        let text = record.facts(160_000).text();
+        let text = record.properties(160_000).text();
         assert!(text.contains("by anna at lviv after 23s"), "{text}");
         assert!(text.contains("1m 16s, 0s, 0s") && text.contains("1m ago: handled"), "{text}");
         let json = serde_json::to_value(&record).expect("JSON");
@@ -301,7 +306,7 @@ mod tests {
             attributes: vec![Attribute { name: "queue".into(), value: "7".into() }],
             ..Record::of(&stored::ContactRecord::default())
         };
-        let text = Language::Ukrainian.within(|| record.facts(0).text());
+        let text = Language::Ukrainian.scope(|| record.properties(0).text());
         assert!(text.contains("атрибут queue"), "{text}");
     }
 
@@ -321,7 +326,7 @@ mod tests {
             ],
             ..stored::ContactRecord::default()
         });
-        let text = record.facts(160_000).text();
+        let text = record.properties(160_000).text();
         for line in ["offered to anna at lviv", "missed (RONA)", "offered to borys", "answered"] {
             assert!(text.contains(line), "{line}: {text}");
         }
@@ -369,7 +374,7 @@ mod tests {
             ],
             ..stored::ContactRecord::default()
         });
-        let text = record.facts(160_000).text();
+        let text = record.properties(160_000).text();
         assert!(text.contains("and 12 more events"), "{text}");
         assert!(text.contains("and 8 more events"), "{text}");
         assert!(text.contains("anna is still in wrap-up"), "{text}");

@@ -7,16 +7,18 @@ use serde::Serialize;
 
 use super::history::HistoryRow;
 use super::record::{
-    Attribute, ClosedSummary, Record, add_attribute_facts, add_history_facts, add_multiline_fact,
-    attributes, format_amendment, format_arrival, format_channel, format_closing,
-    is_already_applied,
+    Attribute, ClosedSummary, Record, add_attribute_facts, add_history_properties,
+    add_multiline_property, attributes, format_amendment, format_arrival, format_channel,
+    format_closing, is_already_applied,
 };
 use super::{ContactRow, ContactShowArgs};
 use crate::cli::find::SearchHit;
 use crate::connection::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
-use crate::output::{Freshness, Printable, PropertyList, ago, duration, incomplete_warning, print};
+use crate::output::{
+    Freshness, Printable, PropertyList, duration, format_past, incomplete_warning, print,
+};
 
 pub(super) fn run(options: &Options, args: &ContactShowArgs) -> Result<String, Failure> {
     let ContactShowArgs { contact, read: ReadArgs { linearizable } } = args;
@@ -109,7 +111,7 @@ struct ContactDetails {
     way: Vec<HistoryRow>,
     /// The closing summary, if the contact closed recently.
     closed: Option<ClosedSummary>,
-    /// The node's records for this id, newest first.
+    /// The node's records with this contact id, newest first.
     records: Vec<Record>,
     /// Amendments to the records, newest first.
     amendments: Vec<Amendment>,
@@ -144,7 +146,7 @@ impl Printable for ContactDetails {
                         "contact-show-with-agent",
                         agent = with.agent,
                         site = with.site,
-                        when = ago(with.offered_ms, now_ms),
+                        when = format_past(with.offered_ms, now_ms),
                         token = with.token
                     ),
                 );
@@ -153,23 +155,23 @@ impl Printable for ContactDetails {
                 .fact("failed offers", live.failed_offers.to_string())
                 .fact("transfers", live.transfers.to_string());
             if let Some(notes) = &self.notes {
-                add_multiline_fact(&mut facts, tr!("label-notes"), notes);
+                add_multiline_property(&mut facts, tr!("label-notes"), notes);
             }
             add_attribute_facts(&mut facts, &self.attributes);
-            add_history_facts(&mut facts, &self.way);
+            add_history_properties(&mut facts, &self.way);
             parts.push(facts.text());
         }
         if let Some(closed) = self.closed.as_ref().filter(|_| self.records.is_empty()) {
             let mut facts = PropertyList::default();
             facts
                 .fact("ended", format_closing(closed.closed_ms, now_ms, closed.outcome_text))
-                .fact("arrived", ago(closed.arrived_ms, now_ms));
+                .fact("arrived", format_past(closed.arrived_ms, now_ms));
             if let Some(agent) = &closed.agent {
                 facts.fact("agent", agent);
             }
             parts.push(facts.text());
         }
-        parts.extend(self.records.iter().map(|record| record.facts(now_ms).text()));
+        parts.extend(self.records.iter().map(|record| record.properties(now_ms).text()));
         parts.extend(self.amendments.iter().map(format_amendment));
         let warning = incomplete_warning(self.incomplete).map(|warning| format!("{warning}\n"));
         parts.push(warning.unwrap_or_default() + &self.freshness.footer());
@@ -204,7 +206,7 @@ mod tests {
         let live = Some(live);
         node.state().canned.contact =
             Some(api::GetContactResponse { live, amendments, ..Default::default() });
-        let text = node.run(&["contact", "show", "c-1"]).ok().out;
+        let text = node.run(&["contact", "show", "c-1"]).assert_ok().out;
         for line in [
             "notes          lost card\n               wants a new one\n",
             "after 2s       offered to anna at lviv\n",
@@ -213,7 +215,7 @@ mod tests {
         ] {
             assert!(text.contains(line), "{line}: {text}");
         }
-        let json = node.run(&["contact", "show", "c-1", "-o", "json"]).ok().json();
+        let json = node.run(&["contact", "show", "c-1", "-o", "json"]).assert_ok().json();
         assert_eq!(json["notes"], "lost card\nwants a new one");
         assert_eq!(json["way"][0]["agent"], "anna");
         assert_eq!(json["amendments"][1]["notes"], "call back at 15:00");

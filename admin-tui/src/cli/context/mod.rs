@@ -11,7 +11,7 @@ use crate::access::{
     CONTEXTS_MAX, Context, ContextStore, Contexts, ENDPOINTS_MAX, Environment,
     default_identity_path,
 };
-use crate::client_failure::no_identity;
+use crate::client_failure::unusable_identity;
 use crate::failure::{ErrorCode, Failure};
 use crate::options::Options;
 use crate::output::{Printable, Table, left, print, whole};
@@ -98,7 +98,7 @@ fn add(
         let why = tr!("context-path-not-utf8");
         return Err(refused(why.into(), tr!("context-path-not-utf8-remedy")));
     }
-    Identity::load(&identity).map_err(|error| no_identity(&identity, &error))?;
+    Identity::load(&identity).map_err(|error| unusable_identity(&identity, &error))?;
     let endpoints = options.endpoints.clone();
     if endpoints.len() > ENDPOINTS_MAX {
         let why = tr!("context-too-many-endpoints", max = ENDPOINTS_MAX);

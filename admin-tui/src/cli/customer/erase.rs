@@ -15,11 +15,11 @@ use crate::cli::consent::{Confirmation, Consent};
 use crate::cli::flow::{ChangeFlow, Proposal, SentCommand};
 use crate::cli::outcome::Outcome;
 use crate::cli::output_file::{OutputFile, keep_stdout_for_data};
-use crate::cli::plan::{Plan, PlanReport, outline};
+use crate::cli::plan::{Plan, PlanReport, format_outline};
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
-use crate::output::{Freshness, plain};
+use crate::output::{Freshness, sanitise};
 use crate::terminal::Terminal;
 use crate::values::parse_customer;
 
@@ -69,10 +69,10 @@ impl Plan for ErasePlan {
         let title = tr!(
             "customer-erase-title",
             contacts = *contacts,
-            customer = plain(customer),
+            customer = sanitise(customer),
             recordings
         );
-        format!("{title}\n{}{}", outline(&[], consequences), freshness.footer())
+        format!("{title}\n{}{}", format_outline(&[], consequences), freshness.footer())
     }
 
     fn inspect_command(&self) -> String {
@@ -84,7 +84,7 @@ impl Plan for ErasePlan {
     }
 
     fn format_outcome(&self, outcome: &Outcome) -> String {
-        let text = format!("{}: {}", plain(&self.name()), outcome.describe());
+        let text = format!("{}: {}", sanitise(&self.name()), outcome.describe());
         let list = match &self.listed_in {
             _ if !outcome.is_done() => return format!("{text}\n"),
             Some(file) => tr!("customer-erase-list-written", file = file.display()),
@@ -170,7 +170,7 @@ pub(super) fn run(
     let answer = flow.execute(proposal, |report, reason, _| {
         // Detect an unwritable file before erasing anything.
         let part = erased.as_deref().map(OutputFile::create).transpose()?;
-        let sent = SentCommand::by(&conversation, |client, request| async move {
+        let sent = SentCommand::send_with(&conversation, |client, request| async move {
             let reason = reason.as_ref().map(|reason| reason.as_str());
             client.erase_customer(customer, request, reason).await
         })?;
@@ -207,11 +207,8 @@ fn list_ids(contacts: &[&api::ContactStatus]) -> Option<String> {
 }
 
 /// Writes the list of all erased customers.
-fn write_erasure_list(
-    conversation: &ClusterConnection,
-    mut file: OutputFile,
-) -> Result<(), Failure> {
-    let list = read_erasures(conversation, ReadArgs { linearizable: true })?;
+fn write_erasure_list(connection: &ClusterConnection, mut file: OutputFile) -> Result<(), Failure> {
+    let list = read_erasures(connection, ReadArgs { linearizable: true })?;
     file.write(list.to_string().as_bytes())?;
     file.publish()
 }
@@ -228,11 +225,11 @@ mod tests {
     #[test]
     fn erased_customer_is_listed_by_hash() {
         let node = TestNode::with_live_work();
-        let none = node.run(&["customer", "erased"]).ok();
+        let none = node.run(&["customer", "erased"]).assert_ok();
         assert!(none.out.starts_with("# ") && !none.out.contains("\nkey"), "{}", none.out);
         let erase = ["customer", "erase", "+380441234567"];
         assert_eq!(node.run(&erase).error(), "E-NEEDS-YES");
-        let plan = || node.run(&[&erase[..], &["--dry-run"]].concat()).ok().out;
+        let plan = || node.run(&[&erase[..], &["--dry-run"]].concat()).assert_ok().out;
         assert!(plan().contains("NO RECORDS found for this customer"));
         for (id, channel) in [("c-8", Channel::Callback), ("c-9", Channel::Voice)] {
             let (id, channel, attributes) =
@@ -248,11 +245,11 @@ mod tests {
         assert!(plan.contains("will be stored without customer data: c-9"), "{plan}");
         let output =
             node.run(&[&erase[..], &["--yes", "--reason", "asked for it", "-o", "json"]].concat());
-        assert_documented(&output.ok().json());
-        let listed = node.run(&["customer", "erased", "-o", "json"]).ok().json();
+        assert_documented(&output.assert_ok().json());
+        let listed = node.run(&["customer", "erased", "-o", "json"]).assert_ok().json();
         assert_documented(&listed);
         assert_eq!(listed["customers"].as_array().map(Vec::len), Some(1));
-        let audit = node.run(&["audit", "list"]).ok();
+        let audit = node.run(&["audit", "list"]).assert_ok();
         assert!(!audit.out.contains("380441234567"), "{}", audit.out);
     }
 
@@ -261,7 +258,7 @@ mod tests {
         let node = TestNode::with_live_work();
         node.state().canned.search_hits = vec![caller("+380441234567")];
         let erase = |customer| node.run(&["customer", "erase", customer, "--yes"]);
-        let listed = || node.run(&["customer", "erased"]).ok().out;
+        let listed = || node.run(&["customer", "erased"]).assert_ok().out;
         let none = listed();
         for written in ["0441234567", "380441234567", "380 44 123-45-67"] {
             let refused = erase(written);
@@ -269,14 +266,15 @@ mod tests {
             assert!(refused.err.contains("similar numbers: +380441234567"), "{}", refused.err);
         }
         assert_eq!(listed(), none);
-        erase("+380441234567").ok();
+        erase("+380441234567").assert_ok();
         assert_ne!(listed(), none);
     }
 
     #[test]
     fn plan_warns_that_unknown_recordings_may_remain() {
         let node = TestNode::with_live_work();
-        let plan = || node.run(&["customer", "erase", "+380441234567", "--dry-run"]).ok().out;
+        let plan =
+            || node.run(&["customer", "erase", "+380441234567", "--dry-run"]).assert_ok().out;
         let warning = "some records are missing or corrupt";
         assert!(!plan().contains(warning));
         node.state().canned.incomplete = true;
@@ -291,15 +289,15 @@ mod tests {
         let erase = |customer, list: &[&str]| {
             node.run(&[&["customer", "erase", customer, "--yes"][..], list].concat())
         };
-        let listed = || node.run(&["customer", "erased"]).ok().out;
+        let listed = || node.run(&["customer", "erased"]).assert_ok().out;
         let none = listed();
         assert_eq!(erase("+380441234567", &["--erased", &format!("{path}/a")]).error(), "E-OUTPUT");
         assert_eq!(listed(), none, "no records were erased");
-        let text = erase("+380441234567", &["--erased", path]).ok().out;
+        let text = erase("+380441234567", &["--erased", path]).assert_ok().out;
         assert!(text.ends_with("erased.txt; it is required to restore a backup\n"));
         assert_eq!(std::fs::read_to_string(&file).expect("a list"), listed());
         assert_ne!(listed(), none);
-        let text = erase("+380447654321", &[]).ok().out;
+        let text = erase("+380447654321", &[]).assert_ok().out;
         assert!(text.contains("save the output of `quorumcall customer erased`"), "{text}");
     }
 }

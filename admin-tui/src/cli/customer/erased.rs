@@ -14,7 +14,9 @@ use crate::cli::audit::{AuditRow, audit_entries_at};
 use crate::connection::ClusterConnection;
 use crate::failure::Failure;
 use crate::options::{Options, ReadArgs};
-use crate::output::{Printable, PropertyList, incomplete, incomplete_warning, print, time};
+use crate::output::{
+    Printable, PropertyList, incomplete_warning, missing_field_failure, print, time,
+};
 use crate::values::parse_customer;
 
 /// Arguments of `quorumcall customer erased`.
@@ -39,7 +41,8 @@ pub(super) fn run(options: &Options, args: &CustomerErasedArgs) -> Result<String
 /// All erased customers.
 #[derive(Serialize)]
 struct ErasureList {
-    /// The hash key, as 32 hex digits. `None` if no customer has been erased.
+    /// The key with which customer ids are hashed, as 32 hex digits. `None` if no customer has been
+    /// erased.
     key: Option<String>,
     /// The customers' hashes, as 32 hex digits each.
     customers: Vec<String>,
@@ -135,14 +138,14 @@ fn hex(number: u128) -> String {
 
 /// Reads the complete erasure list.
 pub(super) fn read_erasures(
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
     args: ReadArgs,
 ) -> Result<ErasedList, Failure> {
     let mut list = ErasedList::default();
     let mut after = None;
     loop {
         let request = api::ListErasuresRequest { linearizable: args.linearizable, after };
-        let page = conversation.read(request)?;
+        let page = connection.read(request)?;
         list.key = page.key.as_deref().map(number).transpose()?;
         // Nodes of earlier releases do not report the epoch.
         list.epoch = Some(page.epoch).filter(|epoch| *epoch > 0);
@@ -158,7 +161,8 @@ pub(super) fn read_erasures(
 }
 
 fn number(bytes: &[u8]) -> Result<u128, Failure> {
-    let bytes = bytes.try_into().map_err(|_| incomplete(tr!("response-invalid-hash")))?;
+    let bytes =
+        bytes.try_into().map_err(|_| missing_field_failure(tr!("response-invalid-hash")))?;
     Ok(u128::from_be_bytes(bytes))
 }
 
@@ -181,13 +185,13 @@ mod tests {
         let proof = |more: &[&str]| {
             node.run(&[&["customer", "erased", "--proof", CUSTOMER][..], more].concat())
         };
-        node.run(&["customer", "erase", "+380447654321", "--yes"]).ok();
+        node.run(&["customer", "erase", "+380447654321", "--yes"]).assert_ok();
         assert_eq!(proof(&[]).error(), "E-NOT-FOUND", "a different customer was erased");
-        node.run(&["customer", "erase", CUSTOMER, "--yes"]).ok();
+        node.run(&["customer", "erase", CUSTOMER, "--yes"]).assert_ok();
         node.state().canned.audit.clear();
         for is_lacking in [false, true] {
             node.state().canned.incomplete = is_lacking;
-            let text = proof(&[]).ok().out;
+            let text = proof(&[]).assert_ok().out;
             let is_deleted = text.contains("the audit entry has expired");
             assert_eq!(
                 (is_deleted, text.contains("is missing some records")),
@@ -209,12 +213,12 @@ mod tests {
         };
         let record = Some(audit_record_to_stored(&entry));
         node.state().canned.audit = vec![api::AuditEntry { index, ordinal: 0, record }];
-        let text = proof(&[]).ok().out;
+        let text = proof(&[]).assert_ok().out;
         for part in ["2026-12-21 12:00:00Z", ADMIN, "asked for it", "customer erase "] {
             assert!(text.contains(part), "{part}: {text}");
         }
         assert!(!text.contains(CUSTOMER), "{text}");
-        let json = proof(&["-o", "json"]).ok().json();
+        let json = proof(&["-o", "json"]).assert_ok().json();
         assert_eq!((&json["index"], &json["act"]["principal"]), (&index.into(), &ADMIN.into()));
         assert_documented(&json);
     }

@@ -12,18 +12,18 @@ use tokio::time::{Instant, sleep};
 use super::report::{Aborted, DrillSummary};
 use crate::connection::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
-use crate::output::{duration, incomplete, plain};
+use crate::output::{duration, missing_field_failure, sanitise};
 use crate::stop::StopSignals;
 use crate::terminal::Terminal;
 
-/// The polling interval.
+/// The interval at which a drill's progress is polled.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
-/// The timeout for requests to the remaining nodes.
+/// The timeout for requests to the nodes outside the site that a drill isolates.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Creates a client for the nodes outside `site`.
 pub(super) fn other_sites_client(
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
     cluster: &api::ClusterStatus,
     site: &str,
 ) -> Result<Client, Failure> {
@@ -33,21 +33,21 @@ pub(super) fn other_sites_client(
     };
     let drilled: BTreeSet<String> = addresses(true).collect();
     // Prefer the configured addresses, which are known to be reachable from here.
-    let named = conversation.endpoints().iter();
+    let named = connection.endpoints().iter();
     let mut endpoints: Vec<String> = named.filter(|way| !drilled.contains(*way)).cloned().collect();
     for address in addresses(false) {
         if !endpoints.contains(&address) {
             endpoints.push(address);
         }
     }
-    Ok(Client::only_at(conversation.identity(), &endpoints, REQUEST_TIMEOUT)?)
+    Ok(Client::only_at(connection.identity(), &endpoints, REQUEST_TIMEOUT)?)
 }
 
 /// The result of following a drill to its end.
 pub(super) struct FollowResult {
-    /// The last response.
+    /// The cluster's last response about the drill.
     pub response: api::GetDrillResponse,
-    /// The longest gap between two responses.
+    /// The longest gap between two responses from the cluster during the drill.
     pub longest_gap_ms: u64,
 }
 
@@ -57,7 +57,7 @@ pub(super) struct FollowResult {
 ///
 /// Fails on Ctrl-C, or if the cluster does not know the drill.
 pub(super) async fn wait_until_finished(
-    others: Client,
+    client: Client,
     drill: u64,
     terminal: &mut dyn Terminal,
 ) -> Result<FollowResult, Failure> {
@@ -77,7 +77,7 @@ pub(super) async fn wait_until_finished(
         let response = tokio::select! {
             biased;
             () = stop.requested() => return Err(interrupted(drill)),
-            response = others.ask(api::GetDrillRequest { linearizable: true, drill }) => response,
+            response = client.ask(api::GetDrillRequest { linearizable: true, drill }) => response,
         };
         let line = match response {
             Ok(response) => {
@@ -85,7 +85,8 @@ pub(super) async fn wait_until_finished(
                 longest = longest.max(now - answered);
                 answered = now;
                 let report = response.drill.clone();
-                let report = report.ok_or_else(|| incomplete(tr!("response-missing-drill")))?;
+                let report =
+                    report.ok_or_else(|| missing_field_failure(tr!("response-missing-drill")))?;
                 let summary = DrillSummary::of(report, None)?;
                 if summary.phase == "over" {
                     return Ok(FollowResult {
@@ -93,10 +94,10 @@ pub(super) async fn wait_until_finished(
                         longest_gap_ms: longest.as_millis() as u64,
                     });
                 }
-                progress(&summary)
+                describe_progress(&summary)
             }
             Err(ClientError::Unavailable { last, .. }) => {
-                tr!("progress-no-response-retrying", why = plain(&received(&last)))
+                tr!("progress-no-response-retrying", why = sanitise(&localise_received(&last)))
             }
             Err(error) => return Err(error.into()),
         };
@@ -114,7 +115,7 @@ pub(super) async fn wait_until_finished(
 
 /// Describes the drill's progress. Omits the elapsed time, which would print a new line every
 /// second.
-fn progress(summary: &DrillSummary) -> String {
+fn describe_progress(summary: &DrillSummary) -> String {
     let since = |at: u64| duration(at.saturating_sub(summary.times.fault_ms));
     let times = &summary.times;
     let site = &summary.site;
@@ -122,7 +123,7 @@ fn progress(summary: &DrillSummary) -> String {
         return tr!("drill-progress-in-service", site, time = since(at));
     }
     if let Some(Aborted { by, why, .. }) = &summary.aborted {
-        let why = received(why);
+        let why = localise_received(why);
         return tr!("drill-progress-aborted", by, why, site);
     }
     match (summary.phase.as_str(), times.returning_ms, times.detected_ms, times.suspect_ms) {

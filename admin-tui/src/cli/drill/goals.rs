@@ -10,9 +10,11 @@ use crate::output::duration;
 /// Nodes do not report their profile.
 pub(crate) const OFFER_GOALS_MS: [(&str, u64); 3] =
     [("city", 800), ("metro", 1_300), ("wan", 4_000)];
-/// A site is declared lost after 3 s without a response, on one of the leader's next heartbeats.
+/// The target time for declaring a site lost. This happens after 3 s without a response, on one of
+/// the leader's next heartbeats.
 const DETECTION_GOAL_MS: u64 = 4_000;
-/// The detection target after an election: the new leader counts from the start of its term.
+/// The target time for declaring a site lost if a new leader was elected. The new leader counts
+/// from the start of its term.
 const ELECTION_DETECTION_GOAL_MS: u64 = 6_000;
 
 /// Returns the time within which a site must be declared lost.
@@ -23,7 +25,7 @@ pub(crate) fn detection_goal_ms(has_new_leader: bool) -> u64 {
 /// A target for one of a drill's timings.
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct Goal {
-    /// `detected_ms` or `first_offer_ms`.
+    /// The milestone that the target applies to: `detected_ms` or `first_offer_ms`.
     pub time: &'static str,
     /// The node profile that the target applies to: `city`, `metro` or `wan`. `None` for all
     /// profiles.
@@ -36,7 +38,7 @@ pub(super) struct Goal {
 
 impl Goal {
     /// Evaluates all targets. If `is_over`, a milestone that was not reached counts as missed.
-    pub(super) fn all(times: &Milestones, is_over: bool) -> Vec<Self> {
+    pub(super) fn evaluate_all(times: &Milestones, is_over: bool) -> Vec<Self> {
         let met = |at: Option<u64>, limit_ms| match at {
             Some(at) => Some(at.saturating_sub(times.fault_ms) <= limit_ms),
             None => is_over.then_some(false),
@@ -66,9 +68,9 @@ impl Goal {
     }
 }
 
-/// Returns two table cells for a timing: its targets and the verdict.
-pub(super) fn verdict(goals: &[Goal], time: &str) -> [String; 2] {
-    let goals: Vec<_> = goals.iter().filter(|goal| goal.time == time).collect();
+/// Returns two table cells for a drill milestone: its target times, and whether they were met.
+pub(super) fn verdict(goals: &[Goal], milestone: &str) -> [String; 2] {
+    let goals: Vec<_> = goals.iter().filter(|goal| goal.time == milestone).collect();
     if goals.is_empty() {
         return ["–", "–"].map(str::to_owned);
     }
@@ -115,7 +117,7 @@ mod tests {
     #[test]
     fn verdict_names_profiles_whose_target_is_met() {
         let verdict_of = |times: &Milestones, is_over, time| {
-            let [goal, verdict] = verdict(&Goal::all(times, is_over), time);
+            let [goal, verdict] = verdict(&Goal::evaluate_all(times, is_over), time);
             format!("{goal}: {verdict}")
         };
         let soon = times(true, Some(4_480), Some(1_560));

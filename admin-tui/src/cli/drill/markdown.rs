@@ -6,12 +6,12 @@ use super::DrillObservation;
 use super::goals::verdict;
 use super::report::{Aborted, DrillSummary, Island, Leader, Log, Milestones, MovedOffer};
 use crate::cli::status::MergeRow;
-use crate::output::{QueueCounters, duration, percent, plain, time};
+use crate::output::{QueueCounters, duration, percent, sanitise, time};
 
 pub(super) fn markdown(drill: &DrillSummary) -> String {
     let mut report = String::new();
     let mut line = |text: &str| {
-        report.push_str(&plain(text));
+        report.push_str(&sanitise(text));
         report.push('\n');
     };
     line(&match drill.island {
@@ -36,7 +36,7 @@ pub(super) fn markdown(drill: &DrillSummary) -> String {
     line(&tr!("drill-report-state", state = drill.state_text()));
     if let Some(Aborted { at_ms, by, why }) = &drill.aborted {
         let after = duration(at_ms.saturating_sub(drill.times.fault_ms));
-        line(&tr!("drill-report-aborted", after, by, why = received(why)));
+        line(&tr!("drill-report-aborted", after, by, why = localise_received(why)));
     }
     line("");
     line(tr!("drill-report-timeline-heading"));
@@ -103,7 +103,7 @@ pub(super) fn markdown(drill: &DrillSummary) -> String {
         line(tr!("word-none"));
     }
     for deviation in &drill.deviations {
-        line(&format!("- {}", received(deviation)));
+        line(&format!("- {}", localise_received(deviation)));
     }
     report
 }

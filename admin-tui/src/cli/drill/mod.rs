@@ -37,9 +37,11 @@ use super::outcome::Outcome;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
-use crate::output::{Freshness, Printable, Table, duration, incomplete, left, print, right, time};
+use crate::output::{
+    Freshness, Printable, Table, duration, left, missing_field_failure, print, right, time,
+};
 use crate::terminal::Terminal;
-use crate::values::{parse_reason, parse_site, parse_span};
+use crate::values::{parse_duration, parse_reason, parse_site};
 
 /// Drill subcommands.
 #[derive(Debug, Subcommand)]
@@ -133,7 +135,7 @@ pub struct DrillAbortArgs {
 }
 
 fn parse_drill_span(text: &str) -> Result<Millis, String> {
-    let span = parse_span(text);
+    let span = parse_duration(text);
     span.ok()
         .filter(|span| (DRILL_MIN..=DRILL_MAX).contains(span))
         .ok_or_else(|| tr!("drill-invalid-duration").into())
@@ -141,7 +143,7 @@ fn parse_drill_span(text: &str) -> Result<Millis, String> {
 
 fn parse_rule(text: &str) -> Result<AbortCondition, String> {
     let rule = match text.split_once('=') {
-        Some(("longest-wait", wait)) => parse_span(wait).map(AbortCondition::LongestWait).ok(),
+        Some(("longest-wait", wait)) => parse_duration(wait).map(AbortCondition::LongestWait).ok(),
         Some(("service-level", level)) => {
             let percent = level.strip_suffix('%').and_then(|level| level.parse().ok());
             percent.filter(|percent| (1..=100).contains(percent)).map(AbortCondition::ServiceLevel)
@@ -151,10 +153,10 @@ fn parse_rule(text: &str) -> Result<AbortCondition, String> {
     rule.ok_or_else(|| tr!("drill-invalid-abort-rule").into())
 }
 
-/// Combines the rules. The last of each kind wins.
-fn stop_rule(rules: &[AbortCondition]) -> StopRule {
+/// Combines a drill's abort conditions into one rule. The last condition of each kind wins.
+fn stop_rule(conditions: &[AbortCondition]) -> StopRule {
     let mut stop = StopRule::default();
-    for rule in rules {
+    for rule in conditions {
         match rule {
             AbortCondition::LongestWait(wait) => stop.longest_wait = Some(*wait),
             AbortCondition::ServiceLevel(percent) => stop.service_level = Some(*percent),
@@ -192,7 +194,7 @@ pub(crate) fn drill_report(
     drill: u64,
 ) -> Result<api::DrillReport, Failure> {
     let answer = conversation.read(api::GetDrillRequest { linearizable: false, drill })?;
-    answer.drill.ok_or_else(|| incomplete(tr!("response-missing-drill")))
+    answer.drill.ok_or_else(|| missing_field_failure(tr!("response-missing-drill")))
 }
 
 /// What a console observed during a drill, based on the dashboard snapshots it received.
@@ -200,11 +202,11 @@ pub(crate) fn drill_report(
 pub struct DrillObservation {
     /// The drill's id.
     pub drill: u64,
-    /// The log time of the first snapshot.
+    /// The log time of the first dashboard snapshot received during the drill.
     pub from_ms: u64,
-    /// The log time of the last snapshot.
+    /// The log time of the last dashboard snapshot received during the drill.
     pub to_ms: u64,
-    /// The longest gap between snapshots, accurate to a second.
+    /// The longest gap between dashboard snapshots, accurate to a second.
     pub longest_gap_ms: u64,
 }
 
@@ -218,9 +220,9 @@ fn show(options: &Options, args: &DrillShowArgs) -> Result<String, Failure> {
 
 /// Returns the most recent drills, oldest first.
 pub(crate) fn last_drills(
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
 ) -> Result<Vec<api::DrillReport>, Failure> {
-    Ok(conversation.read(api::ListDrillsRequest { linearizable: false })?.drills)
+    Ok(connection.read(api::ListDrillsRequest { linearizable: false })?.drills)
 }
 
 #[derive(Debug, Serialize)]
@@ -287,7 +289,8 @@ fn abort(
     let conversation = ClusterConnection::open(options)?;
     let answer = conversation.read(api::GetDrillRequest { linearizable: true, drill: *drill })?;
     let now_ms = answer.freshness.as_ref().map_or(0, |freshness| freshness.now_ms);
-    let summary = answer.drill.ok_or_else(|| incomplete(tr!("response-missing-drill")))?;
+    let summary =
+        answer.drill.ok_or_else(|| missing_field_failure(tr!("response-missing-drill")))?;
     let summary = DrillSummary::of(summary, None)?;
     if summary.phase != "failing" {
         return Err(Failure::new(

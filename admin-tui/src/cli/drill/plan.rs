@@ -1,25 +1,25 @@
 //! The plan of a drill: its preconditions and consequences.
 
 use acd::time::Millis;
-use language::{fixed, tr};
+use language::{localise_static, tr};
 use proto::api::v1 as api;
 use serde::Serialize;
 
 use super::run::DrillObjective;
 use super::{AbortCondition, SiteLossArgs};
-use crate::cli::plan::{Plan, Precondition, outline};
+use crate::cli::plan::{Plan, Precondition, format_outline};
 use crate::cli::preview::{Preview, preview_caveat};
 use crate::cli::site::{ImpactReport, ImpactScenario, format_load};
 use crate::failure::{ErrorCode, Failure};
 use crate::labels;
-use crate::output::{Freshness, PropertyList, duration, plain};
+use crate::output::{Freshness, PropertyList, duration, sanitise};
 
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct SiteLossPlan {
-    /// The freshness of the data.
+    /// How up to date the cluster state behind the plan is.
     pub freshness: Freshness,
     pub site: String,
-    /// Always `site-loss`.
+    /// The drill's scenario, which is always `site-loss`.
     pub scenario: &'static str,
     /// Whether the site is partitioned and runs in island mode, rather than being lost.
     pub island: bool,
@@ -28,7 +28,7 @@ pub(super) struct SiteLossPlan {
     /// The site's revision when the plan was made.
     pub revision: u64,
     pub preconditions: Vec<Precondition>,
-    /// Descriptions of the consequences.
+    /// Descriptions of the drill's expected consequences.
     pub consequences: Vec<String>,
     /// The site's current state and the impact of losing it.
     pub impact: ImpactReport,
@@ -38,7 +38,7 @@ impl SiteLossPlan {
     /// Plans the drill from the current state. `loss` is the preview of losing the site.
     pub(super) fn new(
         args: &SiteLossArgs,
-        aim: &DrillObjective,
+        objective: &DrillObjective,
         freshness: Freshness,
         impact: ImpactReport,
         cluster: &api::ClusterStatus,
@@ -50,11 +50,11 @@ impl SiteLossPlan {
             site: site.to_owned(),
             scenario: "site-loss",
             island: args.island,
-            duration_ms: aim.duration.0,
-            objective: aim.objective.as_ref().map(|text| text.as_str().to_owned()),
+            duration_ms: objective.duration.0,
+            objective: objective.objective.as_ref().map(|text| text.as_str().to_owned()),
             revision: impact.revision,
             preconditions: preconditions(args, &impact, cluster),
-            consequences: consequences(args, aim.duration, &impact, loss),
+            consequences: consequences(args, objective.duration, &impact, loss),
             impact,
         }
     }
@@ -74,16 +74,16 @@ impl Plan for SiteLossPlan {
         Some(Failure::new(
             ErrorCode::Precondition,
             tr!("drill-unsafe", site = self.site),
-            plain(&first.text).into_owned(),
+            sanitise(&first.text).into_owned(),
             remedy,
         ))
     }
 
     fn text(&self) -> String {
         let (site, time) = (&self.site, duration(self.duration_ms));
-        let outline = outline(&self.preconditions, &self.consequences);
+        let outline = format_outline(&self.preconditions, &self.consequences);
         let mut facts = PropertyList::default();
-        self.impact.add_facts(&mut facts, ImpactScenario::WithoutSite);
+        self.impact.add_properties(&mut facts, ImpactScenario::WithoutSite);
         let title = match self.island {
             true => tr!("drill-plan-title-partition", site, time),
             false => tr!("drill-plan-title-loss", site, time),
@@ -123,7 +123,7 @@ fn preconditions(
         let state = labels::site_state(site.state.as_ref());
         let state = if site.silent { "silent" } else { state };
         let is_unwell = state != "active";
-        is_unwell.then(|| tr!("site-is-in-state", site = site.id, state = fixed(state)))
+        is_unwell.then(|| tr!("site-is-in-state", site = site.id, state = localise_static(state)))
     });
     let leaving = cluster.nodes.iter().find(|node| node.leaving).map(|node| node.node);
     let load = match impact.overload() {

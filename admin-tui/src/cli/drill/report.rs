@@ -9,7 +9,7 @@ use super::goals::Goal;
 use super::{DrillObservation, markdown};
 use crate::cli::status::MergeRow;
 use crate::failure::Failure;
-use crate::output::{Freshness, Printable, QueueCounters, incomplete};
+use crate::output::{Freshness, Printable, QueueCounters, missing_field_failure};
 
 /// A drill report and its freshness.
 #[derive(Clone, Debug, Serialize)]
@@ -21,12 +21,12 @@ pub(super) struct Report {
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct DrillSummary {
     pub id: u64,
-    /// `failing`, `recovering` or `over`.
+    /// The drill's phase: `failing`, `recovering` or `over`.
     pub phase: String,
-    /// Always `site-loss`.
+    /// The drill's scenario, which is always `site-loss`.
     pub scenario: &'static str,
     pub site: String,
-    /// The site's nodes.
+    /// The ids of the nodes at the drilled site.
     pub nodes: Vec<u64>,
     /// The objective, if one was given.
     pub objective: Option<String>,
@@ -41,7 +41,7 @@ pub(super) struct DrillSummary {
     pub accepted_load: bool,
     /// The site's activity in island mode. `None` unless this was a partition drill.
     pub island: Option<Island>,
-    /// The abort, if there was one.
+    /// The details of the abort, if the drill was aborted.
     pub aborted: Option<Aborted>,
     pub times: Milestones,
     /// The targets for `times`.
@@ -87,7 +87,7 @@ pub(super) struct Milestones {
     pub leader: Option<Leader>,
     /// The first offer at another site.
     pub first_offer_ms: Option<u64>,
-    /// The first offer at another site of a contact that the lost site's agents had.
+    /// The first time that a contact held by an agent of the lost site was offered at another site.
     pub first_moved_offer: Option<MovedOffer>,
     /// The scheduled end of the failure.
     pub until_ms: u64,
@@ -97,7 +97,7 @@ pub(super) struct Milestones {
     pub returning_ms: Option<u64>,
     /// When the site returned to service.
     pub full_return_ms: Option<u64>,
-    /// When the record was closed.
+    /// When the drill's record was closed.
     pub closed_ms: Option<u64>,
 }
 
@@ -130,9 +130,9 @@ pub(super) struct Recovery {
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct Log {
     pub node: u64,
-    /// The last entry that the node had applied before rejoining.
+    /// The index of the last log entry that the node had applied before rejoining.
     pub index: u64,
-    /// `same`, `different` or `unknown`.
+    /// How the node's log compares with the cluster's: `same`, `different` or `unknown`.
     pub verdict: &'static str,
 }
 
@@ -155,7 +155,7 @@ pub(super) struct Moved {
 /// A site's activity in island mode.
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct Island {
-    /// The merges, one for each period in island mode.
+    /// The merges back into the cluster, one for each period in island mode.
     pub given_back: Vec<MergeRow>,
     /// Contacts that permanently lost their agent or ingress.
     pub parted: u32,
@@ -164,31 +164,39 @@ pub(super) struct Island {
 /// Service statistics, summed over all queues.
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct ServiceStats {
-    /// For the interval in which the drill began and the preceding interval.
+    /// The counters for the interval in which the drill began and the preceding interval.
     pub before: QueueCounters,
-    /// During the failure.
+    /// The counters for the duration of the simulated failure.
     pub during: QueueCounters,
-    /// From the end of the failure until the record was closed.
+    /// The counters from the end of the simulated failure until the drill's record was closed.
     pub after: QueueCounters,
 }
 
 impl Report {
-    /// Builds a report from a response. `seen_ms` is the longest outage measured by this process.
-    pub(super) fn of(answer: api::GetDrillResponse, seen_ms: Option<u64>) -> Result<Self, Failure> {
-        let freshness = Freshness::of(answer.freshness)?;
-        let drill = answer.drill.ok_or_else(|| incomplete(tr!("response-missing-drill")))?;
-        Ok(Self { freshness, drill: DrillSummary::of(drill, seen_ms)? })
+    /// Builds a drill report from a node's response. `observed_outage_ms` is the longest outage
+    /// measured by this process.
+    pub(super) fn of(
+        response: api::GetDrillResponse,
+        observed_outage_ms: Option<u64>,
+    ) -> Result<Self, Failure> {
+        let freshness = Freshness::of(response.freshness)?;
+        let drill =
+            response.drill.ok_or_else(|| missing_field_failure(tr!("response-missing-drill")))?;
+        Ok(Self { freshness, drill: DrillSummary::of(drill, observed_outage_ms)? })
     }
 }
 
 impl DrillSummary {
     pub(super) fn of(report: api::DrillReport, seen_ms: Option<u64>) -> Result<Self, Failure> {
         let api::DrillReport { drill, phase, deviations, islands } = report;
-        let drill = drill.ok_or_else(|| incomplete(tr!("response-missing-drill-results")))?;
-        let plan = drill.plan.ok_or_else(|| incomplete(tr!("response-missing-drill-scenario")))?;
+        let drill =
+            drill.ok_or_else(|| missing_field_failure(tr!("response-missing-drill-results")))?;
+        let plan = drill
+            .plan
+            .ok_or_else(|| missing_field_failure(tr!("response-missing-drill-scenario")))?;
         let Some(stored::drill_plan::Scenario::SiteLoss(stored::SiteLoss { site })) = plan.scenario
         else {
-            return Err(incomplete(tr!("response-unknown-drill-type")));
+            return Err(missing_field_failure(tr!("response-unknown-drill-type")));
         };
         let stop = plan.stop.unwrap_or_default();
         let logs: Vec<Log> = drill.logs.iter().map(Log::of).collect();
@@ -236,7 +244,7 @@ impl DrillSummary {
                 by,
                 why,
             }),
-            goals: Goal::all(&times, phase == "over"),
+            goals: Goal::evaluate_all(&times, phase == "over"),
             times,
             recovery: Recovery {
                 nothing_committed_ms: drill.stillness_ms,
@@ -309,7 +317,7 @@ impl Log {
 }
 
 impl Printable for Report {
-    /// Markdown is readable on a terminal too.
+    /// Renders the report as Markdown, which is readable on a terminal too.
     fn table(&self) -> String {
         format!("{}\n{}", markdown::markdown(&self.drill), self.freshness.footer())
     }

@@ -27,14 +27,14 @@ use crate::cli::status::{QUERY_TIMEOUT, read_cluster_linearizable};
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::{Printable, plain};
+use crate::output::{Printable, sanitise};
 use crate::terminal::Terminal;
 use crate::values::parse_reason;
 
-/// The default duration.
+/// The default duration of a drill.
 const DEFAULT_DURATION: Millis = Millis::minutes(2);
 
-/// A plan, its outcome, and the report if the command waited for it.
+/// A drill's plan and outcome, and its report if the command waited for it.
 #[derive(Debug, Serialize)]
 struct DrillOutput {
     plan: SiteLossPlan,
@@ -114,7 +114,7 @@ pub(super) fn run_site_loss(
     let cluster = read_cluster_linearizable(&conversation)?;
     let lost = SiteCommand::DeclareLost { site: site.clone(), expected: None };
     // A user who may start a drill is not necessarily allowed to declare a site lost.
-    let loss = Preview::of(&conversation, [&lost.into()]).filter(|it| it.refusal().is_none());
+    let loss = Preview::request(&conversation, [&lost.into()]).filter(|it| it.refusal().is_none());
     let mut plan = SiteLossPlan::new(args, &aim, freshness, impact, &cluster, loss.as_ref());
     if args.island {
         let response = conversation.request(|client| async move {
@@ -148,7 +148,7 @@ pub(super) fn run_site_loss(
         let command = start(args, aim, run.plan.revision).into();
         let reason = reason.as_ref().map(Label::as_str);
         let way = &others;
-        let started = SentCommand::by(&conversation, |client, request| async move {
+        let started = SentCommand::send_with(&conversation, |client, request| async move {
             // `client` may be able to reach only the drilled site.
             match client.administer_as(request.clone(), &command, reason).await {
                 Err(ClientError::Unknown { .. }) => {
@@ -184,14 +184,14 @@ pub(super) fn run_site_loss(
 /// accepts that session. Otherwise the operator could neither confirm that the drill started nor
 /// follow it.
 fn check_operator_lockout(
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
     cluster: &api::ClusterStatus,
     site: &SiteId,
 ) -> Option<Failure> {
     // Save the addresses now: the operator may disconnect during the partition.
-    conversation.identity().remember(&addresses(cluster));
-    let answer = conversation.request(|_| async {
-        let others = follow::other_sites_client(conversation, cluster, site.as_str())?;
+    connection.identity().remember(&addresses(cluster));
+    let answer = connection.request(|_| async {
+        let others = follow::other_sites_client(connection, cluster, site.as_str())?;
         Ok::<_, Failure>(others.ask(api::GetClusterRequest::default()).await?)
     });
     answer.is_err().then(|| {
@@ -220,32 +220,33 @@ fn start(args: &SiteLossArgs, aim: DrillObjective, revision: u64) -> DrillComman
 }
 
 /// Returns the failure of a finished drill, or `None` if it passed.
-fn failure_of(drill: &DrillSummary, number: u64) -> Option<Failure> {
+fn failure_of(drill: &DrillSummary, drill_id: u64) -> Option<Failure> {
     let aborted = drill.aborted.as_ref().map(|aborted| {
         Failure::new(
             ErrorCode::DrillAborted,
-            tr!("drill-aborted", drill = number),
-            plain(&format!("{}: {}", aborted.by, received(&aborted.why))).into_owned(),
-            tr!("drill-aborted-remedy", drill = number),
+            tr!("drill-aborted", drill = drill_id),
+            sanitise(&format!("{}: {}", aborted.by, localise_received(&aborted.why))).into_owned(),
+            tr!("drill-aborted-remedy", drill = drill_id),
         )
     });
     // Lost operations are worse than an abort.
     let lost = drill.acknowledged_operations_lost.filter(|lost| *lost > 0).map(|lost| {
-        let what = tr!("drill-data-lost", drill = number);
+        let what = tr!("drill-data-lost", drill = drill_id);
         let why = tr!("drill-data-lost-cause", count = lost, site = drill.site);
-        let remedy = tr!("drill-data-lost-remedy", drill = number);
+        let remedy = tr!("drill-data-lost-remedy", drill = drill_id);
         Failure::new(ErrorCode::DrillLost, what, why, remedy)
     });
-    lost.or(aborted).or_else(|| missing_island(drill, number))
+    lost.or(aborted).or_else(|| missing_island_failure(drill, drill_id))
 }
 
-/// Fails an island drill whose site is back in service without having run an island.
-fn missing_island(drill: &DrillSummary, number: u64) -> Option<Failure> {
+/// Returns a failure if the site of an island drill is back in service without having entered
+/// island mode.
+fn missing_island_failure(drill: &DrillSummary, drill_id: u64) -> Option<Failure> {
     let island = drill.island.as_ref()?;
     (island.given_back.is_empty() && drill.times.full_return_ms.is_some()).then(|| {
         Failure::new(
             ErrorCode::DrillNoIsland,
-            tr!("drill-failed", drill = number),
+            tr!("drill-failed", drill = drill_id),
             tr!("drill-no-island-cause", site = drill.site),
             tr!("drill-no-island-remedy"),
         )
@@ -287,7 +288,7 @@ mod tests {
         for node in [&kyiv, &lviv] {
             node.state().canned.cluster = Some(cluster.clone());
         }
-        let options = Options::of(kyiv.identity(ADMIN, &[kyiv.address]));
+        let options = Options::with_identity(kyiv.identity(ADMIN, &[kyiv.address]));
         let conversation = ClusterConnection::open(&options).expect("an identity");
         let local_site = SiteId::new("kyiv").expect("a slug");
         let obstacle = || check_operator_lockout(&conversation, &cluster, &local_site);

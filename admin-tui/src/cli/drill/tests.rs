@@ -48,11 +48,12 @@ fn run(node: &TestNode, more: &[&str]) -> CliRun {
     node.run(&[&args[..], more].concat())
 }
 
-/// Closes the last drill, as the leader would.
-fn close(node: &TestNode, same: Option<bool>) {
+/// Closes the last drill, as the leader would. `logs_match` is the result of comparing the nodes'
+/// logs, if known.
+fn close_drill(node: &TestNode, logs_match: Option<bool>) {
     let mut inside = node.state();
     let drill = inside.centre.drills().last().expect("a drill").id;
-    let logs = vec![acd::drill::LogCheck { node: NodeId(2), index: 9, same }];
+    let logs = vec![acd::drill::LogCheck { node: NodeId(2), index: 9, same: logs_match }];
     let end = DrillCommand::End { drill, logs };
     inside.apply(Submission::new(principal("node-1"), end.into())).expect("a node");
 }
@@ -60,13 +61,14 @@ fn close(node: &TestNode, same: Option<bool>) {
 #[test]
 fn drill_is_planned_started_aborted_and_reported() {
     let node = three_sites();
-    let planned = node.run(&["drill", "run", "site-loss", "--site", "lviv", "--dry-run"]).ok();
+    let planned =
+        node.run(&["drill", "run", "site-loss", "--site", "lviv", "--dry-run"]).assert_ok();
     assert!(planned.out.contains("the site's nodes STOP SERVING"), "{}", planned.out);
     assert!(node.state().centre.drills().is_empty());
 
     let rule = ["--abort-if", "longest-wait=60s", "--abort-if", "service-level=80%"];
     let more = ["--objective", "nobody is lost", "--no-wait", "-o", "json"];
-    let started = run(&node, &[&rule[..], &more].concat()).ok().json();
+    let started = run(&node, &[&rule[..], &more].concat()).assert_ok().json();
     assert_documented(&started);
     assert_eq!((&started["outcome"]["outcome"], &started["id"]), (&"done".into(), &1.into()));
     {
@@ -95,13 +97,13 @@ fn drill_is_planned_started_aborted_and_reported() {
     );
     assert!(unsure.err.contains("`quorumcall audit list --request "), "{}", unsure.err);
     node.state().fault = Fault::None;
-    node.run(&abort).ok();
+    node.run(&abort).assert_ok();
     let late = node.run(&["drill", "abort", "1", "--yes", "--reason", "enough seen"]);
     assert_eq!(late.error(), "E-PRECONDITION");
     assert!(late.err.contains("aborted, recovering"), "{}", late.err);
 
-    close(&node, Some(true));
-    let shown = node.run(&["drill", "show", "1", "-o", "json"]).ok().json();
+    close_drill(&node, Some(true));
+    let shown = node.run(&["drill", "show", "1", "-o", "json"]).assert_ok().json();
     assert_documented(&shown);
     let drill = &shown["drill"];
     assert_eq!(drill["phase"], "over");
@@ -111,7 +113,7 @@ fn drill_is_planned_started_aborted_and_reported() {
     assert_eq!(drill["times"]["full_return_ms"], Value::Null);
     assert_eq!(drill["recovery"]["seen_by_this_terminal_ms"], Value::Null);
     for args in [&["drill", "show"][..], &["drill", "show", "1", "-o", "markdown"]] {
-        let text = node.run(args).ok().out;
+        let text = node.run(args).assert_ok().out;
         for part in [
             "# Drill 1: loss of lviv",
             "- Objective: nobody is lost",
@@ -124,14 +126,14 @@ fn drill_is_planned_started_aborted_and_reported() {
             assert!(text.contains(part), "{part}: {text}");
         }
     }
-    let output = Language::Ukrainian.within(|| node.run(&["drill", "show", "1"]).ok().out);
+    let output = Language::Ukrainian.scope(|| node.run(&["drill", "show", "1"]).assert_ok().out);
     for part in ["# Навчання 1: втрата майданчика lviv", "- Стан: перервано", "| збій | "]
     {
         assert!(output.contains(part), "{part}: {output}");
     }
-    let list = node.run(&["drill", "list"]).ok();
+    let list = node.run(&["drill", "list"]).assert_ok();
     assert!(list.out.contains("aborted"), "{}", list.out);
-    assert_documented(&node.run(&["drill", "list", "-o", "json"]).ok().json());
+    assert_documented(&node.run(&["drill", "list", "-o", "json"]).assert_ok().json());
 }
 
 /// A terminal with scripted answers.
@@ -182,7 +184,7 @@ fn drill_prompts_for_duration_and_objective() {
 #[test]
 fn report_includes_console_observations() {
     let node = three_sites();
-    run(&node, &["--no-wait"]).ok();
+    run(&node, &["--no-wait"]).assert_ok();
     let began_ms = node.state().centre.drills()[0].started.0;
     let watched = DrillObservation {
         drill: 1,
@@ -190,7 +192,7 @@ fn report_includes_console_observations() {
         to_ms: began_ms + 9_000,
         longest_gap_ms: 1_200,
     };
-    let options = Options::of(node.identity(ADMIN, &[node.address]));
+    let options = Options::with_identity(node.identity(ADMIN, &[node.address]));
     let args = DrillShowArgs { drill: 0, read: ReadArgs { linearizable: false } };
     let output = |watched| show(&Options { watched, ..options.clone() }, &args).expect("a report");
     let text = output(Some(watched));
@@ -207,12 +209,12 @@ fn differing_log_is_loss_and_missing_log_is_unknown() {
         [(Some(false), Value::from(1), "AT LEAST 1"), (None, Value::Null, "lost: unknown (entry")]
     {
         let node = three_sites();
-        run(&node, &["--no-wait"]).ok();
-        node.run(&["drill", "abort", "1", "--yes", "--reason", "x"]).ok();
-        close(&node, same);
-        let shown = node.run(&["drill", "show", "-o", "json"]).ok().json();
+        run(&node, &["--no-wait"]).assert_ok();
+        node.run(&["drill", "abort", "1", "--yes", "--reason", "x"]).assert_ok();
+        close_drill(&node, same);
+        let shown = node.run(&["drill", "show", "-o", "json"]).assert_ok().json();
         assert_eq!(shown["drill"]["acknowledged_operations_lost"], json);
-        let text = node.run(&["drill", "show"]).ok().out;
+        let text = node.run(&["drill", "show"]).assert_ok().out;
         assert!(text.contains(expected), "{text}");
     }
 }
@@ -262,7 +264,7 @@ fn drill_that_risks_outage_is_not_started() {
     assert!(output.contains("(--accept-load): load 164.4 %"), "{output}");
 
     short(&mut node.state().canned.impact, &mut api::ClusterStatus::default());
-    run(&node, &["--no-wait", "--accept-load"]).ok();
+    run(&node, &["--no-wait", "--accept-load"]).assert_ok();
 }
 
 #[test]
@@ -287,7 +289,7 @@ fn island_drill_reports_activity_during_partition() {
     node.state()
         .configure(Put::new(WholeSite { config, options }))
         .expect("the operator role suffices");
-    let started = run(&node, &["--island", "--no-wait", "-o", "json"]).ok().json();
+    let started = run(&node, &["--island", "--no-wait", "-o", "json"]).assert_ok().json();
     assert_documented(&started);
     assert_eq!(started["plan"]["island"], true);
 
@@ -297,13 +299,13 @@ fn island_drill_reports_activity_during_partition() {
     let (drawn, part, last, items) = (Seq(9), 0, true, Vec::new());
     let part = ClusterCommand::Adopt { island, drawn, part, last, items };
     node.state().must_apply("node-1", part);
-    node.run(&["drill", "abort", "1", "--yes", "--reason", "enough seen"]).ok();
-    close(&node, Some(true));
-    let shown = node.run(&["drill", "show", "-o", "json"]).ok().json();
+    node.run(&["drill", "abort", "1", "--yes", "--reason", "enough seen"]).assert_ok();
+    close_drill(&node, Some(true));
+    let shown = node.run(&["drill", "show", "-o", "json"]).assert_ok().json();
     assert_documented(&shown);
     let island = &shown["drill"]["island"];
     assert_eq!((&island["parted"], &island["given_back"][0]["whole"]), (&0.into(), &true.into()));
-    let text = node.run(&["drill", "show"]).ok().out;
+    let text = node.run(&["drill", "show"]).assert_ok().out;
     for part in
         ["## Island mode at lviv", "started 0s after the fault", "their agent or ingress: 0\n"]
     {
@@ -331,7 +333,7 @@ fn waiting_prints_report_and_exit_code_signals_abort() {
                 DrillCommand::Abort { drill: DrillId(1), why: label("dnipro does not answer") };
             node.state().apply(Submission::new(principal("node-1"), abort.into())).expect("a node");
             node.state().configure(config.clone()).expect("time advances");
-            close(&node, Some(true));
+            close_drill(&node, Some(true));
         });
         let output = run(&node, &["-o", "json"]);
         assert_eq!(output.error(), "E-DRILL-ABORTED");

@@ -71,7 +71,7 @@ impl SearchHit {
         }
     }
 
-    /// Sets the stage or outcome.
+    /// Sets the contact's stage or outcome.
     pub(in crate::cli) fn with_state(self, state: &str) -> Self {
         Self { state: state.to_owned(), state_text: text(state).into_owned(), ..self }
     }
@@ -87,7 +87,7 @@ impl SearchHit {
         }
     }
 
-    /// Returns `None` if the queue has no configuration.
+    /// Creates a search result for a queue. Returns `None` if the queue has no configuration.
     pub(super) fn queue(queue: &api::QueueStatus) -> Option<Self> {
         let config = queue.config.as_ref()?;
         let found = Self {
@@ -126,7 +126,7 @@ impl SearchHit {
     pub(super) fn matches_all(&self, terms: &[SearchTerm]) -> bool {
         let name = self.name.as_deref().unwrap_or_default();
         let text = language::fold(&format!("{} {name}", self.id));
-        terms.iter().all(|word| word.is_in(&text))
+        terms.iter().all(|word| word.occurs_in(&text))
     }
 
     pub(super) fn number_ends_with(&self, digits: &str) -> bool {

@@ -20,13 +20,14 @@ use crate::connection::ClusterConnection;
 use crate::failure::Failure;
 use crate::options::{Options, Output, ReadArgs};
 use crate::output::{Freshness, Printable, Table, incomplete_warning, left, print, whole};
-use crate::values::parse_span;
+use crate::values::parse_duration;
 
 /// The maximum number of results, for contacts and for agents separately.
 const RESULTS_MAX: u32 = 1_000;
-/// How long after the searched time a matching contact may have closed.
+/// How long after the time in a search query a matching contact may have closed.
 const CONTACT_DURATION_MAX: Millis = Millis::days(1);
-/// The minimum word length for searching codes. Shorter words match too many.
+/// The minimum length of a search word that is matched against error and alarm codes. Shorter words
+/// match too many.
 const CODE_CHARS_MIN: usize = 3;
 
 /// Arguments of `quorumcall find`.
@@ -37,7 +38,7 @@ pub struct FindArgs {
     #[arg(value_name = "WORD", required = true)]
     pub words: Vec<String>,
     /// How far back to search closed contacts, unless the search terms include a time.
-    #[arg(long, value_name = "DURATION", value_parser = parse_span, default_value = "7d")]
+    #[arg(long, value_name = "DURATION", value_parser = parse_duration, default_value = "7d")]
     pub within: Millis,
     /// Read options.
     #[command(flatten)]
@@ -128,23 +129,23 @@ fn digits(words: &[String]) -> Option<String> {
 
 /// Searches live and closed contacts.
 fn search_contacts(
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
     args: &FindArgs,
-    remembered: &SearchQuery,
+    query: &SearchQuery,
     clock: CentreClock,
 ) -> Result<FindOutput, Failure> {
-    let time = remembered.time;
+    let time = query.time;
     let request = api::ListRecordsRequest {
         linearizable: args.read.linearizable,
         from_ms: time.map_or_else(|| clock.ago(args.within), |time| time.from_ms),
         to_ms: time.map(|time| time.to_ms.saturating_add(CONTACT_DURATION_MAX.0)),
         arrived_before_ms: time.map(|time| time.to_ms),
-        text: Some(remembered.words.join(" ")).filter(|text| !text.is_empty()),
+        text: Some(query.words.join(" ")).filter(|text| !text.is_empty()),
         live: true,
         ..api::ListRecordsRequest::default()
     };
     let mut found =
-        ContactRecords::read(conversation, request, RESULTS_MAX as usize, clock)?.search_results();
+        ContactRecords::read(connection, request, RESULTS_MAX as usize, clock)?.search_results();
     // Nodes of earlier releases ignore `arrived_before_ms`.
     found.found.retain(|hit| time.is_none_or(|time| hit.arrived_ms < Some(time.to_ms)));
     let more = || tr!("find-more-results").to_owned();
@@ -154,9 +155,9 @@ fn search_contacts(
     Ok(found)
 }
 
-/// Searches agents, queues, sites and codes.
+/// Searches agents, queues, sites, and error and alarm codes.
 fn search_objects(
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
     read: ReadArgs,
     words: &[String],
 ) -> Result<Vec<SearchHit>, Failure> {
@@ -171,7 +172,7 @@ fn search_objects(
     };
     let queues = api::ListQueuesRequest { linearizable, queue: None };
     let cluster = api::GetClusterRequest { linearizable };
-    let (agents, queues, cluster) = conversation.request(|client| async move {
+    let (agents, queues, cluster) = connection.request(|client| async move {
         try_join3(client.ask(agents), client.ask(queues), client.ask(cluster)).await
     })?;
     let mut hits = Vec::new();

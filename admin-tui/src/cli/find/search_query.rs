@@ -5,7 +5,8 @@ use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::TimeZone;
 use jiff::{Span, Timestamp};
 
-/// The tolerance for a time in a query. It also allows for time spent in the IVR before the queue.
+/// The tolerance around a time of day in a search query. It also allows for time spent in the IVR
+/// before the queue.
 const TIME_TOLERANCE: Millis = Millis::minutes(5);
 
 /// A parsed search query.
@@ -104,7 +105,7 @@ mod tests {
     const MINUTE: u64 = 60_000;
 
     /// Parses a query at 14:00 on 2026-12-21 in Kyiv.
-    fn parsed(line: &str) -> (String, Option<SearchPeriod>) {
+    fn parse_query(line: &str) -> (String, Option<SearchPeriod>) {
         let words: Vec<_> = line.split('|').map(str::to_owned).collect();
         let zone = TimeZone::get("Europe/Kyiv").expect("the time zone is built in");
         let SearchQuery { words, time } = SearchQuery::parse(&words, 1_797_854_400_000, &zone);
@@ -115,11 +116,11 @@ mod tests {
     fn informal_times_are_parsed() {
         // 10:42 on the same day.
         let at_ms = 1_797_842_520_000;
-        let (words, time) = parsed("0138|10:42");
+        let (words, time) = parse_query("0138|10:42");
         let time = time.expect("a time");
         assert_eq!((words.as_str(), time.at_ms), ("0138", Some(at_ms)));
         assert_eq!((time.from_ms, time.to_ms), (at_ms - 5 * MINUTE, at_ms + 6 * MINUTE));
-        let at = |line: &str| parsed(line).1.and_then(|time| time.at_ms);
+        let at = |line: &str| parse_query(line).1.and_then(|time| time.at_ms);
         let day = 24 * 60 * MINUTE;
         assert_eq!(at("10:42 0138"), Some(at_ms), "both terms are in one argument");
         assert_eq!(
@@ -134,14 +135,14 @@ mod tests {
 
     #[test]
     fn date_alone_covers_whole_day() {
-        let (words, time) = parsed("шевченко|today");
+        let (words, time) = parse_query("шевченко|today");
         let time = time.expect("a day");
         assert_eq!(words, "шевченко");
         let midnight = 1_797_804_000_000;
         assert_eq!((time.from_ms, time.to_ms), (midnight, midnight + 24 * 60 * MINUTE));
         assert_eq!(time.at_ms, None);
         for other in ["site-lost:lviv", "25:00", "10:4", "20261220", "+380441234567", "1:2:30"] {
-            assert_eq!(parsed(other), (other.to_owned(), None), "{other}");
+            assert_eq!(parse_query(other), (other.to_owned(), None), "{other}");
         }
     }
 }

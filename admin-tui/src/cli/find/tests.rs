@@ -6,7 +6,7 @@ use crate::testing::TestNode;
 
 /// Returns the kind and id of each result.
 fn search(node: &TestNode, words: &[&str]) -> Vec<(String, String)> {
-    let json = node.run(&[&["find"], words, &["-o", "json"]].concat()).ok().json();
+    let json = node.run(&[&["find"], words, &["-o", "json"]].concat()).assert_ok().json();
     assert_documented(&json);
     let text = |value: &serde_json::Value| value.as_str().expect("a text").to_owned();
     let hits = json["found"].as_array().expect("a list").iter();
@@ -25,13 +25,13 @@ fn agents_queues_and_codes_match_by_substring() {
         let general = &mut inside.canned.queues[1];
         (general.open, general.closed_until_ms) = (false, Some(1_801_476_000_000));
     }
-    let closed = node.run(&["find", "gener"]).ok().out;
+    let closed = node.run(&["find", "gener"]).assert_ok().out;
     assert!(closed.contains("closed until 2027-02-01 10:00:00Z"), "{closed}");
     assert_eq!(search(&node, &["e-disk"]), hit("code", "E-DISK"));
     assert_eq!(search(&node, &["site-lo"]), hit("code", "site-lost"));
     assert_eq!(search(&node, &["anna", "general"]), [], "all words must match");
-    let nothing = node.run(&["find", "nobody"]).ok().out;
+    let nothing = node.run(&["find", "nobody"]).assert_ok().out;
     assert!(nothing.starts_with("no results; add a day to search further back"), "{nothing}");
-    let text = node.run(&["find", "anna"]).ok().out;
+    let text = node.run(&["find", "anna"]).assert_ok().out;
     assert!(text.starts_with("KIND ") && text.contains("\nagent "), "{text}");
 }

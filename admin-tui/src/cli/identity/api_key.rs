@@ -130,10 +130,10 @@ impl KeyVerb {
 
 /// Lists the API keys, excluding SSH keys.
 fn list_api_keys(
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
     read: ReadArgs,
 ) -> Result<(Freshness, Vec<(PublicKey, Row)>), Failure> {
-    let (freshness, listed) = keys::list(conversation, read)?;
+    let (freshness, listed) = keys::list(connection, read)?;
     let keys = listed.into_iter().filter_map(|listed| {
         let stored::SshKey { principal, key, name, added_ms, expires_ms } = listed;
         let key = PublicKey::new(&key).ok().filter(PublicKey::is_api_key)?;
@@ -210,25 +210,26 @@ mod tests {
             ConfigCommand::PutPrincipal { principal: principal("crm"), roles, site, expected };
         node.state().configure(put).expect("granted");
         let add = ["identity", "key", "add", "crm", "--name", "import", "--days", "30"];
-        let added = node.run(&[&add[..], &["-o", "json"]].concat()).ok().json();
+        let added = node.run(&[&add[..], &["-o", "json"]].concat()).assert_ok().json();
         assert_documented(&added);
         let secret = ApiKey::parse(added["key"].as_str().expect("a text")).expect("a key");
         assert!(node.state().centre.ssh_keys().find(&secret.public()).is_some());
 
-        let planned = node.run(&[&add[..], &["--dry-run", "-o", "json"]].concat()).ok().json();
+        let planned =
+            node.run(&[&add[..], &["--dry-run", "-o", "json"]].concat()).assert_ok().json();
         assert!(planned["key"].is_null() && planned["action"].is_null(), "{planned}");
         assert_eq!(node.state().centre.ssh_keys().len(), 1);
 
-        let listed = node.run(&["identity", "key", "list", "-o", "json"]).ok().json();
+        let listed = node.run(&["identity", "key", "list", "-o", "json"]).assert_ok().json();
         assert_documented(&listed);
         assert_eq!(listed["keys"][0]["id"], added["id"]);
         assert!(!listed.to_string().contains(secret.reveal()), "the secret is shown only once");
-        let ssh_keys = node.run(&["identity", "ssh-key", "list", "-o", "json"]).ok().json();
+        let ssh_keys = node.run(&["identity", "ssh-key", "list", "-o", "json"]).assert_ok().json();
         assert_eq!(ssh_keys["ssh_keys"].as_array().map(Vec::len), Some(0));
 
         let id = added["id"].as_str().expect("a text").to_owned();
         let revoke = ["identity", "key", "revoke", &id];
-        node.run(&[&revoke[..], &["--dry-run"]].concat()).ok();
+        node.run(&[&revoke[..], &["--dry-run"]].concat()).assert_ok();
         assert_eq!(node.state().centre.ssh_keys().len(), 1);
         let revoked = node.run(&revoke);
         assert!(node.state().centre.ssh_keys().is_empty(), "{}", revoked.err);

@@ -19,12 +19,12 @@ use super::{
 };
 use crate::cli::consent::{Confirmation, Consent};
 use crate::cli::flow::{ChangeFlow, Proposal, SentCommand, request_id};
-use crate::cli::outcome::{Outcome, hex};
+use crate::cli::outcome::{Outcome, format_request_id};
 use crate::cli::output_file::keep_stdout_for_data;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::{Printable, PropertyList, incomplete, plain, time};
+use crate::output::{Printable, PropertyList, missing_field_failure, sanitise, time};
 use crate::terminal::Terminal;
 
 /// The delay before retrying a node that has not applied the new certificate yet.
@@ -50,7 +50,7 @@ impl Printable for IssuedIdentity {
     }
 }
 
-/// The parts of a new identity.
+/// The components of a newly issued identity, including its certificate.
 struct NewIdentityParts {
     key: NewKey,
     certificate: api::IssuedCertificate,
@@ -61,18 +61,17 @@ struct NewIdentityParts {
 /// Requests a certificate and writes the identity. The pending key file stays next to it until the
 /// whole operation completes.
 fn create_identity(
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
     args: &NewIdentityArgs,
     reason: Option<&Label>,
 ) -> Result<NewIdentityParts, Failure> {
-    let own = conversation.identity();
+    let own = connection.identity();
     let dated = |client: Client| async move { Ok::<_, Failure>(client.new_dated_request().await) };
-    let request = conversation.request(dated)?;
+    let request = connection.request(dated)?;
     let mut key = NewKey::begin(&args.out, &args.principal, args.days, args.replace, request)?;
     let ask = |key: &NewKey| {
         let ask = key.ask(reason.map(Label::as_str))?;
-        conversation
-            .request(|client| async move { Ok::<_, Failure>(client.issue(own, &ask).await) })
+        connection.request(|client| async move { Ok::<_, Failure>(client.issue(own, &ask).await) })
     };
     let mut attempt = ask(&key)?;
     let is_malformed =
@@ -85,7 +84,7 @@ fn create_identity(
         Ok(certificate) => certificate,
         Err(error) => return Err(issue_failure(key, &error)),
     };
-    let identity = key.write(&certificate, own, &conversation.identity_endpoints())?;
+    let identity = key.write(&certificate, own, &connection.identity_endpoints())?;
     let issued = IssuedIdentity {
         principal: args.principal.to_string(),
         serial: serial_text(&certificate.serial),
@@ -128,7 +127,7 @@ fn issue_failure(key: NewKey, error: &ClientError) -> Failure {
 
 /// Appends to `remedy` the command that shows whether the request was executed.
 fn with_trace_hint(remedy: &str, request: RequestId) -> String {
-    let audit_hint = tr!("identity-issue-audit-hint", request = hex(request));
+    let audit_hint = tr!("identity-issue-audit-hint", request = format_request_id(request));
     format!("{remedy}; {audit_hint}")
 }
 
@@ -271,7 +270,7 @@ struct RotationReport {
     plan: RotationPlan,
     /// The new identity, if one was issued.
     issued: Option<IssuedIdentity>,
-    /// The outcome of revoking the other certificates.
+    /// The outcome of revoking the principal's previous certificates.
     outcome: Outcome,
 }
 
@@ -283,8 +282,8 @@ impl Printable for RotationReport {
     }
 }
 
-/// Issues a new certificate and then revokes the others, so that an interruption never leaves the
-/// principal without a valid certificate.
+/// Issues a new certificate and then revokes the principal's previous ones, so that an interruption
+/// never leaves the principal without a valid certificate.
 pub(super) fn rotate(
     options: &Options,
     args: &IdentityRotateArgs,
@@ -370,12 +369,12 @@ fn revocation_failure(
 /// Checks that no certificate other than the new one was added since the plan was made, and returns
 /// the revision to expect.
 fn check_plan_current(
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
     args: &IdentityRotateArgs,
     plan: &RotationPlan,
     created: &NewIdentityParts,
 ) -> Result<Revision, Failure> {
-    let row = look_up(conversation, &args.new.principal)?;
+    let row = look_up(connection, &args.new.principal)?;
     let mut listed = row.certificates.iter().map(ListedCertificate::of);
     let is_known = |serial: &str| {
         serial == created.issued.serial || plan.certificates.iter().any(|old| old.serial == serial)
@@ -391,32 +390,33 @@ fn check_plan_current(
     ))
 }
 
-/// Revokes all other certificates.
+/// Revokes all of the principal's certificates except the newly issued one.
 ///
 /// When operators rotate their own identity, the command is sent with the new certificate, since
 /// revoking the old one would cut off the reply.
 fn revoke_other_certificates(
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
     options: &Options,
     args: &IdentityRotateArgs,
     created: &NewIdentityParts,
-    expected: Revision,
+    expected_revision: Revision,
     reason: Option<&Label>,
 ) -> Result<SentCommand, Failure> {
     let serial = <[u8; 16]>::try_from(&*created.certificate.serial);
-    let serial = serial.map_err(|_| incomplete(tr!("response-missing-certificate-serial")))?;
+    let serial =
+        serial.map_err(|_| missing_field_failure(tr!("response-missing-certificate-serial")))?;
     let command = Command::Identity(IdentityCommand::Issue {
         principal: args.new.principal.clone(),
         serial: u128::from_be_bytes(serial),
         expires: LogTime(created.certificate.expires_ms),
         instead: true,
-        expected: Some(expected),
+        expected: Some(expected_revision),
     });
-    if conversation.principal() != &args.new.principal {
-        return SentCommand::command(conversation, &command, reason);
+    if connection.principal() != &args.new.principal {
+        return SentCommand::command(connection, &command, reason);
     }
     let reason = reason.map(Label::as_str);
-    conversation.request(|attempt| async move {
+    connection.request(|attempt| async move {
         let endpoints: Vec<String> =
             attempt.nodes().map(|(endpoint, _)| endpoint.to_owned()).collect();
         let client = Client::new(&created.identity, &endpoints, options.timeout)?;
@@ -437,7 +437,7 @@ fn revoke_other_certificates(
 
 impl From<NewKeyError> for Failure {
     fn from(error: NewKeyError) -> Self {
-        let why = received(&plain(&error.to_string())).into_owned();
+        let why = localise_received(&sanitise(&error.to_string())).into_owned();
         let (code, remedy) = match &error {
             NewKeyError::Exists { .. } => {
                 (ErrorCode::Precondition, tr!("identity-file-exists-remedy").into())

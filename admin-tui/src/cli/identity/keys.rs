@@ -14,15 +14,15 @@ use serde::Serialize;
 use crate::cli::consent::{Confirmation, Consent};
 use crate::cli::flow::{ChangeFlow, Proposal, SentCommand};
 use crate::cli::outcome::Outcome;
-use crate::cli::plan::{Plan, outline};
+use crate::cli::plan::{Plan, format_outline};
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
 use crate::options::{Options, ReadArgs};
-use crate::output::{Freshness, Printable, Table, ahead, left, plain, right};
+use crate::output::{Freshness, Printable, Table, format_future, left, right, sanitise};
 use crate::terminal::Terminal;
 use crate::values::parse_reason;
 
-/// Rows per page.
+/// The number of rows requested per page when listing keys.
 const PAGE_SIZE: u32 = 1_000;
 const DAY_MS: u64 = 86_400_000;
 
@@ -69,7 +69,7 @@ pub(super) struct KeyRow<M> {
     #[serde(flatten)]
     pub mark: M,
     pub added_ms: u64,
-    /// `None` if the key is valid until revoked.
+    /// When the key expires, or `None` if it is valid until revoked.
     pub expires_ms: Option<u64>,
 }
 
@@ -78,7 +78,7 @@ impl<M: KeyLabel> KeyRow<M> {
         let mut table =
             Table::new([left("PRINCIPAL"), left("NAME"), left(M::HEADING), right("EXPIRES")]);
         for KeyRow { principal, name, mark, expires_ms, .. } in keys {
-            let expires = expires_ms.map(|expires| ahead(expires, freshness.now_ms));
+            let expires = expires_ms.map(|expires| format_future(expires, freshness.now_ms));
             let mark = mark.text().to_owned();
             table.row([principal.clone(), name.clone(), mark, expires.unwrap_or_default()]);
         }
@@ -86,9 +86,9 @@ impl<M: KeyLabel> KeyRow<M> {
     }
 }
 
-/// Lists all keys, sorted by owner.
+/// Lists all SSH keys and API keys, sorted by owner.
 pub(super) fn list(
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
     read: ReadArgs,
 ) -> Result<(Freshness, Vec<stored::SshKey>), Failure> {
     let mut ask = api::ListIdentitiesRequest {
@@ -100,7 +100,7 @@ pub(super) fn list(
     loop {
         let page_request = ask.clone();
         let page =
-            conversation.request(|client| async move { client.identities(page_request).await })?;
+            connection.request(|client| async move { client.identities(page_request).await })?;
         let last = page.identities.last().map(|last| last.principal.clone());
         keys.extend(page.identities.into_iter().flat_map(|row| row.ssh_keys));
         match last {
@@ -131,8 +131,8 @@ impl<M: KeyLabel> Plan for KeyPlan<M> {
 
     fn text(&self) -> String {
         let (name, mark) = (self.name(), self.key.mark.text());
-        let plan = tr!("key-plan-title", plan = plain(&name), key = mark);
-        format!("{plan}\n{}", outline(&[], &self.consequences))
+        let plan = tr!("key-plan-title", plan = sanitise(&name), key = mark);
+        format!("{plan}\n{}", format_outline(&[], &self.consequences))
     }
 
     fn inspect_command(&self) -> String {
@@ -147,7 +147,8 @@ impl<M: KeyLabel> Plan for KeyPlan<M> {
 /// The output of a key change. Scripts expect the key's fields at the same level as the outcome.
 #[derive(Debug, Serialize)]
 struct KeyReport<M> {
-    /// `added` or `revoked`. `None` if the key was not changed or the outcome is unknown.
+    /// The change made to the key: `added` or `revoked`. `None` if the key was not changed or the
+    /// outcome is unknown.
     action: Option<&'static str>,
     #[serde(flatten)]
     plan: KeyPlan<M>,
@@ -160,7 +161,7 @@ impl<M: KeyLabel> Printable for KeyReport<M> {
             return self.plan.format_outcome(&self.outcome);
         }
         let KeyRow { principal, name, mark, .. } = &self.plan.key;
-        let (name, key) = (plain(name), mark.text());
+        let (name, key) = (sanitise(name), mark.text());
         let text = match mark.secret() {
             // Print only the secret, so that scripts can capture it.
             Some(secret) => secret.to_owned(),
@@ -177,7 +178,7 @@ impl<M: KeyLabel> Printable for KeyReport<M> {
 /// owner's roles.
 pub(super) fn add<M: KeyLabel>(
     options: &Options,
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
     grant: &GrantArgs,
     terminal: &mut dyn Terminal,
     key: KeyRow<M>,
@@ -187,14 +188,14 @@ pub(super) fn add<M: KeyLabel>(
     let plan = KeyPlan { adds: true, key, consequences };
     let consent = Consent { reason: grant.reason.clone(), yes: false, dry_run: grant.dry_run };
     let flow = ChangeFlow { options, consent: &consent, terminal, out: &mut io::sink() };
-    execute_key_plan(flow, conversation, plan, Confirmation::NotNeeded, command, "added")
+    execute_key_plan(flow, connection, plan, Confirmation::NotNeeded, command, "added")
 }
 
 /// Revokes a key. For compatibility with existing scripts, `--yes` is not required without a
 /// terminal.
 pub(super) fn revoke<M: KeyLabel>(
     options: &Options,
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
     consent: &Consent,
     terminal: &mut dyn Terminal,
     key: KeyRow<M>,
@@ -204,24 +205,24 @@ pub(super) fn revoke<M: KeyLabel>(
     let ask = match terminal.is_attended() {
         true => Confirmation::YesOrNo(tr!(
             "key-revoke-confirm",
-            name = plain(&key.name),
+            name = sanitise(&key.name),
             principal = key.principal
         )),
         false => Confirmation::NotNeeded,
     };
     let plan = KeyPlan { adds: false, key, consequences: vec![consequence.to_owned()] };
     let flow = ChangeFlow { options, consent, terminal, out: &mut io::sink() };
-    execute_key_plan(flow, conversation, plan, ask, command, "revoked")
+    execute_key_plan(flow, connection, plan, ask, command, "revoked")
 }
 
-/// Executes a key plan. `done` is the action to report on success.
+/// Executes a plan to add or revoke a key. `action` is the word to report on success.
 fn execute_key_plan(
     flow: ChangeFlow<'_>,
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
     plan: KeyPlan<impl KeyLabel>,
     confirmation: Confirmation,
     command: IdentityCommand,
-    done: &'static str,
+    action: &'static str,
 ) -> Result<CommandOutput, Failure> {
     let proposal = Proposal {
         text: plan.text(),
@@ -231,10 +232,9 @@ fn execute_key_plan(
         needs_reason: false,
     };
     flow.execute(proposal, |report, reason: Option<Label>, _| {
-        let sent =
-            SentCommand::command(conversation, &Command::Identity(command), reason.as_ref())?;
+        let sent = SentCommand::command(connection, &Command::Identity(command), reason.as_ref())?;
         report.outcome = sent.outcome();
-        report.action = sent.reply.is_ok().then_some(done);
+        report.action = sent.reply.is_ok().then_some(action);
         match sent.failure(&report.plan) {
             // Print nothing on failure: scripts would take the output for the key.
             Some(failure) if report.plan.key.mark.secret().is_some() => Err(failure),

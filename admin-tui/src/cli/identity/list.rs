@@ -1,6 +1,6 @@
 //! `quorumcall identity list`.
 
-use language::{fixed, tr};
+use language::{localise_static, tr};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
@@ -9,9 +9,9 @@ use super::{ListedCertificate, format_roles, roles, serial_text};
 use crate::connection::ClusterConnection;
 use crate::failure::Failure;
 use crate::options::{Options, ReadArgs};
-use crate::output::{Freshness, Printable, Table, ahead, left, print, right, time};
+use crate::output::{Freshness, Printable, Table, format_future, left, print, right, time};
 
-/// Rows per page.
+/// The number of principals requested per page.
 const PAGE_SIZE: u32 = 1_000;
 
 pub(super) fn list(options: &Options, read: ReadArgs) -> Result<String, Failure> {
@@ -40,8 +40,8 @@ pub(super) fn list(options: &Options, read: ReadArgs) -> Result<String, Failure>
 struct PrincipalRow {
     principal: String,
     roles: Vec<&'static str>,
-    /// `person`, `machine` (ingress, gateway or wallboard), `agent`, or `unknown` if no role
-    /// indicates the kind.
+    /// The kind of principal: `person`, `machine` (ingress, gateway or wallboard), `agent`, or
+    /// `unknown` if no role indicates the kind.
     kind: &'static str,
     certificates: Vec<ListedCertificate>,
     /// Whether unlisted certificates, which are signed directly with the CA key, are valid too.
@@ -130,7 +130,8 @@ impl PrincipalRow {
 }
 
 impl PrincipalScope {
-    /// Joins all names. Only the JSON output distinguishes teams, queues and sites.
+    /// Joins the names of the scope's teams, queues and sites into one list. Only the JSON output
+    /// distinguishes them.
     fn joined_names(&self) -> String {
         let Self { teams, queues, sites } = self;
         let all: Vec<_> = teams.iter().chain(queues).chain(sites).map(String::as_str).collect();
@@ -164,13 +165,15 @@ impl Printable for IdentityList {
             left("SCOPE"),
         ]);
         for row in &self.identities {
-            let who = [row.principal.clone(), fixed(row.kind).into(), format_roles(&row.roles)];
+            let who =
+                [row.principal.clone(), localise_static(row.kind).into(), format_roles(&row.roles)];
             // One line per certificate. Only the first line names the principal.
             for at in 0..row.certificates.len().max(1) {
                 let [principal, kind, roles] =
                     if at == 0 { who.clone() } else { Default::default() };
                 let certificate = row.certificates.get(at);
-                let expires = certificate.map(|c| ahead(c.expires_ms, self.freshness.now_ms));
+                let expires =
+                    certificate.map(|c| format_future(c.expires_ms, self.freshness.now_ms));
                 let serial = certificate.map(|c| c.serial.clone());
                 let others = if at == 0 { row.other_credentials() } else { String::new() };
                 let sessions = Some(row.sessions.len()).filter(|count| at == 0 && *count > 0);

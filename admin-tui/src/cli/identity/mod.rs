@@ -13,7 +13,7 @@ use std::path::PathBuf;
 use acd::ids::PrincipalId;
 use acd::text::Label;
 use clap::{Args, Subcommand};
-use language::{fixed, tr};
+use language::{localise_static, tr};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
@@ -27,7 +27,7 @@ use super::effect::Effect;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
 use crate::options::{Options, ReadArgs};
-use crate::output::{incomplete, time};
+use crate::output::{missing_field_failure, time};
 use crate::terminal::Terminal;
 use crate::values::{parse_reason, slug_format};
 
@@ -122,7 +122,7 @@ pub struct IdentityRevokeArgs {
     pub consent: Consent,
 }
 
-/// The number of hex digits in a serial number.
+/// The number of hex digits in a certificate's serial number.
 const SERIAL_DIGITS: usize = 32;
 
 fn parse_principal(text: &str) -> Result<PrincipalId, String> {
@@ -205,15 +205,15 @@ fn serial_text(serial: &[u8]) -> String {
 
 /// Reads a principal's credentials, which may be empty.
 fn look_up(
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
     principal: &PrincipalId,
 ) -> Result<api::IdentityRow, Failure> {
-    look_up_with_freshness(conversation, principal).map(|(_, row)| row)
+    look_up_with_freshness(connection, principal).map(|(_, row)| row)
 }
 
-/// Like `look_up`, but also returns the freshness.
+/// Reads a principal's credentials, which may be empty, and the freshness of the response.
 fn look_up_with_freshness(
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
     principal: &PrincipalId,
 ) -> Result<(Option<api::Freshness>, api::IdentityRow), Failure> {
     let request = api::ListIdentitiesRequest {
@@ -221,9 +221,9 @@ fn look_up_with_freshness(
         principal: Some(principal.to_string()),
         ..api::ListIdentitiesRequest::default()
     };
-    let page = conversation.request(|client| async move { client.identities(request).await })?;
+    let page = connection.request(|client| async move { client.identities(request).await })?;
     let row = page.identities.into_iter().next();
-    let row = row.ok_or_else(|| incomplete(tr!("response-missing-principal")))?;
+    let row = row.ok_or_else(|| missing_field_failure(tr!("response-missing-principal")))?;
     Ok((page.freshness, row))
 }
 
@@ -234,7 +234,7 @@ fn roles(stored: &[i32]) -> Vec<&'static str> {
 
 /// Formats roles for display.
 fn format_roles(roles: &[&'static str]) -> String {
-    roles.iter().copied().map(fixed).collect::<Vec<_>>().join(", ")
+    roles.iter().copied().map(localise_static).collect::<Vec<_>>().join(", ")
 }
 
 #[cfg(test)]

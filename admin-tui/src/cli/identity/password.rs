@@ -160,7 +160,7 @@ struct DeletionPlan {
     principal: String,
     /// When the password was set. `None` if there is no password.
     password_ms: Option<u64>,
-    /// `None` if there is no invitation.
+    /// When the invitation to set a password expires, or `None` if there is no invitation.
     invited_until_ms: Option<u64>,
 }
 
@@ -247,12 +247,13 @@ mod tests {
             ConfigCommand::PutPrincipal { principal: principal("vera"), roles, site, expected };
         node.state().configure(put).expect("granted");
         let invite = ["identity", "invite", "vera", "--address", "https://kyiv.desk.example"];
-        let planned = node.run(&[&invite[..], &["--dry-run", "-o", "json"]].concat()).ok().json();
+        let planned =
+            node.run(&[&invite[..], &["--dry-run", "-o", "json"]].concat()).assert_ok().json();
         assert_documented(&planned);
         assert!(planned["link"].is_null(), "{planned}");
         assert_eq!(node.state().centre.invitations().count(), 0);
 
-        let link = node.run(&invite).ok().out;
+        let link = node.run(&invite).assert_ok().out;
         let secret = link.trim().strip_prefix("https://kyiv.desk.example/#welcome=");
         assert!(secret.is_some_and(|secret| secret.starts_with("qi_")), "{link}");
         let invitation = {
@@ -266,12 +267,13 @@ mod tests {
         let choose = OperationsCommand::SetPassword { invitation, password };
         let choose = Submission::new(principal("vera"), choose.into());
         node.state().apply(choose).expect("the credential is valid");
-        let listed = node.run(&["identity", "list", "-o", "json"]).ok().json();
+        let listed = node.run(&["identity", "list", "-o", "json"]).assert_ok().json();
         assert_documented(&listed);
         let delete = ["identity", "delete-password", "vera"];
-        node.run(&[&delete[..], &["--dry-run"]].concat()).ok();
+        node.run(&[&delete[..], &["--dry-run"]].concat()).assert_ok();
         assert!(node.state().centre.password_of(&principal("vera")).is_some());
-        let deleted = node.run(&[&delete[..], &["--yes", "-o", "json"]].concat()).ok().json();
+        let deleted =
+            node.run(&[&delete[..], &["--yes", "-o", "json"]].concat()).assert_ok().json();
         assert_documented(&deleted);
         assert!(node.state().centre.password_of(&principal("vera")).is_none());
         assert_eq!(node.run(&delete).error(), "E-NOT-FOUND");

@@ -26,7 +26,8 @@ struct RevocationPlan {
     revision: u64,
     /// Listed certificates that will be revoked.
     certificates: Vec<ListedCertificate>,
-    /// `all` for all certificates, including unlisted ones, or a single serial number.
+    /// What is revoked: `all` for all certificates, including unlisted ones, or a single serial
+    /// number.
     scope: String,
 }
 
@@ -70,7 +71,7 @@ impl Plan for RevocationPlan {
     }
 }
 
-/// Plans, confirms and carries out a revocation.
+/// Plans, confirms and carries out the revocation of a principal's certificates.
 pub(super) fn revoke(
     options: &Options,
     args: &IdentityRevokeArgs,
@@ -131,17 +132,17 @@ pub(super) fn revoke(
 ///
 /// An unlisted certificate requires all digits. Otherwise a truncated number would appear to have
 /// been revoked.
-fn resolve_serial(start: &str, row: &IdentityRow) -> Result<u128, Failure> {
+fn resolve_serial(prefix: &str, row: &IdentityRow) -> Result<u128, Failure> {
     let listed: Vec<String> = row
         .certificates
         .iter()
         .map(|certificate| ListedCertificate::of(certificate).serial)
         .collect();
     let candidates: Vec<&String> =
-        listed.iter().filter(|serial| serial.starts_with(start)).collect();
+        listed.iter().filter(|serial| serial.starts_with(prefix)).collect();
     let digits = match candidates[..] {
         [serial] => serial,
-        [] if start.len() == SERIAL_DIGITS => start,
+        [] if prefix.len() == SERIAL_DIGITS => prefix,
         _ => {
             return Err(Failure::new(
                 ErrorCode::NotFound,
@@ -150,7 +151,7 @@ fn resolve_serial(start: &str, row: &IdentityRow) -> Result<u128, Failure> {
                     "identity-serial-prefix-matches",
                     count = candidates.len(),
                     principal = row.principal,
-                    start
+                    start = prefix
                 ),
                 tr!("identity-serial-prefix-remedy"),
             ));

@@ -221,7 +221,7 @@ fn unsuitable(why: &str) -> Failure {
     Failure::new(
         ErrorCode::Refused,
         tr!("error-nothing-changed"),
-        received(why).into_owned(),
+        localise_received(why).into_owned(),
         tr!("ssh-key-invalid-remedy"),
     )
 }
@@ -272,7 +272,8 @@ mod tests {
     #[test]
     fn ssh_key_is_added_listed_and_revoked_by_fingerprint() {
         let node = node();
-        let added = node.run(&[&ADD[..], &["--days", "30", "-o", "json"]].concat()).ok().json();
+        let added =
+            node.run(&[&ADD[..], &["--days", "30", "-o", "json"]].concat()).assert_ok().json();
         assert_documented(&added);
         assert_eq!((&added["action"], &added["name"]), (&"added".into(), &"vera@laptop".into()));
         assert_eq!(added["outcome"]["outcome"], "done");
@@ -282,7 +283,7 @@ mod tests {
         assert_eq!(fingerprint.len(), "SHA256:".len() + 43);
         // Scripts revoke without a terminal and without `--yes`.
         let revoke = ["identity", "ssh-key", "revoke", &fingerprint];
-        let revoked = node.run(&revoke).ok();
+        let revoked = node.run(&revoke).assert_ok();
         assert_eq!(revoked.out, format!("revoked key vera@laptop of vera: {fingerprint}\n"));
         assert!(node.state().centre.ssh_keys().is_empty());
         assert_eq!(node.run(&revoke).error(), "E-NOT-FOUND");
@@ -291,14 +292,15 @@ mod tests {
     #[test]
     fn dry_run_changes_no_key() {
         let node = node();
-        let planned = node.run(&[&ADD[..], &["--dry-run"]].concat()).ok().out;
+        let planned = node.run(&[&ADD[..], &["--dry-run"]].concat()).assert_ok().out;
         assert!(planned.contains("can log in as vera until it is revoked"), "{planned}");
         assert!(node.state().centre.ssh_keys().is_empty());
-        node.run(&ADD).ok();
-        let again = node.run(&[&ADD[..], &["--name", "desk", "--dry-run"]].concat()).ok().out;
+        node.run(&ADD).assert_ok();
+        let again =
+            node.run(&[&ADD[..], &["--name", "desk", "--dry-run"]].concat()).assert_ok().out;
         assert!(again.contains("currently registered to vera as vera@laptop"), "{again}");
         let revoke = ["identity", "ssh-key", "revoke", KEY, "--dry-run", "-o", "json"];
-        let planned = node.run(&revoke).ok().json();
+        let planned = node.run(&revoke).assert_ok().json();
         assert_documented(&planned);
         assert!(planned["action"].is_null(), "{planned}");
         assert_eq!(planned["outcome"]["outcome"], "planned");
@@ -308,7 +310,7 @@ mod tests {
     #[test]
     fn interactive_revocation_asks_for_confirmation() {
         let node = node();
-        node.run(&ADD).ok();
+        node.run(&ADD).assert_ok();
         let identity = node.identity(ADMIN, &[node.address]);
         let line = ["quorumcall", "--identity", identity.to_str().expect("UTF-8")];
         let line = line.into_iter().chain(["identity", "ssh-key", "revoke", KEY]);

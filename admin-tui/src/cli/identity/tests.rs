@@ -46,7 +46,8 @@ fn identity_file_is_private_and_has_own_key() {
     let node = TestNode::start();
     grant(&node, "vera", &[Role::Viewer]);
     let file = out_path(&node, "vera.identity");
-    let output = issue(&node, "vera", &file, &["--days", "30", "--reason", "a new desk"]).ok();
+    let output =
+        issue(&node, "vera", &file, &["--days", "30", "--reason", "a new desk"]).assert_ok();
     let json = output.json();
     assert_documented(&json);
     assert_eq!((&json["principal"], &json["roles"][0]), (&"vera".into(), &"viewer".into()));
@@ -56,7 +57,7 @@ fn identity_file_is_private_and_has_own_key() {
     assert_eq!(vera.principal.as_str(), "vera");
     assert_eq!(vera.endpoints, [node.address.to_string()], "the identity contains the endpoints");
     assert_eq!(format!("{:032x}", vera.serial.expect("short")), json["serial"]);
-    run_as(&file, &["cluster", "status"]).ok();
+    run_as(&file, &["cluster", "status"]).assert_ok();
     let Some((Command::Identity(command), reason)) = node.state().commands.last().cloned() else {
         panic!("nothing was listed")
     };
@@ -79,9 +80,9 @@ fn new_identity_lists_all_nodes() {
     node.state().canned.cluster = Some(api::ClusterStatus { nodes, ..Default::default() });
     let file = out_path(&node, "vera.identity");
     let named = || Identity::load(&file).expect("an identity").endpoints;
-    issue(&node, "vera", &file, &[]).ok();
+    issue(&node, "vera", &file, &[]).assert_ok();
     assert_eq!(named(), [&*own, "lviv-1.example:7400", "kyiv-2.example:7400"]);
-    issue(&node, "vera", &file, &["--replace", "--endpoint", &own]).ok();
+    issue(&node, "vera", &file, &["--replace", "--endpoint", &own]).assert_ok();
     assert_eq!(named(), [&*own], "the operator specified the endpoint");
 }
 
@@ -92,7 +93,7 @@ fn existing_file_is_overwritten_only_with_replace() {
     assert_eq!(issue(&node, "vera", &file, &[]).error(), "E-PRECONDITION");
     assert_eq!(std::fs::read_to_string(&file).expect("there"), "something");
     assert!(node.state().commands.is_empty(), "no request was sent");
-    issue(&node, "vera", &file, &["--replace"]).ok();
+    issue(&node, "vera", &file, &["--replace"]).assert_ok();
     Identity::load(&file).expect("an identity");
     let missing_dir = file.with_file_name("no-folder").join("vera");
     assert_eq!(issue(&node, "vera", &missing_dir, &[]).error(), "E-SYSTEM");
@@ -111,7 +112,7 @@ fn interrupted_issue_resumes_with_same_key() {
     node.state().fault = Fault::None;
     let other = issue(&node, "petro", &file, &[]);
     assert_eq!(other.error(), "E-PRECONDITION");
-    let json = issue(&node, "vera", &file, &[]).ok().json();
+    let json = issue(&node, "vera", &file, &[]).assert_ok().json();
     assert_eq!(json["serial"], format!("{:032x}", listed[0].serial));
     assert_eq!(subject(&node, "vera").certificates, listed, "the certificate is listed once");
 }
@@ -123,12 +124,12 @@ fn issue_falls_back_to_ed25519_for_first_release() {
         node::identity::Identity::load(file).expect("an identity").key_kind()
     };
     let (new, old) = (out_path(&node, "new.identity"), out_path(&node, "old.identity"));
-    issue(&node, "vera", &new, &[]).ok();
+    issue(&node, "vera", &new, &[]).assert_ok();
     assert_eq!(kind(&new), KeyKind::P256);
     node.state().fault = Fault::NoP256;
-    issue(&node, "vera", &old, &[]).ok();
+    issue(&node, "vera", &old, &[]).assert_ok();
     assert_eq!(kind(&old), KeyKind::Ed25519);
-    run_as(&old, &["identity", "list"]).ok();
+    run_as(&old, &["identity", "list"]).assert_ok();
     assert_eq!(subject(&node, "vera").certificates.len(), 2);
 }
 
@@ -151,7 +152,7 @@ fn rejected_issue_leaves_no_key_behind() {
 fn rotation_revokes_all_other_certificates() {
     let node = TestNode::start();
     for name in ["one", "two"] {
-        issue(&node, "vera", &out_path(&node, name), &[]).ok();
+        issue(&node, "vera", &out_path(&node, name), &[]).assert_ok();
     }
     let file = out_path(&node, "three");
     let path = file.display().to_string();
@@ -160,7 +161,7 @@ fn rotation_revokes_all_other_certificates() {
     assert_eq!(unasked.error(), "E-NEEDS-YES");
     assert_eq!(unasked.json()["plan"]["certificates"].as_array().expect("a list").len(), 2);
     let consent = ["--reason", "a laptop was lost", "--yes"];
-    let json = node.run(&[&rotate[..], &consent].concat()).ok().json();
+    let json = node.run(&[&rotate[..], &consent].concat()).assert_ok().json();
     assert_documented(&json);
     let certificates = subject(&node, "vera").certificates;
     assert_eq!(certificates.len(), 1);
@@ -171,11 +172,11 @@ fn rotation_revokes_all_other_certificates() {
     let own = node.identity(ADMIN, &[node.address]);
     let path = own.display().to_string();
     let rotate = ["identity", "rotate", ADMIN, "--out", &path, "--replace"];
-    run_as(&own, &[&rotate[..], &consent].concat()).ok();
+    run_as(&own, &[&rotate[..], &consent].concat()).assert_ok();
     let serial = Identity::load(&own).expect("an identity").serial.expect("short");
     assert!(subject(&node, ADMIN).admits(serial));
     assert_eq!(subject(&node, ADMIN).certificates.len(), 1);
-    run_as(&own, &["cluster", "status"]).ok();
+    run_as(&own, &["cluster", "status"]).assert_ok();
 }
 
 #[test]
@@ -198,18 +199,18 @@ fn revocation_is_planned_and_confirmed() {
     let node = TestNode::start();
     grant(&node, "vera", &[Role::Viewer]);
     for name in ["one", "two"] {
-        issue(&node, "vera", &out_path(&node, name), &[]).ok();
+        issue(&node, "vera", &out_path(&node, name), &[]).assert_ok();
     }
     let serial = format!("{:x}", subject(&node, "vera").certificates[0].serial);
     let consent = ["--reason", "left", "--yes", "-o", "json"];
     let one = ["identity", "revoke", "vera", "--serial", &serial];
-    assert_eq!(node.run(&[&one[..], &["--dry-run"]].concat()).ok().err, "");
-    let json = node.run(&[&one[..], &consent].concat()).ok().json();
+    assert_eq!(node.run(&[&one[..], &["--dry-run"]].concat()).assert_ok().err, "");
+    let json = node.run(&[&one[..], &consent].concat()).assert_ok().json();
     assert_documented(&json);
     assert_eq!(json["plan"]["certificates"].as_array().expect("a list").len(), 1);
     assert_eq!(subject(&node, "vera").certificates.len(), 1);
     let all = ["identity", "revoke", "vera"];
-    let json = node.run(&[&all[..], &consent].concat()).ok().json();
+    let json = node.run(&[&all[..], &consent].concat()).assert_ok().json();
     assert_eq!(
         (&json["plan"]["scope"], &json["outcome"]["new_revision"]),
         (&"all".into(), &4.into())
@@ -219,13 +220,13 @@ fn revocation_is_planned_and_confirmed() {
     assert_eq!(own.error(), "E-PRECONDITION");
     let unknown = node.run(&[&["identity", "revoke", "vear"][..], &consent].concat());
     assert_eq!(unknown.error(), "E-NOT-FOUND");
-    let list = node.run(&["identity", "list", "-o", "json"]).ok().json();
+    let list = node.run(&["identity", "list", "-o", "json"]).assert_ok().json();
     assert_documented(&list);
     let rows = list["identities"].as_array().expect("a list");
     assert_eq!(rows.len(), 2);
     let vera = rows.iter().find(|row| row["principal"] == "vera").expect("listed");
     assert_eq!((&vera["revoked"], &vera["kind"]), (&true.into(), &"person".into()));
-    let table = node.run(&["identity", "list"]).ok().out;
+    let table = node.run(&["identity", "list"]).assert_ok().out;
     assert!(table.contains("ALL REVOKED") && table.contains(ADMIN), "{table}");
 }
 
@@ -242,11 +243,11 @@ fn list_shows_sessions_with_origin_and_expiry() {
             .apply(Submission::new(principal(ADMIN), sign_in.into()))
             .expect("the admin role suffices");
     }
-    let json = node.run(&["identity", "list", "-o", "json"]).ok().json();
+    let json = node.run(&["identity", "list", "-o", "json"]).assert_ok().json();
     assert_documented(&json);
     let sessions = json["identities"][0]["sessions"].as_array().expect("a list");
     assert_eq!((sessions.len(), &sessions[0]["way"]), (2, &"ssh from 10.0.0.1".into()));
-    let table = node.run(&["identity", "list"]).ok().out;
+    let table = node.run(&["identity", "list"]).assert_ok().out;
     let row = table.lines().find(|line| line.contains(ADMIN)).expect("a row");
     assert_eq!(row.split_whitespace().last(), Some("2"), "{table}");
 }

@@ -45,9 +45,9 @@ pub struct NodeAddressArgs {
 struct AddressChangePlan {
     node: u64,
     site: String,
-    /// The current address.
+    /// The node's current address.
     address: String,
-    /// The new address.
+    /// The node's new address.
     then: String,
     /// The membership revision.
     revision: u64,
@@ -114,8 +114,8 @@ impl Plan for AddressChangePlan {
     }
 }
 
-/// Plans, confirms and carries out the move.
-pub(super) fn change(
+/// Plans, confirms and carries out the change of a node's address.
+pub(super) fn change_address(
     options: &Options,
     args: &NodeAddressArgs,
     terminal: &mut dyn Terminal,

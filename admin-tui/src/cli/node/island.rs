@@ -15,12 +15,12 @@ use crate::cli::consent::{Confirmation, Consent, no_reason};
 use crate::cli::effect::Effect;
 use crate::cli::flow::{ChangeFlow, Proposal};
 use crate::cli::outcome::Outcome;
-use crate::cli::plan::{Precondition, outline};
-use crate::cli::status::{IslandRow, QUERY_TIMEOUT, node_at};
+use crate::cli::plan::{Precondition, format_outline};
+use crate::cli::status::{IslandRow, QUERY_TIMEOUT, format_node};
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::{Printable, duration, plain, print};
+use crate::output::{Printable, duration, print, sanitise};
 use crate::terminal::Terminal;
 
 /// Island mode subcommands.
@@ -144,7 +144,7 @@ impl IslandVerb {
                         client
                             .end_island(endpoint, started.epoch, why)
                             .await
-                            .map_err(half_forbidden)
+                            .map_err(incomplete_forbid_failure)
                     }
                     done => Ok(done),
                 }
@@ -161,26 +161,26 @@ fn refused(error: ClientError) -> Failure {
         ClientError::Failed { code: Code::FailedPrecondition, message } => Failure::new(
             ErrorCode::Precondition,
             tr!("error-nothing-changed"),
-            received(&plain(&message)).into_owned(),
+            localise_received(&sanitise(&message)).into_owned(),
             tr!("remedy-check-cluster-status"),
         ),
         error => error.into(),
     }
 }
 
-/// The error for when `forbid` started an island but could not end it.
-fn half_forbidden(error: ClientError) -> Failure {
+/// Returns the error for when forbidding island mode started an island but could not end it.
+fn incomplete_forbid_failure(error: ClientError) -> Failure {
     let Failure { code, why, .. } = error.into();
     Failure::new(code, tr!("island-may-be-active"), why, tr!("remedy-run-again"))
 }
 
 impl IslandPlan {
-    /// Chooses the named node, or else prefers one that has an island, then one without a quorum
-    /// that would start an island.
+    /// Plans the change for the node `requested_node`. If `None`, prefers a node that has an
+    /// island, then one without a quorum that would start an island.
     fn choose(
         nodes: Vec<(String, api::GetIslandResponse)>,
         is_start: bool,
-        named: Option<u64>,
+        requested_node: Option<u64>,
     ) -> Result<Self, Failure> {
         let plans = nodes.into_iter().map(|(endpoint, response)| {
             let api::GetIslandResponse { node, site, heard_ms, refuses, island, .. } = response;
@@ -196,7 +196,7 @@ impl IslandPlan {
                 endpoint,
             }
         });
-        let plans = plans.filter(|plan| named.is_none_or(|node| plan.node == node));
+        let plans = plans.filter(|plan| requested_node.is_none_or(|node| plan.node == node));
         let plans: Vec<_> = plans.collect();
         if !is_start && plans.iter().filter(|plan| plan.island.is_some()).count() > 1 {
             return Err(Failure::new(
@@ -208,7 +208,7 @@ impl IslandPlan {
         }
         let order =
             |plan: &Self| (plan.island.is_none(), plan.has_quorum(), !plan.refuses.is_empty());
-        plans.into_iter().min_by_key(order).ok_or_else(|| match named {
+        plans.into_iter().min_by_key(order).ok_or_else(|| match requested_node {
             Some(node) => unknown_node(node),
             None => Failure::new(
                 ErrorCode::Unavailable,
@@ -229,7 +229,7 @@ impl IslandPlan {
     }
 
     fn name(&self) -> String {
-        node_at(self.node, Some(&self.site))
+        format_node(self.node, Some(&self.site))
     }
 
     fn precondition(&self) -> Precondition {
@@ -256,7 +256,7 @@ impl IslandPlan {
             Failure::new(
                 ErrorCode::Precondition,
                 tr!("error-nothing-changed"),
-                plain(&text).into_owned(),
+                sanitise(&text).into_owned(),
                 tr!("remedy-check-cluster-status"),
             )
         })
@@ -281,7 +281,7 @@ impl IslandPlan {
                 tr!("island-effect-merge-later").into(),
             ];
             if !self.refuses.is_empty() {
-                let why = received(&self.refuses);
+                let why = localise_received(&self.refuses);
                 all.push(tr!("island-effect-not-automatic", why));
             }
             return all;
@@ -301,13 +301,13 @@ impl IslandPlan {
             false => tr!("island-end-plan-title", site),
         };
         let (preconditions, consequences) = ([self.precondition()], self.consequences());
-        format!("{}\n{}", plain(&title), outline(&preconditions, &consequences))
+        format!("{}\n{}", sanitise(&title), format_outline(&preconditions, &consequences))
     }
 }
 
 impl Printable for IslandReport {
     fn table(&self) -> String {
-        let text = self.island.as_ref().map(|island| plain(&island.describe()).into_owned());
+        let text = self.island.as_ref().map(|island| sanitise(&island.describe()).into_owned());
         format!("{}\n", text.unwrap_or_else(|| tr!("error-nothing-changed").into()))
     }
 }

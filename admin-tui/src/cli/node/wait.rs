@@ -12,15 +12,15 @@ use std::time::{Duration, Instant};
 
 use clap::parser::ValueSource;
 use clap::{ArgMatches, Args, Command, FromArgMatches};
-use language::{fixed, tr};
+use language::{localise_static, tr};
 
 use super::unknown_node;
-use crate::cli::status::{NodeRow, SiteRow, StatusReport, node_at};
+use crate::cli::status::{NodeRow, SiteRow, StatusReport, format_node};
 use crate::failure::{ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
 use crate::terminal::Terminal;
 
-/// The polling interval. Nodes report once a second.
+/// The interval at which `node wait` polls the cluster's status. Nodes report once a second.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Whether the global `--timeout` was given. Its default limits a single request, and is too short for a whole wait.
@@ -136,7 +136,8 @@ fn pending_vote(nodes: &[NodeRow]) -> Option<String> {
     Some(tr!("node-wait-promotion-pending", node = row.id))
 }
 
-/// Returns why a site with a running node does not take calls yet. A drained site is the operator's to return.
+/// Returns why a site with a running node does not take calls yet. Ignores a drained site, which
+/// the operator must return to service.
 fn site_out_of_service(row: &SiteRow, nodes: &[NodeRow], node: Option<u64>) -> Option<String> {
     let (site, state) = (&row.id, row.now.state);
     let is_host = |host: &&NodeRow| host.site == *site && host.wished != "witness" && !host.leaving;
@@ -148,7 +149,7 @@ fn site_out_of_service(row: &SiteRow, nodes: &[NodeRow], node: Option<u64>) -> O
             is_awaited.then(|| tr!("node-wait-site-manual-return", site))
         }
         "suspect" | "lost" | "returning" => {
-            Some(tr!("node-wait-site-not-in-service", site, state = fixed(state)))
+            Some(tr!("node-wait-site-not-in-service", site, state = localise_static(state)))
         }
         _ => None,
     }
@@ -225,7 +226,7 @@ impl CatchUpTarget {
         if others.is_empty() || ready.len() > quorum {
             return Ok(None);
         }
-        let names = others.iter().map(|row| node_at(row.id, Some(&row.site)));
+        let names = others.iter().map(|row| format_node(row.id, Some(&row.site)));
         let names = names.collect::<Vec<_>>().join(", ");
         Ok(Some(tr!("node-wait-quorum-at-risk", names)))
     }

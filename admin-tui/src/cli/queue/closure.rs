@@ -16,12 +16,14 @@ use super::read::read_queue;
 use crate::cli::consent::{Confirmation, Consent};
 use crate::cli::flow::{ChangeFlow, PlannedCommand};
 use crate::cli::length::PeriodArg;
-use crate::cli::plan::{Plan, Precondition, outline, stale_plan};
+use crate::cli::plan::{Plan, Precondition, format_outline, stale_plan};
 use crate::cli::preview::{Preview, describe_arrivals, describe_offered, preview_caveat};
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
 use crate::options::Options;
-use crate::output::{AgentCounts, Freshness, PropertyList, ahead, duration, incomplete, time};
+use crate::output::{
+    AgentCounts, Freshness, PropertyList, duration, format_future, missing_field_failure, time,
+};
 use crate::terminal::Terminal;
 use crate::values::parse_queue;
 
@@ -88,7 +90,7 @@ pub(super) fn close_or_reopen(
         None => ConfigCommand::ReopenQueue { queue: id, expected: at },
     };
     let command = Command::Config(command);
-    let forecast = Preview::of(&conversation, [&command]);
+    let forecast = Preview::request(&conversation, [&command]);
     let plan = QueuePlan::new(freshness, row, closing, forecast.as_ref())?;
     let stale = stale_plan(&tr!("queue-named", queue), plan.revision, *expected);
     let failed_precondition = stale.or_else(|| plan.failed_precondition());
@@ -108,7 +110,7 @@ pub(super) fn close_or_reopen(
 struct QueuePlan {
     freshness: Freshness,
     queue: String,
-    /// `close` or `reopen`.
+    /// The action's name: `close` or `reopen`.
     action: &'static str,
     /// The queue's revision when the plan was made.
     revision: u64,
@@ -121,7 +123,7 @@ struct QueuePlan {
     impact: ClosureImpact,
 }
 
-/// The current state of the queue.
+/// The current state of a queue that is about to be closed or reopened.
 #[derive(Debug, Serialize)]
 struct ClosureImpact {
     open: bool,
@@ -141,7 +143,8 @@ impl QueuePlan {
         closing: Option<Closing>,
         forecast: Option<&Preview>,
     ) -> Result<Self, Failure> {
-        let config = row.config.ok_or_else(|| incomplete(tr!("response-queue-without-name")))?;
+        let config =
+            row.config.ok_or_else(|| missing_field_failure(tr!("response-queue-without-name")))?;
         let impact = ClosureImpact {
             open: row.open,
             closed_until_ms: row.closed_until_ms,
@@ -156,7 +159,7 @@ impl QueuePlan {
         let (preconditions, consequences) = match closing {
             Some(closing) => {
                 let ahead_of_now = closing.until.0 > freshness.now_ms;
-                let until = ahead(closing.until.0, freshness.now_ms);
+                let until = format_future(closing.until.0, freshness.now_ms);
                 let text = tr!("queue-plan-reopens", until);
                 let later = Precondition { holds: ahead_of_now, text };
                 let until = tr!("queue-closed-until", time = time(closing.until.0));
@@ -229,7 +232,7 @@ impl QueueRow {
         self.opens_ms.or(self.closed_until_ms).filter(|_| !self.open)
     }
 
-    /// Like `opens`, but `None` unless the queue was closed manually.
+    /// Returns when the queue reopens, or `None` unless it was closed manually.
     pub(crate) fn manually_closed_until(&self) -> Option<u64> {
         self.reopens_at().filter(|_| self.closed_until_ms.is_some())
     }
@@ -242,8 +245,8 @@ impl QueueRow {
 
 /// Describes the effect on contacts already in the queue, in the same wording as the supervisor web
 /// app.
-fn describe_waiting(queue: &str, forecast: &Preview) -> Vec<String> {
-    let (gone, (stay, with_agents)) = (forecast.flushed(), forecast.remaining_contacts(queue));
+fn describe_waiting(queue: &str, preview: &Preview) -> Vec<String> {
+    let (gone, (stay, with_agents)) = (preview.flushed(), preview.remaining_contacts(queue));
     let mut all = Vec::new();
     if gone > 0 {
         all.push(tr!("queue-plan-contacts-rejected", count = gone));
@@ -284,7 +287,7 @@ impl Plan for QueuePlan {
             .fact("waiting", waiting)
             .fact("agents", agents.describe())
             .fact("revision", self.revision.to_string());
-        let outline = outline(&self.preconditions, &self.consequences);
+        let outline = format_outline(&self.preconditions, &self.consequences);
         let plan = tr!("plan-title", plan = self.name());
         format!("{plan}\n{outline}\n{}\n{}", facts.text(), self.freshness.footer())
     }

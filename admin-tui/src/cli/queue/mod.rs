@@ -8,7 +8,7 @@ use std::io::Write;
 use acd::ids::QueueId;
 use clap::{Args, Subcommand};
 use client::counters::Target;
-use language::{Language, fixed, tr};
+use language::{Language, localise_static, tr};
 use proto::api::v1 as api;
 use proto::stored::v1::overflow::Outcome as Overflow;
 use serde::Serialize;
@@ -19,8 +19,8 @@ use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
 use crate::options::{Options, ReadArgs};
 use crate::output::{
-    AgentCounts, Freshness, OutgoingMetrics, Printable, PropertyList, QueueMetrics, Table, ahead,
-    duration, incomplete, left, percent, print, right, time,
+    AgentCounts, Freshness, OutgoingMetrics, Printable, PropertyList, QueueMetrics, Table,
+    duration, format_future, left, missing_field_failure, percent, print, right, time,
 };
 use crate::terminal::Terminal;
 use crate::values::parse_queue;
@@ -94,7 +94,7 @@ fn show(options: &Options, args: &QueueShowArgs) -> Result<String, Failure> {
     let (freshness, stored) = read_queue(&conversation, args.read.linearizable, &args.queue)?;
     let config = stored.config.clone().unwrap_or_default();
     let config = queue_file_form(config, stored.options)
-        .map_err(|_| incomplete(tr!("response-unknown-configuration")))?;
+        .map_err(|_| missing_field_failure(tr!("response-unknown-configuration")))?;
     let queue = QueueRow::of(stored)?;
     print(&QueueDetails { freshness, queue, config }, options.output)
 }
@@ -108,7 +108,7 @@ pub(crate) struct QueueRow {
     pub connected: u32,
     /// The longest current wait.
     pub oldest_wait_ms: Option<u64>,
-    /// The estimated wait for a new contact, from both estimators.
+    /// The estimated wait for a new contact, from both the head-of-line delay and the queue length.
     pub expected_wait: ExpectedWait,
     pub target: Target,
     pub metrics: QueueMetrics,
@@ -158,7 +158,8 @@ impl QueueRow {
             options: _,
             opens_ms,
         } = stored;
-        let config = config.ok_or_else(|| incomplete(tr!("response-queue-without-name")))?;
+        let config =
+            config.ok_or_else(|| missing_field_failure(tr!("response-queue-without-name")))?;
         let target = config.target.unwrap_or_default();
         Ok(Self {
             id: config.id,
@@ -229,10 +230,10 @@ impl Printable for QueueList {
             table.row([
                 queue.id.clone(),
                 queue.name.clone(),
-                fixed(queue.open_text()).into(),
+                localise_static(queue.open_text()).into(),
                 match queue.reopens_at() {
                     Some(until) => tr!("queue-closed-until", time = time(until)),
-                    None => fixed(queue.open_text()).into(),
+                    None => localise_static(queue.open_text()).into(),
                 },
                 queue.waiting.to_string(),
                 duration_or_empty(queue.oldest_wait_ms),
@@ -267,10 +268,10 @@ impl Printable for QueueDetails {
         let Target { percent: target, within_ms } = queue.target;
         let open = match queue.closed_until_ms {
             Some(until) => {
-                let until = ahead(until, self.freshness.now_ms);
+                let until = format_future(until, self.freshness.now_ms);
                 tr!("queue-show-closed-manually", until)
             }
-            None => fixed(queue.open_text()).into(),
+            None => localise_static(queue.open_text()).into(),
         };
         let expected =
             match (queue.expected_wait.head_of_line_ms, queue.expected_wait.queue_length_ms) {
@@ -323,20 +324,20 @@ impl Printable for QueueDetails {
                     short = today.short_abandons
                 ),
             )
-            .fact("speed of answer", average(today.asa_ms()))
-            .fact("handling time", average(today.aht_ms()))
+            .fact("speed of answer", format_average(today.asa_ms()))
+            .fact("handling time", format_average(today.aht_ms()))
             .fact("longest wait", duration(today.wait_max_ms));
         if let Some(outgoing) = &queue.outgoing {
             facts.fact("outbound today", outgoing.describe());
         }
         facts.fact("revision", queue.revision.to_string());
-        let config = configuration(&self.config);
+        let config = format_configuration(&self.config);
         format!("{}\n{config}\n{}", facts.text(), self.freshness.footer())
     }
 }
 
 /// Formats a daily average given in milliseconds.
-fn average(ratio: acd::metrics::Ratio) -> String {
+fn format_average(ratio: acd::metrics::Ratio) -> String {
     match ratio.scaled(1) {
         Some(ms) => tr!("duration-on-average", time = duration(ms)),
         None => tr!("value-no-data").into(),
@@ -345,8 +346,8 @@ fn average(ratio: acd::metrics::Ratio) -> String {
 
 /// Formats a configuration under a heading. Field names are those of the file and are not
 /// translated.
-pub(super) fn configuration(config: &ObjectEntry) -> String {
-    let fields = Language::English.within(|| {
+pub(super) fn format_configuration(config: &ObjectEntry) -> String {
+    let fields = Language::English.scope(|| {
         let mut fields = PropertyList::default();
         for (field, value) in config.fields() {
             fields.fact(&field, value);
@@ -370,7 +371,7 @@ mod tests {
         let written =
             ObjectEntry::of(&WholeQueue::from(config).into()).expect("the value can be written");
         let fields = |language: Language| {
-            let text = language.within(|| configuration(&written));
+            let text = language.scope(|| format_configuration(&written));
             let (_, fields) = text.split_once('\n').expect("a heading");
             fields.to_owned()
         };

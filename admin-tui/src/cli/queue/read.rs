@@ -10,12 +10,12 @@ use crate::output::Freshness;
 
 /// Reads a queue's status and its freshness.
 pub(in crate::cli) fn read_queue(
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
     linearizable: bool,
     queue: &QueueId,
 ) -> Result<(Freshness, api::QueueStatus), Failure> {
     let request = api::ListQueuesRequest { linearizable, queue: Some(queue.to_string()) };
-    let answer = conversation.read(request)?;
+    let answer = connection.read(request)?;
     let freshness = Freshness::of(answer.freshness)?;
     let is_match = |row: &api::QueueStatus| {
         row.config.as_ref().is_some_and(|config| config.id == queue.as_str())

@@ -20,8 +20,8 @@ use crate::connection::ClusterConnection;
 use crate::failure::Failure;
 use crate::options::{Options, Output, ReadArgs};
 use crate::output::{
-    Cell, ColumnType, Freshness, Heading, Printable, Sheet, Table, duration, incomplete,
-    incomplete_warning, left, right, whole,
+    Cell, ColumnType, Freshness, Heading, Printable, Sheet, Table, duration, incomplete_warning,
+    left, missing_field_failure, right, whole,
 };
 use crate::terminal::Terminal;
 use crate::values::{
@@ -29,8 +29,8 @@ use crate::values::{
     parse_site,
 };
 
-/// The minimum and maximum page size. A node scans few contacts for a small page, so rare matches
-/// would need many requests.
+/// The minimum and maximum number of contacts requested per page. A node scans few contacts for a
+/// small page, so rare matches would need many requests.
 const PAGE_SIZES: (u32, u32) = (100, 1_000);
 /// The default repeat-contact window in days, as in `report queues --repeats`.
 const REPEAT_DAYS: u32 = 7;
@@ -96,14 +96,14 @@ pub(super) fn run(
     args.file.emit(options, &records, || records.sheet(), warning.as_deref(), terminal)
 }
 
-/// Reads the contacts that match `args`. If `is_for_people`, a customer also matches by the last
-/// digits of the number.
+/// Reads the contacts that match `args`. If `is_human_readable`, a customer also matches by the
+/// last digits of the phone number.
 pub(in crate::cli) fn read(
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
     args: &ContactsArgs,
-    is_for_people: bool,
+    is_human_readable: bool,
 ) -> Result<ContactRecords, Failure> {
-    let clock = CentreClock::of(conversation, args.read)?;
+    let clock = CentreClock::of(connection, args.read)?;
     let (from_ms, to_ms) = clock.range(&args.time);
     let mut outcomes: Vec<i32> = args.outcomes.iter().map(|outcome| (*outcome).into()).collect();
     if args.call_back && outcomes.is_empty() {
@@ -126,12 +126,12 @@ pub(in crate::cli) fn read(
         ..api::ListRecordsRequest::default()
     };
     let last = args.last as usize;
-    let mut records = match is_for_people {
-        true => ContactRecords::read_by_suffix(conversation, request, last, clock)?,
+    let mut records = match is_human_readable {
+        true => ContactRecords::read_by_suffix(connection, request, last, clock)?,
         false if args.file.file.is_some() => {
-            ContactRecords::export(conversation, request, last, clock)?
+            ContactRecords::export(connection, request, last, clock)?
         }
-        false => ContactRecords::read(conversation, request, last, clock)?,
+        false => ContactRecords::read(connection, request, last, clock)?,
     };
     records.to_call_back = args.call_back;
     if let Some(length) = args.by {
@@ -154,7 +154,8 @@ pub(in crate::cli) struct ContactRecords {
     /// Live contacts, if requested.
     #[serde(skip)]
     pub live: Vec<api::ContactStatus>,
-    /// The query, if it matched no customer and was treated as a number suffix.
+    /// The customer query, if it matched no customer and was treated as the last digits of a phone
+    /// number.
     #[serde(skip)]
     ending: Option<String>,
     /// Whether this is the list of customers to call back.
@@ -186,7 +187,8 @@ pub(in crate::cli) struct RecordRow {
 
 impl RecordRow {
     fn of(stored: api::RecordedContact) -> Result<Self, Failure> {
-        let record = stored.record.ok_or_else(|| incomplete(tr!("response-lacks-record")))?;
+        let record =
+            stored.record.ok_or_else(|| missing_field_failure(tr!("response-lacks-record")))?;
         let (contact, record) = (record.contact.clone(), Record::of(&record));
         let named = |name: &str| {
             let found = record.attributes.iter().find(|attribute| attribute.name == name);
@@ -231,24 +233,24 @@ impl RecordRow {
 }
 
 impl ContactRecords {
-    /// Reads the `last` most recent matching contacts.
+    /// Reads the `limit` most recent matching contacts.
     pub(in crate::cli) fn read(
-        conversation: &ClusterConnection,
+        connection: &ClusterConnection,
         request: api::ListRecordsRequest,
-        last: usize,
+        limit: usize,
         clock: CentreClock,
     ) -> Result<Self, Failure> {
-        Self::collect(|page| conversation.read(page), request, last, clock)
+        Self::collect(|page| connection.read(page), request, limit, clock)
     }
 
-    /// Like [`read`](Self::read), but audited as an export.
+    /// Reads the `limit` most recent matching contacts, and has the read audited as an export.
     pub(in crate::cli) fn export(
-        conversation: &ClusterConnection,
+        connection: &ClusterConnection,
         request: api::ListRecordsRequest,
-        last: usize,
+        limit: usize,
         clock: CentreClock,
     ) -> Result<Self, Failure> {
-        Self::collect(|page| conversation.read(client::Export(page)), request, last, clock)
+        Self::collect(|page| connection.read(client::Export(page)), request, limit, clock)
     }
 
     fn collect(
@@ -395,7 +397,7 @@ impl ContactRecords {
 
 impl ContactRecords {
     /// Formats the start of a contact's interval. Empty if intervals are not shown.
-    fn interval(&self, recorded: &RecordRow) -> String {
+    fn format_interval(&self, recorded: &RecordRow) -> String {
         recorded.from_ms.map_or_else(String::new, |from| self.clock.text(from))
     }
 
@@ -412,7 +414,7 @@ impl ContactRecords {
         ]);
         for recorded in &self.contacts {
             table.row([
-                self.interval(recorded),
+                self.format_interval(recorded),
                 self.clock.text(recorded.record.contact.closed_ms),
                 recorded.number.clone().unwrap_or_default(),
                 recorded.customer.clone().unwrap_or_default(),
@@ -441,7 +443,7 @@ impl ContactRecords {
         for recorded in &self.contacts {
             let record = &recorded.record.contact;
             table.row([
-                self.interval(recorded),
+                self.format_interval(recorded),
                 self.clock.text(record.arrived_ms),
                 self.clock.text(record.closed_ms),
                 recorded.contact.clone(),

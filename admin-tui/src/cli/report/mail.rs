@@ -67,14 +67,14 @@ pub(super) fn run(args: &MailArgs) -> Result<String, Failure> {
         let mut bytes = Vec::new();
         let size = proto::files::open(path)
             .and_then(|file| file.take(left + 1).read_to_end(&mut bytes))
-            .map_err(|error| Failure::unreadable(path, &error))?;
+            .map_err(|error| Failure::read_failed(path, &error))?;
         left = left.checked_sub(size as u64).ok_or_else(|| {
             let megabytes = FILES_BYTES_MAX / 1_000_000;
             mail_failure(tr!("mail-too-large-cause", megabytes), tr!("mail-too-large-remedy"))
         })?;
         files.push((name_of(path), bytes));
     }
-    let message = message(&args.recipients, &args.subject, &files);
+    let message = build_message(&args.recipients, &args.subject, &files);
     send(&args.sendmail, &message)?;
     Ok(tr!("mail-sent", recipients = args.recipients.join(", ")) + "\n")
 }
@@ -89,13 +89,13 @@ fn name_of(path: &Path) -> String {
 
 /// Builds the message for `sendmail -t`, which reads the recipients from it and adds the sender and
 /// date.
-fn message(recipients: &[String], subject: &str, files: &[(String, Vec<u8>)]) -> String {
+fn build_message(recipients: &[String], subject: &str, files: &[(String, Vec<u8>)]) -> String {
     let list: String = files.iter().map(|(name, _)| format!("{name}\n")).collect();
     let mut message = format!(
         "To: {}\nSubject: {}\nMIME-Version: 1.0\nAuto-Submitted: auto-generated\n\
          Content-Type: multipart/mixed; boundary=\"{BOUNDARY}\"\n\n",
         recipients.join(",\n "),
-        encoded_words(subject),
+        encode_header(subject),
     );
     append_mime_part(&mut message, "text/plain; charset=utf-8", "inline", list.as_bytes());
     for (name, bytes) in files {
@@ -104,7 +104,12 @@ fn message(recipients: &[String], subject: &str, files: &[(String, Vec<u8>)]) ->
             Some("xlsx") => "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
             _ => "application/octet-stream",
         };
-        append_mime_part(&mut message, kind, &format!("attachment; {}", file_name(name)), bytes);
+        append_mime_part(
+            &mut message,
+            kind,
+            &format!("attachment; {}", encode_file_name(name)),
+            bytes,
+        );
     }
     message.push_str(&format!("--{BOUNDARY}--\n"));
     message
@@ -123,7 +128,7 @@ fn append_mime_part(message: &mut String, kind: &str, place: &str, bytes: &[u8])
 }
 
 /// Encodes non-ASCII header text (RFC 2047).
-fn encoded_words(text: &str) -> String {
+fn encode_header(text: &str) -> String {
     if text.is_ascii() {
         return text.into();
     }
@@ -141,7 +146,7 @@ fn encoded_words(text: &str) -> String {
 }
 
 /// Encodes a `filename` parameter (RFC 2231).
-fn file_name(name: &str) -> String {
+fn encode_file_name(name: &str) -> String {
     let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-._".contains(&byte);
     if name.bytes().all(is_plain) {
         return format!("filename=\"{name}\"");
@@ -204,16 +209,16 @@ mod tests {
 
     #[test]
     fn non_ascii_names_and_subjects_are_encoded() {
-        assert_eq!(encoded_words("Reports"), "Reports");
-        let encoded = encoded_words("Звіти контакт-центру за вчорашній день");
+        assert_eq!(encode_header("Reports"), "Reports");
+        let encoded = encode_header("Звіти контакт-центру за вчорашній день");
         let words = encoded.split("\n ").map(|word| {
             assert!(word.len() <= 75, "exceeds the RFC 2047 length limit: {word}");
             let word = word.strip_prefix("=?utf-8?B?").and_then(|word| word.strip_suffix("?="));
             String::from_utf8(BASE64.decode(word.unwrap().as_bytes()).unwrap()).unwrap()
         });
         assert_eq!(words.collect::<String>(), "Звіти контакт-центру за вчорашній день");
-        assert_eq!(file_name("queues.xlsx"), "filename=\"queues.xlsx\"");
-        assert_eq!(file_name("a\"б.csv"), "filename*=utf-8''a%22%D0%B1.csv");
+        assert_eq!(encode_file_name("queues.xlsx"), "filename=\"queues.xlsx\"");
+        assert_eq!(encode_file_name("a\"б.csv"), "filename*=utf-8''a%22%D0%B1.csv");
     }
 
     #[test]

@@ -12,7 +12,7 @@ use std::path::PathBuf;
 
 use acd::time::{LogTime, Millis};
 use clap::{Args, Subcommand};
-use hours::{InvalidZone, TimeOutOfRange, Zone, part_starts, week_starts};
+use hours::{InvalidZone, TimeOutOfRange, Zone, daypart_starts, week_starts};
 use jiff::Timestamp;
 use jiff::civil::DateTime;
 use jiff::tz::TimeZone;
@@ -28,10 +28,11 @@ use crate::connection::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
 use crate::output::{
-    CsvStyle, Printable, Separator, Sheet, SheetFormat, chosen_zone, incomplete, plain, print,
+    CsvStyle, Printable, Separator, Sheet, SheetFormat, chosen_zone, missing_field_failure, print,
+    sanitise,
 };
 use crate::terminal::Terminal;
-use crate::values::parse_span;
+use crate::values::parse_duration;
 
 const WEEK: Millis = Millis::days(7);
 
@@ -97,7 +98,7 @@ pub struct TimeArgs {
 /// A point in cluster time, as given on the command line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TimePoint {
-    /// This long ago.
+    /// The given duration before the current time.
     Ago(Millis),
     /// A date and time in UTC. Times with an offset, such as `2026-10-25T03:30+02`, are converted
     /// to this.
@@ -109,7 +110,7 @@ pub enum TimePoint {
 }
 
 fn parse_time_point(text: &str) -> Result<TimePoint, String> {
-    if let Ok(ago) = parse_span(text) {
+    if let Ok(ago) = parse_duration(text) {
         return Ok(TimePoint::Ago(ago));
     }
     // Try this first: parsing as a local time would silently drop the offset.
@@ -145,8 +146,8 @@ impl CentreClock {
         let zone = if zone.is_empty() { Ok(Zone::utc()) } else { zone.parse() };
         let zone = zone.map_err(|error: InvalidZone| {
             let why = error.to_string();
-            let why = received(&plain(&why)).into_owned();
-            incomplete(&tr!("response-time-zone-invalid", why))
+            let why = localise_received(&sanitise(&why)).into_owned();
+            missing_field_failure(&tr!("response-time-zone-invalid", why))
         })?;
         Ok(Self { now_ms: answer.freshness.map_or(0, |freshness| freshness.now_ms), zone })
     }
@@ -184,7 +185,7 @@ impl CentreClock {
         let zone = self.zone.time_zone();
         let text = |at| {
             let local = zone.to_datetime(at);
-            let day = date(local.year(), local.month(), local.day());
+            let day = format_date(local.year(), local.month(), local.day());
             let text = format!("{day} {}", local.strftime("%H:%M"));
             match zone.to_ambiguous_timestamp(local).is_ambiguous() {
                 true => format!("{text}{}", zone.to_offset(at)),
@@ -199,10 +200,10 @@ impl CentreClock {
         let at = LogTime(ms)..LogTime(ms.saturating_add(1));
         let starts = match length {
             WEEK => week_starts(&self.zone, &at),
-            _ => part_starts(&self.zone, &at, length),
+            _ => daypart_starts(&self.zone, &at, length),
         };
-        let starts =
-            starts.map_err(|TimeOutOfRange| incomplete(tr!("response-time-out-of-range")))?;
+        let starts = starts
+            .map_err(|TimeOutOfRange| missing_field_failure(tr!("response-time-out-of-range")))?;
         let starts = starts.into_iter().take_while(|start| start.0 <= ms);
         Ok(starts.last().map_or(ms, |start| start.0))
     }
@@ -218,7 +219,7 @@ fn parse_interval(text: &str) -> Result<Millis, String> {
     let interval = match text {
         "day" => Millis::days(1),
         "week" => WEEK,
-        _ => parse_span(text)?,
+        _ => parse_duration(text)?,
     };
     let divides_days = interval.0.is_multiple_of(Millis::minutes(15).0)
         && Millis::days(1).0.is_multiple_of(interval.0);
@@ -258,19 +259,19 @@ impl FileArgs {
         self.file.as_ref().is_some_and(|file| file.as_os_str() != "-")
     }
 
-    /// Formats `answer`, or writes `sheet` to the requested file and prints `warning` on the
+    /// Formats `report`, or writes `sheet` to the requested file and prints `warning` on the
     /// terminal. Returns the text to print.
     pub(super) fn emit(
         &self,
         options: &Options,
-        answer: &impl Printable,
+        report: &impl Printable,
         sheet: impl FnOnce() -> Sheet,
         warning: Option<&str>,
         terminal: &mut dyn Terminal,
     ) -> Result<String, Failure> {
         match self.write(sheet, warning, terminal)? {
             Some(written) => Ok(written),
-            None => print(answer, options.output),
+            None => print(report, options.output),
         }
     }
 

@@ -15,7 +15,7 @@ use crate::output::{Cell, ColumnType, Heading, OutgoingCounters, duration, share
 const REASON_COLUMNS_MAX: usize = 50;
 
 /// Formats the not-ready reasons with the duration of each.
-pub(super) fn reasons(row: &Row) -> String {
+pub(super) fn format_reasons(row: &Row) -> String {
     let reason = |(reason, ms): (&String, &u64)| {
         let reason = match reason.as_str() {
             built_in @ ("logged-in" | "rona" | "phone-off" | "other-call") => text(built_in),
@@ -26,7 +26,7 @@ pub(super) fn reasons(row: &Row) -> String {
     row.not_ready_ms.iter().map(reason).collect::<Vec<_>>().join(", ")
 }
 
-/// Returns the repeat-contact totals.
+/// Returns a report row's repeat-contact totals.
 pub(super) fn repeats(row: &Row) -> RepeatSums {
     row.repeats.map(|repeats| *repeats.sums()).unwrap_or_default()
 }
@@ -137,7 +137,7 @@ pub(super) fn agent_columns(rows: &[Row]) -> Vec<Column> {
         }),
         // Files are not localised.
         Column::new("not_ready_for", ColumnType::Text, |row| {
-            Cell::Text(Language::English.within(|| reasons(row)))
+            Cell::Text(Language::English.scope(|| format_reasons(row)))
         }),
         Column::new("handling_s", ColumnType::Duration, |row| Cell::Duration(row.handling_ms)),
         Column::new("available_s", ColumnType::Duration, |row| Cell::Duration(row.available_ms)),
@@ -222,8 +222,8 @@ mod tests {
         let rows = [Row::of(api::ReportRow { not_ready, ..api::ReportRow::default() }, true)];
         let columns = agent_columns(&rows);
         let column = columns.iter().find(|column| column.heading.name == "not_ready_for");
-        Language::Ukrainian.within(|| {
-            assert_eq!(reasons(&rows[0]), "lunch 30хв");
+        Language::Ukrainian.scope(|| {
+            assert_eq!(format_reasons(&rows[0]), "lunch 30хв");
             let cell = column.map(|column| column.cell(&rows[0]));
             assert_eq!(cell, Some(Cell::Text("lunch 30m".into())));
         });

@@ -126,7 +126,7 @@ struct StatsReport {
     of_agents: bool,
     #[serde(skip)]
     has_intervals: bool,
-    /// The offset of the comparison period, in days.
+    /// How many days earlier the comparison period is, if there is one.
     #[serde(skip)]
     compared_with: Option<u32>,
     #[serde(skip)]
@@ -134,7 +134,7 @@ struct StatsReport {
     /// Whether the table shows outbound calls.
     #[serde(skip)]
     of_calls: bool,
-    /// The command line that lists the contacts behind a figure.
+    /// The command line that lists the contacts behind a figure in the report (drill-down).
     #[serde(skip)]
     behind: String,
     #[serde(skip)]
@@ -244,7 +244,7 @@ impl StatsReport {
                 duration(sums.wrap_up_ms),
                 duration(row.ready_ms),
                 percent(row.time().occupancy()),
-                row::reasons(row),
+                row::format_reasons(row),
             ]
         };
         self.build_table(columns, cells).text("no agent activity in this period")

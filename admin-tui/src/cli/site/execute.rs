@@ -4,7 +4,7 @@ use std::io::Write;
 
 use acd::level;
 use acd::time::Millis;
-use language::{fixed, tr};
+use language::{localise_static, tr};
 use serde::Serialize;
 
 use super::SitePlanArgs;
@@ -21,17 +21,17 @@ use crate::cli::status::read_cluster_linearizable;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::{Printable, plain};
+use crate::output::{Printable, sanitise};
 use crate::terminal::Terminal;
 
 /// The feature level from which other sites take over the callbacks of a site that is declared
 /// lost. From this level, a site that is already lost can therefore still be declared lost.
 const CALLBACK_TAKEOVER_LEVEL: u32 = level::INGRESS_FAILOVER;
 
-/// The shortest possible deadline.
+/// The shortest possible deadline of a drain or planned failover.
 const DEADLINE_MIN: Millis = Millis(1);
 
-/// A plan and its outcome.
+/// The plan of a site operation, such as a drain or failover, and its outcome.
 #[derive(Debug, Serialize)]
 struct SiteOperationReport {
     plan: SitePlan,
@@ -42,13 +42,14 @@ struct SiteOperationReport {
 
 impl Printable for SiteOperationReport {
     fn table(&self) -> String {
-        let state = self.state.map(|state| tr!("site-check-state", state = fixed(state)));
+        let state = self.state.map(|state| tr!("site-check-state", state = localise_static(state)));
         let state = state.map(|state| format!("; {state}")).unwrap_or_default();
         format!("{}: {}{state}\n", self.plan.name(), self.outcome.describe())
     }
 }
 
-/// Plans, confirms and executes a change. If `wait` is set, waits until the site is drained.
+/// Plans, confirms and executes a site operation. If `wait` is set, waits until the site is
+/// drained.
 pub(super) fn run_action(
     options: &Options,
     args: &SitePlanArgs,
@@ -64,7 +65,7 @@ pub(super) fn run_action(
         && read_cluster_linearizable(&conversation)?.version >= CALLBACK_TAKEOVER_LEVEL;
     // Preview the deadline as if it were now, since future calls are unknown.
     let command = action.with_deadline(DEADLINE_MIN).command(site.clone(), found.revision);
-    let forecast = Preview::after(&conversation, [&command], DEADLINE_MIN);
+    let forecast = Preview::request_with_horizon(&conversation, [&command], DEADLINE_MIN);
     let plan = SitePlan::new(site, action, freshness, found, leaves_callbacks, forecast.as_ref());
     let stale = stale_plan(&tr!("site-named", site), plan.revision, *expected);
     let proposal = Proposal {
@@ -84,7 +85,8 @@ pub(super) fn run_action(
             Some(failure) if failure.code == ErrorCode::StalePlan => {
                 // Best effort: the plan is stale even if this read fails.
                 if let Ok((_, now)) = impact::read(&conversation, site, true) {
-                    failure.why = plain(&describe_changes(&report.plan.impact, &now)).into_owned();
+                    failure.why =
+                        sanitise(&describe_changes(&report.plan.impact, &now)).into_owned();
                 }
                 attribute_stale_plan(
                     failure,
@@ -108,14 +110,15 @@ pub(super) fn run_action(
     })
 }
 
-/// Describes what changed since the plan was made.
-fn describe_changes(then: &ImpactReport, now: &ImpactReport) -> String {
-    let mut all = vec![tr!("site-diff-revision", before = then.revision, now = now.revision)];
-    if then.state != now.state {
-        let (before, now) = (fixed(then.state), fixed(now.state));
-        all.push(tr!("site-diff-state", before, now));
+/// Describes how a site's state and impact have changed since the plan was made.
+fn describe_changes(planned: &ImpactReport, current: &ImpactReport) -> String {
+    let mut all =
+        vec![tr!("site-diff-revision", before = planned.revision, now = current.revision)];
+    if planned.state != current.state {
+        let (before, current) = (localise_static(planned.state), localise_static(current.state));
+        all.push(tr!("site-diff-state", before, now = current));
     }
-    match (then.drain.is_some(), now.drain.is_some()) {
+    match (planned.drain.is_some(), current.drain.is_some()) {
         (false, true) => all.push(tr!("site-diff-drain-started").into()),
         (true, false) => all.push(tr!("site-drain-ended").into()),
         _ => {}

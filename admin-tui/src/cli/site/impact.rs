@@ -2,18 +2,18 @@
 
 use acd::ids::SiteId;
 use acd::metrics::Ratio;
-use language::{fixed, tr};
+use language::{localise_static, tr};
 use proto::api::v1 as api;
 use proto::api::v1::site_impact as wire;
 use proto::stored::v1::site_state::State;
 use serde::Serialize;
 
-use crate::cli::status::{Drain, node_at};
+use crate::cli::status::{Drain, format_node};
 use crate::connection::ClusterConnection;
 use crate::failure::Failure;
 use crate::labels;
 use crate::output::{
-    AgentCounts, Freshness, PropertyList, Table, incomplete, left, percent, right,
+    AgentCounts, Freshness, PropertyList, Table, left, missing_field_failure, percent, right,
 };
 
 /// The scenario that a plan compares with the current state.
@@ -28,7 +28,7 @@ pub(in crate::cli) enum ImpactScenario {
 /// The current state of a site, and the impact of losing it.
 #[derive(Clone, Debug, Serialize)]
 pub(in crate::cli) struct ImpactReport {
-    /// `active`, `suspect`, `lost`, `returning`, `draining` or `drained`.
+    /// The site's state: `active`, `suspect`, `lost`, `returning`, `draining` or `drained`.
     pub state: &'static str,
     /// Whether the site has stopped responding to the leader.
     pub silent: bool,
@@ -56,13 +56,14 @@ pub(in crate::cli) struct ImpactReport {
     /// The workload as a fraction of the ready agents' capacity. `None` if some work has no
     /// eligible agent.
     pub load_now: Option<f64>,
-    /// The load without this site's agents.
+    /// The load (workload as a fraction of ready agents' capacity) without this site's agents.
     pub load_then: Option<f64>,
-    /// The load with this site's agents, as after its return.
+    /// The load (workload as a fraction of ready agents' capacity) with this site's agents, as
+    /// after its return.
     pub load_back: Option<f64>,
-    /// Queues that the loss would affect.
+    /// The queues that losing the site would affect.
     pub queues: Vec<QueueImpact>,
-    /// The quorum after the loss.
+    /// The state of the quorum if the site were lost.
     pub quorum: Quorum,
 }
 
@@ -78,7 +79,7 @@ pub(in crate::cli) struct QueueImpact {
     pub agents_there: AgentCounts,
     /// The queue's agents at other sites.
     pub agents_elsewhere: AgentCounts,
-    /// The queue's current load, defined as for the whole centre.
+    /// The queue's current workload as a fraction of its ready agents' capacity.
     pub load_now: Option<f64>,
     /// The queue's load without this site's agents.
     pub load_then: Option<f64>,
@@ -94,13 +95,13 @@ pub(in crate::cli) struct Quorum {
     pub needed: u32,
     /// Reachable voters at other sites.
     pub answer_elsewhere: u32,
-    /// Whether those voters form a quorum.
+    /// Whether the reachable voters at other sites form a quorum.
     pub kept: bool,
     /// The leader, according to the responding node.
     pub leader: Option<u64>,
     pub leader_site: Option<String>,
     pub voter_sites: Vec<String>,
-    /// Drained sites whose voters the quorum needs when this site is gone.
+    /// The drained sites whose voters would be needed for a quorum if this site were lost.
     pub drained_needed: Vec<String>,
 }
 
@@ -115,14 +116,14 @@ pub(in crate::cli) struct DrainProgress {
     leader_site: Option<String>,
 }
 
-/// Reads the impact and its freshness.
+/// Reads the impact of losing `site`, and the freshness of the response.
 pub(in crate::cli) fn read(
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
     site: &SiteId,
     linearizable: bool,
 ) -> Result<(Freshness, ImpactReport), Failure> {
     let request = api::GetSiteImpactRequest { linearizable, site: site.to_string() };
-    ImpactReport::of(conversation.read(request)?)
+    ImpactReport::of(connection.read(request)?)
 }
 
 impl ImpactReport {
@@ -130,7 +131,9 @@ impl ImpactReport {
         answer: api::GetSiteImpactResponse,
     ) -> Result<(Freshness, Self), Failure> {
         let freshness = Freshness::of(answer.freshness)?;
-        let impact = answer.impact.ok_or_else(|| incomplete(tr!("response-lacks-site-impact")))?;
+        let impact = answer
+            .impact
+            .ok_or_else(|| missing_field_failure(tr!("response-lacks-site-impact")))?;
         let api::SiteImpact {
             site: _,
             state,
@@ -164,7 +167,7 @@ impl ImpactReport {
             leader_site,
             voter_sites,
             drained_needed,
-        } = quorum.ok_or_else(|| incomplete(tr!("response-lacks-quorum-impact")))?;
+        } = quorum.ok_or_else(|| missing_field_failure(tr!("response-lacks-quorum-impact")))?;
         let quorum = Quorum {
             voters,
             needed,
@@ -209,16 +212,20 @@ impl ImpactReport {
         }
     }
 
-    /// Adds the current state and the resulting load to `facts`.
-    pub(in crate::cli) fn add_facts(&self, facts: &mut PropertyList, compared: ImpactScenario) {
-        let then = match compared {
+    /// Adds the site's current state, and the load under `scenario`, to `properties`.
+    pub(in crate::cli) fn add_properties(
+        &self,
+        properties: &mut PropertyList,
+        scenario: ImpactScenario,
+    ) {
+        let then = match scenario {
             ImpactScenario::WithoutSite => self.load_then,
             ImpactScenario::WithSite => self.load_back,
         };
         let unreachable_note =
             if self.silent { format!(", {}", tr!("state-silent")) } else { String::new() };
-        facts
-            .fact("state", format!("{}{unreachable_note}", fixed(self.state)))
+        properties
+            .fact("state", format!("{}{unreachable_note}", localise_static(self.state)))
             .fact("revision", self.revision.to_string())
             .fact("site agents", self.agents.describe())
             .fact("site contacts", self.progress().remaining_text())
@@ -242,8 +249,8 @@ impl ImpactReport {
     }
 
     /// Formats the table of affected queues.
-    pub(in crate::cli) fn table(&self, compared: ImpactScenario) -> String {
-        let agents_left = match compared {
+    pub(in crate::cli) fn table(&self, scenario: ImpactScenario) -> String {
+        let agents_left = match scenario {
             ImpactScenario::WithoutSite => right("LEFT"),
             ImpactScenario::WithSite => right("LEFT").machine_only(),
         };
@@ -262,7 +269,7 @@ impl ImpactReport {
         ]);
         for queue in &self.queues {
             let (at_site, elsewhere) = (&queue.agents_there, &queue.agents_elsewhere);
-            let (free, after) = match compared {
+            let (free, after) = match scenario {
                 ImpactScenario::WithoutSite => (elsewhere.free, queue.load_then),
                 ImpactScenario::WithSite => {
                     (elsewhere.free + at_site.free + at_site.out_of_service, queue.load_back)
@@ -357,7 +364,7 @@ impl DrainProgress {
 
     pub(in crate::cli) fn describe_leader(&self) -> String {
         match self.leader {
-            Some(node) => node_at(node, self.leader_site.as_deref()),
+            Some(node) => format_node(node, self.leader_site.as_deref()),
             None => tr!("site-leader-unknown").into(),
         }
     }

@@ -25,9 +25,9 @@ use crate::cli::consent::Consent;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
-use crate::output::{Freshness, Printable, PropertyList, ahead, duration, percent, print};
+use crate::output::{Freshness, Printable, PropertyList, duration, format_future, percent, print};
 use crate::terminal::Terminal;
-use crate::values::{parse_site, parse_span};
+use crate::values::{parse_duration, parse_site};
 use impact::DrainProgress;
 use plan::SiteAction;
 
@@ -91,10 +91,10 @@ pub struct SiteDrainArgs {
     #[command(flatten)]
     pub plan: SitePlanArgs,
     /// Time until pending offers at the site are withdrawn and their contacts requeued: 1s to 400d.
-    #[arg(long, value_name = "DURATION", default_value = "10m", value_parser = parse_span)]
+    #[arg(long, value_name = "DURATION", default_value = "10m", value_parser = parse_duration)]
     pub deadline: Millis,
     /// Time until the drain expires automatically, if the site is healthy: 1s to 400d.
-    #[arg(long, value_name = "DURATION", default_value = "8h", value_parser = parse_span)]
+    #[arg(long, value_name = "DURATION", default_value = "8h", value_parser = parse_duration)]
     pub expiry: Millis,
     /// At the deadline, convert calls and chats waiting with media at the site to callbacks.
     #[arg(long)]
@@ -238,7 +238,7 @@ impl Printable for SiteDetails {
         }
         if site.state == "returning" {
             let returns = match site.returns_ms {
-                Some(at) => ahead(at, now_ms),
+                Some(at) => format_future(at, now_ms),
                 None => tr!("site-return-manual").into(),
             };
             facts.fact("in service", returns);
@@ -252,7 +252,7 @@ impl Printable for SiteDetails {
                 .fact("leader", progress.describe_leader());
         }
         for Unreachable { site, until_ms } in &site.unreachable {
-            let again = ahead(*until_ms, now_ms);
+            let again = format_future(*until_ms, now_ms);
             facts.fact("cannot reach", tr!("site-phones-unreachable", site, again));
         }
         facts

@@ -4,7 +4,8 @@ use language::tr;
 
 use super::impact::{ImpactReport, format_load};
 
-/// Whether a load exceeds the agents' capacity. None means work that no agent can take.
+/// Returns whether a load exceeds the agents' capacity. A load of `None` means work that no agent
+/// can take.
 pub(super) fn exceeds_capacity(load: Option<f64>) -> bool {
     load.is_none_or(|load| load > 1.0)
 }
@@ -18,9 +19,11 @@ pub(in crate::cli) struct Overload {
 }
 
 impl ImpactReport {
-    /// The overload without this site. None: neither the centre nor any affected queue exceeds 100 %.
+    /// Returns the overload that losing this site would cause, or `None` if neither the centre nor
+    /// any affected queue would exceed 100 %.
     ///
-    /// The total can exceed 100 % while no queue does, because an agent counts fully in each of their queues.
+    /// The total can exceed 100 % while no queue does, because an agent counts fully in each of
+    /// their queues.
     pub(in crate::cli) fn overload(&self) -> Option<Overload> {
         let queues = self.queues.iter().filter(|queue| queue.is_understaffed()).map(|queue| {
             // An idle queue has no load, but falls short if it loses its last agent.

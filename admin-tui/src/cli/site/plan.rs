@@ -3,14 +3,14 @@
 use acd::command::{Command, SiteCommand};
 use acd::ids::{Revision, SiteId};
 use acd::time::Millis;
-use language::{fixed, tr};
+use language::{localise_static, tr};
 use serde::Serialize;
 
 use super::impact::{ImpactReport, ImpactScenario};
-use crate::cli::plan::{Plan, Precondition, outline};
+use crate::cli::plan::{Plan, Precondition, format_outline};
 use crate::cli::preview::{Preview, describe_offered, preview_caveat};
 use crate::failure::{ErrorCode, Failure};
-use crate::output::{Freshness, PropertyList, duration, plain};
+use crate::output::{Freshness, PropertyList, duration, sanitise};
 
 /// A change of a site's state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -29,15 +29,15 @@ pub(super) enum SiteAction {
 
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct SitePlan {
-    /// The freshness of the data.
+    /// How up to date the cluster state behind the plan is.
     pub freshness: Freshness,
     pub site: String,
-    /// `drain`, `cancel-drain`, `failover`, `failover-unplanned` or `return`.
+    /// The operation's name: `drain`, `cancel-drain`, `failover`, `failover-unplanned` or `return`.
     pub action: &'static str,
     /// The site's revision when the plan was made.
     pub revision: u64,
     pub preconditions: Vec<Precondition>,
-    /// Descriptions of the consequences.
+    /// Descriptions of the operation's expected consequences.
     pub consequences: Vec<String>,
     /// The site's current state and the impact of losing it.
     pub impact: ImpactReport,
@@ -100,26 +100,32 @@ impl SiteAction {
 }
 
 impl SitePlan {
-    /// Plans the change from the current state.
+    /// Plans a site operation from the current state.
     ///
-    /// `leaves_callbacks` is whether declaring the site lost lets other sites take over its
-    /// connector's callbacks in progress. `forecast` previews the immediate effects or, for a
-    /// drain, those of its deadline.
+    /// `hands_over_callbacks` is whether declaring the site lost lets other sites take over its
+    /// connector's callbacks in progress. `preview` holds the immediate effects or, for a drain,
+    /// those of its deadline.
     pub(super) fn new(
         site: &SiteId,
         action: SiteAction,
         freshness: Freshness,
         impact: ImpactReport,
-        leaves_callbacks: bool,
-        forecast: Option<&Preview>,
+        hands_over_callbacks: bool,
+        preview: Option<&Preview>,
     ) -> Self {
         Self {
             freshness,
             site: site.as_str().to_owned(),
             action: action.subcommand(),
             revision: impact.revision,
-            preconditions: preconditions(action, &impact, leaves_callbacks),
-            consequences: consequences(site.as_str(), action, &impact, leaves_callbacks, forecast),
+            preconditions: preconditions(action, &impact, hands_over_callbacks),
+            consequences: consequences(
+                site.as_str(),
+                action,
+                &impact,
+                hands_over_callbacks,
+                preview,
+            ),
             impact,
         }
     }
@@ -159,19 +165,19 @@ impl Plan for SitePlan {
         Some(Failure::new(
             ErrorCode::Precondition,
             tr!("site-change-blocked", change = self.change_name()),
-            plain(&first.text).into_owned(),
+            sanitise(&first.text).into_owned(),
             remedy,
         ))
     }
 
     fn text(&self) -> String {
-        let outline = outline(&self.preconditions, &self.consequences);
+        let outline = format_outline(&self.preconditions, &self.consequences);
         let mut facts = PropertyList::default();
         let compared = match self.action {
             "cancel-drain" | "return" => ImpactScenario::WithSite,
             _ => ImpactScenario::WithoutSite,
         };
-        self.impact.add_facts(&mut facts, compared);
+        self.impact.add_properties(&mut facts, compared);
         format!(
             "{}\n{outline}\n{}\n{}\n{}",
             tr!("plan-title", plan = self.name()),
@@ -205,13 +211,13 @@ fn preconditions(
 ) -> Vec<Precondition> {
     let state = impact.state;
     let works = |holds, text: String| Precondition { holds, text };
-    let state_text = || tr!("site-check-state", state = fixed(state));
+    let state_text = || tr!("site-check-state", state = localise_static(state));
     let quorum =
         || works(impact.quorum.kept, tr!("plan-check-quorum", state = impact.quorum.describe()));
     let can_drain = || match state {
         "lost" => works(false, tr!("site-check-lost-cannot-drain").into()),
         "draining" | "drained" => {
-            works(false, tr!("site-check-already-draining", state = fixed(state)))
+            works(false, tr!("site-check-already-draining", state = localise_static(state)))
         }
         _ => works(true, state_text()),
     };
@@ -256,7 +262,7 @@ fn preconditions(
                 "lost" => tr!("site-check-lost-cannot-return").into(),
                 _ if can_return => state_text(),
                 _ => {
-                    tr!("site-check-nothing-to-return", state = fixed(state))
+                    tr!("site-check-nothing-to-return", state = localise_static(state))
                 }
             };
             let reachability = match impact.silent {

@@ -24,7 +24,7 @@ use super::*;
 use crate::cli::tests::assert_documented;
 use crate::testing::{ADMIN, CliRun, Fault, TestNode, TestNodeState, preview_with, principal};
 
-/// A scripted terminal, attended or not.
+/// A mock terminal with scripted answers, which may be interactive or unattended.
 struct ScriptedTerminal<F> {
     attended: bool,
     /// The operator's remaining answers, in order.
@@ -62,7 +62,7 @@ impl<F: FnMut()> Terminal for ScriptedTerminal<F> {
 }
 
 /// Runs a command on `terminal`, and returns its standard output and result.
-fn run_at(
+fn run_on_terminal(
     node: &TestNode,
     args: &[&str],
     terminal: &mut impl Terminal,
@@ -173,7 +173,7 @@ fn plans_warn_when_resulting_load_exceeds_capacity() {
             }];
         }
         for verb in ["drain", "failover"] {
-            let plan = node.run(&["site", verb, "kyiv", "--dry-run"]).ok().out;
+            let plan = node.run(&["site", verb, "kyiv", "--dry-run"]).assert_ok().out;
             let found = plan.split_once("OVERLOAD at the other sites: ").map(|(_, rest)| rest);
             assert_eq!(found.is_some(), warning.is_some(), "{plan}");
             assert!(found.unwrap_or_default().starts_with(warning.unwrap_or_default()), "{plan}");
@@ -184,7 +184,7 @@ fn plans_warn_when_resulting_load_exceeds_capacity() {
 #[test]
 fn drain_is_planned_executed_and_reported() {
     let node = TestNode::start();
-    let output = run_drain(&node, &["--deadline", "5m"]).ok();
+    let output = run_drain(&node, &["--deadline", "5m"]).assert_ok();
     let plan = output.out.find("plan: drain kyiv").expect("the plan comes first");
     assert!(
         plan < output.out.find("drain kyiv: done, revision 2").expect("told"),
@@ -213,7 +213,8 @@ fn drain_is_planned_executed_and_reported() {
     // The site has no work, so the drain ends at once.
     assert!(output.out.contains("the site is drained"), "{}", output.out);
 
-    let cancelled = node.run(&["site", "cancel-drain", "kyiv", "--yes", "-o", "json"]).ok().json();
+    let cancelled =
+        node.run(&["site", "cancel-drain", "kyiv", "--yes", "-o", "json"]).assert_ok().json();
     assert_eq!(
         (&cancelled["outcome"]["outcome"], &cancelled["state"]),
         (&"done".into(), &"active".into())
@@ -234,10 +235,10 @@ fn dry_run_changes_nothing() {
         &["failover", "kyiv"],
         &["failover", "kyiv", "--unplanned"],
     ] {
-        let output = node.run(&[&["site"], args, &["--dry-run"]].concat()).ok();
+        let output = node.run(&[&["site"], args, &["--dry-run"]].concat()).assert_ok();
         assert!(output.out.starts_with("plan: "), "{}", output.out);
         let dry = [&["site"], args, &["--dry-run", "-o", "json"]].concat();
-        let json = node.run(&dry).ok().json();
+        let json = node.run(&dry).assert_ok().json();
         assert_eq!(json["outcome"]["outcome"], "planned");
         assert_eq!(
             (&json["plan"]["revision"], &json["plan"]["impact"]["offered"]),
@@ -253,8 +254,8 @@ fn dry_run_changes_nothing() {
 #[test]
 fn plan_is_localised() {
     let node = TestNode::start();
-    let plan = || node.run(&["site", "drain", "kyiv", "--dry-run"]).ok().out;
-    let ukrainian = Language::Ukrainian.within(plan);
+    let plan = || node.run(&["site", "drain", "kyiv", "--dry-run"]).assert_ok().out;
+    let ukrainian = Language::Ukrainian.scope(plan);
     assert!(ukrainian.starts_with("план: вивести kyiv з роботи\n"), "{ukrainian}");
     assert!(ukrainian.contains("навантаження 118,2 %"), "{ukrainian}");
 }
@@ -269,24 +270,24 @@ fn change_requires_confirmation_and_reason() {
     let drain = ["drain", "kyiv", "--reason", "works"];
     let mut unattended =
         ScriptedTerminal { attended: false, ..ScriptedTerminal::with_answers(&["kyiv"], || {}) };
-    let (_, answer) = run_at(&node, &drain, &mut unattended);
+    let (_, answer) = run_on_terminal(&node, &drain, &mut unattended);
     let answer = answer.expect("the plan is printed");
     assert!(answer.text.starts_with("plan: drain kyiv"), "{}", answer.text);
     assert_eq!(answer.failure.map(|failure| failure.code), Some(ErrorCode::NeedsYes));
 
     for answers in [&["y"][..], &["lviv"], &[]] {
         let mut person = ScriptedTerminal::with_answers(answers, || {});
-        let (_, answer) = run_at(&node, &drain, &mut person);
+        let (_, answer) = run_on_terminal(&node, &drain, &mut person);
         assert_eq!(answer.map_err(|failure| failure.code), Err(ErrorCode::NotConfirmed));
         assert!(person.shown.contains("Type kyiv to drain the site:"), "{}", person.shown);
     }
     let mut silent = ScriptedTerminal::with_answers(&["kyiv", ""], || {});
-    let (_, answer) = run_at(&node, &["drain", "kyiv"], &mut silent);
+    let (_, answer) = run_on_terminal(&node, &["drain", "kyiv"], &mut silent);
     assert_eq!(answer.map_err(|failure| failure.code), Err(ErrorCode::NotConfirmed));
     assert_eq!(sent(&node), []);
 
     let mut person = ScriptedTerminal::with_answers(&["kyiv", "water in the cellar"], || {});
-    let (_, answer) = run_at(&node, &["drain", "kyiv"], &mut person);
+    let (_, answer) = run_on_terminal(&node, &["drain", "kyiv"], &mut person);
     assert_eq!(answer.expect("done").failure, None);
     let reason = node.state().commands[0].1.clone();
     assert_eq!(reason.as_ref().map(Label::as_str), Some("water in the cellar"));
@@ -316,9 +317,10 @@ fn stale_plan_reports_what_changed() {
     let entry = |record| api::AuditEntry { record: Some(record), ..api::AuditEntry::default() };
     node.state().canned.audit = records.map(entry).into();
     let mut overtaken = ScriptedTerminal::with_answers(&["kyiv"], || {
-        run_drain(&node, &[]).ok();
+        run_drain(&node, &[]).assert_ok();
     });
-    let (_, answer) = run_at(&node, &["drain", "kyiv", "--reason", "works"], &mut overtaken);
+    let (_, answer) =
+        run_on_terminal(&node, &["drain", "kyiv", "--reason", "works"], &mut overtaken);
     let answer = answer.expect("told");
     assert!(answer.text.contains("REJECTED"), "{}", answer.text);
     let failure = answer.failure.expect("stale");
@@ -336,7 +338,7 @@ fn stale_plan_reports_what_changed() {
     assert_eq!(late.error(), "E-STALE-PLAN");
     assert!(late.err.contains("current revision is 2, not 1"), "{}", late.err);
     assert_eq!(sent(&node).len(), 2);
-    node.run(&["site", "return", "kyiv", "--expected", "2", "--yes", "--reason", "x"]).ok();
+    node.run(&["site", "return", "kyiv", "--expected", "2", "--yes", "--reason", "x"]).assert_ok();
     assert_eq!(state(&node), "active");
 }
 
@@ -371,7 +373,7 @@ fn failover_is_blocked_if_quorum_would_be_lost() {
     }
     assert_eq!(sent(&node), []);
     // A drain leaves the nodes running, so it is allowed.
-    run_drain(&node, &[]).ok();
+    run_drain(&node, &[]).assert_ok();
 }
 
 #[test]
@@ -384,31 +386,31 @@ fn drain_plan_counts_callbacks() {
         contacts: 3,
         ..Fate::default()
     })));
-    let output = node.run(&["site", "drain", "kyiv", "--callback", "--dry-run"]).ok();
+    let output = node.run(&["site", "drain", "kyiv", "--callback", "--dry-run"]).assert_ok();
     assert!(output.out.contains("become callbacks (3 waiting now)"), "{}", output.out);
     node.state().canned.preview = Some(preview_with(Err("not-permitted")));
-    let output = node.run(&["site", "drain", "kyiv", "--dry-run"]).ok();
+    let output = node.run(&["site", "drain", "kyiv", "--dry-run"]).assert_ok();
     assert!(output.out.contains("the command would currently be REJECTED"), "{}", output.out);
 }
 
 #[test]
 fn return_plan_counts_immediate_offers() {
     let node = TestNode::start();
-    run_drain(&node, &[]).ok();
+    run_drain(&node, &[]).assert_ok();
     node.state().canned.preview = Some(preview_with(Ok(Fate {
         queue: "billing".into(),
         state: Some(State::Stage("offered".into())),
         contacts: 3,
         ..Fate::default()
     })));
-    let output = node.run(&["site", "return", "kyiv", "--dry-run"]).ok();
+    let output = node.run(&["site", "return", "kyiv", "--dry-run"]).assert_ok();
     assert!(output.out.contains("3 contacts are offered to agents immediately"), "{}", output.out);
 }
 
 #[test]
 fn return_plan_shows_added_capacity() {
     let node = TestNode::start();
-    run_drain(&node, &[]).ok();
+    run_drain(&node, &[]).assert_ok();
     {
         let mut inside = node.state();
         let impact = &mut inside.canned.impact;
@@ -419,7 +421,7 @@ fn return_plan_shows_added_capacity() {
         idle(&mut impact.queues[0].agents_there);
     }
     for verb in ["return", "cancel-drain"] {
-        let output = node.run(&["site", verb, "kyiv", "--dry-run"]).ok();
+        let output = node.run(&["site", verb, "kyiv", "--dry-run"]).assert_ok();
         assert!(
             output.out.contains("25 available agents at the site receive contacts again"),
             "{}",
@@ -439,7 +441,7 @@ fn second_drain_warns_that_first_site_must_stay_up() {
     if let Some(quorum) = &mut node.state().canned.impact.quorum {
         quorum.drained_needed = vec!["lviv".into()];
     }
-    let output = node.run(&["site", "drain", "kyiv", "--dry-run"]).ok();
+    let output = node.run(&["site", "drain", "kyiv", "--dry-run"]).assert_ok();
     assert!(output.out.contains("keep the already drained sites (lviv) running"), "{}", output.out);
 }
 
@@ -461,7 +463,7 @@ fn site_is_declared_lost_and_returns() {
         contacts: 5,
         ..Fate::default()
     })));
-    let lost = node.run(&give_up).ok();
+    let lost = node.run(&give_up).assert_ok();
     assert!(
         lost.out.contains("the site returns to service automatically 30s after"),
         "{}",
@@ -483,7 +485,7 @@ fn site_is_declared_lost_and_returns() {
     let refused = again(2);
     assert_eq!(refused.error(), "E-PRECONDITION", "not supported at this feature level");
     assert!(refused.err.contains("the site is already marked as lost"), "{}", refused.err);
-    let gone = again(3).ok();
+    let gone = again(3).assert_ok();
     assert!(gone.out.contains("MAKE SURE THAT THIS SITE'S ASTERISK IS SHUT DOWN"), "{}", gone.out);
     let early = node.run(&["site", "return", "kyiv", "--reason", "back", "--yes"]);
     assert_eq!(early.error(), "E-PRECONDITION");
@@ -492,7 +494,7 @@ fn site_is_declared_lost_and_returns() {
     let caught_up = Submission::new(principal("node-1"), SiteCommand::CaughtUp { site }.into());
     node.state().apply(caught_up).expect("a node");
     assert_eq!(state(&node), "returning");
-    node.run(&["site", "return", "kyiv", "--reason", "back", "--yes"]).ok();
+    node.run(&["site", "return", "kyiv", "--reason", "back", "--yes"]).assert_ok();
     assert_eq!(state(&node), "active");
     let twice = node.run(&["site", "return", "kyiv", "--reason", "back", "--yes"]);
     assert_eq!(twice.error(), "E-PRECONDITION");
@@ -503,8 +505,8 @@ fn drained_site_can_be_declared_lost() {
     let node = TestNode::start();
     let give_up = ["site", "failover", "kyiv", "--unplanned", "--reason", "fire", "--yes"];
     assert_eq!(node.run(&give_up).error(), "E-PRECONDITION", "the site's nodes are still in use");
-    run_drain(&node, &[]).ok();
-    let lost = node.run(&give_up).ok();
+    run_drain(&node, &[]).assert_ok();
+    let lost = node.run(&give_up).assert_ok();
     assert!(
         !lost.out.contains("returns to service automatically"),
         "the site's drain remains in effect: {}",
@@ -527,7 +529,7 @@ fn unknown_outcome_is_looked_up_or_names_its_request() {
 
     // The change is committed, but the responding node does not know that.
     node.state().fault = Fault::AppliedButUnknown;
-    let resolved = run_drain(&node, &["--timeout", "300ms", "-o", "json"]).ok().json();
+    let resolved = run_drain(&node, &["--timeout", "300ms", "-o", "json"]).assert_ok().json();
     assert_eq!(resolved["outcome"]["outcome"], "done");
     assert_eq!(resolved["outcome"]["new_revision"], 2);
     assert_eq!(state(&node), "drained");
@@ -543,7 +545,7 @@ fn wait_reports_drain_progress() {
         let cancel = SiteCommand::CancelDrain { site, expected: None };
         node.state().configure(cancel).expect("the operator role suffices");
     });
-    let answer = run_at(&node, &wait, &mut cancelled).1.expect("told");
+    let answer = run_on_terminal(&node, &wait, &mut cancelled).1.expect("told");
     let failure = answer.failure.expect("the site is not drained");
     assert_eq!(failure.code, ErrorCode::NotDrained);
     assert!(failure.why.contains("the site is active"), "{failure}");
@@ -563,7 +565,7 @@ fn wait_reports_drain_progress() {
         let decline = WorkCommand::Decline { contact, token };
         inside.apply(Submission::new(principal("anna"), decline.into())).expect("anna's");
     });
-    let answer = run_at(&node, &wait, &mut done).1.expect("told");
+    let answer = run_on_terminal(&node, &wait, &mut done).1.expect("told");
     assert_eq!(answer.failure, None);
     let json: serde_json::Value = serde_json::from_str(&answer.text).expect("JSON");
     assert_eq!(json["state"], "drained");

@@ -4,18 +4,18 @@ use std::time::Duration;
 
 use acd::ids::SiteId;
 use client::{Client, ClientError};
-use language::{fixed, received, tr};
+use language::{localise_static, received, tr};
 use proto::api::v1 as api;
 use tokio::time::sleep;
 
 use super::impact::ImpactReport;
 use crate::connection::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
-use crate::output::{plain, time};
+use crate::output::{sanitise, time};
 use crate::stop::StopSignals;
 use crate::terminal::Terminal;
 
-/// The polling interval.
+/// The interval at which a drain's progress is polled.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Waits until a site is drained, reporting progress.
@@ -24,11 +24,11 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 ///
 /// Fails if the drain ends before the site is drained, or on Ctrl-C.
 pub(super) fn wait_until_drained(
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
     site: &SiteId,
     terminal: &mut dyn Terminal,
 ) -> Result<(), Failure> {
-    conversation.request(|client| follow(client, site, terminal))
+    connection.request(|client| follow(client, site, terminal))
 }
 
 async fn follow(client: Client, site: &SiteId, terminal: &mut dyn Terminal) -> Result<(), Failure> {
@@ -58,8 +58,8 @@ async fn follow(client: Client, site: &SiteId, terminal: &mut dyn Terminal) -> R
                 }
             }
             Err(ClientError::Unavailable { last, .. }) => {
-                let why = received(&last);
-                tr!("drain-wait-retrying", why = plain(&why))
+                let why = localise_received(&last);
+                tr!("drain-wait-retrying", why = sanitise(&why))
             }
             Err(error) => return Err(error.into()),
         };
@@ -92,7 +92,7 @@ fn not_drained(site: &SiteId, state: &'static str) -> Failure {
     Failure::new(
         ErrorCode::NotDrained,
         tr!("drain-ended-early", site),
-        tr!("drain-ended-early-cause", state = fixed(state)),
+        tr!("drain-ended-early-cause", state = localise_static(state)),
         tr!("drain-ended-early-remedy", site),
     )
 }

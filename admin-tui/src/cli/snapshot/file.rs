@@ -95,9 +95,9 @@ impl Printable for BackupSummary {
     }
 }
 
-/// Opens a backup argument, which may be a stream.
+/// Opens the backup named on the command line, which may be a stream.
 pub(super) fn open(path: &Path) -> Result<File, Failure> {
-    let file = proto::files::open(path).map_err(|error| Failure::unreadable(path, &error))?;
+    let file = proto::files::open(path).map_err(|error| Failure::read_failed(path, &error))?;
     match file.is_terminal() {
         false => Ok(file),
         true => Err(Failure::new(
@@ -127,7 +127,7 @@ pub(super) fn read(
     file: File,
     passphrase: impl FnOnce() -> Result<String, Failure>,
 ) -> Result<BackupSummary, Failure> {
-    let failed = |error: io::Error| Failure::unreadable(path, &error);
+    let failed = |error: io::Error| Failure::read_failed(path, &error);
     let bytes = Rc::new(Cell::new(0));
     let (encrypted, file) =
         encrypted::is_encrypted(CountingReader(file, bytes.clone())).map_err(failed)?;
@@ -205,7 +205,7 @@ impl<'a> Verifier<'a> {
         Ok(BackupSummary {
             file: path.display().to_string(),
             bytes,
-            name: crate::output::plain(&head.name).into_owned(),
+            name: crate::output::sanitise(&head.name).into_owned(),
             id: data_encoding::HEXLOWER.encode(&head.cluster),
             taken_ms: head.taken_ms,
             node: head.node,
@@ -228,7 +228,7 @@ impl<'a> Verifier<'a> {
 }
 
 fn damaged_state(path: &Path, why: &str) -> Failure {
-    damaged(path, &tr!("backup-state-invalid", why = received(why)))
+    damaged(path, &tr!("backup-state-invalid", why = localise_received(why)))
 }
 
 impl BackupSummary {
@@ -251,11 +251,11 @@ impl From<BadBackup> for BackupReadError {
 }
 
 /// The error for a file that is damaged or not a backup.
-pub(super) fn damaged(path: &Path, why: &str) -> Failure {
+pub(super) fn damaged(path: &Path, reason: &str) -> Failure {
     Failure::new(
         ErrorCode::BackupDamaged,
         tr!("backup-damaged", file = path.display()),
-        received(why).into_owned(),
+        localise_received(reason).into_owned(),
         tr!("backup-damaged-remedy"),
     )
 }

@@ -51,7 +51,7 @@ pub(super) enum PassphraseUse {
 /// Obtains an existing passphrase from `file`, the file named in the environment, or a prompt, in
 /// that order.
 pub(super) fn obtain_existing(
-    what: PassphraseUse,
+    purpose: PassphraseUse,
     file: Option<&Path>,
     terminal: &mut dyn Terminal,
 ) -> Result<String, Failure> {
@@ -59,7 +59,7 @@ pub(super) fn obtain_existing(
         Some(file) => from_file(file),
         None => match from_environment()? {
             Some(passphrase) => Ok(passphrase),
-            None => prompt_passphrase(terminal, what, false),
+            None => prompt_passphrase(terminal, purpose, false),
         },
     }
 }
@@ -97,11 +97,12 @@ pub(super) fn normalise_new_passphrase(entered: &str) -> Result<String, Failure>
     }
 }
 
-/// Prompts for a passphrase. Set `twice` where a typo would go unnoticed.
+/// Prompts for a passphrase. If `confirm` is set, prompts twice, for cases where a typo would go
+/// unnoticed.
 pub(super) fn prompt_passphrase(
     terminal: &mut dyn Terminal,
-    what: PassphraseUse,
-    twice: bool,
+    purpose: PassphraseUse,
+    confirm: bool,
 ) -> Result<String, Failure> {
     if !terminal.is_attended() {
         return Err(refused(tr!("passphrase-no-terminal").into()));
@@ -112,11 +113,11 @@ pub(super) fn prompt_passphrase(
             _ => refused(error.to_string()),
         })
     };
-    let entered = validate_passphrase(read_secret(match what {
+    let entered = validate_passphrase(read_secret(match purpose {
         PassphraseUse::CaKey => tr!("passphrase-prompt-ca-key"),
         PassphraseUse::Backup => tr!("passphrase-prompt-backup"),
     })?)?;
-    if twice && read_secret(tr!("passphrase-prompt-confirm"))? != entered {
+    if confirm && read_secret(tr!("passphrase-prompt-confirm"))? != entered {
         return Err(refused(tr!("passphrase-mismatch").into()));
     }
     Ok(entered)

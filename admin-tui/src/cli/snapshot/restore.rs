@@ -98,8 +98,9 @@ impl InheritedFds {
         Ok(path.into())
     }
 
-    /// The daemon's standard input carries the passphrase, so an argument that names standard input is passed as a copy.
-    fn argument(&mut self, path: &Path) -> io::Result<PathBuf> {
+    /// Returns the path to pass to the daemon for an input file. Standard input is passed as a
+    /// temporary copy, because the daemon's own standard input carries the passphrase.
+    fn pass_path(&mut self, path: &Path) -> io::Result<PathBuf> {
         match files::is_stdin(path) {
             true => self.pass(&files::temporary_copy(files::open(path)?)?),
             false => Ok(path.to_owned()),
@@ -108,7 +109,7 @@ impl InheritedFds {
 }
 
 pub(super) fn run(args: &RestoreArgs, terminal: &mut dyn Terminal) -> Result<String, Failure> {
-    let unreadable = |error| Failure::unreadable(&args.file, &error);
+    let unreadable = |error| Failure::read_failed(&args.file, &error);
     let mut backup = file::open(&args.file)?;
     let (mut inherited, mut backup_path) = (InheritedFds::default(), args.file.clone());
     // Copy even a regular file on standard input: under `runuser`, the daemon may lack permission
@@ -147,10 +148,10 @@ pub(super) fn run(args: &RestoreArgs, terminal: &mut dyn Terminal) -> Result<Str
     }
     let system = |error: io::Error| not_restored(error.to_string(), tr!("remedy-try-again"));
     if let Some(ca) = &args.authority {
-        command.arg("--authority").arg(inherited.argument(ca).map_err(system)?);
+        command.arg("--authority").arg(inherited.pass_path(ca).map_err(system)?);
     }
     if let Some(list) = erasure_list_path(args.erased.as_ref(), terminal).map_err(system)? {
-        command.arg("--erased").arg(inherited.argument(&list).map_err(system)?);
+        command.arg("--erased").arg(inherited.pass_path(&list).map_err(system)?);
     }
     if args.new_authority {
         command.arg("--new-authority");
@@ -178,7 +179,8 @@ pub(super) fn run(args: &RestoreArgs, terminal: &mut dyn Terminal) -> Result<Str
 mod tests {
     use super::*;
 
-    /// A terminal that gives this answer, or is unattended if `None`.
+    /// A mock terminal that gives a fixed answer to every prompt, or is unattended if it holds
+    /// `None`.
     struct FixedTerminal(Option<&'static str>);
 
     impl Terminal for FixedTerminal {

@@ -23,7 +23,7 @@ use crate::output::print;
 use crate::terminal::Terminal;
 use crate::values::parse_reason;
 
-/// The interval between progress messages.
+/// The interval between progress messages while a backup is saved.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Arguments of `quorumcall snapshot save`.
@@ -51,8 +51,9 @@ pub struct SaveArgs {
     pub reason: Option<Label>,
 }
 
-/// Whether the process was started without standard output. Rust's runtime then opens `/dev/null` for reading and writing in its
-/// place, whereas a shell's `>/dev/null` opens it for writing only.
+/// Returns whether the process was started without standard output. Rust's runtime then opens
+/// `/dev/null` for reading and writing in its place, whereas a shell's `>/dev/null` opens it for
+/// writing only.
 fn is_stdout_closed() -> bool {
     let stdout = std::io::stdout();
     let (Ok(open), Ok(null)) = (fstat(&stdout), stat("/dev/null")) else { return false };
@@ -114,7 +115,7 @@ pub(super) fn run(
         passphrase.as_deref().map(passphrase_input::normalise_new_passphrase).transpose()?;
     let conversation = ClusterConnection::open(options)?;
     let encrypts = passphrase.as_deref().filter(|_| *encrypt);
-    let mut to = To::create(path, encrypts)?;
+    let mut to = BackupWriter::create(path, encrypts)?;
     let reason = reason.as_ref().map(Label::as_str);
     let seals = passphrase.as_deref().filter(|_| !without_authority);
     let mut backup = conversation.request(|client| async move {
@@ -155,7 +156,7 @@ pub(super) fn run(
 }
 
 /// The backup being written, with optional encryption.
-struct To {
+struct BackupWriter {
     output: OutputFile,
     encrypter: Option<Encrypter>,
     /// The encryption header, held back until data arrives so that a failed request writes nothing
@@ -165,7 +166,7 @@ struct To {
     bytes: u64,
 }
 
-impl To {
+impl BackupWriter {
     fn create(path: &Path, passphrase: Option<&str>) -> Result<Self, Failure> {
         let output = OutputFile::create(path)?;
         if output.output().is_terminal() {

@@ -27,8 +27,8 @@ pub(crate) struct IslandRow {
     pub site: String,
     /// The node that runs the island.
     pub node: u64,
-    /// `serves`; `ended` if the island accepts no more commands but is not fully merged; or
-    /// `given-back` once it is.
+    /// The island's state: `serves`; `ended` if it accepts no more commands but is not fully
+    /// merged; or `given-back` once it is fully merged.
     pub state: &'static str,
     /// When the island started.
     pub began_ms: u64,
@@ -52,7 +52,7 @@ pub(crate) struct MergeRow {
     pub epoch: String,
     /// When the island started.
     pub began_ms: u64,
-    /// When the most recent part was merged.
+    /// When the most recent batch of the island's data was merged.
     pub at_ms: u64,
     /// Whether the merge is complete.
     pub whole: bool,
@@ -74,7 +74,7 @@ pub(crate) struct Islands {
 }
 
 impl Islands {
-    /// Queries all nodes concurrently.
+    /// Queries all nodes concurrently for their islands.
     pub(crate) async fn read(client: &Client) -> Self {
         let answers = client.islands(QUERY_TIMEOUT).await;
         Self::of(answers.into_iter().map(|(_, answer)| answer))
@@ -98,7 +98,8 @@ impl Islands {
 }
 
 impl IslandRow {
-    /// Returns `None` if the status does not identify the island.
+    /// Converts the island status reported by `node`. Returns `None` if the status does not
+    /// identify the island.
     pub(crate) fn of(node: u64, status: api::IslandStatus) -> Option<Self> {
         let state = match status.state() {
             State::Serves => "serves",
@@ -122,7 +123,7 @@ impl IslandRow {
         })
     }
 
-    /// Summarises the island's activity, such as `12 calls, 5 agents; 31 to hand back`.
+    /// Summarises the island's activity: its calls and agents, and the contacts left to merge.
     pub(crate) fn progress(&self) -> String {
         let left = tr!("island-left-to-merge", count = self.to_give_back);
         if self.state != "serves" {
@@ -154,13 +155,13 @@ fn hex(epoch: u64) -> String {
     format!("{epoch:016x}")
 }
 
-/// Returns the texts of island alarms for sites that are not in `known`.
-pub(super) fn suspected_islands(alarms: &[AlarmRow], merge: &[IslandRow]) -> Vec<String> {
+/// Returns the texts of island alarms for sites that have no entry in `known_islands`.
+pub(super) fn suspected_islands(alarms: &[AlarmRow], known_islands: &[IslandRow]) -> Vec<String> {
     let is_new = |alarm: &&AlarmRow| {
         let site = alarm.id.strip_prefix(ALARM_PREFIX);
-        site.is_some_and(|site| !merge.iter().any(|island| island.site == site))
+        site.is_some_and(|site| !known_islands.iter().any(|island| island.site == site))
     };
-    alarms.iter().filter(is_new).map(|alarm| received(&alarm.text).into_owned()).collect()
+    alarms.iter().filter(is_new).map(|alarm| localise_received(&alarm.text).into_owned()).collect()
 }
 
 /// Returns whether an alarm concerns a site that may be in island mode.

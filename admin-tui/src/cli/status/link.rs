@@ -8,15 +8,15 @@ use proto::api::v1 as api;
 use serde::Serialize;
 
 use super::NodeRow;
-use super::node::round_trip;
+use super::node::format_round_trip;
 use crate::labels::UNKNOWN;
 use crate::output::{Freshness, duration};
 
 const LINK_UP: &str = "works";
 const BROKEN: &str = "broken";
 
-/// The maximum number of site pairs in a summary, about three rows of a standard terminal. The rest
-/// are only counted.
+/// The maximum number of site pairs listed in the summary of inter-site links, about three rows of
+/// a standard terminal. The rest are only counted.
 const PAIRS_MAX: usize = 10;
 
 /// The link from one site to another, as seen by the first site's nodes.
@@ -24,22 +24,22 @@ const PAIRS_MAX: usize = 10;
 pub(crate) struct LinkRow {
     pub from: String,
     pub to: String,
-    /// `works`, `broken` or `unknown`.
+    /// The link's state: `works`, `broken` or `unknown`.
     pub state: &'static str,
     /// The shortest round trip between the sites' nodes. `None` if the link is down or unknown.
     pub round_trip_us: Option<u64>,
-    /// The age of the report. `None` if there is none.
+    /// The time since the link's state was last reported. `None` if it has not been.
     pub age_ms: Option<u64>,
 }
 
 impl LinkRow {
     /// Returns the links between all pairs of sites that have nodes.
     ///
-    /// If `is_shortened`, the node omitted some links between other sites, and those are omitted
+    /// If `is_truncated`, the node omitted some links between other sites, and those are omitted
     /// here too.
-    pub(crate) fn all(
+    pub(crate) fn build_all(
         reported: Vec<api::LineStatus>,
-        is_shortened: bool,
+        is_truncated: bool,
         nodes: &[NodeRow],
         freshness: &Freshness,
     ) -> Vec<Self> {
@@ -55,7 +55,7 @@ impl LinkRow {
             for &to in sites.iter().filter(|to| **to != from) {
                 let (ends, back) = ((from.clone(), to.clone()), (to.clone(), from.clone()));
                 let is_reported = reported.contains_key(&ends) || reported.contains_key(&back);
-                if is_shortened && !is_reported && ![from, to].contains(&&freshness.site) {
+                if is_truncated && !is_reported && ![from, to].contains(&&freshness.site) {
                     continue;
                 }
                 let (state, round_trip_us, age_ms) = match reported.get(&ends) {
@@ -80,11 +80,11 @@ impl LinkRow {
     }
 
     /// Combines both directions of each link for display, worst first.
-    pub(crate) fn pairs(lines: &[Self]) -> Vec<LinkPair> {
+    pub(crate) fn pairs(links: &[Self]) -> Vec<LinkPair> {
         let by_ends: BTreeMap<_, _> =
-            lines.iter().map(|line| ((&line.from, &line.to), line)).collect();
+            links.iter().map(|line| ((&line.from, &line.to), line)).collect();
         let mut pairs = Vec::new();
-        for forward in lines.iter().filter(|line| line.from < line.to) {
+        for forward in links.iter().filter(|line| line.from < line.to) {
             if let Some(back) = by_ends.get(&(&forward.to, &forward.from)) {
                 pairs.push(LinkPair::of(forward, back));
             }
@@ -94,8 +94,8 @@ impl LinkRow {
     }
 
     /// Summarises the worst links and counts the rest. Returns `None` if there is only one site.
-    pub(super) fn summary(lines: &[Self]) -> Option<String> {
-        let pairs = Self::pairs(lines);
+    pub(super) fn summary(links: &[Self]) -> Option<String> {
+        let pairs = Self::pairs(links);
         let more = pairs.len().saturating_sub(PAIRS_MAX);
         let text = pairs.into_iter().take(PAIRS_MAX).map(|pair| pair.text);
         let more = (more > 0).then(|| tr!("list-count-more", count = more));
@@ -130,8 +130,8 @@ enum LinkPairState {
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct LinkPair {
     state: LinkPairState,
-    /// `kyiv – 9ms – lviv` or `kyiv × lviv`. An arrow means that only the first site reports the
-    /// link as up.
+    /// The link as displayed, such as `kyiv – 9ms – lviv` or `kyiv × lviv`. An arrow means that
+    /// only the first site reports the link as up.
     pub(crate) text: String,
 }
 
@@ -140,7 +140,7 @@ impl LinkPair {
         let (one, other) = (&forward.from, &forward.to);
         let us = forward.round_trip_us.into_iter().chain(back.round_trip_us).min();
         let time = match us {
-            Some(us) if us < 1_000 => round_trip(us),
+            Some(us) if us < 1_000 => format_round_trip(us),
             Some(us) => duration((us + 500) / 1_000),
             None => String::new(),
         };
@@ -194,7 +194,7 @@ mod tests {
             round_trip_us: ms.map(|ms| ms * 1_000),
             age_ms: 800,
         };
-        LinkRow::all(reported.iter().map(line).collect(), is_shortened, &nodes, &freshness)
+        LinkRow::build_all(reported.iter().map(line).collect(), is_shortened, &nodes, &freshness)
     }
 
     fn descriptions(reported: &[ReportedLink<'_>]) -> Vec<String> {

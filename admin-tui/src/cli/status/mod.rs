@@ -10,14 +10,16 @@ mod survival;
 mod upgrade;
 
 use client::labels::drilled_site;
-use language::{fixed, tr};
+use language::{localise_static, tr};
 use proto::api::v1 as api;
 use serde::Serialize;
 
 use crate::connection::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
-use crate::output::{Freshness, Printable, PropertyList, ahead, incomplete, note_zone};
+use crate::output::{
+    Freshness, Printable, PropertyList, format_future, missing_field_failure, note_zone,
+};
 use survival::FaultTolerance;
 
 pub(super) use alarm::AlarmRow;
@@ -35,21 +37,21 @@ const DRAIN_STATES: [&str; 2] = ["draining", "drained"];
 
 /// Reads the cluster status linearizably, for use in plans.
 pub(super) fn read_cluster_linearizable(
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
 ) -> Result<api::ClusterStatus, Failure> {
-    let cluster = conversation.read(api::GetClusterRequest { linearizable: true })?.cluster;
-    cluster.ok_or_else(|| incomplete(tr!("response-missing-cluster")))
+    let cluster = connection.read(api::GetClusterRequest { linearizable: true })?.cluster;
+    cluster.ok_or_else(|| missing_field_failure(tr!("response-missing-cluster")))
 }
 
-/// Queries the reachable nodes for islands. Addresses the member nodes, since an island itself
-/// reports none.
-fn islands(options: &Options) -> Result<Islands, Failure> {
+/// Queries the reachable nodes for islands. Uses the cluster members' addresses, since an island
+/// itself reports no islands.
+fn read_islands(options: &Options) -> Result<Islands, Failure> {
     let conversation = ClusterConnection::open(&options.for_members())?;
     conversation.request(|client| async move { Ok::<_, Failure>(Islands::read(&client).await) })
 }
 
 /// Formats a node as `node 3 (lviv)`, or `node 3` if `site` is `None`.
-pub(super) fn node_at(node: u64, site: Option<&str>) -> String {
+pub(super) fn format_node(node: u64, site: Option<&str>) -> String {
     match site {
         Some(site) => tr!("status-node-at-site", node, site),
         None => tr!("node-numbered", node),
@@ -61,7 +63,7 @@ pub(super) fn node_at(node: u64, site: Option<&str>) -> String {
 struct RunningDrill {
     id: u64,
     site: String,
-    /// The scheduled end of the failure.
+    /// When the drill's simulated failure is scheduled to end.
     until_ms: u64,
     /// Whether the drill was aborted.
     aborted: bool,
@@ -78,7 +80,7 @@ impl RunningDrill {
         let Self { id, site, until_ms, aborted } = self;
         match *aborted || *until_ms <= now_ms {
             true => tr!("status-drill-recovering", id, site),
-            false => tr!("status-drill-running", id, site, time = ahead(*until_ms, now_ms)),
+            false => tr!("status-drill-running", id, site, time = format_future(*until_ms, now_ms)),
         }
     }
 }
@@ -89,7 +91,7 @@ pub(in crate::cli) struct StatusReport {
     freshness: Freshness,
     name: String,
     id: String,
-    /// An alias of `rules`, kept for compatibility.
+    /// The active feature level. Duplicates the `rules` field for compatibility.
     version: u32,
     /// The active feature level.
     pub(in crate::cli) rules: u32,
@@ -99,7 +101,8 @@ pub(in crate::cli) struct StatusReport {
     /// Whether there is a leader with a quorum. Without one, nothing is committed and no contact is
     /// routed.
     decides: bool,
-    /// `None` if no leader has a quorum, even if an isolated node still remembers one.
+    /// The leader's node id. `None` if no leader has a quorum, even if an isolated node still
+    /// remembers one.
     pub(in crate::cli) leader: Option<u64>,
     pub(in crate::cli) term: u64,
     state_hash: String,
@@ -130,19 +133,20 @@ impl StatusReport {
         Self::of(conversation.read(api::GetClusterRequest { linearizable })?)
     }
 
-    /// Like `read`, but also queries all nodes for islands, since a merge may still be running when
-    /// all sites are in service.
+    /// Reads the cluster status and also queries all nodes for islands, since a merge may still be
+    /// running when all sites are in service.
     pub(in crate::cli) fn read_with_islands(
         options: &Options,
         read: ReadArgs,
     ) -> Result<Self, Failure> {
         let status = Self::read(options, read)?;
-        Ok(Self { islands: islands(options)?.now, ..status })
+        Ok(Self { islands: read_islands(options)?.now, ..status })
     }
 
     pub(in crate::cli) fn of(answer: api::GetClusterResponse) -> Result<Self, Failure> {
         let freshness = Freshness::of(answer.freshness)?;
-        let cluster = answer.cluster.ok_or_else(|| incomplete(tr!("response-missing-cluster")))?;
+        let cluster =
+            answer.cluster.ok_or_else(|| missing_field_failure(tr!("response-missing-cluster")))?;
         let api::ClusterStatus {
             name,
             id,
@@ -163,17 +167,17 @@ impl StatusReport {
             lines_shortened,
         } = cluster;
         note_zone(&time_zone);
-        let nodes = NodeRow::all(nodes, &freshness);
+        let nodes = NodeRow::build_all(nodes, &freshness);
         let survival = FaultTolerance::of(&nodes);
         let sites = sites.into_iter().map(|site| SiteRow::of(site, &nodes, &freshness));
         let sites = sites.collect();
-        let lines = LinkRow::all(lines, lines_shortened, &nodes, &freshness);
+        let lines = LinkRow::build_all(lines, lines_shortened, &nodes, &freshness);
         Ok(Self {
             name,
             id,
             version: feature_level,
             rules: feature_level,
-            upgrade: UpgradeProgress::of(feature_level, &nodes, freshness.node),
+            upgrade: UpgradeProgress::compute(feature_level, &nodes, freshness.node),
             replay,
             decides: freshness.has_recent_leader(),
             leader: freshness.leader,
@@ -223,12 +227,12 @@ impl Printable for StatusReport {
         let leader = match self.leader {
             Some(node) => {
                 let row = self.nodes.iter().find(|row| row.id == node);
-                let leader = node_at(node, row.map(|row| row.site.as_str()));
+                let leader = format_node(node, row.map(|row| row.site.as_str()));
                 let leader = tr!("status-leader-term", leader, term = self.term);
                 let state = row.and_then(|row| self.sites.iter().find(|site| site.id == row.site));
                 let state =
                     state.map(|site| site.state).filter(|state| DRAIN_STATES.contains(state));
-                match state.map(fixed) {
+                match state.map(localise_static) {
                     Some(state) => {
                         format!("{leader}, {}", tr!("status-leader-site-state", state))
                     }

@@ -3,14 +3,14 @@
 use acd::ids::{NodeId, SiteId};
 use acd::members::{VoterCandidate, spread_replacing};
 use acd::metrics::Ratio;
-use language::{fixed, tr};
+use language::{localise_static, tr};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
-use super::node_at;
+use super::format_node;
 use crate::labels;
-use crate::output::{Freshness, Table, duration, left, percent, plain, right, time};
+use crate::output::{Freshness, Table, duration, left, percent, right, sanitise, time};
 
 /// The time without a message after which a node is shown as unreachable. On a fast network, a site
 /// is declared lost after the same time.
@@ -21,7 +21,7 @@ const UNREACHABLE_MS_MIN: u64 = 3_000;
 pub(crate) struct NodeRow {
     pub id: u64,
     pub site: String,
-    /// The peer address.
+    /// The address at which other nodes reach this node.
     pub address: String,
     /// The current role: `voter`, `witness` or `learner`.
     pub role: &'static str,
@@ -29,8 +29,9 @@ pub(crate) struct NodeRow {
     pub wished: &'static str,
     /// Whether the node is being retired.
     pub leaving: bool,
-    /// `leading`, `following`, `leaderless`, `silent`, `halted`, `joining` (not yet reached by the
-    /// leader), `went-back` (refetching the log after a disk rollback) or `unknown`.
+    /// The node's state: `leading`, `following`, `leaderless`, `silent` (unreachable), `halted`,
+    /// `joining` (not yet reached by the leader), `went-back` (refetching the log after a disk
+    /// rollback) or `unknown`.
     pub state: &'static str,
     /// The last applied index that the node reported.
     pub applied: Option<u64>,
@@ -45,8 +46,8 @@ pub(crate) struct NodeRow {
     /// responds. With only two clocks there is no median, and this equals `clock_offset_ms`.
     #[serde(skip)]
     pub clock_error_ms: Option<i64>,
-    /// Whether the node is eligible to vote but has no seat, and so stands by to replace a lost
-    /// voter.
+    /// Whether the node is eligible to vote but is not currently a voter, and so stands by to
+    /// replace a lost voter.
     #[serde(skip)]
     pub is_spare: bool,
     /// The highest feature level that the node's binary supports.
@@ -66,7 +67,7 @@ pub(crate) struct NodeRow {
 
 impl NodeRow {
     /// Builds the rows of all members.
-    pub(crate) fn all(stored: Vec<api::NodeStatus>, freshness: &Freshness) -> Vec<Self> {
+    pub(crate) fn build_all(stored: Vec<api::NodeStatus>, freshness: &Freshness) -> Vec<Self> {
         let mut rows: Vec<_> = stored.into_iter().map(|node| Self::of(node, freshness)).collect();
         let offset = |row: &Self| match row.id == freshness.node {
             true => Some(0),
@@ -195,7 +196,7 @@ impl NodeRow {
                 node.site.clone(),
                 node.address.clone(),
                 node.role_text(),
-                fixed(node.state).into(),
+                localise_static(node.state).into(),
                 number(node.applied),
                 number(node.lag),
                 node.last_seen_text(),
@@ -215,7 +216,7 @@ impl NodeRow {
     pub(in crate::cli) fn fetch_progress(nodes: &[Self]) -> String {
         let line = |row: &Self| {
             let (from, to) = row.records_missing_from_ms.zip(row.records_missing_to_ms)?;
-            let (node, to) = (node_at(row.id, Some(&plain(&row.site))), time(to));
+            let (node, to) = (format_node(row.id, Some(&sanitise(&row.site))), time(to));
             let line = match from {
                 0 => tr!("node-fetching-records-before", node, to),
                 _ => {
@@ -227,16 +228,16 @@ impl NodeRow {
         nodes.iter().filter_map(line).collect()
     }
 
-    /// Formats the current role, and the intended role if it differs. An eligible voter without a
-    /// seat is shown as a spare.
+    /// Formats the current role, and the intended role if it differs. A node that is eligible to
+    /// vote but is not a voter is shown as a spare.
     pub(crate) fn role_text(&self) -> String {
         let votes_as_meant = self.role == self.wished || self.wished == labels::UNKNOWN;
-        let role = fixed(self.role);
+        let role = localise_static(self.role);
         match (self.leaving, votes_as_meant) {
             (true, _) => format!("{role} → {}", tr!("word-none")),
             _ if self.is_spare => tr!("node-role-spare").into(),
             (false, true) => role.into(),
-            (false, false) => format!("{role} → {}", fixed(self.wished)),
+            (false, false) => format!("{role} → {}", localise_static(self.wished)),
         }
     }
 
@@ -255,7 +256,7 @@ impl NodeRow {
     }
 
     pub(in crate::cli) fn version_text(&self) -> String {
-        self.program.as_deref().map(|program| plain(program).into_owned()).unwrap_or_default()
+        self.program.as_deref().map(|program| sanitise(program).into_owned()).unwrap_or_default()
     }
 
     /// Formats the percentage of free disk space.
@@ -279,7 +280,7 @@ impl NodeRow {
     }
 
     pub(in crate::cli) fn round_trip_text(&self) -> String {
-        self.round_trip_us.map(round_trip).unwrap_or_default()
+        self.round_trip_us.map(format_round_trip).unwrap_or_default()
     }
 
     pub(crate) fn clock_text(&self) -> String {
@@ -289,8 +290,8 @@ impl NodeRow {
     }
 }
 
-/// Formats a round trip, such as `0.35ms`.
-pub(super) fn round_trip(us: u64) -> String {
+/// Formats a round-trip time given in microseconds, such as `0.35ms`.
+pub(super) fn format_round_trip(us: u64) -> String {
     let hundredths = format!("{:02}", us % 1_000 / 10);
     tr!("duration-fractional-milliseconds", whole = us / 1_000, hundredths)
 }
@@ -349,7 +350,7 @@ mod tests {
             node(4, "kyiv", false, Some(180_002)),
         ];
         let texts = |nodes: &[api::NodeStatus]| -> Vec<_> {
-            let rows = NodeRow::all(nodes.to_vec(), &freshness());
+            let rows = NodeRow::build_all(nodes.to_vec(), &freshness());
             rows.iter().map(|row| (row.role_text(), row.clock_text())).collect()
         };
         let text = |role: &str, clock: &str| (role.to_owned(), clock.to_owned());

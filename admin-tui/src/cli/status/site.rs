@@ -1,14 +1,15 @@
 //! The status row of a site.
 
 use acd::metrics::Ratio;
-use language::{fixed, tr};
+use language::{localise_static, tr};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
 use super::NodeRow;
 use crate::output::{
-    AgentCounts, BusyCounts, Freshness, QueueMetrics, Table, ahead, left, percent, right, share,
+    AgentCounts, BusyCounts, Freshness, QueueMetrics, Table, format_future, left, percent, right,
+    share,
 };
 
 #[derive(Clone, Debug, Serialize)]
@@ -57,7 +58,7 @@ pub(crate) struct SiteRow {
 #[derive(Clone, Debug, Serialize)]
 pub(crate) struct Unreachable {
     pub site: String,
-    /// When the next attempt is made.
+    /// When the site's phones will next be tried.
     pub until_ms: u64,
 }
 
@@ -80,7 +81,7 @@ pub(crate) struct Drain {
     force: bool,
     /// Whether the deadline has passed.
     pub deadline_passed: bool,
-    /// Whether the expiry passed while the site was unhealthy.
+    /// Whether the cordon expired while the site was unhealthy.
     pub expired: bool,
 }
 
@@ -94,7 +95,7 @@ impl Drain {
     pub(in crate::cli) fn describe(&self, now_ms: u64) -> String {
         let mut all = vec![match self.deadline_passed {
             true => tr!("drain-deadline-passed").into(),
-            false => tr!("drain-deadline", time = ahead(self.deadline_ms, now_ms)),
+            false => tr!("drain-deadline", time = format_future(self.deadline_ms, now_ms)),
         }];
         if self.callback {
             all.push(tr!("drain-then-callbacks").into());
@@ -104,7 +105,7 @@ impl Drain {
         }
         all.push(match self.expired {
             true => tr!("drain-expired-unhealthy").into(),
-            false => tr!("drain-expires", time = ahead(self.expiry_ms, now_ms)),
+            false => tr!("drain-expires", time = format_future(self.expiry_ms, now_ms)),
         });
         all.join("; ")
     }
@@ -198,7 +199,7 @@ impl SiteRow {
     fn display_state(&self) -> &'static str {
         match self.nodes.is_empty() && self.state == "active" {
             true => tr!("node-list-empty"),
-            false => fixed(self.state),
+            false => localise_static(self.state),
         }
     }
 

@@ -6,7 +6,7 @@ use language::{received, tr};
 use serde::Serialize;
 use std::collections::BTreeSet;
 
-use super::{NodeRow, node_at};
+use super::{NodeRow, format_node};
 
 #[derive(Debug, Serialize)]
 pub(super) struct FaultTolerance {
@@ -36,7 +36,7 @@ impl FaultTolerance {
             voting.iter().copied().partition(|node| node.is_lost());
         let (unreachable, catching_up): (Vec<&NodeRow>, Vec<_>) =
             lost.into_iter().partition(|node| node.is_unreachable());
-        let cities: BTreeSet<_> = answering.iter().map(|node| node.site.as_str()).collect();
+        let site_names: BTreeSet<_> = answering.iter().map(|node| node.site.as_str()).collect();
         let is_needed = |site: &&str| {
             answering.iter().filter(|node| node.site != *site).count() * 2 <= voting.len()
         };
@@ -47,7 +47,7 @@ impl FaultTolerance {
             silent: unreachable.iter().map(|node| node.id).collect(),
             catching_up: catching_up.iter().map(|node| node.id).collect(),
             voters: voting.len(),
-            needed_now: cities.into_iter().filter(is_needed).map(str::to_owned).collect(),
+            needed_now: site_names.into_iter().filter(is_needed).map(str::to_owned).collect(),
         }
     }
 
@@ -71,13 +71,14 @@ impl FaultTolerance {
         })
     }
 
-    /// Describes which site losses the cluster can survive now.
-    pub(super) fn describe(&self, decides: bool) -> String {
-        if !decides {
+    /// Describes which site losses the cluster can survive now or, without `has_quorum`, why it has
+    /// no quorum.
+    pub(super) fn describe(&self, has_quorum: bool) -> String {
+        if !has_quorum {
             return tr!("quorum-lost-summary", why = self.no_quorum_reason());
         }
         let names = |nodes: &[u64]| {
-            let names: Vec<_> = nodes.iter().map(|node| node_at(*node, None)).collect();
+            let names: Vec<_> = nodes.iter().map(|node| format_node(*node, None)).collect();
             Some(names.join(", ")).filter(|names| !names.is_empty())
         };
         let unreachable = names(&self.silent).map(|nodes| tr!("quorum-nodes-unreachable", nodes));
@@ -99,11 +100,12 @@ pub(crate) fn quorum_shortfall(nodes: &[NodeRow]) -> Option<String> {
     FaultTolerance::of(nodes).quorum_shortfall()
 }
 
-/// Formats the fault tolerance for display. `why` is the explanation from [`survival`].
-pub(in crate::cli) fn format_tolerance(why: &str) -> String {
-    match why {
+/// Formats the fault tolerance for display. `risk` describes the site losses that the cluster would
+/// not survive, and is empty if there are none.
+pub(in crate::cli) fn format_tolerance(risk: &str) -> String {
+    match risk {
         "" => tr!("quorum-tolerates-site-loss").into(),
-        why => received(why).into_owned(),
+        risk => localise_received(risk).into_owned(),
     }
 }
 

@@ -5,8 +5,8 @@ use acd::rules::{SupportedLevel, Upgrade, upgrade};
 use language::tr;
 use serde::Serialize;
 
-use super::{NodeRow, node_at};
-use crate::output::plain;
+use super::{NodeRow, format_node};
+use crate::output::sanitise;
 
 /// A node that blocks an upgrade.
 #[derive(Clone, Debug, Serialize)]
@@ -19,8 +19,8 @@ pub(in crate::cli) struct BlockingNode {
 
 #[derive(Clone, Debug, Serialize)]
 pub(in crate::cli) struct UpgradeProgress {
-    /// `none` (no node supports a higher level), `waits`, `ready`, or `unknown` (the responding
-    /// node does not report feature levels).
+    /// The upgrade's state: `none` (no node supports a higher feature level), `waits` (blocked by
+    /// some nodes), `ready`, or `unknown` (the responding node does not report feature levels).
     pub(in crate::cli) state: &'static str,
     /// The next feature level, if any node supports it.
     pub(in crate::cli) next: Option<u32>,
@@ -29,12 +29,16 @@ pub(in crate::cli) struct UpgradeProgress {
 }
 
 impl UpgradeProgress {
-    /// Computes the progress. `rules` is the active feature level and `answers` is the responding
-    /// node.
-    pub(in crate::cli) fn of(feature_level: u32, nodes: &[NodeRow], answers: u64) -> Self {
+    /// Computes the progress of the upgrade from the active `feature_level`. `responding_node` is
+    /// the node that reported `nodes`.
+    pub(in crate::cli) fn compute(
+        feature_level: u32,
+        nodes: &[NodeRow],
+        responding_node: u64,
+    ) -> Self {
         let nothing = |state| Self { state, next: None, waits_for: Vec::new() };
         // A node that reports feature levels at all reports its own.
-        if !nodes.iter().any(|row| row.id == answers && row.rules_known.is_some()) {
+        if !nodes.iter().any(|row| row.id == responding_node && row.rules_known.is_some()) {
             return nothing("unknown");
         }
         let knows = |row: &NodeRow| SupportedLevel {
@@ -75,7 +79,7 @@ impl UpgradeProgress {
 /// Formats the nodes that block an upgrade.
 pub(in crate::cli) fn format_blockers(nodes: &[BlockingNode]) -> String {
     let descriptions = nodes.iter().map(|held| {
-        let node = node_at(held.node, Some(&plain(&held.site)));
+        let node = format_node(held.node, Some(&sanitise(&held.site)));
         match held.rules_known {
             Some(supported) => tr!("upgrade-node-supports", node, known = supported),
             None => tr!("upgrade-node-unreachable", node),

@@ -11,14 +11,14 @@ use serde_json::{Map, Value, json};
 
 use crate::testing::TestNode;
 
-/// A file of each format, with its options.
+/// The file name and command-line options for each report export format.
 const FILES: [(&str, &[&str]); 4] = [
     ("report.parquet", &[]),
     ("report.xlsx", &[]),
     ("report.csv", &[]),
     ("report-comma.csv", &["--separator", "semicolon", "--decimal-comma", "--byte-order-mark"]),
 ];
-/// 2027-02-01 12:00 in Kyiv.
+/// The log time of noon on 2027-02-01 in Kyiv.
 const NOON_MS: u64 = 1_801_476_000_000;
 
 type Row = Map<String, Value>;
@@ -44,7 +44,7 @@ fn export_and_read(node: &TestNode, report: &str) -> Option<Vec<Vec<Row>>> {
     let report: Vec<_> = report.split(' ').collect();
     let files = FILES.map(|(name, style)| {
         let file = node.write_file(name, "").display().to_string();
-        node.run(&[&report[..], &["--file", &file], style].concat()).ok();
+        node.run(&[&report[..], &["--file", &file], style].concat()).assert_ok();
         file
     });
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/read_reports.py");
@@ -160,7 +160,7 @@ fn customer_data_is_exported_as_text() {
 fn exported_file_is_not_world_readable() {
     let node = node_in_kyiv();
     let file = node.write_file("other.csv", "").with_file_name("contacts.csv");
-    node.run(&["report", "contacts", "--file", &file.display().to_string()]).ok();
+    node.run(&["report", "contacts", "--file", &file.display().to_string()]).assert_ok();
     let mode = fs::metadata(&file).expect("the file was written").permissions().mode();
     assert_eq!(mode & 0o607, 0o600, "{mode:o}");
 }

@@ -122,7 +122,7 @@ fn contact(id: &str, stage: &str) -> api::ContactStatus {
 }
 
 /// Returns an audit log with one successful and one rejected command.
-fn audit() -> Vec<api::AuditEntry> {
+fn sample_audit_log() -> Vec<api::AuditEntry> {
     use acd::command::{Command, SiteCommand};
     let site = acd::ids::SiteId::new("lviv").expect("a slug");
     let command = SiteCommand::Return { site: site.clone(), expected: None };
@@ -194,7 +194,7 @@ pub(super) fn node() -> TestNode {
         let Object::Queue(queue) = object else { panic!("{object:?}") };
         let boards = &mut inside.canned;
         boards.cluster = Some(cluster());
-        boards.audit = audit();
+        boards.audit = sample_audit_log();
         boards.queues = vec![api::QueueStatus {
             config: Some(acd::codec::queue_config_to_stored(&queue.config)),
             revision: 2,

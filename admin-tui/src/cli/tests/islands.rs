@@ -56,7 +56,7 @@ fn island_is_visible_from_both_sides() {
     let node = node();
     lose_kyiv(&node);
     let status = ["cluster", "status"];
-    let output = node.run(&status).ok().out;
+    let output = node.run(&status).assert_ok().out;
     assert!(output.contains("kyiv may be in island mode"), "{output}");
 
     node.state().canned.island =
@@ -64,11 +64,11 @@ fn island_is_visible_from_both_sides() {
     let expected =
         "kyiv in ISLAND MODE since 1970-01-01 00:00:01Z: 12 calls, 5 agents; 31 left to merge";
     for args in [&status[..], &["site", "show", "kyiv"]] {
-        let output = node.run(args).ok().out;
+        let output = node.run(args).assert_ok().out;
         assert!(output.contains(expected) && !output.contains("may be in island mode"), "{output}");
-        assert_documented(&node.run(&[args, &["-o", "json"]].concat()).ok().json());
+        assert_documented(&node.run(&[args, &["-o", "json"]].concat()).assert_ok().json());
     }
-    let json = node.run(&["cluster", "status", "-o", "json"]).ok().json();
+    let json = node.run(&["cluster", "status", "-o", "json"]).assert_ok().json();
     assert_eq!(json["islands"][0]["epoch"], "000000000000feed");
     assert_eq!(json["islands"][0]["to_give_back"], 31);
 }
@@ -106,7 +106,7 @@ fn island_responses_are_marked() {
         run_result.out
     );
     assert_eq!(run_result.error(), "E-NOTHING-DECIDED");
-    let json = node.run(&["queue", "list", "-o", "json"]).ok().json();
+    let json = node.run(&["queue", "list", "-o", "json"]).assert_ok().json();
     assert_eq!(json["freshness"]["island"], true);
 }
 
@@ -123,7 +123,7 @@ fn island_is_shown_until_fully_merged() {
         ..partitioned_status()
     };
     node.state().canned.island = Some(output);
-    let output = node.run(&["cluster", "status"]).ok().out;
+    let output = node.run(&["cluster", "status"]).assert_ok().out;
     assert!(output.contains("kyiv has left island mode: 31 left to merge"), "{output}");
 }
 
@@ -139,19 +139,19 @@ fn operator_starts_and_ends_island() {
     assert!(refused.err.contains("the cluster is serving its site"), "{}", refused.err);
 
     node.state().canned.island = Some(partitioned_status());
-    let planned = node.run(&[&begin[..], &["--dry-run"]].concat()).ok().out;
+    let planned = node.run(&[&begin[..], &["--dry-run"]].concat()).assert_ok().out;
     assert!(planned.contains("has had no quorum for 1m"), "{planned}");
     assert_eq!(node.run(&[&begin[..], &["--yes"]].concat()).error(), "E-NEEDS-REASON");
     let sure = ["--yes", "--reason", "the gateway is down", "-o", "json"];
-    let started = node.run(&[&begin[..], &sure].concat()).ok().json();
+    let started = node.run(&[&begin[..], &sure].concat()).assert_ok().json();
     assert_documented(&started);
     assert_eq!(started["outcome"]["outcome"], "done");
     assert_eq!(started["island"]["state"], "serves");
-    let again = node.run(&[&begin[..], &sure].concat()).ok().json();
+    let again = node.run(&[&begin[..], &sure].concat()).assert_ok().json();
     assert_eq!(again["outcome"]["outcome"], "unchanged");
 
     let end = ["node", "island", "end", "1", "--yes", "--reason", "it was a mistake"];
-    let ended = node.run(&end).ok().out;
+    let ended = node.run(&end).assert_ok().out;
     assert!(ended.contains("THE SITE'S CALLERS ARE NOT SERVED"), "{ended}");
     assert!(ended.contains("kyiv has left island mode"), "{ended}");
     let sent = node.sent_commands();
@@ -175,7 +175,7 @@ fn operator_forbids_island_before_it_starts() {
         Some(api::GetIslandResponse { heard_ms: Some(200), ..partitioned_status() });
     assert_eq!(node.run(&forbid).error(), "E-PRECONDITION", "the cluster serves the site");
     node.state().canned.island = Some(partitioned_status());
-    let output = node.run(&forbid).ok().out;
+    let output = node.run(&forbid).assert_ok().out;
     assert!(output.contains("THE SITE'S CALLERS ARE NOT SERVED"), "{output}");
     let sent = node.sent_commands();
     let [Command::Cluster(first), Command::Cluster(last)] = &sent[..] else { panic!("{sent:?}") };

@@ -20,7 +20,7 @@ fn client_fails_over_from_dead_or_hung_node() {
     second.state().canned.cluster = Some(cluster());
     let identity = first.identity(ADMIN, &[first.address, second.address]);
     let status = ["cluster", "status", "--timeout", "4m", "-o", "json"];
-    let answered = || run_as(&identity, &status).ok().json()["freshness"]["node"].clone();
+    let answered = || run_as(&identity, &status).assert_ok().json()["freshness"]["node"].clone();
     assert_eq!(answered(), 1);
     let started = Instant::now();
     for fault in [Fault::Hangs, Fault::Unavailable] {
@@ -33,7 +33,11 @@ fn client_fails_over_from_dead_or_hung_node() {
     let identity = second.identity(ADMIN, &[first.address, second.address]);
     let endpoint = first.kill().to_string();
     let status = ["cluster", "status", "-o", "json"];
-    assert_eq!(run_as(&identity, &status).ok().json()["freshness"]["node"], 2, "the node is down");
+    assert_eq!(
+        run_as(&identity, &status).assert_ok().json()["freshness"]["node"],
+        2,
+        "the node is down"
+    );
     let status = ["cluster", "status", "--timeout", "1s", "--endpoint", &endpoint];
     let run_result = run_as(&second.identity(ADMIN, &[]), &status);
     assert_eq!(run_result.error(), "E-UNAVAILABLE");
@@ -52,7 +56,7 @@ fn halted_or_partitioned_node_is_last_resort() {
     let identity = first.identity(ADMIN, &[first.address, second.address]);
     let status = ["cluster", "status"];
     first.state().freshness.halted = Some("its state\u{7} differs".into());
-    let run_result = run_as(&identity, &status).ok();
+    let run_result = run_as(&identity, &status).assert_ok();
     assert!(
         run_result.out.contains("leader node 2 (kyiv)") && !run_result.out.contains("HALTED"),
         "{}",
@@ -85,14 +89,14 @@ fn halted_or_partitioned_node_is_last_resort() {
         "the node's row shows the state too: {}",
         run_result.out
     );
-    let json = run_as(&identity, &["node", "list", "-o", "json"]).ok().json();
+    let json = run_as(&identity, &["node", "list", "-o", "json"]).assert_ok().json();
     assert_eq!(json["nodes"][0]["state"], "halted");
 }
 
 #[test]
 fn status_reports_missing_quorum() {
     let node = node();
-    let json = node.run(&["cluster", "status", "-o", "json"]).ok().json();
+    let json = node.run(&["cluster", "status", "-o", "json"]).assert_ok().json();
     assert_eq!(json["decides"], true);
     if let Some(cluster) = &mut node.state().canned.cluster {
         cluster.nodes[1].heard_ms = Some(8_000);
@@ -113,7 +117,7 @@ fn status_reports_missing_quorum() {
         assert_eq!(json["freshness"]["leader"], Value::Null);
         assert_documented(&json);
         assert!(!reported.out.contains("leader node"), "{}", reported.out);
-        let sites = node.run(&["site", "list", "-o", "json"]).ok().json();
+        let sites = node.run(&["site", "list", "-o", "json"]).assert_ok().json();
         let silent = |at: usize| sites["sites"][at]["silent"].clone();
         assert_eq!(
             (silent(0), silent(1)),
@@ -209,7 +213,7 @@ fn lost_retired_node_is_explained_and_not_awaited() {
         cluster.nodes.push(old);
     }));
     for line in [&["node", "wait", "--timeout", "1m"][..], &["node", "show", "4"]] {
-        let out = node.run(line).ok().out;
+        let out = node.run(line).assert_ok().out;
         assert!(out.contains("node 4 is retired and unreachable"), "{out}");
     }
 }
@@ -219,7 +223,7 @@ fn replacement_token_inherits_site_and_role() {
     let node = node();
     node.state().canned.cluster = Some(three_sites(|_| {}));
     let run = |more: &[&str]| node.run(&[&["cluster", "join-token", "--replaces"], more].concat());
-    let plan = run(&["3", "--dry-run", "-o", "json"]).ok().json();
+    let plan = run(&["3", "--dry-run", "-o", "json"]).assert_ok().json();
     assert_eq!((&plan["site"], &plan["replaces"]), (&"dnipro".into(), &3.into()));
     assert_eq!(plan["addresses"], serde_json::json!(["kyiv.example:7400", "lviv.example:7400"]));
     assert_eq!(run(&["9"]).error(), "E-NOT-FOUND");
@@ -266,9 +270,9 @@ fn wait_reports_progress_until_node_catches_up() {
     let warning = "with fewer than three voters, restarting a voter interrupts service";
     assert_eq!(messages, ["node 2 has applied 90 of 100", warning]);
     assert!(shown.contains("lviv.example:7400") && !shown.contains("kyiv.example"), "{shown}");
-    let all = node.run(&["node", "wait"]).ok().out;
+    let all = node.run(&["node", "wait"]).assert_ok().out;
     assert!(all.contains("lviv.example:7400") && all.contains("kyiv.example:7400"), "{all}");
-    assert_documented(&node.run(&["node", "wait", "2", "-o", "json"]).ok().json());
+    assert_documented(&node.run(&["node", "wait", "2", "-o", "json"]).assert_ok().json());
     assert_eq!(node.run(&["node", "wait", "9"]).error(), "E-NOT-FOUND");
 }
 
@@ -282,9 +286,9 @@ fn node_moves_only_to_unused_address() {
     };
     let consent = ["--reason", "new network", "--yes"];
     assert_eq!(move_to("kyiv.example:7400", &consent).error(), "E-PRECONDITION");
-    assert_documented(&move_to("lviv-2:7400", &["--dry-run", "-o", "json"]).ok().json());
+    assert_documented(&move_to("lviv-2:7400", &["--dry-run", "-o", "json"]).assert_ok().json());
     assert_eq!(node.sent_commands(), []);
-    let reported = move_to("lviv-2:7400", &consent).ok().out;
+    let reported = move_to("lviv-2:7400", &consent).assert_ok().out;
     assert!(reported.contains("lviv.example:7400 → lviv-2:7400"), "{reported}");
     let next =
         "node 2: done, revision 3; now set `address = \"lviv-2:7400\"` in the node's node.toml";
@@ -323,7 +327,7 @@ fn record_backfill_progress_is_shown() {
             cluster.nodes[1].records_missing_to_ms = from_ms.map(|_| LATEST_MS);
         }
         for table in tables {
-            let printed = node.run(table).ok().out;
+            let printed = node.run(table).assert_ok().out;
             let line = printed.split_once("\nnode 2 (lviv) is still fetching records ");
             assert_eq!(line.is_some(), reported.is_some(), "{printed}");
             let is_expected =
@@ -342,10 +346,10 @@ fn commands_tolerate_skewed_operator_clock() {
         let file = "[[site]]\nid = \"kyiv\"\nname = \"Kyiv\"\n\n[[queue]]\nid = \"billing\"\nname = \"B\"\n";
         let path = node.write_file("centre.toml", file);
         let path = path.to_str().expect("UTF-8");
-        node.run(&["apply", "-f", path, "--yes"]).ok();
+        node.run(&["apply", "-f", path, "--yes"]).assert_ok();
         node.refresh_dashboard();
         let close = ["queue", "close", "billing", "--for", "10m", "--yes", "--reason", "now"];
-        node.run(&close).ok();
+        node.run(&close).assert_ok();
         let left = {
             let inside = node.state();
             let queue = acd::ids::QueueId::new("billing").expect("a slug");
@@ -364,7 +368,7 @@ fn certificate_is_dated_by_cluster_clock() {
         let out = node.write_file("petro", "");
         let out = out.to_str().expect("UTF-8");
         let issue = ["identity", "issue", "petro", "--days", "2", "--out", out, "--replace"];
-        let issued = node.run(&[&issue[..], &["-o", "json"]].concat()).ok().json();
+        let issued = node.run(&[&issue[..], &["-o", "json"]].concat()).assert_ok().json();
         let ends = issued["expires_ms"].as_i64().expect("a time");
         let left = ends - node.state().now().0.cast_signed();
         assert!((2 * DAY - 600_000..=2 * DAY).contains(&left), "{left} ms");
@@ -391,7 +395,7 @@ fn replay_cluster_dates_certificate_locally_and_reports_skew() {
 #[test]
 fn response_without_freshness_is_an_error() {
     let node = node();
-    let run_result = node.run(&["agent", "show", "agent-0"]).ok();
+    let run_result = node.run(&["agent", "show", "agent-0"]).assert_ok();
     assert!(run_result.out.contains("as of"), "{}", run_result.out);
     assert!(
         crate::output::Freshness::of(None)
@@ -416,7 +420,7 @@ fn unusable_identity_sends_no_request() {
     let alone = node.identity(ADMIN, &[]);
     assert_eq!(run_as(&alone, &["queue", "list"]).error(), "E-NO-ENDPOINT");
     let endpoint = node.address.to_string();
-    run_as(&alone, &["queue", "list", "--endpoint", &endpoint]).ok();
+    run_as(&alone, &["queue", "list", "--endpoint", &endpoint]).assert_ok();
 }
 
 #[test]

@@ -86,14 +86,14 @@ fn queue(id: &str, source: &Value) -> api::QueueStatus {
 }
 
 /// Builds a node's preview of a change to contact `c-1`.
-fn preview(then: &Value) -> api::PreviewResponse {
-    if let Some(code) = then["refused"].as_str() {
+fn preview(expected: &Value) -> api::PreviewResponse {
+    if let Some(code) = expected["refused"].as_str() {
         return preview_with(Err(code));
     }
     preview_with(Ok(Fate {
-        queue: then["queue"].as_str().expect("a queue").to_owned(),
-        callback: then["callback"] == true,
-        state: then["stage"].as_str().map(|stage| State::Stage(stage.to_owned())),
+        queue: expected["queue"].as_str().expect("a queue").to_owned(),
+        callback: expected["callback"] == true,
+        state: expected["stage"].as_str().map(|stage| State::Stage(stage.to_owned())),
         contacts: 1,
         first: vec!["c-1".to_owned()],
     }))

@@ -33,7 +33,7 @@ fn rows() -> Vec<api::ReportRow> {
 }
 
 /// Returns the cells of the line that has `id` in its second column.
-fn line<'a>(text: &'a str, id: &str) -> Vec<&'a str> {
+fn row_cells<'a>(text: &'a str, id: &str) -> Vec<&'a str> {
     let cells = |line: &'a str| line.split("  ").map(str::trim).filter(|cell| !cell.is_empty());
     let mut lines = text.lines().map(|line| cells(line).collect::<Vec<_>>());
     let found = lines.find(|cells| cells.get(1) == Some(&id));
@@ -44,19 +44,19 @@ fn line<'a>(text: &'a str, id: &str) -> Vec<&'a str> {
 fn comparison_appears_in_brackets_and_extra_columns() {
     let node = TestNode::start();
     node.state().canned.report = rows();
-    let plain = node.run(&["report", "queues"]).ok();
-    assert_eq!(line(&plain.out, "billing")[2..4], ["41", "38"]);
-    let compared = node.run(&["report", "queues", "--compare"]).ok();
-    assert_eq!(line(&compared.out, "billing")[2..4], ["41 (20)", "38 (19)"]);
-    assert_eq!(line(&compared.out, "sales")[2..4], ["5 (0)", "5 (0)"]);
+    let plain = node.run(&["report", "queues"]).assert_ok();
+    assert_eq!(row_cells(&plain.out, "billing")[2..4], ["41", "38"]);
+    let compared = node.run(&["report", "queues", "--compare"]).assert_ok();
+    assert_eq!(row_cells(&compared.out, "billing")[2..4], ["41 (20)", "38 (19)"]);
+    assert_eq!(row_cells(&compared.out, "sales")[2..4], ["5 (0)", "5 (0)"]);
     assert!(compared.out.contains("the same period 7 days earlier"), "{}", compared.out);
-    let csv = node.run(&["report", "queues", "--compare", "28", "--file", "-"]).ok();
+    let csv = node.run(&["report", "queues", "--compare", "28", "--file", "-"]).assert_ok();
     let mut lines = csv.out.lines().map(|line| line.split(',').collect::<Vec<_>>());
     let header = lines.next().expect("a header");
     let at = |name: &str| header.iter().position(|column| *column == name).expect("a column");
     let billing = lines.next().expect("a row");
     assert_eq!((billing[at("offered")], billing[at("earlier_offered")]), ("41", "20"));
-    let json = node.run(&["report", "queues", "--compare", "-o", "json"]).ok().json();
+    let json = node.run(&["report", "queues", "--compare", "-o", "json"]).assert_ok().json();
     assert_eq!(json["rows"][0]["earlier"]["contacts"]["answered"], 19);
     assert_eq!(json["rows"][1]["earlier"], serde_json::Value::Null);
 }
@@ -72,7 +72,7 @@ fn file_has_all_four_service_levels() {
     };
     let row = api::ReportRow { contacts: Some(contacts), ..api::ReportRow::default() };
     node.state().canned.report = vec![row];
-    let csv = node.run(&["report", "queues", "--file", "-"]).ok().out;
+    let csv = node.run(&["report", "queues", "--file", "-"]).assert_ok().out;
     let mut lines = csv.lines().map(|line| line.split(',').collect::<Vec<_>>());
     let (header, row) = (lines.next().expect("a header"), lines.next().expect("a row"));
     let columns: Vec<_> = header.into_iter().zip(row).collect();
@@ -98,19 +98,19 @@ fn outbound_calls_have_own_table_and_last_columns() {
         earlier.outgoing = of_calls(1, 0, 0, 0);
     }
     node.state().canned.report = reported;
-    let plain = node.run(&["report", "queues"]).ok().out;
+    let plain = node.run(&["report", "queues"]).assert_ok().out;
     assert!(plain.contains("12 outbound calls; use `--calls` to show them"), "{plain}");
     for report in ["queues", "agents", "sites"] {
-        let calls = node.run(&["report", report, "--calls"]).ok().out;
-        assert_eq!(line(&calls, "billing")[2..], ["12", "9", "10m"], "{calls}");
-        assert_eq!(line(&calls, "sales")[2..], ["0", "0", "0s"], "{calls}");
+        let calls = node.run(&["report", report, "--calls"]).assert_ok().out;
+        assert_eq!(row_cells(&calls, "billing")[2..], ["12", "9", "10m"], "{calls}");
+        assert_eq!(row_cells(&calls, "sales")[2..], ["0", "0", "0s"], "{calls}");
         assert!(!calls.contains("use `--calls` to show"), "{calls}");
     }
-    let compared = node.run(&["report", "queues", "--calls", "--compare"]).ok();
-    assert_eq!(line(&compared.out, "billing")[2..4], ["12 (1)", "9 (0)"]);
+    let compared = node.run(&["report", "queues", "--calls", "--compare"]).assert_ok();
+    assert_eq!(row_cells(&compared.out, "billing")[2..4], ["12 (1)", "9 (0)"]);
     assert_eq!(node.run(&["report", "queues", "--calls", "--repeats"]).code, 2.into());
 
-    let csv = node.run(&["report", "sites", "--file", "-"]).ok().out;
+    let csv = node.run(&["report", "sites", "--file", "-"]).assert_ok().out;
     let mut lines = csv.lines().map(|line| line.split(',').collect::<Vec<_>>());
     let (header, row) = (lines.next().expect("a header"), lines.next().expect("a row"));
     let columns: Vec<_> = header.into_iter().zip(row).collect();
@@ -121,7 +121,7 @@ fn outbound_calls_have_own_table_and_last_columns() {
         ("outgoing_handling_s", "725"),
     ];
     assert!(columns.ends_with(&last), "{columns:?}");
-    let json = node.run(&["report", "agents", "-o", "json"]).ok().json();
+    let json = node.run(&["report", "agents", "-o", "json"]).assert_ok().json();
     let outgoing = &json["rows"][0]["outgoing"];
     assert_eq!((&outgoing["reached"], &outgoing["talk_ms"]), (&9.into(), &600_000.into()));
 }
@@ -130,10 +130,10 @@ fn outbound_calls_have_own_table_and_last_columns() {
 fn repeat_contacts_show_first_contact_resolution() {
     let node = TestNode::start();
     node.state().canned.report = rows();
-    let reported = node.run(&["report", "queues", "--repeats"]).ok();
-    assert_eq!(line(&reported.out, "billing")[2..], ["3", "8", "6", "75.0 %", "1", "2"]);
-    assert_eq!(line(&reported.out, "sales")[5], "no data");
-    let json = node.run(&["report", "queues", "--repeats", "14", "-o", "json"]).ok().json();
+    let reported = node.run(&["report", "queues", "--repeats"]).assert_ok();
+    assert_eq!(row_cells(&reported.out, "billing")[2..], ["3", "8", "6", "75.0 %", "1", "2"]);
+    assert_eq!(row_cells(&reported.out, "sales")[5], "no data");
+    let json = node.run(&["report", "queues", "--repeats", "14", "-o", "json"]).assert_ok().json();
     assert_eq!(json["rows"][0]["repeats"]["first_contact_resolution"], 0.75);
     assert_eq!(node.run(&["report", "agents", "--repeats"]).code, 2.into());
 }
@@ -150,12 +150,12 @@ fn each_report_names_its_drill_down_command() {
         ("agents --calls", "--agent sales --counted-as called"),
     ] {
         let args: Vec<_> = ["report"].into_iter().chain(report.split(' ')).collect();
-        let reported = node.run(&args).ok().out;
+        let reported = node.run(&args).assert_ok().out;
         let line = reported.split('`').nth(1).unwrap_or_else(|| panic!("{reported}"));
         let line = line.replace("ID", "sales");
         assert_eq!(line, format!("quorumcall report contacts {whose}"));
         let args: Vec<_> = line.split(' ').skip(1).collect();
-        node.run(&args).ok();
+        node.run(&args).assert_ok();
     }
 }
 
@@ -178,8 +178,8 @@ fn call_back_list_prefers_requested_number() {
     };
     let record = Some(record);
     node.state().canned.records = vec![api::RecordedContact { record, amendments: Vec::new() }];
-    let reported = node.run(&["report", "contacts", "--call-back"]).ok();
-    assert_eq!(line(&reported.out, "+380447654321")[2..4], ["17", "billing"]);
+    let reported = node.run(&["report", "contacts", "--call-back"]).assert_ok();
+    assert_eq!(row_cells(&reported.out, "+380447654321")[2..4], ["17", "billing"]);
 }
 
 #[test]
@@ -193,8 +193,10 @@ fn contacts_are_listed_with_closing_interval() {
     let record = Some(record);
     node.state().canned.records = vec![api::RecordedContact { record, amendments: Vec::new() }];
     let list = ["report", "contacts", "--from", "yesterday", "--to", "today"];
-    let by = |length, more: &[&str]| node.run(&[&list[..], &["--by", length], more].concat()).ok();
-    assert!(!node.run(&list).ok().out.contains("FROM"));
+    let by = |length, more: &[&str]| {
+        node.run(&[&list[..], &["--by", length], more].concat()).assert_ok()
+    };
+    assert!(!node.run(&list).assert_ok().out.contains("FROM"));
     for (length, from) in [("30m", "10:30"), ("6h", "06:00"), ("week", "00:00")] {
         let reported = by(length, &[]).out;
         assert!(
@@ -240,7 +242,7 @@ fn last_contacts_are_read_without_earlier_pages() {
     };
     node.state().canned.records = (0..250).map(closed).collect();
     let last = ["report", "contacts", "--last", "100", "--linearizable", "-o", "json"];
-    let json = node.run(&last).ok().json();
+    let json = node.run(&last).assert_ok().json();
     let contacts = json["contacts"].as_array().expect("a list");
     let ids: Vec<_> = contacts.iter().filter_map(|contact| contact["contact"].as_str()).collect();
     assert_eq!((ids.len(), ids[0], ids[99]), (100, "c-150", "c-249"));
@@ -250,7 +252,7 @@ fn last_contacts_are_read_without_earlier_pages() {
         "one read for the time zone and one for the page"
     );
     assert_eq!(json["more"], true);
-    let reported = |last: &str| node.run(&["report", "contacts", "--last", last]).ok().out;
+    let reported = |last: &str| node.run(&["report", "contacts", "--last", last]).assert_ok().out;
     assert!(reported("100").contains("There may be earlier contacts"));
     assert!(!reported("250").contains("There may be earlier contacts"));
 }
@@ -259,7 +261,7 @@ fn last_contacts_are_read_without_earlier_pages() {
 fn search_in_deleted_range_warns() {
     let node = TestNode::start();
     node.state().canned.deleted_before_ms = Some(1_797_804_000_000);
-    let reported = node.run(&["report", "contacts", "--from", "90d"]).ok().out;
+    let reported = node.run(&["report", "contacts", "--from", "90d"]).assert_ok().out;
     assert!(reported.contains("closed before 2026-12-20 22:00 have been deleted"), "{reported}");
 }
 
@@ -285,13 +287,16 @@ fn agent_history_shows_reason_duration_and_author() {
         present: Some(state(ready, 1_800_000, 1_860_000, None)),
         ..api::ListAgentStatesResponse::default()
     };
-    let reported = node.run(&["agent", "history", "anna", "--from", "7d"]).ok().out;
-    assert_eq!(line(&reported, "30m")[2..], ["not ready: training (supervisor)", "kyiv", "vera"]);
-    assert_eq!(line(&reported, "1m so far")[2..], ["ready", "kyiv"]);
-    let csv = node.run(&["agent", "history", "anna", "--file", "-"]).ok().out;
+    let reported = node.run(&["agent", "history", "anna", "--from", "7d"]).assert_ok().out;
+    assert_eq!(
+        row_cells(&reported, "30m")[2..],
+        ["not ready: training (supervisor)", "kyiv", "vera"]
+    );
+    assert_eq!(row_cells(&reported, "1m so far")[2..], ["ready", "kyiv"]);
+    let csv = node.run(&["agent", "history", "anna", "--file", "-"]).assert_ok().out;
     let first = "anna,1970-01-01 00:00:00,1970-01-01 00:30:00,1800,not-ready,training,kyiv,vera";
     assert_eq!(csv.lines().nth(1), Some(first));
-    let json = node.run(&["agent", "history", "anna", "-o", "json"]).ok().json();
+    let json = node.run(&["agent", "history", "anna", "-o", "json"]).assert_ok().json();
     let states = &json["states"];
     assert_eq!(
         (&states[0]["duration_ms"], &states[0]["set_by"]),

@@ -131,7 +131,7 @@ fn nothing_is_sent_without_confirmation() {
             .starts_with("node 1 (kyiv) is the leader in term 7; leadership passes to node 2")
     );
     assert_eq!(answer.failure.map(|failure| failure.code), Some(ErrorCode::NeedsYes));
-    let run_result = node.run(&[&TRANSFER[..], &["--to", "2", "--dry-run"]].concat()).ok();
+    let run_result = node.run(&[&TRANSFER[..], &["--to", "2", "--dry-run"]].concat()).assert_ok();
     assert_eq!(run_result.out, answer.text);
     assert_eq!(leader_requests(&node), []);
 }
@@ -140,7 +140,7 @@ fn nothing_is_sent_without_confirmation() {
 fn scripts_get_json_and_need_no_terminal() {
     let node = node();
     node.state().elected = Some(3);
-    let json = node.run(&[&TRANSFER[..], &["--yes", "-o", "json"]].concat()).ok().json();
+    let json = node.run(&[&TRANSFER[..], &["--yes", "-o", "json"]].concat()).assert_ok().json();
     assert_eq!(leader_requests(&node), [(LeaderChoice::NotNode(NodeId(1)), "new fans".to_owned())]);
     assert_eq!((&json["from"], &json["leader"]), (&1.into(), &3.into()));
     assert_eq!((&json["site"], &json["moved"]), (&"dnipro".into(), &true.into()));
@@ -156,7 +156,7 @@ fn scripts_get_json_and_need_no_terminal() {
 fn transfer_to_current_leader_does_nothing() {
     let node = node();
     for to in [&["--to", "1"][..], &["--to-site", "kyiv"]] {
-        let run_result = node.run(&[&TRANSFER[..], to].concat()).ok();
+        let run_result = node.run(&[&TRANSFER[..], to].concat()).assert_ok();
         assert_eq!(run_result.out, "node 1 (kyiv) is still the leader\n");
     }
     assert_eq!(leader_requests(&node), []);
@@ -227,7 +227,7 @@ fn highest_priority_site_keeps_leadership() {
     };
     let returns_to = |args: &[&str]| {
         let args = [&TRANSFER[..], args, &["--yes", "-o", "json"]].concat();
-        node.run(&args).ok().json()["returns_to"].clone()
+        node.run(&args).assert_ok().json()["returns_to"].clone()
     };
     priority(0, 50);
     assert_eq!(

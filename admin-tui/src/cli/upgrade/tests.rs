@@ -9,8 +9,8 @@ use crate::testing::{Fault, TestNode};
 const FINALIZE: [&str; 2] = ["cluster", "finalize-upgrade"];
 const YES: [&str; 3] = ["--yes", "--reason", "all is new"];
 
-/// Returns three nodes with the given supported feature levels, where `None` means unreachable. The
-/// first node responds.
+/// Starts a test node that reports three members with the given supported feature levels, where
+/// `None` means unreachable. The first member is the responding node.
 fn node(supported: [Option<u32>; 3]) -> TestNode {
     let node = TestNode::start();
     let mut inside = node.state();
@@ -55,18 +55,18 @@ fn raised_levels(node: &TestNode) -> Vec<u32> {
 fn level_is_raised_when_all_nodes_support_it() {
     let (now, next) = (current_level(), current_level() + 1);
     let node = node([Some(next); 3]);
-    let status = node.run(&["cluster", "status"]).ok();
+    let status = node.run(&["cluster", "status"]).assert_ok();
     let ready = format!(
         "level {now}; level {next} is ready: activate it with `quorumcall cluster finalize-upgrade`"
     );
     assert!(status.out.contains(&ready), "{}", status.out);
-    let plan = node.run(&[&FINALIZE[..], &["--dry-run"]].concat()).ok();
+    let plan = node.run(&[&FINALIZE[..], &["--dry-run"]].concat()).assert_ok();
     assert!(plan.out.contains(&format!("feature level: {now} → {next}. This cannot be undone")));
     assert_eq!(raised_levels(&node), [0; 0], "a plan changes nothing");
     let refused = node.run(&FINALIZE);
     assert_eq!(refused.error(), "E-NEEDS-YES");
     assert_eq!(node.run(&[&FINALIZE[..], &["--yes"]].concat()).error(), "E-NEEDS-REASON");
-    let done = node.run(&[&FINALIZE[..], &YES].concat()).ok();
+    let done = node.run(&[&FINALIZE[..], &YES].concat()).assert_ok();
     assert!(done.out.starts_with("NODE  SITE"), "the plan is printed: {}", done.out);
     assert!(
         done.out.ends_with(&format!("\n\nfeature level: {now} → {next}: done\n")),
@@ -88,7 +88,7 @@ fn upgrade_names_old_and_unreachable_nodes() {
     assert_eq!(run_result.error(), "E-PRECONDITION");
     assert!(run_result.err.contains(&expected), "{}", run_result.err);
     assert_eq!(raised_levels(&node), [0; 0]);
-    let json = node.run(&["cluster", "status", "-o", "json"]).ok().json();
+    let json = node.run(&["cluster", "status", "-o", "json"]).assert_ok().json();
     assert_eq!((&json["rules"], &json["upgrade"]["state"]), (&now.into(), &"waits".into()));
     assert_eq!(json["upgrade"]["next"], next);
     let held = json["upgrade"]["waits_for"].as_array().expect("a list");
@@ -105,10 +105,10 @@ fn upgrade_names_old_and_unreachable_nodes() {
 #[test]
 fn upgrade_does_nothing_at_highest_level() {
     let node = node([Some(current_level()); 3]);
-    let run_result = node.run(&[&FINALIZE[..], &YES].concat()).ok();
+    let run_result = node.run(&[&FINALIZE[..], &YES].concat()).assert_ok();
     assert!(run_result.out.contains("no node supports a higher one"), "{}", run_result.out);
     assert_eq!(raised_levels(&node), [0; 0]);
-    let json = node.run(&[&FINALIZE[..], &YES, &["-o", "json"]].concat()).ok().json();
+    let json = node.run(&[&FINALIZE[..], &YES, &["-o", "json"]].concat()).assert_ok().json();
     assert_eq!(
         (&json["plan"]["next"], &json["outcome"]["outcome"]),
         (&serde_json::Value::Null, &"unchanged".into())
@@ -131,7 +131,7 @@ fn older_node_cannot_report_upgrade_progress() {
     let run_result = node.run(&[&FINALIZE[..], &YES].concat());
     assert_eq!(run_result.error(), "E-PRECONDITION");
     assert!(run_result.err.contains("--endpoint"), "{}", run_result.err);
-    let status = node.run(&["cluster", "status"]).ok();
+    let status = node.run(&["cluster", "status"]).assert_ok();
     assert!(status.out.contains("does not report supported feature levels"), "{}", status.out);
 }
 
@@ -177,13 +177,13 @@ fn retirement_can_be_cancelled() {
         inside.configure(retire).expect("retired");
     }
     set(true);
-    let plan = node.run(&["node", "keep", "2", "--dry-run"]).ok();
+    let plan = node.run(&["node", "keep", "2", "--dry-run"]).assert_ok();
     assert!(plan.out.contains("none → voter"), "{}", plan.out);
     assert!(plan.out.contains("1 → 1, 2, 3"), "{}", plan.out);
     let keep_args = [&["node", "keep", "2"][..], &YES].concat();
-    assert!(node.run(&keep_args).ok().out.contains("\n\nnode 2: done"));
+    assert!(node.run(&keep_args).assert_ok().out.contains("\n\nnode 2: done"));
     assert!(!node.state().centre.node(acd::ids::NodeId(2)).expect("there").leaving);
     set(false);
-    assert_eq!(node.run(&keep_args).ok().out, "node 2: unchanged\n");
+    assert_eq!(node.run(&keep_args).assert_ok().out, "node 2: unchanged\n");
     assert_eq!(node.state().commands.len(), 1);
 }

@@ -20,7 +20,7 @@ use crate::cli::plan::{Plan, PlanReport};
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
 use crate::options::Options;
-use crate::output::{PropertyList, plain};
+use crate::output::{PropertyList, sanitise};
 use crate::terminal::Terminal;
 use crate::values::parse_queue;
 
@@ -111,7 +111,7 @@ impl Plan for AddPlan {
         match &self.secret {
             // Print only the secret, so that scripts can capture it.
             Some(secret) if outcome.is_done() => format!("{secret}\n"),
-            _ => format!("{}: {}\n", plain(&self.name()), outcome.describe()),
+            _ => format!("{}: {}\n", sanitise(&self.name()), outcome.describe()),
         }
     }
 }
@@ -119,13 +119,13 @@ impl Plan for AddPlan {
 /// Adds or updates a webhook.
 pub(super) fn add(
     options: &Options,
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
     args: &WebhookAddArgs,
     terminal: &mut dyn Terminal,
 ) -> Result<CommandOutput, Failure> {
     let WebhookAddArgs { webhook, url, events, queues, addresses, new_secret: renews, consent } =
         args;
-    let old = find(conversation, webhook)?;
+    let old = find(connection, webhook)?;
     let secret = (old.is_none() || *renews).then(|| new_secret().reveal().to_owned());
     let config = stored::WebhookConfig {
         id: webhook.to_string(),
@@ -146,7 +146,7 @@ pub(super) fn add(
     };
     let flow = ChangeFlow { options, consent, terminal, out: &mut io::sink() };
     flow.execute(proposal, |report, reason, _| {
-        let sent = SentCommand::command(conversation, &command, reason.as_ref())?;
+        let sent = SentCommand::command(connection, &command, reason.as_ref())?;
         report.outcome = sent.outcome();
         report.plan.secret = secret;
         Ok(sent.failure(&report.plan))

@@ -17,7 +17,9 @@ use super::effect::Effect;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
 use crate::options::{Options, ReadArgs};
-use crate::output::{Freshness, Printable, Table, duration, incomplete, left, print, right, whole};
+use crate::output::{
+    Freshness, Printable, Table, duration, left, missing_field_failure, print, right, whole,
+};
 use crate::terminal::Terminal;
 use crate::values::slug_format;
 use change::{WebhookAddArgs, WebhookRemoveArgs};
@@ -96,7 +98,7 @@ struct WebhookRow {
     config: WebhookSettings,
     /// The gateway that delivers the events, if any.
     sender: Option<String>,
-    /// All events up to this time have been delivered.
+    /// The log time up to which all events have been delivered.
     delivered_ms: u64,
     /// The period of events that could not be delivered in time, if there was one recently.
     missed: Option<MissedEventsRow>,
@@ -167,11 +169,11 @@ impl Printable for WebhookList {
 
 /// Lists the webhooks, sorted by id.
 fn list_webhooks(
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
     read: ReadArgs,
 ) -> Result<(Freshness, Vec<stored::Webhook>), Failure> {
     let answer =
-        conversation.request(|client| async move { client.webhooks(read.linearizable).await })?;
+        connection.request(|client| async move { client.webhooks(read.linearizable).await })?;
     Ok((Freshness::of(answer.freshness)?, answer.webhooks))
 }
 
@@ -182,16 +184,16 @@ fn has_id(webhook: &stored::Webhook, id: &WebhookId) -> bool {
 
 /// Reads a webhook linearizably. Returns `None` if it does not exist.
 fn find(
-    conversation: &ClusterConnection,
+    connection: &ClusterConnection,
     id: &WebhookId,
 ) -> Result<Option<stored::Webhook>, Failure> {
-    let (_, webhooks) = list_webhooks(conversation, ReadArgs { linearizable: true })?;
+    let (_, webhooks) = list_webhooks(connection, ReadArgs { linearizable: true })?;
     Ok(webhooks.into_iter().find(|webhook| has_id(webhook, id)))
 }
 
-/// Like `find`, but fails if the webhook does not exist.
-fn require(conversation: &ClusterConnection, id: &WebhookId) -> Result<stored::Webhook, Failure> {
-    find(conversation, id)?.ok_or_else(|| {
+/// Reads a webhook linearizably. Fails if it does not exist.
+fn require(connection: &ClusterConnection, id: &WebhookId) -> Result<stored::Webhook, Failure> {
+    find(connection, id)?.ok_or_else(|| {
         let why = tr!("rejection-unknown", kind = "webhook", id);
         let remedy = tr!("remedy-check-current-state", command = LIST_COMMAND);
         Failure::not_found(tr!("error-nothing-changed"), why, remedy)
@@ -209,7 +211,7 @@ fn put_command(
     let command = Some(config_command::Command::PutWebhook(put));
     let command = Some(any_command::Command::Config(stored::ConfigCommand { command }));
     command_from_stored(stored::AnyCommand { command })
-        .map_err(|_| incomplete(tr!("response-unknown-configuration")))
+        .map_err(|_| missing_field_failure(tr!("response-unknown-configuration")))
 }
 
 #[cfg(test)]

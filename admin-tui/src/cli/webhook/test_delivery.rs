@@ -19,8 +19,8 @@ use crate::options::Options;
 use crate::output::{Printable, print};
 use crate::values::parse_reason;
 
-/// How long a gateway has to notice the test and report the result. The gateway gives the receiver
-/// 15 s.
+/// How long `webhook test` waits for a gateway to send the test event and report the result. The
+/// gateway gives the receiver 15 s.
 const TEST_TIMEOUT: Duration = Duration::from_secs(30);
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
@@ -78,7 +78,8 @@ pub(super) fn run(
     }
 }
 
-/// Waits until a gateway has tested `revision`. Returns `None` on timeout.
+/// Waits until a gateway has sent the test event for the webhook's `revision`, and returns its
+/// progress report. Returns `None` on timeout.
 async fn wait_for_test(
     client: Client,
     webhook: &WebhookId,

@@ -36,22 +36,22 @@ fn secret_is_shown_once_and_kept_on_update() {
     let run = |more: &[&str]| node.run(&[&ADD[..], more].concat());
     let secret = || node.state().centre.webhooks().next().map(|webhook| webhook.secret.clone());
     assert_eq!(run(&[]).error(), "E-NEEDS-YES");
-    let planned = run(&["--dry-run", "-o", "json"]).ok().json();
+    let planned = run(&["--dry-run", "-o", "json"]).assert_ok().json();
     assert_documented(&planned);
     assert!(planned["plan"]["secret"].is_null() && secret().is_none(), "{planned}");
 
-    let added = run(&["--yes"]).ok().out;
+    let added = run(&["--yes"]).assert_ok().out;
     let first = secret().expect("the entry exists");
     assert_eq!(added.trim(), first.reveal());
     let changed = run(&["--queue", "billing", "--yes"]);
     assert_eq!(changed.error(), "E-REFUSED", "there is no such queue");
-    let changed = run(&["--event", "agent", "--yes", "-o", "json"]).ok().json();
+    let changed = run(&["--event", "agent", "--yes", "-o", "json"]).assert_ok().json();
     assert_documented(&changed);
     assert!(changed["plan"]["secret"].is_null() && secret() == Some(first.clone()), "{changed}");
-    let renewed = run(&["--new-secret", "--yes"]).ok().out;
+    let renewed = run(&["--new-secret", "--yes"]).assert_ok().out;
     assert!(secret().is_some_and(|now| now != first && now.reveal() == renewed.trim()));
 
-    let listed = node.run(&["webhook", "list", "-o", "json"]).ok().json();
+    let listed = node.run(&["webhook", "list", "-o", "json"]).assert_ok().json();
     assert_documented(&listed);
     assert_eq!(listed["webhooks"][0]["events"][0], "contact.closed");
     assert!(!listed.to_string().contains("whsec_"), "{listed}");
@@ -59,8 +59,8 @@ fn secret_is_shown_once_and_kept_on_update() {
     assert!(!audit_log.contains(first.reveal()), "{audit_log}");
 
     let remove = ["webhook", "remove", "crm"];
-    node.run(&[&remove[..], &["--dry-run"]].concat()).ok();
-    let removed = node.run(&[&remove[..], &["--yes", "-o", "json"]].concat()).ok().json();
+    node.run(&[&remove[..], &["--dry-run"]].concat()).assert_ok();
+    let removed = node.run(&[&remove[..], &["--yes", "-o", "json"]].concat()).assert_ok().json();
     assert_documented(&removed);
     assert!(secret().is_none());
     assert_eq!(node.run(&[&remove[..], &["--yes"]].concat()).error(), "E-NOT-FOUND");
@@ -73,8 +73,8 @@ fn webhook_test_reports_receiver_response() {
     let gateway = principal("web-kyiv");
     let put = ConfigCommand::PutPrincipal { principal: gateway, roles, site, expected };
     node.state().configure(put).expect("granted");
-    node.run(&[&ADD[..], &["--yes"]].concat()).ok();
-    let list = || node.run(&["webhook", "list"]).ok().out;
+    node.run(&[&ADD[..], &["--yes"]].concat()).assert_ok();
+    let list = || node.run(&["webhook", "list"]).assert_ok().out;
     assert!(list().contains("no gateway is delivering its events"), "{}", list());
 
     report_progress(&node, None);
@@ -82,8 +82,8 @@ fn webhook_test_reports_receiver_response() {
     let tested = Revision(99);
     report_progress(&node, Some(WebhookProgress { tested, ..WebhookProgress::default() }));
     let test = ["webhook", "test", "crm"];
-    assert_eq!(node.run(&test).ok().out, "crm accepted the test event\n");
-    assert_documented(&node.run(&[&test[..], &["-o", "json"]].concat()).ok().json());
+    assert_eq!(node.run(&test).assert_ok().out, "crm accepted the test event\n");
+    assert_documented(&node.run(&[&test[..], &["-o", "json"]].concat()).assert_ok().json());
 
     let why = Label::new("the receiver answers 404 Not Found").ok();
     let (failure, test_failure, waiting) = (why.clone(), why, 3);

@@ -11,7 +11,7 @@ use crate::cli::shell_join;
 use crate::console::text_input::TextInput;
 use crate::failure::{ErrorCode, Failure};
 
-/// The number of outcomes kept.
+/// The maximum number of finished commands whose outcomes are kept.
 const OUTCOMES_MAX: usize = 20;
 /// The number of messages kept per running command.
 const TASK_MESSAGES_MAX: usize = 100;
@@ -39,9 +39,9 @@ impl Task {
 /// A prompt from a command that has not changed anything yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct CommandPrompt {
-    /// The id of the command.
+    /// The id of the command that is prompting.
     pub task: u64,
-    /// The plan. Empty if an earlier prompt showed it.
+    /// The text of the command's planned changes. Empty if an earlier prompt showed it.
     pub text: String,
     pub question: String,
     pub answer: PromptAnswer,
@@ -53,7 +53,7 @@ pub(crate) struct CommandPrompt {
     pub non_latin_pressed: bool,
 }
 
-/// The kind of answer, with the text typed so far.
+/// The kind of answer that a prompt expects, with the text typed so far.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum PromptAnswer {
     /// Yes or no. The default is no.
@@ -72,7 +72,7 @@ pub(crate) struct Outcome {
     pub failure: Option<Failure>,
     /// When the command finished.
     pub ended_at: Duration,
-    /// Whether the outcome is unknown.
+    /// Whether it is unknown if the command took effect.
     pub is_unknown: bool,
     /// Whether the operator has viewed the outcome.
     pub is_seen: bool,
@@ -96,7 +96,7 @@ pub(crate) enum Severity {
 pub(crate) struct Notice {
     pub text: String,
     pub severity: Severity,
-    /// Whether the last outcome has more details.
+    /// Whether the last command's outcome has more details than the notice shows.
     pub has_details: bool,
     /// When the notice was posted.
     pub at: Duration,

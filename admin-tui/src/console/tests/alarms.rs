@@ -10,8 +10,8 @@ use super::{Session, sample};
 use crate::console::update::{Effect, Message};
 
 /// Returns a snapshot with all sites in service and no alarms.
-fn healthy() -> api::FollowResponse {
-    let mut answer = sample::draining();
+fn healthy_snapshot() -> api::FollowResponse {
+    let mut answer = sample::draining_snapshot();
     let cluster = answer.cluster.as_mut().expect("a cluster");
     (cluster.sites[2].state, cluster.sites[2].drain) = (cluster.sites[1].state, None);
     cluster.alarms.clear();
@@ -65,11 +65,11 @@ fn selected_wallboard_alarm_shows_action_and_meaning() {
 fn drilled_site_alarm_points_to_drill() {
     let mut session = Session::with_sample();
     session.press("7");
-    session.deliver_snapshot(sample::drilled());
+    session.deliver_snapshot(sample::isolation_drill_snapshot());
     for phrase in ["The site is down for a drill.", "\nd  drill show 3\n"] {
         assert!(session.shows(phrase), "{phrase}: {}", session.text());
     }
-    let mut over = sample::drilled();
+    let mut over = sample::isolation_drill_snapshot();
     let drill = over.cluster.as_mut().and_then(|cluster| cluster.drill.as_mut());
     drill.expect("a drill").until_ms = sample::NOW_MS;
     session.deliver_snapshot(over);
@@ -128,7 +128,7 @@ fn relocated_agents_of_lost_site_are_not_unreachable() {
 
 #[test]
 fn planned_shutdown_is_not_critical() {
-    let mut answer = sample::draining();
+    let mut answer = sample::draining_snapshot();
     let lviv = &mut answer.cluster.as_mut().expect("a cluster").sites[2];
     lviv.state = Some(stored::SiteState { state: Some(State::Lost(Lost {})) });
     for (engaged, symbol) in [(0, '▲'), (3, '✖')] {
@@ -144,7 +144,7 @@ fn planned_shutdown_is_not_critical() {
 
 #[test]
 fn out_of_service_agents_are_excluded_from_occupancy() {
-    let mut answer = healthy();
+    let mut answer = healthy_snapshot();
     let mut session = Session::new(APPEARANCE, (80, 24));
     session.deliver_snapshot(answer.clone());
     assert!(session.shows("53 of 56"), "{}", session.text());
@@ -165,7 +165,7 @@ fn out_of_service_agents_are_excluded_from_occupancy() {
 #[test]
 fn closed_queue_shows_reopening_time_and_treatment() {
     let mut session = Session::new(APPEARANCE, (80, 24));
-    let mut answer = healthy();
+    let mut answer = healthy_snapshot();
     session.deliver_snapshot(answer.clone());
     let phrase = "no alarms; vip is closed: new contacts are REJECTED";
     assert!(session.shows(phrase), "{}", session.text());
@@ -196,7 +196,7 @@ fn closed_queue_shows_reopening_time_and_treatment() {
 fn nothing_is_shown_as_healthy_while_disconnected() {
     for size in [(40, 10), (80, 24), (200, 50)] {
         let mut session = Session::new(APPEARANCE, size);
-        session.deliver_snapshot(healthy());
+        session.deliver_snapshot(healthy_snapshot());
         assert!(session.shows("● sites") && session.shows("3 of 3"), "{}", session.text());
         let reason = "kyiv:7400: no response before the timeout".into();
         session.deliver(Message::FeedDown { reason, access_denied: false });

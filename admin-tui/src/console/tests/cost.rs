@@ -15,9 +15,10 @@ use crate::console::screen::Screen;
 use crate::console::theme::{Appearance, Theme};
 use crate::console::update::Message;
 
-/// The size of the roster. Only a window of it is transferred.
+/// The number of agents in the simulated centre. Only a window of the agent list is transferred.
 const AGENTS: u64 = 10_000;
-/// How long each view is watched, in simulated time, so that byte counts are deterministic.
+/// How many seconds of simulated time each view is measured for, so that byte counts are
+/// deterministic.
 const SECONDS: u32 = 30;
 
 /// A writer that counts bytes.
@@ -34,7 +35,7 @@ impl Write for ByteCounter<'_> {
     }
 }
 
-/// A terminal emulator.
+/// A VT100 emulator that receives the console's output.
 struct Emulator<'a>(&'a RefCell<vt100::Parser>);
 
 impl Write for Emulator<'_> {
@@ -79,12 +80,12 @@ impl Emulator<'_> {
     }
 }
 
-/// Returns the agent window after `half` half-seconds. Four in ten rows change each time.
-fn agents(half: u64) -> api::FollowResponse {
+/// Returns a snapshot of the agent list after `half_seconds`. Four in ten rows change at each step.
+fn agents_snapshot(half_seconds: u64) -> api::FollowResponse {
     let mut answer = sample::snapshot();
-    let now_ms = sample::NOW_MS + half * 500;
+    let now_ms = sample::NOW_MS + half_seconds * 500;
     let freshness = answer.freshness.as_mut().expect("freshness");
-    (freshness.now_ms, freshness.applied) = (now_ms, half);
+    (freshness.now_ms, freshness.applied) = (now_ms, half_seconds);
     let one = answer.agents[0].clone();
     let rows = (0..200).map(|row| {
         let mut agent = one.clone();
@@ -92,7 +93,7 @@ fn agents(half: u64) -> api::FollowResponse {
         config.id = format!("agent-{row:05}");
         config.name = format!("Agent {row}");
         // Rows change in rotation, four in ten per half-second.
-        let turn = (half * 4 + 10 - row % 10) / 10;
+        let turn = (half_seconds * 4 + 10 - row % 10) / 10;
         agent.activity_since_ms = sample::NOW_MS + turn * 500;
         agent.doing_since_ms = agent.activity_since_ms;
         let work = api::agent_status::AgentWork {
@@ -106,7 +107,7 @@ fn agents(half: u64) -> api::FollowResponse {
     api::FollowResponse { agents: rows.collect(), total: AGENTS, ..answer }
 }
 
-/// The cost of a view.
+/// The output volume and CPU usage measured for a console view.
 struct Cost {
     /// Bytes of the first frame.
     first_frame_bytes: usize,
@@ -116,20 +117,20 @@ struct Cost {
     cpu_percent: f64,
 }
 
-/// Measures the view that `key` opens.
-fn cost(key: &str) -> Cost {
+/// Measures the output volume and CPU usage of the view that `key` opens.
+fn measure_cost(key: &str) -> Cost {
     let size = (200, 50);
     let mut session = Session::new(Appearance { theme: Theme::Default, unicode: true }, size);
-    session.deliver_snapshot(agents(0));
+    session.deliver_snapshot(agents_snapshot(0));
     session.press(key);
-    session.deliver_snapshot(agents(0));
+    session.deliver_snapshot(agents_snapshot(0));
     let written = AtomicUsize::new(0);
     let mut screen = Screen::new(ByteCounter(&written), size);
     screen.draw(&session.model).expect("the operation is infallible");
     let first_frame_bytes = written.swap(0, Ordering::Relaxed);
     let mut busy = Duration::ZERO;
     for half in 1..=u64::from(SECONDS) * 2 {
-        let answer = agents(half);
+        let answer = agents_snapshot(half);
         session.now += Duration::from_millis(500);
         let started = Instant::now();
         session.deliver_snapshot(answer);
@@ -160,7 +161,7 @@ fn incremental_updates_reproduce_each_frame() {
         session.deliver_snapshot(sample::snapshot());
         draw(&session);
         for half in 1..5 {
-            session.deliver_snapshot(agents(half));
+            session.deliver_snapshot(agents_snapshot(half));
             draw(&session);
         }
     }
@@ -176,7 +177,7 @@ fn console_is_usable_on_slow_link() {
     const FIRST_FRAME_BYTES_MAX: usize = 7_200 * 4 / 3;
     const BYTES_PER_SECOND_MAX: usize = 900 * 4 / 3;
     for (view, key) in [("wallboard", "1"), ("agents", "4")] {
-        let Cost { first_frame_bytes, bytes_per_second, .. } = cost(key);
+        let Cost { first_frame_bytes, bytes_per_second, .. } = measure_cost(key);
         assert!(
             first_frame_bytes > 0 && first_frame_bytes <= FIRST_FRAME_BYTES_MAX,
             "{view}: {first_frame_bytes} bytes in the first frame"
@@ -189,9 +190,9 @@ fn console_is_usable_on_slow_link() {
 }
 
 /// Returns a snapshot of a quiet day, with few contacts and short waits.
-fn quiet(second: u64) -> api::FollowResponse {
+fn quiet_snapshot(second: u64) -> api::FollowResponse {
     let agents = sample::snapshot().agents;
-    let mut answer = api::FollowResponse { agents, ..sample::draining() };
+    let mut answer = api::FollowResponse { agents, ..sample::draining_snapshot() };
     answer.freshness.as_mut().expect("freshness").now_ms = sample::NOW_MS + second * 1_000;
     for (at, queue) in (0..).zip(&mut answer.queues) {
         let seconds = (second + at) % 5;
@@ -203,15 +204,15 @@ fn quiet(second: u64) -> api::FollowResponse {
     answer
 }
 
-/// Returns the bytes per second of the view that `key` opens on a quiet day, at the real frame
-/// rate.
+/// Returns the terminal output, in bytes per second, of the view that `key` opens on a quiet day,
+/// at the real frame rate.
 fn quiet_cost(key: &str) -> usize {
     let size = (200, 50);
     let mut session = Session::new(Appearance { theme: Theme::Default, unicode: true }, size);
-    session.deliver_snapshot(quiet(0));
+    session.deliver_snapshot(quiet_snapshot(0));
     session.press(key);
     // Deliver the agents that the first snapshot lacked.
-    session.deliver_snapshot(quiet(0));
+    session.deliver_snapshot(quiet_snapshot(0));
     session.deliver(Message::Hours { to_ms: None, rows: Some(sample::service_levels()) });
     let written = AtomicUsize::new(0);
     let (mut screen, mut frames) =
@@ -221,7 +222,7 @@ fn quiet_cost(key: &str) -> usize {
     assert!(written.swap(0, Ordering::Relaxed) > 1_000);
     for second in 1..=u64::from(SECONDS) {
         session.now += Duration::from_secs(1);
-        let message = session.snapshot_message(quiet(second));
+        let message = session.snapshot_message(quiet_snapshot(second));
         frames.update(&mut session.model, session.now, message);
         if frames.next_at(session.model.view()).is_some_and(|at| at <= session.now) {
             screen.draw(&session.model).expect("the operation is infallible");
@@ -243,7 +244,7 @@ fn quiet_wallboards_send_under_one_kilobyte_per_second() {
 #[ignore = "it prints numbers"]
 fn what_a_console_costs() {
     for (view, key) in [("wallboard", "1"), ("wall", "W"), ("agents", "4")] {
-        let Cost { first_frame_bytes, bytes_per_second, cpu_percent } = cost(key);
+        let Cost { first_frame_bytes, bytes_per_second, cpu_percent } = measure_cost(key);
         println!(
             "{view}, 200x50, {AGENTS} agents, 40 % of the rows change twice a second: {bytes_per_second} bytes \
              a second (a whole screen: {first_frame_bytes}), {cpu_percent:.2} % of a core"

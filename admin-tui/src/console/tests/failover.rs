@@ -11,7 +11,7 @@ use crate::console::theme::{Appearance, Theme};
 use crate::console::update::{Effect, Message};
 use crate::console::views::View;
 
-/// Returns a drill that started a minute ago, of losing Lviv, the leader's site.
+/// Returns a drill, started a minute ago, that simulates the loss of Lviv, the leader's site.
 pub(super) fn drill() -> stored::Drill {
     use stored::drill_plan::Scenario;
     let plan = stored::DrillPlan {
@@ -83,12 +83,12 @@ impl Session {
         self.deliver(Message::Failover { number, progress: Ok(Box::new(progress)) });
     }
 
-    /// Returns the screen line that contains `what`.
-    fn line(&self, what: &str) -> String {
+    /// Returns the screen line that contains `needle`.
+    fn line_containing(&self, needle: &str) -> String {
         let text = self.text();
         text.lines()
-            .find(|line| line.contains(what))
-            .unwrap_or_else(|| panic!("{what}: {text}"))
+            .find(|line| line.contains(needle))
+            .unwrap_or_else(|| panic!("{needle}: {text}"))
             .into()
     }
 }
@@ -96,7 +96,7 @@ impl Session {
 #[test]
 fn a_drill_at_every_size() {
     for (terminal, language, appearance, size) in terminals() {
-        let text = language.within(|| {
+        let text = language.scope(|| {
             let mut session = Session::new(appearance, size);
             // The initial backlog is cleared after 23 seconds.
             for (after_ms, wait_ms) in [(2_000, 90_000), (23_000, 12_000), (64_000, 40_000)] {
@@ -114,8 +114,8 @@ fn a_drill_at_every_size() {
 fn phases_fit_on_smallest_screen() {
     let appearance = Appearance { theme: Theme::Mono, unicode: true };
     for language in Language::ALL {
-        language.within(|| {
-            for answer in [with_drill(drill()), sample::draining()] {
+        language.scope(|| {
+            for answer in [with_drill(drill()), sample::draining_snapshot()] {
                 let mut session = Session::new(appearance, (40, 10));
                 session.deliver_snapshot(answer);
                 session.press("f");
@@ -147,17 +147,17 @@ fn drill_phases_update_live() {
     assert_eq!(session.model.view(), &View::Failover(Loss::Drill(3)));
     session.press("f");
     assert_eq!(session.model.breadcrumbs().len(), 2);
-    assert!(session.line("first offer elsewhere").contains("not yet"));
-    assert!(session.line("new leader").contains("not yet"));
+    assert!(session.line_containing("first offer elsewhere").contains("not yet"));
+    assert!(session.line_containing("new leader").contains("not yet"));
     session
         .deliver_snapshot(with_drill(stored::Drill { suspect_ms: drill().suspect_ms, ..started }));
-    assert!(session.line("lviv is unreachable").contains("520ms"));
+    assert!(session.line_containing("lviv is unreachable").contains("520ms"));
     assert!(!session.shows("new leader"), "there was a leader throughout: {}", session.text());
     session.deliver_snapshot(with_drill(drill()));
-    assert!(session.line("first offer elsewhere").contains("560ms  goal: city 800ms"));
-    assert!(session.line("node 1 is leader (kyiv)").contains("no leader for 460ms"));
-    assert!(session.line("lviv marked as lost").contains("3.4s  goal: 6s"));
-    assert!(session.line("failure ended").contains("in 56s"));
+    assert!(session.line_containing("first offer elsewhere").contains("560ms  goal: city 800ms"));
+    assert!(session.line_containing("node 1 is leader (kyiv)").contains("no leader for 460ms"));
+    assert!(session.line_containing("lviv marked as lost").contains("3.4s  goal: 6s"));
+    assert!(session.line_containing("failure ended").contains("in 56s"));
 }
 
 #[test]
@@ -166,15 +166,15 @@ fn backlog_clearance_is_shown_even_if_console_opened_later() {
     let mut session = Session::new(appearance, (120, 30));
     session.deliver_snapshot(snapshot_after(10_000, 15_000));
     session.press("f");
-    assert!(session.line("backlog cleared").contains("not yet"));
+    assert!(session.line_containing("backlog cleared").contains("not yet"));
     session.deliver_snapshot(snapshot_after(20_000, 12_000));
-    let line = session.line("backlog cleared");
+    let line = session.line_containing("backlog cleared");
     assert!(line.contains(" 20s ") && line.contains("per this console"), "{line}");
 
     let mut late = Session::new(appearance, (120, 30));
     late.deliver_snapshot(snapshot_after(60_000, 12_000));
     late.press("f");
-    assert!(late.line("backlog cleared").contains("before the console opened"));
+    assert!(late.line_containing("backlog cleared").contains("before the console opened"));
     late.wait(std::time::Duration::from_secs(1));
     let request = late.effects.iter().find_map(|effect| match effect {
         Effect::ReadBacklogCleared { moment_ms, until_ms } => {
@@ -185,7 +185,7 @@ fn backlog_clearance_is_shown_even_if_console_opened_later() {
     let (moment_ms, span_ms) = request.expect("a query to the nodes");
     assert_eq!((moment_ms, span_ms), (drill().started_ms, 60_000));
     late.deliver(Message::BacklogCleared { moment_ms, cleared_ms: Some(moment_ms + 30_000) });
-    let line = late.line("backlog cleared");
+    let line = late.line_containing("backlog cleared");
     assert!(line.contains(" 30s ") && line.contains("per node records"), "{line}");
 }
 
@@ -204,7 +204,7 @@ fn finished_drill_report_can_be_copied() {
         vec!["lviv was not back".into()],
     ));
     assert!(session.shows("with 1 deviation: lviv was not back"), "{}", session.text());
-    assert!(session.line("lviv is in service").contains("never"));
+    assert!(session.line_containing("lviv is in service").contains("never"));
     session.effects.clear();
     session.wait(std::time::Duration::from_secs(4));
     assert!(session.effects.is_empty(), "no further effects: {:?}", session.effects);
@@ -228,8 +228,8 @@ fn finished_drill_report_can_be_copied() {
 fn finished_drill_can_be_reopened() {
     let ended = stored::Drill { ended_ms: Some(sample::NOW_MS - 720_000), ..drill() };
     let mut session = Session::with_sample();
-    session.deliver_snapshot(sample::draining());
-    let mut calm = sample::draining();
+    session.deliver_snapshot(sample::draining_snapshot());
+    let mut calm = sample::draining_snapshot();
     // All sites are in service.
     let sites = &mut calm.cluster.as_mut().expect("a cluster").sites;
     (sites[2].state, sites[2].drain) = (sites[0].state, None);
@@ -249,7 +249,11 @@ fn finished_drill_can_be_reopened() {
     let drills = Ok(vec![report]);
     session.deliver(Message::Drills { number: number.expect("a question"), drills });
     session.deliver_snapshot(calm);
-    assert!(session.line("lviv: no deviations").contains("12m ago"), "{}", session.text());
+    assert!(
+        session.line_containing("lviv: no deviations").contains("12m ago"),
+        "{}",
+        session.text()
+    );
     // Running operations are listed above it.
     session.press("G<enter>");
     assert_eq!(session.model.view(), &View::Failover(Loss::Drill(3)));
@@ -288,11 +292,11 @@ fn site_lost_alarm_opens_failover_view() {
     );
     session.respond_with_progress(sample::loss_progress());
     assert!(session.shows("lviv is lost: out of service for 1m"), "{}", session.text());
-    assert!(session.line("lviv marked as lost").contains("2.6s"));
-    assert!(session.line("first offer elsewhere").contains("leader elsewhere"));
-    assert!(session.line("lviv is back").contains("not yet"));
+    assert!(session.line_containing("lviv marked as lost").contains("2.6s"));
+    assert!(session.line_containing("first offer elsewhere").contains("leader elsewhere"));
+    assert!(session.line_containing("lviv is back").contains("not yet"));
     // Billing's contacts arrived after the loss, or no snapshot has shown the backlog cleared yet.
-    assert!(session.line("backlog cleared").contains("not yet"));
+    assert!(session.line_containing("backlog cleared").contains("not yet"));
     assert!(!session.shows("r report") && !session.shows("abort drill"), "{}", session.text());
     session.press("Y");
     let Some(Effect::Copy(text)) = session.effects.last() else { panic!("{:?}", session.effects) };
@@ -304,7 +308,7 @@ fn site_lost_alarm_opens_failover_view() {
 fn copied_phases_omit_key_hints() {
     for (answer, remark, hint) in [
         (with_drill(drill()), "simulated by petro: twice a year", "c to end early"),
-        (sample::draining(), "manual", "r in sites (2)"),
+        (sample::draining_snapshot(), "manual", "r in sites (2)"),
     ] {
         let mut session = Session::with_sample();
         session.deliver_snapshot(answer);
@@ -334,7 +338,7 @@ fn copied_phases_use_centre_time_zone() {
 #[test]
 fn planned_failover_has_failover_view() {
     let mut session = Session::with_sample();
-    session.deliver_snapshot(sample::draining());
+    session.deliver_snapshot(sample::draining_snapshot());
     session.press("f");
     let loss = Loss::Drain("lviv".into());
     assert_eq!(
@@ -343,9 +347,9 @@ fn planned_failover_has_failover_view() {
     );
     // Data from the snapshot appears immediately.
     assert!(session.shows("lviv is draining; 18 contacts and offers left, 1 waiting"));
-    assert!(session.line("no pending offers").contains("in 9m"));
-    assert!(session.line("lviv is drained").contains("not yet"));
-    assert!(!session.line("leader elsewhere").contains("not yet"));
+    assert!(session.line_containing("no pending offers").contains("in 9m"));
+    assert!(session.line_containing("lviv is drained").contains("not yet"));
+    assert!(!session.line_containing("leader elsewhere").contains("not yet"));
     let began_ms = sample::NOW_MS - 60_000;
     let (site, drained_ms) = ("lviv".into(), Some(began_ms + 45_000));
     session.respond_with_progress(FailoverProgress {
@@ -354,7 +358,7 @@ fn planned_failover_has_failover_view() {
         drained_ms,
         ..FailoverProgress::default()
     });
-    assert!(session.line("lviv is drained").contains("45s"), "{}", session.text());
+    assert!(session.line_containing("lviv is drained").contains("45s"), "{}", session.text());
     session.effects.clear();
     session.wait(std::time::Duration::from_secs(60));
     let reads = |effect: &Effect| matches!(effect, Effect::ReadFailoverTimeline { .. });

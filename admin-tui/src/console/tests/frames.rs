@@ -44,10 +44,10 @@ impl FrameRecorder {
         self.advance_to(ms);
     }
 
-    /// Delivers a snapshot.
-    fn deliver_snapshot(&mut self, ms: u64, answer: api::FollowResponse) {
+    /// Advances to time `ms` and delivers `response` to the session as a snapshot.
+    fn deliver_snapshot(&mut self, ms: u64, response: api::FollowResponse) {
         self.advance_to(ms);
-        self.deliver(ms, self.session.snapshot_message(answer));
+        self.deliver(ms, self.session.snapshot_message(response));
     }
 }
 

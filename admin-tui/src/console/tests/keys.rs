@@ -11,7 +11,7 @@ use proto::stored::v1 as stored;
 
 use super::screens::APPEARANCE;
 use super::{Session, sample};
-use crate::console::actions::{KeyAction, On, bindings_for};
+use crate::console::actions::{BindingScope, KeyAction, bindings_for};
 use crate::console::bindings::BINDINGS;
 use crate::console::model::{CommandPrompt, InputLine, PromptAnswer};
 use crate::console::text_input::TextInput;
@@ -50,7 +50,10 @@ fn manual_lists_exactly_the_console_keys() {
     }
     // View-specific keys are documented in the help.
     let general = BINDINGS.iter().filter(|action| {
-        let is_general = matches!(action.on, On::Anywhere | On::Lists | On::SortableLists);
+        let is_general = matches!(
+            action.on,
+            BindingScope::Anywhere | BindingScope::Lists | BindingScope::SortableLists
+        );
         is_general && !matches!(action.action, KeyAction::Go(_))
     });
     for name in general.map(|action| action.keys[0].name()) {
@@ -392,7 +395,7 @@ fn agent_filter_matches_displayed_columns() {
     assert_eq!(words("break"), (vec![word("break", "said")], None));
     assert_eq!(words("long"), (vec![word("long", "long")], None));
     assert_eq!(words("not ready"), (vec![], Some("not-ready".into())));
-    let talking = Language::Ukrainian.within(|| words("говор"));
+    let talking = Language::Ukrainian.scope(|| words("говор"));
     assert_eq!(talking, (vec![word("говор", "talking")], None));
 }
 
@@ -560,7 +563,7 @@ fn rows_of_previous_list_are_ignored() {
     session.elevate();
     session.press("4");
     let of_before = proto::api::v1::FollowResponse { tag: 0, ..sample::snapshot() };
-    session.deliver(Message::Snapshot { response: Box::new(of_before), at: session.now });
+    session.deliver(Message::Snapshot { response: Box::new(of_before), received_at: session.now });
     assert!(session.shows("loading") && !session.shows("anna"), "{}", session.text());
     session.press("r");
     assert!(session.started_commands().is_empty());
@@ -733,7 +736,7 @@ fn undo_key_cancels_operation() {
     let mut session = Session::with_sample();
     session.elevate();
     session.press("6");
-    session.deliver_snapshot(sample::draining());
+    session.deliver_snapshot(sample::draining_snapshot());
     assert!(session.shows("u undo"), "{}", session.text());
     session.press("u");
     assert_eq!(

@@ -49,8 +49,8 @@ fn missing_locale_is_treated_as_utf8() {
     }
 }
 
-/// Returns the snapshot name suffix, language, look and size of each tested terminal. Languages
-/// other than English require Unicode.
+/// Returns the snapshot name suffix, language, appearance and size of each tested terminal.
+/// Languages other than English require Unicode.
 fn terminals() -> impl Iterator<Item = (String, Language, Appearance, (u16, u16))> {
     const APPEARANCES: [(&str, Language, bool); 4] = [
         ("unicode", Language::English, true),
@@ -95,8 +95,8 @@ impl Session {
         self.effects.extend(update(&mut self.model, self.now, message));
     }
 
-    /// Wraps `answer` as the response to the latest row request. Unless `answer` says otherwise, it
-    /// holds all rows.
+    /// Wraps `response` in a message that replies to the latest row subscription. Unless `response`
+    /// says otherwise, it holds all rows.
     pub fn snapshot_message(&self, response: api::FollowResponse) -> Message {
         let api::FollowRequest { rows, tag, .. } = &self.model.last_subscription;
         let rows = match rows {
@@ -105,7 +105,7 @@ impl Session {
         };
         let total = if response.total == 0 { rows as u64 } else { response.total };
         let response = Box::new(api::FollowResponse { tag: *tag, total, ..response });
-        Message::Snapshot { response, at: self.now }
+        Message::Snapshot { response, received_at: self.now }
     }
 
     pub fn deliver_snapshot(&mut self, answer: api::FollowResponse) {
@@ -175,8 +175,8 @@ impl Session {
         text
     }
 
-    /// Returns whether the screen contains `what`.
-    pub fn shows(&self, what: &str) -> bool {
-        self.text().contains(what)
+    /// Returns whether the screen contains `needle`.
+    pub fn shows(&self, needle: &str) -> bool {
+        self.text().contains(needle)
     }
 }

@@ -19,7 +19,7 @@ use crate::console::view;
 use crate::console::views::View;
 
 impl Session {
-    /// Clicks the first line that starts with `begins`.
+    /// Clicks the first screen line that starts with `prefix`.
     fn click(&mut self, prefix: &str) {
         self.now += Duration::from_secs(1);
         let text = self.text();
@@ -196,7 +196,7 @@ fn repeated_copy_cycles_through_fields_without_symbols() {
     assert_eq!(copied("jky"), "anna");
 }
 
-/// Returns the bytes that `act` writes to the terminal.
+/// Returns the bytes that `action` writes to the terminal.
 fn capture_output(action: impl FnOnce(&mut Screen<&mut Vec<u8>>) -> io::Result<()>) -> Vec<u8> {
     let mut bytes = Vec::new();
     action(&mut Screen::new(&mut bytes, (80, 24))).expect("the operation is infallible");

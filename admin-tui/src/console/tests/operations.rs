@@ -13,7 +13,7 @@ const HOUR_MS: u64 = 3_600_000;
 
 /// Returns a response with a running drill, a joining node, a node allowed to join, and two agents
 /// temporarily assigned to other queues.
-pub(super) fn under_drill() -> api::FollowResponse {
+pub(super) fn drill_snapshot() -> api::FollowResponse {
     let mut answer = sample::snapshot();
     let cluster = answer.cluster.as_mut().expect("a cluster");
     cluster.drill = Some(failover::drill());
@@ -46,7 +46,7 @@ pub(super) fn under_drill() -> api::FollowResponse {
 /// Returns a response with two sites being evacuated: dnipro is idle and its node is leaving, while
 /// lviv still has work.
 pub(super) fn evacuation() -> api::FollowResponse {
-    let mut answer = sample::draining();
+    let mut answer = sample::draining_snapshot();
     let cluster = answer.cluster.as_mut().expect("a cluster");
     cluster.nodes[4].leaving = true;
     let dnipro = &mut cluster.sites[0];
@@ -72,7 +72,7 @@ fn expired_cordon_shows_no_remaining_time() {
         (drain.deadline_passed, drain.expired) = (deadline_passed, true);
     }
     for language in Language::ALL {
-        language.within(|| {
+        language.scope(|| {
             let mut session = Session::new(APPEARANCE, (80, 24));
             session.press("6");
             session.deliver_snapshot(answer.clone());
@@ -85,8 +85,8 @@ fn expired_cordon_shows_no_remaining_time() {
 #[test]
 fn operations_fit_standard_terminal_in_every_language() {
     for language in Language::ALL {
-        language.within(|| {
-            for (answer, count) in [(under_drill(), 6), (evacuation(), 4)] {
+        language.scope(|| {
+            for (answer, count) in [(drill_snapshot(), 6), (evacuation(), 4)] {
                 let mut session = Session::new(APPEARANCE, (80, 24));
                 session.press("6");
                 session.deliver_snapshot(answer);

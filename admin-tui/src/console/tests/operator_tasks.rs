@@ -27,7 +27,7 @@ use crate::console::worker::{self, PendingPrompts};
 use crate::options::Options;
 use crate::testing::{ADMIN, TestNode, principal};
 
-/// The timeout of a command.
+/// How long a test waits for a console command to finish.
 const COMMAND_TIMEOUT: Duration = Duration::from_secs(60);
 const ZONE: &str = "Europe/Kyiv";
 
@@ -52,7 +52,7 @@ impl ConnectedSession {
             node.state().must_apply(ADMIN, ConfigCommand::PutAgent { config, expected: None });
         }
         node.state().freshness.time_zone = ZONE.into();
-        let options = Options::of(node.identity(ADMIN, &[node.address]));
+        let options = Options::with_identity(node.identity(ADMIN, &[node.address]));
         let (sender, messages) = mpsc::channel(64);
         let session = Session::new(APPEARANCE, (120, 30));
         let mut desk = Self {
@@ -88,7 +88,7 @@ impl ConnectedSession {
         self.session.deliver_snapshot(answer);
     }
 
-    /// Presses keys, one second after the previous ones.
+    /// Advances the session's clock by one second, then presses `keys`.
     fn press(&mut self, keys: &str) {
         self.session.now += Duration::from_secs(1);
         self.session.press(keys);
@@ -134,10 +134,10 @@ impl ConnectedSession {
         }
     }
 
-    /// Processes messages until `what` appears on screen.
-    fn wait_for_text(&mut self, what: &str) {
+    /// Processes messages until `needle` appears on screen.
+    fn wait_for_text(&mut self, needle: &str) {
         let started = Instant::now();
-        while !self.session.shows(what) {
+        while !self.session.shows(needle) {
             match self.messages.try_recv() {
                 Ok(message) => {
                     self.session.deliver(message);
@@ -147,7 +147,7 @@ impl ConnectedSession {
             }
             assert!(
                 started.elapsed() < COMMAND_TIMEOUT,
-                "timed out waiting for {what} on:\n{}",
+                "timed out waiting for {needle} on:\n{}",
                 self.session.text()
             );
         }
@@ -167,8 +167,8 @@ impl ConnectedSession {
         inside.centre.tables().agents().filter(|agent| agent.moved.is_some()).count()
     }
 
-    /// Moves six agents for two hours.
-    fn move_six(&mut self) {
+    /// Obtains write access and reassigns six agents for two hours, using console keys.
+    fn move_six_agents(&mut self) {
         self.press("Erush hour<enter>");
         self.wait_for_text("READ-WRITE");
         self.press("4");
@@ -194,7 +194,7 @@ impl ConnectedSession {
 #[test]
 fn temporary_move_of_six_agents_reverts_with_one_key() {
     let mut desk = ConnectedSession::open();
-    desk.move_six();
+    desk.move_six_agents();
     // With write access already granted, it takes 15 keys.
     assert_eq!(desk.session.keys, 26);
     desk.press("b");
@@ -209,7 +209,7 @@ fn temporary_move_of_six_agents_reverts_with_one_key() {
 #[test]
 fn multi_command_action_is_one_row_and_one_undo() {
     let mut desk = ConnectedSession::open();
-    desk.move_six();
+    desk.move_six_agents();
     desk.press("6");
     desk.deliver_snapshot();
     assert!(desk.session.shows("anna +5"), "{}", desk.session.text());
@@ -235,8 +235,9 @@ fn queue_closes_until_time_in_centre_zone() {
     let mut desk = ConnectedSession::open();
     let kyiv: Zone = ZONE.parse().expect("the time zone is built in");
     let evening = Time::new(18, 0, 0, 0).expect("a time");
-    let next =
-        |desk: &ConnectedSession| kyiv.next(desk.node.state().now(), evening).expect("a time");
+    let next = |desk: &ConnectedSession| {
+        kyiv.next_occurrence(desk.node.state().now(), evening).expect("a time")
+    };
     let before = next(&desk);
     desk.press("Ephones<enter>");
     desk.wait_for_text("READ-WRITE");

@@ -23,11 +23,11 @@ pub(super) struct FinishedCommand {
 
 /// The outcomes of `LINES` per language, in the order of [`Language::ALL`].
 static FINISHED_COMMANDS: LazyLock<[Vec<FinishedCommand>; 3]> =
-    LazyLock::new(|| Language::ALL.map(|language| language.within(run_all)));
+    LazyLock::new(|| Language::ALL.map(|language| language.scope(run_all)));
 
 fn run_all() -> Vec<FinishedCommand> {
     let node = TestNode::with_live_work();
-    let options = Options::of(node.identity(ADMIN, &[node.address]));
+    let options = Options::with_identity(node.identity(ADMIN, &[node.address]));
     let split_args = |line: &str| line.split_whitespace().map(str::to_owned).collect::<Vec<_>>();
     let end = |(line, more): (&str, &str)| {
         let whole = split_args(&format!("{line} {more}"));

@@ -10,9 +10,9 @@ use crate::console::update::Message;
 use crate::testing::TestNode;
 
 /// Returns the plan of a command, from a dry run against `node`.
-fn plan(node: &TestNode, line: &str) -> String {
+fn dry_run_plan(node: &TestNode, line: &str) -> String {
     let args: Vec<_> = line.split(' ').chain(["--dry-run"]).collect();
-    let plan = node.run(&args).ok().out;
+    let plan = node.run(&args).assert_ok().out;
     // Drop the last line, because the data age varies.
     let (plan, _) = plan.trim_end().rsplit_once('\n').expect("a plan");
     plan.to_owned()
@@ -22,8 +22,8 @@ fn plan(node: &TestNode, line: &str) -> String {
 fn a_plan_at_every_size() {
     let node = TestNode::start();
     for (terminal, language, appearance, size) in terminals() {
-        language.within(|| {
-            let plan = plan(&node, "site drain kyiv");
+        language.scope(|| {
+            let plan = dry_run_plan(&node, "site drain kyiv");
             let queue = plan.lines().find(|line| line.starts_with("billing ")).expect("a queue");
             assert!(queue.width() < 80, "{queue}");
             // The second prompt is scrolled to the end.
@@ -32,7 +32,7 @@ fn a_plan_at_every_size() {
                 ("yes-or-no", PromptAnswer::YesOrNo, usize::MAX),
             ] {
                 let mut session = Session::new(appearance, size);
-                session.deliver_snapshot(sample::draining());
+                session.deliver_snapshot(sample::draining_snapshot());
                 session.elevate();
                 session.press("2jd");
                 let prompt = CommandPrompt {
@@ -58,10 +58,11 @@ fn a_plan_at_every_size() {
 fn the_plan_of_a_move_fits_a_usual_terminal() {
     let node = TestNode::with_live_work();
     let serve = "agent move anna --serve billing=1,general=2,post=3 --reason mail --yes";
-    node.run(&serve.split(' ').collect::<Vec<_>>()).ok();
+    node.run(&serve.split(' ').collect::<Vec<_>>()).assert_ok();
     node.refresh_dashboard();
     for language in Language::ALL {
-        let plan = language.within(|| plan(&node, "agent move anna olha petro --to general"));
+        let plan =
+            language.scope(|| dry_run_plan(&node, "agent move anna olha petro --to general"));
         assert!(plan.lines().all(|line| line.width() < 80), "{plan}");
         insta::assert_snapshot!(format!("move-{}", language.code()), plan);
     }

@@ -2,7 +2,7 @@
 //! names.
 
 use api::explain_contact_response::Exclusion;
-use language::{fixed, tr};
+use language::{localise_static, tr};
 use proto::api::v1 as api;
 use proto::api::v1::get_curve_response::Point;
 use proto::stored::v1 as stored;
@@ -108,11 +108,11 @@ fn site(site: &SampleSite, is_lost: bool) -> api::SiteStatus {
     }
 }
 
-/// Returns the sites whose agents handle the lost site's contacts. Its own conversations continue
-/// as long as its phones work.
-fn carriers(lost: &str) -> api::Carriers {
-    let others = ["kyiv", "lviv", "dnipro"].into_iter().filter(|site| *site != lost);
-    let carriers = std::iter::once(lost).chain(others).zip([14, 3, 2]);
+/// Returns the sites whose agents handle the contacts of `lost_site`. That site's own conversations
+/// continue as long as its phones work.
+fn carriers(lost_site: &str) -> api::Carriers {
+    let others = ["kyiv", "lviv", "dnipro"].into_iter().filter(|site| *site != lost_site);
+    let carriers = std::iter::once(lost_site).chain(others).zip([14, 3, 2]);
     let carrier = |(site, contacts): (&str, u32)| api::Carrier { site: site.into(), contacts };
     api::Carriers { sites: carriers.map(carrier).collect() }
 }
@@ -172,16 +172,16 @@ fn cluster(lost: Option<&str>) -> api::ClusterStatus {
         note: Some("the carrier looks for the break".into()),
         ..alarm(format!("site-lost:{site}"), loss_alarm_text(site), true, UNREACHABLE_AT_MS + 2_600)
     }));
-    let is_lost = |city: &SampleSite| lost == Some(city.id);
-    let nodes = SITES.iter().flat_map(|city| {
-        let is_lost = is_lost(city);
-        city.nodes.iter().map(move |number| node(*number, city.id, is_lost))
+    let is_lost = |site_name: &SampleSite| lost == Some(site_name.id);
+    let nodes = SITES.iter().flat_map(|site_name| {
+        let is_lost = is_lost(site_name);
+        site_name.nodes.iter().map(move |number| node(*number, site_name.id, is_lost))
     });
     let mut nodes: Vec<_> = nodes.collect();
     nodes.sort_by_key(|node| node.node);
     api::ClusterStatus {
         name: "Three sites".into(),
-        sites: SITES.iter().map(|city| site(city, is_lost(city))).collect(),
+        sites: SITES.iter().map(|site_name| site(site_name, is_lost(site_name))).collect(),
         nodes,
         lines: links(lost),
         alarms,
@@ -196,7 +196,8 @@ fn loss_alarm_text(site: &str) -> String {
 
 // -- Queues, contacts and agents ------------------------------------------------------------------
 
-/// Returns a queue status. `oldest` is the longest wait in seconds, or 0 if the queue is empty.
+/// Returns a sample queue status. `oldest` is the longest wait in seconds, or 0 if the queue is
+/// empty.
 fn queue(id: &str, name: &str, (waiting, oldest): (u32, u64), in_target: u32) -> api::QueueStatus {
     let counters = |offered: u32, in_target: u32| {
         let (answered, abandoned) = (offered - offered / 25, offered / 25);
@@ -268,7 +269,7 @@ fn queues(sites: &[api::SiteStatus], has_lost: bool) -> Vec<api::QueueStatus> {
     all.map(|queue| api::QueueStatus { agents: Some(agents), ..queue }).into()
 }
 
-/// Returns an agent that has been in state `doing` for `seconds`.
+/// Returns an agent that has been in state `activity` for `seconds`.
 fn agent(id: &str, name: &str, site: &str, activity: &str, seconds: u64) -> api::AgentStatus {
     let stage = match activity {
         "talking" => Some("connected"),
@@ -400,25 +401,25 @@ pub(super) fn wait_reason() -> WaitReason {
     WaitReason { queue: "billing".into(), stage: "queued".into(), excluded: exclusions() }
 }
 
-/// Returns the contact at queue position `place` in billing.
-fn contact(place: u64) -> api::WaitingContact {
-    let (site, stage) = match place {
+/// Returns the sample contact at `position` in the billing queue.
+fn contact(position: u64) -> api::WaitingContact {
+    let (site, stage) = match position {
         3 => ("lviv", "stranded"),
-        _ if place.is_multiple_of(2) => ("kyiv", "queued"),
+        _ if position.is_multiple_of(2) => ("kyiv", "queued"),
         _ => ("dnipro", "queued"),
     };
     let contact = api::ContactStatus {
-        id: format!("call-{place:04}"),
-        seq: place,
+        id: format!("call-{position:04}"),
+        seq: position,
         channel: stored::Channel::Voice.into(),
         priority: 2,
         queue: "billing".into(),
         site: site.into(),
         stage: stage.into(),
-        arrived_ms: NOW_MS - 90_000 + place * 5_000,
+        arrived_ms: NOW_MS - 90_000 + position * 5_000,
         ..api::ContactStatus::default()
     };
-    api::WaitingContact { contact: Some(contact), excluded: exclusions(), place }
+    api::WaitingContact { contact: Some(contact), excluded: exclusions(), place: position }
 }
 
 // -- Responses ------------------------------------------------------------------------------------
@@ -458,7 +459,7 @@ pub(super) fn snapshot() -> api::FollowResponse {
 }
 
 /// Returns a response in which lviv is draining and no site is lost.
-pub(super) fn draining() -> api::FollowResponse {
+pub(super) fn draining_snapshot() -> api::FollowResponse {
     use stored::site_state::{Draining, State};
     let mut answer = base_snapshot(None);
     if let Some(lviv) = answer.cluster.as_mut().and_then(|cluster| cluster.sites.last_mut()) {
@@ -473,7 +474,7 @@ pub(super) fn draining() -> api::FollowResponse {
 }
 
 /// Returns a response in which drill 3 isolates lviv.
-pub(super) fn drilled() -> api::FollowResponse {
+pub(super) fn isolation_drill_snapshot() -> api::FollowResponse {
     let mut answer = snapshot();
     let scenario = stored::drill_plan::Scenario::SiteLoss(stored::SiteLoss { site: "lviv".into() });
     let plan = stored::DrillPlan { scenario: Some(scenario), ..Default::default() };
@@ -484,14 +485,14 @@ pub(super) fn drilled() -> api::FollowResponse {
 }
 
 /// Returns the detail page of the first site.
-pub(super) fn page() -> String {
+pub(super) fn site_details_text() -> String {
     let agents = api::AgentCounts { busy: 17, not_ready: 1, offline: 3, ..Default::default() };
     let agents = AgentCounts::of(Some(agents));
     let mut facts = PropertyList::default();
     facts
         .fact("site", "dnipro")
         .fact("name", "Дніпро")
-        .fact("state", fixed("active"))
+        .fact("state", localise_static("active"))
         .fact("nodes", "5")
         .fact("agents", agents.describe())
         .fact("engaged", tr!("site-engaged-count", count = 17))
@@ -603,7 +604,7 @@ pub(super) fn history() -> WindowHistory {
             event(47_990, Event::Checkpoint(stored::event::CheckpointTaken::default())),
             event(47_980, Event::TermStarted(TermStarted { leader: 1, gap_ms: 900 })),
         ],
-        next: None,
+        next_before_index: None,
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use language::{Language, fixed, tr};
+use language::{Language, localise_static, tr};
 use proto::api::v1 as api;
 use ratatui::style::{Color, Modifier};
 use unicode_width::UnicodeWidthStr;
@@ -60,11 +60,11 @@ fn opened(keys: &str, size: (u16, u16), appearance: Appearance) -> Session {
             View::Failover(_) => {
                 Message::Failover { number, progress: Ok(Box::new(sample::loss_progress())) }
             }
-            _ => Message::PageText { number, text: sample::page() },
+            _ => Message::PageText { number, text: sample::site_details_text() },
         });
     }
     session.deliver_snapshot(match session.model.view() {
-        View::Operations => operations::under_drill(),
+        View::Operations => operations::drill_snapshot(),
         _ => sample::snapshot(),
     });
     session
@@ -82,7 +82,7 @@ pub(super) fn events_message() -> Message {
 fn every_view_at_every_size() {
     for (name, keys) in VIEWS {
         for (terminal, language, appearance, size) in terminals() {
-            let text = language.within(|| screen(keys, size, appearance));
+            let text = language.scope(|| screen(keys, size, appearance));
             assert!(appearance.unicode || text.is_ascii(), "{name}: {text}");
             insta::assert_snapshot!(format!("{name}-{terminal}"), text);
         }
@@ -93,11 +93,11 @@ fn every_view_at_every_size() {
 fn names_of_columns_are_whole_in_every_language() {
     for (name, keys) in VIEWS.into_iter().chain([("timeline", "t")]) {
         for (terminal, language, appearance, size) in terminals() {
-            language.within(|| {
+            language.scope(|| {
                 let Session { model, .. } = opened(keys, size, appearance);
                 let listing = view::listing(&model, model.view(), &model.list_state());
                 for column in listing.map_or(&[][..], |listing| listing.columns) {
-                    let heading = fixed(column.name);
+                    let heading = localise_static(column.name);
                     let width = usize::from(column.width);
                     assert!(heading.width() <= width, "{name}-{terminal}: {heading}");
                 }
@@ -109,7 +109,7 @@ fn names_of_columns_are_whole_in_every_language() {
 #[test]
 fn the_state_of_a_figure_is_whole_on_the_smallest_screen() {
     for language in Language::ALL {
-        language.within(|| {
+        language.scope(|| {
             let mut session = Session::new(APPEARANCE, (40, 10));
             let mut answer = sample::snapshot();
             answer.cluster.as_mut().expect("a cluster").alarms.clear();
@@ -130,7 +130,7 @@ fn the_state_of_a_figure_is_whole_on_the_smallest_screen() {
 #[test]
 fn why_there_is_nothing_to_see_at_every_size() {
     for (terminal, language, appearance, size) in terminals() {
-        let text = language.within(|| {
+        let text = language.scope(|| {
             let mut session = Session::new(appearance, size);
             let reason = "kyiv:7400: no response before the timeout".into();
             session.deliver(Message::FeedDown { reason, access_denied: false });
@@ -147,10 +147,10 @@ fn why_there_is_nothing_to_see_at_every_size() {
 fn a_drain_at_every_size() {
     for (terminal, language, appearance, size) in terminals() {
         for (name, keys, answer) in [
-            ("drain", "f", sample::draining()),
+            ("drain", "f", sample::draining_snapshot()),
             ("drain-operations", "6", operations::evacuation()),
         ] {
-            let text = language.within(|| {
+            let text = language.scope(|| {
                 let mut session = Session::new(appearance, size);
                 session.deliver_snapshot(answer.clone());
                 session.press(keys);
@@ -341,7 +341,7 @@ fn untrusted_text_cannot_break_layout() {
 
 #[test]
 fn drill_banner_appears_in_every_view() {
-    let answer = sample::drilled();
+    let answer = sample::isolation_drill_snapshot();
     for (name, keys) in VIEWS {
         for size in [(40, 10), (120, 30)] {
             let mut session = Session::new(APPEARANCE, size);
@@ -384,7 +384,7 @@ fn stale_data_is_labelled_and_dimmed() {
 
 #[test]
 fn unreachable_sites_are_not_shown_active_without_leader() {
-    let mut answer = sample::draining();
+    let mut answer = sample::draining_snapshot();
     answer.freshness.as_mut().expect("freshness").leader = None;
     let cluster = answer.cluster.as_mut().expect("a cluster");
     (cluster.sites[2].state, cluster.sites[2].drain) = (cluster.sites[0].state, None);
@@ -392,14 +392,15 @@ fn unreachable_sites_are_not_shown_active_without_leader() {
         node.heard_ms = Some(60_000);
     }
     for (terminal, language, appearance, size) in terminals() {
-        language.within(|| {
+        language.scope(|| {
             let mut session = Session::new(appearance, size);
             session.deliver_snapshot(answer.clone());
             session.press("2");
             let text = session.text();
             for (site, state) in [("dnipro", "silent"), ("kyiv", "active"), ("lviv", "silent")] {
                 let mut rows = text.lines().filter(|line| line.trim_start().starts_with(site));
-                let is_shown = rows.any(|row| row.contains(&format!(" {} ", fixed(state))));
+                let is_shown =
+                    rows.any(|row| row.contains(&format!(" {} ", localise_static(state))));
                 assert!(is_shown, "{site} on {terminal}: {text}");
             }
         });
@@ -407,7 +408,7 @@ fn unreachable_sites_are_not_shown_active_without_leader() {
     // The wallboard must not look healthy either, although there is no leader to raise alarms.
     answer.cluster.as_mut().expect("a cluster").alarms.clear();
     for language in Language::ALL {
-        language.within(|| {
+        language.scope(|| {
             let mut session = Session::new(APPEARANCE, (80, 24));
             session.deliver_snapshot(answer.clone());
             let text = session.text();
@@ -425,7 +426,7 @@ fn unreachable_sites_are_not_shown_active_without_leader() {
 #[test]
 fn colour_is_never_the_only_cue() {
     let mut session = Session::with_sample();
-    session.deliver_snapshot(sample::draining());
+    session.deliver_snapshot(sample::draining_snapshot());
     session.press("2");
     let text = session.text();
     let y = text.lines().position(|line| line.contains("draining")).expect("a row");

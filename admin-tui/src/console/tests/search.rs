@@ -6,7 +6,7 @@ use std::mem;
 use std::time::Duration;
 
 use clap::Parser;
-use language::fixed;
+use language::localise_static;
 use prost::Message as _;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
@@ -21,9 +21,9 @@ use crate::console::views::View;
 use crate::console::worker::{NullTerminal, run_line};
 use crate::testing::{ADMIN, TestNode, wall_time};
 
-/// 14:00 on 2026-12-21 in Kyiv.
+/// The test's current time: 14:00 on 2026-12-21 in Kyiv.
 const NOW_MS: u64 = 1_797_854_400_000;
-/// 10:42 on the same day.
+/// The time of the sample call: 10:42 on 2026-12-21 in Kyiv.
 const CALLED_MS: u64 = 1_797_842_520_000;
 
 fn call(id: &str, from: &str, name: &str, arrived_ms: u64) -> api::RecordedContact {
@@ -49,7 +49,7 @@ fn call(id: &str, from: &str, name: &str, arrived_ms: u64) -> api::RecordedConta
 
 /// Starts a node in Kyiv with a call at 10:42, and a later call with the same digits in the middle
 /// of its number.
-fn node() -> TestNode {
+fn start_node() -> TestNode {
     let node = TestNode::start_ahead(NOW_MS as i64 - wall_time().0 as i64);
     {
         let mut inside = node.state();
@@ -77,7 +77,7 @@ impl Session {
         for effect in mem::take(&mut self.effects) {
             let message = match effect {
                 Effect::Find { number, line } => {
-                    Message::Found { number, found: search::read(&options, &line) }
+                    Message::Found { number, found: search::run_search(&options, &line) }
                 }
                 Effect::ReadPage { number, lines, .. } => {
                     let text =
@@ -93,7 +93,7 @@ impl Session {
 
 #[test]
 fn caller_is_found_by_four_digits_in_seven_keys() {
-    let node = node();
+    let node = start_node();
     let mut session = Session::with_sample();
     assert!(session.shows("/ find"), "{}", session.text());
     session.press("/");
@@ -129,7 +129,7 @@ fn caller_is_found_by_four_digits_in_seven_keys() {
 
 #[test]
 fn time_alone_finds_contact() {
-    let node = node();
+    let node = start_node();
     let mut session = Session::with_sample();
     session.press(":find 10:42<enter>");
     session.serve_requests(&node);
@@ -140,7 +140,7 @@ fn time_alone_finds_contact() {
 
 #[test]
 fn site_is_found_by_name_and_opened() {
-    let node = node();
+    let node = start_node();
     let (id, name) = ("lviv".into(), "Львів".into());
     let site = api::SiteStatus { id, name, ..api::SiteStatus::default() };
     node.state().canned.cluster.as_mut().expect("a cluster").sites.push(site);
@@ -155,7 +155,7 @@ fn site_is_found_by_name_and_opened() {
 
 #[test]
 fn a_report_of_contacts_is_filtered_and_its_rows_are_opened() {
-    let node = node();
+    let node = start_node();
     let mut session = Session::with_sample();
     session.press(":report contacts<enter>");
     session.serve_requests(&node);
@@ -163,7 +163,7 @@ fn a_report_of_contacts_is_filtered_and_its_rows_are_opened() {
     session.press("/shevchenko<enter>");
     assert!(session.shows("1 of 1") && !session.shows("+380501380000"), "{}", session.text());
     session.press("<enter>");
-    assert_eq!(session.model.view(), &View::of_contact("kyiv-17"));
+    assert_eq!(session.model.view(), &View::for_contact("kyiv-17"));
 }
 
 #[test]
@@ -171,7 +171,7 @@ fn whoever_cannot_be_asked_is_no_empty_list() {
     let mut session = Session::with_sample();
     session.press("/0138<enter>");
     assert!(session.shows("loading"), "{}", session.text());
-    let node = node();
+    let node = start_node();
     node.state().canned.cluster.as_mut().expect("a cluster").time_zone = "Mars/Base".into();
     session.serve_requests(&node);
     assert!(session.shows("no data from nodes"), "{}", session.text());
@@ -194,9 +194,9 @@ fn the_lines_of_a_text_are_filtered_below_the_names_of_its_columns() {
 
 #[test]
 fn what_was_found_at_every_size() {
-    let node = node();
+    let node = start_node();
     for (terminal, language, appearance, size) in terminals() {
-        language.within(|| {
+        language.scope(|| {
             let mut session = Session::new(appearance, size);
             session.deliver_snapshot(sample::snapshot());
             session.press("/0138<enter>");
@@ -204,7 +204,7 @@ fn what_was_found_at_every_size() {
             let place = session.model.list_state();
             let listing = view::listing(&session.model, session.model.view(), &place);
             for column in listing.expect("a list").columns {
-                let (heading, width) = (fixed(column.name), usize::from(column.width));
+                let (heading, width) = (localise_static(column.name), usize::from(column.width));
                 assert!(heading.width() <= width, "{terminal}: {heading}");
             }
             let text = session.text();

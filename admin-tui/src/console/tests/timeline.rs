@@ -33,7 +33,7 @@ impl Session {
 #[test]
 fn the_past_at_every_size() {
     for (terminal, language, appearance, size) in terminals() {
-        let text = language.within(|| {
+        let text = language.scope(|| {
             let mut session = Session::new(appearance, size);
             session.deliver_snapshot(sample::snapshot());
             session.press("thhhhh");
@@ -129,7 +129,7 @@ fn event_row_opens_its_subject() {
     let past_window = session.respond_with_history();
     assert_eq!(past_window.at_ms, sample::NOW_MS - 1_202_000);
     session.press("c");
-    assert!(session.respond_with_history().contacts);
+    assert!(session.respond_with_history().show_contact_events);
 }
 
 #[test]

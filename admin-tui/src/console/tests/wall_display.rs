@@ -11,10 +11,10 @@ use super::{Session, sample};
 use crate::console::update::{Effect, Message};
 use crate::console::views::View;
 
-/// Returns a session showing `answer` on the wall display.
-fn wall(size: (u16, u16), answer: api::FollowResponse) -> Session {
+/// Returns a session showing `snapshot` on the wall display.
+fn wall_display_session(size: (u16, u16), snapshot: api::FollowResponse) -> Session {
     let mut session = Session::new(APPEARANCE, size);
-    session.deliver_snapshot(answer);
+    session.deliver_snapshot(snapshot);
     session.press("W");
     session
 }
@@ -37,9 +37,9 @@ fn positions(session: &Session, texts: &[&str]) -> Vec<(usize, usize)> {
 fn wall_layout_is_stable() {
     let texts = ["● dnipro", "● kyiv", " lviv", "billing  ", "support  ", "vip  "];
     for size in [(80, 24), (130, 40), (200, 50)] {
-        let mut calm = sample::draining();
+        let mut calm = sample::draining_snapshot();
         calm.cluster.as_mut().expect("a cluster").alarms.clear();
-        let mut session = wall(size, calm);
+        let mut session = wall_display_session(size, calm);
         let before = positions(&session, &texts);
         let mut busy = sample::snapshot();
         let cluster = busy.cluster.as_mut().expect("a cluster");
@@ -59,10 +59,10 @@ fn wall_layout_is_stable() {
 
 #[test]
 fn adjacent_numbers_are_separated() {
-    let session = wall((80, 24), sample::snapshot());
+    let session = wall_display_session((80, 24), sample::snapshot());
     assert!(session.shows("vip  opens in 80m  "), "{}", session.text());
-    Language::Russian.within(|| {
-        let session = wall((40, 10), sample::snapshot());
+    Language::Russian.scope(|| {
+        let session = wall_display_session((40, 10), sample::snapshot());
         assert!(session.shows(" 10 1мин 20с "), "{}", session.text());
     });
 }
@@ -71,7 +71,7 @@ fn adjacent_numbers_are_separated() {
 fn wall_uses_large_digits_only_when_all_queues_fit() {
     let mut answer = sample::snapshot();
     answer.queues[1].waiting = 7;
-    let session = wall((200, 50), answer.clone());
+    let session = wall_display_session((200, 50), answer.clone());
     assert!(session.shows("██████") && session.shows("8h ago"), "{}", session.text());
     // With too many queues for large digits, each gets a single line.
     let one = answer.queues[1].clone();
@@ -82,14 +82,14 @@ fn wall_uses_large_digits_only_when_all_queues_fit() {
             queue
         })
         .collect();
-    let session = wall((80, 24), answer);
+    let session = wall_display_session((80, 24), answer);
     let text = session.text();
     assert!((10..30).all(|number| text.contains(&format!("queue-{number}"))), "{text}");
 }
 
 #[test]
 fn wall_requests_statistics_without_rows_and_exits_on_escape() {
-    let mut session = wall((200, 50), sample::snapshot());
+    let mut session = wall_display_session((200, 50), sample::snapshot());
     let reads = |effect: &Effect| matches!(effect, Effect::ReadServiceLevels { to_ms: None, .. });
     assert!(session.effects.iter().any(reads), "{:?}", session.effects);
     session.deliver(Message::Hours { to_ms: None, rows: Some(sample::service_levels()) });
@@ -102,7 +102,7 @@ fn wall_requests_statistics_without_rows_and_exits_on_escape() {
 
 #[test]
 fn wall_notice_expires_without_key_press() {
-    let mut session = wall((130, 40), sample::snapshot());
+    let mut session = wall_display_session((130, 40), sample::snapshot());
     session.deliver(Message::Notice("kyiv-1 did not respond; tried lviv-1".into()));
     for (seconds, stays) in [(59, true), (1, false)] {
         session.wait(Duration::from_secs(seconds));
@@ -114,7 +114,7 @@ fn wall_notice_expires_without_key_press() {
 fn wall_shows_alarms_once_and_omits_key_hints() {
     let mut answer = sample::snapshot();
     answer.cluster.as_mut().expect("a cluster").alarms[0].id = "queue-unserved:support".into();
-    let session = wall((200, 50), answer);
+    let session = wall_display_session((200, 50), answer);
     let text = session.text();
     assert!(!text.contains("NO AGENTS FOR") && !text.contains("write access"), "{text}");
 }

@@ -168,7 +168,7 @@ fn standard_terminal_shows_events_and_problems_of_large_centre() {
         queue
     }));
     for language in Language::ALL {
-        language.within(|| {
+        language.scope(|| {
             let mut session = Session::new(APPEARANCE, (80, 24));
             session.deliver_snapshot(answer.clone());
             session.deliver(events_message());
@@ -198,7 +198,7 @@ fn wallboard_shows_links_between_all_sites() {
     let mut session = Session::with_sample();
     let lines = "network, 1s ago: dnipro × lviv, kyiv × lviv, dnipro – 2ms – kyiv";
     assert!(session.shows(lines), "{}", session.text());
-    let mut answer = sample::draining();
+    let mut answer = sample::draining_snapshot();
     session.deliver_snapshot(answer.clone());
     let lines = "network, 1s ago: dnipro – 5ms – lviv, dnipro – 2ms – kyiv, kyiv – 1ms – lviv";
     assert!(session.shows(lines), "{}", session.text());
@@ -212,7 +212,7 @@ fn wallboard_shows_links_between_all_sites() {
 
 #[test]
 fn broken_link_is_visible_at_every_screen_size() {
-    let mut answer = sample::draining();
+    let mut answer = sample::draining_snapshot();
     let cluster = answer.cluster.as_mut().expect("a cluster");
     (cluster.sites[2].state, cluster.sites[2].drain) = (cluster.sites[1].state, None);
     for size in [(40, 10), (80, 24), (130, 40), (200, 50)] {
@@ -253,7 +253,7 @@ fn many_links_are_summarised_in_few_rows() {
 
 #[test]
 fn healthy_links_take_no_rows_from_sites() {
-    let mut answer = sample::draining();
+    let mut answer = sample::draining_snapshot();
     let cluster = answer.cluster.as_mut().expect("a cluster");
     let (site, node) = (cluster.sites[0].clone(), cluster.nodes[0].clone());
     let names = ["dnipro", "kharkiv", "kyiv", "lviv", "odesa"];
@@ -274,12 +274,12 @@ fn healthy_links_take_no_rows_from_sites() {
     cluster.lines = ends.filter(|(from, to)| from != to).map(line).collect();
     let mut session = Session::new(APPEARANCE, (80, 24));
     session.deliver_snapshot(answer.clone());
-    let cities = |session: &Session| {
+    let site_names = |session: &Session| {
         let text = session.text();
         let rows = text.lines().skip_while(|line| !line.starts_with("2 SITE")).skip(1);
         rows.take_while(|line| line.contains(" active ")).count()
     };
-    assert_eq!(cities(&session), 5, "{}", session.text());
+    assert_eq!(site_names(&session), 5, "{}", session.text());
     // A broken link is still shown, and the rest are counted.
     answer.cluster.as_mut().expect("a cluster").lines[0].round_trip_us = None;
     session.deliver_snapshot(answer);

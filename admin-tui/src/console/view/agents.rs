@@ -12,7 +12,8 @@ use crate::console::theme::Tone;
 use crate::labels::NotReady;
 use crate::output::{AgentMetrics, duration};
 
-/// The columns. Sorting is done by the node; see [`crate::console::subscription`].
+/// The columns of the agent list. Sorting is done by the node; see
+/// [`crate::console::subscription`].
 const COLUMNS: Columns = [&columns(0), &columns(EXTRA_WIDTH)];
 
 const fn columns(more: u16) -> [Column; 10] {

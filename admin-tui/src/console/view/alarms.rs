@@ -37,7 +37,7 @@ const SPEC: ListSpec<stored::Alarm> = ListSpec {
     search_text: |alarm| {
         let who = alarm.acknowledged_by.as_deref().unwrap_or_default();
         let note = alarm.note.as_deref().unwrap_or_default();
-        format!("{} {} {} {who} {note}", alarm.id, alarm.text, received(&alarm.text))
+        format!("{} {} {} {who} {note}", alarm.id, alarm.text, localise_received(&alarm.text))
     },
     sortable_columns: &[1, 2, 3, 4],
     sort_key: |alarm, column| match column {
@@ -50,7 +50,7 @@ const SPEC: ListSpec<stored::Alarm> = ListSpec {
 };
 
 /// Returns all alarms: critical first, then newest first, with shelved alarms last.
-pub(super) fn worst_first(dashboard: &Dashboard) -> Vec<&stored::Alarm> {
+pub(super) fn alarms_by_severity(dashboard: &Dashboard) -> Vec<&stored::Alarm> {
     let mut alarms: Vec<_> = dashboard.alarms.iter().collect();
     alarms.sort_by_key(|alarm| {
         (alarm.shelved_until_ms.is_some(), !alarm.critical, Reverse(alarm.since_ms))
@@ -66,10 +66,11 @@ pub(super) fn alarm_text<'a>(
 ) -> Cow<'a, str> {
     let with_number = service_level_text(dashboard, alarm, width)
         .or_else(|| unserved_text(dashboard, alarm, width));
-    with_number.map_or_else(|| received(&alarm.text), Cow::Owned)
+    with_number.map_or_else(|| localise_received(&alarm.text), Cow::Owned)
 }
 
-/// Like `words`, but adds the age of a site loss if it fits. For views without an age column.
+/// Returns an alarm's text, adding the age of a site loss if it fits in `width`. For views without
+/// an age column.
 pub(super) fn text_with_age<'a>(
     model: &Model,
     dashboard: &Dashboard,
@@ -154,7 +155,7 @@ pub(super) fn listing<'a>(
     let appearance = model.appearance;
     // Approximate width of the column.
     let width = model.size.0 / 2;
-    let mut listing = SPEC.list(worst_first(dashboard), place, move |alarm| {
+    let mut listing = SPEC.build_listing(alarms_by_severity(dashboard), place, move |alarm| {
         let tone = match (alarm.shelved_until_ms, alarm.critical) {
             (Some(_), _) => Tone::Dim,
             (None, true) => Tone::Critical,

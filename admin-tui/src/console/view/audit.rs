@@ -11,7 +11,8 @@ use crate::console::theme::Tone;
 use crate::output::time;
 use crate::reconcile::FieldChange;
 
-/// Returns the id shared by all commands of the action, or else its log position.
+/// Returns an audit row's id: the id shared by all commands of its action, or else its log
+/// position.
 pub(super) fn id(entry: &AuditRow) -> String {
     entry.action_id().map_or_else(|| format!("{}.{}", entry.index, entry.ordinal), str::to_owned)
 }
@@ -100,7 +101,7 @@ const SPEC: ListSpec<AuditRow> = ListSpec {
 };
 
 pub(super) fn listing<'a>(entries: &'a [AuditRow], place: &ListState) -> Listing<'a> {
-    SPEC.list(entries, place, |entry| {
+    SPEC.build_listing(entries, place, |entry| {
         vec![
             cell(time(entry.at_ms)),
             cell(&entry.principal),

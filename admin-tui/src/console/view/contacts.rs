@@ -1,7 +1,7 @@
 //! A queue's waiting contacts in queue order, each with the reason it is waiting.
 
 use api::explain_contact_response::Exclusion;
-use language::{fixed, tr};
+use language::{localise_static, tr};
 use proto::api::v1 as api;
 
 use super::local_list::{Columns, EXTRA_WIDTH, NO_MATCH, localised_columns};
@@ -43,10 +43,10 @@ const RULES_BY_RELEVANCE: [&str; 11] = [
     "cooling-down",
     "not-ready",
 ];
-/// Rules that never exclude an available agent of the queue.
+/// The routing exclusion rules that never apply to an available agent of the queue.
 const UNAVAILABILITY_RULES: [&str; 5] =
     ["offline", "unreachable", "not-ready", "busy", "queue-not-served"];
-/// Maximum number of reasons shown.
+/// The maximum number of reasons shown for why a contact is waiting.
 pub(super) const REASONS_MAX: usize = 3;
 
 /// Returns the site whose agents `rule` excludes, or `None` unless the rule concerns the loss of
@@ -71,25 +71,27 @@ fn excluded_site<'a>(rule: &str, sites: &'a [SiteRow]) -> Option<&'a str> {
 ///
 /// Returns `None` if no agent is available, or if there are several candidate reasons, since the
 /// node does not say which agents each applies to.
-fn available_exclusion(excluded: &[Exclusion], free: u32) -> Option<&Exclusion> {
+fn available_exclusion(excluded: &[Exclusion], available_agents: u32) -> Option<&Exclusion> {
     let mut others =
         excluded.iter().filter(|other| !UNAVAILABILITY_RULES.contains(&other.rule.as_str()));
     match (others.next(), others.next()) {
-        (Some(only), None) if free > 0 && RULES_BY_RELEVANCE.contains(&only.rule.as_str()) => {
+        (Some(only), None)
+            if available_agents > 0 && RULES_BY_RELEVANCE.contains(&only.rule.as_str()) =>
+        {
             Some(only)
         }
         _ => None,
     }
 }
 
-/// Formats up to `reasons` reasons why a contact is waiting. The reason that excludes the queue's
-/// `free` agents comes first, then the most informative ones.
+/// Formats up to `max_reasons` reasons why a contact is waiting. The reason that excludes the
+/// queue's available agents comes first, then the most informative ones.
 pub(super) fn why(
     stage: &str,
     excluded: &[Exclusion],
     sites: &[SiteRow],
-    free: u32,
-    reasons: usize,
+    available_agents: u32,
+    max_reasons: usize,
 ) -> String {
     if stage == "stranded" {
         return stranded_text();
@@ -100,7 +102,7 @@ pub(super) fn why(
     let described = RULES_BY_RELEVANCE
         .iter()
         .flat_map(|rule| excluded.iter().filter(move |excluded| excluded.rule == *rule));
-    let of_free = available_exclusion(excluded, free);
+    let of_free = available_exclusion(excluded, available_agents);
     let described =
         of_free.into_iter().chain(described.filter(|excluded| Some(*excluded) != of_free));
     let describe = |(at, excluded): (usize, &Exclusion)| {
@@ -112,21 +114,21 @@ pub(super) fn why(
         let why = labels::short_rule(rule, about);
         match at {
             0 if of_free.is_some() => {
-                tr!("console-wait-reason-available", agents = free.min(*agents), why)
+                tr!("console-wait-reason-available", agents = available_agents.min(*agents), why)
             }
             0 => format_excluded_count(*agents, &why),
             _ => tr!("console-wait-reason-count", agents, why),
         }
     };
-    let described: Vec<_> = described.take(reasons).enumerate().map(describe).collect();
+    let described: Vec<_> = described.take(max_reasons).enumerate().map(describe).collect();
     match described.is_empty() {
         true => no_agents_text(),
         false => described.join(", "),
     }
 }
 
-/// Returns every reason that [`why`] can produce, keyed by the node's rule name. The texts omit the
-/// skill, agent or site unless the console itself adds it.
+/// Returns every possible text for why a contact is waiting, keyed by the node's exclusion rule
+/// name. The texts omit the skill, agent or site unless the console itself adds it.
 pub(crate) fn reasons(sites: &[SiteRow]) -> Vec<(&'static str, String)> {
     let rule = |rule| {
         let why = labels::short_rule(rule, excluded_site(rule, sites).unwrap_or_default());
@@ -170,7 +172,7 @@ pub(super) fn listing<'a>(
             vec![
                 cell(row.place.to_string()),
                 cell(&contact.id),
-                cell(fixed(labels::channel(contact.channel()))),
+                cell(localise_static(labels::channel(contact.channel()))),
                 cell(contact.priority.to_string()),
                 cell(duration(now_ms.saturating_sub(contact.arrived_ms))),
                 cell((contact.step + 1).to_string()),

@@ -2,16 +2,17 @@
 
 use std::borrow::Cow;
 
-use language::{fixed, tr};
+use language::{localise_static, tr};
 use ratatui::layout::Rect;
 
-use super::page::wrapped;
+use super::page::wrap_line;
 use crate::cli::shell_line;
 use crate::console::canvas::Canvas;
 use crate::console::model::{CommandPrompt, Model, PromptAnswer};
 use crate::console::theme::Tone;
 
-/// Lines other than the plan and prompt: the command, a rule, the input and the key hints.
+/// The dialog's lines other than the plan and prompt: the command, a separator, the input and the
+/// key hints.
 const CHROME_LINES: u16 = 4;
 
 /// The dialog's wrapped text.
@@ -25,7 +26,7 @@ struct DialogContents<'a> {
 impl<'a> DialogContents<'a> {
     fn new((width, height): (u16, u16), question: &'a CommandPrompt) -> Self {
         let fitting = |text: &'a str| -> Vec<Cow<'a, str>> {
-            let wrap = |line| wrapped(Cow::Borrowed(line), usize::from(width - 1), Tone::Plain);
+            let wrap = |line| wrap_line(Cow::Borrowed(line), usize::from(width - 1), Tone::Plain);
             text.lines().flat_map(wrap).map(|(line, _)| line).collect()
         };
         let (plan, mut question) = (fitting(&question.text), fitting(&question.question));
@@ -44,8 +45,8 @@ impl<'a> DialogContents<'a> {
 }
 
 /// Returns the maximum scroll offset of the plan.
-pub(crate) fn scroll_max(size: (u16, u16), question: &CommandPrompt) -> usize {
-    let DialogContents { plan, plan_height, .. } = DialogContents::new(size, question);
+pub(crate) fn scroll_max(size: (u16, u16), prompt: &CommandPrompt) -> usize {
+    let DialogContents { plan, plan_height, .. } = DialogContents::new(size, prompt);
     plan.len() - usize::from(plan_height)
 }
 
@@ -66,18 +67,18 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, question: &CommandPro
     for (at, line) in (1..=plan_height).zip(&plan[from..]) {
         // The first word of a precondition says whether it holds.
         let tone = match line.trim_start().split("  ").next() {
-            Some(word) if word == fixed("NO") => Tone::Critical,
-            Some(word) if word == fixed("ok") => Tone::Good,
+            Some(word) if word == localise_static("NO") => Tone::Critical,
+            Some(word) if word == localise_static("ok") => Tone::Good,
             _ => Tone::Plain,
         };
         window.text(1, at, width - 1, line, tone);
     }
     let below = plan.len() - from - usize::from(plan_height);
-    window.rule(plan_height + 1);
+    window.draw_rule(plan_height + 1);
     if below > 0 || from > 0 {
         let more = tr!("console-dialog-scroll", from, below);
         let more = format!(" {more} ");
-        window.text_right(0, plan_height + 1, width, &more, Tone::Key);
+        window.draw_text_right(0, plan_height + 1, width, &more, Tone::Key);
     }
     for (at, line) in (plan_height + 2..).zip(&prompt_lines) {
         window.text(1, at, width - 1, line, Tone::Title);
@@ -94,12 +95,12 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, question: &CommandPro
             false
         }
         PromptAnswer::Text(typing) => {
-            field.input_line(0, "> ", typing.before_cursor(), typing.text());
+            field.draw_input_line(0, "> ", typing.before_cursor(), typing.text());
             true
         }
         PromptAnswer::Secret(typing) => {
             let hidden = |text: &str| "*".repeat(text.chars().count());
-            field.input_line(0, "> ", &hidden(typing.before_cursor()), &hidden(typing.text()));
+            field.draw_input_line(0, "> ", &hidden(typing.before_cursor()), &hidden(typing.text()));
             true
         }
     };
@@ -118,7 +119,10 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, question: &CommandPro
     };
     let mut x = 1;
     for (key, label) in keys {
-        x = window.spans(x, tall - 1, &[(key, Tone::Key), (" ", Tone::Dim), (label, Tone::Dim)])
-            + 3;
+        x = window.draw_spans(
+            x,
+            tall - 1,
+            &[(key, Tone::Key), (" ", Tone::Dim), (label, Tone::Dim)],
+        ) + 3;
     }
 }

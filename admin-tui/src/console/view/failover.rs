@@ -3,10 +3,10 @@
 mod drain;
 
 use client::labels::drilled_site;
-use language::{fixed, received, tr};
+use language::{localise_static, received, tr};
 use ratatui::layout::Rect;
 
-use super::layout::body;
+use super::layout::body_area;
 use super::local_list::{Columns, EXTRA_WIDTH, localised_columns};
 use crate::cli::{OFFER_GOALS_MS, detection_goal_ms};
 use crate::console::backlog::BacklogState;
@@ -21,7 +21,7 @@ use crate::console::list::{
 use crate::console::model::Model;
 use crate::console::theme::{Appearance, Tone};
 use crate::console::views::View;
-use crate::output::{QueueCounters, duration, percent, plain, time};
+use crate::output::{QueueCounters, duration, percent, sanitise, time};
 
 const COLUMNS: Columns = [&columns(0), &columns(EXTRA_WIDTH)];
 
@@ -105,7 +105,8 @@ impl Phase {
     }
 }
 
-/// Returns the phases reached so far in chronological order, followed by the pending ones.
+/// Returns a failover's phases: those reached so far in chronological order, followed by the
+/// pending ones.
 fn phases(model: &Model, dashboard: &Dashboard, progress: &FailoverProgress) -> Vec<Phase> {
     if let View::Failover(Loss::Drain(_)) = model.view() {
         return drain::phases(dashboard, progress, dashboard.now_ms(model.now));
@@ -218,7 +219,7 @@ fn backlog_phase(
     let what = tr!("console-phase-backlog-cleared");
     let phase = |at_ms, remark: &str| Phase::new(progress, "served", at_ms, what, remark);
     Some(match served {
-        BacklogState::At(at_ms) => phase(Some(at_ms), tr!("console-phase-bound-console")),
+        BacklogState::ClearedAt(at_ms) => phase(Some(at_ms), tr!("console-phase-bound-console")),
         BacklogState::ClearedEarlier(Some(at_ms)) => {
             phase(Some(at_ms), tr!("console-phase-bound-nodes"))
         }
@@ -260,7 +261,7 @@ fn drill_end_phase(progress: &FailoverProgress, now_ms: u64) -> Option<Phase> {
     let phase = |at_ms, remark: &str| Phase::new(progress, "over", at_ms, what, remark);
     Some(match &drill.aborted {
         Some(aborted) => {
-            let (by, why) = (&aborted.by, received(&aborted.why));
+            let (by, why) = (&aborted.by, localise_received(&aborted.why));
             let remark = tr!("console-phase-aborted", by, why);
             Phase { tone: Tone::Warning, ..phase(Some(aborted.at_ms), &remark) }
         }
@@ -341,7 +342,7 @@ pub(super) fn listing<'a>(
 }
 
 /// Returns the view of the object that a phase refers to.
-pub(super) fn object(model: &Model, id: &str) -> Option<View> {
+pub(super) fn related_view(model: &Model, id: &str) -> Option<View> {
     let progress = model.page.failover.as_ref()?;
     match id {
         "leader" => Some(View::for_object("node", &progress.leader.as_ref()?.node.to_string())),
@@ -365,16 +366,16 @@ pub(super) fn name(model: &Model, id: &str) -> Option<String> {
     Some(format!("{}: {description}, {elapsed}", model.view().title()))
 }
 
-/// Returns the phases as a Markdown table without key hints, or `None` if they are not loaded yet.
-/// This is useful because the cluster keeps reports only for drills.
+/// Returns the failover's phases as a Markdown table without key hints, or `None` if they are not
+/// loaded yet. This is useful because the cluster keeps reports only for drills.
 pub(crate) fn phases_text(model: &Model) -> Option<String> {
     let all = phases(model, model.dashboard()?, model.page.failover.as_ref()?);
-    let headings = ["PHASE", "AFTER", "TIME", "REMARKS"].map(fixed).join(" | ");
+    let headings = ["PHASE", "AFTER", "TIME", "REMARKS"].map(localise_static).join(" | ");
     let title = model.view().title();
     let mut text = format!("# {title}\n\n| {headings} |\n|---|---|---|---|\n");
     for Phase { description, at_ms, elapsed, remark, .. } in &all {
         let at = at_ms.map(time).unwrap_or_default();
-        text += &plain(&format!("| {description} | {elapsed} | {at} | {remark} |"));
+        text += &sanitise(&format!("| {description} | {elapsed} | {at} | {remark} |"));
         text.push('\n');
     }
     Some(text)
@@ -414,7 +415,7 @@ fn area_below(area: Rect) -> Rect {
 
 /// Returns the screen area of the phase list.
 pub(super) fn list_area(size: (u16, u16)) -> Rect {
-    area_below(body(size))
+    area_below(body_area(size))
 }
 
 pub(super) fn draw(
@@ -445,7 +446,7 @@ pub(super) fn draw(
     list::draw(&mut canvas.clipped(area_below(area)), listing, place);
 }
 
-/// Returns a one-line summary of the current state.
+/// Returns a one-line summary of the failover's current state, with its colour tone.
 fn state(model: &Model, dashboard: &Dashboard, progress: &FailoverProgress) -> (String, Tone) {
     let site = &progress.site;
     let now_ms = dashboard.now_ms(model.now);
@@ -454,7 +455,8 @@ fn state(model: &Model, dashboard: &Dashboard, progress: &FailoverProgress) -> (
         if let (View::Failover(Loss::Drain(_)), Some(row)) = (model.view(), row) {
             return drain::state(row);
         }
-        let state = row.map_or_else(|| fixed("unknown").to_owned(), |row| row.state_text());
+        let state =
+            row.map_or_else(|| localise_static("unknown").to_owned(), |row| row.state_text());
         let elapsed = duration(now_ms.saturating_sub(progress.began_ms) / 1_000 * 1_000);
         return match progress.active_ms {
             Some(at) => {
@@ -471,7 +473,8 @@ fn state(model: &Model, dashboard: &Dashboard, progress: &FailoverProgress) -> (
         return match progress.deviations.as_slice() {
             [] => (tr!("console-drill-finished").into(), Tone::Good),
             all => {
-                let localised: Vec<_> = all.iter().map(|deviation| received(deviation)).collect();
+                let localised: Vec<_> =
+                    all.iter().map(|deviation| localise_received(deviation)).collect();
                 let line = tr!(
                     "console-drill-finished-deviations",
                     count = all.len(),

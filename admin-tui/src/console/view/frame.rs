@@ -10,14 +10,16 @@
 
 use std::time::Duration;
 
-use language::{fixed, received, tr};
+use language::{localise_static, received, tr};
 use ratatui::layout::Rect;
 use unicode_width::UnicodeWidthStr;
 
-use super::layout::{BREADCRUMB_HEIGHT_MIN, HEIGHT_MIN, WIDTH_MIN, body, is_too_small, top};
+use super::layout::{
+    BREADCRUMB_HEIGHT_MIN, HEIGHT_MIN, WIDTH_MIN, body_area, header_height, is_too_small,
+};
 use super::{alarms, dialog, failover, listing, page, timeline, wall_display, wallboard};
 use crate::cli::{UNSERVED_PREFIX, quorum_shortfall, shell_join};
-use crate::console::actions::{KeyAction, On, bindings_for};
+use crate::console::actions::{BindingScope, KeyAction, bindings_for};
 use crate::console::canvas::Canvas;
 use crate::console::completion;
 use crate::console::dashboard::Dashboard;
@@ -51,7 +53,7 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, model: &Model) {
         canvas.text(0, 1, width, tr!("console-too-small-hint"), Tone::Plain);
         return;
     }
-    let top = top(height);
+    let top = header_height(height);
     let mut has_breadcrumbs = true;
     match model.dashboard() {
         Some(dashboard) => {
@@ -66,7 +68,7 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, model: &Model) {
                 canvas.text(0, 1, width, &format!(" {banner}"), Tone::Banner);
                 canvas.paint_row(1, Tone::Banner);
             }
-            let mut part = canvas.clipped(body((width, height)));
+            let mut part = canvas.clipped(body_area((width, height)));
             part.stale = dashboard.is_stale(model.now) || model.overdue_age().is_some();
             draw_view(&mut part, model, dashboard);
         }
@@ -84,15 +86,15 @@ fn draw_startup(canvas: &mut Canvas<'_>, model: &Model) {
     let label = match &model.outage {
         None => tr!("console-connecting").to_owned(),
         Some(FeedOutage { reason, access_denied: true, .. }) => {
-            tr!("console-permission-denied", why = received(reason))
+            tr!("console-permission-denied", why = localise_received(reason))
         }
         Some(FeedOutage { since, reason, .. }) => {
             let for_ms = model.now.saturating_sub(*since).as_millis() as u64;
-            let (time, reason) = (duration(for_ms), received(reason));
+            let (time, reason) = (duration(for_ms), localise_received(reason));
             tr!("console-no-response", time, why = reason)
         }
     };
-    let mut lines = page::wrapped(label.into(), width.into(), Tone::Plain);
+    let mut lines = page::wrap_line(label.into(), width.into(), Tone::Plain);
     lines.push((tr!("console-retrying").into(), Tone::Dim));
     for (y, (line, tone)) in (2..).zip(&lines) {
         canvas.text(0, y, width, line, *tone);
@@ -146,7 +148,8 @@ fn draw_header(canvas: &mut Canvas<'_>, model: &Model, dashboard: &Dashboard) {
     let start = width.saturating_sub(taken);
     // Roles are ordered by privilege, so show the highest.
     let role = dashboard.viewer.roles().max();
-    let role = role.map_or_else(|| tr!("console-no-role"), |role| fixed(labels::role(role)));
+    let role =
+        role.map_or_else(|| tr!("console-no-role"), |role| localise_static(labels::role(role)));
     let (node, site) = (tr!("node-numbered", node = freshness.node), freshness.site.as_str());
     let place = format!("{node} {site}");
     let cluster = (freshness.cluster.as_str(), Tone::Title);
@@ -155,16 +158,16 @@ fn draw_header(canvas: &mut Canvas<'_>, model: &Model, dashboard: &Dashboard) {
     if is_narrow {
         // The end may be truncated, so the cluster and site come first.
         let rest = format!(" {site} {role} {node}");
-        left.spans(0, 0, &[cluster, (&rest, Tone::Plain)]);
+        left.draw_spans(0, 0, &[cluster, (&rest, Tone::Plain)]);
     } else {
-        let part = if width < ROLE_WIDTH_MIN { "" } else { fixed(freshness.part) };
+        let part = if width < ROLE_WIDTH_MIN { "" } else { localise_static(freshness.part) };
         let comma = if part.is_empty() { "" } else { ", " };
         let who = format!("{place}{comma}{part}");
         let viewer = format!("{} {role}", dashboard.viewer.principal);
         let dot = (" · ", Tone::Dim);
-        left.spans(0, 0, &[cluster, dot, (&who, Tone::Plain), dot, (&viewer, Tone::Plain)]);
+        left.draw_spans(0, 0, &[cluster, dot, (&who, Tone::Plain), dot, (&viewer, Tone::Plain)]);
     }
-    canvas.spans(start, 0, &[(&right, right_tone), (" · ", Tone::Dim), (&age, age_tone)]);
+    canvas.draw_spans(start, 0, &[(&right, right_tone), (" · ", Tone::Dim), (&age, age_tone)]);
 }
 
 /// Returns the banner's warnings, abbreviated if they do not fit. Empty if there are none.
@@ -195,17 +198,17 @@ fn banner(model: &Model, dashboard: &Dashboard) -> String {
     let freshness = &dashboard.freshness;
     let node = freshness.node;
     if let Some(reason) = &freshness.halted {
-        let reason = received(reason);
+        let reason = localise_received(reason);
         add_warning(
             tr!("console-banner-halted", node),
             tr!("console-banner-halted-detail", node, why = reason),
         );
     } else if let Some(FeedOutage { reason, access_denied: true, .. }) = &model.outage {
-        let more = tr!("console-banner-access-denied-detail", why = received(reason));
+        let more = tr!("console-banner-access-denied-detail", why = localise_received(reason));
         add_warning(tr!("console-banner-access-denied").into(), more);
     } else if let Some(FeedOutage { since, reason, .. }) = &model.outage {
         let for_ms = model.now.saturating_sub(*since).as_millis() as u64;
-        let (time, reason) = (duration(for_ms / 1_000 * 1_000), received(reason));
+        let (time, reason) = (duration(for_ms / 1_000 * 1_000), localise_received(reason));
         add_warning(
             tr!("console-banner-no-response").into(),
             tr!("console-banner-no-response-detail", time, why = reason),
@@ -254,11 +257,11 @@ fn draw_breadcrumbs(canvas: &mut Canvas<'_>, y: u16, model: &Model) {
     let crumb = format!(" {} ", canvas.appearance.symbols().breadcrumb);
     let titles: Vec<_> = model.breadcrumbs().iter().map(View::title).collect();
     let place = model.list_state();
-    let mut x = canvas.spans(0, y, &[(&titles.join(&crumb), Tone::Title)]);
+    let mut x = canvas.draw_spans(0, y, &[(&titles.join(&crumb), Tone::Title)]);
     if let Some(listing) = listing(model, model.view(), &place) {
         let all = listing.total;
         let is_gone = place.selected.is_some() && !place.is_selection_loaded(&listing);
-        let some = if is_gone { 0 } else { all.min(place.at + 1) };
+        let some = if is_gone { 0 } else { all.min(place.selected_index + 1) };
         let count = format!("  {}", tr!("console-count-of-total", some, all));
         x += canvas.text(x, y, canvas.area.width - x, &count, Tone::Dim);
     }
@@ -284,19 +287,19 @@ fn draw_breadcrumbs(canvas: &mut Canvas<'_>, y: u16, model: &Model) {
     }
 }
 
-/// Draws the marked-row count and the filter. Returns the next free column.
-fn draw_marks_and_filter(canvas: &mut Canvas<'_>, x: u16, y: u16, place: &ListState) -> u16 {
-    let marked = match place.marked.len() {
+/// Draws the number of multi-selected rows and the list's filter. Returns the next free column.
+fn draw_marks_and_filter(canvas: &mut Canvas<'_>, x: u16, y: u16, list_state: &ListState) -> u16 {
+    let marked = match list_state.marked.len() {
         0 => String::new(),
         // The next command applies to these rows only if the cursor is on one of them.
-        marked if place.is_done => format!("  {}", tr!("console-marked-earlier", marked)),
+        marked if list_state.is_done => format!("  {}", tr!("console-marked-earlier", marked)),
         marked => format!("  {}", tr!("console-marked-count", marked)),
     };
-    let filter = match place.filter.as_str() {
+    let filter = match list_state.filter.as_str() {
         "" => String::new(),
         filter => format!("  /{filter}"),
     };
-    canvas.spans(x, y, &[(&marked, Tone::Key), (&filter, Tone::Warning)])
+    canvas.draw_spans(x, y, &[(&marked, Tone::Key), (&filter, Tone::Warning)])
 }
 
 /// Returns a label saying that the queue is closed and when it reopens. Empty if the queue is open.
@@ -313,14 +316,14 @@ fn closed_label(model: &Model, dashboard: &Dashboard, queue: &str) -> String {
     format!("  {label}")
 }
 
-/// Draws the input line, notice or key hints. `has_way` is set if the breadcrumb line already shows
-/// the marks and filter.
+/// Draws the bottom line: the input, a notice or key hints. `has_breadcrumbs` is set if the
+/// breadcrumb line already shows the multi-selection count and the filter.
 fn draw_bottom(canvas: &mut Canvas<'_>, model: &Model, has_breadcrumbs: bool) {
     let Rect { width, height, .. } = canvas.area;
     let y = height - 1;
     match (&model.input, &model.notice) {
         (Some(InputLine::Filter(typing)), _) => {
-            canvas.input_line(y, "/", typing.before_cursor(), typing.text())
+            canvas.draw_input_line(y, "/", typing.before_cursor(), typing.text())
         }
         (Some(InputLine::Command(typing, _)), notice) => {
             let own = console_command(typing.before_cursor());
@@ -337,14 +340,14 @@ fn draw_bottom(canvas: &mut Canvas<'_>, model: &Model, has_breadcrumbs: bool) {
             let area = Rect { y: canvas.area.y + above, height: lines, ..canvas.area };
             canvas.clipped(area).clear();
             for (name, about) in &found {
-                let end = canvas.spans(1, above, &[(name, Tone::Key), ("  ", Tone::Plain)]);
+                let end = canvas.draw_spans(1, above, &[(name, Tone::Key), ("  ", Tone::Plain)]);
                 canvas.text(end.max(20), above, width, about, Tone::Dim);
                 above += 1;
             }
             if let Some(notice) = notice {
                 canvas.text(0, above, width, &notice.text, Tone::Warning);
             }
-            canvas.input_line(y, ":", typing.before_cursor(), typing.text());
+            canvas.draw_input_line(y, ":", typing.before_cursor(), typing.text());
         }
         (None, Some(notice)) => {
             let tone = match notice.severity {
@@ -359,7 +362,7 @@ fn draw_bottom(canvas: &mut Canvas<'_>, model: &Model, has_breadcrumbs: bool) {
             if notice.has_details {
                 let label =
                     [("v", Tone::Key), (" ", Tone::Dim), (tr!("console-show-full"), Tone::Dim)];
-                end = canvas.spans(end + 2, y, &label);
+                end = canvas.draw_spans(end + 2, y, &label);
             }
             if end + 2 <= fixed_hints_column(model) {
                 draw_fixed_hints(canvas, y, model);
@@ -378,7 +381,7 @@ fn draw_bottom(canvas: &mut Canvas<'_>, model: &Model, has_breadcrumbs: bool) {
                 tasks => {
                     let label = tr!("console-tasks-running", count = tasks.len());
                     let parts = [(&*label, Tone::Good), (" ", Tone::Dim), ("6", Tone::Key)];
-                    canvas.spans(0, y, &parts) + 2
+                    canvas.draw_spans(0, y, &parts) + 2
                 }
             };
             if !has_breadcrumbs {
@@ -398,14 +401,14 @@ fn fixed_hints(model: &Model) -> Vec<(&'static str, String)> {
             Some(("Esc", tr!("console-clear-filter").to_owned()))
         }
         None if is_narrow => None,
-        None => Some(("q", fixed("quit").to_owned())),
+        None => Some(("q", localise_static("quit").to_owned())),
         Some(view) => {
             let title =
                 Some(view.title()).filter(|title| !is_narrow && title.width() <= BACK_LABEL_MAX);
-            Some(("Esc", title.unwrap_or_else(|| fixed("back").to_owned())))
+            Some(("Esc", title.unwrap_or_else(|| localise_static("back").to_owned())))
         }
     };
-    back.into_iter().chain([("?", fixed("help").to_owned())]).collect()
+    back.into_iter().chain([("?", localise_static("help").to_owned())]).collect()
 }
 
 /// Returns the column at which the always-visible hints start.
@@ -419,7 +422,7 @@ fn fixed_hints_column(model: &Model) -> u16 {
 fn draw_fixed_hints(canvas: &mut Canvas<'_>, y: u16, model: &Model) {
     let mut x = fixed_hints_column(model);
     for (key, name) in fixed_hints(model) {
-        x = canvas.spans(x, y, &[(key, Tone::Key), (" ", Tone::Dim), (&name, Tone::Dim)]) + 2;
+        x = canvas.draw_spans(x, y, &[(key, Tone::Key), (" ", Tone::Dim), (&name, Tone::Dim)]) + 2;
     }
 }
 
@@ -443,7 +446,12 @@ fn draw_hints(canvas: &mut Canvas<'_>, mut x: u16, y: u16, model: &Model) {
             KeyAction::InjectFault(_) => is_first,
             _ => true,
         })
-        .partition(|action| !matches!(action.on, On::Anywhere | On::Lists | On::SortableLists));
+        .partition(|action| {
+            !matches!(
+                action.on,
+                BindingScope::Anywhere | BindingScope::Lists | BindingScope::SortableLists
+            )
+        });
     let end = fixed_hints_column(model);
     let is_last = |does: KeyAction| match does {
         KeyAction::Help | KeyAction::Back => true,
@@ -462,6 +470,6 @@ fn draw_hints(canvas: &mut Canvas<'_>, mut x: u16, y: u16, model: &Model) {
         if !fits(&name) {
             break;
         }
-        x = canvas.spans(x, y, &[(&key, Tone::Key), (&name, Tone::Dim)]);
+        x = canvas.draw_spans(x, y, &[(&key, Tone::Key), (&name, Tone::Dim)]);
     }
 }

@@ -1,10 +1,10 @@
 //! The help view, generated from the key and command tables. It lists the keys of the originating
 //! view and row first, then all other keys and commands.
 
-use language::{fixed, tr};
+use language::{localise_static, tr};
 
-use super::{name, wallboard};
-use crate::console::actions::{KeyBinding, On, bindings_for};
+use super::{display_name, wallboard};
+use crate::console::actions::{BindingScope, KeyBinding, bindings_for};
 use crate::console::bindings::BINDINGS;
 use crate::console::canvas::StyledLine;
 use crate::console::key::KeyPress;
@@ -29,7 +29,7 @@ fn origin_view(model: &Model) -> (View, Option<String>) {
         View::Timeline | View::Failover(_) => None,
         list => model.list_state_for(list).selected.map(|id| (list.clone(), id)),
     };
-    let row = row.map(|(list, id)| name(model, &list, &id).unwrap_or(id));
+    let row = row.map(|(list, id)| display_name(model, &list, &id).unwrap_or(id));
     (view, row.filter(|name| !name.is_empty()))
 }
 
@@ -46,8 +46,9 @@ fn binding_line(
 pub(super) fn lines(model: &Model) -> Vec<StyledLine<'static>> {
     let (view, row) = origin_view(model);
     let is_available = |action: &&KeyBinding| action.is_available(model);
-    let (everywhere, view_specific): (Vec<_>, Vec<_>) =
-        bindings_for(&view).filter(is_available).partition(|action| action.on == On::Anywhere);
+    let (everywhere, view_specific): (Vec<_>, Vec<_>) = bindings_for(&view)
+        .filter(is_available)
+        .partition(|action| action.on == BindingScope::Anywhere);
     let title = match &row {
         Some(row) => format!("{} {} {row}", view.title(), model.appearance.symbols().breadcrumb),
         None => view.title(),
@@ -63,13 +64,15 @@ pub(super) fn lines(model: &Model) -> Vec<StyledLine<'static>> {
     let mut last = String::new();
     for action in BINDINGS.iter().filter(is_available).filter(|action| !action.applies_to(&view)) {
         let title = match action.on {
-            On::Anywhere | On::Demo => tr!("console-help-global").to_owned(),
-            On::Lists | On::SortableLists => tr!("console-help-in-lists").to_owned(),
-            On::View(view) => tr!("console-help-in-view", view = fixed(view)),
-            On::Loss | On::Drill | On::Drain => {
-                tr!("console-help-in-view", view = fixed("failover"))
+            BindingScope::Anywhere | BindingScope::Demo => tr!("console-help-global").to_owned(),
+            BindingScope::Lists | BindingScope::SortableLists => {
+                tr!("console-help-in-lists").to_owned()
             }
-            On::Plan => tr!("console-help-in-plan").to_owned(),
+            BindingScope::View(view) => tr!("console-help-in-view", view = localise_static(view)),
+            BindingScope::Loss | BindingScope::Drill | BindingScope::Drain => {
+                tr!("console-help-in-view", view = localise_static("failover"))
+            }
+            BindingScope::Plan => tr!("console-help-in-plan").to_owned(),
         };
         if last != title {
             all.push(heading(&title));

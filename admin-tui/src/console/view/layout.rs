@@ -2,7 +2,7 @@
 
 use ratatui::layout::Rect;
 
-/// Minimum usable terminal size.
+/// The minimum usable terminal width, in cells.
 pub(super) const WIDTH_MIN: u16 = 40;
 pub(super) const HEIGHT_MIN: u16 = 10;
 /// Minimum height at which the breadcrumbs get their own line.
@@ -14,15 +14,15 @@ pub(crate) fn is_too_small((width, height): (u16, u16)) -> bool {
 }
 
 /// Returns the number of lines above the view.
-pub(super) fn top(height: u16) -> u16 {
+pub(super) fn header_height(height: u16) -> u16 {
     if height < BREADCRUMB_HEIGHT_MIN { 2 } else { 3 }
 }
 
 /// Returns the screen area of the view.
-pub(crate) fn body((width, height): (u16, u16)) -> Rect {
-    Rect { x: 0, y: top(height), width, height: body_height((width, height)) }
+pub(crate) fn body_area((width, height): (u16, u16)) -> Rect {
+    Rect { x: 0, y: header_height(height), width, height: body_height((width, height)) }
 }
 
 pub(crate) fn body_height((_, height): (u16, u16)) -> u16 {
-    height.saturating_sub(top(height) + 1)
+    height.saturating_sub(header_height(height) + 1)
 }

@@ -45,10 +45,10 @@ pub(super) fn elapsed_text(model: &Model, ms: u64) -> String {
     duration(if stays_open { round_for_display(ms) } else { ms })
 }
 
-/// A sort order not tied to a column: worst first.
+/// The pseudo column index that sorts a list by severity, worst first.
 pub(super) const WORST_FIRST: usize = usize::MAX;
 
-/// A sort key.
+/// The value by which a list row is sorted for a given column.
 #[derive(Clone, Debug)]
 pub(super) enum SortKey {
     Number(u64),
@@ -62,7 +62,7 @@ pub(super) struct ListSpec<T: 'static> {
     pub id: fn(&T) -> String,
     /// Text that the filter searches in addition to the cells.
     pub search_text: fn(&T) -> String,
-    /// The sortable columns.
+    /// The indices of the columns that the list can be sorted by.
     pub sortable_columns: &'static [usize],
     /// Returns a row's sort key for a column.
     pub sort_key: fn(&T, usize) -> SortKey,
@@ -71,28 +71,28 @@ pub(super) struct ListSpec<T: 'static> {
 impl<T> ListSpec<T> {
     /// Returns the matching rows, sorted. Without a filter, `cells` is called only for visible
     /// rows.
-    pub(super) fn list<'a>(
+    pub(super) fn build_listing<'a>(
         &self,
         items: impl IntoIterator<Item = &'a T>,
-        place: &ListState,
+        list_state: &ListState,
         cells: impl Fn(&'a T) -> Vec<Cell<'a>> + 'a,
     ) -> Listing<'a> {
-        let wanted: Vec<_> = place.filter.split_whitespace().map(SearchTerm::new).collect();
+        let wanted: Vec<_> = list_state.filter.split_whitespace().map(SearchTerm::new).collect();
         let is_wanted = |item: &'a T| {
             let mut text = (self.search_text)(item);
             cells(item).iter().for_each(|cell| text.extend(["\n", &*cell.text]));
             let text = fold(&text);
-            wanted.iter().all(|word| word.is_in(&text))
+            wanted.iter().all(|word| word.occurs_in(&text))
         };
         let matches = |item: &&'a T| wanted.is_empty() || is_wanted(item);
         let mut rows: Vec<&T> = items.into_iter().filter(matches).collect();
-        if place.sort_column > 0 {
-            rows.sort_by_cached_key(|item| match (self.sort_key)(item, place.sort_column) {
+        if list_state.sort_column > 0 {
+            rows.sort_by_cached_key(|item| match (self.sort_key)(item, list_state.sort_column) {
                 SortKey::Number(number) => (None, number),
                 SortKey::Text(text) => (Some(CollationKey::new(&text)), 0),
             });
         }
-        if place.descending {
+        if list_state.descending {
             rows.reverse();
         }
         Listing {
@@ -101,8 +101,8 @@ impl<T> ListSpec<T> {
             skipped: 0,
             total: rows.len(),
             row: Box::new(move |at| cells(rows[at])),
-            empty_text: if place.filter.is_empty() { self.empty_text } else { NO_MATCH },
-            order: (place.sort_column, place.descending),
+            empty_text: if list_state.filter.is_empty() { self.empty_text } else { NO_MATCH },
+            order: (list_state.sort_column, list_state.descending),
             sortable_columns: self.sortable_columns,
         }
     }

@@ -33,9 +33,9 @@ use crate::console::views::{View, WallboardRow};
 pub(crate) use dialog::scroll_max;
 pub(crate) use failover::{current_outage, phases_text, report_view};
 pub(crate) use frame::draw;
-use layout::body;
+use layout::body_area;
 pub(crate) use layout::{body_height, is_too_small};
-pub(crate) use page::{page_lines, page_text};
+pub(crate) use page::{page_line_count, page_text};
 pub(crate) use queues::{has_waiting, worst as worst_queue};
 pub(crate) use timeline::{cell_at, chart_width, moment};
 pub(crate) use wallboard::{
@@ -43,31 +43,37 @@ pub(crate) use wallboard::{
 };
 
 /// Returns a view's list, or `None` if the view is not a list or no snapshot has arrived.
-pub(crate) fn listing<'a>(model: &'a Model, view: &View, place: &ListState) -> Option<Listing<'a>> {
+pub(crate) fn listing<'a>(
+    model: &'a Model,
+    view: &View,
+    list_state: &ListState,
+) -> Option<Listing<'a>> {
     let dashboard = model.dashboard()?;
     let needs_rows = matches!(view, View::Agents | View::Contacts(_) | View::Operations);
     if needs_rows && !model.has_rows(dashboard) {
-        return Some(Listing::empty(place));
+        return Some(Listing::empty(list_state));
     }
     Some(match view {
-        View::Sites => sites::listing(model, dashboard, place),
-        View::Queues => queues::listing(model, dashboard, place, model.size.0),
-        View::Contacts(_) => contacts::listing(model, dashboard, place),
-        View::Agents => agents::listing(model, dashboard, place),
-        View::Nodes => nodes::listing(dashboard, place),
-        View::Operations => operations::listing(model, place),
-        View::Alarms => alarms::listing(model, dashboard, place),
+        View::Sites => sites::listing(model, dashboard, list_state),
+        View::Queues => queues::listing(model, dashboard, list_state, model.size.0),
+        View::Contacts(_) => contacts::listing(model, dashboard, list_state),
+        View::Agents => agents::listing(model, dashboard, list_state),
+        View::Nodes => nodes::listing(dashboard, list_state),
+        View::Operations => operations::listing(model, list_state),
+        View::Alarms => alarms::listing(model, dashboard, list_state),
         View::Audit => match &model.audit_log {
-            Some(entries) => audit::listing(entries, place),
-            None => Listing::empty(place),
+            Some(entries) => audit::listing(entries, list_state),
+            None => Listing::empty(list_state),
         },
-        View::Timeline => timeline::listing(model, place),
+        View::Timeline => timeline::listing(model, list_state),
         View::Found(line) => match model.search.as_ref().filter(|it| it.line == *line) {
-            Some(SearchResults { found: Some(found), .. }) => search_results::listing(found, place),
-            Some(_) => Listing { empty_text: "no data from nodes", ..Listing::empty(place) },
-            None => Listing::empty(place),
+            Some(SearchResults { found: Some(found), .. }) => {
+                search_results::listing(found, list_state)
+            }
+            Some(_) => Listing { empty_text: "no data from nodes", ..Listing::empty(list_state) },
+            None => Listing::empty(list_state),
         },
-        View::Failover(_) => failover::listing(model, dashboard, place),
+        View::Failover(_) => failover::listing(model, dashboard, list_state),
         View::Wallboard | View::WallDisplay => return None,
         View::Help | View::Page(_) | View::Outcome(_) => return None,
     })
@@ -88,7 +94,7 @@ pub(crate) fn list_area(model: &Model) -> Rect {
         View::Timeline => timeline::list_area(model.size),
         View::Failover(_) => failover::list_area(model.size),
         View::Alarms => alarms::list_area(model.size),
-        _ => body(model.size),
+        _ => body_area(model.size),
     }
 }
 
@@ -99,19 +105,19 @@ pub(crate) fn detail_view(model: &Model, view: &View, id: &str) -> Option<View> 
     Some(match view {
         View::Sites => page(&["site", "show", id]),
         View::Queues => View::Contacts(id.into()),
-        View::Contacts(_) => View::of_contact(id),
+        View::Contacts(_) => View::for_contact(id),
         View::Agents => page(&["agent", "show", id]),
         View::Nodes => page(&["node", "show", id]),
         View::Operations => {
             let operation = model.operations.iter().find(|operation| operation.id() == id)?;
-            match operation.drill() {
+            match operation.drill_id() {
                 Some(drill) => View::Failover(Loss::Drill(drill)),
                 None => View::Page(vec![operation.details_command.clone()?]),
             }
         }
         View::Alarms => match failover::loss_of_alarm(model.dashboard()?, id) {
             Some(loss) => View::Failover(loss),
-            None => View::of_alarm(id)?,
+            None => View::for_alarm(id)?,
         },
         View::Audit => {
             let entry = model.audit_log.iter().flatten().find(|entry| audit::id(entry) == id)?;
@@ -119,14 +125,14 @@ pub(crate) fn detail_view(model: &Model, view: &View, id: &str) -> Option<View> 
         }
         View::Timeline => timeline::object(model, id)?,
         View::Found(_) => search_results::object(model, id)?,
-        View::Failover(_) => failover::object(model, id)?,
+        View::Failover(_) => failover::related_view(model, id)?,
         View::Wallboard => wallboard::object(model, id)?,
         View::WallDisplay | View::Help | View::Page(_) | View::Outcome(_) => return None,
     })
 }
 
 /// Returns the display name of a row with a console-internal id, or `None` if the id is the name.
-fn name(model: &Model, view: &View, id: &str) -> Option<String> {
+fn display_name(model: &Model, view: &View, id: &str) -> Option<String> {
     match view {
         View::Operations => {
             let operation = model.operations.iter().find(|operation| operation.id() == id)?;
@@ -147,7 +153,7 @@ fn name(model: &Model, view: &View, id: &str) -> Option<String> {
 
 /// Returns a row's name followed by its alphanumeric fields, stripped of symbols. Never empty.
 pub(crate) fn fields(model: &Model, (list, id): &WallboardRow) -> Vec<String> {
-    let mut fields = vec![name(model, list, id).unwrap_or_else(|| id.clone())];
+    let mut fields = vec![display_name(model, list, id).unwrap_or_else(|| id.clone())];
     // Wallboard panels show the unfiltered rows of their views.
     let place = if list == model.view() { model.list_state() } else { ListState::default() };
     let Some(listing) = listing(model, list, &place) else { return fields };

@@ -1,7 +1,7 @@
 //! The node list, with Raft state.
 
 use acd::alarm::{CERTIFICATE_LEFT_MIN, DISK_FREE_PERCENT_MIN};
-use language::{fixed, tr};
+use language::{localise_static, tr};
 
 use super::local_list::{EXTRA_WIDTH, ListSpec, SortKey};
 use crate::cli::NodeRow;
@@ -33,7 +33,7 @@ const SPEC: ListSpec<NodeRow> = ListSpec {
     empty_text: "the cluster has no members yet",
     id: |node| node.id.to_string(),
     search_text: |node| {
-        let (role, state) = (fixed(node.role), fixed(node.state));
+        let (role, state) = (localise_static(node.role), localise_static(node.state));
         let english = format!("{} {} {} {}", node.site, node.role, node.state, node.address);
         format!("{} {english} {role} {state}", node.id)
     },
@@ -56,14 +56,14 @@ const SPEC: ListSpec<NodeRow> = ListSpec {
 };
 
 /// Formats a round-trip time, such as `0.35ms`.
-pub(super) fn round_trip(us: u64) -> String {
+pub(super) fn format_round_trip(us: u64) -> String {
     let hundredths = format!("{:02}", us % 1_000 / 10);
     tr!("duration-fractional-milliseconds", whole = us / 1_000, hundredths)
 }
 
 pub(super) fn listing<'a>(dashboard: &'a Dashboard, place: &ListState) -> Listing<'a> {
     let now_ms = dashboard.freshness.now_ms;
-    SPEC.list(&dashboard.nodes, place, move |node| {
+    SPEC.build_listing(&dashboard.nodes, place, move |node| {
         let state = match node.state {
             "leading" | "following" => Tone::Good,
             "joining" | "unknown" => Tone::Warning,
@@ -82,11 +82,11 @@ pub(super) fn listing<'a>(dashboard: &'a Dashboard, place: &ListState) -> Listin
             cell(node.id.to_string()),
             cell(&node.site),
             cell(node.role_text()),
-            styled_cell(fixed(node.state), state),
+            styled_cell(localise_static(node.state), state),
             cell(number(node.applied)),
             cell(number(node.lag)),
             cell(node.heard_ms.map(duration).unwrap_or_default()),
-            cell(node.round_trip_us.map(round_trip).unwrap_or_default()),
+            cell(node.round_trip_us.map(format_round_trip).unwrap_or_default()),
             cell(node.clock_text()),
             styled_cell(node.disk_text(), disk_tone),
             styled_cell(certificate.map(duration).unwrap_or_default(), certificate_tone),

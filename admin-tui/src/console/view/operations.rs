@@ -5,13 +5,14 @@ use crate::console::list::{Column, ListState, Listing, cell, styled_cell, text, 
 use crate::console::model::Model;
 use crate::console::operations::Operation;
 
-/// The kind column is dropped on the smallest terminal, where the progress text implies it.
-const fn columns(more: u16) -> [Column; 4] {
+/// Returns the columns of the operations list, widened by `extra_width` for translations. The kind
+/// column is dropped on the smallest terminal, where the progress text implies it.
+const fn columns(extra_width: u16) -> [Column; 4] {
     [
-        text("KIND", 6 + more * 2, 1),
+        text("KIND", 6 + extra_width * 2, 1),
         text("DETAIL", 12, 0),
         wide("PROGRESS", 24, 0),
-        text("ENDS", 22 + more, 2),
+        text("ENDS", 22 + extra_width, 2),
     ]
 }
 
@@ -33,7 +34,7 @@ const SPEC: ListSpec<Operation> = ListSpec {
 };
 
 pub(super) fn listing<'a>(model: &'a Model, place: &ListState) -> Listing<'a> {
-    SPEC.list(&model.operations, place, |operation| {
+    SPEC.build_listing(&model.operations, place, |operation| {
         vec![
             styled_cell(operation.kind_text(), operation.tone),
             cell(&operation.description),

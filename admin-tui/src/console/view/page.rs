@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use language::{SearchTerm, fixed, tr};
+use language::{SearchTerm, localise_static, tr};
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use super::help;
@@ -12,10 +12,10 @@ use crate::console::canvas::{Canvas, StyledLine};
 use crate::console::model::{Model, Outcome, Task};
 use crate::console::theme::Tone;
 use crate::console::views::View;
-use crate::output::plain;
+use crate::output::sanitise;
 
 /// Returns the displayed text, wrapped to the screen width.
-fn lines(model: &Model) -> Vec<StyledLine<'_>> {
+fn wrapped_lines(model: &Model) -> Vec<StyledLine<'_>> {
     let width = usize::from(model.size.0);
     let mut all = text(model);
     let place = model.list_state();
@@ -23,13 +23,13 @@ fn lines(model: &Model) -> Vec<StyledLine<'_>> {
         let wanted: Vec<_> = place.filter.split_whitespace().map(SearchTerm::new).collect();
         all.retain(|(line, _)| {
             let text = language::fold(line);
-            is_table_header(line) || wanted.iter().all(|word| word.is_in(&text))
+            is_table_header(line) || wanted.iter().all(|word| word.occurs_in(&text))
         });
         if all.is_empty() {
-            all.push((fixed(NO_MATCH).into(), Tone::Dim));
+            all.push((localise_static(NO_MATCH).into(), Tone::Dim));
         }
     }
-    all.into_iter().flat_map(|(line, tone)| wrapped(line, width, tone)).collect()
+    all.into_iter().flat_map(|(line, tone)| wrap_line(line, width, tone)).collect()
 }
 
 /// Returns whether a line is a table header, that is, several upper-case words.
@@ -39,7 +39,7 @@ fn is_table_header(line: &str) -> bool {
 
 /// Wraps a line with a hanging indent. Words wider than the screen continue unindented so that they
 /// can be copied.
-pub(super) fn wrapped(line: Cow<'_, str>, width: usize, tone: Tone) -> Vec<StyledLine<'_>> {
+pub(super) fn wrap_line(line: Cow<'_, str>, width: usize, tone: Tone) -> Vec<StyledLine<'_>> {
     const INDENT: &str = "    ";
     if line.width() <= width || width <= INDENT.len() * 2 {
         return vec![(line, tone)];
@@ -95,12 +95,12 @@ pub(crate) fn page_text(model: &Model) -> Option<String> {
         View::Page(_) | View::Outcome(_) => text(model),
         _ => return None,
     };
-    Some(lines.iter().map(|(line, _)| format!("{}\n", plain(line))).collect())
+    Some(lines.iter().map(|(line, _)| format!("{}\n", sanitise(line))).collect())
 }
 
-/// Returns the number of lines after wrapping.
-pub(crate) fn page_lines(model: &Model) -> usize {
-    lines(model).len()
+/// Returns the number of lines in the open text view after wrapping.
+pub(crate) fn page_line_count(model: &Model) -> usize {
+    wrapped_lines(model).len()
 }
 
 /// Returns the tone that highlights CLI warnings and errors.
@@ -135,7 +135,7 @@ fn task_lines(task: &Task) -> Vec<StyledLine<'_>> {
 }
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model) {
-    let lines = lines(model);
+    let lines = wrapped_lines(model);
     let (width, height) = (canvas.area.width, usize::from(canvas.area.height));
     let from = model.page.scroll.min(lines.len().saturating_sub(1));
     let left = lines.get(from..).unwrap_or_default();
@@ -147,7 +147,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model) {
     let below = left.len() - shown;
     if below > 0 {
         let more = format!(" {} ", tr!("console-more-lines", below));
-        canvas.text_right(0, canvas.area.height - 1, width, &more, Tone::Key);
+        canvas.draw_text_right(0, canvas.area.height - 1, width, &more, Tone::Key);
     }
 }
 
@@ -156,7 +156,7 @@ mod tests {
     use super::*;
 
     fn rows(line: &str, width: usize) -> Vec<String> {
-        let rows = wrapped(line.into(), width, Tone::Plain);
+        let rows = wrap_line(line.into(), width, Tone::Plain);
         rows.into_iter().map(|(row, _)| row.into_owned()).collect()
     }
 

@@ -1,7 +1,7 @@
 //! The list of queues.
 
 use acd::metrics::Ratio;
-use language::{fixed, tr};
+use language::{localise_static, tr};
 
 use super::local_list::{
     Columns, EXTRA_WIDTH, ListSpec, SortKey, WORST_FIRST, elapsed_text, localised_columns,
@@ -76,7 +76,7 @@ const SPEC: ListSpec<QueueRow> = ListSpec {
     id: |queue| queue.id.clone(),
     search_text: |queue| {
         let state = queue.open_text();
-        format!("{} {} {state} {}", queue.id, queue.name, fixed(state))
+        format!("{} {} {state} {}", queue.id, queue.name, localise_static(state))
     },
     sortable_columns: &[1, 2, 3, 4, SERVICE_LEVEL_COLUMN, 6, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17],
     sort_key: |queue, column| match column {
@@ -122,7 +122,7 @@ pub(super) fn state(queue: &QueueRow, now_ms: u64) -> String {
         100..5_900 => ((minutes + 30) / 60, "h"),
         _ => ((minutes + 720) / 1_440, "d"),
     };
-    tr!("console-opens-in-short", count, unit = fixed(unit))
+    tr!("console-opens-in-short", count, unit = localise_static(unit))
 }
 
 /// Returns whether any contact is waiting, including stranded ones.
@@ -133,18 +133,18 @@ pub(crate) fn has_waiting(queue: &QueueRow) -> bool {
 /// Returns all queues, most troubled first, then by id.
 pub(super) fn worst_first<'a>(model: &Model, dashboard: &'a Dashboard) -> Vec<&'a QueueRow> {
     let mut queues: Vec<_> = dashboard.queues.iter().collect();
-    queues.sort_by_key(|queue| model.queue_problems.of(dashboard, queue));
+    queues.sort_by_key(|queue| model.queue_problems.problem_for(dashboard, queue));
     queues
 }
 
-/// Returns the worst queue with waiting contacts, or else the worst queue. Returns `None` if there
-/// are no queues.
+/// Returns the most troubled queue with waiting contacts, or else the most troubled queue of all.
+/// Returns `None` if there are no queues.
 pub(crate) fn worst<'a>(model: &Model, dashboard: &'a Dashboard) -> Option<&'a QueueRow> {
     let queues = worst_first(model, dashboard);
     queues.iter().find(|queue| has_waiting(queue)).or(queues.first()).copied()
 }
 
-/// Returns the service levels leading up to `board`.
+/// Returns the history of service levels leading up to `dashboard`.
 pub(super) fn service_level_history<'a>(
     model: &'a Model,
     dashboard: &Dashboard,
@@ -158,7 +158,7 @@ fn queue_expected_wait(queue: &QueueRow) -> Option<u64> {
 }
 
 /// Formats the service level target conventionally: `80/20` means 80 % within 20 seconds.
-pub(super) fn target(queue: &QueueRow) -> String {
+pub(super) fn format_target(queue: &QueueRow) -> String {
     let within = match queue.target.within_ms {
         ms @ 1_000..120_000 => (ms / 1_000).to_string(),
         // Other durations need an explicit unit.
@@ -171,18 +171,18 @@ pub(super) fn target(queue: &QueueRow) -> String {
 pub(super) fn listing<'a>(
     model: &'a Model,
     dashboard: &'a Dashboard,
-    place: &ListState,
+    list_state: &ListState,
     width: u16,
 ) -> Listing<'a> {
     let (appearance, now_ms) = (model.appearance, dashboard.now_ms(model.now));
     let (quarters, columns) = columns_for_width(width);
     let hours = service_level_history(model, dashboard);
     let opens_in = move |until_ms: u64| duration(until_ms.saturating_sub(now_ms));
-    let queues = match place.sort_column {
+    let queues = match list_state.sort_column {
         WORST_FIRST => worst_first(model, dashboard),
         _ => dashboard.queues.iter().collect(),
     };
-    let listing = SPEC.list(queues, place, move |queue| {
+    let listing = SPEC.build_listing(queues, list_state, move |queue| {
         let today = queue.metrics.today();
         let level = current_service_level(queue);
         let tone = level_tone(level, queue.target.percent);
@@ -208,7 +208,7 @@ pub(super) fn listing<'a>(
                 wait_tone(oldest, queue.target.within_ms),
             ),
             styled_cell(level, tone),
-            cell(target(queue)),
+            cell(format_target(queue)),
             cell(sparkline(appearance, hours.levels(queue, dashboard.freshness.now_ms, quarters))),
             cell(ratio_text(today.service_level().negative)),
             cell(today.asa_ms().scaled(1).map(duration).unwrap_or_default()),
@@ -239,7 +239,7 @@ mod tests {
     #[test]
     fn sparkline_grows_without_displacing_columns() {
         assert_eq!([80, 130, 200].map(|width| columns_for_width(width).0), [12, 16, 32]);
-        Language::Ukrainian.within(|| {
+        Language::Ukrainian.scope(|| {
             assert_eq!([80, 130, 200].map(|width| columns_for_width(width).0), [12, 12, 32]);
         });
     }

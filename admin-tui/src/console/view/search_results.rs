@@ -53,7 +53,7 @@ fn id(hit: &SearchHit) -> String {
 }
 
 pub(super) fn listing<'a>(found: &'a FindOutput, place: &ListState) -> Listing<'a> {
-    SPEC.list(&found.found, place, move |hit| {
+    SPEC.build_listing(&found.found, place, move |hit| {
         let time = |ms: Option<u64>| ms.map(duration).unwrap_or_default();
         let live = hit.kind == SearchHitKind::Contact && hit.talk_ms.is_none();
         // A code has no name other than its id.
@@ -83,7 +83,7 @@ pub(super) fn object(model: &Model, row: &str) -> Option<View> {
     let hit = find(model, row)?;
     let id = &*hit.id;
     Some(match hit.kind {
-        SearchHitKind::Contact => View::of_contact(id),
+        SearchHitKind::Contact => View::for_contact(id),
         SearchHitKind::Agent => View::for_object("agent", id),
         SearchHitKind::Queue => View::for_object("queue", id),
         SearchHitKind::Site => View::for_object("site", id),

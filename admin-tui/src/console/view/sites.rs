@@ -42,12 +42,14 @@ const SPEC: ListSpec<SiteRow> = ListSpec {
         9 => SortKey::Number(site.load.per_mille().unwrap_or(0)),
         10 => SortKey::Number(site.engaged.into()),
         11 => SortKey::Number(site.waiting.into()),
-        WORST_FIRST => SortKey::Number(tone(site).order().min(nodes_tone(site).order())),
+        WORST_FIRST => {
+            SortKey::Number(tone(site).severity_rank().min(nodes_tone(site).severity_rank()))
+        }
         _ => SortKey::Text(site.id.clone()),
     },
 };
 
-/// Returns the tone for a site's state.
+/// Returns the colour tone for a site's state.
 pub(super) fn tone(site: &SiteRow) -> Tone {
     match site.state {
         _ if site.is_serving() => Tone::Good,
@@ -56,7 +58,7 @@ pub(super) fn tone(site: &SiteRow) -> Tone {
     }
 }
 
-/// Returns the tone for the health of a site's nodes.
+/// Returns the colour tone for the health of a site's nodes.
 fn nodes_tone(site: &SiteRow) -> Tone {
     if site.silent_nodes > 0 { Tone::Warning } else { Tone::Plain }
 }
@@ -67,13 +69,15 @@ pub(super) fn listing<'a>(
     place: &ListState,
 ) -> Listing<'a> {
     let now_ms = dashboard.now_ms(model.now);
-    SPEC.list(&dashboard.sites, place, move |site| {
+    SPEC.build_listing(&dashboard.sites, place, move |site| {
         let nodes = || dashboard.nodes.iter().filter(|node| node.site == site.id);
         let leads = nodes().any(|node| node.state == "leading");
         let round_trip = nodes().filter_map(|node| node.round_trip_us).max();
         let lag = nodes().filter_map(|node| node.lag).max();
-        let island =
-            model.islands.of(&site.id).filter(|_| !site.is_serving() && !dashboard.is_historical);
+        let island = model
+            .islands
+            .for_site(&site.id)
+            .filter(|_| !site.is_serving() && !dashboard.is_historical);
         let (tone, word) = match island {
             Some(_) => (Tone::Warning, tr!("state-island")),
             None => (tone(site), site.short_state()),
@@ -91,7 +95,7 @@ pub(super) fn listing<'a>(
             styled_cell(state, tone),
             styled_cell(tr!("console-count-of-total", some = answer, all), nodes_tone(site)),
             styled_cell(if leads { tr!("console-site-leader") } else { "" }, Tone::Good),
-            cell(round_trip.map_or(String::new(), super::nodes::round_trip)),
+            cell(round_trip.map_or(String::new(), super::nodes::format_round_trip)),
             cell(lag.map_or(String::new(), |lag| lag.to_string())),
             cell(site.agents.to_string()),
             cell(site.agents_by_state.free.to_string()),

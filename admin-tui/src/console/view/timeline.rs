@@ -5,7 +5,7 @@ use language::{CollationKey, SearchTerm, fold, received, tr};
 use proto::api::v1::get_curve_response::Point;
 use ratatui::layout::Rect;
 
-use super::layout::body;
+use super::layout::body_area;
 use super::local_list::NO_MATCH;
 use super::wallboard;
 use crate::console::canvas::Canvas;
@@ -20,12 +20,13 @@ use crate::output::{duration, time};
 
 /// Width of the series labels.
 const LABEL_WIDTH: u16 = 9;
-/// Below this height the chart has a single series and the wallboard is omitted.
+/// The minimum height of the full timeline view. Below it, the chart has a single series and the
+/// wallboard is omitted.
 const FULL_HEIGHT_MIN: u16 = 14;
 
 const COLUMNS: &[Column] =
     &[text("DAY", 10, 3), text("TIME", 11, 0), text("USER", 12, 2), wide("EVENT", 20, 0)];
-/// The sortable columns. The default order is by time.
+/// The index of the event list's sortable "who" column. The default order is by time.
 const WHO_COLUMN: usize = 2;
 const WHAT_COLUMN: usize = 3;
 
@@ -35,7 +36,7 @@ pub(super) fn listing<'a>(model: &'a Model, place: &ListState) -> Listing<'a> {
     let matches = |event: &&PastEvent| {
         let PastEvent { at_ms, actor, description, .. } = event;
         let text = fold(&format!("{} {actor} {description}", time(*at_ms)));
-        wanted.iter().all(|word| word.is_in(&text))
+        wanted.iter().all(|word| word.occurs_in(&text))
     };
     let shown = timeline.events.iter().filter(matches).take(LISTED_EVENTS_MAX);
     let mut events: Vec<_> = shown.collect();
@@ -124,12 +125,12 @@ fn areas(area: Rect) -> Areas {
 
 /// Returns the screen area of the event list.
 pub(super) fn list_area(size: (u16, u16)) -> Rect {
-    areas(body(size)).events
+    areas(body_area(size)).events
 }
 
 /// Returns the chart cell at a screen position, or `None` if the position is outside the chart.
 pub(crate) fn cell_at(size: (u16, u16), x: u16, y: u16) -> Option<u16> {
-    let Areas { chart, .. } = areas(body(size));
+    let Areas { chart, .. } = areas(body_area(size));
     let is_inside = (chart.y..chart.y + chart.height).contains(&y);
     x.checked_sub(chart.x + LABEL_WIDTH)
         .filter(|cell| is_inside && u32::from(*cell) < chart_width(size))
@@ -163,7 +164,7 @@ pub(super) fn draw(
     canvas.stale |= !timeline.is_loaded();
     match (&timeline.dashboard, &timeline.failure) {
         (_, Some(why)) if !timeline.is_loaded() => {
-            canvas.text(0, 0, wallboard.width, &received(why), Tone::Warning);
+            canvas.text(0, 0, wallboard.width, &localise_received(why), Tone::Warning);
         }
         (Some(dashboard), _) => wallboard::draw(&mut canvas, model, dashboard),
         (None, _) if timeline.is_loaded() => {
@@ -221,7 +222,7 @@ fn draw_chart(canvas: &mut Canvas<'_>, window: &Window, points: &[Point]) {
         // Flip the label so that the marker stays on the selected cell.
         false => {
             let marked = format!("{clock} {}", canvas.appearance.symbols().rising);
-            canvas.text_right(0, last, at + 1, &marked, Tone::Key);
+            canvas.draw_text_right(0, last, at + 1, &marked, Tone::Key);
         }
     }
 }

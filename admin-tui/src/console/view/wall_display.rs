@@ -9,7 +9,7 @@
 
 use std::iter::repeat_n;
 
-use language::{fixed, tr};
+use language::{localise_static, tr};
 use ratatui::layout::Rect;
 use unicode_width::UnicodeWidthStr;
 
@@ -18,7 +18,7 @@ use super::{queues, sites, wallboard};
 use crate::cli::QueueRow;
 use crate::console::canvas::Canvas;
 use crate::console::dashboard::Dashboard;
-use crate::console::digits::{DigitSize, digits};
+use crate::console::digits::{DigitSize, render_digits};
 use crate::console::graph::{chart, sparkline};
 use crate::console::kpi::{Kpi, level_tone, wait_tone};
 use crate::console::model::Model;
@@ -30,7 +30,8 @@ use crate::output::duration;
 const LARGE_KPI_SIZE_MIN: (u16, u16) = (100, 30);
 /// Minimum width for showing KPIs.
 const KPI_WIDTH_MIN: u16 = 72;
-/// The KPIs drawn large: service level, waiting contacts and occupancy.
+/// The indices of the KPIs that the wall display draws in large digits: service level, waiting
+/// contacts and occupancy.
 const LARGE_KPIS: [usize; 3] = [0, 2, 4];
 /// Cells reserved for a site's state after its id.
 const STATE_WIDTH: usize = 14;
@@ -40,7 +41,7 @@ const TILE_SIZE_MIN: (u16, u16) = (26, 6);
 const LARGE_TILE_SIZE_MIN: (u16, u16) = (50, 14);
 /// Width of a single-line queue entry.
 const ROW_WIDTH: u16 = 38;
-/// Minimum height for a multi-line chart, and its maximum height.
+/// The minimum height of a multi-line service level chart, in lines.
 const CHART_HEIGHT_MIN: u16 = 4;
 const CHART_HEIGHT_MAX: u16 = 20;
 const QUARTER_MS: u64 = acd::limits::INTERVAL.0;
@@ -53,7 +54,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, dashboard: &Dashboard
     wallboard::draw_alarms(canvas, model, dashboard, 0, alarms.into());
     let mut y = alarms;
     if area.width >= KPI_WIDTH_MIN {
-        let figures = wallboard::kpis_of(model, dashboard);
+        let figures = wallboard::displayed_kpis(model, dashboard);
         y += match is_roomy {
             true => draw_large_kpis(&mut canvas.clipped(below(y)), &figures),
             false => {
@@ -66,8 +67,9 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, dashboard: &Dashboard
     draw_queues(&mut canvas.clipped(below(y)), model, dashboard);
 }
 
-/// Draws three KPIs large with the others beside them. Returns the number of lines used.
-fn draw_large_kpis(canvas: &mut Canvas<'_>, figures: &[Kpi]) -> u16 {
+/// Draws three KPIs in large digits, with the remaining KPIs beside them. Returns the number of
+/// lines used.
+fn draw_large_kpis(canvas: &mut Canvas<'_>, kpis: &[Kpi]) -> u16 {
     let Rect { x, y, width, .. } = canvas.area;
     let wide = width / (LARGE_KPIS.len() as u16 + 1);
     let height = 1 + DigitSize::Small.lines();
@@ -78,7 +80,7 @@ fn draw_large_kpis(canvas: &mut Canvas<'_>, figures: &[Kpi]) -> u16 {
         height,
     };
     let (large, others): (Vec<_>, Vec<_>) =
-        figures.iter().enumerate().partition(|(at, _)| LARGE_KPIS.contains(at));
+        kpis.iter().enumerate().partition(|(at, _)| LARGE_KPIS.contains(at));
     for (place, (at, figure)) in (0..).zip(large) {
         // All but the waiting count are per-mille ratios.
         let is_share = at != LARGE_KPIS[1];
@@ -98,7 +100,7 @@ fn draw_large_kpis(canvas: &mut Canvas<'_>, figures: &[Kpi]) -> u16 {
 
 struct BigNumber {
     name: &'static str,
-    /// `None` if there is no data.
+    /// The value to display, or `None` if there is no data.
     number: Option<u64>,
     unit: &'static str,
 }
@@ -108,9 +110,9 @@ fn draw_number(canvas: &mut Canvas<'_>, number: &BigNumber, tone: Tone) {
     let Rect { width, height, .. } = canvas.area;
     let BigNumber { name, number, unit } = *number;
     let symbol = canvas.appearance.symbol(tone);
-    canvas.spans(0, 0, &[(symbol, tone), (" ", Tone::Plain), (name, Tone::Plain)]);
+    canvas.draw_spans(0, 0, &[(symbol, tone), (" ", Tone::Plain), (name, Tone::Plain)]);
     let size = if height > DigitSize::Large.lines() { DigitSize::Large } else { DigitSize::Small };
-    let lines = digits(canvas.appearance, number, size);
+    let lines = render_digits(canvas.appearance, number, size);
     if let Some(number) = number
         && lines.iter().any(|line| line.width() > usize::from(width))
     {
@@ -181,12 +183,12 @@ fn draw_queues(canvas: &mut Canvas<'_>, model: &Model, dashboard: &Dashboard) {
 }
 
 /// Returns the current service level in percent, with its tone.
-fn level(queue: &QueueRow) -> (Option<u64>, Tone) {
+fn service_level_percent(queue: &QueueRow) -> (Option<u64>, Tone) {
     let level = queues::current_service_level(queue);
     (level.per_mille().map(|level| level / 10), level_tone(level, queue.target.percent))
 }
 
-/// Returns the tone for the waiting count.
+/// Returns the colour tone for a queue's count of waiting contacts.
 fn waiting_tone(queue: &QueueRow) -> Tone {
     match wait_tone(queue.oldest_wait_ms.unwrap_or(0), queue.target.within_ms) {
         _ if queue.unserved > 0 => Tone::Critical,
@@ -198,16 +200,16 @@ fn waiting_tone(queue: &QueueRow) -> Tone {
 /// Draws a queue on a single line.
 fn draw_row(canvas: &mut Canvas<'_>, model: &Model, queue: &QueueRow) {
     let width = canvas.area.width;
-    let (waits, (level, level_tone)) = (waiting_tone(queue), level(queue));
+    let (waits, (level, level_tone)) = (waiting_tone(queue), service_level_percent(queue));
     let symbol = canvas.appearance.symbol(waits);
     let right = |end: u16| width.saturating_sub(end);
     canvas.text(0, 0, 1, symbol, waits);
     canvas.text(2, 0, right(25), &queue.id, Tone::Title);
-    canvas.text_right(right(23), 0, 5, &queue.total_waiting().to_string(), waits);
+    canvas.draw_text_right(right(23), 0, 5, &queue.total_waiting().to_string(), waits);
     let oldest = queue.oldest_wait_ms.map(|wait| elapsed_text(model, wait)).unwrap_or_default();
-    canvas.text_right(right(17), 0, 8, &oldest, Tone::Plain);
+    canvas.draw_text_right(right(17), 0, 8, &oldest, Tone::Plain);
     let level = level.map(|level| format!("{} {level} %", canvas.appearance.symbol(level_tone)));
-    canvas.text_right(right(8), 0, 8, &level.unwrap_or_default(), level_tone);
+    canvas.draw_text_right(right(8), 0, 8, &level.unwrap_or_default(), level_tone);
 }
 
 /// Draws a queue tile with block digits and a chart.
@@ -222,7 +224,7 @@ fn draw_queue_tile(
     let size = if is_roomy { DigitSize::Large } else { DigitSize::Small };
     let oldest = queue.oldest_wait_ms.map(|wait| elapsed_text(model, wait)).unwrap_or_default();
     let waits = waiting_tone(queue);
-    canvas.text_right(0, 0, width, &oldest, glyph_tone(waits));
+    canvas.draw_text_right(0, 0, width, &oldest, glyph_tone(waits));
     let closed = match queue.reopens_at() {
         _ if queue.open => String::new(),
         None => format!("  {}", tr!("state-closed")),
@@ -233,7 +235,7 @@ fn draw_queue_tile(
     };
     // The name is truncated first if space is short.
     let room = width.saturating_sub(oldest.width() as u16 + 2);
-    canvas.clipped(Rect { x, y, width: room, height: 1 }).spans(
+    canvas.clipped(Rect { x, y, width: room, height: 1 }).draw_spans(
         0,
         0,
         &[
@@ -246,10 +248,10 @@ fn draw_queue_tile(
     let half = width / 2;
     let part = |x: u16, width: u16| Rect { x, y: y + 1, width, height: 1 + size.lines() };
     let number = Some(u64::from(queue.total_waiting()));
-    let waiting = BigNumber { name: fixed("WAITING"), number, unit: "" };
+    let waiting = BigNumber { name: localise_static("WAITING"), number, unit: "" };
     draw_number(&mut canvas.clipped(part(x, half - 1)), &waiting, waits);
-    let (number, tone) = level(queue);
-    let level = BigNumber { name: fixed("SL NOW"), number, unit: "%" };
+    let (number, tone) = service_level_percent(queue);
+    let level = BigNumber { name: localise_static("SL NOW"), number, unit: "%" };
     draw_number(&mut canvas.clipped(part(x + half, width - half)), &level, tone);
     let above = 2 + size.lines();
     let area = Rect { y: y + above, height: height.saturating_sub(above), ..canvas.area };
@@ -285,5 +287,5 @@ fn draw_chart(
     }
     let span = duration(u64::from(quarters) * QUARTER_MS);
     canvas.text(0, lines + 1, width, &tr!("time-ago", duration = span), Tone::Dim);
-    canvas.text_right(0, lines + 1, levels.len() as u16, tr!("console-time-now"), Tone::Dim);
+    canvas.draw_text_right(0, lines + 1, levels.len() as u16, tr!("console-time-now"), Tone::Dim);
 }

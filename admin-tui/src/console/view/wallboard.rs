@@ -12,7 +12,7 @@ use proto::stored::v1 as stored;
 use ratatui::layout::{Position, Rect};
 use unicode_width::UnicodeWidthStr;
 
-use super::layout::body;
+use super::layout::body_area;
 use super::local_list::{extra_width, or_dash};
 use super::{alarms, queues};
 use crate::console::canvas::Canvas;
@@ -26,27 +26,29 @@ use crate::console::views::{View, WallboardRow};
 
 pub(crate) use panels::{has_agents, has_events};
 
-/// Minimum width and height for lists. Smaller screens show one KPI per line.
+/// The minimum width and height at which the wallboard shows lists. Smaller screens show one KPI
+/// per line.
 const LISTS_SIZE_MIN: (u16, u16) = (72, 14);
 /// Minimum height for lists below a timeline, which shows the events itself.
 const TIMELINE_LISTS_HEIGHT_MIN: u16 = 8;
-/// KPIs per row.
+/// The number of KPIs in each row of the wallboard's grid.
 const KPIS_PER_ROW: u16 = 3;
 /// Minimum KPI width for showing its target.
 const WIDTH_WITH_TARGET: u16 = 54;
 /// Width of an alarm's status symbol.
 const SYMBOL_WIDTH: u16 = 2;
-/// Alarm lines on a tall screen. The last line counts any alarms that do not fit.
+/// The number of wallboard lines for alarms on a tall screen. The last line counts any alarms that
+/// do not fit.
 const ALARMS_MAX: usize = 3;
-/// Alarm lines on other screens: one alarm and the overflow count.
+/// The number of wallboard lines for alarms on a short screen: one alarm and the overflow count.
 const ALARMS_MIN: usize = 2;
 /// Column at which alarms start, after their key hint.
 const ALARMS_COLUMN: u16 = 2;
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, dashboard: &Dashboard) {
-    let figures = kpis_of(model, dashboard);
+    let figures = displayed_kpis(model, dashboard);
     if !fits_lists(canvas.area, dashboard) {
-        return draw_lines(canvas, model, dashboard, &figures);
+        return draw_compact(canvas, model, dashboard, &figures);
     }
     let lists = lists_area(canvas.area, model, dashboard);
     let y = alarm_lines(canvas.area, dashboard);
@@ -71,7 +73,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, dashboard: &Dashboard
 ///
 /// With stale data the number of sites in service is unknown, except that a leaderless node still
 /// reports the sites it can reach.
-pub(super) fn kpis_of(model: &Model, dashboard: &Dashboard) -> [Kpi; KPI_COUNT] {
+pub(super) fn displayed_kpis(model: &Model, dashboard: &Dashboard) -> [Kpi; KPI_COUNT] {
     let mut figures = kpis(dashboard);
     if model.is_state_unknown(dashboard) && dashboard.freshness.has_recent_leader() {
         figures[SITES_KPI].mark_unknown();
@@ -80,8 +82,8 @@ pub(super) fn kpis_of(model: &Model, dashboard: &Dashboard) -> [Kpi; KPI_COUNT] 
 }
 
 /// Returns a KPI's trend, which is only available for live data.
-fn trend(model: &Model, dashboard: &Dashboard, at: u16, figure: &Kpi) -> &'static str {
-    if dashboard.is_historical { "" } else { model.trend(at.into(), figure.value) }
+fn trend(model: &Model, dashboard: &Dashboard, kpi_index: u16, kpi: &Kpi) -> &'static str {
+    if dashboard.is_historical { "" } else { model.trend(kpi_index.into(), kpi.value) }
 }
 
 /// Draws the KPIs in a grid. Returns the number of lines used.
@@ -89,26 +91,26 @@ pub(super) fn draw_kpis(
     canvas: &mut Canvas<'_>,
     model: &Model,
     dashboard: &Dashboard,
-    figures: &[Kpi],
+    kpis: &[Kpi],
 ) -> u16 {
     let Rect { x, y, width, .. } = canvas.area;
     let wide = width / KPIS_PER_ROW;
-    for (at, figure) in (0..).zip(figures) {
+    for (at, figure) in (0..).zip(kpis) {
         let (x, y) = (x + at % KPIS_PER_ROW * wide, y + at / KPIS_PER_ROW);
         let area = Rect { x, y, width: wide.saturating_sub(1), height: 1 };
         draw_kpi(&mut canvas.clipped(area), figure, trend(model, dashboard, at, figure));
     }
-    (figures.len() as u16).div_ceil(KPIS_PER_ROW)
+    (kpis.len() as u16).div_ceil(KPIS_PER_ROW)
 }
 
 /// Draws alarms and KPIs one per line. Healthy values come last, since the end may be cut off.
-fn draw_lines(canvas: &mut Canvas<'_>, model: &Model, dashboard: &Dashboard, figures: &[Kpi]) {
+fn draw_compact(canvas: &mut Canvas<'_>, model: &Model, dashboard: &Dashboard, kpis: &[Kpi]) {
     let has_alarms = !open_alarms(dashboard).is_empty();
     let room = alarm_lines(canvas.area, dashboard).into();
     let mut y = if has_alarms { draw_alarms(canvas, model, dashboard, 0, room) } else { 0 };
-    let mut figures: Vec<_> = (0..).zip(figures).collect();
-    figures.sort_by_key(|(_, figure)| figure.tone.order());
-    for (at, figure) in figures {
+    let mut kpis: Vec<_> = (0..).zip(kpis).collect();
+    kpis.sort_by_key(|(_, figure)| figure.tone.severity_rank());
+    for (at, figure) in kpis {
         draw_line(canvas, y, figure, trend(model, dashboard, at, figure));
         y += 1;
     }
@@ -133,11 +135,11 @@ pub(crate) fn selected_alarm(model: &Model) -> Option<String> {
     Some(alarm).filter(|alarm| !alarm.is_empty())
 }
 
-/// Returns the first-step command and the meaning of the selected alarm, or `None` if no alarm is
-/// selected or this release does not know its kind.
+/// Returns the suggested first command and the explanation for the selected alarm, or `None` if no
+/// alarm is selected or this release does not know its kind.
 fn advice(model: &Model) -> Option<(String, &'static str)> {
     let alarm = selected_alarm(model)?;
-    let line = first_step::of(model, &alarm)?;
+    let line = first_step::recommended_command(model, &alarm)?;
     Some((line.replace(" _", " …"), first_step::meaning(model, &alarm)))
 }
 
@@ -146,7 +148,7 @@ pub(super) fn draw_hints(canvas: &mut Canvas<'_>, x: u16, y: u16, model: &Model)
     if let Some((line, meaning)) = advice(model) {
         let (command, meaning) = ((&*line, Tone::Title), (meaning, Tone::Plain));
         let gap = |cells| (cells, Tone::Plain);
-        canvas.spans(x, y, &[("d", Tone::Key), gap(" "), command, gap("  "), meaning]);
+        canvas.draw_spans(x, y, &[("d", Tone::Key), gap(" "), command, gap("  "), meaning]);
         return;
     }
     let label = match model.demo {
@@ -158,7 +160,7 @@ pub(super) fn draw_hints(canvas: &mut Canvas<'_>, x: u16, y: u16, model: &Model)
         at if at % 2 == 1 => (part, Tone::Key),
         _ => (part, Tone::Dim),
     });
-    canvas.spans(x, y, &parts.collect::<Vec<_>>());
+    canvas.draw_spans(x, y, &parts.collect::<Vec<_>>());
 }
 
 /// Returns the number of bottom lines taken by the welcome text.
@@ -171,9 +173,9 @@ fn fits_lists(area: Rect, dashboard: &Dashboard) -> bool {
     area.width >= LISTS_SIZE_MIN.0 && area.height >= height
 }
 
-/// Returns whether there is room for lists.
+/// Returns whether the wallboard has room for its lists.
 pub(crate) fn has_lists(model: &Model) -> bool {
-    model.dashboard().is_some_and(|dashboard| fits_lists(body(model.size), dashboard))
+    model.dashboard().is_some_and(|dashboard| fits_lists(body_area(model.size), dashboard))
 }
 
 /// Returns the number of alarm lines. In the list layout they are reserved even without alarms, so
@@ -212,7 +214,7 @@ fn lists_area(area: Rect, model: &Model, dashboard: &Dashboard) -> Rect {
 
 /// Returns the view and row of the list at a screen position.
 pub(crate) fn list_at(model: &Model, x: u16, y: u16) -> Option<(View, Option<String>)> {
-    let (dashboard, area) = (model.dashboard()?, body(model.size));
+    let (dashboard, area) = (model.dashboard()?, body_area(model.size));
     let line = usize::from(y.checked_sub(area.y)?);
     if let Some((list, id)) = alarm_rows(area, dashboard).into_iter().nth(line) {
         return Some((list, Some(id).filter(|id| !id.is_empty())));
@@ -223,7 +225,9 @@ pub(crate) fn list_at(model: &Model, x: u16, y: u16) -> Option<(View, Option<Str
 
 /// Returns all selectable wallboard rows, list by list.
 pub(crate) fn selectable_rows(model: &Model) -> Vec<WallboardRow> {
-    let (area, Some(dashboard)) = (body(model.size), model.dashboard()) else { return Vec::new() };
+    let (area, Some(dashboard)) = (body_area(model.size), model.dashboard()) else {
+        return Vec::new();
+    };
     let mut spots = alarm_rows(area, dashboard);
     match fits_lists(area, dashboard) {
         true => {
@@ -276,7 +280,7 @@ pub(super) fn enter_hint(model: &Model) -> Option<String> {
 
 /// Returns the unshelved alarms, worst first.
 fn open_alarms(dashboard: &Dashboard) -> Vec<&stored::Alarm> {
-    let mut open = alarms::worst_first(dashboard);
+    let mut open = alarms::alarms_by_severity(dashboard);
     open.retain(|alarm| alarm.shelved_until_ms.is_none());
     open
 }
@@ -293,36 +297,40 @@ fn closed_queues_text(dashboard: &Dashboard) -> String {
 }
 
 /// Draws one KPI of the grid, with its status symbol.
-pub(super) fn draw_kpi(canvas: &mut Canvas<'_>, figure: &Kpi, trend: &'static str) {
+pub(super) fn draw_kpi(canvas: &mut Canvas<'_>, kpi: &Kpi, trend: &'static str) {
     const VALUE_COLUMN: u16 = 15;
     const VALUE_WIDTH: u16 = 8;
     let arrow = arrow(trend, canvas.appearance.symbols());
-    let symbol = canvas.appearance.symbol(figure.tone);
-    canvas.spans(0, 0, &[(symbol, figure.tone), (" ", Tone::Plain), (figure.name, Tone::Plain)]);
-    let text = or_dash(figure.value, &figure.text, VALUE_WIDTH.into());
+    let symbol = canvas.appearance.symbol(kpi.tone);
+    canvas.draw_spans(0, 0, &[(symbol, kpi.tone), (" ", Tone::Plain), (kpi.name, Tone::Plain)]);
+    let text = or_dash(kpi.value, &kpi.text, VALUE_WIDTH.into());
     // A long duration overwrites the end of the label.
-    canvas.text_right(
+    canvas.draw_text_right(
         VALUE_COLUMN - extra_width(),
         0,
         VALUE_WIDTH + extra_width(),
         text,
-        figure.tone,
+        kpi.tone,
     );
-    let target = if canvas.area.width < WIDTH_WITH_TARGET { "" } else { &figure.target };
+    let target = if canvas.area.width < WIDTH_WITH_TARGET { "" } else { &kpi.target };
     let end = VALUE_COLUMN + VALUE_WIDTH + 1;
-    canvas.spans(end, 0, &[(arrow, Tone::Dim), (" ", Tone::Plain), (target, Tone::Dim)]);
+    canvas.draw_spans(end, 0, &[(arrow, Tone::Dim), (" ", Tone::Plain), (target, Tone::Dim)]);
 }
 
 fn draw_line(canvas: &mut Canvas<'_>, y: u16, figure: &Kpi, trend: &'static str) {
     let symbols = canvas.appearance.symbols();
     let arrow = arrow(trend, symbols);
     let symbol = canvas.appearance.symbol(figure.tone);
-    canvas.spans(0, y, &[(symbol, figure.tone), (" ", Tone::Plain), (figure.name, Tone::Plain)]);
-    canvas.text_right(18, y, 9, or_dash(figure.value, &figure.text, 9), figure.tone);
+    canvas.draw_spans(
+        0,
+        y,
+        &[(symbol, figure.tone), (" ", Tone::Plain), (figure.name, Tone::Plain)],
+    );
+    canvas.draw_text_right(18, y, 9, or_dash(figure.value, &figure.text, 9), figure.tone);
     // Omit the target rather than truncate it.
     let target = format!("  {}", figure.target);
     let target = if canvas.area.width < 60 { "" } else { target.as_str() };
-    canvas.spans(
+    canvas.draw_spans(
         28,
         y,
         &[
@@ -361,7 +369,7 @@ pub(super) fn draw_alarms(
         let [who, since, note] = alarms::acknowledgement_parts(model, dashboard, alarm);
         let room = width.saturating_sub(who.width() as u16);
         let text = alarms::text_with_age(model, dashboard, alarm, room);
-        canvas.spans(0, y, &[(symbol, tone), (" ", Tone::Plain)]);
+        canvas.draw_spans(0, y, &[(symbol, tone), (" ", Tone::Plain)]);
         let end = SYMBOL_WIDTH + canvas.text(SYMBOL_WIDTH, y, room, &text, tone);
         // Show each part only if it fits entirely; the note takes priority over the time.
         let left = usize::from(canvas.area.width.saturating_sub(end));
@@ -374,7 +382,11 @@ pub(super) fn draw_alarms(
             None => String::new(),
         };
         let (note, since) = (whole(note), whole(since));
-        canvas.spans(end, y, &[(&who, Tone::Plain), (&since, Tone::Plain), (&note, Tone::Dim)]);
+        canvas.draw_spans(
+            end,
+            y,
+            &[(&who, Tone::Plain), (&since, Tone::Plain), (&note, Tone::Dim)],
+        );
         y += 1;
     }
     match open.get(shown) {
@@ -395,7 +407,11 @@ pub(super) fn draw_alarms(
             }
             count => {
                 let label = tr!("console-alarms-only-shelved", count);
-                canvas.spans(0, y, &[(&label, Tone::Dim), ("  ", Tone::Dim), ("7", Tone::Key)]);
+                canvas.draw_spans(
+                    0,
+                    y,
+                    &[(&label, Tone::Dim), ("  ", Tone::Dim), ("7", Tone::Key)],
+                );
             }
         },
         None => return y,
@@ -407,7 +423,7 @@ pub(super) fn draw_alarms(
             };
             let label = format!(" {label}: ");
             let symbol = canvas.appearance.symbol(tone);
-            canvas.spans(0, y, &[(symbol, tone), (&label, tone), ("7", Tone::Key)]);
+            canvas.draw_spans(0, y, &[(symbol, tone), (&label, tone), ("7", Tone::Key)]);
         }
     }
     y + 1

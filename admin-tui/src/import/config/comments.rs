@@ -6,12 +6,12 @@ const COMMENT_DEPTH_MAX: i32 = 128;
 /// Strips `;` line comments and nestable, multi-line `;-- … --;` block comments. `\;` is a literal
 /// semicolon.
 ///
-/// `open` carries the nesting depth from line to line.
-pub(super) fn without_comments(line: &str, open: &mut i32) -> String {
+/// `depth` carries the nesting depth from line to line.
+pub(super) fn strip_comments(line: &str, depth: &mut i32) -> String {
     let mut kept = String::new();
     // As in Asterisk, an unmatched terminator also counts, and hides the text from the next line
     // on.
-    let mut is_kept = *open == 0;
+    let mut is_kept = *depth == 0;
     let mut rest = line;
     while let Some(at) = rest.find(';') {
         let (before, after) = (&rest[..at], &rest[at + 1..]);
@@ -24,18 +24,18 @@ pub(super) fn without_comments(line: &str, open: &mut i32) -> String {
             keep(before);
             keep(";");
             rest = after;
-        } else if after.starts_with("--") && !after.starts_with("---") && *open < COMMENT_DEPTH_MAX
+        } else if after.starts_with("--") && !after.starts_with("---") && *depth < COMMENT_DEPTH_MAX
         {
             keep(before);
             is_kept = false;
-            *open += 1;
+            *depth += 1;
             rest = &after[2..];
         } else if before.ends_with("--") {
             keep(&rest[..=at]);
-            *open -= 1;
-            is_kept |= *open == 0;
+            *depth -= 1;
+            is_kept |= *depth == 0;
             rest = after;
-        } else if *open == 0 {
+        } else if *depth == 0 {
             keep(before);
             return kept;
         } else {

@@ -6,9 +6,9 @@ use std::path::{Component, Path, PathBuf};
 /// Asterisk's default configuration directory, which absolute includes refer to.
 const DEFAULT_DIR: &str = "/etc/asterisk";
 
-/// Returns the files matching an `#include`, sorted by name, or `None` if the pattern is outside
-/// `folder`.
-pub(super) fn files(dir: &Path, pattern: &str) -> Option<Vec<PathBuf>> {
+/// Returns the files matching an `#include` pattern, sorted by name, or `None` if the pattern is
+/// outside `dir`.
+pub(super) fn matching_files(dir: &Path, pattern: &str) -> Option<Vec<PathBuf>> {
     let path = Path::new(pattern);
     let path = match path.is_absolute() {
         // `folder` may be a copy of the default directory.

@@ -1,12 +1,12 @@
 use super::include::matches_glob;
 use super::reader::IGNORED_LINES_MAX;
 use super::*;
-use crate::import::tests::dir;
+use crate::import::tests::create_config_dir;
 
 /// Parses the first file and returns each section with its settings.
 fn read(files: &[(&str, &str)]) -> Result<Vec<String>, String> {
-    let folder = dir(files);
-    let config = Config::read(folder.path(), files[0].0).map_err(|error| error.to_string())?;
+    let directory = create_config_dir(files);
+    let config = Config::read(directory.path(), files[0].0).map_err(|error| error.to_string())?;
     let shown = |section: &Section| {
         let settings =
             section.settings().map(|setting| format!(" {}={}", setting.name, setting.value));
@@ -20,8 +20,11 @@ fn read_one(text: &str) -> Vec<String> {
 }
 
 fn ignored_lines(text: &str) -> Vec<String> {
-    let folder = dir(&[("a.conf", text)]);
-    Config::read(folder.path(), "a.conf").expect("a configuration").expect("a file").ignored_lines
+    let directory = create_config_dir(&[("a.conf", text)]);
+    Config::read(directory.path(), "a.conf")
+        .expect("a configuration")
+        .expect("a file")
+        .ignored_lines
 }
 
 #[test]

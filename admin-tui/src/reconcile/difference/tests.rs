@@ -5,7 +5,7 @@ use super::*;
 use crate::centre_file::CentreFile;
 
 const DAY: u64 = 86_400_000;
-/// 2027-02-01T10:00:00Z.
+/// The tests' current time: 2027-02-01T10:00:00Z.
 const NOW: LogTime = LogTime(1_801_476_000_000);
 
 const HOURS: &str = r#"
@@ -23,13 +23,13 @@ thu = ["22:00-02:00"]
 "#;
 
 /// Compiles a file into objects as of `at`.
-fn compiled(toml: &str, at: LogTime) -> Vec<Whole> {
+fn compile(toml: &str, at: LogTime) -> Vec<Whole> {
     CentreFile::parse(toml).expect("proper").to_objects(at).expect("proper")
 }
 
 fn changes(before: &str, then: LogTime, after: &str, now: LogTime) -> Vec<ObjectChange> {
-    let before = compiled(before, then);
-    let after = compiled(after, now);
+    let before = compile(before, then);
+    let after = compile(after, now);
     let pairs = before.iter().zip(&after);
     pairs
         .filter_map(|(before, after)| changed(&Object::of(after), Revision(1), before, after, now))
@@ -95,7 +95,7 @@ fn removed_and_added_instants_are_reported() {
 fn new_object_reports_only_non_default_fields() {
     let toml =
         "[[queue]]\nid = \"q\"\nname = \"Q\"\nwrap_up = \"0s\"\nstrategy = \"longest-idle\"\n";
-    let [queue] = &compiled(toml, NOW)[..] else { panic!("one object") };
+    let [queue] = &compile(toml, NOW)[..] else { panic!("one object") };
     let change = added(&Object::of(queue), queue);
     let field = |field: &str, after: &str| FieldChange {
         field: field.into(),
@@ -111,7 +111,7 @@ fn new_object_reports_only_non_default_fields() {
     };
     let change = added(&Object { kind: ObjectKind::Skill, id: "english".into() }, &skill.into());
     assert_eq!(change.fields, [field("name", "\"English\"")]);
-    let calendar = compiled(HOURS, NOW).remove(0);
+    let calendar = compile(HOURS, NOW).remove(0);
     let change = added(&Object::of(&calendar), &calendar);
     let open = change.fields.last().expect("fields");
     assert_eq!((&*open.field, open.after.as_deref()), ("open", Some("115 opening periods")));

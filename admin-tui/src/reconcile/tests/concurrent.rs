@@ -45,15 +45,15 @@ impl Terminal for RacingTerminal<'_> {
     }
 }
 
-/// Applies a file, injecting `meanwhile` after `after` commands. Returns what the operator saw and
-/// the result.
-fn apply_with(
+/// Applies a file, injecting the `concurrent` command once `after` commands have been sent. Returns
+/// what the operator saw and the result.
+fn apply_with_race(
     node: &TestNode,
     after: usize,
     concurrent: impl Into<Command>,
     content: &str,
 ) -> (String, CommandOutput) {
-    let (options, args) = arguments(node, content);
+    let (options, args) = parse_apply_args(node, content);
     let concurrent = Some(concurrent.into());
     let mut operator = RacingTerminal { node, after, concurrent, shown: String::new() };
     let answer =
@@ -68,7 +68,7 @@ fn anna() -> AgentId {
 #[test]
 fn concurrently_modified_plan_is_rejected_as_stale() {
     let node = TestNode::start();
-    apply_file(&node, TWO_QUEUES, &[]).ok();
+    apply_file(&node, TWO_QUEUES, &[]).assert_ok();
     let changed = TWO_QUEUES
         .replace("name = \"A\"", "name = \"Aa\"")
         .replace("queues = { a = 1 }", "queues = { b = 2 }")
@@ -76,7 +76,7 @@ fn concurrently_modified_plan_is_rejected_as_stale() {
     let mut config = node.state().centre.agent(&anna()).expect("there").config.to_config();
     config.name = Label::new("Ann").expect("a label");
     let rename = ConfigCommand::PutAgent { config, expected: None };
-    let (seen, answer) = apply_with(&node, 0, rename, &changed);
+    let (seen, answer) = apply_with_race(&node, 0, rename, &changed);
     assert!(seen.contains("queues.a: 1 → (none)"), "{seen}");
     assert!(seen.ends_with("Apply changes to Three cities (1 added, 2 changed)? [y/N]"), "{seen}");
     let failure = answer.failure.expect("stale");
@@ -85,13 +85,13 @@ fn concurrently_modified_plan_is_rejected_as_stale() {
     assert!(answer.text.contains("done        ~ queue a"), "{}", answer.text);
     assert!(answer.text.contains("REJECTED    ~ agent anna (revision 1)"), "{}", answer.text);
 
-    let again = apply_file(&node, &changed, &[]).ok();
+    let again = apply_file(&node, &changed, &[]).assert_ok();
     assert!(again.out.contains("done        ~ agent anna (revision 2)"), "{}", again.out);
 
     // Teams count as part of the agent, even when set by a separate command.
     let teams = vec![TeamId::new("night").expect("a slug")];
     let join = ConfigCommand::PutTeams { agent: anna(), teams, expected: None };
-    let (_, answer) = apply_with(&node, 0, join, TWO_QUEUES);
+    let (_, answer) = apply_with_race(&node, 0, join, TWO_QUEUES);
     assert_eq!(answer.failure.map(|failure| failure.code), Some(ErrorCode::StalePlan));
 }
 
@@ -99,12 +99,12 @@ fn concurrently_modified_plan_is_rejected_as_stale() {
 fn concurrent_change_between_agent_parts_is_not_overwritten() {
     let node = TestNode::start();
     reset_centre(&node, 3);
-    apply_file(&node, TWO_QUEUES, &[]).ok();
+    apply_file(&node, TWO_QUEUES, &[]).assert_ok();
     let teams = vec![TeamId::new("night").expect("a slug")];
     let join = ConfigCommand::PutTeams { agent: anna(), teams, expected: None };
     // An older cluster receives the roster entry before the teams.
     let file = TWO_QUEUES.replace("\"Anna\"", "\"Ann\"") + "teams = [\"day\"]\n";
-    let (_, answer) = apply_with(&node, 1, join, &file);
+    let (_, answer) = apply_with_race(&node, 1, join, &file);
     let failure = answer.failure.expect("stale");
     assert_eq!(failure.code, ErrorCode::StalePlan);
     assert!(
@@ -120,12 +120,12 @@ fn concurrent_change_between_agent_parts_is_not_overwritten() {
 fn loss_of_another_site_does_not_make_plan_stale() {
     let node = TestNode::start();
     let lviv = "[[site]]\nid = \"lviv\"\nname = \"Lviv\"\n";
-    apply_file(&node, &format!("{TWO_QUEUES}{lviv}"), &[]).ok();
+    apply_file(&node, &format!("{TWO_QUEUES}{lviv}"), &[]).assert_ok();
     node.state().commands.clear();
     let site = SiteId::new("kyiv").expect("a slug");
     let lose = SiteCommand::DeclareLost { site, expected: None };
     let renamed = format!("{TWO_QUEUES}{}", lviv.replace("Lviv", "Львів"));
-    let (_, answer) = apply_with(&node, 0, lose, &renamed);
+    let (_, answer) = apply_with_race(&node, 0, lose, &renamed);
     assert_eq!(answer.failure, None);
     assert!(answer.text.contains("done        ~ site lviv (revision 1)"), "{}", answer.text);
     let inside = node.state();
@@ -143,7 +143,7 @@ fn closing_partly_created_queue_does_not_stop_apply() {
     let until = node.state().now().plus(Millis::hours(1));
     let close = ConfigCommand::CloseQueue { queue: a.clone(), until, flush: false, expected: None };
     // The site and both queues exist, but the queues do not reference each other yet.
-    let (_, answer) = apply_with(&node, 3, close, TWO_QUEUES);
+    let (_, answer) = apply_with_race(&node, 3, close, TWO_QUEUES);
     assert_eq!(answer.failure, None);
     assert_eq!(overflow_of(&node, "a"), Overflow::Queue(QueueId::new("b").expect("a slug")));
     let inside = node.state();
@@ -166,7 +166,7 @@ fn role_is_not_granted_after_concurrent_scope_removal() {
     let (vera, scope) = (principal("vera"), Scope::default());
     let lift = ConfigCommand::PutScope { principal: vera.clone(), scope, expected: None };
     // Only the role remains to be granted.
-    let (_, answer) = apply_with(&node, 8, lift, &file);
+    let (_, answer) = apply_with_race(&node, 8, lift, &file);
     assert_eq!(answer.failure.map(|failure| failure.code), Some(ErrorCode::StalePlan));
     let inside = node.state();
     assert_eq!(inside.centre.principal(&vera).map(|vera| vera.roles), Some(Roles::NONE));

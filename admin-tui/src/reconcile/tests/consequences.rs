@@ -29,7 +29,7 @@ capacity = { voice = 2 }
 fn plan_previews_effect_on_customers_and_agents() {
     let node = TestNode::with_live_work();
     let tells = |args: &[&str], expected: &str| {
-        let plan = diff_file(&node, FILE, args).ok().out;
+        let plan = diff_file(&node, FILE, args).assert_ok().out;
         assert!(plan.lines().any(|line| line.starts_with(expected)), "{expected}: {plan}");
     };
     tells(&[], "1 contact is offered to an agent immediately");
@@ -45,7 +45,7 @@ fn plan_warns_when_queue_would_reject_new_contacts() {
     let node = TestNode::with_live_work();
     let short = FILE.replace("name = \"Billing\"", "name = \"Billing\"\nlength_max = 1");
     let short = short.replace("voice = 2", "chat = 1");
-    let plan = diff_file(&node, &short, &[]).ok().out;
+    let plan = diff_file(&node, &short, &[]).assert_ok().out;
     assert!(plan.contains("billing: new contacts are REJECTED"), "{plan}");
 }
 
@@ -55,7 +55,7 @@ fn plan_warns_that_removed_ingress_needs_new_certificate() {
     let (edge, roles) = (principal("edge-old"), Roles::of(&[Role::Gateway]));
     let put = ConfigCommand::PutPrincipal { principal: edge, roles, site: None, expected: None };
     node.state().must_apply(ADMIN, put);
-    let plan = diff_file(&node, FILE, &["--prune"]).ok().out;
+    let plan = diff_file(&node, FILE, &["--prune"]).assert_ok().out;
     assert!(plan.contains("edge-old LOSES ACCESS, and will need a new certificate"), "{plan}");
 }
 
@@ -67,6 +67,6 @@ fn viewer_sees_no_permission_rejection_in_plan() {
     node.state().must_apply(ADMIN, put);
     let path = node.write_file("centre.toml", FILE);
     let identity = node.identity("vera", &[node.address]);
-    let plan = run_as(&identity, &["diff", "-f", path.to_str().expect("UTF-8")]).ok().out;
+    let plan = run_as(&identity, &["diff", "-f", path.to_str().expect("UTF-8")]).assert_ok().out;
     assert!(plan.contains("~ agent petro") && !plan.contains("REJECTED"), "{plan}");
 }

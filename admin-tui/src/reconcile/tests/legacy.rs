@@ -7,7 +7,8 @@ use super::{TWO_QUEUES, apply_file, diff_file, reset_centre};
 use crate::centre_file::CentreFile;
 use crate::testing::TestNode;
 
-/// Returns a file with fields that such clusters set through separate commands.
+/// Returns a configuration file with fields that clusters below feature level 4 set through
+/// separate commands.
 fn file() -> String {
     let queue = "name = \"A\"\n\
                  callbacks = { attempts = 2, pause = \"1h\" }\n\
@@ -49,8 +50,8 @@ fn older_cluster_gets_same_objects() {
         let node = TestNode::start();
         reset_centre(&node, feature_level);
         let file = file().replace("[[site]]\n", "[[site]]\nisland = \"never\"\n");
-        apply_file(&node, &file, &[]).ok();
-        let again = diff_file(&node, &file, &["--check"]).ok();
+        apply_file(&node, &file, &[]).assert_ok();
+        let again = diff_file(&node, &file, &["--check"]).assert_ok();
         assert!(again.out.starts_with("no changes: "), "{}", again.out);
         let configuration = node.state().centre.configuration();
         configuration.wholes().map(|(object, _)| object).collect()
@@ -58,7 +59,8 @@ fn older_cluster_gets_same_objects() {
     assert_eq!(objects_at(3), objects_at(4));
 }
 
-/// Call log replay configures a centre this way.
+/// Tests that an older cluster accepts a new centre one command at a time, which is how call log
+/// replay configures a centre.
 #[test]
 fn older_cluster_accepts_new_centre_command_by_command() {
     let file = CentreFile::parse(&file()).expect("proper");
@@ -84,7 +86,7 @@ fn role_is_never_held_without_its_scope() {
     let apply = |roles: &str, queue: &str| {
         let only = format!("only = {{ queues = [\"{queue}\"] }}\n");
         let vera = format!("\n[[principal]]\nid = \"vera\"\nroles = [{roles}]\n{only}");
-        apply_file(&node, &format!("{TWO_QUEUES}{vera}"), &[]).ok();
+        apply_file(&node, &format!("{TWO_QUEUES}{vera}"), &[]).assert_ok();
         let commands = std::mem::take(&mut node.state().commands);
         let of_vera = commands.into_iter().filter_map(|(command, _)| match command {
             Command::Config(ConfigCommand::PutPrincipal { roles, .. }) => Some(roles.to_string()),

@@ -29,24 +29,24 @@ queues = ["a"]
 #[test]
 fn breaks_and_dispositions_match_file() {
     let node = TestNode::start();
-    let plan = diff_file(&node, &file_with(LISTS), &[]).ok();
+    let plan = diff_file(&node, &file_with(LISTS), &[]).assert_ok();
     assert!(plan.out.contains("+ break lunch\n"), "{}", plan.out);
     assert!(plan.out.contains("names.uk: \"Продано\"\n"), "{}", plan.out);
-    apply_file(&node, &file_with(LISTS), &[]).ok();
+    apply_file(&node, &file_with(LISTS), &[]).assert_ok();
     assert_eq!(listed(&node), ["break lunch", "disposition sold"]);
-    let again = diff_file(&node, &file_with(LISTS), &["--check"]).ok();
+    let again = diff_file(&node, &file_with(LISTS), &["--check"]).assert_ok();
     assert!(again.out.starts_with("no changes: "), "{}", again.out);
 
     let paid = file_with(LISTS).replace("name = \"Lunch\"", "name = \"Lunch\"\nwork = true");
-    let plan = diff_file(&node, &paid, &[]).ok();
+    let plan = diff_file(&node, &paid, &[]).assert_ok();
     let change = "~ break lunch (revision 1)\n    work: false → true\n";
     assert!(plan.out.contains(change), "{}", plan.out);
 
     // A disposition and its queue can be removed together.
-    apply_file(&node, TWO_QUEUES, &[]).ok();
+    apply_file(&node, TWO_QUEUES, &[]).assert_ok();
     assert_eq!(listed(&node).len(), 2, "nothing was deleted");
     let other = "[[site]]\nid = \"kyiv\"\nname = \"Kyiv\"\n";
-    prune(&node, other, &[]).ok();
+    prune(&node, other, &[]).assert_ok();
     assert_eq!(listed(&node), [""; 0]);
     assert_eq!(node.state().centre.counts(), (0, 0, 0, 1));
 }

@@ -28,16 +28,18 @@ use crate::checks::Liveness;
 use crate::history::Outcome;
 use crate::workload::SplitMix64;
 
-/// Sizes of customer attributes and agent notes, large enough for a merge to need several parts.
+/// Size of a call's customer attributes, in bytes. Together with the agent notes, large enough for
+/// an island merge to need several chunks.
 const ATTRIBUTE_BYTES: usize = 3_500;
 const NOTES_BYTES: usize = 1_900;
-/// Probability of a new call per step, in percent. This keeps about two of the three agents busy.
+/// Probability, in percent, that a new call arrives in a simulation step. This keeps about two of a
+/// site's three agents busy.
 const CALL_PERCENT: u64 = 8;
 
-/// A live call.
+/// A live call at a simulated site's connector.
 #[derive(Debug, Default)]
 struct Call {
-    /// Whether the current side knows the call.
+    /// Whether the call is enqueued in the cluster or island that the site currently uses.
     is_enqueued: bool,
     /// The caller's conversation, if connected.
     conversation: Option<Conversation>,
@@ -58,13 +60,14 @@ impl Conversation {
 
 pub(super) struct SimSite {
     pub(super) site: SiteId,
-    /// The side that the site currently uses.
+    /// Where the site currently sends its commands: the cluster or an island.
     pub(super) side: Side,
-    /// Recent observations of the nodes.
+    /// Results of the gateway's recent polls of the nodes.
     observations: PollHistory,
     placement: PlacementTracker,
-    /// The node at another site that carries this site's sessions, or `None` if a local node does.
-    pub(super) remote: Option<String>,
+    /// Address of the node at another site that hosts this site's sessions, or `None` if a local
+    /// node does.
+    pub(super) remote_node: Option<String>,
     prober: Prober,
     /// Virtual time at which the cluster last executed a command from this site.
     pub(super) last_executed: Option<u64>,
@@ -73,11 +76,12 @@ pub(super) struct SimSite {
     rng: SplitMix64,
     /// The node that the connector is using.
     node: Option<NodeId>,
-    /// Whether the calls have been reattached to the current side.
+    /// Whether the live calls have been reattached to the cluster or island that the site currently
+    /// uses.
     is_attached: bool,
     calls: BTreeMap<ContactId, Call>,
-    /// Unanswered commands, in order.
-    open: Vec<Submission>,
+    /// Commands that have not received a reply yet, in submission order.
+    unanswered: Vec<Submission>,
     arrivals: u64,
 }
 
@@ -85,60 +89,66 @@ impl SimSite {
     pub(super) fn new(seed: u64, site: SiteId) -> Self {
         Self {
             side: Side::Cluster,
-            observations: PollHistory::new(setup::connector(&site).as_str(), site.as_str(), true),
+            observations: PollHistory::new(
+                setup::connector_principal(&site).as_str(),
+                site.as_str(),
+                true,
+            ),
             placement: PlacementTracker::default(),
-            remote: None,
+            remote_node: None,
             prober: Prober::default(),
             last_executed: None,
-            connector: setup::connector(&site),
+            connector: setup::connector_principal(&site),
             agents: setup::agents(&site),
             rng: SplitMix64::new(seed, site.as_str()),
             node: None,
             is_attached: false,
             calls: BTreeMap::new(),
-            open: Vec::new(),
+            unanswered: Vec::new(),
             arrivals: 0,
             site,
         }
     }
 
-    /// Decides which side to use, based on the nodes' responses.
+    /// Decides whether the site uses the cluster or an island, based on the nodes' `GetIsland`
+    /// responses.
     pub(super) fn decide(
         &mut self,
         now: u64,
-        answers: Vec<(String, api::GetIslandResponse)>,
+        responses: Vec<(String, api::GetIslandResponse)>,
     ) -> Decision {
         let carried_out = self.last_executed.map(|then| now - then);
-        let seen = self.observations.take(now, answers, carried_out);
+        let seen = self.observations.take(now, responses, carried_out);
         self.place_sessions(now, &seen);
         decide(&seen, &self.side)
     }
 
-    /// Follows the placement advice, as the gateway's desktops and streams do.
-    fn place_sessions(&mut self, now: u64, seen: &ObservedCluster) {
-        let placement = self.placement.update(now, seen);
+    /// Moves the site's sessions to the node that the placement logic recommends, as the real
+    /// gateway does for desktops and streams.
+    fn place_sessions(&mut self, now: u64, observed: &ObservedCluster) {
+        let placement = self.placement.update(now, observed);
         let is_still_valid = |remote: &String| {
             matches!(placement.advice(remote), NodeAdvice::Preferred | NodeAdvice::Neutral)
         };
-        if self.side != Side::Cluster || self.remote.as_ref().is_some_and(is_still_valid) {
+        if self.side != Side::Cluster || self.remote_node.as_ref().is_some_and(is_still_valid) {
             return;
         }
-        let mut others = seen.nodes.iter().filter(|node| node.says.site != seen.site);
+        let mut others = observed.nodes.iter().filter(|node| node.says.site != observed.site);
         let preferred =
             others.find(|node| placement.advice(&node.address) == NodeAdvice::Preferred);
-        self.remote = preferred.map(|node| node.address.clone());
+        self.remote_node = preferred.map(|node| node.address.clone());
     }
 
-    /// Times the current probe call, or places the next one.
-    pub(super) fn probe(&mut self, now: u64, is_busy: bool) {
+    /// Tracks the wait of the current probe call, or places the next probe call when it is due.
+    pub(super) fn advance_probe(&mut self, now: u64, has_load: bool) {
         if let Some((_, call)) = self.calls.iter().find(|(id, _)| is_probe(id.as_str())) {
             if call.conversation.is_some() {
                 self.prober.on_connected(now);
             }
-        } else if let Some(contact) = self.prober.dial(&self.site, now, is_busy) {
+        } else if let Some(contact) = self.prober.dial(&self.site, now, has_load) {
             self.calls.insert(contact.clone(), Call::default());
-            let enqueue = self.enqueue(contact);
-            self.open.push(enqueue);
+            let enqueue = self.enqueue_command(contact);
+            self.unanswered.push(enqueue);
         }
     }
 
@@ -147,8 +157,8 @@ impl SimSite {
         self.prober.waits(now).for_each(|wait| liveness.record_wait(&self.site, wait));
     }
 
-    /// Returns the side for this site's island at `address`.
-    pub(super) fn island(&self, epoch: u64, address: String) -> Side {
+    /// Returns the `Side` that identifies this site's island with `epoch`, hosted at `address`.
+    pub(super) fn island_side(&self, epoch: u64, address: String) -> Side {
         Side::Island { epoch, site: self.site.to_string(), address }
     }
 
@@ -158,16 +168,16 @@ impl SimSite {
 
     // -- Requests ---------------------------------------------------------------------------------
 
-    /// Returns the next commands to send to the current side.
+    /// Returns the site's next commands for the cluster or island that it uses.
     ///
-    /// `there` is the state at the connected node, `reaches` reports whether calls can reach a
-    /// site, and `is_busy` is whether customers are still calling.
+    /// `centre` is the state at the connected node, `can_reach` returns whether calls can reach a
+    /// site, and `has_load` is whether customers are still calling.
     pub(super) fn next_commands(
         &mut self,
         centre: &Centre,
         node: NodeId,
-        reaches: impl Fn(&SiteId) -> bool,
-        is_busy: bool,
+        can_reach: impl Fn(&SiteId) -> bool,
+        has_load: bool,
     ) -> Vec<Submission> {
         let has_stream = centre.streams_of(&self.connector).contains(&node);
         if self.node.replace(node) != Some(node) || !has_stream {
@@ -184,11 +194,11 @@ impl SimSite {
                 [ContactCommand::Attach { ingress, node }, ContactCommand::Reattach { contacts }];
             return hello.map(|command| self.say(command)).into();
         }
-        let mut submitted = std::mem::take(&mut self.open);
-        self.advance_calls(centre, &reaches, &mut submitted);
+        let mut submitted = std::mem::take(&mut self.unanswered);
+        self.advance_calls(centre, &can_reach, &mut submitted);
         self.reconcile_contacts(centre, &mut submitted);
-        self.run_agents(centre, node, &reaches, &mut submitted);
-        if is_busy && self.rng.percent(CALL_PERCENT) {
+        self.run_agents(centre, node, &can_reach, &mut submitted);
+        if has_load && self.rng.percent(CALL_PERCENT) {
             submitted.push(self.arrive());
         }
         submitted
@@ -196,10 +206,10 @@ impl SimSite {
 
     /// Simulates a step without a reachable node: conversations continue, and customers hang up and
     /// call.
-    pub(super) fn step_disconnected(&mut self, is_busy: bool) {
+    pub(super) fn step_disconnected(&mut self, has_load: bool) {
         // The streams are broken too.
         self.node = None;
-        let Self { site, connector, calls, rng, open, .. } = self;
+        let Self { site, connector, calls, rng, unanswered, .. } = self;
         calls.retain(|id, call| {
             // Trunks to other sites are also down.
             call.conversation =
@@ -213,13 +223,13 @@ impl SimSite {
                     }
                     _ => ContactCommand::HangUp { contact }.into(),
                 };
-                open.push(Submission::new(connector.clone(), command));
+                unanswered.push(Submission::new(connector.clone(), command));
             }
             !is_over
         });
-        if is_busy && self.rng.percent(CALL_PERCENT) {
+        if has_load && self.rng.percent(CALL_PERCENT) {
             let call = self.arrive();
-            self.open.push(call);
+            self.unanswered.push(call);
         }
     }
 
@@ -232,11 +242,11 @@ impl SimSite {
         let id = format!("{}:{}", self.connector, self.arrivals);
         let contact = ContactId::new(&id).expect("a valid ID");
         self.calls.insert(contact.clone(), Call::default());
-        self.enqueue(contact)
+        self.enqueue_command(contact)
     }
 
     /// Builds the enqueue command for `contact`. Retries are identical.
-    fn enqueue(&self, contact: ContactId) -> Submission {
+    fn enqueue_command(&self, contact: ContactId) -> Submission {
         if is_probe(contact.as_str()) {
             return self.say(ContactCommand::Enqueue(probe::enqueue(&self.site, contact)));
         }
@@ -251,12 +261,12 @@ impl SimSite {
     fn advance_calls(
         &mut self,
         centre: &Centre,
-        reaches: impl Fn(&SiteId) -> bool,
-        submitted: &mut Vec<Submission>,
+        can_reach: impl Fn(&SiteId) -> bool,
+        submissions: &mut Vec<Submission>,
     ) {
         let Self { connector, calls, rng, .. } = self;
         let mut submit = |command: ContactCommand| {
-            submitted.push(Submission::new(connector.clone(), command.into()));
+            submissions.push(Submission::new(connector.clone(), command.into()));
         };
         calls.retain(|id, call| {
             let Some(contact) = centre.contact(id) else { return !call.is_enqueued };
@@ -264,7 +274,7 @@ impl SimSite {
             match contact.stage {
                 Stage::Accepted { with, .. } => {
                     let conversation = Conversation::of(centre, with);
-                    if reaches(&conversation.site) {
+                    if can_reach(&conversation.site) {
                         submit(ContactCommand::Bridged {
                             contact: id.clone(),
                             token: conversation.token,
@@ -297,9 +307,9 @@ impl SimSite {
         });
     }
 
-    /// Handles this connector's contacts that have no live call. Accepted callbacks are dialled;
-    /// other calls ended while that could not be reported.
-    fn reconcile_contacts(&mut self, centre: &Centre, submitted: &mut Vec<Submission>) {
+    /// Handles this connector's contacts that have no live call: dials accepted callbacks, and
+    /// reports the calls that ended while no node was reachable.
+    fn reconcile_contacts(&mut self, centre: &Centre, submissions: &mut Vec<Submission>) {
         let is_here = |contact: &&Contact| self.calls.contains_key(&contact.id);
         let own = centre.tables().contacts().filter(|contact| contact.ingress == self.connector);
         let mut others: Vec<&Contact> = own.filter(|contact| !is_here(contact)).collect();
@@ -309,12 +319,12 @@ impl SimSite {
             match found.stage {
                 Stage::Accepted { with, .. } if found.waits_as() == Channel::Callback => {
                     let (token, conversation) = (with.token, Some(Conversation::of(centre, with)));
-                    submitted.push(self.say(ContactCommand::Bridged { contact, token }));
+                    submissions.push(self.say(ContactCommand::Bridged { contact, token }));
                     self.calls.insert(found.id.clone(), Call { is_enqueued: true, conversation });
                 }
                 Stage::WrapUp { .. } => {}
                 _ if found.waits_as() == Channel::Callback => {}
-                _ => submitted.push(self.say(ContactCommand::HangUp { contact })),
+                _ => submissions.push(self.say(ContactCommand::HangUp { contact })),
             }
         }
     }
@@ -324,23 +334,23 @@ impl SimSite {
         &mut self,
         centre: &Centre,
         node: NodeId,
-        reaches: impl Fn(&SiteId) -> bool,
-        submitted: &mut Vec<Submission>,
+        can_reach: impl Fn(&SiteId) -> bool,
+        submissions: &mut Vec<Submission>,
     ) {
         let host = centre.node(node).map(|node| node.site);
         for id in self.agents.clone() {
             let is_probe = is_probe(id.as_str());
             let Some(agent) = centre.agent(&id) else { continue };
             let Some(session) = agent.live_session().filter(|at| Some(at.site) == host) else {
-                submitted.push(self.say(AgentCommand::LogIn { agent: id, node }));
+                submissions.push(self.say(AgentCommand::LogIn { agent: id, node }));
                 continue;
             };
             if matches!(agent.presence, Presence::NotReady(_)) && (is_probe || self.rng.percent(30))
             {
-                submitted.push(self.say(AgentCommand::Ready { agent: id, epoch: session.epoch }));
+                submissions.push(self.say(AgentCommand::Ready { agent: id, epoch: session.epoch }));
             }
             for contact in centre.tables().work_of(agent) {
-                let has_line = reaches(centre.tables().site(contact.site).id());
+                let has_line = can_reach(centre.tables().site(contact.site).id());
                 let command = match is_probe {
                     true => probe::next_probe_command(contact),
                     false => next_work_command(contact, has_line, &mut self.rng),
@@ -352,15 +362,15 @@ impl SimSite {
                 {
                     call.conversation = None;
                 }
-                submitted.push(self.say(command));
+                submissions.push(self.say(command));
             }
         }
     }
 
     // -- Responses --------------------------------------------------------------------------------
 
-    /// Handles the outcome of a command. Returns the conversations that it disconnects, each with
-    /// its verdict.
+    /// Handles the outcome of a command. Returns the conversations that must be disconnected as a
+    /// result, each with the verdict of the cluster or island.
     pub(super) fn on_outcome(
         &mut self,
         submitted: Submission,
@@ -380,7 +390,7 @@ impl SimSite {
                     command => matches!(command, Command::Work(_)),
                 };
                 if is_kept {
-                    self.open.push(submitted);
+                    self.unanswered.push(submitted);
                 }
                 return Vec::new();
             }
@@ -408,14 +418,15 @@ impl SimSite {
         parted
     }
 
-    /// Applies the current side's verdict on a call. Returns whether it disconnects a conversation.
+    /// Applies the verdict of the cluster or island on a reattached call. Returns `true` if a
+    /// conversation is disconnected as a result.
     fn apply_verdict(&mut self, contact: &ContactId, verdict: Verdict) -> bool {
         let Some(call) = self.calls.get_mut(contact) else { return false };
         match (verdict, call.conversation.as_ref().map(|conversation| conversation.token)) {
             (Verdict::WithAgent(token), Some(connected_token)) if token == connected_token => {
                 // The side may not know that the call was bridged.
                 let bridged = self.say(ContactCommand::Bridged { contact: contact.clone(), token });
-                self.open.push(bridged);
+                self.unanswered.push(bridged);
             }
             (Verdict::Waiting | Verdict::WithAgent(_), connected_token) => {
                 (call.is_enqueued, call.conversation) = (true, None);
@@ -423,15 +434,15 @@ impl SimSite {
             }
             (Verdict::Unknown, None) => {
                 call.is_enqueued = false;
-                let again = self.enqueue(contact.clone());
-                self.open.push(again);
+                let again = self.enqueue_command(contact.clone());
+                self.unanswered.push(again);
             }
             // A waiting caller is enqueued as a new contact. Conversations continue untracked.
             (Verdict::Closed | Verdict::NotYours | Verdict::Unknown, connected_token) => {
                 self.calls.remove(contact);
                 if connected_token.is_none() && !is_probe(contact.as_str()) {
                     let anew = self.arrive();
-                    self.open.push(anew);
+                    self.unanswered.push(anew);
                 }
             }
         }
@@ -439,10 +450,11 @@ impl SimSite {
     }
 }
 
-/// Chooses an agent's next action on a contact. `has_line` is whether there is audio to the caller.
+/// Chooses an agent's next action on a contact. `has_audio` is whether the agent has an audio path
+/// to the caller.
 fn next_work_command(
     contact: &Contact,
-    has_line: bool,
+    has_audio: bool,
     rng: &mut SplitMix64,
 ) -> Option<WorkCommand> {
     let token = contact.stage.engagement()?.token;
@@ -454,7 +466,7 @@ fn next_work_command(
             50..54 => WorkCommand::Decline { contact: contact_id, token },
             _ => return None,
         },
-        Stage::Connected { .. } if has_line => match chance {
+        Stage::Connected { .. } if has_audio => match chance {
             0..6 => complete(contact_id, token),
             6..8 => WorkCommand::Hold { contact: contact_id, token },
             8..10 => WorkCommand::End { contact: contact_id, token },
@@ -468,10 +480,10 @@ fn next_work_command(
             }
             _ => return None,
         },
-        Stage::Held { .. } if has_line && chance < 40 => {
+        Stage::Held { .. } if has_audio && chance < 40 => {
             WorkCommand::Retrieve { contact: contact_id, token }
         }
-        Stage::Connected { .. } | Stage::Held { .. } if !has_line && chance < 40 => {
+        Stage::Connected { .. } | Stage::Held { .. } if !has_audio && chance < 40 => {
             complete(contact_id, token)
         }
         Stage::WrapUp { .. } if chance < 30 => complete(contact_id, token),

@@ -19,8 +19,8 @@ impl IslandWorld {
     fn island_response(&self, node: &Node) -> api::GetIslandResponse {
         let quorum_age_ms = self.now - node.last_quorum;
         // An island continues from the previous one, which only one node holds.
-        let cluster_view = &self.applied(node).centre;
-        let connector = setup::connector(&self.sites[node.site].site);
+        let cluster_view = &self.applied_state(node).centre;
+        let connector = setup::connector_principal(&self.sites[node.site].site);
         let is_up_to_date = |island: &Island| {
             let own = island.current.centre.island();
             own.is_some_and(|own| {
@@ -60,37 +60,43 @@ impl IslandWorld {
         }
     }
 
-    /// Has a gateway poll the nodes and act on its decision.
-    pub(super) fn poll_nodes(&mut self, at: usize) {
+    /// Makes a site's gateway poll the nodes and, if necessary, switch between the cluster and an
+    /// island.
+    pub(super) fn poll_nodes(&mut self, site_index: usize) {
         let is_reached =
-            |node: &&Node| node.is_running() && self.plan.has_link(at, node.site, self.now);
+            |node: &&Node| node.is_running() && self.plan.has_link(site_index, node.site, self.now);
         let reached = self.nodes.iter().filter(is_reached);
         let answers = reached.map(|node| (node.address(), self.island_response(node))).collect();
-        let before = self.sites[at].remote.clone();
-        let decision = self.sites[at].decide(self.now, answers);
+        let before = self.sites[site_index].remote_node.clone();
+        let decision = self.sites[site_index].decide(self.now, answers);
         if self.mutation == Some(Mutation::PlacementIgnored) {
-            self.sites[at].remote = None;
+            self.sites[site_index].remote_node = None;
         }
-        if let Some(left) = before.filter(|left| self.sites[at].remote.as_ref() != Some(left)) {
-            self.report_lost_streams(at, |node| node.address() == left);
+        if let Some(left) =
+            before.filter(|left| self.sites[site_index].remote_node.as_ref() != Some(left))
+        {
+            self.report_lost_streams(site_index, |node| node.address() == left);
         }
         match decision {
             Decision::Stay => {}
             Decision::Begin(address) => {
                 if let Some(epoch) = self.begin_island(&address) {
-                    self.switch_side(at, self.sites[at].island(epoch, address));
+                    self.switch_side(
+                        site_index,
+                        self.sites[site_index].island_side(epoch, address),
+                    );
                 }
             }
             Decision::Go(epoch, address) => {
-                self.switch_side(at, self.sites[at].island(epoch, address));
+                self.switch_side(site_index, self.sites[site_index].island_side(epoch, address));
             }
             Decision::End(epoch, address) => {
                 let has_all = self.end_island(&address, epoch);
                 if has_all || self.mutation == Some(Mutation::TwoSides) {
-                    self.switch_side(at, Side::Cluster);
+                    self.switch_side(site_index, Side::Cluster);
                 }
             }
-            Decision::Leave => self.switch_side(at, Side::Cluster),
+            Decision::Leave => self.switch_side(site_index, Side::Cluster),
         }
     }
 
@@ -99,17 +105,18 @@ impl IslandWorld {
             return;
         }
         if self.sites[at].side == Side::Cluster {
-            let remote = self.sites[at].remote.take();
+            let remote = self.sites[at].remote_node.take();
             self.report_lost_streams(at, |node| node.site == at || Some(node.address()) == remote);
         }
         self.sites[at].switch_side(side);
     }
 
-    /// Ends a gateway's streams and sessions at the matching nodes, which report that to the cluster as soon as they can.
-    fn report_lost_streams(&mut self, at: usize, is_left: impl Fn(&Node) -> bool) {
-        let site = &self.sites[at].site;
-        for node in self.nodes.iter_mut().filter(|node| is_left(node)) {
-            let ingress = setup::connector(site);
+    /// Ends the streams and sessions of a site's gateway at the nodes for which `is_disconnected`
+    /// returns `true`. Those nodes report the loss to the cluster as soon as they can.
+    fn report_lost_streams(&mut self, site_index: usize, is_disconnected: impl Fn(&Node) -> bool) {
+        let site = &self.sites[site_index].site;
+        for node in self.nodes.iter_mut().filter(|node| is_disconnected(node)) {
+            let ingress = setup::connector_principal(site);
             let detach = node.say(ContactCommand::Detach { ingress, node: node.id });
             node.reports.push(detach);
             for agent in setup::agents(site) {
@@ -123,20 +130,22 @@ impl IslandWorld {
         }
     }
 
-    /// Runs a site's users for one step and submits their commands to its side.
-    pub(super) fn serve(&mut self, at: usize) {
-        let (now, is_busy) = (self.now, self.now < self.plan.busy_until);
-        let city = &mut self.sites[at];
-        city.probe(now, is_busy);
+    /// Runs a site's callers and agents for one step, and submits their commands to the cluster or
+    /// island that the site uses.
+    pub(super) fn step_site(&mut self, site_index: usize) {
+        let (now, is_busy) = (self.now, self.now < self.plan.load_until);
+        let site_name = &mut self.sites[site_index];
+        site_name.advance_probe(now, is_busy);
         let mut running = self.nodes.iter().filter(|node| node.is_running());
-        let side_state = match &city.side {
+        let side_state = match &site_name.side {
             Side::Cluster => {
-                let node = running.find(|node| match &city.remote {
+                let node = running.find(|node| match &site_name.remote_node {
                     Some(remote) => node.address() == *remote,
-                    None => node.site == at,
+                    None => node.site == site_index,
                 });
                 let node = node.filter(|node| {
-                    self.plan.has_link(at, node.site, now) && self.plan.has_quorum(node.site, now)
+                    self.plan.has_link(site_index, node.site, now)
+                        && self.plan.has_quorum(node.site, now)
                 });
                 node.map(|node| (&self.cluster.centre, node.id))
             }
@@ -149,28 +158,28 @@ impl IslandWorld {
                 })
             }
         };
-        let Some((centre, node)) = side_state else { return city.step_disconnected(is_busy) };
+        let Some((centre, node)) = side_state else { return site_name.step_disconnected(is_busy) };
         let reaches = |site: &SiteId| {
-            let other = SITES.iter().position(|city| *city == site.as_str());
-            other.is_some_and(|other| self.plan.has_link(at, other, now))
+            let other = SITES.iter().position(|site_name| *site_name == site.as_str());
+            other.is_some_and(|other| self.plan.has_link(site_index, other, now))
         };
-        let submissions = city.next_commands(centre, node, reaches, is_busy);
+        let submissions = site_name.next_commands(centre, node, reaches, is_busy);
         for submission in submissions {
-            let outcome = self.submit(at, &submission).unwrap_or(Outcome::Unknown);
-            for (held, verdict) in self.sites[at].on_outcome(submission, &outcome) {
+            let outcome = self.submit(site_index, &submission).unwrap_or(Outcome::Unknown);
+            for (held, verdict) in self.sites[site_index].on_outcome(submission, &outcome) {
                 let stamp = self.stamp();
                 self.sides.record_disconnect(&held, verdict, stamp);
             }
         }
     }
 
-    /// Submits a command to a site's current side. Returns `None` if no reply arrives, whether or
-    /// not the command took effect.
-    fn submit(&mut self, at: usize, submission: &Submission) -> Option<Outcome> {
+    /// Submits a command to the cluster or island that a site uses. Returns `None` if no reply
+    /// arrives, whether or not the command took effect.
+    fn submit(&mut self, site_index: usize, submission: &Submission) -> Option<Outcome> {
         let stamp = self.stamp();
-        let answer = match self.sites[at].side.clone() {
+        let answer = match self.sites[site_index].side.clone() {
             Side::Cluster => {
-                self.sites[at].last_executed = Some(self.now);
+                self.sites[site_index].last_executed = Some(self.now);
                 self.commit(submission.clone())
             }
             Side::Island { epoch, address, .. } => {
@@ -178,7 +187,7 @@ impl IslandWorld {
                 let node = running.find(|node| node.address() == address)?;
                 let island = node.island_mut(epoch).filter(|island| island.is_serving())?;
                 let entry = island.apply(stamp, submission.clone(), &mut self.sides);
-                entry.answers[0].clone()
+                entry.results[0].clone()
             }
         };
         self.acknowledged += usize::from(answer.is_ok());

@@ -43,7 +43,7 @@ use self::setup::{NODES, SITES};
 pub use self::whole::run_full_nodes;
 use super::{SeedOutcome, panic_message};
 use crate::checks::{Invariant, Liveness, PartitionSides};
-use crate::history::{Answer, History};
+use crate::history::{CommandResult, History};
 use crate::mutation::Mutation;
 use crate::report::Report;
 use crate::sim::clock::START_MS;
@@ -51,29 +51,30 @@ use crate::workload::SplitMix64;
 
 /// Length of a simulation step, in virtual milliseconds.
 const STEP: u64 = 200;
-/// Interval at which a gateway polls the nodes.
+/// Interval at which a simulated gateway polls the nodes, in virtual milliseconds.
 const POLL_INTERVAL: u64 = 1_000;
-/// Time after which an unreachable site becomes suspect.
+/// Time after which an unreachable site is marked as suspect, in virtual milliseconds.
 const SUSPECT_TIMEOUT: u64 = 500;
-/// Time after which an unreachable site is lost.
+/// Time after which an unreachable site is marked as lost, in virtual milliseconds.
 const LOST_TIMEOUT: u64 = 3_000;
-/// Time allowed for the last calls and pending merges.
+/// Time limit at the end of a run for the remaining calls and island merges to finish, in virtual
+/// milliseconds.
 const FINISH_TIMEOUT: u64 = 120_000;
 
-/// Runs a seed, optionally with an injected bug.
+/// Runs the island simulation for `seed`, optionally with an injected bug.
 pub fn run(seed: u64, mutation: Option<Mutation>) -> SeedOutcome {
     let mut world = IslandWorld::new(seed, mutation);
     let panic = catch_unwind(AssertUnwindSafe(|| world.run_scenario(Scenario::of(seed)))).err();
     let IslandWorld {
         cluster, sides, mut liveness, plan, sites, now, faults, acknowledged, ..
     } = world;
-    plan.changes().for_each(|at| liveness.record_change(at));
+    plan.change_times().for_each(|at| liveness.record_change(at));
     sites.iter().for_each(|site| site.report_waits(now, &mut liveness));
     SeedRun { sides, liveness, final_state: cluster.centre, faults, acknowledged, panic }
         .evaluate(seed)
 }
 
-/// The result of running a seed.
+/// The result of running the island simulation for one seed.
 struct SeedRun {
     sides: PartitionSides,
     liveness: Liveness,
@@ -117,11 +118,11 @@ struct IslandWorld {
     sites: Vec<SimSite>,
     nodes: Vec<Node>,
     /// Start of the current leaderless period, or `None` if there is a leader.
-    leaderless: Option<u64>,
+    leaderless_since: Option<u64>,
     /// For each site, the time since which the leader has been unable to reach it.
     unreachable_since: [Option<u64>; SITES.len()],
-    /// Delayed merge parts, with their arrival times.
-    delayed_parts: Vec<(u64, Submission)>,
+    /// Island merge chunks that the network has delayed, with their arrival times.
+    delayed_chunks: Vec<(u64, Submission)>,
     faults: BTreeMap<String, u64>,
     acknowledged: usize,
 }
@@ -153,9 +154,9 @@ impl IslandWorld {
             cluster: AppliedState::default(),
             sides: PartitionSides::default(),
             liveness: Liveness::default(),
-            leaderless: None,
+            leaderless_since: None,
             unreachable_since: Default::default(),
-            delayed_parts: Vec::new(),
+            delayed_chunks: Vec::new(),
             acknowledged: 0,
         }
     }
@@ -163,12 +164,12 @@ impl IslandWorld {
     fn run_scenario(&mut self, scenario: Scenario) {
         let is_level_4 = self.mutation == Some(Mutation::ReturningSiteIdle);
         let level = if is_level_4 { 4 } else { CLUSTER_VERSION_MAX };
-        for submission in setup::commands(scenario, level) {
+        for submission in setup::initial_commands(scenario, level) {
             let answer = self.commit(submission);
             answer.expect("the centre can be configured");
         }
         inject_mutation(self.mutation, &mut self.cluster.centre);
-        while self.now < self.plan.busy_until {
+        while self.now < self.plan.load_until {
             self.step();
         }
         let until = self.now + FINISH_TIMEOUT;
@@ -181,7 +182,7 @@ impl IslandWorld {
     fn is_quiescent(&self) -> bool {
         let (contacts, ..) = self.cluster.centre.counts();
         contacts == 0
-            && self.delayed_parts.is_empty()
+            && self.delayed_chunks.is_empty()
             && self.sites.iter().all(|site| site.side == Side::Cluster)
             && self.nodes.iter().all(|node| node.islands.is_empty())
     }
@@ -202,7 +203,7 @@ impl IslandWorld {
             if self.now.is_multiple_of(POLL_INTERVAL) {
                 self.poll_nodes(at);
             }
-            self.serve(at);
+            self.step_site(at);
         }
     }
 
@@ -216,32 +217,32 @@ impl IslandWorld {
 
     // -- The cluster ----------------------------------------------------------------------------------
 
-    /// Commits and applies a command.
-    fn commit(&mut self, submission: Submission) -> Answer {
+    /// Commits a command to the simulated cluster's log, applies it and returns its result.
+    fn commit(&mut self, submission: Submission) -> CommandResult {
         let is_part = matches!(submission.command, Command::Cluster(ClusterCommand::Adopt { .. }));
         let before = is_part.then(|| self.cluster.centre.clone());
         let entry = self.cluster.apply(self.stamp(), submission);
-        let answer = entry.answers[0].clone();
+        let answer = entry.results[0].clone();
         self.sides.record_cluster_entry(before.as_ref(), entry, &self.cluster.centre);
         answer
     }
 
-    /// Performs the leader's duties: announces leaderless gaps, reports unreachable sites and
-    /// advances time.
+    /// Performs the leader's periodic duties: logs periods without a leader, reports unreachable
+    /// sites and advances log time.
     fn run_leader(&mut self) {
         let now = self.now;
         let may_lead = |node: &&Node| {
             node.is_running()
                 && self.plan.has_quorum(node.site, now)
-                && self.plan.leader(now).is_none_or(|site| site == node.site)
+                && self.plan.leader_site(now).is_none_or(|site| site == node.site)
         };
         let Some(leader) = self.nodes.iter().find(may_lead) else {
-            self.leaderless.get_or_insert(now);
+            self.leaderless_since.get_or_insert(now);
             return;
         };
-        let (leader, principal, city) = (leader.id, leader.principal(), leader.site);
+        let (leader, principal, site_name) = (leader.id, leader.principal(), leader.site);
         let mut all: Vec<Command> = Vec::new();
-        if let Some(since) = self.leaderless.take() {
+        if let Some(since) = self.leaderless_since.take() {
             self.unreachable_since = Default::default();
             let gap = Millis(now - since);
             all.push(ClusterCommand::TermStarted { leader, gap }.into());
@@ -249,7 +250,7 @@ impl IslandWorld {
         for (at, unreachable_since) in self.unreachable_since.iter_mut().enumerate() {
             let site = self.sites[at].site.clone();
             let state = self.cluster.centre.site(&site).map(|site| site.state);
-            if self.plan.has_link(city, at, now) {
+            if self.plan.has_link(site_name, at, now) {
                 *unreachable_since = None;
                 match state {
                     Some(SiteState::Lost) => all.push(SiteCommand::CaughtUp { site }.into()),
@@ -272,7 +273,7 @@ impl IslandWorld {
             all.push(ClusterCommand::Tick.into());
         }
         let all = all.into_iter().map(|command| Submission::new(principal.clone(), command));
-        let late = self.delayed_parts.extract_if(.., |(at, _)| *at <= now).map(|(_, part)| part);
+        let late = self.delayed_chunks.extract_if(.., |(at, _)| *at <= now).map(|(_, part)| part);
         for submission in all.chain(late).collect::<Vec<_>>() {
             // The replies are not needed.
             let _ = self.commit(submission);
@@ -280,7 +281,7 @@ impl IslandWorld {
     }
 }
 
-/// Injects the state machine part of `mutation` into `centre`.
+/// Injects `mutation` into `centre`, if it is a state machine bug.
 #[allow(unused_variables, reason = "release builds have no bugs to switch on")]
 fn inject_mutation(mutation: Option<Mutation>, centre: &mut Centre) {
     #[cfg(any(debug_assertions, feature = "mutations"))]

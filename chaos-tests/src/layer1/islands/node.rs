@@ -18,7 +18,7 @@ use super::setup::principal;
 use crate::checks::PartitionSides;
 use crate::history::AppliedEntry;
 
-/// A state and the index of the last entry applied to it.
+/// A state machine and the index of the last log entry applied to it.
 #[derive(Clone, Default)]
 pub(super) struct AppliedState {
     pub(super) centre: Centre,
@@ -26,7 +26,7 @@ pub(super) struct AppliedState {
 }
 
 impl AppliedState {
-    /// Applies an entry with a single command, encoded as in the log.
+    /// Applies a log entry that contains only `submission`, encoded as it would be in the log.
     pub(super) fn apply(&mut self, stamp: LogTime, submission: Submission) -> Arc<AppliedEntry> {
         self.index += 1;
         let mut events = Vec::new();
@@ -37,14 +37,14 @@ impl AppliedState {
             index: self.index,
             stamp,
             submissions: vec![submission],
-            answers: vec![answer],
+            results: vec![answer],
             events,
             hash: None,
         })
     }
 
     /// Returns a copy of the state, round-tripped through a snapshot.
-    fn restored(&self) -> Self {
+    fn clone_via_snapshot(&self) -> Self {
         let mut bytes = Vec::new();
         self.centre.snapshot().write(&mut |chunk| bytes.extend_from_slice(chunk));
         let centre = Centre::restore(&bytes).expect("the snapshot restores");
@@ -52,7 +52,7 @@ impl AppliedState {
     }
 }
 
-/// An island hosted by one node.
+/// A simulated island: the local log and state with which one node serves its partitioned site.
 pub(super) struct Island {
     pub(super) epoch: u64,
     /// The state from which the island's log starts.
@@ -63,7 +63,7 @@ pub(super) struct Island {
 }
 
 impl Island {
-    /// Creates an island that starts from `first`.
+    /// Creates an island whose log starts from the state `initial`.
     pub(super) fn new(epoch: u64, initial: AppliedState) -> Self {
         Self { epoch, current: initial.clone(), initial, log: Vec::new(), records: Vec::new() }
     }
@@ -82,11 +82,11 @@ impl Island {
         entry
     }
 
-    /// Replays the log after a node restart. `change` injects a bug into the restored state
-    /// machine.
-    pub(super) fn restart(&mut self, sides: &mut PartitionSides, change: impl Fn(&mut Centre)) {
-        self.current = self.initial.restored();
-        change(&mut self.current.centre);
+    /// Replays the island's log after a node restart. `inject_bug` may modify the restored state
+    /// machine first.
+    pub(super) fn restart(&mut self, sides: &mut PartitionSides, inject_bug: impl Fn(&mut Centre)) {
+        self.current = self.initial.clone_via_snapshot();
+        inject_bug(&mut self.current.centre);
         self.records.clear();
         for (stamp, submission) in &self.log {
             let entry = self.current.apply(*stamp, submission.clone());
@@ -100,7 +100,8 @@ impl Island {
         self.current.centre.island().is_some_and(|own| own.over.is_none())
     }
 
-    /// Returns whether the site has moved on without this island.
+    /// Returns whether this island's calls are stale: its ingresses have moved to later islands,
+    /// which `cluster` has fully merged.
     pub(super) fn is_superseded(&self, cluster: &Centre) -> bool {
         self.current.centre.is_passed_over(cluster)
     }
@@ -111,8 +112,9 @@ impl Island {
         !is_whole && !self.is_superseded(cluster)
     }
 
-    /// Returns all merge parts available so far.
-    pub(super) fn merge_parts(&self) -> Vec<ClusterCommand> {
+    /// Returns the commands that merge this island into the cluster, one for each chunk available
+    /// so far.
+    pub(super) fn merge_commands(&self) -> Vec<ClusterCommand> {
         let Some(mut back) = MergeBuilder::new(&self.current.centre) else { return Vec::new() };
         let full = self.records.iter().filter_map(|record| back.add(record));
         let mut parts: Vec<_> = full.collect();
@@ -132,10 +134,10 @@ pub(super) struct Node {
     pub(super) id: NodeId,
     /// Index of the node's site.
     pub(super) site: usize,
-    /// Lag behind the cluster, in milliseconds.
+    /// The node's replication lag behind the cluster, in milliseconds.
     pub(super) lag: u64,
-    /// Crash and restart times, or `None` while the node is running.
-    pub(super) down: Option<Range<u64>>,
+    /// The interval from the node's crash to its restart, or `None` while the node is running.
+    pub(super) downtime: Option<Range<u64>>,
     /// Time at which the node last confirmed a quorum.
     pub(super) last_quorum: u64,
     /// Time since which the node has had an uninterrupted quorum.
@@ -144,7 +146,7 @@ pub(super) struct Node {
     pub(super) applied: Option<AppliedState>,
     /// Islands that the node does not know to be fully merged, oldest first.
     pub(super) islands: Vec<Island>,
-    /// Pending reports to the cluster.
+    /// Reports of lost streams and sessions that the node has yet to send to the cluster.
     pub(super) reports: Vec<Submission>,
 }
 
@@ -155,7 +157,7 @@ impl Node {
             id,
             site,
             lag,
-            down: None,
+            downtime: None,
             last_quorum: 0,
             quorum_since: 0,
             applied: None,
@@ -174,7 +176,7 @@ impl Node {
     }
 
     pub(super) fn is_running(&self) -> bool {
-        self.down.is_none()
+        self.downtime.is_none()
     }
 
     pub(super) fn island_mut(&mut self, epoch: u64) -> Option<&mut Island> {

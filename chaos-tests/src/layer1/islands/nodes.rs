@@ -8,20 +8,20 @@ use super::node::{AppliedState, Island, Node};
 use super::setup;
 use super::{IslandWorld, STEP, inject_mutation};
 
-/// Maximum delay of a late merge part.
-const PART_DELAY_MAX: u64 = 30_000;
+/// Maximum network delay of an island merge chunk, in virtual milliseconds.
+const MERGE_CHUNK_DELAY_MAX: u64 = 30_000;
 /// Maximum time for all nodes to report their lost streams to a new leader.
 const REPORT_DELAY_MAX: u64 = 10_000;
 
 impl IslandWorld {
     /// Returns a node's view of the cluster state.
-    pub(super) fn applied<'a>(&'a self, node: &'a Node) -> &'a AppliedState {
+    pub(super) fn applied_state<'a>(&'a self, node: &'a Node) -> &'a AppliedState {
         node.applied.as_ref().unwrap_or(&self.cluster)
     }
 
     /// Returns whether a node sees its site as active.
     pub(super) fn is_in_service(&self, node: &Node) -> bool {
-        let site = self.applied(node).centre.site(&self.sites[node.site].site);
+        let site = self.applied_state(node).centre.site(&self.sites[node.site].site);
         site.is_some_and(|site| site.state == SiteState::Active)
     }
 
@@ -30,8 +30,8 @@ impl IslandWorld {
     }
 
     /// Updates a node's quorum status, freezing its applied state if it has no quorum.
-    pub(super) fn update_quorum(&mut self, at: usize) {
-        let node = &mut self.nodes[at];
+    pub(super) fn update_quorum(&mut self, node_index: usize) {
+        let node = &mut self.nodes[node_index];
         let has_quorum = |time| self.plan.has_quorum(node.site, time);
         if has_quorum(self.now) && has_quorum(self.now + node.lag) {
             node.last_quorum = self.now;
@@ -43,9 +43,10 @@ impl IslandWorld {
         }
     }
 
-    /// Sends a node's reports of lost streams and sessions, shortly after that becomes possible.
-    pub(super) fn send_reports(&mut self, at: usize) {
-        let node = &mut self.nodes[at];
+    /// Sends a node's reports of lost streams and sessions, shortly after the node can reach the
+    /// cluster again.
+    pub(super) fn send_reports(&mut self, node_index: usize) {
+        let node = &mut self.nodes[node_index];
         if node.is_running() && node.applied.is_none() && self.rng.percent(30) {
             for report in std::mem::take(&mut node.reports) {
                 let _ = self.commit(report);
@@ -53,15 +54,16 @@ impl IslandWorld {
         }
     }
 
-    /// Crashes a node with probability `percent`, and returns whether it crashed.
-    fn maybe_crash(&mut self, at: usize, when: &str, percent: u64) -> bool {
+    /// Crashes a node with a probability of `percent` per cent, and returns whether it crashed. The
+    /// crash is counted under `fault_name`.
+    fn maybe_crash(&mut self, node_index: usize, fault_name: &str, percent: u64) -> bool {
         if !self.rng.percent(percent) {
             return false;
         }
-        self.count_fault(when);
-        let node = &mut self.nodes[at];
+        self.count_fault(fault_name);
+        let node = &mut self.nodes[node_index];
         let back = self.now + self.rng.between(600, 4_000);
-        node.down = Some(self.now..back);
+        node.downtime = Some(self.now..back);
         self.liveness.record_change(self.now);
         self.liveness.record_change(back);
         let lost = node.say(SiteCommand::NodeLost { node: node.id });
@@ -72,16 +74,16 @@ impl IslandWorld {
     }
 
     /// Restarts a crashed node when due, and runs its island maintenance.
-    pub(super) fn maintain_node(&mut self, at: usize) {
+    pub(super) fn maintain_node(&mut self, node_index: usize) {
         let (now, stamp, mutation) = (self.now, self.stamp(), self.mutation);
-        let node = &mut self.nodes[at];
+        let node = &mut self.nodes[node_index];
         let mut gap = None;
-        if let Some(down) = &node.down {
+        if let Some(down) = &node.downtime {
             if now < down.end {
                 return;
             }
             gap = Some(Millis(now - down.start));
-            node.down = None;
+            node.downtime = None;
             for island in &mut node.islands {
                 island.restart(&mut self.sides, |centre| inject_mutation(mutation, centre));
             }
@@ -103,28 +105,28 @@ impl IslandWorld {
             }
         }
         if node.applied.is_none() {
-            self.send_merge_part(at);
+            self.send_merge_chunk(node_index);
         }
-        if !self.nodes[at].islands.is_empty() && self.rng.below(10) == 0 {
-            self.maybe_crash(at, "node_falls_with_an_island", 1);
+        if !self.nodes[node_index].islands.is_empty() && self.rng.below(10) == 0 {
+            self.maybe_crash(node_index, "node_falls_with_an_island", 1);
         }
     }
 
-    /// Sends the next merge part of a node's oldest island. Parts may be lost, delayed, duplicated
-    /// or reordered.
-    fn send_merge_part(&mut self, at: usize) {
-        let node = &self.nodes[at];
+    /// Sends the next merge chunk of a node's oldest island to the cluster. Chunks may be lost,
+    /// delayed, duplicated or reordered.
+    fn send_merge_chunk(&mut self, node_index: usize) {
+        let node = &self.nodes[node_index];
         let Some(island) = node.islands.first() else { return };
         let cluster_view = self.cluster.centre.merge_of(island.epoch);
-        let connector = setup::connector(&self.sites[node.site].site);
+        let connector = setup::connector_principal(&self.sites[node.site].site);
         let is_expected = !self.cluster.centre.streams_of(&connector).is_empty();
         if cluster_view.is_none() && is_expected && self.now - node.quorum_since < REPORT_DELAY_MAX
         {
             return;
         }
         if cluster_view.is_some_and(|cluster_view| cluster_view.whole) {
-            if !self.maybe_crash(at, "node_falls_before_it_deletes_an_island", 20) {
-                self.nodes[at].islands.remove(0);
+            if !self.maybe_crash(node_index, "node_falls_before_it_deletes_an_island", 20) {
+                self.nodes[node_index].islands.remove(0);
             }
             return;
         }
@@ -134,20 +136,20 @@ impl IslandWorld {
             15..20 => next + 1,
             _ => next,
         };
-        let Some(part) = island.merge_parts().into_iter().nth(number) else { return };
-        let part = self.nodes[at].say(part);
+        let Some(part) = island.merge_commands().into_iter().nth(number) else { return };
+        let part = self.nodes[node_index].say(part);
         match self.rng.below(100) {
             0..10 => self.count_fault("part_lost"),
             10..25 => {
                 self.count_fault("part_late");
-                let arrives = self.now + self.rng.between(STEP, PART_DELAY_MAX);
-                self.delayed_parts.push((arrives, part));
+                let arrives = self.now + self.rng.between(STEP, MERGE_CHUNK_DELAY_MAX);
+                self.delayed_chunks.push((arrives, part));
             }
             _ => {
                 let _ = self.commit(part);
             }
         }
-        self.maybe_crash(at, "node_falls_while_it_hands_back", 3);
+        self.maybe_crash(node_index, "node_falls_while_it_hands_back", 3);
     }
 
     /// Starts an island at a node and returns its epoch, or that of the island already serving.
@@ -169,7 +171,7 @@ impl IslandWorld {
         let mut island = Island::new(epoch, first.unwrap_or(applied));
         let start_command = node.say(ClusterCommand::Isolated { epoch, node: node.id });
         let entry = island.apply(stamp, start_command, &mut self.sides);
-        assert!(entry.answers[0].is_ok(), "island mode did not start: {:?}", entry.answers);
+        assert!(entry.results[0].is_ok(), "island mode did not start: {:?}", entry.results);
         node.islands.push(island);
         self.count_fault("island");
         (!self.maybe_crash(at, "node_falls_before_it_names_its_island", 10)).then_some(epoch)
@@ -179,7 +181,7 @@ impl IslandWorld {
     pub(super) fn end_island(&mut self, address: &str, epoch: u64) -> bool {
         let Some(at) = self.node_index(address) else { return false };
         let node = &self.nodes[at];
-        let cluster_view = self.applied(node).centre.merge_of(epoch);
+        let cluster_view = self.applied_state(node).centre.merge_of(epoch);
         if cluster_view.is_some_and(|cluster_view| cluster_view.whole) {
             return true;
         }

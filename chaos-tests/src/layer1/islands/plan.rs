@@ -5,16 +5,17 @@ use std::ops::Range;
 use super::setup::{NODES, SITES};
 use crate::workload::SplitMix64;
 
-/// Time from the last partition to the last call.
+/// Time for which customers keep calling after the last partition, in milliseconds.
 const TRAILING_LOAD_MS: u64 = 15_000;
 
-/// Period of the seed variants. In each period, one seed has a flapping link, and one has a site
-/// that holds a quorum alone, as in a two-site cluster.
+/// Number of consecutive seeds in one cycle of scenario variants. In each cycle, one seed has a
+/// flapping link, and one has a site that holds a quorum alone, as in a two-site cluster.
 const SEED_VARIANTS: u64 = 5;
 const FLAPPING_VARIANT: u64 = 3;
 const QUORUM_SITE_VARIANT: u64 = 4;
 
-/// Time that the real leader needs to hand over after it has lost one link.
+/// Time that a real leader needs to transfer leadership after losing one inter-site link, in
+/// milliseconds.
 const LEADER_TRANSFER_DELAY: u64 = 8_000;
 
 /// The kind of network fault that a seed injects.
@@ -24,7 +25,7 @@ pub(super) enum Scenario {
     Islands,
     /// Only the link between the leader's site and one other site fails.
     PartialPartition,
-    /// Sites are partitioned for long enough to be lost, but not to start islands.
+    /// Sites are partitioned for long enough to be marked as lost, but not to enter island mode.
     ShortOutages,
 }
 
@@ -52,8 +53,8 @@ struct LinkCut {
     leader: usize,
     site: usize,
     time: Range<u64>,
-    /// When the third site takes over leadership, or `None` if it is not eligible, in which case
-    /// only session placement can help.
+    /// Time at which the site that still reaches both others takes over leadership. `None` if that
+    /// site is not eligible, in which case only session placement can restore service.
     transfer_at: Option<u64>,
 }
 
@@ -65,7 +66,7 @@ pub(super) struct Plan {
     partitions: Vec<(usize, Range<u64>)>,
     links: Vec<LinkCut>,
     /// Time at which customers stop calling.
-    pub(super) busy_until: u64,
+    pub(super) load_until: u64,
 }
 
 impl Plan {
@@ -94,14 +95,14 @@ impl Plan {
                 }
             }
         }
-        Self { votes: votes(), partitions, links, busy_until: from + TRAILING_LOAD_MS }
+        Self { votes: voters_per_site(), partitions, links, load_until: from + TRAILING_LOAD_MS }
     }
 
     /// Plans partitions of one site that last long enough for island mode, often recurring soon
     /// after the site returns.
     ///
     /// Sometimes a second site is partitioned at the same time, leaving no quorum. If the first
-    /// site holds a quorum alone, it continues and the others become islands.
+    /// site holds a quorum alone, it continues and the other sites become islands.
     fn with_islands(seed: u64, rng: &mut SplitMix64) -> Self {
         let count = SITES.len() as u64;
         let site = rng.below(count);
@@ -124,26 +125,28 @@ impl Plan {
                 from = until + rng.between(300, 6_000);
             }
         }
-        let mut votes = votes();
+        let mut votes = voters_per_site();
         if seed % SEED_VARIANTS == QUORUM_SITE_VARIANT {
             votes[site as usize] = NODES.len();
         }
         let last = partitions.iter().map(|(_, cut)| cut.end).max().unwrap_or(first);
-        Self { votes, partitions, links: Vec::new(), busy_until: last + TRAILING_LOAD_MS }
+        Self { votes, partitions, links: Vec::new(), load_until: last + TRAILING_LOAD_MS }
     }
 
-    /// Returns whether a site is partitioned.
+    /// Returns whether `site` is partitioned from the other sites at `at`.
     fn is_partitioned(&self, site: usize, at: u64) -> bool {
         self.partitions.iter().any(|(cut, time)| *cut == site && time.contains(&at))
     }
 
-    /// Returns whether two sites can reach each other.
-    pub(super) fn has_link(&self, site: usize, other: usize, at: u64) -> bool {
-        let is_down = self
-            .link_cut(at)
-            .is_some_and(|cut| [(site, other), (other, site)].contains(&(cut.leader, cut.site)));
-        site == other
-            || !is_down && !self.is_partitioned(site, at) && !self.is_partitioned(other, at)
+    /// Returns whether `site` and `other_site` can reach each other at `time`.
+    pub(super) fn has_link(&self, site: usize, other_site: usize, time: u64) -> bool {
+        let is_down = self.link_cut(time).is_some_and(|cut| {
+            [(site, other_site), (other_site, site)].contains(&(cut.leader, cut.site))
+        });
+        site == other_site
+            || !is_down
+                && !self.is_partitioned(site, time)
+                && !self.is_partitioned(other_site, time)
     }
 
     fn link_cut(&self, at: u64) -> Option<&LinkCut> {
@@ -152,39 +155,39 @@ impl Plan {
 
     /// Returns the leader's site during a partial partition, or `None` if any site with a quorum
     /// may lead.
-    pub(super) fn leader(&self, at: u64) -> Option<usize> {
-        let cut = self.link_cut(at)?;
-        match cut.transfer_at.is_some_and(|transfer_at| transfer_at <= at) {
+    pub(super) fn leader_site(&self, time: u64) -> Option<usize> {
+        let cut = self.link_cut(time)?;
+        match cut.transfer_at.is_some_and(|transfer_at| transfer_at <= time) {
             true => (0..SITES.len()).find(|site| ![cut.leader, cut.site].contains(site)),
             false => Some(cut.leader),
         }
     }
 
     /// Returns the times at which a link fails or heals.
-    pub(super) fn changes(&self) -> impl Iterator<Item = u64> {
+    pub(super) fn change_times(&self) -> impl Iterator<Item = u64> {
         let cuts = self.partitions.iter().map(|(_, time)| time);
         let links = self.links.iter().map(|cut| &cut.time);
         cuts.chain(links).flat_map(|time| [time.start, time.end])
     }
 
-    /// Returns whether a site can reach a leader that has a quorum.
-    pub(super) fn has_quorum(&self, site: usize, at: u64) -> bool {
-        if let Some(leader) = self.leader(at) {
-            return self.has_link(site, leader, at);
+    /// Returns whether, at `time`, `site` can reach a leader that has a quorum.
+    pub(super) fn has_quorum(&self, site: usize, time: u64) -> bool {
+        if let Some(leader) = self.leader_site(time) {
+            return self.has_link(site, leader, time);
         }
-        let reached = (0..SITES.len()).filter(|other| self.has_link(site, *other, at));
+        let reached = (0..SITES.len()).filter(|other| self.has_link(site, *other, time));
         let reached: usize = reached.map(|other| self.votes[other]).sum();
         let all: usize = self.votes.iter().sum();
         2 * reached > all
     }
 
-    /// Returns the number of partitions, for the report.
+    /// Returns the number of planned site partitions and link failures.
     pub(super) fn partition_count(&self) -> u64 {
         (self.partitions.len() + self.links.len()) as u64
     }
 }
 
 /// Returns the number of voters at each site.
-fn votes() -> [usize; SITES.len()] {
+fn voters_per_site() -> [usize; SITES.len()] {
     SITES.map(|site| NODES.into_iter().filter(|node| *node == site).count())
 }

@@ -12,9 +12,9 @@ use acd::ids::{AgentId, ContactId, QueueId, SiteId};
 
 use super::setup;
 
-/// Every id that belongs to a probe contains this.
+/// Substring that identifies the IDs of probe calls and probe agents.
 const PROBE_MARKER: &str = "probe";
-/// The pause between a connected probe call and the next one, in ms.
+/// Pause between one probe call being connected and the next being placed, in milliseconds.
 const PAUSE: u64 = 3_000;
 
 pub(super) fn queue(site: &SiteId) -> QueueId {
@@ -25,12 +25,12 @@ pub(super) fn agent(site: &SiteId) -> AgentId {
     AgentId::new(&format!("{PROBE_MARKER}-{site}")).expect("a slug")
 }
 
-/// Whether the id of a contact or agent belongs to a probe.
+/// Returns whether a contact or agent ID belongs to a liveness probe.
 pub(super) fn is_probe(id: &str) -> bool {
     id.contains(PROBE_MARKER)
 }
 
-/// Whether a command concerns a probe call or its agent.
+/// Returns whether a command concerns a probe call or its agent.
 pub(super) fn is_probe_command(command: &Command) -> bool {
     match command {
         Command::Contact(
@@ -62,7 +62,8 @@ pub(super) fn next_probe_command(call: &Contact) -> Option<WorkCommand> {
     }
 }
 
-/// The probe caller of one site. Times are virtual, in ms.
+/// A simulated caller that places probe calls at one site to measure its liveness. Times are
+/// virtual, in milliseconds.
 #[derive(Debug, Default)]
 pub(super) struct Prober {
     dialled: u64,
@@ -72,24 +73,25 @@ pub(super) struct Prober {
 }
 
 impl Prober {
-    /// Returns the id of a new call if one is due. A caller whose call was dropped redials at once, and the wait continues.
-    pub(super) fn dial(&mut self, site: &SiteId, now: u64, is_busy: bool) -> Option<ContactId> {
-        if self.waiting_since.is_none() && (!is_busy || now < self.next_at) {
+    /// Returns the ID of a new probe call if one is due. If a call was dropped, the caller redials
+    /// at once and the measured wait continues.
+    pub(super) fn dial(&mut self, site: &SiteId, now: u64, has_load: bool) -> Option<ContactId> {
+        if self.waiting_since.is_none() && (!has_load || now < self.next_at) {
             return None;
         }
         self.waiting_since.get_or_insert(now);
         self.dialled += 1;
-        let id = format!("{}:{PROBE_MARKER}-{}", setup::connector(site), self.dialled);
+        let id = format!("{}:{PROBE_MARKER}-{}", setup::connector_principal(site), self.dialled);
         Some(ContactId::new(&id).expect("a valid id"))
     }
 
-    /// Ends the present wait, if there is one.
+    /// Records that the probe call was connected, ending the current wait, if any.
     pub(super) fn on_connected(&mut self, now: u64) {
         self.waits.extend(self.waiting_since.take().map(|since| since..now));
         self.next_at = now + PAUSE;
     }
 
-    /// Returns all waits, including an unfinished one up to `now`.
+    /// Returns the waiting interval of every probe call, including an unfinished one up to `now`.
     pub(super) fn waits(&self, now: u64) -> impl Iterator<Item = Range<u64>> {
         self.waits.iter().cloned().chain(self.waiting_since.map(|since| since..now))
     }

@@ -19,9 +19,10 @@ pub(super) const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 
 /// Time without a quorum after which a site enters island mode.
 pub(super) const ISLAND_DELAY: Millis = Millis::seconds(10);
-/// Hold time before a returning site gets work.
+/// Time for which a site that returns from a partition is held out of service before it gets work.
 const RETURN_HOLD: Millis = Millis::seconds(4);
-/// The hold in scenarios about returning sites. It exceeds the liveness bound, so that an idle returning site is detected.
+/// Time for which a returning site is held out of service, in scenarios that test returning sites.
+/// It exceeds the liveness bound, so that an idle returning site is detected.
 const LONG_RETURN_HOLD: Millis = Millis::seconds(30);
 
 /// The queue at which customers arrive. Agents transfer them to `SERVICE`.
@@ -50,7 +51,7 @@ fn label(text: &str) -> Label {
 }
 
 /// Returns the principal of a site's connector.
-pub(super) fn connector(site: &SiteId) -> PrincipalId {
+pub(super) fn connector_principal(site: &SiteId) -> PrincipalId {
     principal(&format!("edge-{site}"))
 }
 
@@ -61,29 +62,29 @@ pub(super) fn agents(site: &SiteId) -> Vec<AgentId> {
 }
 
 /// Returns the cluster's initial commands, in order.
-pub(super) fn commands(scenario: Scenario, level: u32) -> Vec<Submission> {
+pub(super) fn initial_commands(scenario: Scenario, feature_level: u32) -> Vec<Submission> {
     let init = ClusterCommand::Init {
         cluster: label("test"),
         site: site(SITES[0]),
         admin: principal(ADMIN),
         replay: false,
-        rules: Some(level),
+        rules: Some(feature_level),
     };
     let mut all: Vec<Command> = vec![init.into()];
     all.extend(configuration(scenario));
     // `Init` has already added the first node.
-    for city in &NODES[1..] {
-        all.push(SiteCommand::AddNode { site: site(city) }.into());
+    for site_name in &NODES[1..] {
+        all.push(SiteCommand::AddNode { site: site(site_name) }.into());
     }
     all.into_iter().map(|command| Submission::new(principal(ADMIN), command)).collect()
 }
 
-/// Returns the administrator's configuration commands.
+/// Returns the commands with which the administrator configures the contact centre for `scenario`.
 pub(super) fn configuration(scenario: Scenario) -> Vec<Command> {
     let hold = if scenario == Scenario::Islands { RETURN_HOLD } else { LONG_RETURN_HOLD };
     let mut all: Vec<Command> = Vec::new();
-    for city in SITES {
-        let mut config = SiteConfig::new(site(city), label(city));
+    for site_name in SITES {
+        let mut config = SiteConfig::new(site(site_name), label(site_name));
         config.return_mode = ReturnMode::After(hold);
         let options = SiteOptions { island: Some(ISLAND_DELAY), ..SiteOptions::default() };
         all.push(Put::new(WholeSite { config, options }).into());
@@ -98,11 +99,11 @@ pub(super) fn configuration(scenario: Scenario) -> Vec<Command> {
         };
         all.push(ConfigCommand::PutQueue { config, expected: None }.into());
     }
-    for city in SITES.map(site) {
+    for site_name in SITES.map(site) {
         let put = ConfigCommand::PutPrincipal {
-            principal: connector(&city),
+            principal: connector_principal(&site_name),
             roles: Roles::of(&[Role::Ingress, Role::Gateway]),
-            site: Some(city.clone()),
+            site: Some(site_name.clone()),
             expected: None,
         };
         all.push(put.into());
@@ -111,18 +112,18 @@ pub(super) fn configuration(scenario: Scenario) -> Vec<Command> {
             connect_timeout: Millis::seconds(4),
             cool_down: Millis::ZERO,
             wrap_up: Millis::ZERO,
-            ..QueueConfig::new(probe::queue(&city), label("probe"))
+            ..QueueConfig::new(probe::queue(&site_name), label("probe"))
         };
         all.push(ConfigCommand::PutQueue { config, expected: None }.into());
-        for id in agents(&city) {
+        for id in agents(&site_name) {
             let grade = Grade::new(1).expect("from 1 to 10");
             let queues = match probe::is_probe(id.as_str()) {
-                true => vec![probe::queue(&city)],
+                true => vec![probe::queue(&site_name)],
                 false => vec![queue(SALES), queue(SERVICE)],
             };
             let queues = queues.into_iter().map(|queue| Assignment { queue, grade }).collect();
             let name = label(id.as_str());
-            let config = AgentConfig { queues, ..AgentConfig::new(id, name, city.clone()) };
+            let config = AgentConfig { queues, ..AgentConfig::new(id, name, site_name.clone()) };
             all.push(ConfigCommand::PutAgent { config, expected: None }.into());
         }
     }

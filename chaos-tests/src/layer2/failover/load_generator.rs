@@ -33,22 +33,23 @@ use crate::workload::Transport;
 pub(super) const AGENTS_PER_SITE: usize = 20;
 /// Timeout for an ingress's request.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
-/// Number of attempts for an ingress command that must succeed.
+/// Maximum number of attempts for an ingress command that must succeed.
 const ATTEMPTS_MAX: u32 = 60;
 const RETRY_DELAY: Duration = Duration::from_millis(200);
-/// Number of recent contacts that an ingress claims after reopening its streams.
+/// Maximum number of recent contacts that an ingress reclaims after reopening its streams.
 const HELD_MAX: usize = 500;
-/// Time limit for serving all contacts at the end.
+/// Time limit for serving the remaining contacts after arrivals have stopped.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(30);
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
-/// Interval at which agents connected to another site are asked to move home.
+/// Interval at which agents connected to another site are asked to reconnect to their home site.
 const REHOME_INTERVAL: Duration = Duration::from_secs(5);
-/// Channel of all contacts. An agent handles several chats at once, and they need no bridge.
+/// The channel of all generated contacts. An agent handles several chats at once, and chats need no
+/// media bridge.
 const CHANNEL: Channel = Channel::Chat;
 const QUEUE: &str = "service";
 
 /// Returns all nodes in the order in which a site's clients try them, local nodes first.
-pub(super) fn nodes_from(site: usize) -> Vec<u64> {
+pub(super) fn preferred_nodes(site: usize) -> Vec<u64> {
     let mut all = nodes_of(site);
     all.extend(nodes().filter(|node| !nodes_of(site).contains(node)));
     all
@@ -58,15 +59,15 @@ fn principal(name: &str) -> Result<PrincipalId, Rejection> {
     PrincipalId::new(name)
 }
 
-/// Returns the commands that configure the centre.
-fn commands() -> Result<Vec<Command>, Rejection> {
+/// Returns the commands that configure the contact centre for the failover workload.
+fn setup_commands() -> Result<Vec<Command>, Rejection> {
     let mut all: Vec<Command> = Vec::new();
-    for city in SITES {
-        let mut config = SiteConfig::new(SiteId::new(city)?, Label::new(city)?);
+    for site_name in SITES {
+        let mut config = SiteConfig::new(SiteId::new(site_name)?, Label::new(site_name)?);
         config.return_mode = ReturnMode::After(Millis(1_500));
         all.push(SiteCommand::Put { config, expected: None }.into());
-        let (roles, site) = (Roles::of(&[Role::Ingress]), Some(SiteId::new(city)?));
-        let principal = principal(&format!("edge-{city}"))?;
+        let (roles, site) = (Roles::of(&[Role::Ingress]), Some(SiteId::new(site_name)?));
+        let principal = principal(&format!("edge-{site_name}"))?;
         all.push(ConfigCommand::PutPrincipal { principal, roles, site, expected: None }.into());
     }
     let mut config = QueueConfig::new(QueueId::new(QUEUE)?, Label::new(QUEUE)?);
@@ -75,13 +76,13 @@ fn commands() -> Result<Vec<Command>, Rejection> {
     // With round robin, an agent who logs in elsewhere is next, however low the arrival rate.
     config.strategy = Strategy::RoundRobin;
     all.push(ConfigCommand::PutQueue { config, expected: None }.into());
-    for city in SITES {
+    for site_name in SITES {
         for number in 0..AGENTS_PER_SITE {
-            let id = format!("agent-{city}-{number}");
+            let id = format!("agent-{site_name}-{number}");
             let config = AgentConfig {
                 id: AgentId::new(&id)?,
                 name: Label::new(&id)?,
-                home_site: SiteId::new(city)?,
+                home_site: SiteId::new(site_name)?,
                 skills: Vec::new(),
                 queues: vec![Assignment { queue: QueueId::new(QUEUE)?, grade: Grade::new(1)? }],
                 capacity: Capacity::default(),
@@ -111,7 +112,8 @@ impl LoadContext {
         outcome
     }
 
-    /// Tries each node in turn until one replies.
+    /// Submits a command to each of `nodes` in turn until one replies. Returns `None` if all
+    /// attempts fail.
     async fn submit_with_retry(
         &self,
         client: &str,
@@ -129,12 +131,12 @@ impl LoadContext {
         None
     }
 
-    /// Opens an ingress's streams at its site's nodes and claims its contacts.
+    /// Opens an ingress's streams at its site's nodes and reclaims its `held` contacts.
     ///
     /// Waits until a restarted node is serving, because until then the node reports all of its
     /// streams as lost, including new ones.
     async fn attach(&self, principal: &PrincipalId, site: usize, held: &VecDeque<ContactId>) {
-        let own = nodes_from(site);
+        let own = preferred_nodes(site);
         for node in nodes_of(site) {
             for _ in 0..ATTEMPTS_MAX {
                 if self.transport.is_serving(node).await {
@@ -158,11 +160,11 @@ impl LoadContext {
     }
 
     /// Runs an ingress until the workload ends.
-    async fn run_ingress(self, site: usize, mut homeward: watch::Receiver<u64>) {
+    async fn run_ingress(self, site: usize, mut rehome: watch::Receiver<u64>) {
         let name = format!("edge-{}", SITES[site]);
         // Cannot fail: site names are slugs.
         let Ok(principal) = principal(&name) else { return };
-        let own = nodes_from(site);
+        let own = preferred_nodes(site);
         let mut held = VecDeque::new();
         self.attach(&principal, site, &held).await;
         let sites = SITES.len() as u64;
@@ -174,13 +176,13 @@ impl LoadContext {
             ticks.tick().await;
             while calls.try_join_next().is_some() {}
             // A lost site has also lost the streams at its nodes.
-            if homeward.has_changed().unwrap_or(false) {
-                homeward.mark_unchanged();
+            if rehome.has_changed().unwrap_or(false) {
+                rehome.mark_unchanged();
                 self.attach(&principal, site, &held).await;
             }
             let number = self.next_number.fetch_add(1, Ordering::Relaxed);
             let Ok(id) = ContactId::new(&format!("{principal}:{number}")) else { return };
-            let Some(enqueue) = contact(&principal, id.clone()) else { return };
+            let Some(enqueue) = enqueue_submission(&principal, id.clone()) else { return };
             if held.len() == HELD_MAX {
                 held.pop_front();
             }
@@ -195,7 +197,7 @@ impl LoadContext {
 }
 
 /// Builds the command that enqueues a new contact, whose ID starts with the ingress's name.
-fn contact(ingress: &PrincipalId, contact: ContactId) -> Option<Submission> {
+fn enqueue_submission(ingress: &PrincipalId, contact: ContactId) -> Option<Submission> {
     let enqueue = Enqueue::new(contact, QueueId::new(QUEUE).ok()?, CHANNEL);
     Some(Submission::new(ingress.clone(), ContactCommand::Enqueue(enqueue).into()))
 }
@@ -203,7 +205,7 @@ fn contact(ingress: &PrincipalId, contact: ContactId) -> Option<Submission> {
 pub(super) struct Load {
     context: LoadContext,
     ingresses: JoinSet<()>,
-    /// Agent sessions, which end on drop.
+    /// The tasks that run the agent sessions, which are aborted on drop.
     _sessions: JoinSet<()>,
     /// For each agent, whether the session is at the home site.
     at_home: Vec<watch::Receiver<bool>>,
@@ -215,7 +217,7 @@ impl Load {
     pub(super) async fn start(
         transport: &Arc<ProcessTransport>,
         recorder: &Recorder,
-        notes: &FailoverLog,
+        failover_log: &FailoverLog,
         contacts_per_second: u64,
     ) -> Result<Self, RunError> {
         let context = LoadContext {
@@ -225,7 +227,7 @@ impl Load {
             is_over: Arc::default(),
             next_number: Arc::default(),
         };
-        let all = commands().map_err(|rejection| RunError(rejection.to_string()))?;
+        let all = setup_commands().map_err(|rejection| RunError(rejection.to_string()))?;
         let everywhere: Vec<_> = nodes().collect();
         for command in all {
             let put = Submission::new(admin(), command);
@@ -243,7 +245,7 @@ impl Load {
                 let name = principal(&format!("agent-{name}-{number}"));
                 let name = name.map_err(|rejection| RunError(rejection.to_string()))?;
                 let agent = Agent { site, number };
-                let desk = SimAgent::new(name, agent, transport, notes.clone(), is_home)?;
+                let desk = SimAgent::new(name, agent, transport, failover_log.clone(), is_home)?;
                 sessions.spawn(desk.run(homeward.clone()));
             }
         }
@@ -255,8 +257,8 @@ impl Load {
     }
 
     /// Moves all agents back to their home site and waits until their sessions are open there.
-    pub(super) async fn rehome_agents(&self, within: Duration) -> Result<(), RunError> {
-        let until = Instant::now() + within;
+    pub(super) async fn rehome_agents(&self, timeout: Duration) -> Result<(), RunError> {
+        let until = Instant::now() + timeout;
         let mut called: Option<Instant> = None;
         loop {
             // Repeat the request for agents who were just opening a session elsewhere or found no
@@ -270,7 +272,7 @@ impl Load {
                 return Ok(());
             }
             if Instant::now() > until {
-                let message = format!("{away} agents have no session at home after {within:?}");
+                let message = format!("{away} agents have no session at home after {timeout:?}");
                 return Err(RunError(message));
             }
             sleep(POLL_INTERVAL).await;

@@ -29,7 +29,7 @@ use tokio::time::{Instant, sleep, timeout_at};
 use self::load_generator::Load;
 pub use self::times::FailoverTimes;
 use self::times::{FailoverLog, SiteLoss};
-use super::daemon::{daemon, link_daemon};
+use super::daemon::{daemon_path, link_daemon};
 use super::inject::{Downtime, Injector};
 use super::net::{SITES, nodes_of, site_of};
 use super::{
@@ -47,14 +47,14 @@ use crate::workload::{Transport, Watch, WatchUpdate};
 /// An agent handles up to three contacts at once, each for about 0.4 s, so the remaining sites can
 /// carry the full load.
 pub const CONTACTS_PER_SECOND: u64 = 60;
-/// Time limit for the first offer, and for offers to all agents of the lost site. Beyond it, the
-/// loss is recorded as having no offer.
+/// Time limit after a site loss for the first offer, and for offers to all agents of the lost site.
+/// If it expires, the loss is recorded as not followed by an offer.
 const OFFER_TIMEOUT: Duration = Duration::from_secs(60);
-/// Time for which the workload continues after the last healing.
+/// Time for which the workload continues after the last lost site has been restored.
 const TRAILING_LOAD: Duration = Duration::from_secs(1);
 /// Time limit for all agents to return to their home site.
 const REHOME_TIMEOUT: Duration = Duration::from_secs(60);
-/// Minimum time under load before a site loss. The maximum is twice this.
+/// Minimum time under load before a site is taken down. The maximum is twice as long.
 const WARM_UP_MIN: Duration = Duration::from_secs(2);
 
 /// How the leader's city is lost.
@@ -77,11 +77,12 @@ pub struct Settings {
     /// Round-trip time between sites, in milliseconds. At most 80.
     pub rtt_ms: u64,
     pub loss_kind: LossKind,
-    /// Total arrival rate across all sites.
+    /// Total contact arrival rate across all sites, per second.
     pub contacts_per_second: u64,
     /// The binary under test, or `None` for the current one.
     pub binary: Option<PathBuf>,
-    /// Directory for the history. If `None`, the history is kept only on failure.
+    /// Directory in which to keep the run's history. If `None`, the history is kept only on
+    /// failure.
     pub history_dir: Option<PathBuf>,
 }
 
@@ -97,11 +98,12 @@ pub struct FailoverMeasurement {
     pub contacts_per_second: u64,
     #[serde(flatten)]
     pub times: FailoverTimes,
-    /// Report of the underlying layer 2 run.
+    /// Invariant report of the multi-process run in which failover was measured.
     pub run: Report,
 }
 
-/// Measures failover time. Also returns the outcome of the whole run.
+/// Measures failover time by repeatedly taking down the leader's site under load. Also returns the
+/// outcome of the whole run.
 ///
 /// # Errors
 ///
@@ -111,7 +113,7 @@ pub fn measure(settings: &Settings) -> Result<(FailoverMeasurement, SeedOutcome)
     let dir = artefacts::RunDir::new(settings.history_dir.as_deref())?;
     let daemon = match &settings.binary {
         Some(program) => link_daemon(program, dir.path())?,
-        None => daemon()?,
+        None => daemon_path()?,
     };
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
     let result = runtime.block_on(run(settings, daemon, dir.path()));
@@ -120,13 +122,13 @@ pub fn measure(settings: &Settings) -> Result<(FailoverMeasurement, SeedOutcome)
     let verdicts = check_all(&history, bounds(settings.rtt_ms));
     let mut report = Report::new(settings.seed, 2, faults, &history, &verdicts);
     report.stopped = error.map(|trouble| trouble.0);
-    report.history = dir.keep(&history, &timeline, &verdicts, report.passes())?;
+    report.history = dir.save_history(&history, &timeline, &verdicts, report.passes())?;
     let measured = FailoverMeasurement {
         rtt_ms: settings.rtt_ms,
         profile: super::profile(settings.rtt_ms).keyword(),
         how: settings.loss_kind,
         contacts_per_second: settings.contacts_per_second,
-        times: notes.times(&history),
+        times: notes.failover_times(&history),
         run: report.clone(),
     };
     Ok((measured, SeedOutcome { report, verdicts, history }))
@@ -145,12 +147,12 @@ async fn run(
 ) -> Result<(RunResult, FailoverLog), RunError> {
     let scene = Deployment::start(settings.rtt_ms, daemon, dir, SETTINGS).await?;
     let Deployment { cluster, net, transport } = scene;
-    let recorder = Recorder::on::<TokioRuntime>(LogTime(SystemClock.now_ms()));
+    let recorder = Recorder::with_runtime_clock::<TokioRuntime>(LogTime(SystemClock.now_ms()));
     let injector =
         Injector { cluster, net, transport: transport.clone(), recorder: recorder.clone() };
     injector.wait_for_leader().await?;
     let notes = FailoverLog::new();
-    let observers = observe::observe(&transport, &recorder);
+    let observers = observe::spawn_observers(&transport, &recorder);
     let pace = settings.contacts_per_second;
     let load = Load::start(&transport, &recorder, &notes, pace).await?;
     let start = Instant::now();
@@ -214,14 +216,14 @@ async fn run(
 /// Takes down the leader's site once and restores it.
 async fn run_site_loss(
     settings: &Settings,
-    number: u32,
+    round: u32,
     injector: &Injector,
     load: &Load,
-    notes: &FailoverLog,
+    failover_log: &FailoverLog,
     losses: &mut Losses,
 ) -> Result<(), RunError> {
     // Randomise the timing, so that losses are not in phase with heartbeats.
-    let mut rng = crate::workload::SplitMix64::new(settings.seed, &format!("loss {number}"));
+    let mut rng = crate::workload::SplitMix64::new(settings.seed, &format!("loss {round}"));
     sleep(WARM_UP_MIN + Duration::from_micros(rng.below(WARM_UP_MIN.as_micros() as u64))).await;
     let leader = injector.wait_for_leader().await?;
     let site = site_of(leader);
@@ -231,7 +233,7 @@ async fn run_site_loss(
         watch.ok_or_else(|| RunError(format!("node {other_site_node} cannot be watched")))?;
     let (at, at_ms) = (Instant::now(), injector.recorder.now());
     let loss = SiteLoss { at, at_ms, site };
-    notes.record_loss(loss);
+    failover_log.record_loss(loss);
     let what = format!("{} is lost, with node {leader}, which leads", SITES[site]);
     losses.timeline.push((at_ms, what));
     match settings.loss_kind {
@@ -242,11 +244,13 @@ async fn run_site_loss(
     let recovery = async {
         wait_for_new_leader(watch, site).await;
         let since = Instant::now();
-        notes.wait_until(|notes| notes.has_offer_elsewhere(since, site)).await;
+        failover_log.wait_until(|failover_log| failover_log.has_offer_elsewhere(since, site)).await;
         // In a pure network partition, the site's agents still reach their local nodes and stay
         // there.
         if settings.loss_kind != LossKind::BlackHole {
-            notes.wait_until(|notes| notes.agent_failover_time(&loss).is_some()).await;
+            failover_log
+                .wait_until(|failover_log| failover_log.agent_failover_time(&loss).is_some())
+                .await;
         }
     };
     // Ignore the timeout: missing offers show up in `notes`.
@@ -260,7 +264,7 @@ async fn run_site_loss(
     load.rehome_agents(REHOME_TIMEOUT).await
 }
 
-/// Waits until `watch` shows that a node outside `city` has started a term.
+/// Waits until `watch` shows that a node outside `site` has started a Raft term as leader.
 async fn wait_for_new_leader(mut watch: impl Watch, site: usize) {
     let is_term_start = |event: &Event| matches!(event, Event::TermStarted { leader, .. } if site_of(leader.0) != site);
     loop {

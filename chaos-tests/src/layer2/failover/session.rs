@@ -15,29 +15,30 @@ use proto::stored::v1::work_command::{Accept, Command, Complete};
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use super::load_generator::nodes_from;
+use super::load_generator::preferred_nodes;
 use super::times::{Agent, FailoverLog, ReceivedOffer};
 use crate::layer2::RunError;
 use crate::layer2::net::{SITES, nodes_of, site_of};
 use crate::layer2::transport::ProcessTransport;
 
-/// Length of a conversation.
+/// Duration of a simulated agent's conversation.
 const TALK_TIME: Duration = Duration::from_millis(300);
-/// Request timeout, longer than any outage in this test.
+/// Timeout for a simulated agent's requests, longer than any outage in the failover test.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
 
 pub(super) struct SimAgent {
     principal: PrincipalId,
     agent: Agent,
-    /// Nodes in the desktop's order of preference.
+    /// IDs of the nodes to which the agent's desktop may connect, in order of preference.
     nodes: Vec<u64>,
     desktop: Desktop,
     failover_log: FailoverLog,
     /// Whether the session is at the agent's home site.
     is_home: watch::Sender<bool>,
-    /// The (token, stage) pairs already acted on, so that each request is sent only once.
+    /// The offer tokens and stages that the agent has already acted on, so that each request is
+    /// sent only once.
     handled: BTreeSet<(u64, i32)>,
-    /// Scheduled requests.
+    /// Requests that the agent will send later, ordered by due time.
     scheduled: Timeline<Request>,
 }
 
@@ -49,7 +50,7 @@ impl SimAgent {
         failover_log: FailoverLog,
         is_home: watch::Sender<bool>,
     ) -> Result<Self, RunError> {
-        let mut nodes = nodes_from(agent.site);
+        let mut nodes = preferred_nodes(agent.site);
         // Spread a site's agents across its nodes.
         let local_nodes = nodes_of(agent.site).len();
         nodes[..local_nodes].rotate_left(agent.number % local_nodes);
@@ -59,13 +60,14 @@ impl SimAgent {
         Ok(Self { principal, agent, nodes, desktop, failover_log, is_home, handled, scheduled })
     }
 
-    /// Returns the site of the current session.
+    /// Returns the index of the site that hosts the agent's current session, if any.
     fn site(&self) -> Option<usize> {
         self.desktop.endpoint().map(|at| site_of(self.nodes[at]))
     }
 
-    /// Runs until the workload ends. A change of `homeward` moves the agent back to the home site.
-    pub(super) async fn run(mut self, mut homeward: watch::Receiver<u64>) {
+    /// Runs the agent until the workload ends. A change on the `rehome` channel moves the agent
+    /// back to the home site.
+    pub(super) async fn run(mut self, mut rehome: watch::Receiver<u64>) {
         loop {
             while let Some(request) = self.scheduled.due(Instant::now()) {
                 self.send_request(request);
@@ -74,7 +76,7 @@ impl SimAgent {
             tokio::select! {
                 news = self.desktop.next() => self.on_desktop_event(news),
                 () = self.scheduled.wait() => {}
-                called = homeward.changed(), if is_away => match called {
+                called = rehome.changed(), if is_away => match called {
                     Ok(()) => self.desktop.move_to(0),
                     Err(_) => return,
                 },

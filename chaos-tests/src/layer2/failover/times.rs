@@ -16,9 +16,9 @@ use crate::layer2::net::site_of;
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct SiteLoss {
-    /// The instant just before the loss.
+    /// The instant just before the site was taken down.
     pub(super) at: Instant,
-    /// The same instant, in milliseconds since the history began.
+    /// Time of the site loss, in milliseconds since the history began.
     pub(super) at_ms: u64,
     pub(super) site: usize,
 }
@@ -30,12 +30,12 @@ pub(super) struct Agent {
     pub(super) number: usize,
 }
 
-/// An offer that a session received.
+/// An offer that a simulated agent received, with its time of receipt.
 #[derive(Clone, Debug)]
 pub(super) struct ReceivedOffer {
     pub(super) at: Instant,
     pub(super) agent: Agent,
-    /// Site index of the session's node.
+    /// Index of the site that hosted the agent's session.
     pub(super) session_site: usize,
     /// Index of the site at which the contact arrived.
     pub(super) anchor_site: usize,
@@ -44,8 +44,8 @@ pub(super) struct ReceivedOffer {
 }
 
 impl ReceivedOffer {
-    /// Returns whether both the session and the contact are outside `city`.
-    fn is_elsewhere(&self, site: usize) -> bool {
+    /// Returns whether both the agent's session and the contact are outside `site`.
+    fn is_outside(&self, site: usize) -> bool {
         self.session_site != site && self.anchor_site != site
     }
 }
@@ -61,7 +61,7 @@ struct Inner {
 #[derive(Default)]
 struct Shared {
     inner: Mutex<Inner>,
-    /// Notified on every offer.
+    /// Wakes waiting tasks whenever an agent receives an offer.
     offered: Notify,
 }
 
@@ -75,11 +75,11 @@ pub struct FailoverTimes {
     pub worst_ms: Option<u64>,
     /// Median failover time in milliseconds, using the upper of two middle values.
     pub median_ms: Option<u64>,
-    /// Failover time of each loss in milliseconds, or `None` if no offer followed.
+    /// Failover time of each site loss in milliseconds, or `None` if no offer followed.
     pub each_ms: Vec<Option<u64>>,
-    /// For each loss, the milliseconds until every agent of the lost site had received an offer at
-    /// another site. `None` if some did not, for example because they could still reach their local
-    /// nodes.
+    /// For each site loss, the milliseconds until every agent of the lost site had received an
+    /// offer at another site. `None` if some did not, for example because they could still reach
+    /// their local nodes.
     pub its_agents_ms: Vec<Option<u64>>,
     /// Milliseconds that all agents took to log in before the first loss. Indicates the machine's
     /// load.
@@ -97,13 +97,13 @@ impl FailoverLog {
     }
 
     /// Records how long all agents took to log in without faults.
-    pub(super) fn record_login_time(&self, took: Duration) {
-        self.inner().login_time = took;
+    pub(super) fn record_login_time(&self, duration: Duration) {
+        self.inner().login_time = duration;
     }
 
     /// Records a timestamped, human-readable agent event.
-    pub(super) fn log_event(&self, what: String) {
-        self.inner().timeline.push((Instant::now(), what));
+    pub(super) fn log_event(&self, description: String) {
+        self.inner().timeline.push((Instant::now(), description));
     }
 
     /// Returns the recorded agent events with their times.
@@ -120,7 +120,7 @@ impl FailoverLog {
         self.0.offered.notify_waiters();
     }
 
-    /// Waits until `is_so` holds, re-evaluating it after every offer.
+    /// Waits until `condition` holds, re-evaluating it after every offer.
     pub(super) async fn wait_until(&self, condition: impl Fn(&Self) -> bool) {
         loop {
             // Register before checking, so that no offer is missed.
@@ -132,15 +132,16 @@ impl FailoverLog {
         }
     }
 
-    /// Returns whether an offer whose session and contact are both outside `city` was received at
+    /// Returns whether an offer whose session and contact are both outside `site` was received at
     /// or after `since`.
     pub(super) fn has_offer_elsewhere(&self, since: Instant, site: usize) -> bool {
         let inner = self.inner();
         let late = inner.offers.iter().rev().take_while(|offer| offer.at >= since);
-        late.into_iter().any(|offer| offer.is_elsewhere(site))
+        late.into_iter().any(|offer| offer.is_outside(site))
     }
 
-    /// Returns the time from `loss` until all of the site's agents had received an offer elsewhere.
+    /// Returns the time from `loss` until every agent of the lost site had received an offer at
+    /// another site.
     pub(super) fn agent_failover_time(&self, loss: &SiteLoss) -> Option<Duration> {
         let inner = self.inner();
         let agents = (0..AGENTS_PER_SITE).map(|number| {
@@ -155,7 +156,7 @@ impl FailoverLog {
     }
 
     /// Computes the failover times, using the log to identify offers from the next leader's term.
-    pub(super) fn times(&self, history: &History) -> FailoverTimes {
+    pub(super) fn failover_times(&self, history: &History) -> FailoverTimes {
         let losses = self.inner().losses.clone();
         let its_agents = losses.iter().map(|loss| self.agent_failover_time(loss));
         let its_agents_ms = its_agents.map(|time| u64::try_from(time?.as_millis()).ok()).collect();
@@ -184,7 +185,7 @@ impl FailoverLog {
             let counts = inner.offers.iter().filter(|offer| {
                 let index = offered_at.get(&(offer.contact.clone(), offer.token));
                 offer.at >= loss.at
-                    && offer.is_elsewhere(loss.site)
+                    && offer.is_outside(loss.site)
                     && index.is_some_and(|index| index > term)
             });
             let first = counts.map(|offer| offer.at).min()?;
@@ -242,7 +243,7 @@ mod tests {
             index,
             stamp: LogTime(index),
             submissions: Vec::new(),
-            answers: Vec::new(),
+            results: Vec::new(),
             events,
             hash: None,
         }))
@@ -282,7 +283,7 @@ mod tests {
             written_at: [(7, 90), (8, 500), (9, 510), (10, 510)].into(),
             ..History::default()
         };
-        let times = notes.times(&history);
+        let times = notes.failover_times(&history);
         let expected = FailoverTimes {
             worst_ms: Some(450),
             median_ms: Some(450),
@@ -294,7 +295,7 @@ mod tests {
 
         // Without a next leader there is no failover time, and hence no maximum.
         history.written_at.insert(8, 90);
-        let times = notes.times(&history);
+        let times = notes.failover_times(&history);
         assert_eq!((times.worst_ms, times.median_ms, times.each_ms), (None, None, vec![None]));
     }
 

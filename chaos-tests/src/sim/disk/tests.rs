@@ -18,8 +18,9 @@ fn read_all(disk: &SimDisk, path: &str) -> Option<Vec<u8>> {
     Some(bytes)
 }
 
-/// Returns the distinct contents of a file after a power cut, across many seeds.
-fn outcomes(write: fn(&SimDisk)) -> Vec<Option<Vec<u8>>> {
+/// Returns the distinct contents that a file can have after `write` and a power cut, across many
+/// seeds.
+fn contents_after_power_cut(write: fn(&SimDisk)) -> Vec<Option<Vec<u8>>> {
     let mut seen = Vec::new();
     for seed in 0..64 {
         let left = run(seed, move |world| async move {
@@ -38,7 +39,7 @@ fn outcomes(write: fn(&SimDisk)) -> Vec<Option<Vec<u8>>> {
 
 #[test]
 fn synced_file_and_name_survive_power_cut() {
-    let left = outcomes(|disk| {
+    let left = contents_after_power_cut(|disk| {
         write_all(disk, "folder/file", b"ab", true);
         disk.sync_dir("folder").expect("synced");
     });
@@ -47,13 +48,13 @@ fn synced_file_and_name_survive_power_cut() {
 
 #[test]
 fn file_with_unsynced_name_may_be_lost() {
-    let left = outcomes(|disk| write_all(disk, "folder/file", b"ab", true));
+    let left = contents_after_power_cut(|disk| write_all(disk, "folder/file", b"ab", true));
     assert_eq!(left, [None, Some(b"ab".to_vec())]);
 }
 
 #[test]
 fn unsynced_bytes_may_be_lost_or_torn() {
-    let left = outcomes(|disk| {
+    let left = contents_after_power_cut(|disk| {
         write_all(disk, "folder/file", b"ab", false);
         disk.sync_dir("folder").expect("synced");
     });
@@ -62,7 +63,7 @@ fn unsynced_bytes_may_be_lost_or_torn() {
 
 #[test]
 fn overwritten_file_may_be_neither_old_nor_new() {
-    let left = outcomes(|disk| {
+    let left = contents_after_power_cut(|disk| {
         write_all(disk, "folder/file", b"old", true);
         disk.sync_dir("folder").expect("synced");
         write_all(disk, "folder/file", b"n", false);
@@ -72,7 +73,7 @@ fn overwritten_file_may_be_neither_old_nor_new() {
 
 #[test]
 fn rename_of_synced_file_is_atomic() {
-    let left = outcomes(|disk| {
+    let left = contents_after_power_cut(|disk| {
         write_all(disk, "folder/file", b"old", true);
         disk.sync_dir("folder").expect("synced");
         write_all(disk, "folder/temporary", b"new", true);

@@ -16,9 +16,11 @@ pub struct Appends(Arc<Mutex<AppendRecords>>);
 struct AppendRecords {
     /// Virtual time at which each entry first appeared in any log.
     first: BTreeMap<LogId, Duration>,
-    /// Last index of each log. A crash may have truncated the log since.
+    /// Index of the last entry appended to each host's log. A crash may have truncated the log
+    /// since.
     last_indexes: BTreeMap<Host, u64>,
-    /// Last index of each log at the time when a membership first appeared in any log.
+    /// For each membership entry, the last index of every host's log when that entry was first
+    /// appended anywhere.
     at_membership: BTreeMap<LogId, BTreeMap<Host, u64>>,
 }
 
@@ -37,11 +39,11 @@ impl Appends {
         }
     }
 
-    /// Records that a snapshot has replaced all entries up to `upto`.
-    pub(super) fn record_purge(&self, host: Host, upto: u64) {
+    /// Records that a snapshot has replaced the entries of `host`'s log up to `last_index`.
+    pub(super) fn record_purge(&self, host: Host, last_index: u64) {
         let mut records = lock(&self.0);
         let reached = records.last_indexes.entry(host).or_default();
-        *reached = upto.max(*reached);
+        *reached = last_index.max(*reached);
     }
 
     /// Returns the time at which an entry was first appended, or `None` if no recorded log has it.

@@ -118,7 +118,7 @@ fn crash_at_append_precedes_fsync_and_stops_task() {
         assert_eq!(world.now(), SECOND);
         assert!(task.await.is_err());
         assert!(last(&log) == Some(0) || last(&log) == Some(1));
-        assert_eq!(log.appends(), 2);
+        assert_eq!(log.append_count(), 2);
     });
 }
 
@@ -152,11 +152,11 @@ fn failing_disk_fails_writes() {
 fn stall_accepts_writes_but_delays_reads_and_fsyncs() {
     run(1, |world| async move {
         let mut log = SimLog::new(&world, NODE);
-        log.stall(true);
+        log.set_stalled(true);
         append(&mut log, 0..2).await;
         let read = NodeRuntime::timeout(SECOND, log.try_get_log_entries(..)).await;
         assert_eq!((read.is_err(), log.durable_state()), (true, (None, None)));
-        log.stall(false);
+        log.set_stalled(false);
         world.sleep(SECOND).await;
         assert_eq!(log.try_get_log_entries(..).await.expect("read").len(), 2);
         assert_eq!(log.durable_state(), (Some(id(1)), None));

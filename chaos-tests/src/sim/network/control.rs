@@ -67,8 +67,8 @@ impl Network {
         self.net().links.insert((from, to), link);
     }
 
-    /// Returns the last time at which a late segment, sent by `from` no later than `sent_by`, was
-    /// read. A host's segments may still arrive after it is gone.
+    /// Returns the last time at which any host read a delayed segment that `from` sent no later
+    /// than `sent_by`. A host's segments may still arrive after it has crashed.
     pub fn last_late_read(&self, from: Host, sent_by: Duration) -> Option<Duration> {
         let net = self.net();
         let late = net.late.iter().filter(|late| late.from == from && late.sent_at <= sent_by);
@@ -89,11 +89,11 @@ impl Network {
         let cuts = net.cuts.entry((from, to)).or_insert(0);
         *cuts += 1;
         if *cuts == 1 {
-            net.hold(from, to, now);
+            net.hold_segments(from, to, now);
         }
     }
 
-    /// Removes one cut from a direction.
+    /// Undoes one `cut` of the link from `from` to `to`.
     pub fn heal(&self, from: Host, to: Host) {
         self.world.record_event(format_args!("heal {from} to {to}"));
         let now = self.world.now();
@@ -104,7 +104,7 @@ impl Network {
             return;
         }
         net.cuts.remove(&(from, to));
-        let wakers = net.release(from, to, now);
+        let wakers = net.release_segments(from, to, now);
         drop(net);
         wake(wakers);
     }
@@ -119,7 +119,7 @@ impl Network {
         for_each_across(groups, |from, to| self.heal(from, to));
     }
 
-    /// Removes all cuts.
+    /// Heals all cut links.
     pub fn heal_all(&self) {
         loop {
             let cut = self.net().cuts.keys().next().copied();
@@ -133,13 +133,13 @@ impl Network {
     }
 
     /// Resets all connections between two hosts, like a firewall that has lost its state.
-    pub fn reset(&self, one: Host, other: Host) {
-        self.world.record_event(format_args!("reset between {one} and {other}"));
+    pub fn reset_connections(&self, first: Host, second: Host) {
+        self.world.record_event(format_args!("reset between {first} and {second}"));
         let now = self.world.now();
         let mut wakers = Vec::new();
         for connection in self.net().connections.values_mut() {
             let hosts = [connection.ends[0].lifetime.host, connection.ends[1].lifetime.host];
-            if hosts == [one, other] || hosts == [other, one] {
+            if hosts == [first, second] || hosts == [second, first] {
                 for end in &mut connection.ends {
                     end.reset_at = Some(now);
                     wakers.extend(end.wakers());
@@ -150,7 +150,7 @@ impl Network {
     }
 
     /// Returns the number of connections with at least one open end.
-    pub fn connections(&self) -> usize {
+    pub fn connection_count(&self) -> usize {
         self.net().connections.len()
     }
 

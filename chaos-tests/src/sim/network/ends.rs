@@ -17,7 +17,7 @@ use super::{
 };
 use crate::sim::{Host, HostLifetime, World};
 
-/// Opens connections from a host.
+/// Opens simulated TCP connections from one host.
 #[derive(Clone)]
 pub struct SimConnector {
     pub(super) network: Network,
@@ -96,7 +96,7 @@ impl Network {
             return Err(io::ErrorKind::ConnectionReset.into());
         };
         let listening = backlog.lifetime;
-        let last_leg = net.transit(lifetime.host, listening.host);
+        let last_leg = net.transit_time(lifetime.host, listening.host);
         net.next_connection += 1;
         let connection = net.next_connection;
         let ends = [ConnectionEnd::new(lifetime), ConnectionEnd::new(listening)];
@@ -117,7 +117,7 @@ impl Network {
     }
 }
 
-/// Accepts connections at one address.
+/// Accepts simulated TCP connections at one address.
 pub struct SimListener {
     pub(super) network: Network,
     pub(super) address: String,
@@ -192,7 +192,7 @@ impl Drop for SimListener {
     }
 }
 
-/// One end of a connection.
+/// One end of a simulated TCP connection.
 struct SimStream {
     network: Network,
     connection: u64,
@@ -258,7 +258,7 @@ impl AsyncRead for SimStream {
                     && segment.arrives_at.is_some_and(|at| at <= now)
                 {
                     let Some(bytes) = &segment.bytes else {
-                        pipe.ended = true;
+                        pipe.is_eof_read = true;
                         pipe.segments.pop_front();
                         break;
                     };
@@ -289,7 +289,7 @@ impl AsyncRead for SimStream {
                     }
                     return Poll::Ready(Ok(()));
                 }
-                if pipe.ended {
+                if pipe.is_eof_read {
                     return Poll::Ready(Ok(()));
                 }
                 let reset_at = connection.ends[this.end].reset_at;
@@ -323,7 +323,7 @@ impl AsyncWrite for SimStream {
                 };
                 let end = &mut connection.ends[this.end];
                 let pipe = &connection.pipes[this.end];
-                if end.close_reason.is_some() || pipe.finished {
+                if end.close_reason.is_some() || pipe.is_write_closed {
                     return Poll::Ready(Err(io::ErrorKind::BrokenPipe.into()));
                 }
                 if end.reset_at.is_some_and(|at| at <= now) {
@@ -358,7 +358,7 @@ impl AsyncWrite for SimStream {
         let now = self.network.world.now();
         let mut net = self.network.net();
         let finished =
-            net.connections.get(&self.connection).is_none_or(|c| c.pipes[self.end].finished);
+            net.connections.get(&self.connection).is_none_or(|c| c.pipes[self.end].is_write_closed);
         let wakers =
             if finished { Vec::new() } else { net.send(self.connection, self.end, None, now) };
         drop(net);
@@ -379,7 +379,7 @@ impl Drop for SimStream {
         if connection.ends[self.end].close_reason.is_some() {
             return;
         }
-        let finished = connection.pipes[self.end].finished;
+        let finished = connection.pipes[self.end].is_write_closed;
         let mut wakers = Vec::new();
         if !finished {
             wakers = net.send(self.connection, self.end, None, now);

@@ -16,7 +16,7 @@ async fn connect(network: &Network, from: Host, to: &str) -> io::Result<BoxByteS
 }
 
 /// Opens a connection from A to B and returns both ends.
-async fn pair(network: &Network) -> (BoxByteStream, BoxByteStream) {
+async fn connected_pair(network: &Network) -> (BoxByteStream, BoxByteStream) {
     let mut listener = network.listen(B, 7101).expect("a free port");
     let opened = connect(network, A, "node-2:7101").await.expect("connected");
     let accepted = listener.accept().await.expect("accepted");
@@ -32,7 +32,7 @@ async fn within<F: Future + Send>(limit: Duration, f: F) -> Option<F::Output> {
 fn bytes_and_eof_arrive_in_order_after_delay() {
     run(1, |world| async move {
         let network = Network::new(&world);
-        let (mut a, mut b) = pair(&network).await;
+        let (mut a, mut b) = connected_pair(&network).await;
         let start = world.now();
         for byte in 0..100 {
             a.write_all(&[byte]).await.expect("written");
@@ -48,7 +48,7 @@ fn bytes_and_eof_arrive_in_order_after_delay() {
         b.write_all(b"x").await.expect("written");
         assert_eq!(a.read_u8().await.expect("read"), b'x');
         drop((a, b));
-        assert_eq!(network.connections(), 0);
+        assert_eq!(network.connection_count(), 0);
     });
 }
 
@@ -56,7 +56,7 @@ fn bytes_and_eof_arrive_in_order_after_delay() {
 fn rate_limit_bounds_throughput_and_short_message_delay() {
     run(2, |world| async move {
         let network = Network::new(&world);
-        let (mut a, mut b) = pair(&network).await;
+        let (mut a, mut b) = connected_pair(&network).await;
         let mut listener = network.listen(B, 7102).expect("a free port");
         let mut urgent = connect(&network, A, "node-2:7102").await.expect("connected");
         let mut other = listener.accept().await.expect("accepted").stream;
@@ -81,7 +81,7 @@ fn rate_limit_bounds_throughput_and_short_message_delay() {
 fn lost_segment_delays_later_segments() {
     run(3, |world| async move {
         let network = Network::new(&world);
-        let (mut a, mut b) = pair(&network).await;
+        let (mut a, mut b) = connected_pair(&network).await;
         let lossy = Link { loss: 0.3, ..Link::default() };
         network.set_link(A, B, lossy);
         let start = world.now();
@@ -99,7 +99,7 @@ fn lost_segment_delays_later_segments() {
 fn one_way_cut_leaves_reverse_direction_open() {
     run(1, |world| async move {
         let network = Network::new(&world);
-        let (mut a, mut b) = pair(&network).await;
+        let (mut a, mut b) = connected_pair(&network).await;
         network.cut(A, B);
         a.write_all(b"a").await.expect("written");
         b.write_all(b"b").await.expect("written");
@@ -118,7 +118,7 @@ fn one_way_cut_leaves_reverse_direction_open() {
 fn partition_blocks_connection_close() {
     run(1, |world| async move {
         let network = Network::new(&world);
-        let (a, mut b) = pair(&network).await;
+        let (a, mut b) = connected_pair(&network).await;
         network.partition(&[&[A], &[B]]);
         drop(a);
         let mut rest = Vec::new();
@@ -181,7 +181,7 @@ fn crashed_host_refuses_connections_until_restarted() {
 fn crash_resets_reachable_peers() {
     run(1, |world| async move {
         let network = Network::new(&world);
-        let (mut a, b) = pair(&network).await;
+        let (mut a, b) = connected_pair(&network).await;
         world.crash(B);
         let error = a.read_u8().await.expect_err("reset");
         assert_eq!(error.kind(), io::ErrorKind::ConnectionReset);
@@ -194,8 +194,8 @@ fn crash_resets_reachable_peers() {
 fn middlebox_reset_breaks_both_ends() {
     run(1, |world| async move {
         let network = Network::new(&world);
-        let (mut a, mut b) = pair(&network).await;
-        network.reset(B, A);
+        let (mut a, mut b) = connected_pair(&network).await;
+        network.reset_connections(B, A);
         assert!(a.read_u8().await.is_err());
         assert!(b.write_all(b"x").await.is_err());
     });
@@ -205,7 +205,7 @@ fn middlebox_reset_breaks_both_ends() {
 fn partitioned_peer_detects_crash_on_write_after_heal() {
     run(1, |world| async move {
         let network = Network::new(&world);
-        let (mut a, _b) = pair(&network).await;
+        let (mut a, _b) = connected_pair(&network).await;
         network.partition(&[&[A], &[B]]);
         world.crash(B);
         assert!(within(10 * SECOND, a.read_u8()).await.is_none());
@@ -221,7 +221,7 @@ fn partitioned_peer_detects_crash_on_write_after_heal() {
 fn full_window_blocks_writer() {
     run(1, |world| async move {
         let network = Network::new(&world);
-        let (mut a, mut b) = pair(&network).await;
+        let (mut a, mut b) = connected_pair(&network).await;
         let bytes = vec![7; WINDOW_BYTES + 1];
         assert!(within(10 * SECOND, a.write_all(&bytes)).await.is_none());
         let mut seen = vec![0; WINDOW_BYTES];
@@ -234,7 +234,7 @@ fn full_window_blocks_writer() {
 fn writer_blocks_at_window_without_acknowledgements() {
     run(1, |world| async move {
         let network = Network::new(&world);
-        let (mut a, mut b) = pair(&network).await;
+        let (mut a, mut b) = connected_pair(&network).await;
         network.cut(B, A);
         a.write_all(&vec![7; WINDOW_BYTES]).await.expect("written");
         let mut seen = vec![0; WINDOW_BYTES];

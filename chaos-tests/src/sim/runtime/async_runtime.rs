@@ -18,7 +18,7 @@ use tokio::sync::oneshot;
 use super::{
     BLOCKING_DELAY_MAX, BoxedTask, EnterGuard, Host, Task, TaskWrapper, World, virtual_nanos,
 };
-use crate::sim::{lock, mix};
+use crate::sim::{derive_seed, lock};
 
 /// A single-threaded runtime that runs many hosts in virtual time.
 pub struct NodeRuntime {
@@ -85,7 +85,7 @@ pub struct NodeJoinHandle<T> {
     task: Arc<Task>,
 }
 
-/// Why a task produced no result.
+/// Error returned when a task ends without producing a result.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NodeJoinError {
     #[error("task panicked: {0}")]
@@ -244,8 +244,8 @@ impl AsyncRuntime for NodeRuntime {
     type Timeout<R, T: Future<Output = R> + OptionalSend> = NodeTimeout<T>;
     type ThreadLocalRng = SmallRng;
 
-    /// Spawns a task in the running life. If that life has ended, as in a destructor, the task
-    /// never runs.
+    /// Spawns a task on the running host. If that host has already crashed, as can happen in a
+    /// destructor, the task never runs.
     #[track_caller]
     fn spawn<T>(future: T) -> NodeJoinHandle<T::Output>
     where
@@ -274,7 +274,7 @@ impl AsyncRuntime for NodeRuntime {
             lifetime,
             future: Mutex::new(Some(future)),
             waker: Mutex::new(None),
-            held: Mutex::new(false),
+            woken_while_paused: Mutex::new(false),
             panic: Mutex::new(None),
         });
         world.with_host(lifetime.host, |h| {
@@ -318,8 +318,8 @@ impl AsyncRuntime for NodeRuntime {
         matches!(join_error, NodeJoinError::Panic(_))
     }
 
-    /// Returns a generator from the running host's own stream, so that it is independent of other
-    /// hosts' draws.
+    /// Returns a random number generator seeded from the running host's own stream, so that other
+    /// hosts' use of randomness does not affect it.
     #[track_caller]
     fn thread_rng() -> SmallRng {
         let world = World::current();
@@ -328,7 +328,7 @@ impl AsyncRuntime for NodeRuntime {
             h.draws += 1;
             h.draws
         });
-        SmallRng::seed_from_u64(mix(mix(world.seed(), host.stream()), draw))
+        SmallRng::seed_from_u64(derive_seed(derive_seed(world.seed(), host.stream()), draw))
     }
 
     // The channels and mutex are reused unchanged: they wake waiters in FIFO order and need no
@@ -344,7 +344,8 @@ impl AsyncRuntime for NodeRuntime {
         Self::with_seed(0)
     }
 
-    /// Runs a future outside all nodes. Panics as soon as any task has panicked.
+    /// Runs a future to completion on the test's own host, which is not a node. Panics as soon as
+    /// any task has panicked.
     fn block_on<F, T>(&mut self, future: F) -> T
     where
         F: Future<Output = T>,
@@ -364,8 +365,8 @@ impl AsyncRuntime for NodeRuntime {
         }))
     }
 
-    /// Runs `f` in a single step after a simulated wait for a thread, then delays the result by the
-    /// time that `SimDisk` charged.
+    /// Runs `f` in a single simulation step after a simulated wait for a thread, then delays the
+    /// result by the simulated duration of its `SimDisk` operations.
     fn spawn_blocking<F, T>(f: F) -> impl Future<Output = Result<T, io::Error>> + Send
     where
         F: FnOnce() -> T + Send + 'static,

@@ -3,15 +3,15 @@
 use std::fmt;
 use std::str::FromStr;
 
-use crate::sim::mix;
+use crate::sim::derive_seed;
 
-/// A host with its own clock, tasks and address.
+/// A simulated host with its own clock, tasks and address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Host {
     Outside,
-    /// A node of the cluster, `node-1`.
+    /// A cluster node, with a host name such as `node-1`.
     Node(u64),
-    /// A client of the cluster, `client-1`.
+    /// A client of the cluster, with a host name such as `client-1`.
     Client(u64),
 }
 
@@ -23,8 +23,8 @@ impl Host {
     pub(super) fn stream(self) -> u64 {
         match self {
             Host::Outside => 0,
-            Host::Node(id) => mix(1, id),
-            Host::Client(id) => mix(2, id),
+            Host::Node(id) => derive_seed(1, id),
+            Host::Client(id) => derive_seed(2, id),
         }
     }
 }

@@ -7,18 +7,18 @@ use std::sync::{Arc, Mutex};
 use std::task::{Context, Poll, Waker};
 
 use super::{EnterGuard, HostLifetime, World, virtual_nanos};
-use crate::sim::{lock, mix};
+use crate::sim::{derive_seed, lock};
 
 pub(super) type BoxedTask = Pin<Box<dyn Future<Output = ()> + Send>>;
 
 pub(super) struct Task {
     pub id: u64,
     pub lifetime: HostLifetime,
-    /// `None` while the task is being polled and after it has ended.
+    /// The task's future, or `None` while the task is being polled and after it has ended.
     pub future: Mutex<Option<BoxedTask>>,
     pub waker: Mutex<Option<Waker>>,
     /// Whether the task was woken while its host was paused.
-    pub held: Mutex<bool>,
+    pub woken_while_paused: Mutex<bool>,
     pub panic: Mutex<Option<String>>,
 }
 
@@ -43,14 +43,14 @@ impl Future for TaskWrapper {
             return Poll::Ready(());
         }
         if paused {
-            *lock(&task.held) = true;
+            *lock(&task.woken_while_paused) = true;
             return Poll::Pending;
         }
         let Some(mut future) = lock(&task.future).take() else { return Poll::Ready(()) };
         {
             let mut state = world.state();
-            let step = virtual_nanos() ^ mix(task.id, lifetime.host.stream());
-            state.fingerprint = mix(state.fingerprint, step);
+            let step = virtual_nanos() ^ derive_seed(task.id, lifetime.host.stream());
+            state.fingerprint = derive_seed(state.fingerprint, step);
         }
         let polled = {
             let _entered = EnterGuard::new(world, lifetime);

@@ -13,7 +13,7 @@ const NODE: Host = Host::Node(1);
 const SECOND: Duration = Duration::from_secs(1);
 
 /// Returns a future that increments `counter` 100 times per second.
-fn ticking(counter: &Arc<AtomicU64>) -> impl Future<Output = ()> + Send + use<> {
+fn count_ticks(counter: &Arc<AtomicU64>) -> impl Future<Output = ()> + Send + use<> {
     let counter = counter.clone();
     async move {
         loop {
@@ -28,11 +28,11 @@ fn crashed_node_runs_no_tasks() {
     run(1, |world| async move {
         let counter = Arc::new(AtomicU64::new(0));
         let other = Arc::new(AtomicU64::new(0));
-        let task = world.spawn_on(NODE, ticking(&counter));
+        let task = world.spawn_on(NODE, count_ticks(&counter));
         // Child tasks end with the same life.
-        let inner = ticking(&counter);
+        let inner = count_ticks(&counter);
         world.spawn_on(NODE, async move { drop(NodeRuntime::spawn(inner)) });
-        world.spawn_on(Host::Node(2), ticking(&other));
+        world.spawn_on(Host::Node(2), count_ticks(&other));
         world.sleep(SECOND).await;
         world.crash(NODE);
         let at_crash = counter.load(Ordering::Relaxed);
@@ -92,7 +92,7 @@ fn node_can_crash_itself_and_be_awaited() {
 fn paused_node_resumes_where_it_stopped() {
     run(1, |world| async move {
         let counter = Arc::new(AtomicU64::new(0));
-        world.spawn_on(NODE, ticking(&counter));
+        world.spawn_on(NODE, count_ticks(&counter));
         world.sleep(SECOND).await;
         world.pause(NODE);
         let at_pause = counter.load(Ordering::Relaxed);

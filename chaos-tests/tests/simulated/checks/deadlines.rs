@@ -45,7 +45,7 @@ fn detects_rona_during_leaderless_gap() {
 }
 
 /// Returns a history in which a call is offered to a phone-only agent.
-fn offered_by_phone() -> HistoryBuilder {
+fn phone_only_offer_history() -> HistoryBuilder {
     let mut builder = HistoryBuilder::new();
     for to in 2..=acd::limits::CLUSTER_VERSION_MAX {
         builder.must_execute("olena", ClusterCommand::RaiseVersion { to });
@@ -63,7 +63,7 @@ fn offered_by_phone() -> HistoryBuilder {
 
 #[test]
 fn busy_phone_ends_offer_by_decline() {
-    let mut builder = offered_by_phone();
+    let mut builder = phone_only_offer_history();
     let (contact, token) = (contact("c-1"), builder.token("c-1"));
     let (principal, roles) = (principal("desk"), Roles::of(&[Role::Gateway]));
     builder.must_execute(
@@ -83,7 +83,7 @@ fn busy_phone_ends_offer_by_decline() {
 
 #[test]
 fn offer_ends_early_only_on_reported_no_answer() {
-    let mut builder = offered_by_phone();
+    let mut builder = phone_only_offer_history();
     let (contact, token) = (contact("c-1"), builder.token("c-1"));
     builder.advance_time(500);
     let why = BridgeFailure::AgentNoAnswer;
@@ -158,7 +158,7 @@ fn detects_gap_after_entry_committed_by_next_leader() {
         let mut builder = HistoryBuilder::new();
         builder.ready("ada");
         builder.advance_time(1_000);
-        builder.in_flight("edge", call("c-1"), 5_000);
+        builder.submit_across_election("edge", call("c-1"), 5_000);
         builder.start_term(gap_ms);
         let history = builder.finish();
         match gap_ms {

@@ -107,7 +107,7 @@ fn erasure_history() -> History {
         let (recordings, contacts) = (Vec::new(), Vec::new());
         let erase = ClusterCommand::Erase { key: 7, customers, recordings, contacts };
         entry.submissions.push(Submission::new(principal("olena"), erase.into()));
-        entry.answers.push(Ok(Reply::Done));
+        entry.results.push(Ok(Reply::Done));
     });
     history
 }
@@ -142,7 +142,7 @@ fn detects_log_purged_before_records_are_durable() {
     edited(&|node, stored| node.purged = stored.covered_to.map(|to| to + 1));
     edited(&|_, stored| *stored = FinalRecords::default());
     edited(&|_, stored| stored.missing.push(3..=4));
-    edited(&|_, stored| stored.damaged = Some("a segment is damaged".into()));
+    edited(&|_, stored| stored.read_error = Some("a segment is damaged".into()));
 
     // Nodes without records prove nothing.
     let mut none = with_records(served_call_history().0.finish());

@@ -21,12 +21,12 @@ use node::submit::Answer;
 use openraft_rt::AsyncRuntime;
 pub use test_support::principal;
 
-/// The sites, in order of node ID.
+/// The site of each node in the load test cluster, in order of node ID.
 pub const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
-/// The principal that acts for the agents.
+/// ID of the desktop server's principal, which acts on behalf of the agents.
 pub const DESK: &str = "desk";
 
-/// All events, with the stamps of their entries, as applied by the first node.
+/// All events that node 1 has applied, each with the timestamp of its log entry.
 #[derive(Clone, Default)]
 pub struct EventLog(Arc<Mutex<Vec<(LogTime, Event)>>>);
 
@@ -73,19 +73,19 @@ pub fn ingress_principal(site: &str) -> PrincipalId {
 }
 
 /// Waits up to two virtual minutes for a condition.
-pub async fn wait_until(what: &str, mut condition: impl FnMut() -> bool) {
+pub async fn wait_until(description: &str, mut condition: impl FnMut() -> bool) {
     for _ in 0..2_400 {
         if condition() {
             return;
         }
         NodeRuntime::sleep(Duration::from_millis(50)).await;
     }
-    panic!("timed out: {what}");
+    panic!("timed out: {description}");
 }
 
 impl LoadCluster {
     /// Bootstraps a cluster with ingresses and a desktop server.
-    pub async fn open(world: &World) -> Self {
+    pub async fn bootstrap(world: &World) -> Self {
         let network = Network::new(world);
         let events = EventLog::default();
         let observers = {
@@ -109,8 +109,14 @@ impl LoadCluster {
             ConfigCommand::PutPrincipal { principal: who, roles, site, expected: None }
         };
         centre.configure(grant(principal(DESK), Role::Gateway, None)).await;
-        for city in SITES {
-            centre.configure(grant(ingress_principal(city), Role::Ingress, Some(site(city)))).await;
+        for site_name in SITES {
+            centre
+                .configure(grant(
+                    ingress_principal(site_name),
+                    Role::Ingress,
+                    Some(site(site_name)),
+                ))
+                .await;
         }
         centre
     }
@@ -135,7 +141,8 @@ impl LoadCluster {
         self.must_execute(1, principal(ADMIN), command.into()).await;
     }
 
-    /// Adds a queue with dedicated agents. It carries messages, which need no bridge.
+    /// Adds a queue with its own agents at each site. The queue uses the message channel, which
+    /// needs no media bridge.
     pub async fn put_queue(&self, name: &str, site_policy: SitePolicy, agents_per_site: usize) {
         let config = QueueConfig {
             channels: Channels::of(&[Channel::Message]),
@@ -144,13 +151,13 @@ impl LoadCluster {
             ..QueueConfig::new(queue(name), Label::new(name).unwrap())
         };
         self.configure(ConfigCommand::PutQueue { config, expected: None }).await;
-        for city in SITES {
+        for site_name in SITES {
             for number in 0..agents_per_site {
-                let id = agent(name, city, number);
+                let id = agent(name, site_name, number);
                 let config = AgentConfig {
                     name: Label::new(id.as_str()).unwrap(),
                     id,
-                    home_site: site(city),
+                    home_site: site(site_name),
                     skills: Vec::new(),
                     queues: vec![Assignment { queue: queue(name), grade: Grade::new(1).unwrap() }],
                     capacity: Capacity { max: [1; 4], ..Capacity::default() },

@@ -19,42 +19,43 @@ use super::centre::{
 };
 
 /// Number of agents per queue and site.
-const AGENTS: usize = 3;
+const AGENTS_PER_SITE: usize = 3;
 /// Handling time per contact, so that three agents handle five contacts per second.
-const HANDLING: Duration = Duration::from_millis(600);
+const HANDLING_TIME: Duration = Duration::from_millis(600);
 const LOAD: Duration = Duration::from_secs(10);
 const SPILL_DELAY: Millis = Millis(2_000);
-/// Site shares, in tenths.
+/// Each site's configured share of a queue's contacts, in tenths.
 const SHARES: [u32; 3] = [5, 3, 2];
 
-/// Arrival interval per queue and site, in milliseconds. The first two queues overload the first
-/// site; the last is below every site's capacity.
+/// Each queue's name and its interval between arrivals at each site, in milliseconds. The first two
+/// queues overload the first site; the load on the last queue is below every site's capacity.
 const ARRIVAL_INTERVALS: [(&str, [u64; 3]); 3] =
     [("any", [100, 250, 500]), ("local", [120, 500, 500]), ("shares", [300, 900, 900])];
 
 /// Runs the load at all three sites and returns all events.
 fn run_load() -> Vec<(LogTime, Event)> {
     run(11, |world: World| async move {
-        let centre = Arc::new(LoadCluster::open(&world).await);
-        let shares = SITES.iter().zip(SHARES).map(|(city, share)| (site(city), share)).collect();
+        let centre = Arc::new(LoadCluster::bootstrap(&world).await);
+        let shares =
+            SITES.iter().zip(SHARES).map(|(site_name, share)| (site(site_name), share)).collect();
         let local = SitePolicy::LocalFirst { spill_after: SPILL_DELAY };
         let policies =
             [("any", SitePolicy::Any), ("local", local), ("shares", SitePolicy::Shares(shares))];
         for (name, policy) in policies {
-            centre.put_queue(name, policy, AGENTS).await;
+            centre.put_queue(name, policy, AGENTS_PER_SITE).await;
         }
         let desks = world.spawn_on(Host::Outside, accept_offers(centre.clone()));
         for (name, _) in ARRIVAL_INTERVALS {
-            for (node, city) in (1..).zip(SITES) {
-                for number in 0..AGENTS {
-                    log_in(&centre, node, agent(name, city, number)).await;
+            for (node, site_name) in (1..).zip(SITES) {
+                for number in 0..AGENTS_PER_SITE {
+                    log_in(&centre, node, agent(name, site_name, number)).await;
                 }
             }
         }
         let mut arrivals = Vec::new();
         for (name, paces) in ARRIVAL_INTERVALS {
-            for ((node, city), pace) in (1..).zip(SITES).zip(paces) {
-                let come = enqueue_contacts(centre.clone(), node, city, name, pace);
+            for ((node, site_name), pace) in (1..).zip(SITES).zip(paces) {
+                let come = enqueue_contacts(centre.clone(), node, site_name, name, pace);
                 arrivals.push(world.spawn_on(Host::Outside, come));
             }
         }
@@ -76,23 +77,23 @@ async fn log_in(centre: &LoadCluster, node: u64, agent: AgentId) {
     centre.must_execute(node, principal(DESK), ready.into()).await;
 }
 
-/// Enqueues one site's contacts for one queue.
+/// Enqueues contacts from `site` in `name`, one every `interval_ms` milliseconds.
 async fn enqueue_contacts(
     centre: Arc<LoadCluster>,
     node: u64,
     site: &'static str,
     name: &'static str,
-    pace: u64,
+    interval_ms: u64,
 ) {
-    let pace = Duration::from_millis(pace);
-    let count = LOAD.as_millis() / pace.as_millis();
+    let interval_ms = Duration::from_millis(interval_ms);
+    let count = LOAD.as_millis() / interval_ms.as_millis();
     for number in 0..count {
         let contact = ContactId::new(&format!("{name}:{site}:{number}")).unwrap();
         let enqueue = Enqueue::new(contact, queue(name), Channel::Message);
         centre
             .must_execute(node, ingress_principal(site), ContactCommand::Enqueue(enqueue).into())
             .await;
-        NodeRuntime::sleep(pace).await;
+        NodeRuntime::sleep(interval_ms).await;
     }
 }
 
@@ -113,12 +114,12 @@ async fn accept_offers(centre: Arc<LoadCluster>) {
 async fn handle_contact(centre: Arc<LoadCluster>, contact: ContactId, token: OfferToken) {
     let accept = WorkCommand::Accept { contact: contact.clone(), token };
     centre.must_execute(1, principal(DESK), accept.into()).await;
-    NodeRuntime::sleep(HANDLING).await;
+    NodeRuntime::sleep(HANDLING_TIME).await;
     let complete = WorkCommand::Complete { contact, token, disposition: None, resolved: None };
     centre.must_execute(1, principal(DESK), complete.into()).await;
 }
 
-/// A waiting contact of a queue.
+/// A contact that is waiting in the queue whose events are being replayed.
 struct WaitingContact {
     position: (i64, usize),
     since: LogTime,
@@ -132,15 +133,15 @@ struct Counts {
     remote_offers: u32,
     spilled: u32,
     by_site: BTreeMap<SiteId, u32>,
-    /// Offers that were made while other contacts waited.
+    /// Number of offers that were made while other contacts were waiting.
     contested_offers: u32,
 }
 
-/// Replays one queue's events. `look` is called for each offer, with the waiting contacts and the
-/// available agents, longest idle first.
+/// Replays the events of `queue`. `visit` is called for each offer, with the waiting contacts and
+/// the available agents, longest idle first.
 fn replay_queue(
-    happened: &[(LogTime, Event)],
-    name: &str,
+    events: &[(LogTime, Event)],
+    queue: &str,
     visit: impl Fn(
         &Counts,
         (&ContactId, &AgentId, &SiteId),
@@ -148,13 +149,13 @@ fn replay_queue(
         &VecDeque<AgentId>,
     ),
 ) -> Counts {
-    let is_own = |id: &str, end: char| id.starts_with(&format!("{name}{end}"));
+    let is_own = |id: &str, end: char| id.starts_with(&format!("{queue}{end}"));
     let mut waiting: BTreeMap<ContactId, WaitingContact> = BTreeMap::new();
     let mut free: VecDeque<AgentId> = VecDeque::new();
     let mut with: BTreeMap<ContactId, AgentId> = BTreeMap::new();
     let mut counts = Counts::default();
     let mut arrived = 0;
-    for (stamp, event) in happened {
+    for (stamp, event) in events {
         match event {
             Event::Agent { agent, what: AgentEvent::Ready } if is_own(agent.as_str(), '-') => {
                 free.push_back(agent.clone());
@@ -256,13 +257,16 @@ fn shares_always_hold(happened: &[(LogTime, Event)]) {
     let all: u32 = SHARES.iter().sum();
     let counts = replay_queue(happened, "shares", |before, (contact, _, at), _, _| {
         let offers = before.offers + 1;
-        for (city, share) in SITES.iter().zip(SHARES) {
-            let city = site(city);
-            let count_before = before.by_site.get(&city).copied().unwrap_or_default();
-            let count_after = count_before + u32::from(city == *at);
+        for (site_name, share) in SITES.iter().zip(SHARES) {
+            let site_name = site(site_name);
+            let count_before = before.by_site.get(&site_name).copied().unwrap_or_default();
+            let count_after = count_before + u32::from(site_name == *at);
             // Each site is within one contact of its share.
             let (is, should) = (count_after * all, offers * share);
-            assert!(is.abs_diff(should) <= all, "{contact}: {city} has {count_after} of {offers}");
+            assert!(
+                is.abs_diff(should) <= all,
+                "{contact}: {site_name} has {count_after} of {offers}"
+            );
         }
     });
     assert_eq!(counts.offers, 33 + 11 + 11);

@@ -21,18 +21,18 @@ use proto::api::v1::desktop_request::{Open, Request};
 
 use super::centre::{DESK, LoadCluster, SITES, agent, principal, wait_until};
 
-/// Number of sessions at the node that dies. `quorumcall bench --lose-node` tests 10,000 in real
-/// time.
+/// Number of agent sessions on the node that the reconnect storm test kills.
+/// `quorumcall bench --lose-node` tests 10,000 in real time.
 const SESSIONS: usize = 300;
-/// Number of sessions per connection.
+/// Number of agent sessions multiplexed on each connection to a node.
 const SESSIONS_PER_CONNECTION: usize = 100;
 /// Logins that a node admits per second, after an initial burst of `LOGIN_BURST`, its concurrency
 /// limit.
 const LOGINS_PER_SECOND: u64 = 1_000;
 const LOGIN_BURST: u64 = 64;
 const QUEUE: &str = "storm";
-/// Maximum reconnect jitter of desktops, in milliseconds. Much shorter than the time needed to
-/// admit them all.
+/// Maximum random delay before a desktop reconnects, in milliseconds. Much shorter than the time
+/// needed to admit all sessions.
 const JITTER_MS: usize = 20;
 
 /// A desktop server with several connections to each node.
@@ -62,12 +62,12 @@ impl Server {
         Self { channels: places.map(channel).collect() }
     }
 
-    /// Opens a session at `node` and returns when it ends.
-    async fn keep_session(&self, node: u64, number: usize) {
-        let channel = self.channels[&(node, number / SESSIONS_PER_CONNECTION)].clone();
+    /// Opens an agent's session at `node` and returns when the session ends.
+    async fn keep_session(&self, node: u64, agent_index: usize) {
+        let channel = self.channels[&(node, agent_index / SESSIONS_PER_CONNECTION)].clone();
         let origin = hyper::Uri::from_static("https://quorumcall");
         let mut client = DesktopClient::with_origin(channel, origin);
-        let open = Request::Open(Open { agent: agent_id(number).as_str().to_owned() });
+        let open = Request::Open(Open { agent: agent_id(agent_index).as_str().to_owned() });
         let open = DesktopRequest { tag: 0, request: Some(open) };
         // The desktop sends nothing more, but keeps its half of the stream open.
         let requests = stream::iter([open]).chain(stream::pending());
@@ -85,26 +85,27 @@ fn agent_id(number: usize) -> acd::ids::AgentId {
     agent(QUEUE, SITES[number % 3], number / 3)
 }
 
-/// Runs a desktop that stays at its home node until that fails, then tries the others in turn.
-async fn desktop(server: Arc<Server>, home: u64, number: usize) {
-    server.keep_session(home, number).await;
+/// Runs a desktop that stays connected to its home node until that node fails, then tries the
+/// remaining nodes in turn.
+async fn run_desktop(server: Arc<Server>, home: u64, agent_index: usize) {
+    server.keep_session(home, agent_index).await;
     let mut others: Vec<u64> = (1..=3).filter(|node| *node != home).collect();
-    others.rotate_left(number % 2);
+    others.rotate_left(agent_index % 2);
     for node in others.into_iter().cycle() {
-        let jitter = (number * 7) % JITTER_MS;
+        let jitter = (agent_index * 7) % JITTER_MS;
         NodeRuntime::sleep(Duration::from_millis(jitter as u64)).await;
-        server.keep_session(node, number).await;
+        server.keep_session(node, agent_index).await;
     }
 }
 
 /// Returns the numbers of agents with a session at a live node and of agents who have lost their
 /// session.
-fn counts(centre: &LoadCluster, at: u64, dead: Option<u64>) -> (usize, usize) {
-    let counts = centre.cluster.read(at, |state| {
+fn session_counts(centre: &LoadCluster, node_id: u64, dead_node: Option<u64>) -> (usize, usize) {
+    let counts = centre.cluster.read(node_id, |state| {
         let agents = || state.tables().agents();
         let lost = |presence: &Presence| matches!(presence, Presence::Unreachable { .. });
         let unreachable = agents().filter(|agent| lost(&agent.presence)).count();
-        let has_session = |session: &acd::agent::Session| Some(session.node.0) != dead;
+        let has_session = |session: &acd::agent::Session| Some(session.node.0) != dead_node;
         let connected = agents()
             .filter(|agent| !lost(&agent.presence))
             .filter(|agent| agent.session.as_ref().is_some_and(has_session));
@@ -116,35 +117,40 @@ fn counts(centre: &LoadCluster, at: u64, dead: Option<u64>) -> (usize, usize) {
 #[test]
 fn sessions_of_dead_node_reconnect_at_bounded_rate() {
     run(12, |world: World| async move {
-        let centre = LoadCluster::open(&world).await;
+        let centre = LoadCluster::bootstrap(&world).await;
         centre.put_queue(QUEUE, SitePolicy::Any, SESSIONS / 3).await;
         // The first node records the events, so it must not die.
         let dies = if centre.cluster.leader() == Some(3) { 2 } else { 3 };
         let server = Arc::new(Server::new(&centre));
         for number in 0..SESSIONS {
-            let desktop = desktop(server.clone(), dies, number);
+            let desktop = run_desktop(server.clone(), dies, number);
             drop(world.spawn_on(Host::Client(1), desktop));
         }
-        wait_until("all are logged in", || counts(&centre, 1, None).0 == SESSIONS).await;
+        wait_until("all are logged in", || session_counts(&centre, 1, None).0 == SESSIONS).await;
         let before = centre.events.all().len();
 
         world.crash(Host::Node(dies));
-        wait_until("all are lost", || counts(&centre, 1, Some(dies)).0 < SESSIONS / 2).await;
-        wait_until("all are back", || counts(&centre, 1, Some(dies)).0 == SESSIONS).await;
+        wait_until("all are lost", || session_counts(&centre, 1, Some(dies)).0 < SESSIONS / 2)
+            .await;
+        wait_until("all are back", || session_counts(&centre, 1, Some(dies)).0 == SESSIONS).await;
         NodeRuntime::sleep(Duration::from_secs(10)).await;
-        assert_eq!(counts(&centre, 1, Some(dies)), (SESSIONS, 0), "all sessions have moved");
+        assert_eq!(
+            session_counts(&centre, 1, Some(dies)),
+            (SESSIONS, 0),
+            "all sessions have moved"
+        );
 
         let record = centre.events.all();
-        assert_rate(&record[..before], SESSIONS);
-        assert_order(&record[..before]);
-        assert_rate(&record[before..], SESSIONS);
+        assert_login_rate(&record[..before], SESSIONS);
+        assert_admission_order(&record[..before]);
+        assert_login_rate(&record[before..], SESSIONS);
     });
 }
 
 /// Checks that the sessions of each connection were admitted in order.
-fn assert_order(record: &[(LogTime, Event)]) {
+fn assert_admission_order(events: &[(LogTime, Event)]) {
     let numbers: BTreeMap<_, _> = (0..SESSIONS).map(|number| (agent_id(number), number)).collect();
-    let logged_in = record.iter().filter_map(|(_, event)| match event {
+    let logged_in = events.iter().filter_map(|(_, event)| match event {
         Event::Agent { agent, what: AgentEvent::LoggedIn { .. } } => numbers.get(agent).copied(),
         _ => None,
     });
@@ -157,9 +163,9 @@ fn assert_order(record: &[(LogTime, Event)]) {
 }
 
 /// Checks that no node exceeded its login rate in any interval.
-fn assert_rate(record: &[(LogTime, Event)], expected: usize) {
+fn assert_login_rate(events: &[(LogTime, Event)], expected: usize) {
     let mut by_node: BTreeMap<u64, Vec<LogTime>> = BTreeMap::new();
-    for (stamp, event) in record {
+    for (stamp, event) in events {
         if let Event::Agent { what: AgentEvent::LoggedIn { node, .. }, .. } = event {
             by_node.entry(node.0).or_default().push(*stamp);
         }

@@ -14,7 +14,7 @@ use acd::event::Event;
 use acd::ids::{NodeId, PrincipalId, SiteId};
 use acd::time::{LogTime, Millis};
 use chaos_tests::history::{
-    Answer, AppliedEntry, Outcome, Recorder, ResumeToken, contacts_of, hash_after,
+    AppliedEntry, CommandResult, Outcome, Recorder, ResumeToken, contacts_of, hash_after,
 };
 #[cfg(any(debug_assertions, feature = "mutations"))]
 use chaos_tests::mutation::Mutation;
@@ -24,20 +24,20 @@ use futures::channel::{mpsc, oneshot};
 use openraft_rt::AsyncRuntime;
 use openraft_rt_sim::SimRuntime;
 pub use runner::{run_seed, verdicts};
-use test_support::MORNING;
+use test_support::MORNING_MS;
 
 const SITES: [&str; 3] = ["kyiv", "lviv", "odesa"];
 
-/// The injected bug.
+/// A bug injected into the simulated cluster, which the invariant checks must detect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum InjectedBug {
     Nothing,
-    /// Replies before the entry is durable, and sometimes loses the entry.
+    /// The cluster replies before a log entry is durable, and sometimes loses that entry.
     LosesAcknowledged,
-    /// An entry is applied twice.
+    /// A replica applies a log entry twice.
     AppliesTwice,
     SkipsInWatches,
-    /// The state machine part of a mutation.
+    /// The state machine has the bug that this `Mutation` injects.
     #[cfg(any(debug_assertions, feature = "mutations"))]
     Mutation(Mutation),
 }
@@ -68,7 +68,7 @@ struct State {
     index: u64,
     replicas: Vec<Replica>,
     pending: VecDeque<(Submission, oneshot::Sender<Outcome>)>,
-    /// Events by index, for resuming watches.
+    /// The events of each log entry, by index, kept so that watches can resume.
     events: BTreeMap<u64, Arc<Vec<Event>>>,
     watches: Vec<(u64, mpsc::UnboundedSender<WatchUpdate>)>,
     /// Unreachable nodes, with their recovery times.
@@ -76,7 +76,7 @@ struct State {
     is_over: bool,
 }
 
-/// The transport to the cluster.
+/// A transport to a simulated cluster of bare state machines, without Raft or a network.
 pub struct OneCentre {
     state: Mutex<State>,
     recorder: Recorder,
@@ -155,10 +155,10 @@ impl OneCentre {
     }
 
     fn stamp(&self) -> LogTime {
-        LogTime(MORNING + self.recorder.now())
+        LogTime(MORNING_MS + self.recorder.now())
     }
 
-    /// Applies an entry to all replicas and sends its events to all watches.
+    /// Applies `batch` as one log entry on all replicas, and sends its events to all watches.
     fn apply_entry(
         &self,
         state: &mut State,
@@ -176,7 +176,7 @@ impl OneCentre {
             send_replies(index, &mut batch, &answers);
             return;
         }
-        let mut first: Option<(Vec<Answer>, Vec<Event>)> = None;
+        let mut first: Option<(Vec<CommandResult>, Vec<Event>)> = None;
         for replica in &mut state.replicas {
             let (answers, events, hash) = apply(&mut replica.centre, index, stamp, &submissions);
             replica.applied = index;
@@ -184,7 +184,7 @@ impl OneCentre {
                 index,
                 stamp,
                 submissions: shown.clone(),
-                answers: answers.clone(),
+                results: answers.clone(),
                 events: events.clone(),
                 hash,
             };
@@ -216,8 +216,8 @@ impl OneCentre {
         self.apply_entry(state, vec![(Submission::new(node, command.into()), None)]);
     }
 
-    /// Applies submissions in order and injects faults.
-    async fn run(self: Arc<Self>, troubles: bool) {
+    /// Applies submissions in order, and injects faults if `inject_faults` is set.
+    async fn run(self: Arc<Self>, inject_faults: bool) {
         let node = NodeId(1);
         loop {
             let wait = self.state().roll(12);
@@ -225,7 +225,7 @@ impl OneCentre {
             if self.state().is_over {
                 return;
             }
-            if troubles && self.state().roll(1_500) == 0 {
+            if inject_faults && self.state().roll(1_500) == 0 {
                 // Simulate a leaderless period.
                 let silence = 800 + self.state().roll(3_000);
                 let from = self.recorder.now();
@@ -236,7 +236,7 @@ impl OneCentre {
                 self.submit_as_node(&mut self.state(), started);
             }
             let state = &mut *self.state();
-            if troubles {
+            if inject_faults {
                 self.inject_fault(state);
             }
             let now = self.recorder.now();
@@ -302,10 +302,10 @@ impl OneCentre {
                 ClusterCommand::Tick.into(),
             );
             let (index, stamp) = (replica.applied, self.stamp());
-            let (answers, events, hash) =
+            let (results, events, hash) =
                 apply(&mut replica.centre, index, stamp, std::slice::from_ref(&tick));
             let entry =
-                AppliedEntry { index, stamp, submissions: vec![tick], answers, events, hash };
+                AppliedEntry { index, stamp, submissions: vec![tick], results, events, hash };
             self.recorder.record_apply(replica.run, entry);
         }
     }
@@ -336,7 +336,7 @@ fn apply(
     index: u64,
     stamp: LogTime,
     submissions: &[Submission],
-) -> (Vec<Answer>, Vec<Event>, Option<u128>) {
+) -> (Vec<CommandResult>, Vec<Event>, Option<u128>) {
     let mut events = Vec::new();
     centre.begin(index, stamp);
     let answers = submissions.iter().map(|s| centre.execute(s.clone(), &mut events)).collect();
@@ -347,7 +347,7 @@ fn apply(
 fn send_replies(
     index: u64,
     batch: &mut Vec<(Submission, Option<oneshot::Sender<Outcome>>)>,
-    answers: &[Answer],
+    answers: &[CommandResult],
 ) {
     for ((_, sender), answer) in batch.drain(..).zip(answers) {
         if let Some(sender) = sender {

@@ -16,12 +16,12 @@ use chaos_tests::workload::{Plan, Workload};
 use openraft_rt::AsyncRuntime;
 use openraft_rt_sim::SimRuntime;
 
-use super::{InjectedBug, MORNING, OneCentre, Replica, SITES, State};
+use super::{InjectedBug, MORNING_MS, OneCentre, Replica, SITES, State};
 
 /// Returns the cluster's initial commands.
 fn bootstrap_commands() -> Vec<Submission> {
     let admin = PrincipalId::new("olena").expect("a slug");
-    let site = |city: &str| SiteId::new(city).expect("a slug");
+    let site = |site_name: &str| SiteId::new(site_name).expect("a slug");
     let label = |text: &str| Label::new(text).expect("a label");
     let init = ClusterCommand::Init {
         cluster: label("test"),
@@ -31,10 +31,10 @@ fn bootstrap_commands() -> Vec<Submission> {
         rules: Some(acd::limits::CLUSTER_VERSION_MAX),
     };
     let mut all: Vec<Command> = vec![init.into()];
-    for city in &SITES[1..] {
-        let config = SiteConfig::new(site(city), label(city));
+    for site_name in &SITES[1..] {
+        let config = SiteConfig::new(site(site_name), label(site_name));
         all.push(SiteCommand::Put { config, expected: None }.into());
-        all.push(SiteCommand::AddNode { site: site(city) }.into());
+        all.push(SiteCommand::AddNode { site: site(site_name) }.into());
     }
     all.into_iter().map(|command| Submission::new(admin.clone(), command)).collect()
 }
@@ -42,7 +42,7 @@ fn bootstrap_commands() -> Vec<Submission> {
 pub fn run_seed(seed: u64, broken: InjectedBug) -> History {
     let mut runtime = SimRuntime::with_seed(seed);
     runtime.block_on(async move {
-        let recorder = Recorder::on::<SimRuntime>(LogTime(MORNING));
+        let recorder = Recorder::with_runtime_clock::<SimRuntime>(LogTime(MORNING_MS));
         let replicas = (1..=2)
             .map(|node| Replica {
                 centre: Centre::new(),
@@ -84,7 +84,7 @@ pub fn run_seed(seed: u64, broken: InjectedBug) -> History {
             state.replicas.iter_mut().for_each(|replica| broken.inject_into(replica));
         }
         SimRuntime::spawn(transport.clone().run(true));
-        floor.serve::<SimRuntime>().await;
+        floor.run_busy_phase::<SimRuntime>().await;
         transport.state().is_over = true;
         SimRuntime::sleep(Duration::from_secs(5)).await;
         {

@@ -5,18 +5,18 @@ use proto::stored::v1 as stored;
 use super::*;
 use crate::islands::PollHistory;
 
-/// The setting `island = "10s"`.
+/// The delay before a partitioned site enters island mode, in ms, as set by `island = "10s"`.
 const ISLAND_DELAY_MS: u64 = 10_000;
 
 /// The states of an island that is not yet merged.
 const STATES: [State; 2] = [State::Serves, State::Ended];
-/// The gateway under test.
+/// The ingress name of the gateway under test.
 const OWN_GATEWAY: &str = "pbx-1";
 
 /// Returns a node that has been responding for an hour.
-fn node(number: u64, site: &str, quorum_age_ms: u64) -> ObservedNode {
+fn observed_node(node_id: u64, site: &str, quorum_age_ms: u64) -> ObservedNode {
     let status = api::GetIslandResponse {
-        node: number,
+        node: node_id,
         site: site.to_owned(),
         heard_ms: Some(quorum_age_ms),
         in_service: true,
@@ -24,7 +24,7 @@ fn node(number: u64, site: &str, quorum_age_ms: u64) -> ObservedNode {
         ..Default::default()
     };
     ObservedNode {
-        address: format!("node-{number}"),
+        address: format!("node-{node_id}"),
         says: status,
         answers_for_ms: 3_600_000,
         ..ObservedNode::default()
@@ -93,7 +93,8 @@ fn end(epoch: u64) -> Decision {
 
 #[test]
 fn island_begins_after_quorum_is_lost_long_enough() {
-    let partitioned = |ago| vec![node(1, "kyiv", ago), unresponsive(node(2, "lviv", 0), ago)];
+    let partitioned =
+        |ago| vec![observed_node(1, "kyiv", ago), unresponsive(observed_node(2, "lviv", 0), ago)];
     assert_eq!(decide(&view(partitioned(ISLAND_DELAY_MS - 1)), &Side::Cluster), Decision::Stay);
     assert_eq!(decide(&view(partitioned(ISLAND_DELAY_MS)), &Side::Cluster), begin(1));
     assert!(view(partitioned(ISLAND_DELAY_MS - 1)).awaits_island(), "callers wait for island mode");
@@ -105,7 +106,7 @@ fn island_begins_after_quorum_is_lost_long_enough() {
 
     // The gateway reaches the quorum by another path than its local node.
     let mut by_lviv = partitioned(60_000);
-    by_lviv.push(node(3, "dnipro", 100));
+    by_lviv.push(observed_node(3, "dnipro", 100));
     assert_eq!(decide(&view(by_lviv), &Side::Cluster), Decision::Stay);
     let carried_out =
         ObservedCluster { carried_out_ms: Some(2_900), ..view(partitioned(ISLAND_DELAY_MS)) };
@@ -122,7 +123,7 @@ fn island_begins_after_quorum_is_lost_long_enough() {
 #[test]
 fn first_willing_local_node_begins_island() {
     let decide_with = |change: fn(&mut api::GetIslandResponse)| {
-        let mut nodes = vec![node(4, "kyiv", 20_000), node(1, "kyiv", 20_000)];
+        let mut nodes = vec![observed_node(4, "kyiv", 20_000), observed_node(1, "kyiv", 20_000)];
         change(&mut nodes[1].says);
         decide(&view(nodes), &Side::Cluster)
     };
@@ -134,14 +135,14 @@ fn first_willing_local_node_begins_island() {
 
 #[test]
 fn node_that_missed_last_merge_is_chosen_last() {
-    let knows = with_merged(node(4, "kyiv", ISLAND_DELAY_MS), island(8, OWN_GATEWAY));
-    let missed = node(1, "kyiv", ISLAND_DELAY_MS);
+    let knows = with_merged(observed_node(4, "kyiv", ISLAND_DELAY_MS), island(8, OWN_GATEWAY));
+    let missed = observed_node(1, "kyiv", ISLAND_DELAY_MS);
     let has_an_older_one = with_island(missed.clone(), 7, State::Serves);
     let knows_and_has_one = with_merged(has_an_older_one.clone(), island(8, OWN_GATEWAY));
     for other in [missed, has_an_older_one, knows_and_has_one] {
         assert_eq!(decide(&view(vec![other, knows.clone()]), &Side::Cluster), begin(4));
     }
-    let is_back = with_island(node(1, "kyiv", 0), 7, State::Serves);
+    let is_back = with_island(observed_node(1, "kyiv", 0), 7, State::Serves);
     let now = view(vec![is_back, knows]);
     assert_eq!(decide(&now, &Side::Cluster), end(7));
     assert_eq!(decide(&ObservedCluster { is_new: true, ..now }, &Side::Cluster), end(7));
@@ -151,7 +152,10 @@ fn node_that_missed_last_merge_is_chosen_last() {
 fn gateway_keeps_to_island_with_its_own_calls() {
     let restarted =
         |nodes| decide(&ObservedCluster { is_new: true, ..view(nodes) }, &Side::Cluster);
-    let (first, other) = (|| node(1, "kyiv", ISLAND_DELAY_MS), || node(4, "kyiv", ISLAND_DELAY_MS));
+    let (first, other) = (
+        || observed_node(1, "kyiv", ISLAND_DELAY_MS),
+        || observed_node(4, "kyiv", ISLAND_DELAY_MS),
+    );
     for (epoch, state) in [6, 8].into_iter().flat_map(|it| STATES.map(|state| (it, state))) {
         let foreign_island = || island(epoch, "pbx-2");
         let own = with_island(first(), 7, state);
@@ -179,17 +183,17 @@ fn gateway_keeps_to_island_with_its_own_calls() {
 
 #[test]
 fn gateway_does_not_return_to_abandoned_island() {
-    let left = || with_island(node(4, "kyiv", ISLAND_DELAY_MS), 6, State::Serves);
-    let mut ended = with_island(node(1, "kyiv", ISLAND_DELAY_MS), 7, State::Ended);
+    let left = || with_island(observed_node(4, "kyiv", ISLAND_DELAY_MS), 6, State::Serves);
+    let mut ended = with_island(observed_node(1, "kyiv", ISLAND_DELAY_MS), 7, State::Ended);
     ended.says.refuses = "olena has ended it".to_owned();
     assert_eq!(decide(&view(vec![left(), ended]), &on(7)), Decision::Stay);
 
     // The gateway has not learned that the next island has started.
     let next = island(8, OWN_GATEWAY).map(|it| stored::Island { front_ends: Vec::new(), ..it });
-    let next = hosting(node(1, "kyiv", ISLAND_DELAY_MS), next, State::Serves);
+    let next = hosting(observed_node(1, "kyiv", ISLAND_DELAY_MS), next, State::Serves);
     assert_eq!(decide(&view(vec![left(), next]), &on(7)), go(8));
 
-    let own = with_island(node(1, "kyiv", ISLAND_DELAY_MS), 7, State::Serves);
+    let own = with_island(observed_node(1, "kyiv", ISLAND_DELAY_MS), 7, State::Serves);
     for nodes in [vec![left(), own.clone()], vec![own, left()]] {
         for name in [OWN_GATEWAY, "only-pages"] {
             let restarted =
@@ -203,7 +207,7 @@ fn gateway_does_not_return_to_abandoned_island() {
 fn cluster_startup_does_not_trigger_island() {
     // There is no leader yet.
     let mut observations = PollHistory::new(OWN_GATEWAY, "kyiv", true);
-    let status = api::GetIslandResponse { heard_ms: None, ..node(1, "kyiv", 0).says };
+    let status = api::GetIslandResponse { heard_ms: None, ..observed_node(1, "kyiv", 0).says };
     let mut poll = |now_ms, is_responding| {
         let answers =
             if is_responding { vec![("node-1".to_owned(), status.clone())] } else { Vec::new() };
@@ -228,11 +232,11 @@ fn responses(nodes: Vec<ObservedNode>) -> Vec<(String, api::GetIslandResponse)> 
 fn lost_responses_are_not_treated_as_partition() {
     let mut observations = PollHistory::new(OWN_GATEWAY, "kyiv", true);
     let mut poll = |now_ms, others: &[ObservedNode]| {
-        let nodes = [&[node(1, "kyiv", 60_000)][..], others].concat();
+        let nodes = [&[observed_node(1, "kyiv", 60_000)][..], others].concat();
         decide(&observations.take(now_ms, responses(nodes), None), &Side::Cluster)
     };
     // Only the gateway reaches Lviv.
-    assert_eq!(poll(0, &[node(2, "lviv", 100)]), Decision::Stay);
+    assert_eq!(poll(0, &[observed_node(2, "lviv", 100)]), Decision::Stay);
     for now_ms in [1_000, 9_000] {
         assert_eq!(poll(now_ms, &[]), Decision::Stay, "{now_ms}");
     }
@@ -241,8 +245,8 @@ fn lost_responses_are_not_treated_as_partition() {
 
 #[test]
 fn gateway_restarted_with_its_node_finds_its_island() {
-    let lviv = || node(2, "lviv", 0);
-    let mut returning = with_island(node(1, "kyiv", 0), 7, State::Serves);
+    let lviv = || observed_node(2, "lviv", 0);
+    let mut returning = with_island(observed_node(1, "kyiv", 0), 7, State::Serves);
     returning.says.in_service = false;
     let mut observations = PollHistory::new(OWN_GATEWAY, "kyiv", true);
     assert!(observations.are_complete(2), "a node of an earlier release is accepted");
@@ -256,7 +260,7 @@ fn gateway_restarted_with_its_node_finds_its_island() {
     // Another local node responds first.
     let mut observations = PollHistory::new(OWN_GATEWAY, "kyiv", true);
     observations.note_city(vec!["node-1".to_owned(), "node-4".to_owned()]);
-    let both = || vec![lviv(), node(4, "kyiv", 0)];
+    let both = || vec![lviv(), observed_node(4, "kyiv", 0)];
     let seen = observations.take(0, responses(both()), None);
     assert_eq!(decide(&seen, &Side::Cluster), Decision::Stay);
     assert!(!observations.are_complete(4));
@@ -271,7 +275,7 @@ fn gateway_restarted_with_its_node_finds_its_island() {
     {
         let mut observations = PollHistory::new(OWN_GATEWAY, "kyiv", true);
         observations.note_city(vec!["node-1".to_owned(), "node-4".to_owned()]);
-        let lone_node = || vec![node(4, "kyiv", 60_000)];
+        let lone_node = || vec![observed_node(4, "kyiv", 60_000)];
         assert_eq!(
             decide(&observations.take(0, responses(lone_node()), None), &Side::Cluster),
             Decision::Stay
@@ -291,14 +295,15 @@ fn gateway_restarted_with_its_node_finds_its_island() {
 
 #[test]
 fn gateway_joins_existing_island() {
-    let serves =
-        |quorum_age_ms| vec![with_island(node(1, "kyiv", quorum_age_ms), 7, State::Serves)];
+    let serves = |quorum_age_ms| {
+        vec![with_island(observed_node(1, "kyiv", quorum_age_ms), 7, State::Serves)]
+    };
     let pages =
         |quorum_age_ms| ObservedCluster { has_callers: false, ..view(serves(quorum_age_ms)) };
     assert_eq!(decide(&pages(4_000), &Side::Cluster), go(7));
     let restarted = |nodes| ObservedCluster { is_new: true, ..view(nodes) };
     let mut by_lviv = serves(60_000);
-    by_lviv.push(node(2, "lviv", 0));
+    by_lviv.push(observed_node(2, "lviv", 0));
     assert_eq!(decide(&view(by_lviv.clone()), &Side::Cluster), Decision::Stay);
     // The node restarted too and has not seen a quorum.
     let mut started = serves(0);
@@ -310,23 +315,26 @@ fn gateway_joins_existing_island() {
         "the connector's calls may be on that island"
     );
     // The cluster does not know the island's conversations yet.
-    let ended = vec![with_island(node(1, "kyiv", 0), 7, State::Ended)];
+    let ended = vec![with_island(observed_node(1, "kyiv", 0), 7, State::Ended)];
     assert_eq!(decide(&restarted(ended), &Side::Cluster), go(7));
-    assert_eq!(decide(&restarted(vec![node(1, "kyiv", 0)]), &Side::Cluster), Decision::Stay);
+    assert_eq!(
+        decide(&restarted(vec![observed_node(1, "kyiv", 0)]), &Side::Cluster),
+        Decision::Stay
+    );
     // The island's gateway is permanently gone.
     assert_eq!(decide(&view(serves(0)), &Side::Cluster), end(7));
 }
 
 #[test]
 fn gateway_stays_on_island_until_merge_completes() {
-    let mut returning = with_island(node(1, "kyiv", 0), 7, State::Serves);
+    let mut returning = with_island(observed_node(1, "kyiv", 0), 7, State::Serves);
     returning.says.in_service = false;
     assert_eq!(decide(&view(vec![returning]), &on(7)), Decision::Stay);
     for state in [State::Serves, State::Ended] {
-        let is_back = with_island(node(1, "kyiv", 0), 7, state);
+        let is_back = with_island(observed_node(1, "kyiv", 0), 7, state);
         assert_eq!(decide(&view(vec![is_back]), &on(7)), end(7), "{state:?}");
     }
-    let mut knows = node(1, "kyiv", 0);
+    let mut knows = observed_node(1, "kyiv", 0);
     let island = Some(stored::Island { epoch: 7, ..Default::default() });
     let mut back = stored::GivenBack { island, next: 3, ..Default::default() };
     knows.says.given_back = vec![back.clone()];
@@ -341,7 +349,7 @@ fn gateway_stays_on_island_until_merge_completes() {
 fn island_with_large_backlog_serves_until_mostly_merged() {
     let mut observations = PollHistory::new(OWN_GATEWAY, "kyiv", true);
     let mut poll = |now_ms, over: u32| {
-        let mut seen = with_island(node(1, "kyiv", 0), 7, State::Serves);
+        let mut seen = with_island(observed_node(1, "kyiv", 0), 7, State::Serves);
         if let Some(island) = &mut seen.says.island {
             (island.contacts, island.to_give_back) = (100, 100 + over);
         }
@@ -357,7 +365,7 @@ fn island_with_large_backlog_serves_until_mostly_merged() {
 fn wait_for_merge_times_out() {
     let mut observations = PollHistory::new(OWN_GATEWAY, "kyiv", true);
     let mut poll = |now_ms, state| {
-        let nodes = vec![with_island(node(1, "kyiv", 0), 7, state)];
+        let nodes = vec![with_island(observed_node(1, "kyiv", 0), 7, state)];
         decide(&observations.take(now_ms, responses(nodes), None), &on(7))
     };
     assert_eq!(poll(0, State::Serves), end(7));
@@ -369,22 +377,23 @@ fn wait_for_merge_times_out() {
 
 #[test]
 fn repeated_partition_begins_new_island_unless_operator_ended_it() {
-    let mut ended = with_island(node(1, "kyiv", ISLAND_DELAY_MS), 7, State::Ended);
+    let mut ended = with_island(observed_node(1, "kyiv", ISLAND_DELAY_MS), 7, State::Ended);
     assert_eq!(decide(&view(vec![ended.clone()]), &on(7)), begin(1));
     ended.says.refuses = "olena has ended it".to_owned();
     assert_eq!(decide(&view(vec![ended]), &on(7)), Decision::Stay);
-    let next = with_island(node(1, "kyiv", ISLAND_DELAY_MS), 8, State::Serves);
+    let next = with_island(observed_node(1, "kyiv", ISLAND_DELAY_MS), 8, State::Serves);
     assert_eq!(decide(&view(vec![next]), &on(7)), go(8));
 }
 
 #[test]
 fn island_survives_node_restart_but_not_node_loss() {
-    let lost = |silent_ms, other| view(vec![unresponsive(node(1, "kyiv", 0), silent_ms), other]);
-    assert_eq!(decide(&lost(5_000, node(2, "lviv", 0)), &on(7)), Decision::Stay);
-    assert_eq!(decide(&lost(21_000, node(2, "lviv", 0)), &on(7)), Decision::Leave);
-    assert_eq!(decide(&lost(21_000, node(4, "kyiv", 60_000)), &on(7)), begin(4));
+    let lost =
+        |silent_ms, other| view(vec![unresponsive(observed_node(1, "kyiv", 0), silent_ms), other]);
+    assert_eq!(decide(&lost(5_000, observed_node(2, "lviv", 0)), &on(7)), Decision::Stay);
+    assert_eq!(decide(&lost(21_000, observed_node(2, "lviv", 0)), &on(7)), Decision::Leave);
+    assert_eq!(decide(&lost(21_000, observed_node(4, "kyiv", 60_000)), &on(7)), begin(4));
     // The node responds before it has opened the island.
-    let young = ObservedNode { answers_for_ms: 500, ..node(1, "kyiv", 60_000) };
+    let young = ObservedNode { answers_for_ms: 500, ..observed_node(1, "kyiv", 60_000) };
     assert_eq!(decide(&view(vec![young]), &on(7)), Decision::Stay);
-    assert_eq!(decide(&view(vec![node(1, "kyiv", 60_000)]), &on(7)), Decision::Leave);
+    assert_eq!(decide(&view(vec![observed_node(1, "kyiv", 60_000)]), &on(7)), Decision::Leave);
 }

@@ -9,11 +9,11 @@ use tokio::net::{TcpListener, TcpSocket};
 use tokio_tungstenite::accept_async;
 
 use super::*;
-use crate::ari::channels;
+use crate::ari::list_channels;
 
 /// A timeout that should never expire.
 const LONG_TIMEOUT: Duration = Duration::from_secs(60);
-/// A short timeout, for those that a test waits out.
+/// A short duration for the timeouts that a test lets expire.
 const SHORT_TIMEOUT: Duration = Duration::from_millis(100);
 const LONG_TIMEOUTS: AriTimeouts = AriTimeouts {
     connect: LONG_TIMEOUT,
@@ -32,8 +32,9 @@ fn login(address: String) -> AriLogin {
     }
 }
 
-/// Starts a server that answers all call requests. `events` handles each event websocket.
-async fn mock_asterisk<S>(events: impl Fn(Socket) -> S + Send + 'static) -> AriLogin
+/// Starts a mock Asterisk that responds to all call requests. `serve_events` handles each event
+/// websocket.
+async fn mock_asterisk<S>(serve_events: impl Fn(Socket) -> S + Send + 'static) -> AriLogin
 where
     S: Future<Output = ()> + Send + 'static,
 {
@@ -46,21 +47,23 @@ where
             let head = String::from_utf8_lossy(&head[..length]).into_owned();
             let Ok(socket) = accept_async(stream).await else { continue };
             match head.contains("app=quorumcall ") {
-                true => drop(tokio::spawn(events(socket))),
-                false => drop(tokio::spawn(answer(socket, |_| true))),
+                true => drop(tokio::spawn(serve_events(socket))),
+                false => drop(tokio::spawn(respond(socket, |_| true))),
             }
         }
     });
     login(address.to_string())
 }
 
-/// Answers the requests whose path `answers` accepts. Echo requests also get an echo event.
-async fn answer(socket: Socket, answers: impl Fn(&str) -> bool) {
-    answer_with(socket, move |path| answers(path).then(String::new)).await;
+/// Responds to the requests whose path `should_respond` accepts. Echo requests also get an echo
+/// event.
+async fn respond(socket: Socket, should_respond: impl Fn(&str) -> bool) {
+    respond_with(socket, move |path| should_respond(path).then(String::new)).await;
 }
 
-/// Like `answer`, but responds with the result of `body`, or not at all if that is `None`.
-async fn answer_with(mut socket: Socket, body: impl Fn(&str) -> Option<String>) {
+/// Responds to each request with the result of `body` for its path, or not at all if that is
+/// `None`.
+async fn respond_with(mut socket: Socket, body: impl Fn(&str) -> Option<String>) {
     while let Some(Ok(message)) = socket.next().await {
         let Message::Text(text) = message else { continue };
         let request: Value = serde_json::from_str(text.as_str()).expect("JSON");
@@ -88,7 +91,7 @@ async fn take_over(socket: &mut Socket) {
 }
 
 /// Waits until the connection has opened and been lost, and returns the reason.
-async fn until_lost(link: &mut AriLink) -> String {
+async fn wait_disconnected(link: &mut AriLink) -> String {
     let lost = async {
         while !matches!(link.next().await, AriMessage::Connected) {}
         loop {
@@ -128,22 +131,22 @@ async fn silent_asterisk_triggers_reconnect() {
         AriTimeouts { silence: SHORT_TIMEOUT, ..LONG_TIMEOUTS },
     );
     for _ in 0..2 {
-        let why = until_lost(&mut link).await;
+        let why = wait_disconnected(&mut link).await;
         assert!(why.starts_with("no data from Asterisk"), "{why}");
     }
 }
 
 #[tokio::test]
 async fn unanswered_list_request_drops_connection() {
-    let hangs = |socket: Socket| answer(socket, |path| path != "channels");
+    let hangs = |socket: Socket| respond(socket, |path| path != "channels");
     let mut link = AriLink::open_with(
         mock_asterisk(hangs).await,
         AriTimeouts { response: SHORT_TIMEOUT, ..LONG_TIMEOUTS },
     );
-    link.request_after_pending(channels());
+    link.request_after_pending(list_channels());
     // Requests made before the connection opened are discarded.
     assert!(matches!(link.next().await, AriMessage::Connected));
-    link.request_after_pending(channels());
+    link.request_after_pending(list_channels());
     let AriMessage::Disconnected { why, .. } = link.next().await else {
         panic!("expected the link to be reported lost")
     };
@@ -153,12 +156,12 @@ async fn unanswered_list_request_drops_connection() {
 #[tokio::test]
 async fn stalled_event_delivery_drops_connection() {
     static ECHOES: AtomicUsize = AtomicUsize::new(0);
-    let forgets = |socket: Socket| answer(socket, |_| ECHOES.fetch_add(1, Relaxed) == 0);
+    let forgets = |socket: Socket| respond(socket, |_| ECHOES.fetch_add(1, Relaxed) == 0);
     let mut link = AriLink::open_with(
         mock_asterisk(forgets).await,
         AriTimeouts { response: SHORT_TIMEOUT, ..LONG_TIMEOUTS },
     );
-    let why = until_lost(&mut link).await;
+    let why = wait_disconnected(&mut link).await;
     assert!(why.starts_with("no events from Asterisk"), "{why}");
     // A server that never sends echoes does not support them, and stays connected.
     let never = |mut socket: Socket| async move {
@@ -184,11 +187,11 @@ async fn stalled_event_delivery_drops_connection() {
 async fn list_of_40_000_channels_is_read() {
     const BYTES: usize = 40_000 * 450;
     let lists = |socket: Socket| {
-        answer_with(socket, |path| Some("x".repeat(if path == "channels" { BYTES } else { 0 })))
+        respond_with(socket, |path| Some("x".repeat(if path == "channels" { BYTES } else { 0 })))
     };
     let mut link = AriLink::open_with(mock_asterisk(lists).await, LONG_TIMEOUTS);
     assert!(matches!(link.next().await, AriMessage::Connected));
-    let request = link.request_after_pending(channels());
+    let request = link.request_after_pending(list_channels());
     match link.next().await {
         AriMessage::Response { number, body, .. } => {
             assert_eq!((number, body.len()), (request, BYTES))
@@ -210,7 +213,7 @@ async fn oversized_or_truncated_message_only_drops_connection() {
         };
         let mut link = AriLink::open_with(mock_asterisk(handler).await, LONG_TIMEOUTS);
         for _ in 0..2 {
-            until_lost(&mut link).await;
+            wait_disconnected(&mut link).await;
         }
     }
 }
@@ -224,7 +227,7 @@ async fn timed_out_attempt_is_not_mistaken_for_another_connector() {
     let address = listens.local_addr().expect("a valid address").to_string();
     let replaced = |mut socket: Socket| async move {
         take_over(&mut socket).await;
-        answer(socket, |_| true).await;
+        respond(socket, |_| true).await;
     };
     let upstream_address = mock_asterisk(replaced).await.address;
     tokio::spawn(async move {
@@ -252,7 +255,7 @@ async fn timed_out_attempt_is_not_mistaken_for_another_connector() {
         panic!("expected the link to be reported lost")
     };
     assert_eq!(why, "Asterisk is not responding");
-    let why = until_lost(&mut link).await;
+    let why = wait_disconnected(&mut link).await;
     assert_eq!(why, "superseded by an earlier connection attempt");
     assert!(matches!(link.next().await, AriMessage::Connected));
     let AriMessage::Event(event) = link.next().await else { panic!("the event is delivered") };

@@ -30,7 +30,7 @@ fn consulted_colleague_takes_transfer_on_same_channel() {
     assert!(wants.contains(&"DELETE qc-7".to_owned()), "{wants:?}");
     assert!(!wants.contains(&"DELETE qc-8".to_owned()), "{wants:?}");
     // The phone will not be rung, so its other channels do not matter.
-    assert!(scenario.call.has_spare_leg("borys"));
+    assert!(scenario.call.has_standby_leg("borys"));
     scenario.ring(9, "borys", true);
     scenario.apply_event(Happened::Accepted(event::Accepted { token: 9, agent }));
     let wants = scenario.take_actions();

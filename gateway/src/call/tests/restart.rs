@@ -289,7 +289,8 @@ fn recorded_hold_ended_during_restart_stops_music() {
     assert!(scenario.take_actions().is_empty());
 }
 
-/// Holds and retrieves the customer, and returns the new part if it may be recorded.
+/// Holds and retrieves the customer, and returns the new part of the conversation if it may be
+/// recorded.
 fn next_part(scenario: &mut Scenario) -> Option<NewPart> {
     scenario.apply_event(Happened::Held(nothing()));
     scenario.take_actions();

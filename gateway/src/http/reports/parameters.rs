@@ -17,7 +17,7 @@ use crate::http::views;
 
 const DAY: Millis = Millis::days(1);
 const WEEK: Millis = Millis::days(7);
-/// Maximum contacts per page.
+/// Maximum number of closed contacts per page of results.
 pub(in crate::http) const CONTACTS_MAX: u32 = 1_000;
 /// The default window for repeat contacts, in days.
 pub(in crate::http) const REPEAT_DAYS: u32 = 7;
@@ -26,7 +26,7 @@ pub(in crate::http) const REPEAT_DAYS_MAX: u32 = 31;
 /// Maximum days between a report and its comparison period.
 pub(in crate::http) const COMPARE_DAYS_MAX: u32 = 400;
 
-/// A time in a query.
+/// A time given in a report's query parameters.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum QueryTime {
     At(Timestamp),
@@ -60,9 +60,9 @@ impl QueryTime {
 /// The period of a report.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Period {
-    /// `None` for the start of today.
+    /// The start of the period, or `None` for the start of today.
     from: Option<QueryTime>,
-    /// `None` for now.
+    /// The end of the period, or `None` for the current time.
     to: Option<QueryTime>,
 }
 
@@ -116,11 +116,11 @@ fn parse_days(query: &Query, name: &str, max: u32) -> Result<Option<u32>, Proble
 fn parse_enum<T: Copy + TryFrom<i32>, W: Into<String>>(
     name: &str,
     text: &str,
-    word: impl Fn(T) -> W,
+    label_of: impl Fn(T) -> W,
 ) -> Result<T, Problem> {
     let mut labels = Vec::new();
     for value in all() {
-        let label: String = word(value).into();
+        let label: String = label_of(value).into();
         if label == text {
             return Ok(value);
         }
@@ -177,7 +177,7 @@ pub(super) fn records_request(query: &Query) -> Result<api::ListRecordsRequest, 
         return Err(Problem::bad_request(why));
     }
     let outcome = query.text("outcome").map(parse_outcome).transpose()?;
-    let unreached = query.is_true("call_back")?;
+    let unreached = query.parse_bool("call_back")?;
     let gave_up = unreached.then_some(stored::Outcome::Abandoned.into());
     let counted_as = query.text("counted_as").map(parse_counted_as).transpose()?;
     let usual_days = counted_as.is_some_and(labels::depends_on_days).then_some(REPEAT_DAYS);
@@ -193,7 +193,7 @@ pub(super) fn records_request(query: &Query) -> Result<api::ListRecordsRequest, 
         unreached,
         counted_as: counted_as.map(Into::into),
         repeat_days,
-        newest_first: query.is_true("newest_first")?,
+        newest_first: query.parse_bool("newest_first")?,
         text: query.text("text").map(str::to_owned),
         disposition: query.text("disposition").map(str::to_owned),
         ..api::ListRecordsRequest::default()
@@ -206,7 +206,7 @@ mod tests {
     use crate::http::routes::internal_parameter;
 
     /// Resolves a query's period at 14:00 on 2026-12-21 in Kyiv.
-    fn range(query: &str) -> Result<(u64, Option<u64>), Problem> {
+    fn resolve_period(query: &str) -> Result<(u64, Option<u64>), Problem> {
         let query =
             Query::parse(Some(query), &["from", "to"].map(internal_parameter)).expect("parameters");
         let zone = TimeZone::get("Europe/Kyiv").expect("the time zone is built in");
@@ -217,13 +217,17 @@ mod tests {
     #[test]
     fn days_use_centre_time_zone_and_timestamps_their_own() {
         let today = 1_797_804_000_000;
-        assert_eq!(range(""), Ok((today, None)));
+        assert_eq!(resolve_period(""), Ok((today, None)));
         let yesterday = today - DAY.0;
-        assert_eq!(range("from=2026-12-20&to=2026-12-21"), Ok((yesterday, Some(today))));
-        assert_eq!(range("from=2026-12-21T00:00:00%2B02:00"), Ok((today, None)));
-        assert_eq!(range("from=2026-12-20T22:00:00Z"), Ok((today, None)));
-        assert_eq!(range("from=1912-01-01"), Ok((0, None)), "dates before the epoch clamp to zero");
-        assert!(range("to=9999-12-31").is_ok_and(|(_, to)| to > Some(today)));
+        assert_eq!(resolve_period("from=2026-12-20&to=2026-12-21"), Ok((yesterday, Some(today))));
+        assert_eq!(resolve_period("from=2026-12-21T00:00:00%2B02:00"), Ok((today, None)));
+        assert_eq!(resolve_period("from=2026-12-20T22:00:00Z"), Ok((today, None)));
+        assert_eq!(
+            resolve_period("from=1912-01-01"),
+            Ok((0, None)),
+            "dates before the epoch clamp to zero"
+        );
+        assert!(resolve_period("to=9999-12-31").is_ok_and(|(_, to)| to > Some(today)));
         for (invalid, name) in [
             ("from=yesterday", "from"),
             ("from=", "from"),
@@ -232,7 +236,7 @@ mod tests {
             ("to=2026-13-01", "to"),
             ("to=2026-12-20", "to"),
         ] {
-            let refused = format!("{:?}", range(invalid).expect_err(invalid));
+            let refused = format!("{:?}", resolve_period(invalid).expect_err(invalid));
             assert!(refused.contains(&format!("\\\"{name}\\\"")), "{invalid}: {refused}");
         }
     }

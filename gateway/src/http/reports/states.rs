@@ -50,26 +50,26 @@ struct AgentState {
 }
 
 impl AgentState {
-    /// Converts a state record, counting the part of it that falls within `time` (log time in
-    /// milliseconds).
-    fn of(record: &stored::AgentRecord, time: &Range<u64>, is_ongoing: bool) -> Self {
+    /// Converts an agent state record, counting only the time that falls within `period` (log time
+    /// in milliseconds).
+    fn of(record: &stored::AgentRecord, period: &Range<u64>, is_ongoing: bool) -> Self {
         let (state, why) = match record.state.as_ref().and_then(|state| state.state.as_ref()) {
             Some(State::Ready(_)) => ("ready", None),
-            Some(State::NotReady(why)) => ("not-ready", Some(views::reason(why))),
+            Some(State::NotReady(why)) => ("not-ready", Some(views::reason_kind_and_text(why))),
             Some(State::Unreachable(_)) => ("unreachable", None),
             // A state from a later release.
             None => ("other", None),
         };
         let (reason_kind, text) = why.unzip();
-        let (began, ended) = (record.began_ms.max(time.start), record.ended_ms.min(time.end));
+        let (began, ended) = (record.began_ms.max(period.start), record.ended_ms.min(period.end));
         Self {
             state,
             reason: text.flatten().map(str::to_owned),
             reason_kind,
             set_by: record.set_by.clone(),
             site: record.site.clone(),
-            began_at: views::time(record.began_ms),
-            ended_at: if is_ongoing { None } else { views::time(record.ended_ms) },
+            began_at: views::format_time(record.began_ms),
+            ended_at: if is_ongoing { None } else { views::format_time(record.ended_ms) },
             counted_ms: ended.saturating_sub(began),
         }
     }
@@ -82,7 +82,7 @@ impl RequestContext {
         id: &str,
         query: Query,
     ) -> Result<Response<Body>, Problem> {
-        let (from_ms, to_ms) = self.range(Period::parse(&query)?).await?;
+        let (from_ms, to_ms) = self.resolve_period(Period::parse(&query)?).await?;
         let request = api::ListAgentStatesRequest {
             linearizable: false,
             agent: id.to_owned(),

@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use stored::overflow::Outcome as Overflow;
 use stored::presence::Presence;
 
-use super::{Time, time};
+use super::{Time, format_time};
 
 /// All queues.
 #[derive(Debug, Serialize, JsonSchema)]
@@ -187,7 +187,7 @@ pub(in crate::http) fn service_level(counters: stored::QueueCounters) -> Option<
     share(QueueCounters::of(Some(counters)).sums().service_level().negative)
 }
 
-/// Returns the combined service level of the current and previous intervals.
+/// Returns a queue's combined service level over the current and previous 15-minute intervals.
 fn combined_service_level(metrics: &stored::QueueMetrics) -> Option<f64> {
     let [running, mut both] = [&metrics.interval, &metrics.previous]
         .map(|counters| *QueueCounters::of(counters.clone()).sums());
@@ -201,7 +201,7 @@ pub(in crate::http) fn queue(queue: &api::QueueStatus) -> Queue {
     Queue {
         queue: config.id,
         channels,
-        closed_until: queue.closed_until_ms.and_then(time),
+        closed_until: queue.closed_until_ms.and_then(format_time),
         when_closed: config.closed.into(),
         with_agents: queue.connected,
         longest_wait_ms: queue.oldest_wait_ms,
@@ -213,8 +213,10 @@ pub(in crate::http) fn queue(queue: &api::QueueStatus) -> Queue {
 }
 
 /// Returns the kind and text of a not-ready reason.
-pub(in crate::http) fn reason(why: &stored::NotReadyReason) -> (ReasonKind, Option<&str>) {
-    let (kind, text) = not_ready(why).unwrap_or(("other", None));
+pub(in crate::http) fn reason_kind_and_text(
+    reason: &stored::NotReadyReason,
+) -> (ReasonKind, Option<&str>) {
+    let (kind, text) = not_ready(reason).unwrap_or(("other", None));
     (ReasonKind(kind), text)
 }
 
@@ -223,7 +225,7 @@ pub(in crate::http) fn agent(agent: &api::AgentStatus) -> Agent {
     let config = agent.config.clone().unwrap_or_default();
     let presence = agent.presence.as_ref().and_then(|presence| presence.presence.as_ref());
     let why = match presence {
-        Some(Presence::NotReady(why)) => Some(reason(why)),
+        Some(Presence::NotReady(why)) => Some(reason_kind_and_text(why)),
         _ => None,
     };
     let (reason_kind, text) = why.unzip();
@@ -235,14 +237,14 @@ pub(in crate::http) fn agent(agent: &api::AgentStatus) -> Agent {
     let moved = |moved: &stored::TemporaryMove| Moved {
         queues: queue_grades(&moved.queues),
         home_site: moved.home_site.clone(),
-        until: time(moved.until_ms),
+        until: format_time(moved.until_ms),
     };
     Agent {
         agent: config.id,
         queues: config.queues.into_iter().map(|served| served.queue).collect(),
         moved: agent.moved.as_ref().map(moved),
         state: agent.doing.clone(),
-        since: time(agent.doing_since_ms),
+        since: format_time(agent.doing_since_ms),
         reason: text.flatten().map(str::to_owned),
         reason_kind,
         set_by: agent.set_by.clone(),
@@ -264,27 +266,31 @@ pub(in crate::http) fn agent_detail(status: &api::AgentStatus) -> Agent {
     Agent { details: Some(details), ..agent(status) }
 }
 
-/// Returns the alarms that are not shelved. `drilled` is the site isolated by a drill, with the
-/// drill's id.
-pub(in crate::http) fn alarms(all: &[stored::Alarm], drilled: Option<(&str, u64)>) -> Vec<Alarm> {
-    let open = all.iter().filter(|alarm| alarm.shelved_until_ms.is_none());
+/// Returns the views of the alarms that are not shelved. `drill` is the site isolated by a drill,
+/// with the drill's id.
+pub(in crate::http) fn alarm_views(
+    alarms: &[stored::Alarm],
+    drill: Option<(&str, u64)>,
+) -> Vec<Alarm> {
+    let open = alarms.iter().filter(|alarm| alarm.shelved_until_ms.is_none());
     let alarm = |alarm: &stored::Alarm| {
-        let advice = || Advice::during(drilled, &alarm.id);
-        let meaning = || advice().map_or("", |advice| advice.meaning).to_owned();
-        let (line, otherwise) = advice().map(|advice| (advice.line, advice.otherwise)).unzip();
+        let advice = || Advice::for_alarm_in_drill(drill, &alarm.id);
+        let meaning = || advice().map_or("", |advice| advice.explanation).to_owned();
+        let (line, otherwise) =
+            advice().map(|advice| (advice.line, advice.fallback_command)).unzip();
         let shown = |line: String| line.replace(" _", " …");
         let translated = |words: &dyn Fn() -> String| -> BTreeMap<_, _> {
             let others = [Language::Ukrainian, Language::Russian];
-            others.map(|language| (language.code().to_owned(), language.within(words))).into()
+            others.map(|language| (language.code().to_owned(), language.scope(words))).into()
         };
-        let text = || received(&alarm.text).into_owned();
+        let text = || localise_received(&alarm.text).into_owned();
         Alarm {
             texts: translated(&text),
-            meaning: Language::English.within(meaning),
+            meaning: Language::English.scope(meaning),
             meanings: translated(&meaning),
             command: line.map(shown).unwrap_or_default(),
             command_without_breaks: otherwise.flatten().map(shown),
-            now: stored::Alarm { text: Language::English.within(text), ..alarm.clone() }.into(),
+            now: stored::Alarm { text: Language::English.scope(text), ..alarm.clone() }.into(),
         }
     };
     open.map(alarm).collect()
@@ -296,7 +302,7 @@ pub(in crate::http) fn site(site: &api::SiteStatus, alarms: &[stored::Alarm]) ->
     let lost = alarms.iter().find(|alarm| alarm.id == lost);
     Site {
         site: site.id.clone(),
-        lost_since: lost.and_then(|alarm| time(alarm.since_ms)),
+        lost_since: lost.and_then(|alarm| format_time(alarm.since_ms)),
         with_agents: site.engaged,
         agents: AgentCounts::of(site.agents),
         now: site.into(),
@@ -387,8 +393,8 @@ mod tests {
         let shelved = stored::Alarm { shelved_until_ms: Some(AT), ..lost.clone() };
         let behind = stored::Alarm { id: "queue-behind:billing".to_owned(), ..lost.clone() };
         let all = [lost, shelved, behind];
-        assert_eq!(json!(alarms(&all, Some(("lviv", 3))))[0]["command"], "drill show 3");
-        let shown = json!(alarms(&all, None));
+        assert_eq!(json!(alarm_views(&all, Some(("lviv", 3))))[0]["command"], "drill show 3");
+        let shown = json!(alarm_views(&all, None));
         let alarm = &shown[0];
         assert_eq!(shown.as_array().map(Vec::len), Some(2));
         assert_eq!(alarm["command_without_breaks"], Value::Null);
@@ -529,7 +535,7 @@ mod tests {
             (None, "other", None),
         ] {
             let why = stored::NotReadyReason { reason };
-            assert_eq!(json!(super::reason(&why)), json!([kind, expected]));
+            assert_eq!(json!(super::reason_kind_and_text(&why)), json!([kind, expected]));
         }
     }
 

@@ -8,7 +8,7 @@ use serde::ser::Error as _;
 use serde::{Serialize, Serializer};
 use serde_json::Value;
 
-use super::{Attributes, Time, attributes, merge_variants, outcome, time};
+use super::{Attributes, Time, decode_attributes, format_time, merge_variants, outcome};
 
 /// A page of contacts.
 #[derive(Debug, Serialize, JsonSchema)]
@@ -166,25 +166,27 @@ pub(in crate::http) struct Later {
     passed_out_to: Option<String>,
 }
 
-/// The first-contact resolution field. Alongside a disposition it is always present, even if null.
+/// The name of the JSON field for first-contact resolution. It is always present alongside a
+/// disposition, even if null.
 const RESOLVED: &str = "resolved";
 
 /// Serialises history entries or amendments, omitting null fields.
 pub(in crate::http) fn without_nulls<T: Serialize, S: Serializer>(
-    all: &[T],
+    entries: &[T],
     serializer: S,
 ) -> Result<S::Ok, S::Error> {
-    let mut all = serde_json::to_value(all).map_err(S::Error::custom)?;
-    for one in all.as_array_mut().into_iter().flatten().filter_map(Value::as_object_mut) {
+    let mut entries = serde_json::to_value(entries).map_err(S::Error::custom)?;
+    for one in entries.as_array_mut().into_iter().flatten().filter_map(Value::as_object_mut) {
         let has_subject = one.get("disposition").is_some_and(Value::is_string);
         one.retain(|name, value| !value.is_null() || has_subject && name == RESOLVED);
     }
-    all.serialize(serializer)
+    entries.serialize(serializer)
 }
 
-/// Adjusts a schema to match `without_nulls`.
-pub(in crate::http) fn never_null(all: &mut Schema) {
-    let Some(one) = all.get_mut("items") else { return };
+/// Adjusts the schema of an array to match `without_nulls`, which omits null fields instead of
+/// serialising them.
+pub(in crate::http) fn never_null(schema: &mut Schema) {
+    let Some(one) = schema.get_mut("items") else { return };
     let mut always = Vec::new();
     for (name, field) in one["properties"].as_object_mut().into_iter().flatten() {
         match field["type"].as_array().and_then(|types| types.first().cloned()) {
@@ -214,9 +216,9 @@ fn live_contact(contact: &api::ContactStatus, details: Option<Details>) -> Live 
         channel: contact.channel().into(),
         waits_as: contact.waits_as.map(|_| super::channel(contact.waits_as())),
         put_in_by: contact.ingress.clone(),
-        arrived_at: time(contact.arrived_ms),
+        arrived_at: format_time(contact.arrived_ms),
         agent: contact.with.as_ref().map(|with| with.agent.clone()),
-        attributes: Attributes(attributes(&contact.attributes)),
+        attributes: Attributes(decode_attributes(&contact.attributes)),
         details,
         now: contact.into(),
     }
@@ -229,8 +231,8 @@ pub(in crate::http) fn closed(contact: &stored::ClosedContact) -> Contact {
         state: "closed".to_owned(),
         channel: contact.channel().into(),
         put_in_by: contact.ingress.clone(),
-        arrived_at: time(contact.arrived_ms),
-        closed_at: time(contact.closed_ms),
+        arrived_at: format_time(contact.arrived_ms),
+        closed_at: format_time(contact.closed_ms),
         outcome: outcome(contact.outcome()),
         agent: contact.agent.clone(),
     })
@@ -243,7 +245,7 @@ pub(in crate::http) fn closed_contact(record: &stored::ContactRecord) -> Contact
 
 /// Returns a contact's offer, with the same field names as its event, or `None` if the contact has
 /// no agent.
-pub(in crate::http) fn offer(contact: &api::ContactStatus) -> Option<Offer> {
+pub(in crate::http) fn offer_view(contact: &api::ContactStatus) -> Option<Offer> {
     let with = contact.with.as_ref()?;
     Some(Offer {
         contact: contact.id.clone(),
@@ -251,12 +253,12 @@ pub(in crate::http) fn offer(contact: &api::ContactStatus) -> Option<Offer> {
         channel: contact.channel().into(),
         agent: with.agent.clone(),
         site: with.site.clone(),
-        offered_at: time(with.offered_ms),
+        offered_at: format_time(with.offered_ms),
     })
 }
 
-/// Returns the view of a record used in events.
-pub(in crate::http) fn record(record: &stored::ContactRecord) -> Record {
+/// Returns the summary view of a contact record, as sent in events.
+pub(in crate::http) fn record_view(record: &stored::ContactRecord) -> Record {
     Record {
         contact: record.contact.clone(),
         queue: record.queue.clone(),
@@ -266,9 +268,9 @@ pub(in crate::http) fn record(record: &stored::ContactRecord) -> Record {
         put_in_by: record.ingress.clone(),
         agent: record.agent.clone(),
         outcome: outcome(record.outcome()),
-        arrived_at: time(record.arrived_ms),
-        answered_at: record.answered_ms.and_then(time),
-        closed_at: time(record.closed_ms),
+        arrived_at: format_time(record.arrived_ms),
+        answered_at: record.answered_ms.and_then(format_time),
+        closed_at: format_time(record.closed_ms),
         talk_ms: record.talk_ms,
         hold_ms: record.hold_ms,
         wrap_up_ms: record.wrap_up_ms,
@@ -276,16 +278,16 @@ pub(in crate::http) fn record(record: &stored::ContactRecord) -> Record {
         disposition: record.disposition.clone(),
         resolved: record.resolved,
         recording: record.recording.clone(),
-        attributes: Attributes(attributes(&record.attributes)),
+        attributes: Attributes(decode_attributes(&record.attributes)),
         written: None,
     }
 }
 
-/// Like `record`, with the history and the agents' notes.
+/// Returns the view of a contact record, including its history and the agents' notes.
 pub(in crate::http) fn full_record(record: &stored::ContactRecord) -> Record {
     let history = record.way.iter().filter_map(Moment::of).collect();
     let written = Some(Written { notes: record.notes.clone(), way: history });
-    Record { written, ..self::record(record) }
+    Record { written, ..self::record_view(record) }
 }
 
 /// Returns the view of an amendment, which is empty if the record's history already contains it.
@@ -344,11 +346,11 @@ mod tests {
             with: Some(with),
             ..api::ContactStatus::default()
         };
-        let shown = json!(offer(&contact));
+        let shown = json!(offer_view(&contact));
         assert_eq!((&shown["agent"], &shown["site"]), (&json!("anna"), &json!("lviv")));
         assert_eq!(shown["offered_at"], "2026-12-21T18:30:00.123Z");
         contact.with = None;
-        assert_eq!(offer(&contact), None);
+        assert_eq!(offer_view(&contact), None);
     }
 
     #[test]
@@ -373,7 +375,7 @@ mod tests {
             { "after_ms": 30_000, "what": "hung-up" },
         ]);
         assert_eq!(json!(full_record(&closed))["way"], history);
-        assert_eq!(json!(record(&closed)).get("way"), None);
+        assert_eq!(json!(record_view(&closed)).get("way"), None);
     }
 
     #[test]

@@ -38,19 +38,20 @@ const DAY_MS: u64 = 86_400_000;
 const DELIVERY_TIMEOUT_MS: u64 = 3 * DAY_MS;
 /// How long the cluster remembers missed events after the receiver has been notified.
 const MISSED_RETENTION_MS: u64 = DAY_MS;
-/// Maximum age at which an event is sent without checking for an erasure.
+/// Maximum age at which a webhook event is sent without first checking whether its customer's data
+/// has been erased.
 const FRESH_AGE_MS_MAX: u64 = 1_000;
 /// Interval at which expired events are dropped, and an undelivered missed-events notice is
 /// retried.
 const EXPIRY_INTERVAL: Duration = Duration::from_secs(60);
 
-/// An in-flight message.
+/// A webhook message that has been sent and awaits the receiver's response.
 enum InFlightMessage {
     /// The next event of this contact or agent.
     Event(String),
     /// The notice that the receiver has missed these events.
     Missed(stored::MissedEvents),
-    /// A test event.
+    /// A test event, sent once for each revision of the webhook.
     Test,
 }
 
@@ -59,7 +60,7 @@ type DeliveryResult = (InFlightMessage, Result<(), DeliveryError>);
 pub(super) struct Delivery {
     nodes: Arc<Nodes>,
     receiver: Arc<WebhookReceiver>,
-    /// The CloudEvents source, which names the cluster.
+    /// The CloudEvents `source` attribute, which identifies the cluster.
     source: String,
     webhook: String,
     revision: u64,
@@ -73,12 +74,12 @@ pub(super) struct Delivery {
 }
 
 impl Delivery {
-    /// Creates a delivery that publishes its progress to `told`.
+    /// Creates a webhook delivery that publishes its progress to `published`.
     pub fn new(
         nodes: Arc<Nodes>,
         receiver: WebhookReceiver,
         webhook: &stored::Webhook,
-        pace: Backoff,
+        backoff: Backoff,
         published: watch::Sender<stored::WebhookProgress>,
     ) -> Self {
         let progress = webhook.progress.clone().unwrap_or_default();
@@ -89,7 +90,7 @@ impl Delivery {
             receiver: Arc::new(receiver),
             webhook: webhook.config.as_ref().map(|config| config.id.clone()).unwrap_or_default(),
             revision: webhook.revision,
-            lanes: Lanes::new(pace),
+            lanes: Lanes::new(backoff),
             in_flight: FuturesUnordered::new(),
             read_position: (token, progress.upto_ms),
             progress,
@@ -98,9 +99,9 @@ impl Delivery {
         }
     }
 
-    /// Delivers events for as long as the reader runs. Once the receiver has responded with 410,
-    /// stays idle.
-    pub async fn run(mut self, mut reads: mpsc::Receiver<EntryEvents>) {
+    /// Delivers the events from `entries` until that channel closes. Stays idle once the receiver
+    /// has responded with 410 Gone.
+    pub async fn run(mut self, mut entries: mpsc::Receiver<EntryEvents>) {
         if self.progress.tested != self.revision {
             let id = format!("test-{}-{}", self.webhook, self.revision);
             let (id, body) = self.meta_event(&id, "webhook.test", Data::Nothing {});
@@ -117,7 +118,7 @@ impl Delivery {
             let due = self.lanes.next_due().map_or(self.next_check, |due| due.min(self.next_check));
             tokio::select! {
                 Some((sent, answer)) = self.in_flight.next() => self.on_response(sent, answer),
-                read = reads.recv(), if !self.lanes.is_full() => match read {
+                read = entries.recv(), if !self.lanes.is_full() => match read {
                     Some(read) => self.on_read(read),
                     None => return,
                 },
@@ -216,13 +217,13 @@ impl Delivery {
     }
 
     /// Handles the receiver's response.
-    fn on_response(&mut self, sent: InFlightMessage, answer: Result<(), DeliveryError>) {
-        let failure = answer.err().map(|rejection| match rejection {
+    fn on_response(&mut self, sent: InFlightMessage, result: Result<(), DeliveryError>) {
+        let failure = result.err().map(|rejection| match rejection {
             DeliveryError::Gone => {
                 self.progress.gone = true;
                 "the receiver unsubscribed with status 410".to_owned()
             }
-            DeliveryError::Failed(why) => label(&why),
+            DeliveryError::Failed(why) => sanitise_label(&why),
         });
         match (sent, failure.is_none()) {
             (InFlightMessage::Event(subject), true) => self.lanes.on_accepted(&subject),
@@ -251,7 +252,7 @@ impl Delivery {
     fn publish_progress(&mut self) {
         let oldest = self.lanes.oldest().map(|letter| (letter.after, letter.stamp_ms));
         let (api::Token { epoch, index }, upto_ms) = oldest.unwrap_or(self.read_position);
-        let waiting = u32::try_from(self.lanes.waiting()).unwrap_or(u32::MAX);
+        let waiting = u32::try_from(self.lanes.undelivered_count()).unwrap_or(u32::MAX);
         let before = std::mem::take(&mut self.progress);
         self.progress = stored::WebhookProgress { epoch, index, upto_ms, waiting, ..before };
         self.published.send_if_modified(|published| {
@@ -278,9 +279,9 @@ async fn is_recorded(nodes: &Nodes, contact: &str, seq: u64) -> Result<bool, Str
     }
 }
 
-/// Truncates and sanitises a reason into a label that the cluster accepts.
-pub(super) fn label(why: &str) -> String {
+/// Truncates and sanitises a failure reason into a label that the cluster accepts.
+pub(super) fn sanitise_label(reason: &str) -> String {
     let mut ends = (0..=LABEL_BYTES_MAX).rev();
-    let end = ends.find(|end| why.is_char_boundary(*end)).unwrap_or_default();
-    why[..end].replace(char::is_control, " ")
+    let end = ends.find(|end| reason.is_char_boundary(*end)).unwrap_or_default();
+    reason[..end].replace(char::is_control, " ")
 }

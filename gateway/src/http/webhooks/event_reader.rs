@@ -19,10 +19,10 @@ use crate::http::events::cloud_events;
 use crate::http::limits::RequestClass;
 use crate::http::watch_source::{WatchAttempt, WatchSource};
 
-/// Timeout for the delivery to make room for an entry. Unread events fill the connection that all
-/// clients share.
+/// How long the event reader waits for room in the channel to the webhook delivery. Meanwhile,
+/// unread events fill the node connection that all clients share.
 const SEND_TIMEOUT: Duration = Duration::from_secs(1);
-/// Delay before the nodes are tried again.
+/// Delay before the nodes are tried again for an event watch.
 const RETRY_DELAY: Duration = Duration::from_millis(500);
 
 /// The events of one log entry.
@@ -30,7 +30,7 @@ pub(super) struct EntryEvents {
     pub token: api::Token,
     /// The entry's log time.
     pub stamp_ms: u64,
-    /// The entry's events for this receiver.
+    /// The log entry's events that match the webhook's filters.
     pub events: Vec<PendingEvent>,
     /// Whether earlier events for this receiver are no longer retained.
     pub has_gap: bool,
@@ -40,9 +40,9 @@ pub(super) struct Reader {
     source: WatchSource,
     /// The event types to send. Empty for all.
     event_types: Vec<String>,
-    /// The queues whose contacts are sent. Empty for all.
+    /// The queues whose contacts' events are sent. Empty for all queues.
     queues: BTreeSet<String>,
-    /// Whether each contact is, or was, in one of those queues.
+    /// Whether each contact, by id, is or was in a queue that the webhook subscribes to.
     in_scope: HashMap<String, bool>,
 }
 
@@ -61,13 +61,14 @@ impl Reader {
         Self { source, event_types, queues, in_scope: HashMap::new() }
     }
 
-    /// Reads until the delivery closes the channel.
-    pub async fn run(mut self, after: api::Token, reads: mpsc::Sender<EntryEvents>) {
+    /// Reads the events after the cursor `after` into `entries`, until that channel closes.
+    pub async fn run(mut self, after: api::Token, entries: mpsc::Sender<EntryEvents>) {
         let (mut after, mut is_torn) = (Some(after), false);
         loop {
             match self.source.try_watch(after).await {
                 Ok(WatchAttempt::Established(watch)) => {
-                    let Some(last) = self.follow(*watch, &mut is_torn, &reads).await else {
+                    let Some(last) = self.forward_events(*watch, &mut is_torn, &entries).await
+                    else {
                         return;
                     };
                     after = Some(last);
@@ -80,13 +81,13 @@ impl Reader {
         }
     }
 
-    /// Reads from one node. Returns the cursor of the last entry passed on, or `None` if the
-    /// channel is closed.
-    async fn follow(
+    /// Forwards events from one node's watch to `entries`. Returns the cursor of the last log entry
+    /// forwarded, or `None` if the channel is closed.
+    async fn forward_events(
         &mut self,
         mut watch: Watch,
         has_gap: &mut bool,
-        reads: &mpsc::Sender<EntryEvents>,
+        entries: &mpsc::Sender<EntryEvents>,
     ) -> Option<api::Token> {
         let mut last = watch.token();
         while let Ok(happened) = watch.next().await {
@@ -100,11 +101,11 @@ impl Reader {
             };
             let has_gap = std::mem::take(has_gap);
             let read = EntryEvents { token, stamp_ms: happened.stamp_ms, events, has_gap };
-            match timeout(SEND_TIMEOUT, reads.reserve()).await {
+            match timeout(SEND_TIMEOUT, entries.reserve()).await {
                 Ok(permit) => permit.ok()?.send(read),
                 Err(_) => {
                     drop(watch);
-                    reads.send(read).await.ok()?;
+                    entries.send(read).await.ok()?;
                     return Some(token);
                 }
             }
@@ -116,13 +117,13 @@ impl Reader {
     /// Returns an entry's events that match the webhook's filters.
     async fn matching_events(
         &mut self,
-        happened: &WatchEntry,
+        entry: &WatchEntry,
         after: api::Token,
         token: api::Token,
     ) -> Result<Vec<PendingEvent>, ClientError> {
         let name = self.source.nodes.source().to_owned();
         let mut letters = Vec::new();
-        for (stored_event, event) in cloud_events(happened, token, &name) {
+        for (stored_event, event) in cloud_events(entry, token, &name) {
             let is_named = self.event_types.is_empty()
                 || self.event_types.iter().any(|n| names(n, event.kind));
             // Track a contact's queues even from events that are filtered out.
@@ -131,7 +132,7 @@ impl Reader {
                     subject: event.subject.to_owned(),
                     id: message_id(&event.id),
                     after,
-                    stamp_ms: happened.stamp_ms,
+                    stamp_ms: entry.stamp_ms,
                     contact_seq: customer_data_seq(stored_event),
                     body: event.json().into(),
                 });
@@ -172,8 +173,8 @@ impl Reader {
         Ok(is_in)
     }
 
-    /// Returns whether a contact that predates this gateway's lease is, or was, in one of the
-    /// queues.
+    /// Returns whether a contact that predates this gateway's webhook lease is, or was, in a queue
+    /// that the webhook subscribes to.
     async fn query_contact_in_queues(&self, contact: &str) -> Result<bool, ClientError> {
         let client = self.source.nodes.client(RequestClass::Reads);
         let request = api::GetContactRequest { linearizable: false, contact: contact.to_owned() };
@@ -190,8 +191,8 @@ impl Reader {
     }
 }
 
-/// Returns the sequence number of the contact whose customer data an event contains. Only records
-/// have attributes.
+/// Returns the sequence number of the contact whose customer data `event` contains, or `None` if it
+/// contains none. Only contact records carry customer attributes.
 fn customer_data_seq(event: &stored::Event) -> Option<u64> {
     let Some(stored::event::Event::Contact(about)) = &event.event else { return None };
     match &about.event {
@@ -219,14 +220,14 @@ fn queues_of(event: &stored::contact_event::Event) -> Vec<&str> {
 }
 
 /// Returns all queues that a contact has been in.
-fn visited_queues<'a>(last: &'a str, history: &'a [stored::Moment]) -> Vec<&'a str> {
+fn visited_queues<'a>(last_queue: &'a str, history: &'a [stored::Moment]) -> Vec<&'a str> {
     use stored::moment::What;
     let before = history.iter().filter_map(|entry| match &entry.what {
         Some(What::Enqueued(queue) | What::Transferred(queue)) => Some(queue.as_str()),
         Some(What::Overflowed(moved)) => Some(moved.to.as_str()),
         _ => None,
     });
-    before.chain([last]).collect()
+    before.chain([last_queue]).collect()
 }
 
 #[cfg(test)]

@@ -23,31 +23,36 @@ use tokio::time::Instant;
 
 /// Maximum in-flight events per receiver.
 const IN_FLIGHT_MAX: usize = 16;
-/// Maximum size of the waiting events. The reader pauses until there is room.
+/// Maximum total size of a webhook's undelivered events. The event reader pauses until there is
+/// room.
 const BYTES_MAX: usize = 4 << 20;
 /// Memory per event besides its body, in bytes.
 const EVENT_OVERHEAD_BYTES: usize = 300;
-/// Number of lanes rejected in a row after which the receiver is considered down.
+/// Number of distinct contacts or agents whose events are rejected in a row before the webhook
+/// receiver is considered down.
 const DOWN_THRESHOLD: usize = 3;
-/// An event is dropped after `POISON_REJECTIONS_MAX` rejections, each following the acceptance of other events,
-/// that span `POISON_BACKOFF_PERIODS` maximum backoffs (one hour). Time while the receiver is down does not
-/// count, since on recovery it may be overloaded and reject some events while accepting others.
+/// Number of rejections after which a webhook event is dropped as a poison message. Each rejection
+/// must follow the acceptance of other events, and together they must span `POISON_BACKOFF_PERIODS`
+/// maximum backoffs (one hour).
+///
+/// Time while the receiver is down does not count, since on recovery it may be overloaded and
+/// reject some events while accepting others.
 const POISON_REJECTIONS_MAX: u32 = 10;
 const POISON_BACKOFF_PERIODS: u32 = 6;
 
-/// The retry backoff.
+/// The exponential backoff between webhook delivery attempts.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Backoff {
     /// The initial backoff, which triples with each retry. Also the probe interval while the
     /// receiver is down.
     pub initial: Duration,
-    /// The maximum backoff.
+    /// The upper limit of the delay between attempts.
     pub max: Duration,
 }
 
 impl Default for Backoff {
-    /// 5 s, 15 s, 45 s, 2 min, 7 min, then every 10 min, so that a repaired receiver catches up
-    /// soon.
+    /// Returns a backoff of 5 s, 15 s, 45 s, 2 min, 7 min, then 10 min, so that a repaired receiver
+    /// catches up soon.
     fn default() -> Self {
         Self { initial: Duration::from_secs(5), max: Duration::from_secs(600) }
     }
@@ -63,13 +68,13 @@ impl Backoff {
 /// An event to be delivered.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct PendingEvent {
-    /// The contact or the agent.
+    /// The id of the contact or agent that the event concerns.
     pub subject: String,
     /// The message id, which is the same on every attempt.
     pub id: String,
     /// The cursor just before this event.
     pub after: Token,
-    /// The log time of the event's entry.
+    /// The timestamp of the event's log entry, in log time.
     pub stamp_ms: u64,
     /// The sequence number of the contact whose customer data the event contains, or `None` if it
     /// contains none.
@@ -88,9 +93,10 @@ struct SubjectLane {
     rejected_at: Option<Instant>,
     /// The time of the next attempt, or `None` for immediately.
     due: Option<Instant>,
-    /// Attempts that failed after the receiver had accepted other events.
+    /// The number of attempts that failed although the receiver had accepted other events in the
+    /// meantime.
     isolated_failures: u32,
-    /// The total backoff before those attempts.
+    /// The total backoff that preceded the attempts counted in `isolated_failures`.
     isolated_backoff: Duration,
     /// The receiver's count of accepted events at the last rejection.
     accepted_at_rejection: u64,
@@ -99,14 +105,16 @@ struct SubjectLane {
 pub(super) struct Lanes {
     backoff: Backoff,
     lanes: HashMap<String, SubjectLane>,
-    /// Each lane's subject by the number of its first event, oldest first.
+    /// The subject (contact or agent) of each lane, keyed by the sequence number of its oldest
+    /// event.
     order: BTreeMap<u64, String>,
     next_number: u64,
     bytes: usize,
     in_flight: usize,
     /// The number of events that the receiver has accepted.
     accepted: u64,
-    /// Subjects rejected since the receiver last accepted an event, up to `DOWN_THRESHOLD`.
+    /// The contacts and agents whose events were rejected since the receiver last accepted one, up
+    /// to `DOWN_THRESHOLD`.
     rejected: Vec<String>,
     /// The time of the last rejection.
     rejected_at: Option<Instant>,
@@ -144,7 +152,7 @@ impl Lanes {
     }
 
     /// Returns the number of undelivered events.
-    pub fn waiting(&self) -> usize {
+    pub fn undelivered_count(&self) -> usize {
         self.lanes.values().map(|lane| lane.events.len()).sum()
     }
 
@@ -286,10 +294,11 @@ mod tests {
     const BACKOFF: Backoff =
         Backoff { initial: Duration::from_secs(5), max: Duration::from_secs(600) };
 
-    /// Creates lanes from events named by contact and number, such as `a1` and `a2`.
-    fn lanes(letters: &[&str]) -> Lanes {
+    /// Creates delivery lanes that hold the given events, each named by contact and number, such as
+    /// `a1` and `a2`.
+    fn lanes(event_ids: &[&str]) -> Lanes {
         let mut lanes = Lanes::new(BACKOFF);
-        (1..).zip(letters).for_each(|(index, id)| lanes.push(pending_event(index, id)));
+        (1..).zip(event_ids).for_each(|(index, id)| lanes.push(pending_event(index, id)));
         lanes
     }
 
@@ -322,7 +331,7 @@ mod tests {
         for subject in ["a", "b", "c"] {
             lanes.on_accepted(subject);
         }
-        assert_eq!((lanes.waiting(), lanes.bytes, lanes.in_flight), (0, 0, 0));
+        assert_eq!((lanes.undelivered_count(), lanes.bytes, lanes.in_flight), (0, 0, 0));
         assert!(lanes.oldest().is_none() && lanes.order.is_empty() && lanes.lanes.is_empty());
     }
 

@@ -33,7 +33,7 @@ use tokio::sync::{mpsc, watch};
 use tokio::task::{AbortHandle, JoinSet};
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
-use self::delivery::{Delivery, label};
+use self::delivery::{Delivery, sanitise_label};
 use self::event_reader::Reader;
 use self::lanes::Backoff;
 use self::receiver::WebhookReceiver;
@@ -45,13 +45,14 @@ use crate::outbound::OutboundClient;
 
 /// Polling interval for the cluster's webhooks.
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
-/// Polling interval for a gateway that is not permitted to send webhooks.
+/// Interval at which a gateway that is not permitted to send webhooks polls the cluster for them.
 const DENIED_POLL_INTERVAL: Duration = Duration::from_secs(60);
-/// Minimum interval between progress reports, each of which is a log entry.
+/// Minimum interval between a webhook's progress reports, each of which is a log entry.
 const REPORT_INTERVAL: Duration = Duration::from_secs(1);
-/// Maximum interval between progress reports. The lease lasts several times as long.
+/// Maximum interval between a webhook's progress reports, which renew its lease. The lease lasts
+/// several times as long.
 const RENEW_INTERVAL: Duration = Duration::from_secs(5);
-/// Capacity, in log entries, of the channel from reader to delivery.
+/// Capacity, in log entries, of the channel from a webhook's event reader to its delivery task.
 const READ_CHANNEL_CAPACITY: usize = 64;
 
 /// Sends the events of this gateway's webhooks.
@@ -112,7 +113,7 @@ impl WebhookSender {
     fn reconcile(
         self: &Arc<Self>,
         found: api::ListWebhooksResponse,
-        held: &mut HashMap<String, LeasedWebhook>,
+        leased: &mut HashMap<String, LeasedWebhook>,
         tasks: &mut JoinSet<()>,
     ) {
         let now_ms = found.freshness.map_or(0, |freshness| freshness.now_ms);
@@ -121,7 +122,7 @@ impl WebhookSender {
             Some((id, webhook))
         });
         let webhooks: HashMap<_, _> = webhooks.collect();
-        held.retain(|id, LeasedWebhook { revision, task }| {
+        leased.retain(|id, LeasedWebhook { revision, task }| {
             let is_as_it_was = webhooks.get(id).is_some_and(|now| now.revision <= *revision);
             if !is_as_it_was {
                 task.abort();
@@ -132,10 +133,10 @@ impl WebhookSender {
             let is_ours = webhook.sender.as_ref().is_none_or(|sender| *sender == self.name);
             let is_free = is_ours || webhook.reserved_ms <= now_ms;
             let is_gone = webhook.progress.is_some_and(|progress| progress.gone);
-            if is_free && !is_gone && !held.contains_key(&id) {
+            if is_free && !is_gone && !leased.contains_key(&id) {
                 let (sender, webhook_id) = (self.clone(), id.clone());
                 let task = tasks.spawn(async move { sender.hold_lease(&webhook_id).await });
-                held.insert(id, LeasedWebhook { revision: webhook.revision, task });
+                leased.insert(id, LeasedWebhook { revision: webhook.revision, task });
             }
         }
     }
@@ -176,9 +177,9 @@ impl WebhookSender {
             // Report the failure and idle until the webhook is changed.
             Err(why) => {
                 published.send_modify(|progress| {
-                    progress.failure = Some(label(&why));
+                    progress.failure = Some(sanitise_label(&why));
                     progress.tested = webhook.revision;
-                    progress.test_failure = Some(label(&why));
+                    progress.test_failure = Some(sanitise_label(&why));
                 });
                 return pending().await;
             }

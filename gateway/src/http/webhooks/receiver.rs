@@ -19,9 +19,9 @@ const RESPONSE_TIMEOUT: Duration = Duration::from_secs(15);
 /// The reason why a receiver did not accept an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum DeliveryError {
-    /// The receiver responded with 410 and wants no more events.
+    /// The receiver responded with 410 Gone and wants no more events.
     Gone,
-    /// Any other failure, with a description.
+    /// A failure other than 410 Gone, with a description.
     Failed(String),
 }
 
@@ -29,7 +29,7 @@ pub(super) struct WebhookReceiver {
     outbound: Arc<OutboundClient>,
     url: String,
     secret: Secret,
-    /// The private addresses that may be called.
+    /// The private IP addresses to which this webhook may connect.
     private_allowlist: Vec<IpAddr>,
 }
 

@@ -15,7 +15,7 @@ use crate::http::events::{self, Missed};
 use crate::http::problem::Problem;
 use crate::http::request_context::RequestContext;
 use crate::http::responses::{Body, json_with_status, no_content, ok};
-use crate::http::views::{self, Time, time};
+use crate::http::views::{self, Time, format_time};
 
 /// The desired configuration of a webhook.
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -132,11 +132,11 @@ impl RequestContext {
     pub async fn put_webhook(
         &self,
         id: &str,
-        once: &Idempotency,
+        idempotency: &Idempotency,
         new: NewWebhook,
     ) -> Result<Response<Body>, Problem> {
         // Answer a retry first, since the read below may no longer succeed.
-        if let Some(first) = self.first_outcome(once).await? {
+        if let Some(first) = self.first_outcome(idempotency).await? {
             return Ok(registration_response(id, &first, None));
         }
         let existing = self.webhooks(true).await?;
@@ -149,7 +149,7 @@ impl RequestContext {
         let expected = Some(old.map_or(0, |old| old.revision));
         let put = PutWebhook { config, secret: secret.clone(), expected };
         let change =
-            self.commit(once, reason, wrap_config_command(Command::PutWebhook(put))).await?;
+            self.commit(idempotency, reason, wrap_config_command(Command::PutWebhook(put))).await?;
         Ok(registration_response(id, &change, secret.as_deref()))
     }
 
@@ -157,13 +157,13 @@ impl RequestContext {
     pub async fn delete_webhook(
         &self,
         id: &str,
-        once: &Idempotency,
+        idempotency: &Idempotency,
         reason: Option<&str>,
     ) -> Result<Response<Body>, Problem> {
         let delete =
             Command::DeleteWebhook(DeleteWebhook { webhook: id.to_owned(), expected: None });
         let change =
-            self.commit(once, reason.map(str::to_owned), wrap_config_command(delete)).await;
+            self.commit(idempotency, reason.map(str::to_owned), wrap_config_command(delete)).await;
         change.map_err(Problem::for_removal_error)?;
         Ok(no_content())
     }
@@ -179,7 +179,8 @@ fn find<'a>(answer: &'a api::ListWebhooksResponse, id: &str) -> Option<&'a store
     answer.webhooks.iter().find(has_id)
 }
 
-/// Builds the response to a registration or update. This is the only time that a secret is shown.
+/// Builds the response to a webhook's registration or update. This is the only time that its
+/// signing secret is shown.
 fn registration_response(
     id: &str,
     change: &CommittedChange,
@@ -209,8 +210,8 @@ fn webhook_view(webhook: &stored::Webhook, now_ms: u64) -> Webhook {
         queues,
         addresses,
         sent_by: sender.clone().filter(|_| now_ms < *reserved_ms),
-        cursor: events::id(cursor),
-        delivered_until: time(progress.upto_ms),
+        cursor: events::format_event_id(cursor),
+        delivered_until: format_time(progress.upto_ms),
         tested,
         test_failure: progress.test_failure.filter(|_| tested),
         missed: progress.missed.map(Missed::from),

@@ -44,7 +44,7 @@ impl ReceivedPost {
     }
 }
 
-/// A mock receiver.
+/// A mock webhook receiver whose responses the test controls.
 struct MockReceiver(mpsc::UnboundedReceiver<ReceivedPost>);
 
 impl MockReceiver {
@@ -107,14 +107,15 @@ struct Fixture {
 }
 
 impl Fixture {
-    /// Starts a delivery. `addresses` are the allowed private addresses, and `tested` is whether
-    /// the current revision has been tested.
-    fn start(address: SocketAddr, addresses: &[&str], tested: bool) -> Self {
+    /// Starts a webhook delivery to `address`. `private_allowlist` holds the allowed private
+    /// addresses, and `tested` is whether the test event for the current revision has already been
+    /// sent.
+    fn start(address: SocketAddr, private_allowlist: &[&str], tested: bool) -> Self {
         Self::start_with(
             unused_nodes(address),
             Arc::new(OutboundClient::new()),
             address,
-            addresses,
+            private_allowlist,
             tested,
         )
     }
@@ -162,7 +163,7 @@ impl Fixture {
         assert!(self.reads.send(read).await.is_ok(), "the delivery task is running");
     }
 
-    /// Waits until the reported progress satisfies `is_it`.
+    /// Waits until the reported progress satisfies `predicate`.
     async fn wait_for_progress(
         &mut self,
         predicate: impl FnMut(&stored::WebhookProgress) -> bool,
@@ -242,8 +243,8 @@ async fn receiver_gets_all_events_in_order_after_outage() {
 #[tokio::test]
 async fn closed_event_without_record_becomes_missed_notice() {
     let (node, identity) = MockNode::start().await;
-    node.close("a", 1, false);
-    node.close("b", 2, true);
+    node.close_contact("a", 1, false);
+    node.close_contact("b", 2, true);
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.expect("a port");
     let address = listener.local_addr().expect("bound");
     let mut crm = MockReceiver::start(listener);

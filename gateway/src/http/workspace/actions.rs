@@ -23,7 +23,7 @@ use crate::numbers::NumberPlan;
 /// An action with its optional deadline.
 #[derive(Debug, Deserialize)]
 pub(super) struct TimedAction {
-    /// The deadline in RFC 3339 format, or `None` if the action never expires.
+    /// The action's deadline in RFC 3339 format, or `None` if the action never expires.
     until: Option<String>,
     #[serde(flatten)]
     pub act: AgentAction,
@@ -58,9 +58,9 @@ pub(super) enum AgentAction {
     },
     LogOut,
     UsePhone {
-        /// `None` for the agent's home site.
+        /// The site of the phone, or `None` for the agent's home site.
         site: Option<String>,
-        /// `None` for the phone on the roster.
+        /// The phone to use, or `None` for the agent's phone in the roster.
         phone: Option<String>,
         #[serde(default)]
         alone: bool,
@@ -145,7 +145,7 @@ pub(super) enum AgentAction {
         callback: String,
         /// The time of the callback, in RFC 3339 format.
         at: String,
-        /// `None` for the contact's own number.
+        /// The number to call back, or `None` for the contact's own number.
         number: Option<String>,
     },
 }
@@ -183,12 +183,12 @@ impl AgentAction {
         }
     }
 
-    /// Converts the action into a desktop request. `home` is the agent's home site and `numbers`
-    /// this gateway's numbering plan. `elsewhere` is the site that dials for the agent, if it is
-    /// not the gateway's.
+    /// Converts the action into a desktop request. `home_site` is the agent's home site and
+    /// `numbers` this gateway's numbering plan. `other_site` is the site that dials for the agent,
+    /// if it is not the gateway's.
     pub fn into_request(
         self,
-        home: &str,
+        home_site: &str,
         numbers: &NumberPlan,
         other_site: Option<&str>,
     ) -> Result<Request, Problem> {
@@ -198,7 +198,7 @@ impl AgentAction {
             Self::OpenMedium { medium } => return parse_medium(&medium).map(Request::OpenMedium),
             Self::LogOut => return Ok(Request::LogOut(LogOut {})),
             Self::UsePhone { site, phone, alone } => {
-                let site = site.unwrap_or_else(|| home.to_owned());
+                let site = site.unwrap_or_else(|| home_site.to_owned());
                 let phone = phone.map(|name| stored::Phone { name, site });
                 return Ok(Request::UsePhone(UsePhone { phone, alone }));
             }

@@ -17,11 +17,12 @@ use crate::http::request_context::RequestContext;
 
 /// Timeout for one node to verify a password, which is deliberately slow and may be queued.
 const NODE_TIMEOUT: Duration = Duration::from_secs(5);
-/// Overall timeout across nodes. Long enough for the loss of a site and an election.
+/// Overall timeout for a sign-in, across all nodes. Long enough for the loss of a site and an
+/// election.
 const OVERALL_TIMEOUT: Duration = Duration::from_secs(15);
-/// Delay before all nodes are tried again.
+/// Delay before a sign-in is retried, once every node has been tried.
 const RETRY_DELAY: Duration = Duration::from_millis(200);
-/// The lockout after too many wrong passwords, if the node does not specify one.
+/// The lockout duration after too many wrong passwords, if the node does not specify one.
 const DEFAULT_LOCKOUT: Duration = Duration::from_secs(60);
 
 /// Signs a user in with a name and password.
@@ -86,7 +87,8 @@ where
     }
 }
 
-/// Returns whether to try another node. An older node may not implement the call.
+/// Returns whether an RPC that failed with `code` should be retried on another node. An older node
+/// may not implement the RPC.
 pub(super) fn should_fail_over(code: Code) -> bool {
     matches!(
         code,
@@ -192,7 +194,7 @@ impl RequestContext {
         Ok(principal)
     }
 
-    /// Ends the session. Succeeds if it has already ended.
+    /// Ends the user's sign-in session. Succeeds if it has already ended.
     pub(super) async fn sign_out(&self) -> Result<(), Problem> {
         let sent = self.client.command(|channel| {
             let request = self.key.request(api::SignOutRequest {});

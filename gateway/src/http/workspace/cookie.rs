@@ -16,7 +16,7 @@ use super::origin::WebAppConfig;
 const LIFETIME_S_MAX: u64 = 400 * 24 * 3_600;
 
 struct CookieSpec {
-    /// The name, without its prefix.
+    /// The cookie's name, without a prefix such as `__Host-`.
     name: &'static str,
     path: &'static str,
     same_site: &'static str,
@@ -40,7 +40,7 @@ const WALLBOARD_KEY: CookieSpec = CookieSpec {
     is_shared: true,
     max_age_s: Some(LIFETIME_S_MAX),
 };
-/// The refresh token of the OpenID provider.
+/// The cookie that holds the OpenID provider's refresh token.
 const REFRESH_TOKEN: CookieSpec = CookieSpec {
     name: "qc_renewal",
     path: "/seat",
@@ -48,15 +48,17 @@ const REFRESH_TOKEN: CookieSpec = CookieSpec {
     is_shared: true,
     max_age_s: None,
 };
-/// The cookies for a refresh token. A long token continues in the second and the third.
+/// The cookies across which an OpenID refresh token is split if it is too long for one.
 const REFRESH_TOKEN_PARTS: [CookieSpec; 3] = [
     REFRESH_TOKEN,
     CookieSpec { name: "qc_renewal_2", ..REFRESH_TOKEN },
     CookieSpec { name: "qc_renewal_3", ..REFRESH_TOKEN },
 ];
-/// Ends each part of a refresh token but the last. Within a token, this character is percent-encoded.
+/// The suffix of a refresh token cookie whose value continues in the next cookie. Within a token,
+/// this character is percent-encoded.
 const CONTINUATION_MARK: &str = "~";
-/// The state of an OpenID sign-in. `Lax`, because the browser returns from the provider's site.
+/// The cookie that holds the state of an OpenID sign-in. It is `SameSite=Lax`, because the browser
+/// returns from the provider's site.
 const OIDC_STATE: CookieSpec = CookieSpec {
     name: "qc_oidc",
     path: "/seat/oidc",
@@ -66,7 +68,7 @@ const OIDC_STATE: CookieSpec = CookieSpec {
     max_age_s: Some(15 * 60),
 };
 
-/// The users who have signed in to this gateway with this browser.
+/// The device cookie that lists the users who have signed in to this gateway with this browser.
 const KNOWN_USERS: CookieSpec = CookieSpec {
     name: "qc_people",
     path: "/seat",
@@ -75,49 +77,59 @@ const KNOWN_USERS: CookieSpec = CookieSpec {
     max_age_s: Some(LIFETIME_S_MAX),
 };
 
-/// Maximum value size. Browsers silently drop cookies over 4,096 bytes.
+/// Maximum size of a cookie's value. Browsers silently drop cookies over 4,096 bytes.
 const VALUE_BYTES_MAX: usize = 4_000;
 /// Characters that are percent-encoded in a cookie.
 const RESERVED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_');
 
-/// Returns the user's session secret.
-pub(in crate::http) fn session(pages: &WebAppConfig, headers: &HeaderMap) -> Option<SessionSecret> {
-    values_named(headers, &name(pages, &SESSION)).filter_map(SessionSecret::parse).next_back()
+/// Returns the user's session secret from a request's cookies.
+pub(in crate::http) fn session(
+    web_app: &WebAppConfig,
+    headers: &HeaderMap,
+) -> Option<SessionSecret> {
+    values_named(headers, &prefixed_name(web_app, &SESSION))
+        .filter_map(SessionSecret::parse)
+        .next_back()
 }
 
-/// Returns the wallboard's credentials: its API key, or else a user session.
-pub(in crate::http) fn viewer(pages: &WebAppConfig, headers: &HeaderMap) -> Option<Bearer> {
-    let key =
-        values_named(headers, &name(pages, &WALLBOARD_KEY)).filter_map(ApiKey::parse).next_back();
-    let session = || session(pages, headers).map(Bearer::Person);
+/// Returns a wallboard's credentials from a request's cookies: its API key, or else a user session.
+pub(in crate::http) fn wallboard_credentials(
+    web_app: &WebAppConfig,
+    headers: &HeaderMap,
+) -> Option<Bearer> {
+    let key = values_named(headers, &prefixed_name(web_app, &WALLBOARD_KEY))
+        .filter_map(ApiKey::parse)
+        .next_back();
+    let session = || session(web_app, headers).map(Bearer::Person);
     key.map(Bearer::Program).or_else(session)
 }
 
 /// Sets the session cookie.
-pub(super) fn set_session(pages: &WebAppConfig, secret: &SessionSecret, headers: &mut HeaderMap) {
-    set_cookie(pages, &SESSION, Some(secret.reveal()), headers);
+pub(super) fn set_session(web_app: &WebAppConfig, secret: &SessionSecret, headers: &mut HeaderMap) {
+    set_cookie(web_app, &SESSION, Some(secret.reveal()), headers);
 }
 
 /// Expires the session cookie.
-pub(super) fn clear_session(pages: &WebAppConfig, headers: &mut HeaderMap) {
-    set_cookie(pages, &SESSION, None, headers);
+pub(super) fn clear_session(web_app: &WebAppConfig, headers: &mut HeaderMap) {
+    set_cookie(web_app, &SESSION, None, headers);
 }
 
 /// Sets the wallboard's API key cookie.
-pub(super) fn set_wallboard_key(pages: &WebAppConfig, key: &ApiKey, headers: &mut HeaderMap) {
-    set_cookie(pages, &WALLBOARD_KEY, Some(key.reveal()), headers);
+pub(super) fn set_wallboard_key(web_app: &WebAppConfig, key: &ApiKey, headers: &mut HeaderMap) {
+    set_cookie(web_app, &WALLBOARD_KEY, Some(key.reveal()), headers);
 }
 
 /// Expires the wallboard's API key cookie.
-pub(super) fn clear_wallboard_key(pages: &WebAppConfig, headers: &mut HeaderMap) {
-    set_cookie(pages, &WALLBOARD_KEY, None, headers);
+pub(super) fn clear_wallboard_key(web_app: &WebAppConfig, headers: &mut HeaderMap) {
+    set_cookie(web_app, &WALLBOARD_KEY, None, headers);
 }
 
-/// Returns the refresh token in a request's cookies, or `None` if it or one of its parts is missing.
-pub(super) fn read_refresh_token(pages: &WebAppConfig, headers: &HeaderMap) -> Option<String> {
+/// Reassembles the refresh token from a request's cookies. Returns `None` if any of its cookies is
+/// missing.
+pub(super) fn read_refresh_token(web_app: &WebAppConfig, headers: &HeaderMap) -> Option<String> {
     let mut token = String::new();
     for kind in &REFRESH_TOKEN_PARTS {
-        let part = value(pages, headers, kind)?;
+        let part = value(web_app, headers, kind)?;
         let continued = part.strip_suffix(CONTINUATION_MARK);
         token.push_str(continued.unwrap_or(part));
         if continued.is_none() {
@@ -129,7 +141,7 @@ pub(super) fn read_refresh_token(pages: &WebAppConfig, headers: &HeaderMap) -> O
 
 /// Sets the cookies for a refresh token. Returns `false`, and sets none, if the token is too long.
 pub(super) fn set_refresh_token(
-    pages: &WebAppConfig,
+    web_app: &WebAppConfig,
     token: &str,
     headers: &mut HeaderMap,
 ) -> bool {
@@ -142,53 +154,53 @@ pub(super) fn set_refresh_token(
         // The encoded token is ASCII, so every index is a character boundary.
         let (part, remainder) = rest.split_at(rest.len().min(VALUE_BYTES_MAX));
         if remainder.is_empty() {
-            set_cookie(pages, kind, Some(part), headers);
+            set_cookie(web_app, kind, Some(part), headers);
             break;
         }
-        set_cookie(pages, kind, Some(&format!("{part}{CONTINUATION_MARK}")), headers);
+        set_cookie(web_app, kind, Some(&format!("{part}{CONTINUATION_MARK}")), headers);
         rest = remainder;
     }
     true
 }
 
-/// Expires the cookies for the refresh token, with the further parts that `request` carries.
+/// Expires the refresh token cookie, and any continuation cookies that `request` carries.
 pub(super) fn clear_refresh_token(
-    pages: &WebAppConfig,
+    web_app: &WebAppConfig,
     request: &HeaderMap,
     response: &mut HeaderMap,
 ) {
     let further =
-        REFRESH_TOKEN_PARTS[1..].iter().filter(|kind| value(pages, request, kind).is_some());
+        REFRESH_TOKEN_PARTS[1..].iter().filter(|kind| value(web_app, request, kind).is_some());
     for kind in [&REFRESH_TOKEN].into_iter().chain(further) {
-        set_cookie(pages, kind, None, response);
+        set_cookie(web_app, kind, None, response);
     }
 }
 
-/// Returns the sign-in state of a browser that returns from the provider.
-pub(super) fn oidc_state(pages: &WebAppConfig, headers: &HeaderMap) -> Option<String> {
-    text(pages, headers, &OIDC_STATE)
+/// Returns the OpenID sign-in state from the cookies of a browser that returns from the provider.
+pub(super) fn oidc_state(web_app: &WebAppConfig, headers: &HeaderMap) -> Option<String> {
+    text(web_app, headers, &OIDC_STATE)
 }
 
-/// Sets the sign-in state before redirecting to the provider.
-pub(super) fn set_oidc_state(pages: &WebAppConfig, state: &str, headers: &mut HeaderMap) {
+/// Sets the OpenID sign-in state cookie before redirecting to the provider.
+pub(super) fn set_oidc_state(web_app: &WebAppConfig, state: &str, headers: &mut HeaderMap) {
     let state = utf8_percent_encode(state, RESERVED).to_string();
-    set_cookie(pages, &OIDC_STATE, Some(&state), headers);
+    set_cookie(web_app, &OIDC_STATE, Some(&state), headers);
 }
 
-/// Expires the sign-in state.
-pub(super) fn clear_oidc_state(pages: &WebAppConfig, headers: &mut HeaderMap) {
-    set_cookie(pages, &OIDC_STATE, None, headers);
+/// Expires the OpenID sign-in state cookie.
+pub(super) fn clear_oidc_state(web_app: &WebAppConfig, headers: &mut HeaderMap) {
+    set_cookie(web_app, &OIDC_STATE, None, headers);
 }
 
-/// Returns the browser's known-users cookie.
-pub(super) fn known_users(pages: &WebAppConfig, headers: &HeaderMap) -> Option<String> {
-    text(pages, headers, &KNOWN_USERS)
+/// Returns the device cookie that lists the users who have signed in with this browser.
+pub(super) fn known_users(web_app: &WebAppConfig, headers: &HeaderMap) -> Option<String> {
+    text(web_app, headers, &KNOWN_USERS)
 }
 
-/// Sets the browser's known-users cookie.
-pub(super) fn set_known_users(pages: &WebAppConfig, users: &str, headers: &mut HeaderMap) {
+/// Sets the device cookie that lists the users who have signed in with this browser.
+pub(super) fn set_known_users(web_app: &WebAppConfig, users: &str, headers: &mut HeaderMap) {
     let users = utf8_percent_encode(users, RESERVED).to_string();
-    set_cookie(pages, &KNOWN_USERS, Some(&users), headers);
+    set_cookie(web_app, &KNOWN_USERS, Some(&users), headers);
 }
 
 fn domain<'a>(pages: &'a WebAppConfig, kind: &CookieSpec) -> Option<&'a str> {
@@ -197,13 +209,13 @@ fn domain<'a>(pages: &'a WebAppConfig, kind: &CookieSpec) -> Option<&'a str> {
 
 /// Returns a cookie's name with its prefix (RFC 6265bis, 4.1.3). A network attacker cannot set a
 /// prefixed cookie, and with `__Host-` neither can another server.
-fn name(pages: &WebAppConfig, kind: &CookieSpec) -> String {
-    let prefix = match pages.is_https() {
+fn prefixed_name(web_app: &WebAppConfig, spec: &CookieSpec) -> String {
+    let prefix = match web_app.is_https() {
         false => "",
-        true if kind.path == "/" && domain(pages, kind).is_none() => "__Host-",
+        true if spec.path == "/" && domain(web_app, spec).is_none() => "__Host-",
         true => "__Secure-",
     };
-    format!("{prefix}{}", kind.name)
+    format!("{prefix}{}", spec.name)
 }
 
 fn values_named<'a>(
@@ -218,7 +230,7 @@ fn values_named<'a>(
 }
 
 fn value<'a>(pages: &WebAppConfig, headers: &'a HeaderMap, kind: &CookieSpec) -> Option<&'a str> {
-    values_named(headers, &name(pages, kind)).rfind(|value| !value.is_empty())
+    values_named(headers, &prefixed_name(pages, kind)).rfind(|value| !value.is_empty())
 }
 
 fn decode(value: &str) -> Option<String> {
@@ -231,20 +243,20 @@ fn text(pages: &WebAppConfig, headers: &HeaderMap, kind: &CookieSpec) -> Option<
 
 /// Sets a cookie, or expires it if `value` is `None`.
 fn set_cookie(
-    pages: &WebAppConfig,
-    kind: &CookieSpec,
+    web_app: &WebAppConfig,
+    spec: &CookieSpec,
     value: Option<&str>,
     headers: &mut HeaderMap,
 ) {
-    let CookieSpec { path, same_site, max_age_s, .. } = kind;
-    let name = name(pages, kind);
-    let secure = if pages.is_https() { "; Secure" } else { "" };
+    let CookieSpec { path, same_site, max_age_s, .. } = spec;
+    let name = prefixed_name(web_app, spec);
+    let secure = if web_app.is_https() { "; Secure" } else { "" };
     let attributes = format!("; Path={path}; HttpOnly; SameSite={same_site}{secure}");
     let max_age_s = if value.is_some() { *max_age_s } else { Some(0) };
     let max_age = max_age_s.map_or(String::new(), |seconds| format!("; Max-Age={seconds}"));
     let value = value.unwrap_or_default();
     let mut cookies = Vec::new();
-    match domain(pages, kind) {
+    match domain(web_app, spec) {
         Some(domain) => {
             // Expire any host-only cookie left from a single-gateway configuration.
             cookies.push(format!("{name}=; Max-Age=0{attributes}"));
@@ -271,10 +283,10 @@ mod tests {
         WebAppConfig::of("https://kyiv.desk.example", &["https://lviv.desk.example"]).expect("good")
     }
 
-    /// Returns the last cookie that `give` sets.
-    fn last_cookie(give: impl FnOnce(&mut HeaderMap)) -> String {
+    /// Returns the last cookie that `set_cookies` sets.
+    fn last_cookie(set_cookies: impl FnOnce(&mut HeaderMap)) -> String {
         let mut headers = HeaderMap::new();
-        give(&mut headers);
+        set_cookies(&mut headers);
         let last = headers.get_all(SET_COOKIE).iter().next_back().expect("a cookie");
         last.to_str().expect("ASCII").to_owned()
     }
@@ -342,12 +354,12 @@ mod tests {
         headers.append(COOKIE, HeaderValue::try_from(person).expect("a header"));
         let secret = SessionSecret::parse(SECRET).expect("a secret");
         assert_eq!(session(&pages, &headers), Some(secret.clone()));
-        assert_eq!(viewer(&pages, &headers), Some(Bearer::Program(key)));
+        assert_eq!(wallboard_credentials(&pages, &headers), Some(Bearer::Program(key)));
         headers.remove(COOKIE);
-        assert_eq!(viewer(&pages, &headers), None);
+        assert_eq!(wallboard_credentials(&pages, &headers), None);
         let signed_in =
             request_headers(&last_cookie(|headers| set_session(&pages, &secret, headers)));
-        assert_eq!(viewer(&pages, &signed_in), Some(Bearer::Person(secret)));
+        assert_eq!(wallboard_credentials(&pages, &signed_in), Some(Bearer::Person(secret)));
     }
 
     #[test]
@@ -409,7 +421,7 @@ mod tests {
         #![proptest_config(ProptestConfig { failure_persistence: None, ..Default::default() })]
 
         #[test]
-        fn cookie_value_cannot_inject_attributes(text in texts()) {
+        fn cookie_value_cannot_inject_attributes(text in arbitrary_text()) {
             let pages = sites();
             let cookie = last_cookie(|headers| assert!(set_refresh_token(&pages, &text, headers)));
             let attributes = "; Domain=desk.example; Path=/seat; HttpOnly; SameSite=Strict; Secure";

@@ -7,29 +7,30 @@
 /// Maximum users remembered per browser. On a shared desk, the most recent are kept.
 const USERS_MAX: usize = 16;
 
-/// Returns the browser's name for nodes, or `None` if `person` has not signed in with it before.
-/// `derive` is this gateway's keyed derivation.
-pub(super) fn name(
-    browser: Option<&str>,
-    person: &str,
+/// Returns the id by which nodes recognise the browser with the device cookie `cookie`, or `None`
+/// if `user` has not signed in with it before. `derive` is this gateway's keyed derivation
+/// function.
+pub(super) fn browser_id(
+    cookie: Option<&str>,
+    user: &str,
     derive: impl Fn(&str) -> String,
 ) -> Option<String> {
-    let (mark, proofs) = browser?.split_once('.')?;
+    let (mark, proofs) = cookie?.split_once('.')?;
     // Normalise the name as nodes do.
-    let proof = device_proof(mark, &person.trim().to_lowercase(), derive);
+    let proof = device_proof(mark, &user.trim().to_lowercase(), derive);
     proofs.split('.').any(|existing| existing == proof).then_some(proof)
 }
 
-/// Returns the cookie's value after `person` has signed in.
+/// Returns the new value of the device cookie `cookie` after `user` has signed in.
 pub(super) fn add_user(
-    browser: Option<&str>,
-    person: &str,
+    cookie: Option<&str>,
+    user: &str,
     derive: impl Fn(&str) -> String,
 ) -> String {
     let drawn = format!("{:016x}", rand::random::<u64>());
-    let existing = browser.and_then(|browser| browser.split_once('.'));
+    let existing = cookie.and_then(|cookie| cookie.split_once('.'));
     let (mark, proofs) = existing.unwrap_or((drawn.as_str(), ""));
-    let proof = device_proof(mark, person, derive);
+    let proof = device_proof(mark, user, derive);
     let others = proofs.split('.').filter(|existing| !existing.is_empty() && *existing != proof);
     let users = [proof.as_str()].into_iter().chain(others).take(USERS_MAX);
     [mark].into_iter().chain(users).collect::<Vec<_>>().join(".")
@@ -43,7 +44,7 @@ fn device_proof(mark: &str, person: &str, derive: impl Fn(&str) -> String) -> St
 mod tests {
     use super::*;
 
-    /// Stands in for the gateway's derivation.
+    /// Stands in for the gateway's keyed derivation function.
     fn derive(text: &str) -> String {
         text.replace(' ', "-")
     }
@@ -51,13 +52,14 @@ mod tests {
     #[test]
     fn browser_remembers_its_most_recent_users() {
         let mut browser = add_user(None, "anna", derive);
-        let hers = name(Some(&browser), " Anna", derive).expect("the user has just signed in");
-        assert_eq!(name(Some(&browser), "ihor", derive), None);
-        assert_eq!(name(None, "anna", derive), None);
-        assert_eq!(name(Some(&browser), "anna", |text| text.to_owned()), None, "elsewhere");
+        let hers =
+            browser_id(Some(&browser), " Anna", derive).expect("the user has just signed in");
+        assert_eq!(browser_id(Some(&browser), "ihor", derive), None);
+        assert_eq!(browser_id(None, "anna", derive), None);
+        assert_eq!(browser_id(Some(&browser), "anna", |text| text.to_owned()), None, "elsewhere");
         let other = add_user(None, "anna", derive);
         assert_ne!(
-            name(Some(&other), "anna", derive),
+            browser_id(Some(&other), "anna", derive),
             Some(hers.clone()),
             "another browser gets another name"
         );
@@ -66,11 +68,11 @@ mod tests {
             browser = add_user(Some(&browser), person, derive);
         }
         assert_eq!(browser.split('.').count(), 3, "each entry appears once: {browser}");
-        assert_eq!(name(Some(&browser), "anna", derive), Some(hers));
+        assert_eq!(browser_id(Some(&browser), "anna", derive), Some(hers));
         for number in 0..USERS_MAX {
             browser = add_user(Some(&browser), &format!("agent-{number}"), derive);
         }
-        assert_eq!(name(Some(&browser), "anna", derive), None, "the oldest entry is evicted");
+        assert_eq!(browser_id(Some(&browser), "anna", derive), None, "the oldest entry is evicted");
         assert_eq!(browser.split('.').count(), 1 + USERS_MAX);
     }
 }

@@ -16,7 +16,7 @@ use crate::http::problem::Problem;
 use crate::http::query::Query;
 use crate::http::request_context::RequestContext;
 use crate::http::responses::{Body, ok};
-use crate::http::views::{attributes, channel, outcome, time, word};
+use crate::http::views::{channel, decode_attributes, format_time, outcome, word};
 
 impl RequestContext {
     pub(super) async fn get_screen_pop(
@@ -61,12 +61,12 @@ impl RequestContext {
         Ok(ok(&json!({ "queues": queues, "colleagues": colleagues })))
     }
 
-    /// Returns the workspace's selection lists. `windows` holds the queues whose screen pops open
-    /// in a separate window.
+    /// Returns the workspace's selection lists, such as break reasons and disposition codes.
+    /// `window_queues` holds the queues whose screen pops open in a separate window.
     pub(super) async fn list_codes(
         &self,
         sites: BTreeSet<String>,
-        windows: &BTreeSet<String>,
+        window_queues: &BTreeSet<String>,
     ) -> Result<Response<Body>, Problem> {
         let mut lists = codes_json(&self.query(api::GetRulesRequest {}).await?.choices);
         lists["cities"] = json!(sites);
@@ -76,7 +76,7 @@ impl RequestContext {
             None => Default::default(),
         };
         lists["home"] = json!(home);
-        lists["has_window"] = json!(queues.iter().any(|queue| windows.contains(queue)));
+        lists["has_window"] = json!(queues.iter().any(|queue| window_queues.contains(queue)));
         Ok(ok(&lists))
     }
 
@@ -132,10 +132,10 @@ fn screen_pop_json(pages: &WebAppConfig, screen_pop: &api::Card) -> Value {
 
 fn returned_json(returned: &api::Returned) -> Value {
     json!({
-        "since": time(returned.since_ms),
+        "since": format_time(returned.since_ms),
         "queue_name": returned.queue_name,
         "channel": channel(returned.channel()),
-        "attributes": attributes(&returned.attributes),
+        "attributes": decode_attributes(&returned.attributes),
         "colleague": returned.colleague,
     })
 }
@@ -143,7 +143,7 @@ fn returned_json(returned: &api::Returned) -> Value {
 /// Serialises one of the customer's earlier contacts.
 fn past_contact_json(past: &Past) -> Value {
     json!({
-        "arrived_at": time(past.arrived_ms),
+        "arrived_at": format_time(past.arrived_ms),
         "channel": channel(past.channel()),
         "queue": past.queue,
         "outcome": outcome(past.outcome()),
@@ -175,9 +175,9 @@ fn names_json(request: &api::GetNamesRequest, names: api::Names) -> Value {
 }
 
 /// Serialises the break reasons and disposition codes.
-fn codes_json(choices: &[stored::ChoiceEntry]) -> Value {
+fn codes_json(codes: &[stored::ChoiceEntry]) -> Value {
     let of = |list: stored::ChoiceList| {
-        let all = choices.iter().filter_map(|entry| entry.config.as_ref());
+        let all = codes.iter().filter_map(|entry| entry.config.as_ref());
         all.filter(move |choice| choice.list() == list)
     };
     let names = |choice: &stored::Choice| {
@@ -218,7 +218,8 @@ mod tests {
         assert_eq!(screen_pop_json(&pages, &api::Card::default())["why"], "next");
     }
 
-    /// Workspaces from an earlier release fail over to this gateway when their own site is down.
+    /// Checks that responses stay compatible with the web app of release 5d74c742, which fails over
+    /// to this gateway when its own site is down.
     #[test]
     fn pages_of_5d74c742_find_all_that_they_know() {
         let pages = WebAppConfig::of("https://kyiv.desk.example", &[]).expect("good");

@@ -47,7 +47,7 @@ use super::request_context::RequestContext;
 use super::requests::acquire_permit;
 use super::responses::{Body, DONE, no_content, ok};
 use super::routes::{Route, UserOperation, WebAppOperation};
-use super::views::{time, word};
+use super::views::{format_time, word};
 use super::{RemotePeer, Server};
 
 /// The body of a password sign-in.
@@ -77,23 +77,23 @@ impl Server {
     /// Serves a web app request whose origin has been checked.
     pub(super) async fn serve_web_app(
         &self,
-        pages: &WebAppConfig,
-        (route, what): (&Route, WebAppOperation),
+        web_app: &WebAppConfig,
+        (route, operation): (&Route, WebAppOperation),
         head: &Parts,
         body: Incoming,
         peer: &RemotePeer,
     ) -> Result<Response<Body>, Problem> {
-        let what = match what {
+        let operation = match operation {
             WebAppOperation::SignIn => {
                 let PasswordSignIn { name: principal, password } = parse(&read_body(body).await?)?;
                 let address = peer.address.to_string();
-                let users = cookie::known_users(pages, &head.headers);
+                let users = cookie::known_users(web_app, &head.headers);
                 let derive = |text: &str| self.nodes.derive_token(text);
-                let browser = device_cookie::name(users.as_deref(), &principal, derive);
+                let browser = device_cookie::browser_id(users.as_deref(), &principal, derive);
                 let request = api::WithPasswordRequest { principal, password, address, browser };
                 let work = self.command_client();
                 let attempt = calls::sign_in_with_password(&work, request);
-                return self.sign_in(pages, &head.headers, peer, attempt).await;
+                return self.sign_in(web_app, &head.headers, peer, attempt).await;
             }
             WebAppOperation::AcceptInvitation => {
                 let InvitationSignIn { invitation, password } = parse(&read_body(body).await?)?;
@@ -101,50 +101,52 @@ impl Server {
                 let request = api::WithInvitationRequest { invitation, password, address };
                 let work = self.command_client();
                 let attempt = calls::sign_in_with_invitation(&work, request);
-                return self.sign_in(pages, &head.headers, peer, attempt).await;
+                return self.sign_in(web_app, &head.headers, peer, attempt).await;
             }
             WebAppOperation::WallboardSignIn => {
                 let WallboardKey { key } = parse(&read_body(body).await?)?;
                 let key = ApiKey::parse(&key).ok_or_else(Problem::not_signed_in)?;
-                let mut response = self.authenticate_wallboard(pages, &key, peer).await?;
-                cookie::set_wallboard_key(pages, &key, response.headers_mut());
+                let mut response = self.authenticate_wallboard(web_app, &key, peer).await?;
+                cookie::set_wallboard_key(web_app, &key, response.headers_mut());
                 return Ok(response);
             }
             WebAppOperation::ListSignInMethods => return self.list_sign_in_methods().await,
             WebAppOperation::OidcRedirect => {
                 let query = Query::parse(head.uri.query(), route.parameters)?;
-                return self.redirect_to_provider(pages, &query).await;
+                return self.redirect_to_provider(web_app, &query).await;
             }
             WebAppOperation::OidcCallback => {
-                return self.oidc_callback(pages, route, head, peer).await;
+                return self.oidc_callback(web_app, route, head, peer).await;
             }
-            WebAppOperation::RenewSession => return self.renew(pages, head, peer).await,
+            WebAppOperation::RenewSession => return self.renew_session(web_app, head, peer).await,
             WebAppOperation::OidcSignOut => {
-                return self.sign_out_at_provider(pages, &head.headers).await;
+                return self.sign_out_at_provider(web_app, &head.headers).await;
             }
-            WebAppOperation::GetViewer => match cookie::viewer(pages, &head.headers) {
-                Some(Bearer::Program(key)) => {
-                    return self.serve_wallboard(pages, &key, peer).await;
+            WebAppOperation::GetViewer => {
+                match cookie::wallboard_credentials(web_app, &head.headers) {
+                    Some(Bearer::Program(key)) => {
+                        return self.serve_wallboard(web_app, &key, peer).await;
+                    }
+                    _ => UserOperation::GetUser,
                 }
-                _ => UserOperation::GetUser,
-            },
-            WebAppOperation::SignedIn(what) => what,
+            }
+            WebAppOperation::SignedIn(operation) => operation,
         };
-        let secret = cookie::session(pages, &head.headers).ok_or_else(Problem::not_signed_in)?;
+        let secret = cookie::session(web_app, &head.headers).ok_or_else(Problem::not_signed_in)?;
         let key = secret.public();
         let _newcomer = self.admit(&key, RequestClass::Writes, peer).await?;
         let query = Query::parse(head.uri.query(), route.parameters)?;
         let context =
             RequestContext { client: self.command_client(), key: Bearer::Person(secret.clone()) };
-        let answer = match what {
+        let answer = match operation {
             // No node lookup is needed: an open agent session here already identifies the user.
             UserOperation::AgentAction => return self.perform_action(&key, &context, body).await,
-            UserOperation::SignOut => self.sign_out(pages, &key, &context, &head.headers).await,
+            UserOperation::SignOut => self.sign_out(web_app, &key, &context, &head.headers).await,
             UserOperation::GetUser => {
-                context.current_user().await.map(|person| ok(&self.user_json(pages, &person)))
+                context.current_user().await.map(|person| ok(&self.user_json(web_app, &person)))
             }
             UserOperation::StreamEvents => self.stream_events(&secret, &context, &query).await,
-            UserOperation::GetScreenPop => context.get_screen_pop(pages, &query).await,
+            UserOperation::GetScreenPop => context.get_screen_pop(web_app, &query).await,
             UserOperation::GetReturned => context.get_returned(&query).await,
             UserOperation::GetDailyStats => context.get_daily_stats().await,
             UserOperation::ListTargets => context.list_targets(&query).await,
@@ -158,7 +160,7 @@ impl Server {
             UserOperation::CreateWallboard => {
                 context.create_wallboard_key(peer.address).await.map(|key| {
                     let mut response = ok(&DONE);
-                    cookie::set_wallboard_key(pages, &key, response.headers_mut());
+                    cookie::set_wallboard_key(web_app, &key, response.headers_mut());
                     response
                 })
             }
@@ -177,7 +179,7 @@ impl Server {
     /// known.
     async fn sign_in(
         &self,
-        pages: &WebAppConfig,
+        web_app: &WebAppConfig,
         headers: &HeaderMap,
         peer: &RemotePeer,
         attempt: impl Future<Output = Result<api::SignedIn, Problem>>,
@@ -185,12 +187,12 @@ impl Server {
         let why = "too many sign-ins are in progress: try again";
         let _turn = acquire_permit(&self.sign_ins, limits::SIGN_IN_PERMIT_TIMEOUT, why).await?;
         let mut cookies = HeaderMap::new();
-        let person = self.start_session(pages, attempt.await?, peer, &mut cookies)?;
-        let users = cookie::known_users(pages, headers);
+        let person = self.start_session(web_app, attempt.await?, peer, &mut cookies)?;
+        let users = cookie::known_users(web_app, headers);
         let derive = |text: &str| self.nodes.derive_token(text);
         let users = device_cookie::add_user(users.as_deref(), &person.principal, derive);
-        cookie::set_known_users(pages, &users, &mut cookies);
-        let mut response = ok(&self.user_json(pages, &person));
+        cookie::set_known_users(web_app, &users, &mut cookies);
+        let mut response = ok(&self.user_json(web_app, &person));
         response.headers_mut().extend(cookies);
         Ok(response)
     }
@@ -198,7 +200,7 @@ impl Server {
     /// Sets the session cookie and marks the session as validated.
     fn start_session(
         &self,
-        pages: &WebAppConfig,
+        web_app: &WebAppConfig,
         signed_in: api::SignedIn,
         peer: &RemotePeer,
         cookies: &mut HeaderMap,
@@ -208,7 +210,7 @@ impl Server {
             let why = "the node's response contains no session";
             return Err(Problem::new(StatusCode::BAD_GATEWAY, "node-failed", why));
         };
-        cookie::set_session(pages, &secret, cookies);
+        cookie::set_session(web_app, &secret, cookies);
         self.rate_limiter.mark_validated(&secret.public());
         peer.mark_authenticated();
         Ok(person)
@@ -218,7 +220,7 @@ impl Server {
     /// signed out at the provider too, since another person may use the computer next.
     async fn sign_out(
         &self,
-        pages: &WebAppConfig,
+        web_app: &WebAppConfig,
         key: &PublicKey,
         context: &RequestContext,
         headers: &HeaderMap,
@@ -229,11 +231,11 @@ impl Server {
             return Err(error.into());
         }
         context.sign_out().await?;
-        if cookie::read_refresh_token(pages, headers).is_none() {
-            return Ok(signed_out(pages));
+        if cookie::read_refresh_token(web_app, headers).is_none() {
+            return Ok(signed_out_response(web_app));
         }
-        let mut response = ok(&json!({ "then": pages.url_of(oidc::SIGN_OUT_PATH) }));
-        cookie::clear_session(pages, response.headers_mut());
+        let mut response = ok(&json!({ "then": web_app.url_of(oidc::SIGN_OUT_PATH) }));
+        cookie::clear_session(web_app, response.headers_mut());
         Ok(response)
     }
 
@@ -241,29 +243,30 @@ impl Server {
     /// sign in there instead.
     async fn serve_wallboard(
         &self,
-        pages: &WebAppConfig,
+        web_app: &WebAppConfig,
         key: &ApiKey,
         peer: &RemotePeer,
     ) -> Result<Response<Body>, Problem> {
-        match self.authenticate_wallboard(pages, key, peer).await {
+        match self.authenticate_wallboard(web_app, key, peer).await {
             Err(problem) if problem.key_validity() == Some(false) => {
                 let mut response = problem.response();
-                cookie::clear_wallboard_key(pages, response.headers_mut());
+                cookie::clear_wallboard_key(web_app, response.headers_mut());
                 Ok(response)
             }
             // Renew the cookie, so that it never expires while the wallboard is in use.
             Ok(mut response) => {
-                cookie::set_wallboard_key(pages, key, response.headers_mut());
+                cookie::set_wallboard_key(web_app, key, response.headers_mut());
                 Ok(response)
             }
             refused => refused,
         }
     }
 
-    /// Checks that a key is valid and may read, and responds as for a user with the viewer role.
+    /// Checks that a wallboard's API key is valid and has read access, and responds as for a user
+    /// with the viewer role.
     async fn authenticate_wallboard(
         &self,
-        pages: &WebAppConfig,
+        web_app: &WebAppConfig,
         key: &ApiKey,
         peer: &RemotePeer,
     ) -> Result<Response<Body>, Problem> {
@@ -275,7 +278,7 @@ impl Server {
             let roles = vec![stored::Role::Viewer.into()];
             // The key's expiry is left for its creator to track.
             let anonymous = api::Person { roles, until_ms: u64::MAX, ..api::Person::default() };
-            ok(&self.user_json(pages, &anonymous))
+            ok(&self.user_json(web_app, &anonymous))
         });
         self.record_auth_result(&public, &answer, peer);
         answer
@@ -336,30 +339,30 @@ impl Server {
     }
 
     /// Serialises a signed-in user for the web app.
-    fn user_json(&self, pages: &WebAppConfig, person: &api::Person) -> Value {
-        let roles = person.roles().map(|role| word(role.as_str_name(), "ROLE"));
+    fn user_json(&self, web_app: &WebAppConfig, user: &api::Person) -> Value {
+        let roles = user.roles().map(|role| word(role.as_str_name(), "ROLE"));
         let part = |limit: Option<&stored::Scope>| {
             limit.map(|it| json!({ "teams": it.teams, "queues": it.queues, "sites": it.sites }))
         };
         json!({
-            "person": person.principal,
-            "name": person.agent_name.as_ref().unwrap_or(&person.principal),
+            "person": user.principal,
+            "name": user.agent_name.as_ref().unwrap_or(&user.principal),
             "roles": roles.collect::<Vec<_>>(),
-            "supervises": part(person.supervises.as_ref()),
-            "closes": part(person.closes.as_ref()),
-            "agent": person.agent_name.is_some(),
-            "until": time(person.until_ms),
-            "renewed": person.vouched,
-            "gateways": pages.gateways(),
+            "supervises": part(user.supervises.as_ref()),
+            "closes": part(user.closes.as_ref()),
+            "agent": user.agent_name.is_some(),
+            "until": format_time(user.until_ms),
+            "renewed": user.vouched,
+            "gateways": web_app.gateways(),
             "site": self.nodes.site(),
         })
     }
 }
 
 /// Builds the response that expires the session cookie.
-fn signed_out(pages: &WebAppConfig) -> Response<Body> {
+fn signed_out_response(web_app: &WebAppConfig) -> Response<Body> {
     let mut response = no_content();
-    cookie::clear_session(pages, response.headers_mut());
+    cookie::clear_session(web_app, response.headers_mut());
     response
 }
 

@@ -32,15 +32,15 @@ use crate::http::responses::{Body, build_response, ok, whole};
 use crate::http::routes::Route;
 use crate::http::{RemotePeer, Server};
 
-/// The path of the redirect URI, which must be registered with the provider.
+/// The path of the OpenID redirect URI, which must be registered with the provider.
 const CALLBACK_PATH: &str = "/seat/oidc/back";
-/// The path that signs a browser out at the provider.
+/// The path that signs a browser out at the OpenID provider.
 pub(super) const SIGN_OUT_PATH: &str = "/seat/oidc/leave";
 /// The pages on which users sign in.
 const SIGN_IN_PAGES: [&str; 3] = ["/", "/floor", "/wall"];
-/// Maximum length of a URL fragment.
+/// Maximum length of the URL fragment that is preserved across an OpenID sign-in.
 const FRAGMENT_BYTES_MAX: usize = 500;
-/// Timeout for looking up the provider's sign-out URL.
+/// Timeout for looking up the OpenID provider's sign-out URL.
 const SIGN_OUT_URL_TIMEOUT: Duration = Duration::from_secs(5);
 
 impl Server {
@@ -53,29 +53,29 @@ impl Server {
         Ok(ok(&json!({ "provider": response.name })))
     }
 
-    /// Redirects the browser to the provider.
+    /// Redirects the browser to the OpenID provider to sign in.
     pub(super) async fn redirect_to_provider(
         &self,
-        pages: &WebAppConfig,
+        web_app: &WebAppConfig,
         query: &Query,
     ) -> Result<Response<Body>, Problem> {
         let to = sanitise_return_path(query.text("to").unwrap_or_default());
         let (state, verifier) = (random_secret(), random_secret());
         let oidc_state = format!("{state}.{verifier}.{to}");
-        let begin = Begin { redirect_uri: pages.url_of(CALLBACK_PATH), state, verifier };
+        let begin = Begin { redirect_uri: web_app.url_of(CALLBACK_PATH), state, verifier };
         let mut response = match self.call_provider(Wanted::Begin(begin)).await {
-            Ok(Said::GoTo(provider)) => go(&provider)?,
+            Ok(Said::GoTo(provider)) => redirect(&provider)?,
             Ok(_) => return Err(odd()),
-            Err(status) => return go(&sign_in_error_url(to, &status)),
+            Err(status) => return redirect(&sign_in_error_url(to, &status)),
         };
-        cookie::set_oidc_state(pages, &oidc_state, response.headers_mut());
+        cookie::set_oidc_state(web_app, &oidc_state, response.headers_mut());
         Ok(response)
     }
 
-    /// Handles the provider's redirect and signs the user in.
+    /// Handles the redirect back from the OpenID provider and signs the user in.
     pub(super) async fn oidc_callback(
         &self,
-        pages: &WebAppConfig,
+        web_app: &WebAppConfig,
         route: &Route,
         head: &Parts,
         peer: &RemotePeer,
@@ -88,7 +88,7 @@ impl Server {
         };
         let said = said.filter(is_allowed).collect::<Vec<_>>().join("&");
         let query = Query::parse(Some(&said), route.parameters)?;
-        let oidc_state = cookie::oidc_state(pages, &head.headers).unwrap_or_default();
+        let oidc_state = cookie::oidc_state(web_app, &head.headers).unwrap_or_default();
         let mut oidc_state = oidc_state.splitn(3, '.').map(str::to_owned);
         let state = oidc_state.next().filter(|state| !state.is_empty());
         let verifier = oidc_state.next().unwrap_or_default();
@@ -96,12 +96,12 @@ impl Server {
         let to = sanitise_return_path(&to);
 
         let mut cookies = HeaderMap::new();
-        cookie::clear_oidc_state(pages, &mut cookies);
+        cookie::clear_oidc_state(web_app, &mut cookies);
         let is_same = state.is_some_and(|state| query.text("state") == Some(state.as_str()));
-        let outcome = match (query.text("code").filter(|_| is_same), pages.client_secret()) {
+        let outcome = match (query.text("code").filter(|_| is_same), web_app.client_secret()) {
             (Some(code), Ok(client_secret)) => {
                 let finish = Finish {
-                    redirect_uri: pages.url_of(CALLBACK_PATH),
+                    redirect_uri: web_app.url_of(CALLBACK_PATH),
                     code: code.to_owned(),
                     verifier,
                     address: peer.address.to_string(),
@@ -119,38 +119,38 @@ impl Server {
         };
         let mut response = match outcome {
             Ok(Said::Admitted(admitted)) => {
-                self.set_session_cookies(pages, admitted, peer, &mut cookies)?;
-                go(to)?
+                self.set_session_cookies(web_app, admitted, peer, &mut cookies)?;
+                redirect(to)?
             }
             Ok(_) => return Err(odd()),
-            Err(status) => go(&sign_in_error_url(to, &status))?,
+            Err(status) => redirect(&sign_in_error_url(to, &status))?,
         };
         response.headers_mut().extend(cookies);
         Ok(response)
     }
 
-    /// Extends a session if the provider still accepts the user.
-    pub(super) async fn renew(
+    /// Extends a user's session if the OpenID provider still accepts the user.
+    pub(super) async fn renew_session(
         &self,
-        pages: &WebAppConfig,
+        web_app: &WebAppConfig,
         head: &Parts,
         peer: &RemotePeer,
     ) -> Result<Response<Body>, Problem> {
-        let session = cookie::session(pages, &head.headers).ok_or_else(Problem::not_signed_in)?;
-        let refresh_token = cookie::read_refresh_token(pages, &head.headers);
+        let session = cookie::session(web_app, &head.headers).ok_or_else(Problem::not_signed_in)?;
+        let refresh_token = cookie::read_refresh_token(web_app, &head.headers);
         let refresh_token = refresh_token.ok_or_else(Problem::not_signed_in)?;
         let key = session.public();
         self.rate_limiter.charge(&key, RequestClass::Writes, peer.network())?;
         let why = "too many pending requests to the OpenID provider: retry shortly";
         let _turn = acquire_permit(&self.renewals, limits::RENEWAL_PERMIT_TIMEOUT, why).await?;
-        let client_secret = pages.client_secret().map_err(|_| Problem::unavailable())?;
+        let client_secret = web_app.client_secret().map_err(|_| Problem::unavailable())?;
         let session = session.reveal().to_owned();
         let renew = Renew { session, refresh_token, client_secret };
         match tunnel::relay_via_nodes(&self.command_client(), &Wanted::Renew(renew)).await {
             Ok(Said::Admitted(admitted)) => {
                 let mut cookies = HeaderMap::new();
-                let person = self.set_session_cookies(pages, admitted, peer, &mut cookies)?;
-                let mut response = ok(&self.user_json(pages, &person));
+                let person = self.set_session_cookies(web_app, admitted, peer, &mut cookies)?;
+                let mut response = ok(&self.user_json(web_app, &person));
                 response.headers_mut().extend(cookies);
                 Ok(response)
             }
@@ -167,34 +167,34 @@ impl Server {
         }
     }
 
-    /// Redirects a signed-out user to the provider's sign-out page. Other sites cannot trigger
-    /// this, since browsers would not send the cookie.
+    /// Redirects a signed-out user to the OpenID provider's sign-out page. Other websites cannot
+    /// trigger this, since browsers would not send the refresh token cookie.
     pub(super) async fn sign_out_at_provider(
         &self,
-        pages: &WebAppConfig,
+        web_app: &WebAppConfig,
         headers: &HeaderMap,
     ) -> Result<Response<Body>, Problem> {
         let sign_out_url = async {
-            let refresh_token = cookie::read_refresh_token(pages, headers)?;
-            let client_secret = pages.client_secret().ok()?;
-            let leave = Leave { refresh_token, return_to: pages.url_of("/"), client_secret };
+            let refresh_token = cookie::read_refresh_token(web_app, headers)?;
+            let client_secret = web_app.client_secret().ok()?;
+            let leave = Leave { refresh_token, return_to: web_app.url_of("/"), client_secret };
             match self.call_provider(Wanted::Leave(leave)).await {
                 Ok(Said::GoTo(provider)) => Some(provider),
                 _ => None,
             }
         };
         let sign_out_url = timeout(SIGN_OUT_URL_TIMEOUT, sign_out_url).await.ok().flatten();
-        let mut response = go(sign_out_url.as_deref().unwrap_or(SIGN_IN_PAGES[0]))?;
-        cookie::clear_refresh_token(pages, headers, response.headers_mut());
+        let mut response = redirect(sign_out_url.as_deref().unwrap_or(SIGN_IN_PAGES[0]))?;
+        cookie::clear_refresh_token(web_app, headers, response.headers_mut());
         Ok(response)
     }
 
-    /// Has a node call the provider, once a sign-in permit is free.
-    async fn call_provider(&self, wanted: Wanted) -> Result<Said, Status> {
+    /// Sends a request to the OpenID provider through a node, once a sign-in permit is free.
+    async fn call_provider(&self, request: Wanted) -> Result<Said, Status> {
         let why = "too many sign-ins are in progress: try again";
         let turn = acquire_permit(&self.sign_ins, limits::SIGN_IN_PERMIT_TIMEOUT, why).await;
         let _turn = turn.map_err(|_| Status::resource_exhausted(why))?;
-        let talked = tunnel::relay_via_nodes(&self.command_client(), &wanted).await;
+        let talked = tunnel::relay_via_nodes(&self.command_client(), &request).await;
         if let Err(status) = &talked {
             tracing::warn!(%status, "OpenID provider request failed");
         }
@@ -204,14 +204,14 @@ impl Server {
     /// Sets the session and refresh token cookies.
     fn set_session_cookies(
         &self,
-        pages: &WebAppConfig,
+        web_app: &WebAppConfig,
         admitted: Admitted,
         peer: &RemotePeer,
         cookies: &mut HeaderMap,
     ) -> Result<api::Person, Problem> {
         let Admitted { signed_in, refresh_token } = admitted;
-        let person = self.start_session(pages, signed_in.unwrap_or_default(), peer, cookies)?;
-        if !cookie::set_refresh_token(pages, &refresh_token, cookies) {
+        let person = self.start_session(web_app, signed_in.unwrap_or_default(), peer, cookies)?;
+        if !cookie::set_refresh_token(web_app, &refresh_token, cookies) {
             let why = "the OpenID provider's refresh token is too long to store in a browser";
             tracing::error!(bytes = refresh_token.len(), "{why}");
             return Err(Problem::new(StatusCode::BAD_GATEWAY, "node-failed", why));
@@ -225,8 +225,7 @@ fn random_secret() -> String {
     BASE64URL_NOPAD.encode(&rand::random::<[u8; 32]>())
 }
 
-/// Returns `text` if it is one of the web app's pages with an optional fragment, otherwise the
-/// first page.
+/// Returns `text` if it is the path of a web app page with an optional fragment, otherwise `/`.
 fn sanitise_return_path(text: &str) -> &str {
     let (page, rest) = text.split_at(text.find('#').unwrap_or(text.len()));
     let is_plain = rest.len() <= FRAGMENT_BYTES_MAX && rest.bytes().all(|b| b.is_ascii_graphic());
@@ -234,22 +233,22 @@ fn sanitise_return_path(text: &str) -> &str {
 }
 
 /// Returns the URL of the page that explains why sign-in failed.
-fn sign_in_error_url(to: &str, why: &Status) -> String {
-    let page = to.split('#').next().unwrap_or_default();
-    let why = match why.code() {
+fn sign_in_error_url(return_path: &str, error: &Status) -> String {
+    let page = return_path.split('#').next().unwrap_or_default();
+    let error = match error.code() {
         Code::Unauthenticated => "no",
         Code::FailedPrecondition => "nobody",
         _ => "later",
     };
-    format!("{page}#refused={why}")
+    format!("{page}#refused={error}")
 }
 
-/// Builds a redirect.
-fn go(to: &str) -> Result<Response<Body>, Problem> {
-    let to = HeaderValue::try_from(to).map_err(|_| odd())?;
+/// Builds an HTTP redirect to `location`.
+fn redirect(location: &str) -> Result<Response<Body>, Problem> {
+    let location = HeaderValue::try_from(location).map_err(|_| odd())?;
     let mut response =
         build_response(StatusCode::SEE_OTHER, "text/plain; charset=utf-8", whole(""));
-    response.headers_mut().insert(LOCATION, to);
+    response.headers_mut().insert(LOCATION, location);
     Ok(response)
 }
 
@@ -295,11 +294,11 @@ mod tests {
         #![proptest_config(ProptestConfig { failure_persistence: None, ..Default::default() })]
 
         #[test]
-        fn any_return_address_maps_to_own_page(text in texts()) {
+        fn any_return_address_maps_to_own_page(text in arbitrary_text()) {
             for wanted in [text.clone(), format!("/{text}"), format!("/floor#{text}")] {
                 let to = sanitise_return_path(&wanted);
                 prop_assert!(SIGN_IN_PAGES.contains(&to.split('#').next().unwrap_or_default()), "{to}");
-                prop_assert!(go(to).is_ok(), "{to}");
+                prop_assert!(redirect(to).is_ok(), "{to}");
             }
         }
     }

@@ -22,7 +22,7 @@ use crate::http::responses::{Body, no_content};
 /// Minimum number of labels in the gateways' common domain. Browsers reject cookies for a bare
 /// `example`.
 const DOMAIN_LABELS_MIN: usize = 2;
-/// How long a browser may cache a CORS preflight, in seconds.
+/// How long a browser may cache a CORS preflight response, in seconds.
 const PREFLIGHT_MAX_AGE_S: &str = "7200";
 
 /// The web app's origins and cookie domain.
@@ -37,7 +37,7 @@ pub struct WebAppConfig {
     client_secret: Option<PathBuf>,
 }
 
-/// The unvalidated `[pages]` section.
+/// The unvalidated `[pages]` section of `gateway.toml`, which configures the web app.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct RawPagesConfig {
@@ -51,7 +51,7 @@ pub(crate) struct RawPagesConfig {
 struct Origin {
     is_https: bool,
     host: String,
-    /// `None` for the scheme's default port.
+    /// The port, or `None` for the scheme's default port.
     port: Option<u16>,
 }
 
@@ -102,8 +102,8 @@ fn ipv6(host: &str) -> Option<Ipv6Addr> {
 }
 
 impl RawPagesConfig {
-    /// Validates the section. `has_certificate` is whether the gateway serves HTTPS. Relative paths
-    /// are resolved against `folder`.
+    /// Validates the `[pages]` section of `gateway.toml`. `has_certificate` is whether the gateway
+    /// serves HTTPS. Relative paths are resolved against `dir`.
     pub(crate) fn validate_origins(
         self,
         has_certificate: bool,
@@ -152,8 +152,8 @@ impl RawPagesConfig {
 }
 
 /// Returns the longest domain common to all origins, or `None` if they have the same host name.
-fn common_domain(all: &[Origin]) -> Result<Option<String>, String> {
-    let Some((first, others)) = all.split_first() else { return Ok(None) };
+fn common_domain(origins: &[Origin]) -> Result<Option<String>, String> {
+    let Some((first, others)) = origins.split_first() else { return Ok(None) };
     if others.iter().all(|other| other.host == first.host) {
         return Ok(None);
     }
@@ -163,7 +163,7 @@ fn common_domain(all: &[Origin]) -> Result<Option<String>, String> {
         let same = parts.take_while(|(part, known)| part == *known).count();
         common.truncate(same);
     }
-    if common.len() < DOMAIN_LABELS_MIN || all.iter().any(Origin::is_ip) {
+    if common.len() < DOMAIN_LABELS_MIN || origins.iter().any(Origin::is_ip) {
         return Err(
             "the host names in `pages` must share a parent domain of at least two labels, \
                     such as kyiv.desk.example and lviv.desk.example; otherwise a sign-in at one \

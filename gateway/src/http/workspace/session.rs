@@ -42,36 +42,39 @@ use crate::http::nodes::{Nodes, SessionLane};
 use crate::http::permits::Permit;
 use crate::http::problem::Problem;
 use crate::http::responses::{Body, event_stream};
-use crate::http::views::{now_ms, time};
+use crate::http::views::{format_time, now_ms};
 use crate::nodes::Outages;
 
-/// How long a session survives without a workspace.
+/// How long an agent session survives with no workspace connected.
 const LINGER: Duration = Duration::from_secs(10);
-/// The keep-alive interval. A workspace fails over after three missed keep-alives.
+/// The interval between keep-alives on a workspace's event stream. A workspace fails over after
+/// three missed keep-alives.
 const KEEP_ALIVE_INTERVAL: Duration = Duration::from_millis(500);
-/// How long sessions may be opened after a workspace connects, or after a check for a newer
-/// session.
+/// How long the gateway may open agent sessions after a workspace connects, or after checking that
+/// the agent has no newer session elsewhere.
 const SESSION_OPEN_WINDOW: Duration = Duration::from_secs(5);
-/// Timeout for the check for a newer session.
+/// Timeout for checking whether an agent has a newer session elsewhere.
 const SESSION_CHECK_TIMEOUT: Duration = Duration::from_secs(2);
-/// Timeout for that check on an island. No other node can respond until the site switches sides,
-/// which it does within this time.
+/// Timeout in island mode for checking whether an agent has a newer session elsewhere. No other
+/// node can respond until the site switches back to the cluster, which it does within this time.
 const ISLAND_CHECK_TIMEOUT: Duration = Duration::from_secs(90);
-/// Timeout for an action, long enough for an election.
+/// Timeout for an agent action, long enough for a leader election.
 const ACTION_TIMEOUT: Duration = Duration::from_secs(5);
-/// Maximum queued requests per session.
+/// Maximum number of workspace requests queued for one agent session.
 const REQUESTS_MAX: usize = 32;
-/// Attempts to connect to a session, which may be ending at the same moment.
+/// Maximum attempts to connect a workspace to its agent session, which may be ending at the same
+/// moment.
 const ATTEMPTS_MAX: usize = 3;
 
 type Outcome = Result<Committed, ClientError>;
 
 /// A workspace's request to its session.
 enum WorkspaceRequest {
-    /// A workspace connects, with its previous session, or `None` if freshly loaded.
+    /// Connects a workspace. Holds the epoch of its previous session, or `None` if the page is
+    /// freshly loaded.
     Connect(Option<u64>, oneshot::Sender<WorkspaceStream>),
     /// Performs an action, unless its deadline passes first.
-    Do(Box<Request>, Option<Instant>, oneshot::Sender<Outcome>),
+    PerformAction(Box<Request>, Option<Instant>, oneshot::Sender<Outcome>),
     /// Logs the agent out as part of signing out.
     SignOut(oneshot::Sender<Outcome>),
 }
@@ -88,19 +91,19 @@ impl WorkspaceSessions {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Connects a workspace to its agent's session, starting one if needed. `before` is the epoch
-    /// of the workspace's previous session.
+    /// Connects a workspace to its agent's session, starting one if needed. `previous_epoch` is the
+    /// epoch of the workspace's previous session.
     pub(super) async fn connect(
         self: &Arc<Self>,
         nodes: &Arc<Nodes>,
         agent: &str,
         secret: &SessionSecret,
-        before: Option<u64>,
+        previous_epoch: Option<u64>,
     ) -> Result<WorkspaceStream, Problem> {
         for _ in 0..ATTEMPTS_MAX {
             let desk = self.session_sender(nodes, agent, secret)?;
             let (reply, page_stream) = oneshot::channel();
-            if desk.send(WorkspaceRequest::Connect(before, reply)).await.is_ok()
+            if desk.send(WorkspaceRequest::Connect(previous_epoch, reply)).await.is_ok()
                 && let Ok(page_stream) = page_stream.await
             {
                 return Ok(page_stream);
@@ -136,14 +139,18 @@ impl WorkspaceSessions {
         Ok(orders)
     }
 
-    /// Performs an action with the deadline `ends`. Returns `None` if there is no session.
+    /// Performs an agent action unless `deadline` passes first. Returns `None` if there is no agent
+    /// session.
     pub(super) async fn perform_action(
         &self,
         key: &PublicKey,
         request: Request,
-        ends: Option<Instant>,
+        deadline: Option<Instant>,
     ) -> Option<Outcome> {
-        self.send_request(key, |reply| WorkspaceRequest::Do(Box::new(request), ends, reply)).await
+        self.send_request(key, |reply| {
+            WorkspaceRequest::PerformAction(Box::new(request), deadline, reply)
+        })
+        .await
     }
 
     /// Logs the agent out as part of signing out. Returns `None` if there is no session.
@@ -168,7 +175,7 @@ impl WorkspaceSessions {
 /// The state published to a session's workspaces.
 #[derive(Clone)]
 struct PublishedState {
-    /// The number of the workspace that connected last. The streams of all others end.
+    /// The id of the most recently connected workspace's event stream. All other streams end.
     stream_id: u64,
     status: SessionStatus,
 }
@@ -178,7 +185,7 @@ enum SessionStatus {
     /// The session is being opened.
     Opening,
     State(Bytes),
-    /// The session broke and no node opens a new one. The workspace fails over.
+    /// The session failed and no node has opened a new one. The workspace fails over.
     Broken,
     /// The session has ended. `by` is the user who logged the agent out.
     Ended {
@@ -187,10 +194,10 @@ enum SessionStatus {
     },
 }
 
-/// A pending action.
+/// An agent action that awaits its outcome.
 struct PendingAction {
     reply: oneshot::Sender<Outcome>,
-    /// The deadline, or `None` to use the desktop's timeout.
+    /// The action's deadline, or `None` to use the desktop client's timeout.
     deadline: Option<Instant>,
 }
 
@@ -200,7 +207,7 @@ struct WorkspaceSession {
     agent: String,
     secret: SessionSecret,
     desktop: Desktop,
-    /// `None` while no session is open.
+    /// The agent's presence and contacts, or `None` while no session is open.
     state: Option<WorkspaceState>,
     /// The site of the node that holds the session.
     node_site: Option<String>,
@@ -210,8 +217,8 @@ struct WorkspaceSession {
     epoch: u64,
     /// Whether there is no session and none may be opened yet.
     is_broken: bool,
-    /// The pending check of whether the agent is free of newer sessions. Yields `None` if no node
-    /// responds.
+    /// The pending check for a newer session elsewhere. Yields `true` if the agent has none, or
+    /// `None` if no node responds.
     takeover_check: Option<BoxFuture<'static, Option<bool>>>,
     /// Pending actions, by tag.
     pending_actions: HashMap<u64, PendingAction>,
@@ -233,11 +240,11 @@ fn desktop(agent: &str, secret: &SessionSecret, lane: &SessionLane) -> Desktop {
 
 impl WorkspaceSession {
     fn new(nodes: Arc<Nodes>, agent: &str, secret: SessionSecret) -> Result<Self, ClientError> {
-        let (side, lane) = (nodes.side(), nodes.lane()?);
+        let (side, lane) = (nodes.subscribe_side(), nodes.acquire_session_lane()?);
         let now = Instant::now();
         Ok(Self {
             desktop: desktop(agent, &secret, &lane),
-            outages: nodes.outages(),
+            outages: nodes.subscribe_outages(),
             side,
             nodes,
             lane,
@@ -291,7 +298,7 @@ impl WorkspaceSession {
                 // The workspace may have disconnected.
                 let _ = reply.send(page_stream);
             }
-            WorkspaceRequest::Do(request, deadline, reply) => {
+            WorkspaceRequest::PerformAction(request, deadline, reply) => {
                 self.submit(*request, PendingAction { reply, deadline })
             }
             WorkspaceRequest::SignOut(reply) => {
@@ -330,11 +337,11 @@ impl WorkspaceSession {
     }
 
     /// Switches to the cluster's current nodes, since all old ones may be gone. Does nothing while
-    /// actions are pending, or if the nodes are unchanged, since the desktop knows which of them
-    /// were unresponsive.
+    /// actions are pending, or if the nodes are unchanged, so that the desktop client keeps its
+    /// record of unresponsive nodes.
     fn switch_nodes(&mut self) {
         if self.desktop.pending() == 0
-            && let Ok(lane) = self.nodes.lane()
+            && let Ok(lane) = self.nodes.acquire_session_lane()
             && !lane.has_same_nodes(&self.lane)
         {
             self.desktop = desktop(&self.agent, &self.secret, &lane);
@@ -345,7 +352,7 @@ impl WorkspaceSession {
     /// Switches to an island or back to the cluster. The workspace keeps its last state until a
     /// session opens there.
     fn switch_side(&mut self) {
-        let Ok(lane) = self.nodes.lane() else { return };
+        let Ok(lane) = self.nodes.acquire_session_lane() else { return };
         self.desktop.switch_endpoints(lane.endpoints.clone());
         (self.lane, self.state, self.is_broken) = (lane, None, true);
         if self.linger_deadline.is_none() {
@@ -398,8 +405,8 @@ impl WorkspaceSession {
     // -- The cluster ----------------------------------------------------------------------------------
 
     /// Handles a desktop event. Returns `false` if the session has ended.
-    fn on_desktop_event(&mut self, news: DesktopUpdate) -> bool {
-        match news {
+    fn on_desktop_event(&mut self, update: DesktopUpdate) -> bool {
+        match update {
             DesktopUpdate::Opened { all, endpoint, .. } => {
                 self.epoch = all.epoch;
                 self.node_site = self.lane.endpoints.get(endpoint).map(|node| node.site.clone());
@@ -562,7 +569,7 @@ impl WorkspaceStream {
                 }
                 () = sleep_until(self.keep_alive_at) => {
                     self.keep_alive_at = Instant::now() + KEEP_ALIVE_INTERVAL;
-                    return Some(event("beat", &json!({ "now": time(now_ms()), "drops_late": true })));
+                    return Some(event("beat", &json!({ "now": format_time(now_ms()), "drops_late": true })));
                 }
             }
         }
@@ -577,7 +584,8 @@ mod tests {
     use super::*;
     use crate::http::workspace::tests::node::{MockNode, secret};
 
-    /// Creates a session on a gateway whose site is on `side`.
+    /// Creates a workspace session on a gateway that uses the cluster or an island, as returned by
+    /// `side`.
     async fn workspace_session(side: impl FnOnce(String) -> Side) -> WorkspaceSession {
         let (_, identity) = MockNode::start().await;
         // The side never changes.

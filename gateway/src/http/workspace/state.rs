@@ -8,7 +8,7 @@ use proto::stored::v1::presence::Presence;
 use serde_json::{Value, json};
 use tokio::time::Instant;
 
-use crate::http::views::{attributes, channel, reason, time, word};
+use crate::http::views::{channel, decode_attributes, format_time, reason_kind_and_text, word};
 
 pub(super) struct WorkspaceState {
     /// The session's epoch.
@@ -20,7 +20,7 @@ pub(super) struct WorkspaceState {
 /// An offer or contact that the agent holds.
 struct HeldItem {
     item: Item,
-    /// When the current stage times out.
+    /// When the offer's or contact's current stage times out.
     deadline: Option<Instant>,
 }
 
@@ -43,13 +43,13 @@ impl HeldItem {
             "channel": channel(item.channel()),
             "queue": item.queue,
             "priority": item.priority,
-            "arrived_at": time(item.arrived_ms),
+            "arrived_at": format_time(item.arrived_ms),
             "consult_of": item.consult_of,
             "muted": item.muted,
             "recorded": item.recorded,
             "in_conference": item.in_conference,
             "consults": item.consults.iter().map(consult_json).collect::<Vec<_>>(),
-            "attributes": attributes(&item.attributes),
+            "attributes": decode_attributes(&item.attributes),
             "notes": item.notes,
         })
     }
@@ -65,7 +65,7 @@ impl WorkspaceState {
         self.status = status;
     }
 
-    /// Adds or updates a contact, preserving the order of the others.
+    /// Adds or updates a contact, preserving the order of the agent's other contacts.
     pub fn upsert(&mut self, item: Item) {
         let is_same =
             |held: &HeldItem| held.item.contact == item.contact && held.item.token == item.token;
@@ -90,9 +90,9 @@ impl WorkspaceState {
             Some(Presence::Unreachable(_)) => ("unreachable", None),
             Some(Presence::Offline(_)) | None => ("offline", None),
         };
-        let (kind, text) = why.map(reason).unzip();
+        let (kind, text) = why.map(reason_kind_and_text).unzip();
         let pending = pending.as_ref().map(|pending| {
-            let (kind, text) = reason(pending);
+            let (kind, text) = reason_kind_and_text(pending);
             json!({ "reason": text, "reason_kind": kind, "set_by": pending_set_by })
         });
         let media = closed_media.iter().filter_map(|medium| stored::Medium::try_from(*medium).ok());
@@ -103,7 +103,7 @@ impl WorkspaceState {
                 "reason": text.flatten(),
                 "reason_kind": kind,
                 "set_by": set_by,
-                "since": since_ms.and_then(time),
+                "since": since_ms.and_then(format_time),
             },
             "pending": pending,
             "closed_media": media.map(medium_label).collect::<Vec<_>>(),
@@ -179,7 +179,8 @@ mod tests {
         assert_eq!(state.json()["contacts"][0]["ends_in_ms"], 0);
     }
 
-    /// Workspaces from an earlier release fail over to this gateway when their own site is down.
+    /// Checks that the agent state stays compatible with the web app of release 5d74c742, which
+    /// fails over to this gateway when its own site is down.
     #[test]
     fn pages_of_5d74c742_find_all_that_they_know() {
         let consulting =

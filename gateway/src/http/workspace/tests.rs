@@ -60,7 +60,7 @@ impl TestResponse {
     }
 
     /// Returns the next event other than a keep-alive, or `None` if the stream has ended.
-    async fn event(&mut self) -> Option<(String, Value)> {
+    async fn next_event(&mut self) -> Option<(String, Value)> {
         let next = async {
             let mut name = String::new();
             loop {
@@ -86,9 +86,9 @@ impl Gateway {
     }
 
     /// Starts a gateway for a centre whose queues have these screen pop and lookup rules.
-    async fn with_screen_pops(cards: Vec<Card>) -> Self {
+    async fn with_screen_pops(screen_pops: Vec<Card>) -> Self {
         let (node, identity) = MockNode::start().await;
-        node.configure(cards);
+        node.configure(screen_pops);
         Self::with_node(node, Nodes::without_discovery(identity, TEST_TIMEOUT, 3)).await
     }
 
@@ -174,7 +174,7 @@ async fn agent_sees_changes_in_one_workspace_at_a_time() {
 
     let mut page = gateway.request_as("agent", "GET /seat/events", "").await;
     assert_eq!(page.header("content-type"), Some("text/event-stream"));
-    let (name, state) = page.event().await.expect("the state");
+    let (name, state) = page.next_event().await.expect("the state");
     assert_eq!((name.as_str(), &state["contacts"]), ("state", &json!([])));
     let done = gateway.request_as("agent", "POST /seat/acts", r#"{"do":"ready"}"#).await;
     assert_eq!((done.status, done.json().await), (200, json!({ "done": true })));
@@ -187,23 +187,23 @@ async fn agent_sees_changes_in_one_workspace_at_a_time() {
     let ready = stored::presence::Presence::Ready(stored::presence::Ready {});
     let presence = Some(stored::Presence { presence: Some(ready) });
     gateway.node.send_event(Event::Standing(Standing { presence, ..Standing::default() }));
-    let (_, state) = page.event().await.expect("the state");
+    let (_, state) = page.next_event().await.expect("the state");
     assert_eq!(state["presence"]["state"], "ready");
 
     // On reload, the session continues and the previous stream ends.
     let mut again = gateway.request_as("agent", "GET /seat/events", "").await;
-    let (_, state) = again.event().await.expect("the state");
+    let (_, state) = again.next_event().await.expect("the state");
     assert_eq!(state["presence"]["state"], "ready");
-    assert_eq!(gateway.node.opened(), 1);
+    assert_eq!(gateway.node.opened_stream_count(), 1);
     let over =
         |why: &str, by: Option<&str>| Some(("over".to_owned(), json!({ "why": why, "by": by })));
-    assert_eq!(page.event().await, over("taken-over", None));
-    assert_eq!(page.event().await, None);
+    assert_eq!(page.next_event().await, over("taken-over", None));
+    assert_eq!(page.next_event().await, None);
 
     let by = Some("olena".to_owned());
     gateway.node.send_event(Event::Ended(Ended { why: Why::Forced.into(), by }));
-    assert_eq!(again.event().await, over("forced", Some("olena")));
-    assert_eq!(again.event().await, None);
+    assert_eq!(again.next_event().await, over("forced", Some("olena")));
+    assert_eq!(again.next_event().await, None);
 }
 
 #[tokio::test]
@@ -231,7 +231,7 @@ async fn head_requests_succeed_without_side_effects() {
         assert_eq!(body, b"", "{path}");
     }
     assert_eq!(gateway.request_as("agent", "HEAD /seat/events", "").await.status, 405);
-    assert_eq!(gateway.node.opened(), 0);
+    assert_eq!(gateway.node.opened_stream_count(), 0);
 }
 
 #[tokio::test]
@@ -249,18 +249,18 @@ async fn reconnecting_workspace_does_not_take_over_newer_session() {
     gateway.node.log_in_elsewhere(9);
     let mut page = gateway.request_as("agent", "GET /seat/events?session=5", "").await;
     assert_eq!(
-        page.event().await,
+        page.next_event().await,
         Some(("over".to_owned(), json!({ "why": "taken-over", "by": null })))
     );
-    assert_eq!(gateway.node.opened(), 0);
+    assert_eq!(gateway.node.opened_stream_count(), 0);
 
     // There is no newer session, or the page is freshly loaded.
     for request in ["GET /seat/events?session=9", "GET /seat/events"] {
         let gateway = Gateway::start().await;
         gateway.node.log_in_elsewhere(9);
         let mut page = gateway.request_as("agent", request, "").await;
-        let (name, _) = page.event().await.expect("the state");
-        assert_eq!((name.as_str(), gateway.node.opened()), ("state", 1), "{request}");
+        let (name, _) = page.next_event().await.expect("the state");
+        assert_eq!((name.as_str(), gateway.node.opened_stream_count()), ("state", 1), "{request}");
     }
 }
 
@@ -268,7 +268,7 @@ async fn reconnecting_workspace_does_not_take_over_newer_session() {
 async fn phone_site_defaults_to_agent_home_site() {
     let gateway = Gateway::start().await;
     let mut page = gateway.request_as("agent", "GET /seat/events", "").await;
-    page.event().await.expect("the state");
+    page.next_event().await.expect("the state");
     let phone = async || gateway.request_as("agent", "GET /seat/phone", "").await.json().await;
     assert_eq!(phone().await, json!({ "phone": null, "site": null, "alone": false }));
     for (action, site, is_phone_only) in [
@@ -288,7 +288,7 @@ async fn phone_site_defaults_to_agent_home_site() {
 async fn local_number_is_resolved_by_dialling_site() {
     let gateway = Gateway::start().await;
     let mut page = gateway.request_as("agent", "GET /seat/events", "").await;
-    page.event().await.expect("the state");
+    page.next_event().await.expect("the state");
     // This gateway is in Kyiv and has Berlin's numbering plan. Lviv's connector has its own plan,
     // but any site may place a callback.
     for (site, promised) in [("kyiv", 200), ("lviv", 422), ("berlin", 422)] {

@@ -21,30 +21,31 @@ use tonic::transport::Channel;
 
 use super::calls::should_fail_over;
 
-/// Timeout for a node's first message.
+/// Timeout for a node's first message on a tunnel to the OpenID provider.
 const NODE_TIMEOUT: Duration = Duration::from_secs(3);
-/// Timeout for connecting to the provider.
+/// Timeout for connecting to the OpenID provider.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(4);
-/// Timeout for a whole call. Nodes time out slightly earlier.
+/// Overall timeout for an exchange tunnelled to the OpenID provider. Nodes time out slightly
+/// earlier.
 const CALL_TIMEOUT: Duration = Duration::from_secs(16);
-/// Maximum number of chunks buffered for the node.
+/// Maximum number of chunks from the OpenID provider that are buffered for the node.
 const CHUNKS_MAX: usize = 8;
 const CHUNK_BYTES_MAX: usize = 16 << 10;
 
-/// The next input to the relay.
+/// The next input to the relay between a node and the OpenID provider.
 enum RelayInput {
     Node(Option<Box<Said>>),
     /// The number of bytes read from the provider; 0 if its connection has closed.
     Provider(usize),
 }
 
-/// Tries the nodes in turn, but stops once one has contacted the provider, whose codes and tokens
-/// are often single-use.
-pub(super) async fn relay_via_nodes(client: &Client, wanted: &Wanted) -> Result<Said, Status> {
+/// Runs an OpenID request on each node in turn, but stops once one has contacted the provider,
+/// whose codes and tokens are often single-use.
+pub(super) async fn relay_via_nodes(client: &Client, request: &Wanted) -> Result<Said, Status> {
     let mut last = Status::unavailable("no node is reachable");
     for (address, channel) in client.nodes_to_ask() {
         let mut has_asked = false;
-        let call = relay(channel.clone(), wanted.clone(), &mut has_asked);
+        let call = relay(channel.clone(), request.clone(), &mut has_asked);
         let status = match timeout(CALL_TIMEOUT, call).await {
             Ok(Ok(message)) => return Ok(message),
             Ok(Err(status)) => status,
@@ -59,10 +60,14 @@ pub(super) async fn relay_via_nodes(client: &Client, wanted: &Wanted) -> Result<
     Err(last)
 }
 
-/// Relays bytes between a node and the provider until the node has a result.
-async fn relay(channel: Channel, wanted: Wanted, has_asked: &mut bool) -> Result<Said, Status> {
+/// Relays bytes between a node and the OpenID provider until the node has a result.
+async fn relay(
+    channel: Channel,
+    request: Wanted,
+    has_contacted_provider: &mut bool,
+) -> Result<Said, Status> {
     let (sender, said) = mpsc::channel(CHUNKS_MAX);
-    send_to_node(&sender, wanted).await;
+    send_to_node(&sender, request).await;
     let said = stream::unfold(said, |mut said| async move { Some((said.recv().await?, said)) });
     let mut client = SignInClient::new(channel);
     let started = timeout(NODE_TIMEOUT, async {
@@ -80,7 +85,7 @@ async fn relay(channel: Channel, wanted: Wanted, has_asked: &mut bool) -> Result
         match next {
             RelayInput::Node(Some(said)) => match *said {
                 Said::Connect(Connect { host, port }) => {
-                    *has_asked = true;
+                    *has_contacted_provider = true;
                     provider = match connect(&host, port).await {
                         Ok(stream) => {
                             send_to_node(&sender, Wanted::Connected(Connected {})).await;

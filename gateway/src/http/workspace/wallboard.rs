@@ -45,7 +45,8 @@ impl RequestContext {
         Ok(key)
     }
 
-    /// Fails if the principal already exists with other roles, which would be overwritten.
+    /// Fails if the `wallboards` principal already exists with other roles, which would be
+    /// overwritten.
     async fn check_wallboard_principal(&self) -> Result<(), Problem> {
         let request = api::ListIdentitiesRequest {
             linearizable: true,

@@ -43,7 +43,7 @@ pub(super) fn write(dir: &Path, access: &AsteriskAccess) -> io::Result<()> {
     for (name, text) in ETC_TEMPLATES {
         fs::write(dir.join("etc").join(name), fill(text, dir, access))?;
     }
-    fs::write(dir.join("music/tune.sln"), tune::file())
+    fs::write(dir.join("music/tune.sln"), tune::generate_sln())
 }
 
 fn fill(text: &str, dir: &Path, access: &AsteriskAccess) -> String {
@@ -58,7 +58,7 @@ fn fill(text: &str, dir: &Path, access: &AsteriskAccess) -> String {
 }
 
 /// Returns the connector's configuration. This Asterisk hosts the phones of agents at all sites.
-pub(super) fn gateway(identity: &Path, access: &AsteriskAccess) -> String {
+pub(super) fn connector_config(identity: &Path, access: &AsteriskAccess) -> String {
     let AsteriskAccess { ari, password, .. } = access;
     let mut text = format!(
         "identity = {identity:?}\nsite = \"{}\"\n\
@@ -105,7 +105,7 @@ mod tests {
         let dir = tempfile::tempdir().expect("a folder");
         let path = dir.path().join("gateway.toml");
         let identity = Path::new("/tmp/a \"b\"/pbx.identity");
-        fs::write(&path, gateway(identity, &access())).expect("writable");
+        fs::write(&path, connector_config(identity, &access())).expect("writable");
         let served = ::gateway::ServicesConfig::load(&path).expect("a configuration");
         assert_eq!(served.identity, identity);
         let config = served.connector.expect("an Asterisk connector is configured");

@@ -6,12 +6,12 @@ use std::process::{Command, Stdio};
 
 use language::tr;
 
-/// The oldest release that the connector supports (docs/asterisk.md).
+/// The oldest Asterisk release that the connector supports (docs/asterisk.md).
 const VERSION_MIN: (u32, u32) = (22, 10);
-/// Candidate paths for the binary, since `PATH` may omit the `sbin` directories.
+/// Candidate paths for the Asterisk binary, since `PATH` may omit the `sbin` directories.
 const BINARY_PATHS: [&str; 3] = ["asterisk", "/usr/sbin/asterisk", "/usr/local/sbin/asterisk"];
 
-/// Returns the binary's path, or why no usable one exists.
+/// Returns the path of a supported Asterisk binary, or why there is none.
 pub(super) fn find() -> Result<PathBuf, String> {
     find_among(&BINARY_PATHS)
 }
@@ -31,7 +31,7 @@ fn find_among(binaries: &[&str]) -> Result<PathBuf, String> {
 }
 
 fn check_version(version_text: &str) -> Result<(), String> {
-    match version(version_text) {
+    match parse_version(version_text) {
         Some(version) if version < VERSION_MIN => {
             Err(tr!("demo-asterisk-too-old", version = version_text.trim()))
         }
@@ -40,14 +40,14 @@ fn check_version(version_text: &str) -> Result<(), String> {
     }
 }
 
-/// Returns installation advice.
+/// Returns advice on installing a supported Asterisk.
 pub(super) fn remedy() -> String {
     let (major, minor) = VERSION_MIN;
     tr!("demo-asterisk-install-remedy", version = format!("{major}.{minor}"))
 }
 
 /// Parses the version from `Asterisk 22.10.1~dfsg-1`.
-fn version(version_text: &str) -> Option<(u32, u32)> {
+fn parse_version(version_text: &str) -> Option<(u32, u32)> {
     let mut numbers = version_text.strip_prefix("Asterisk ")?.split(|c: char| !c.is_ascii_digit());
     Some((numbers.next()?.parse().ok()?, numbers.next()?.parse().ok()?))
 }

@@ -96,7 +96,7 @@ impl Telephony {
 impl Pbx {
     async fn start(program: &Path, dir: &Path, host: IpAddr) -> io::Result<Self> {
         let home = std::path::absolute(dir)?;
-        let access = access(host)?;
+        let access = allocate_access(host)?;
         files::write(&home.join(DIR), &access)?;
         let config = home.join(DIR).join("etc/asterisk.conf");
         let args = [OsStr::new("-f"), OsStr::new("-C"), config.as_os_str()];
@@ -125,15 +125,15 @@ impl Pbx {
         let start = || {
             let config = self.home.join(DIR).join("gateway.toml");
             let identity = std::path::absolute(identity)?;
-            let text = files::gateway(&identity, &self.access);
-            GuardedChild::gateway(&config, &text, &self.home.join("gateway.log"))
+            let text = files::connector_config(&identity, &self.access);
+            GuardedChild::start_gateway(&config, &text, &self.home.join("gateway.log"))
         };
         start().map_err(|error| failure(&error, &self.home))
     }
 }
 
-/// Picks free ports and a new password.
-fn access(host: IpAddr) -> io::Result<AsteriskAccess> {
+/// Picks free ports on `host` and a new connector password for the demo's Asterisk.
+fn allocate_access(host: IpAddr) -> io::Result<AsteriskAccess> {
     let free = |port| {
         let udp = std::net::UdpSocket::bind((host, port))?;
         let address = udp.local_addr()?;
@@ -180,10 +180,10 @@ mod tests {
     #[tokio::test]
     async fn sip_probe_detects_server_on_allocated_port() {
         let host = IpAddr::from(Ipv4Addr::LOCALHOST);
-        let first = access(host).expect("free ports");
+        let first = allocate_access(host).expect("free ports");
         assert!(!sip_responds(first.sip).await);
         let phone = UdpSocket::bind(first.sip).await.expect("the port is free");
-        let other = access(host).expect("free ports");
+        let other = allocate_access(host).expect("free ports");
         assert_ne!((first.sip, first.password), (other.sip, other.password));
         tokio::spawn(async move {
             loop {

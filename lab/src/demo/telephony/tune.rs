@@ -2,20 +2,21 @@
 
 use std::f32::consts::TAU;
 
-/// Samples per second.
+/// The sample rate of the generated hold music, in Hz.
 const SAMPLE_RATE: usize = 8_000;
-/// Samples per note.
+/// The length of each note of the hold music, in samples.
 const SAMPLES_PER_NOTE: usize = SAMPLE_RATE * 2 / 5;
 /// Peak amplitude of one note, out of 32,767. Up to four notes overlap.
 const AMPLITUDE: f32 = 5_000.0;
-/// Semitones above C4, in a pentatonic scale so that overlapping notes harmonise.
+/// The hold music's notes, as semitones above C4, in a pentatonic scale so that overlapping notes
+/// harmonise.
 const NOTES: [i8; 32] = [
     0, 7, 12, 16, 14, 12, 9, 7, 4, 7, 9, 12, 9, 7, 4, 2, //
     0, 4, 7, 12, 9, 16, 14, 12, 7, 9, 7, 4, 2, 4, 2, 0,
 ];
 
-/// Returns the tune in Asterisk's `.sln` format (16-bit little-endian). It loops seamlessly.
-pub(super) fn file() -> Vec<u8> {
+/// Generates hold music in Asterisk's `.sln` format (16-bit little-endian). It loops seamlessly.
+pub(super) fn generate_sln() -> Vec<u8> {
     let mut sound = vec![0.0; SAMPLES_PER_NOTE * NOTES.len()];
     for (at, note) in NOTES.into_iter().enumerate() {
         let hz = 261.63 * 2_f32.powf(f32::from(note) / 12.0);
@@ -37,7 +38,7 @@ mod tests {
 
     #[test]
     fn tune_is_audible_throughout_and_never_clips() {
-        let sound = file();
+        let sound = generate_sln();
         let levels: Vec<i16> =
             sound.chunks_exact(2).map(|two| i16::from_le_bytes([two[0], two[1]])).collect();
         let loudest = |levels: &[i16]| levels.iter().map(|level| level.unsigned_abs()).max();

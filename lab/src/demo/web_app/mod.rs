@@ -34,7 +34,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// The web app, stopped on drop.
 pub(super) struct WebApp {
-    /// Lines giving its addresses, or why it is unavailable.
+    /// Status lines that give the web app's addresses, or why it is unavailable.
     pub status_lines: Vec<String>,
     _serving: Option<WebAppHandles>,
 }
@@ -65,7 +65,8 @@ impl WebApp {
     }
 }
 
-/// Starts the gateway and proxy. Also returns the address that signs in as `you`.
+/// Starts the gateway and the sign-in proxy. Also returns the URL that signs a browser in as the
+/// demo agent `you`.
 async fn serve(
     dir: &Path,
     identity: &Path,
@@ -78,7 +79,8 @@ async fn serve(
     let proxy = SignInProxy::new(listener.local_addr()?, gateway, &invite(client, now).await?);
     let log = dir.join("pages.log");
     let text = config(&std::path::absolute(identity)?, gateway, proxy.address());
-    let mut process = GuardedChild::gateway(&identity.with_file_name("pages.toml"), &text, &log)?;
+    let mut process =
+        GuardedChild::start_gateway(&identity.with_file_name("pages.toml"), &text, &log)?;
     let started = async {
         while !proxy.is_gateway_up().await && !process.has_exited() {
             sleep(POLL_INTERVAL).await;
@@ -95,7 +97,7 @@ async fn serve(
     Ok((address, WebAppHandles { _proxy: proxies, _gateway: process, _port: port }))
 }
 
-/// Invites `you` to choose a password, as an administrator would.
+/// Invites the demo agent `you` to choose a password, as an administrator would.
 async fn invite(client: &Client, now: LogTime) -> io::Result<Invitation> {
     let principal =
         PrincipalId::new(USER_AGENT_ID).map_err(|why| io::Error::other(why.to_string()))?;
@@ -107,7 +109,7 @@ async fn invite(client: &Client, now: LogTime) -> io::Result<Invitation> {
     });
     match client.administer(&command, Some("demonstration")).await {
         Ok(_) => Ok(invitation),
-        Err(error) => Err(io::Error::other(received(&error.to_string()).into_owned())),
+        Err(error) => Err(io::Error::other(localise_received(&error.to_string()).into_owned())),
     }
 }
 

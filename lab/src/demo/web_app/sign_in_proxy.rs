@@ -183,7 +183,7 @@ mod tests {
     const SESSION: &str = "set-cookie: qc_session=qs_a; Path=/\r\n";
 
     /// A fake gateway with one page and one session, which it grants for any invitation.
-    async fn gateway(listener: TcpListener) {
+    async fn run_fake_gateway(listener: TcpListener) {
         loop {
             let (mut stream, _) = listener.accept().await.expect("a connection");
             let mut request = vec![0; 4_096];
@@ -222,7 +222,7 @@ mod tests {
             SignInProxy::new(own, upstream.local_addr().expect("bound"), &Invitation::draw());
         let sign_in_path = proxy.sign_in_url().replace(proxy.address(), "");
         let mut tasks = JoinSet::new();
-        tasks.spawn(gateway(upstream));
+        tasks.spawn(run_fake_gateway(upstream));
         tasks.spawn(Arc::new(proxy).open(listener));
         let open = async |path: &str, cookie: &str| {
             let mut stream = TcpStream::connect(own).await.expect("a listen address");

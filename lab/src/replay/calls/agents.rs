@@ -16,7 +16,7 @@ pub(super) struct NameKey(pub(super) usize);
 #[derive(Debug, Default)]
 pub(super) struct NameTable {
     keys: HashMap<String, NameKey>,
-    /// The folded name and the display name, by key.
+    /// The case-folded name and the display name, indexed by `NameKey`.
     names: Vec<(String, Label)>,
 }
 
@@ -44,7 +44,11 @@ impl NameTable {
     }
 
     /// Returns an id for each key, independent of the order of names in the log.
-    pub(super) fn ids<T>(&self, kind: &str, parse: fn(&str) -> Result<T, Rejection>) -> Vec<T> {
+    pub(super) fn assign_ids<T>(
+        &self,
+        kind: &str,
+        parse: fn(&str) -> Result<T, Rejection>,
+    ) -> Vec<T> {
         let ids = names::ids(kind, self.names.iter().map(|(name, _)| name.as_str()));
         ids.iter().filter_map(|id| parse(id).ok()).collect()
     }
@@ -79,7 +83,7 @@ mod tests {
         for name in names {
             agents.intern(name, 100).expect("a name");
         }
-        let ids = agents.ids("agent", AgentId::new);
+        let ids = agents.assign_ids("agent", AgentId::new);
         ids.iter()
             .map(ToString::to_string)
             .zip(agents.into_names().map(|l| l.to_string()))

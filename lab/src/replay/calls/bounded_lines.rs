@@ -7,7 +7,8 @@ use std::io::{self, BufRead, Read};
 
 use super::CallLogError;
 
-/// Maximum line length in bytes. The longest line in the bank's log has 140.
+/// The maximum length of a call log's line, in bytes. The longest line in the reference bank data
+/// set has 140.
 pub(super) const LINE_BYTES_MAX: usize = 4_096;
 
 /// A line without its terminator.
@@ -25,13 +26,13 @@ pub(super) struct BoundedLines<R> {
     /// One-based number of the last line read.
     number: u64,
     /// The last byte of the line terminator.
-    end: u8,
+    terminator: u8,
 }
 
 impl<R: BufRead> BoundedLines<R> {
-    /// Creates a reader for lines ending in `end`, as detected by [`line_end`].
-    pub(super) fn new(input: R, end: u8) -> Self {
-        Self { input, line: Vec::new(), number: 0, end }
+    /// Creates a reader for lines that end in the byte `terminator`.
+    pub(super) fn new(input: R, terminator: u8) -> Self {
+        Self { input, line: Vec::new(), number: 0, terminator }
     }
 
     /// Returns the number of the last line read.
@@ -45,7 +46,7 @@ impl<R: BufRead> BoundedLines<R> {
         let number = self.number;
         let failed = |source| CallLogError::Io { line: number, source };
         self.line.clear();
-        let end = self.end;
+        let end = self.terminator;
         // Allow for the longest line plus a two-byte terminator.
         let bound = LINE_BYTES_MAX as u64 + 2;
         self.input.by_ref().take(bound).read_until(end, &mut self.line).map_err(failed)?;
@@ -68,17 +69,17 @@ impl<R: BufRead> BoundedLines<R> {
 }
 
 /// Detects the last byte of the line terminator from the start of a file.
-pub(super) fn line_end(beginning: &[u8]) -> u8 {
+pub(super) fn line_end(head: &[u8]) -> u8 {
     // The last byte may be the first half of `\r\n`.
-    let has_lone_cr = beginning.windows(2).any(|pair| pair[0] == b'\r');
-    if has_lone_cr && !beginning.contains(&b'\n') { b'\r' } else { b'\n' }
+    let has_lone_cr = head.windows(2).any(|pair| pair[0] == b'\r');
+    if has_lone_cr && !head.contains(&b'\n') { b'\r' } else { b'\n' }
 }
 
 /// Discards the rest of a line without buffering it.
-fn skip_line(input: &mut impl BufRead, end: u8) -> io::Result<()> {
+fn skip_line(input: &mut impl BufRead, terminator: u8) -> io::Result<()> {
     loop {
         let (used, found) = match input.fill_buf() {
-            Ok(buffer) => match buffer.iter().position(|byte| *byte == end) {
+            Ok(buffer) => match buffer.iter().position(|byte| *byte == terminator) {
                 Some(at) => (at + 1, true),
                 None => (buffer.len(), buffer.is_empty()),
             },

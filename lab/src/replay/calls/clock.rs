@@ -26,12 +26,12 @@ pub(super) fn midnight(date: Date) -> Result<LogTime, SkipReason> {
 }
 
 /// Formats an instant as a date and time of day. In English, this matches the log's format.
-pub fn clock_time(at: LogTime) -> String {
+pub fn format_clock_time(at: LogTime) -> String {
     let timestamp =
         i64::try_from(at.0).ok().and_then(|ms| jiff::Timestamp::from_millisecond(ms).ok());
     let format_at = |at| {
         let at = TimeZone::UTC.to_datetime(at);
-        format!("{} {}", date(at.year(), at.month(), at.day()), at.strftime("%T"))
+        format!("{} {}", format_date(at.year(), at.month(), at.day()), at.strftime("%T"))
     };
     timestamp.map_or_else(|| format!("{} {}", at.0, tr!("unit-milliseconds")), format_at)
 }
@@ -71,14 +71,14 @@ fn parse_24_hours(text: &str) -> Option<u64> {
     }
 }
 
-/// Returns the instant with this time of day that is nearest to `before`.
-pub(super) fn nearest(midnight: LogTime, time_of_day: u64, before: LogTime) -> LogTime {
+/// Returns the instant with the given time of day that is nearest to `reference`.
+pub(super) fn nearest(midnight: LogTime, time_of_day: u64, reference: LogTime) -> LogTime {
     let half = DAY_MS / 2;
     let mut at = midnight.0 + time_of_day;
-    while at + half < before.0 {
+    while at + half < reference.0 {
         at += DAY_MS;
     }
-    while at > before.0 + half && at >= DAY_MS {
+    while at > reference.0 + half && at >= DAY_MS {
         at -= DAY_MS;
     }
     LogTime(at)

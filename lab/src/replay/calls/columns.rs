@@ -12,11 +12,11 @@ use super::{CallLogError, SkipReason};
 
 /// Field separators, most common first.
 const SEPARATORS: [u8; 5] = [b'\t', b';', b',', b'|', b' '];
-/// The header must appear within this many lines.
+/// The number of lines at the start of a call log that are searched for the header.
 pub(super) const HEADER_LINES_MAX: u64 = 20;
 
-/// The columns that are read, in the order of `Row`. Others are ignored, including the bank's
-/// `vru_time`, which follows from the entry and exit times.
+/// The call log columns that are read, in the order of `Row`. Other columns are ignored, including
+/// `vru_time`, which follows from the IVR entry and exit times.
 const COLUMN_NAMES: [&str; COLUMN_COUNT] = [
     "vru+line",
     "call_id",
@@ -56,7 +56,7 @@ pub(super) struct Row<'a> {
     pub service_exit: &'a str,
     pub service_seconds: &'a str,
     pub server: &'a str,
-    /// Whether the line began with a row name.
+    /// Whether the line began with a row name, which R's exports add without a header column.
     pub has_row_name: bool,
 }
 
@@ -67,8 +67,8 @@ pub(super) struct Columns {
 }
 
 impl Columns {
-    /// Reads up to and including the header. Also returns the splitter for the remaining lines, and
-    /// whether the header's last name continues on them.
+    /// Reads a call log up to and including its header. Returns the columns, the splitter for the
+    /// remaining lines, and whether the last column name continues on the next line.
     pub(super) fn find(
         lines: &mut BoundedLines<impl BufRead>,
     ) -> Result<(Self, Splitter, bool), CallLogError> {
@@ -145,7 +145,7 @@ impl Columns {
     ///
     /// Trailing empty fields are ignored, as is the leading row name that R adds without a header
     /// column.
-    pub(super) fn row<'a>(&self, fields: Fields<'a>) -> Result<Row<'a>, SkipReason> {
+    pub(super) fn parse_row<'a>(&self, fields: Fields<'a>) -> Result<Row<'a>, SkipReason> {
         let count = fields.iter().count();
         let last = fields.iter().last().unwrap_or_default();
         let row_name = usize::from(count == self.roles.len() + 1 && !last.is_empty());

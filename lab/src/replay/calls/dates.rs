@@ -37,11 +37,11 @@ const MONTHS: [&str; 12] = [
 /// is unambiguous.
 type DateCandidates = [Option<Date>; 3];
 
-/// The date order of a file, as inferred so far.
+/// The day, month and year order of a file's dates, as inferred so far.
 #[derive(Debug)]
 pub(super) struct DateOrder {
     possible: [bool; 3],
-    /// Whether a six-digit date, as in the bank's log, has been seen.
+    /// Whether a six-digit `yymmdd` date has been seen.
     seen_six_digit: bool,
     /// The line and date that last ruled out an order.
     narrowed_by: Option<(u64, String)>,
@@ -54,8 +54,8 @@ impl Default for DateOrder {
 }
 
 impl DateOrder {
-    /// Rules out the orders in which `text` is not a valid date. Returns whether anything was
-    /// learnt.
+    /// Rules out the day, month and year orders in which `text` is not a valid date. Returns
+    /// whether anything was learnt.
     pub(super) fn narrow(&mut self, line: u64, text: &str) -> Result<bool, CallLogError> {
         if self.seen_six_digit {
             return Ok(false);
@@ -100,7 +100,7 @@ impl DateOrder {
     }
 
     /// Parses an unambiguous date.
-    pub(super) fn date(&self, text: &str) -> Result<Date, SkipReason> {
+    pub(super) fn parse_date(&self, text: &str) -> Result<Date, SkipReason> {
         let mut dates = self.dates(text);
         let date = dates.next().ok_or(SkipReason::BadDate)?;
         if dates.all(|other| other == date) { Ok(date) } else { Err(SkipReason::BadDate) }
@@ -188,13 +188,13 @@ mod tests {
     #[test]
     fn six_digit_date_must_be_valid() {
         let order = DateOrder::default();
-        assert_eq!(order.date("990201"), Ok(first_of_february()));
-        assert_eq!(order.date("000229"), Ok(jiff::civil::date(2000, 2, 29)));
+        assert_eq!(order.parse_date("990201"), Ok(first_of_february()));
+        assert_eq!(order.parse_date("000229"), Ok(jiff::civil::date(2000, 2, 29)));
         for bad in ["990229", "991301", "99021", "9902011", "", "99020x", "+90201", "99-2", "-"] {
-            assert_eq!(order.date(bad), Err(SkipReason::BadDate), "{bad}");
+            assert_eq!(order.parse_date(bad), Err(SkipReason::BadDate), "{bad}");
         }
         for bad in ["1899-12-30", "2069-01-01", "1999-02-30", "1999-02-01 7:00:00", "1-Ma-1999"] {
-            assert_eq!(order.date(bad), Err(SkipReason::BadDate), "{bad}");
+            assert_eq!(order.parse_date(bad), Err(SkipReason::BadDate), "{bad}");
         }
     }
 
@@ -217,10 +217,10 @@ mod tests {
             "1 February 1999",
         ] {
             assert_eq!(order.ambiguity(text), None, "{text}");
-            assert_eq!(order.date(text), Ok(first_of_february()), "{text}");
+            assert_eq!(order.parse_date(text), Ok(first_of_february()), "{text}");
         }
         assert_eq!(order.ambiguity("2/2/1999"), None, "the date is the same in either order");
-        assert_eq!(order.date("2/13/1999 12:00:00 AM"), Ok(jiff::civil::date(1999, 2, 13)));
+        assert_eq!(order.parse_date("2/13/1999 12:00:00 AM"), Ok(jiff::civil::date(1999, 2, 13)));
     }
 
     #[test]
@@ -232,7 +232,7 @@ mod tests {
             assert!(order.ambiguity("2/1/1999").is_some());
             assert_eq!(order.narrow(3, tells).ok(), Some(true));
             assert_eq!(order.ambiguity("2/1/1999"), None);
-            let date = order.date("2/1/1999").expect("a date");
+            let date = order.parse_date("2/1/1999").expect("a date");
             assert_eq!((date.day(), date.month()), day_and_month);
             assert_eq!(order.narrow(4, "2/1/1999").ok(), Some(false));
         }
@@ -244,8 +244,8 @@ mod tests {
         assert_eq!(order.narrow(2, "2/1/1999").ok(), Some(true), "the year is at the end");
         assert_eq!(order.narrow(3, "990201").ok(), Some(true));
         assert_eq!(order.ambiguity("2/1/1999"), None);
-        assert_eq!(order.date("2/1/1999"), Err(SkipReason::BadDate));
-        assert_eq!(order.date("2/13/1999"), Ok(jiff::civil::date(1999, 2, 13)));
+        assert_eq!(order.parse_date("2/1/1999"), Err(SkipReason::BadDate));
+        assert_eq!(order.parse_date("2/13/1999"), Ok(jiff::civil::date(1999, 2, 13)));
     }
 
     #[test]

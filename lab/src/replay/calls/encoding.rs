@@ -11,7 +11,7 @@ use encoding_rs_io::DecodeReaderBytesBuilder;
 use super::CallLogError;
 use super::bounded_lines::{BoundedLines, line_end};
 
-/// Number of leading bytes used for detection, enough to include the header.
+/// The number of leading bytes used to detect a file's encoding, enough to include the header.
 const HEAD_BYTES: u64 = 4_096;
 
 /// Magic numbers of file types that are commonly mistaken for text tables.
@@ -31,7 +31,7 @@ const BINARY: &str = "binary data";
 /// one.
 const COMMON_ENCODINGS: [&Encoding; 2] = [WINDOWS_1251, WINDOWS_1252];
 
-/// Returns the lines of a file. `told` is the fallback if no encoding is detected; without it,
+/// Decodes a file into lines of UTF-8. `fallback` is used if no encoding is detected; without it,
 /// bytes pass through unchanged.
 pub(super) fn decode(
     mut input: impl Read,
@@ -93,7 +93,7 @@ mod tests {
     fn non_text_file_types_are_translated() {
         for what in BINARY_SIGNATURES.map(|(_, what)| what).into_iter().chain([BINARY]) {
             for language in [Language::Ukrainian, Language::Russian] {
-                assert_ne!(language.within(|| language::text(what)), what);
+                assert_ne!(language.scope(|| language::text(what)), what);
             }
         }
     }

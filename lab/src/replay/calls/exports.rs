@@ -199,7 +199,7 @@ fn date_order_is_never_guessed() {
     };
     let days = |text: String| -> Vec<_> {
         let log = CallLog::read(text.as_bytes()).expect("a call log");
-        log.calls.iter().map(|call| clock_time(call.left_ivr)[..10].to_owned()).collect()
+        log.calls.iter().map(|call| format_clock_time(call.left_ivr)[..10].to_owned()).collect()
     };
     let first_three = ["1999-02-01", "1999-02-01", "1999-02-13"];
     assert_eq!(days(dated(["2/1/1999", "2/1/1999", "2/13/1999"])), first_three);

@@ -40,23 +40,23 @@ use jiff::civil::Date;
 use language::tr;
 use serde::Serialize;
 
-pub use clock::clock_time;
+pub use clock::format_clock_time;
 
-/// Maximum lines in a log: ten years at the bank's 450,000 a year. This bounds memory use for a
-/// file that is not a call log (5,000,000 × 300 B = 1.5 GB).
+/// The maximum number of lines in a call log: ten years at the reference bank data set's 450,000 a
+/// year. This bounds memory use for a file that is not a call log (5,000,000 × 300 B = 1.5 GB).
 pub const DATA_LINES_MAX: u64 = 5_000_000;
 /// Maximum log size in bytes. The maximum number of 140 B lines takes 1.4 GB in UTF-16; the rest
 /// allows for extra columns.
 pub const BYTES_MAX: u64 = 4 << 30;
 
-/// Start of the bank's working day, in UTC like all times in its log.
+/// The start of a working day in the reference bank data set, in UTC like all its times.
 ///
 /// The bank is open from 7:00 to midnight, and the last calls are answered after midnight. If days
 /// began at midnight, such a call would keep its agent logged in for the whole next day.
 pub const WORKING_DAY_START: Millis = Millis::hours(4);
 
-/// The bank's call types, whose queues get readable names. Other types are used as queue names
-/// directly.
+/// The call types of the reference bank data set, whose queues get readable names. Other types are
+/// used as queue names directly.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum CallType {
     /// `PS`: regular business.
@@ -69,7 +69,7 @@ enum CallType {
     Trading,
     /// `NW`: new and potential customers.
     New,
-    /// `TT`: left a number and was called back.
+    /// `TT`: the caller left a number and was called back.
     Callback,
 }
 
@@ -126,9 +126,9 @@ impl Span {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum CallEnding {
     Answered {
-        /// The agent, if the log records one.
-        server: Option<AgentId>,
-        /// The conversation, if the log records it.
+        /// The agent who answered the call, if the log records one.
+        agent: Option<AgentId>,
+        /// The time span of the conversation, if the log records it.
         service: Option<Span>,
     },
     /// The caller abandoned in the queue.
@@ -190,7 +190,7 @@ impl Call {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum SkipReason {
-    /// `PHANTOM`: the log's marker for a non-call.
+    /// The call's outcome is `PHANTOM`, which the log uses for a record that is not a real call.
     Phantom,
     /// The caller hung up in the IVR without waiting for an agent.
     HangBeforeQueue,
@@ -202,7 +202,7 @@ pub enum SkipReason {
     NotUtf8,
     /// The field count differs from the header's, as in a broken or truncated line.
     WrongColumnCount,
-    /// The line and call id do not form a valid contact id.
+    /// The IVR line (`vru_line`) and call id do not form a valid contact id.
     BadId,
     BadDate,
     /// A time is not in `h:mm:ss` format.
@@ -211,7 +211,7 @@ pub enum SkipReason {
     BadNumber,
     /// The priority is above 9.
     BadPriority,
-    /// The server's name does not yield a valid agent id.
+    /// The agent's name, in the `server` column, does not yield a valid agent id.
     BadServer,
     UnknownType,
     UnknownOutcome,
@@ -250,7 +250,7 @@ impl SkipReason {
     }
 }
 
-/// An error reading a call log. Dirty lines are counted, not treated as errors.
+/// An error reading a call log. Malformed lines are skipped and counted, not treated as errors.
 #[derive(Debug, thiserror::Error)]
 pub enum CallLogError {
     /// Reading the file failed.
@@ -290,7 +290,7 @@ pub enum CallLogError {
     /// The header lacks required columns.
     #[error("{}", tr!("replay-columns-missing", line, names = names.join(", ")))]
     ColumnsMissing {
-        /// The line that names the most columns.
+        /// The number of the line that most resembles a header, naming the most columns.
         line: u64,
         /// The missing columns.
         names: Vec<&'static str>,
@@ -298,7 +298,7 @@ pub enum CallLogError {
     /// The log exceeds [`DATA_LINES_MAX`] or [`queue_log::LINES_MAX`].
     #[error("{}", tr!("replay-too-many-lines", max))]
     TooManyLines {
-        /// The limit.
+        /// The maximum number of lines allowed.
         max: u64,
     },
     /// The log exceeds [`BYTES_MAX`].
@@ -311,9 +311,9 @@ pub enum CallLogError {
         readings = readings.join(&format!(" {} ", tr!("list-or"))[..])
     ))]
     UnknownEncoding {
-        /// The first such line.
+        /// The number of the first line with a name that is not UTF-8.
         line: u64,
-        /// The name in each possible encoding.
+        /// The undecodable name as it would read in each candidate encoding.
         readings: Vec<String>,
     },
     /// None of the times in a queue log can be parsed.
@@ -323,9 +323,9 @@ pub enum CallLogError {
         line
     ))]
     UnknownTime {
-        /// The first such line.
+        /// The number of the first line with an unparsable time.
         line: u64,
-        /// The time as written.
+        /// The unparsable time, as written in the log.
         text: String,
     },
     /// Every date is valid both day first and month first.
@@ -337,13 +337,13 @@ pub enum CallLogError {
         second
     ))]
     AmbiguousDate {
-        /// The first such line.
+        /// The number of the first line with an ambiguous date.
         line: u64,
-        /// The date as written.
+        /// The ambiguous date, as written in the log.
         text: String,
-        /// One interpretation.
+        /// The first of the ambiguous date's two interpretations.
         first: Date,
-        /// The other interpretation.
+        /// The second of the ambiguous date's two interpretations.
         second: Date,
     },
     /// Some dates have the day first and others the month.
@@ -355,11 +355,11 @@ pub enum CallLogError {
         other_line
     ))]
     InconsistentDates {
-        /// The conflicting line.
+        /// The number of the line whose date contradicts the day and month order inferred so far.
         line: u64,
         /// The date on `line`.
         text: String,
-        /// The line that established the order.
+        /// The number of the line that established the day and month order.
         other_line: u64,
         /// The date on `other_line`.
         other: String,
@@ -367,7 +367,7 @@ pub enum CallLogError {
 }
 
 impl CallLogError {
-    /// Returns advice for the user.
+    /// Returns advice on how to fix the error.
     pub fn remedy(&self) -> &'static str {
         match self {
             Self::Io { .. } => tr!("file-check-disk-remedy"),
@@ -413,15 +413,15 @@ pub struct CallLog {
     pub queues: Vec<(QueueId, Label)>,
     /// The time of day (UTC) that separates working days.
     pub day_start: Millis,
-    /// Whether the calls have the bank's priorities.
+    /// Whether the calls have priorities, as in the reference bank data set.
     pub has_priorities: bool,
-    /// Per-visit statistics of an Asterisk queue log. `None` for other logs.
+    /// The queue and agent statistics of an Asterisk queue log. `None` for other logs.
     pub queue_log: Option<queue_log::Summary>,
 }
 
 impl CallLog {
-    /// Reads a whole log, counting dirty lines. Fails if the file is not a call log, is ambiguous,
-    /// or cannot be read completely.
+    /// Reads a whole call log, skipping and counting malformed lines. Fails if the file is not a
+    /// call log, is ambiguous, or cannot be read completely.
     pub fn read(input: impl Read) -> Result<Self, CallLogError> {
         Self::read_encoded(input, None)
     }

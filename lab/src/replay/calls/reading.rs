@@ -70,7 +70,7 @@ fn read_text(mut lines: BoundedLines<impl BufRead>) -> Result<CallLog, CallLogEr
     }
 }
 
-/// The format of the table.
+/// The layout of a tabular call log: its columns, separator and date order.
 struct TableFormat {
     columns: Columns,
     splitter: Splitter,
@@ -78,58 +78,59 @@ struct TableFormat {
 }
 
 impl TableFormat {
-    /// Reads a line. Returns `false` without reading it if its date is ambiguous.
+    /// Parses a call log line into `builder`. Returns `false` without parsing it if its date is
+    /// ambiguous.
     fn read(
         &mut self,
-        number: u64,
+        line_number: u64,
         line: &[u8],
-        found: &mut LogBuilder,
+        builder: &mut LogBuilder,
     ) -> Result<bool, CallLogError> {
         let text = String::from_utf8_lossy(line);
         let is_utf8 = matches!(text, Cow::Borrowed(_));
         let fields = self.splitter.split(&text);
         if fields.iter().all(str::is_empty) {
-            found.skip(number, SkipReason::Blank);
+            builder.skip(line_number, SkipReason::Blank);
             return Ok(true);
         }
         let damage = |reason| if is_utf8 { reason } else { SkipReason::NotUtf8 };
-        let row = match self.columns.row(fields) {
+        let row = match self.columns.parse_row(fields) {
             Ok(row) => row,
             Err(reason) => {
-                found.skip(number, damage(reason));
+                builder.skip(line_number, damage(reason));
                 return Ok(true);
             }
         };
-        self.dates.narrow(number, row.date)?;
+        self.dates.narrow(line_number, row.date)?;
         if self.dates.ambiguity(row.date).is_some() {
             return Ok(false);
         }
         let taken = match row::parse(&row, &self.dates) {
             Ok((_, Some(name))) if !is_utf8 && name.contains(char::REPLACEMENT_CHARACTER) => {
-                found.unreadable_name.get_or_insert_with(|| (number, line.to_owned()));
+                builder.unreadable_name.get_or_insert_with(|| (line_number, line.to_owned()));
                 Err(SkipReason::NotUtf8)
             }
             Ok(_) if !is_utf8 && row.kind.contains(char::REPLACEMENT_CHARACTER) => {
-                found.unreadable_name.get_or_insert_with(|| (number, line.to_owned()));
+                builder.unreadable_name.get_or_insert_with(|| (line_number, line.to_owned()));
                 Err(SkipReason::NotUtf8)
             }
-            Ok((call, name)) => found.add(call, row.kind, name),
+            Ok((call, name)) => builder.add(call, row.kind, name),
             Err(reason) if reason.is_marked_by_log() => Err(reason),
             // The first field was not a row name after all, but a surplus field.
             Err(_) if row.has_row_name => Err(damage(SkipReason::WrongColumnCount)),
             Err(reason) => Err(damage(reason)),
         };
         if let Err(reason) = taken {
-            found.skip(number, reason);
+            builder.skip(line_number, reason);
         }
         Ok(true)
     }
 
     /// Uses a line's date only to infer the date order. Returns whether anything was learnt.
-    fn infer_date_order(&mut self, number: u64, line: &[u8]) -> Result<bool, CallLogError> {
+    fn infer_date_order(&mut self, line_number: u64, line: &[u8]) -> Result<bool, CallLogError> {
         let text = String::from_utf8_lossy(line);
-        match self.columns.row(self.splitter.split(&text)) {
-            Ok(row) => self.dates.narrow(number, row.date),
+        match self.columns.parse_row(self.splitter.split(&text)) {
+            Ok(row) => self.dates.narrow(line_number, row.date),
             Err(_) => Ok(false),
         }
     }
@@ -137,7 +138,7 @@ impl TableFormat {
     /// Returns the error for a line whose date remains ambiguous.
     fn ambiguity_error(&mut self, line: u64, bytes: &[u8]) -> CallLogError {
         let text = String::from_utf8_lossy(bytes);
-        let row = self.columns.row(self.splitter.split(&text));
+        let row = self.columns.parse_row(self.splitter.split(&text));
         let date = row.map_or("", |row| row.date);
         let (first, second) = self.dates.ambiguity(date).unwrap_or_default();
         CallLogError::AmbiguousDate { line, text: date.to_owned(), first, second }
@@ -146,7 +147,7 @@ impl TableFormat {
     /// Returns the possible decodings of a non-UTF-8 name.
     fn possible_names(&mut self, line: &[u8]) -> Vec<String> {
         let names = candidate_decodings(line).filter_map(|(encoding, text)| {
-            let name = self.columns.row(self.splitter.split(&text)).ok()?.server;
+            let name = self.columns.parse_row(self.splitter.split(&text)).ok()?.server;
             // The name will be printed to a terminal.
             let name: String = name.chars().filter(|c| !c.is_control()).collect();
             Some(format!("{name} ({encoding})"))
@@ -155,7 +156,7 @@ impl TableFormat {
     }
 }
 
-/// The results accumulated so far.
+/// Accumulates the calls, agent names and call types of a log as its lines are parsed.
 #[derive(Default)]
 struct LogBuilder {
     log: CallLog,
@@ -165,7 +166,7 @@ struct LogBuilder {
     /// The type of each call in the log.
     call_kinds: Vec<NameKey>,
     /// The agent of each call in the log.
-    servers: Vec<Option<NameKey>>,
+    call_agents: Vec<Option<NameKey>>,
     /// The first call whose name is not UTF-8.
     unreadable_name: Option<(u64, Vec<u8>)>,
 }
@@ -177,7 +178,7 @@ impl LogBuilder {
         }
         let kind = self.kinds.intern(kind, QUEUES_MAX).ok_or(SkipReason::UnknownType)?;
         let agent = |name| self.agents.intern(name, usize::MAX).ok_or(SkipReason::BadServer);
-        self.servers.push(server.map(agent).transpose()?);
+        self.call_agents.push(server.map(agent).transpose()?);
         self.call_kinds.push(kind);
         self.ids.insert(call.id.clone());
         self.log.calls.push(call);
@@ -192,7 +193,7 @@ impl LogBuilder {
 
     /// Resolves the names and returns the log.
     fn finish(self, table: &mut TableFormat) -> Result<CallLog, CallLogError> {
-        let Self { mut log, agents, kinds, call_kinds, servers, unreadable_name, .. } = self;
+        let Self { mut log, agents, kinds, call_kinds, call_agents, unreadable_name, .. } = self;
         // If other names are valid UTF-8, this one is merely damaged.
         if let Some((line, bytes)) = unreadable_name
             && !agents.has_non_ascii()
@@ -201,18 +202,19 @@ impl LogBuilder {
             let readings = table.possible_names(&bytes);
             return Err(CallLogError::UnknownEncoding { line, readings });
         }
-        let queue_ids = kinds.ids("queue", QueueId::new);
+        let queue_ids = kinds.assign_ids("queue", QueueId::new);
         for (call, key) in log.calls.iter_mut().zip(call_kinds) {
             call.queue = queue_ids[key.0].clone();
         }
-        let ids = agents.ids("agent", AgentId::new);
-        for (call, key) in log.calls.iter_mut().zip(servers) {
-            if let CallEnding::Answered { server, .. } = &mut call.ending {
-                *server = key.and_then(|key| ids.get(key.0).cloned());
+        let ids = agents.assign_ids("agent", AgentId::new);
+        for (call, key) in log.calls.iter_mut().zip(call_agents) {
+            if let CallEnding::Answered { agent, .. } = &mut call.ending {
+                *agent = key.and_then(|key| ids.get(key.0).cloned());
             }
         }
         log.agents = ids.into_iter().zip(agents.into_names()).collect();
-        log.queues = queues(&log.calls, queue_ids.into_iter().zip(kinds.into_names()).collect());
+        log.queues =
+            used_queues(&log.calls, queue_ids.into_iter().zip(kinds.into_names()).collect());
         log.day_start = WORKING_DAY_START;
         log.has_priorities = true;
         // The sort is stable, so simultaneous calls stay in line order.
@@ -226,11 +228,12 @@ impl LogBuilder {
     }
 }
 
-/// Returns the queues of all types that occur: the bank's in their order, then the others by id.
-fn queues(calls: &[Call], mut all: BTreeMap<QueueId, Label>) -> Vec<(QueueId, Label)> {
+/// Returns the queues that `calls` use: those of the reference bank data set in their order, then
+/// the rest by id.
+fn used_queues(calls: &[Call], mut labels: BTreeMap<QueueId, Label>) -> Vec<(QueueId, Label)> {
     let used: HashSet<_> = calls.iter().map(|call| &call.queue).collect();
     let named = |kind: CallType| Some((kind.queue().ok()?, Label::new(kind.name()).ok()?));
     let bank: Vec<_> = CallType::ALL.into_iter().filter_map(named).collect();
-    all.retain(|id, _| bank.iter().all(|(known, _)| known != id));
-    bank.into_iter().chain(all).filter(|(id, _)| used.contains(id)).collect()
+    labels.retain(|id, _| bank.iter().all(|(known, _)| known != id));
+    bank.into_iter().chain(labels).filter(|(id, _)| used.contains(id)).collect()
 }

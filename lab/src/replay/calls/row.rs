@@ -26,18 +26,18 @@ use super::columns::Row;
 use super::dates::DateOrder;
 use super::{Call, CallEnding, CallType, SkipReason, Span};
 
-/// The log's marker for an unknown server. In copies of the bank's log it can be surrounded by
-/// remnants of a longer name, as in `NO_SERVERAMA`.
+/// The call log's placeholder for an unknown agent. In copies of the reference bank data set it can
+/// be surrounded by remnants of a longer name, as in `NO_SERVERAMA`.
 const NO_SERVER: &str = "NO_SERVER";
 
-/// Parses a call and returns it with the answering server's name, if any. Its queue and server are
+/// Parses a call and returns it with the answering agent's name, if any. Its queue and agent id are
 /// filled in once all names are known.
 pub(super) fn parse<'a>(
     fields: &Row<'a>,
     dates: &DateOrder,
 ) -> Result<(Call, Option<&'a str>), SkipReason> {
     let outcome = parse_outcome(fields.outcome)?;
-    let date = dates.date(fields.date)?;
+    let date = dates.parse_date(fields.date)?;
     let id = parse_id(fields, date)?;
     check_customer(fields.customer_id)?;
     let priority = u32::try_from(parse_number(fields.priority)?)
@@ -55,7 +55,7 @@ pub(super) fn parse<'a>(
         span(fields.service_start, fields.service_exit, fields.service_seconds, wait_end)?;
 
     let (ending, server) = match outcome {
-        Outcome::Answered => (CallEnding::Answered { server: None, service }, Some(fields.server)),
+        Outcome::Answered => (CallEnding::Answered { agent: None, service }, Some(fields.server)),
         Outcome::Abandoned if queued.is_none() => return Err(SkipReason::HangBeforeQueue),
         Outcome::Abandoned => (CallEnding::Abandoned, None),
     };
@@ -100,7 +100,7 @@ fn whole(text: &str) -> &str {
     text.strip_suffix(".0").unwrap_or(text)
 }
 
-/// Builds the contact id from the line, call id and date. The last two are digits, so distinct
+/// Builds the contact id from the IVR line, call id and date. The last two are digits, so distinct
 /// calls cannot collide.
 fn parse_id(fields: &Row<'_>, date: Date) -> Result<ContactId, SkipReason> {
     let call_id = whole(fields.call_id);
@@ -125,11 +125,11 @@ fn check_customer(text: &str) -> Result<(), SkipReason> {
     parse_number(text).map(|_| ())
 }
 
-/// Parses a span and checks it against its stated length. Returns `None` if all three values are
-/// zero.
+/// Parses a time span and checks it against its stated length in `seconds`. Returns `None` if
+/// `start`, `exit` and `seconds` are all zero.
 fn parse_span(
     midnight: LogTime,
-    before: LogTime,
+    reference: LogTime,
     start: &str,
     exit: &str,
     seconds: &str,
@@ -139,7 +139,7 @@ fn parse_span(
     if (start, exit, seconds) == (0, 0, 0) {
         return Ok(None);
     }
-    let start = nearest(midnight, start, before);
+    let start = nearest(midnight, start, reference);
     let span = Span { start, end: nearest(midnight, exit, start) };
     let stated = seconds.checked_mul(1_000).map(Millis);
     if span.end < span.start || stated != Some(span.length()) {

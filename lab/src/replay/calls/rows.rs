@@ -29,8 +29,9 @@ impl<R: BufRead> Rows<R> {
         Self { lines, ahead: VecDeque::new() }
     }
 
-    /// Skips the rest of the header's last name. Nothing is skipped if the opening quote was stray,
-    /// as shown by a following line with several fields.
+    /// Skips the remaining lines of the header's last column name, if it is quoted and spans lines.
+    /// Nothing is skipped if the opening quote was stray, as shown by a following line with several
+    /// fields.
     pub(super) fn skip_header_name(&mut self, splitter: &mut Splitter) -> Result<(), CallLogError> {
         while let Some((number, line)) = self.read()? {
             let text = line.as_ref().map(|line| String::from_utf8_lossy(line));
@@ -74,7 +75,7 @@ impl<R: BufRead> Rows<R> {
         splitter: &mut Splitter,
     ) -> Result<Vec<u8>, CallLogError> {
         let is_row = |line: &[u8], splitter: &mut Splitter| {
-            columns.row(splitter.split(&String::from_utf8_lossy(line))).is_ok()
+            columns.parse_row(splitter.split(&String::from_utf8_lossy(line))).is_ok()
         };
         let is_whole = is_row(&line, splitter);
         let mut row = line.clone();

@@ -1,17 +1,17 @@
-use test_support::{CALL_LOG, any_call_log};
+use test_support::{CALL_LOG, load_call_log};
 
 use super::*;
 
 const HEADER: &str = "vru+line\tcall_id\tcustomer_id\tpriority\ttype\tdate\tvru_entry\tvru_exit\t\
                       vru_time\tq_start\tq_exit\tq_time\toutcome\tser_start\tser_exit\tser_time\t\
                       server";
-/// Queued for 13 s, served for 60 s.
+/// A log line for a call that was queued for 13 s and served for 60 s.
 const QUEUED: &str = "AA0101\t1\t24442634\t2\tPS\t990202\t13:44:47\t13:44:53\t6\t13:44:53\t\
                       13:45:06\t13\tAGENT\t13:45:05\t13:46:05\t60\tYIFAT";
-/// Answered at once, served for 166 s.
+/// A log line for a call that was answered at once and served for 166 s.
 const ANSWERED_AT_ONCE: &str = "AA0101\t2\t0\t0\tNW\t990201\t7:02:47\t7:02:56\t9\t0:00:00\t0:00:00\t0\t\
                        AGENT\t7:02:55\t7:05:41\t166\tDORIT";
-/// Abandoned after 5 s in the queue.
+/// A log line for a call that was abandoned after 5 s in the queue.
 const ABANDONED: &str = "AA0101\t3\t0\t1\tIN\t990201\t8:09:16\t8:09:22\t6\t8:09:22\t8:09:27\t5\tHANG\t\
                     0:00:00\t0:00:00\t0\tNO_SERVER";
 
@@ -48,9 +48,7 @@ fn queued_call_arrives_at_queue_entry() {
     assert_eq!(call.wait_end(), LogTime(917_963_106_000));
     assert_eq!(call.patience(), None);
     assert_eq!(call.handle_time(), Some(Millis::seconds(60)));
-    let CallEnding::Answered { server: Some(server), .. } = &call.ending else {
-        panic!("{call:?}")
-    };
+    let CallEnding::Answered { agent: Some(server), .. } = &call.ending else { panic!("{call:?}") };
     assert_eq!(server.as_str(), "yifat");
 }
 
@@ -149,7 +147,7 @@ fn harmless_anomalies_are_accepted() {
     read_with_field(QUEUED, "customer_id", "6.02701E+11")
         .expect("a customer ID mangled by a spreadsheet is accepted");
     let call = read_with_field(QUEUED, "server", "NO_SERVER").expect("a call");
-    assert!(matches!(call.ending, CallEnding::Answered { server: None, service: Some(_) }));
+    assert!(matches!(call.ending, CallEnding::Answered { agent: None, service: Some(_) }));
     let call = read_with_field(QUEUED, "vru_entry", "13:45:40").expect("a call");
     assert_eq!(call, read(&[QUEUED]).calls[0], "a clock was set back");
     let untimed = QUEUED.replace("13:45:05\t13:46:05\t60", "0:00:00\t0:00:00\t0");
@@ -230,7 +228,7 @@ fn every_line_is_parsed_or_counted() {
     let answered = log.calls.iter().filter(|call| call.handle_time().is_some()).count();
     assert_eq!(answered, 154);
 
-    let log = CallLog::read(any_call_log().as_slice()).expect("a call log");
+    let log = CallLog::read(load_call_log().as_slice()).expect("a call log");
     let skipped: u64 = log.skipped.values().sum();
     assert_eq!(log.calls.len() as u64 + skipped, log.data_lines);
 }

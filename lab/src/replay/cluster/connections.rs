@@ -53,7 +53,8 @@ impl CommandOutcome {
 pub(super) struct BatchOutcomes {
     /// The outcomes in command order.
     pub(super) outcomes: Vec<CommandOutcome>,
-    /// Whether every command was sent only once, in which case its events are at its index.
+    /// Whether no command was retried, in which case each command's events are at the log index in
+    /// its outcome.
     pub(super) first_try: bool,
 }
 
@@ -67,13 +68,13 @@ pub(super) struct Connections {
     operator: PrincipalId,
     pub(super) desktops: PrincipalId,
     /// Index of the leader's endpoint.
-    at: usize,
+    leader_index: usize,
     watch: Option<Watch>,
-    /// Position of the last entry whose events were received.
+    /// The watch's resume token: the position of the last log entry whose events were received.
     token: api::Token,
     /// The log time as last set.
     pub(super) now: LogTime,
-    /// The last entry that may have set or moved a deadline.
+    /// The index of the last log entry that may have set or moved a deadline.
     pub(super) last_changed_index: u64,
     /// A log index and the next deadline as of that index.
     pub(super) due: Option<(u64, Option<LogTime>)>,
@@ -84,7 +85,7 @@ impl Connections {
     pub(super) async fn new(
         testbed: &Testbed,
         desktops: PrincipalId,
-        edges: &[PrincipalId],
+        ingresses: &[PrincipalId],
     ) -> Result<Self, Failure> {
         let operator = testbed.operator_name().clone();
         let mut streams = BTreeMap::new();
@@ -92,7 +93,7 @@ impl Connections {
             operator.clone(),
             PrincipalStream { client: testbed.operator()?, stream: None },
         );
-        for principal in edges.iter().chain([&desktops]) {
+        for principal in ingresses.iter().chain([&desktops]) {
             let party = PrincipalStream { client: testbed.client(principal)?, stream: None };
             streams.insert(principal.clone(), party);
         }
@@ -100,7 +101,7 @@ impl Connections {
             streams,
             operator,
             desktops,
-            at: 0,
+            leader_index: 0,
             watch: None,
             token: api::Token::default(),
             now: LogTime(0),
@@ -108,7 +109,7 @@ impl Connections {
             due: None,
         };
         let at = connections.client(&connections.operator)?.leader().await;
-        connections.at = at.map_err(|error| cluster_failure(&error))?;
+        connections.leader_index = at.map_err(|error| cluster_failure(&error))?;
         let answer = Client::cluster_at(connections.channel(&connections.operator)?).await;
         let freshness =
             answer.map_err(|error| cluster_failure(&error))?.freshness.unwrap_or_default();
@@ -134,7 +135,7 @@ impl Connections {
         self.operator_submission(ClusterCommand::AdvanceTo { to })
     }
 
-    /// Skips all events up to `index`.
+    /// Makes the watch skip all events up to log index `index`.
     pub(super) fn skip_to(&mut self, index: u64) {
         self.token.index = self.token.index.max(index);
     }
@@ -148,7 +149,7 @@ impl Connections {
 
     /// Returns a principal's channel to the leader.
     pub(super) fn channel(&self, principal: &PrincipalId) -> Result<Channel, Failure> {
-        let channel = self.client(principal)?.node(self.at);
+        let channel = self.client(principal)?.node(self.leader_index);
         channel.ok_or_else(|| cluster_failure(&ClientError::NoEndpoint))
     }
 
@@ -208,7 +209,7 @@ impl Connections {
         if let Some(party) = self.streams.get(&self.operator)
             && let Ok(at) = party.client.leader().await
         {
-            self.at = at;
+            self.leader_index = at;
         }
     }
 
@@ -216,7 +217,7 @@ impl Connections {
         &mut self,
         submissions: &[Submission],
     ) -> Result<Vec<CommandOutcome>, ClientError> {
-        let at = self.at;
+        let at = self.leader_index;
         // Send in order of each principal's first command, although order is guaranteed only within
         // a stream.
         let mut by_principal: Vec<(&PrincipalId, Vec<usize>)> = Vec::new();
@@ -264,17 +265,17 @@ impl Connections {
         fates.into_iter().map(|outcome| outcome.ok_or_else(timeout_error)).collect()
     }
 
-    /// Waits for the events up to `index`.
+    /// Waits for the events up to log index `index`.
     ///
-    /// Set `something_did` if that entry is known to have events. Otherwise an idle watch is
+    /// Set `has_events` if that entry is known to have events. Otherwise an idle watch is
     /// indistinguishable from a slow one, so a marker that the watch must deliver is written to the
     /// log.
     pub(super) async fn wait_for_events(
         &mut self,
         index: u64,
-        something_did: bool,
+        has_events: bool,
     ) -> Result<Vec<Event>, Failure> {
-        let up_to = if something_did { index } else { self.write_marker().await? };
+        let up_to = if has_events { index } else { self.write_marker().await? };
         let until = Instant::now() + STALL_TIMEOUT;
         let mut events = Vec::new();
         while self.token.index < up_to {
@@ -306,7 +307,7 @@ impl Connections {
             Some(watch) => watch,
             closed => {
                 let party = self.streams.get(&self.operator);
-                let channel = party.and_then(|party| party.client.node(self.at));
+                let channel = party.and_then(|party| party.client.node(self.leader_index));
                 let channel = channel.ok_or_else(|| elsewhere(ClientError::NoEndpoint))?;
                 let opened = Watch::open(channel, Some(self.token), &[]);
                 let opened = timeout(RESPONSE_TIMEOUT, opened).await.map_err(late)?;
@@ -354,9 +355,9 @@ fn is_final(error: &ClientError) -> bool {
 
 /// Extracts the definite outcome from a response. An error means that the command should be
 /// retried.
-fn definite_outcome(answer: api::Answer) -> Result<CommandOutcome, ClientError> {
+fn definite_outcome(response: api::Answer) -> Result<CommandOutcome, ClientError> {
     let unknown = |last: String| ClientError::Unknown { last };
-    match answer.answer {
+    match response.answer {
         Some(Answer::Committed(done)) => {
             let reply = reply_from_stored(done.reply.unwrap_or_default());
             let reply = reply.map_err(|why| ClientError::Failed {

@@ -27,17 +27,17 @@ use admin_tui::{ErrorCode, Failure};
 use connections::Connections;
 use language::tr;
 
-use super::calls::clock_time;
+use super::calls::format_clock_time;
 use super::centre::{DESKTOPS, ingress};
 use super::play::{Pacer, play};
 use super::world::World;
 use super::{ReplayResults, Script, rejection_failure};
-use crate::decimal::decimal;
+use crate::decimal::localise_decimal;
 use crate::local::LocalPlan;
 use crate::replay::ReplayArgs;
 use crate::testbed::{Progress, Testbed, TestbedPlan, cluster_failure, run_on_testbed};
 
-/// Maximum number of nodes at bootstrap.
+/// The maximum number of nodes that a local cluster can be bootstrapped with.
 const NODES_MAX: usize = 5;
 
 /// Replays calls through a cluster.
@@ -106,13 +106,13 @@ async fn replay_on_cluster(
     let all = script.calls.len();
     let mut day = String::new();
     let report_progress = |now: LogTime, calls: u64| {
-        let at = clock_time(now);
+        let at = format_clock_time(now);
         let (today, _) = at.split_once(' ').unwrap_or((&at, ""));
         if today != day {
             progress.say(&tr!("replay-progress-day", day = today, calls, all));
             day = today.to_owned();
         }
-        progress.show(|| {
+        progress.write_transient(|| {
             let seconds = started.elapsed().as_secs();
             tr!("replay-progress-live", at, calls, all, seconds)
         });
@@ -120,7 +120,7 @@ async fn replay_on_cluster(
     let pace = Pacer::new(args.speed, script.start);
     let playback =
         play(&mut connections, &mut world, pace, args.explain.as_ref(), report_progress).await?;
-    let seconds = decimal(format!("{:.1}", started.elapsed().as_secs_f64()));
+    let seconds = localise_decimal(format!("{:.1}", started.elapsed().as_secs_f64()));
     progress.say(&tr!("replay-progress-done", all, seconds));
 
     let comparison = testbed.operator()?.compare_states().await;

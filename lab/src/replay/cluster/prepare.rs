@@ -15,10 +15,11 @@ use super::connections::{CommandOutcome, Connections};
 use crate::replay::{Script, refused, rejection_failure};
 use crate::testbed::{Testbed, cluster_failure};
 
-/// Commands in flight during setup.
+/// The maximum number of commands in flight while the replay configures the centre.
 const SETUP_CONCURRENCY: usize = 256;
 
-/// Checks a cluster, and returns each site's node and the cluster's feature level.
+/// Checks that a cluster is suitable for a replay, and returns each site's node and the cluster's
+/// feature level.
 pub(super) async fn check(
     script: &Script<'_>,
     testbed: &Testbed,
@@ -40,7 +41,7 @@ pub(super) async fn check(
     }
 }
 
-/// Returns why a cluster is unsuitable, if it is.
+/// Returns why a cluster is unsuitable for a replay that starts at `start_ms`, if it is.
 fn unsuitable_reason(cluster: &api::ClusterStatus, now_ms: u64, start_ms: u64) -> Option<String> {
     if !cluster.replay {
         return Some(tr!("replay-cluster-real-clock").into());

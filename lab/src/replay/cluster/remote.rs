@@ -21,7 +21,8 @@ use crate::testbed::cluster_failure;
 impl ReplayTarget for Connections {
     type Error = Failure;
 
-    /// Usually returns a cached value, since every command also queries the deadline.
+    /// Returns the centre's next deadline. The value is usually cached, since every command also
+    /// queries it.
     async fn next_deadline(&mut self) -> Result<Option<LogTime>, Failure> {
         if let Some((index, due)) = self.due
             && index > self.last_changed_index

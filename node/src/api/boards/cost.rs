@@ -29,7 +29,7 @@ fn enqueue(contact: String, queue: QueueId) -> Command {
 }
 
 /// Creates a centre with ready agents in the first queue and waiting contacts in the others.
-fn centre() -> Centre {
+fn benchmark_centre() -> Centre {
     let mut centre = Centre::new();
     let (label, site) = (|text: &str| Label::new(text).unwrap(), SiteId::new("kyiv").unwrap());
     let queue = |n: usize| QueueId::new(&format!("queue-{n}")).unwrap();
@@ -81,11 +81,11 @@ fn centre() -> Centre {
     centre
 }
 
-/// Times each phase of a response. Run with `--ignored --nocapture`.
+/// Times each phase of building a dashboard response. Run with `--ignored --nocapture`.
 #[test]
 #[ignore = "a measurement"]
 fn the_cost_of_an_answer() {
-    let (centre, scope) = (centre(), Scope::default());
+    let (centre, scope) = (benchmark_centre(), Scope::default());
     let agents = |order: api::AgentOrder| {
         Some(Rows::Agents(AgentWindow { order: order.into(), ..AgentWindow::default() }))
     };

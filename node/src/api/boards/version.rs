@@ -27,7 +27,7 @@ pub(super) struct DashboardVersion {
 enum StateVersion {
     /// The index of the last applied entry.
     Full(u64),
-    /// Only the data that `patient` clients receive immediately.
+    /// Only the urgent data, which even throttled clients receive immediately.
     Urgent(UrgentData),
 }
 
@@ -64,7 +64,7 @@ impl DashboardVersion {
         }
     }
 
-    /// Waits until the data differs from this version.
+    /// Waits until the node's dashboard data differs from this version.
     pub(super) async fn until_changed<RT: AsyncRuntime>(&self, node: &Node<RT>) {
         let is_patient = matches!(self.state, StateVersion::Urgent(_));
         loop {

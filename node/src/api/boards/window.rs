@@ -32,7 +32,7 @@ pub(super) enum RowWindow {
         descending: bool,
         range: RowRange,
     },
-    /// A queue's waiting contacts that match `words` and whose ids contain `text`.
+    /// A queue's waiting contacts that match a text filter and an id substring.
     Contacts {
         queue: QueueId,
         text_filter: TextFilter,
@@ -137,7 +137,7 @@ impl RowWindow {
         &'a self,
         board: &'a Board,
         scope: &Scope,
-        why: &Exclusions,
+        exclusions: &Exclusions,
     ) -> Page<'a> {
         match self {
             Self::Nothing => Page::default(),
@@ -158,7 +158,7 @@ impl RowWindow {
             Self::Contacts { queue, text_filter, text, order, descending, range } => {
                 let has_text = |c: &&Contact| fold(c.id.as_str()).contains(text);
                 let matches_filter = |c: &&Contact| {
-                    text_filter.is_empty() || matches_text(board, c, why, text_filter)
+                    text_filter.is_empty() || matches_text(board, c, exclusions, text_filter)
                 };
                 let all = || waiting_contacts(board, queue);
                 let wanted = all().filter(has_text).filter(matches_filter);
@@ -197,14 +197,14 @@ fn waiting_contacts<'a>(board: &'a Board, queue: &'a QueueId) -> impl Iterator<I
     })
 }
 
-/// Returns whether the displayed fields of a waiting contact match `words`.
+/// Returns whether the displayed fields of a waiting contact match `text_filter`.
 fn matches_text(
     board: &Board,
     contact: &Contact,
-    why: &Exclusions,
+    exclusions: &Exclusions,
     text_filter: &TextFilter,
 ) -> bool {
-    let excluded = why.of(board, contact).unwrap_or_default();
+    let excluded = exclusions.of(board, contact).unwrap_or_default();
     let rules = || excluded.keys();
     let is_nobody = !excluded.is_empty()
         && rules().all(|rule| matches!(rule, Rule::Offline | Rule::QueueNotServed));
@@ -222,9 +222,9 @@ fn parse_order<O: TryFrom<i32>>(order: i32) -> Result<O, Status> {
     })
 }
 
-/// Returns the 1-based rank of each of `places` among `all`.
-fn ranks<P: Ord + Copy>(all: impl Iterator<Item = P>, places: &[P]) -> Vec<u64> {
-    let mut sorted = places.to_vec();
+/// Returns the 1-based rank of each of `keys` among `all`.
+fn ranks<P: Ord + Copy>(all: impl Iterator<Item = P>, keys: &[P]) -> Vec<u64> {
+    let mut sorted = keys.to_vec();
     sorted.sort_unstable();
     // For each position, count the elements of `all` between it and its predecessor.
     let mut between = vec![0; sorted.len() + 1];
@@ -237,7 +237,7 @@ fn ranks<P: Ord + Copy>(all: impl Iterator<Item = P>, places: &[P]) -> Vec<u64> 
         before + 1
     };
     let numbers: Vec<u64> = between[..sorted.len()].iter().map(number).collect();
-    places.iter().map(|place| numbers[sorted.partition_point(|other| other < place)]).collect()
+    keys.iter().map(|place| numbers[sorted.partition_point(|other| other < place)]).collect()
 }
 
 /// A row's sort key, precomputed because deriving an agent's activity inspects each of the agent's
@@ -251,7 +251,7 @@ enum SortKey<'a> {
     Activity(AgentActivity, LogTime),
     Time(LogTime),
     Channel(Channel),
-    /// Sorts in descending order.
+    /// A numeric key that sorts in descending order.
     Descending(Reverse<u32>),
 }
 

@@ -22,9 +22,11 @@ use crate::node::Node;
 use crate::rpc::Caller;
 use crate::submit::describe_auth_origin;
 
-/// Screens poll the contact that they show, so a repeat within the same minute is not a new entry.
+/// The window within which repeated reads of the same contact produce one audit entry, in ms.
+/// Needed because clients poll the contact that they display.
 const POLLING_WINDOW_MS: u64 = 60_000;
-/// How long the first search waits for its key to commit. Clients try another node after 2 s.
+/// How long the first audited search waits for the key that hashes search terms to be committed.
+/// Clients try another node after 2 s.
 const KEY_COMMIT_TIMEOUT: Duration = Duration::from_secs(1);
 const KEY_POLL_INTERVAL: Duration = Duration::from_millis(10);
 
@@ -32,28 +34,30 @@ const KEY_POLL_INTERVAL: Duration = Duration::from_millis(10);
 pub(super) struct CustomerDataRead {
     kind: AccessKind,
     contact: Option<String>,
-    /// Criteria that do not identify a customer, by name.
+    /// The search criteria that do not identify a customer, as name and value pairs.
     criteria: Vec<(&'static str, String)>,
-    /// Search terms in clear text, by name.
+    /// The search terms in clear text, as name and value pairs. They are hashed before being
+    /// audited.
     terms: Vec<(&'static str, String)>,
     count: usize,
-    /// Whether clients repeat this read to keep a screen current.
+    /// Whether clients repeat this read periodically to refresh their display.
     is_polled: bool,
 }
 
-/// Whether the client has marked the request as an export.
+/// Returns whether the client has marked the request as an export.
 pub(super) fn is_export<T>(request: &Request<T>) -> bool {
     request.metadata().contains_key(proto::EXPORT)
 }
 
-/// The criteria that are set.
-fn set_criteria<const N: usize>(
-    all: [(&'static str, Option<String>); N],
+/// Returns the name and value of each search criterion that has a value, dropping the rest.
+fn present_criteria<const N: usize>(
+    criteria: [(&'static str, Option<String>); N],
 ) -> Vec<(&'static str, String)> {
-    all.into_iter().filter_map(|(name, value)| Some((name, value?))).collect()
+    criteria.into_iter().filter_map(|(name, value)| Some((name, value?))).collect()
 }
 
-/// A protobuf enum value in lower case, without its type's prefix: `OUTCOME_TIMED_OUT` is `timed-out`.
+/// Converts the name of a protobuf enum value to a lower-case label without its type's prefix:
+/// `OUTCOME_TIMED_OUT` becomes `timed-out`.
 fn enum_label(name: &str, prefix: &str) -> String {
     name.trim_start_matches(prefix).to_ascii_lowercase().replace('_', "-")
 }
@@ -64,8 +68,9 @@ impl CustomerDataRead {
         Self { kind, contact: None, criteria, terms, count, is_polled: false }
     }
 
-    /// The criteria and the hashed search terms, each as `name=value`.
-    fn filter(&self, key: u128) -> Vec<Label> {
+    /// Returns the search criteria and the hashed search terms for the audit entry, each as
+    /// `name=value`.
+    fn audit_labels(&self, key: u128) -> Vec<Label> {
         let criteria = self.criteria.iter().map(|(name, value)| format!("{name}={value}"));
         let terms =
             self.terms.iter().map(|(name, term)| format!("{name}={:032x}", hashed(key, term)));
@@ -73,7 +78,8 @@ impl CustomerDataRead {
         criteria.chain(terms).filter_map(|item| Label::new(&item).ok()).collect()
     }
 
-    /// Records the read durably. Below feature level 5 it does nothing and returns `false`.
+    /// Records this read durably for the audit log. Below feature level 5, does nothing and returns
+    /// `false`.
     async fn record<RT: AsyncRuntime>(
         self,
         node: &Node<RT>,
@@ -96,7 +102,7 @@ impl CustomerDataRead {
         let (traces, now_ms) = (node.read_audit().clone(), node.wall_ms());
         let key = known_key.unwrap_or_else(|| traces.proposed_key(|| RT::thread_rng().random()));
         let proposed = (known_key.is_none() && !self.terms.is_empty()).then_some(key);
-        let filter = self.filter(key);
+        let filter = self.audit_labels(key);
         let repeat = self.is_polled.then(|| {
             let minute = now_ms / POLLING_WINDOW_MS;
             format!("{minute} {:?} {:?} {filter:?}", self.kind, self.contact)
@@ -129,7 +135,8 @@ impl CustomerDataRead {
     }
 }
 
-/// Waits briefly until the cluster has a key. An erasure follows its own search at once, and would propose a conflicting key.
+/// Waits briefly until the cluster has a key for hashing customer ids. Otherwise an erasure that
+/// immediately follows its own search would propose a conflicting key.
 async fn wait_for_key<RT: AsyncRuntime>(node: &Node<RT>) {
     let deadline = RT::Instant::now() + KEY_COMMIT_TIMEOUT;
     let has_key = || node.state().view().centre().erasures().key().is_some();
@@ -138,7 +145,7 @@ async fn wait_for_key<RT: AsyncRuntime>(node: &Node<RT>) {
     }
 }
 
-/// Audits `GetContact`.
+/// Records a `GetContact` call in the audit log.
 pub(super) async fn audit_record<RT: AsyncRuntime>(
     node: &Node<RT>,
     caller: &Caller,
@@ -162,7 +169,7 @@ pub(super) async fn audit_record<RT: AsyncRuntime>(
     }
 }
 
-/// Audits one page of `ListRecords`.
+/// Records one page of `ListRecords` results in the audit log.
 pub(super) async fn audit_search<RT: AsyncRuntime>(
     node: &Node<RT>,
     caller: &Caller,
@@ -187,7 +194,7 @@ pub(super) async fn audit_search<RT: AsyncRuntime>(
     let access = CustomerDataRead {
         contact: contact.clone(),
         criteria: criteria_of(&request),
-        terms: set_criteria([
+        terms: present_criteria([
             ("customer", request.customer.as_deref().map(|name| primary_name(node, name))),
             ("text", request.text.as_deref().map(language::fold)),
             ("disposition", free_text),
@@ -200,13 +207,14 @@ pub(super) async fn audit_search<RT: AsyncRuntime>(
     }
 }
 
-/// The one spelling of a customer that is hashed, so that all searches for that customer have the same hash.
+/// Normalises a customer id before it is hashed, so that all searches for that customer produce the
+/// same hash.
 fn primary_name<RT: AsyncRuntime>(node: &Node<RT>, customer: &str) -> String {
     let board = node.state().view().centre().board();
-    language::numbers::primary_name(&board, customer)
+    language::numbers::normalise_customer_id(&board, customer)
 }
 
-/// Whether a disposition is a code. Anything else is free text, which may identify a customer.
+/// Returns whether a disposition is a code rather than free text, which might identify a customer.
 fn is_disposition_code(disposition: &str) -> bool {
     ChoiceId::new(disposition).is_ok()
 }
@@ -220,7 +228,7 @@ fn criteria_of(request: &api::ListRecordsRequest) -> Vec<(&'static str, String)>
     outcomes.dedup();
     let channel = enum_label(request.channel().as_str_name(), "CHANNEL_");
     let counted_as = enum_label(request.counted_as().as_str_name(), "COUNTED_AS_");
-    set_criteria([
+    present_criteria([
         ("from_ms", number(Some(request.from_ms).filter(|from_ms| *from_ms > 0))),
         ("to_ms", number(request.to_ms)),
         ("arrived_before_ms", number(request.arrived_before_ms)),
@@ -251,14 +259,14 @@ pub(super) async fn audit_live_list<RT: AsyncRuntime>(
     }
     let kind = if is_export { AccessKind::Export } else { AccessKind::Search };
     let access = CustomerDataRead {
-        criteria: set_criteria([
+        criteria: present_criteria([
             ("live", Some("true".to_owned())),
             ("queue", queue),
             ("site", site),
             ("state", stage),
             ("skip", (skip > 0).then(|| skip.to_string())),
         ]),
-        terms: set_criteria([(
+        terms: present_criteria([(
             "text",
             Some(language::fold(&text)).filter(|text| !text.is_empty()),
         )]),

@@ -20,8 +20,8 @@ use tonic::Status;
 
 use super::text_filter::TextFilter;
 use super::{
-    ReadsService, Viewer, check_filter_targets, malformed, not_found_status, one_of, page,
-    page_rows, parse, parse_search_text,
+    ReadsService, Viewer, check_filter_targets, check_one_of, malformed, not_found_status, page,
+    page_rows, parse_optional_id, parse_search_text,
 };
 use crate::api::permissions::{READER_ROLES, scope_of};
 
@@ -40,7 +40,7 @@ pub(in crate::api) struct AgentFilter {
 }
 
 impl AgentFilter {
-    /// Builds the filter for a dashboard window.
+    /// Builds the agent filter for the rows requested by a dashboard.
     pub(in crate::api) fn of(window: AgentWindow) -> Result<Self, Status> {
         let AgentWindow {
             queue,
@@ -54,11 +54,11 @@ impl AgentFilter {
         } = window;
         let text_filter = TextFilter::parse(text_filter)?;
         let text = if text_filter.is_empty() { parse_search_text(&text)? } else { String::new() };
-        one_of(presence.as_deref(), "presence", &PRESENCE_NAMES)?;
-        one_of(activity.as_deref(), "state", &AgentActivity::ALL.map(AgentActivity::word))?;
+        check_one_of(presence.as_deref(), "presence", &PRESENCE_NAMES)?;
+        check_one_of(activity.as_deref(), "state", &AgentActivity::ALL.map(AgentActivity::word))?;
         Ok(Self {
-            queue: parse(queue, QueueId::new)?,
-            site: parse(site, SiteId::new)?,
+            queue: parse_optional_id(queue, QueueId::new)?,
+            site: parse_optional_id(site, SiteId::new)?,
             presence,
             activity,
             skill: None,
@@ -78,13 +78,13 @@ impl AgentFilter {
             && presence.as_ref().is_none_or(|word| agent.presence.word() == word)
             && skill.as_ref().is_none_or(has_skill)
             && (!reassigned_only || agent.moved.is_some())
-            && (text.is_in(agent.id().as_str()) || text.is_in(&name()))
+            && (text.occurs_in(agent.id().as_str()) || text.occurs_in(&name()))
             && activity.as_ref().is_none_or(|word| board.activity(agent).0.word() == word)
             && (text_filter.is_empty() || matches_text_filter(board, agent, text_filter))
     }
 }
 
-/// Returns whether the displayed fields of an agent match `words`.
+/// Returns whether the displayed fields of an agent match `text_filter`.
 fn matches_text_filter(board: &Board, agent: &Agent, text_filter: &TextFilter) -> bool {
     let activity = board.activity(agent).0;
     let why = match &agent.presence {
@@ -95,16 +95,17 @@ fn matches_text_filter(board: &Board, agent: &Agent, text_filter: &TextFilter) -
     let graded = |served: &Assignment| format!("{} {}", served.queue, served.grade.get());
     let queues: Vec<_> = agent.queues().iter().map(graded).collect();
     let queues = queues.iter().map(String::as_str);
-    let reason_text = why.into_iter().chain(&agent.pending).map(|why| reason(why).1);
+    let reason_text =
+        why.into_iter().chain(&agent.pending).map(|why| not_ready_kind_and_text(why).1);
     let texts: Vec<_> = ids.into_iter().chain(queues).chain(reason_text).collect();
     let long = board.long_from(agent).filter(|from| *from <= board.now()).map(|_| "long");
-    let kinds = [Some(activity.word()), why.map(|why| reason(why).0), long];
+    let kinds = [Some(activity.word()), why.map(|why| not_ready_kind_and_text(why).0), long];
     text_filter.matches_row(&texts, &kinds.into_iter().flatten().collect::<Vec<_>>())
 }
 
 /// Returns the kind of a not-ready reason and the text given by the agent or supervisor.
-fn reason(why: &NotReadyReason) -> (&'static str, &str) {
-    match why {
+fn not_ready_kind_and_text(reason: &NotReadyReason) -> (&'static str, &str) {
+    match reason {
         NotReadyReason::LoggedIn => ("logged-in", ""),
         NotReadyReason::Rona => ("rona", ""),
         NotReadyReason::PhoneOff => ("phone-off", ""),
@@ -120,18 +121,19 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         caller: &PrincipalId,
         request: api::ListAgentsRequest,
     ) -> Result<api::ListAgentsResponse, Status> {
-        one_of(request.presence.as_deref(), "presence", &PRESENCE_NAMES)?;
+        check_one_of(request.presence.as_deref(), "presence", &PRESENCE_NAMES)?;
         let filter = AgentFilter {
-            queue: parse(request.queue, QueueId::new)?,
-            site: parse(request.site, SiteId::new)?,
+            queue: parse_optional_id(request.queue, QueueId::new)?,
+            site: parse_optional_id(request.site, SiteId::new)?,
             presence: request.presence,
             activity: None,
-            skill: parse(request.skill, SkillId::new)?,
+            skill: parse_optional_id(request.skill, SkillId::new)?,
             text: SearchTerm::new(&parse_search_text(&request.text)?),
             text_filter: TextFilter::default(),
             reassigned_only: false,
         };
-        let after = parse(Some(request.after).filter(|after| !after.is_empty()), AgentId::new)?;
+        let after =
+            parse_optional_id(Some(request.after).filter(|after| !after.is_empty()), AgentId::new)?;
         let size = page_rows(request.page_size)?;
         let scan = self.scan(
             Viewer::Statistics(caller),

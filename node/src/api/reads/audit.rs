@@ -8,9 +8,9 @@ use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use tonic::Status;
 
-use super::pagination::{PageRequest, page, refused};
-use super::{ReadsService, Viewer, page_rows, parse};
-use crate::storage::records::{By, Expiry, LoggedRecord};
+use super::pagination::{PageRequest, read_page, refused};
+use super::{ReadsService, Viewer, page_rows, parse_optional_id};
+use crate::storage::records::{Expiry, LoggedRecord, SearchKey};
 
 fn entry(logged: &LoggedRecord, principal: Option<&PrincipalId>) -> Option<api::AuditEntry> {
     let Record::Audit(audit_record) = &logged.record else { return None };
@@ -25,9 +25,9 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         &self,
         request: api::ListAuditRequest,
     ) -> Result<api::ListAuditResponse, Status> {
-        let principal = parse(request.principal, PrincipalId::new)?;
+        let principal = parse_optional_id(request.principal, PrincipalId::new)?;
         let wanted = PageRequest {
-            by: By::Audit,
+            by: SearchKey::Audit,
             from: LogTime(request.from_ms),
             to: LogTime(request.to_ms.unwrap_or(u64::MAX)),
             limit: page_rows(request.page_size)?,
@@ -49,7 +49,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                 let recent = state.recent_records();
                 let incomplete = is_partial || records.may_be_incomplete(&(wanted.from..wanted.to));
                 let pick = |logged: &LoggedRecord| entry(logged, principal.as_ref());
-                let page = page(&records, &recent, wanted, pick);
+                let page = read_page(&records, &recent, wanted, pick);
                 page.map(|(entries, next)| api::ListAuditResponse {
                     freshness: None,
                     entries,
@@ -102,10 +102,10 @@ mod tests {
         let (mut listed, mut after) = (Vec::new(), None);
         for _ in 0..100 {
             let principal = principal.map(|who| PrincipalId::new(who).unwrap());
-            let (by, from, to) = (By::Audit, LogTime(0), LogTime(u64::MAX));
+            let (by, from, to) = (SearchKey::Audit, LogTime(0), LogTime(u64::MAX));
             let wanted = PageRequest { by, from, to, limit, after, newest_first: false };
             let pick = |logged: &LoggedRecord| entry(logged, principal.as_ref());
-            let (entries, next) = page(&records, &recent, wanted, pick).unwrap();
+            let (entries, next) = read_page(&records, &recent, wanted, pick).unwrap();
             assert!(entries.len() <= limit);
             listed.extend(entries.iter().map(|entry| entry.index));
             match next {

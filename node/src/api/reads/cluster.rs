@@ -95,9 +95,9 @@ pub(in crate::api) fn basic_status(centre: &Centre) -> BasicClusterStatus {
 pub(in crate::api) fn with_sites(
     board: &Board,
     scope: &Scope,
-    in_state: BasicClusterStatus,
+    basic: BasicClusterStatus,
 ) -> api::ClusterStatus {
-    let BasicClusterStatus { cluster, to_hash } = in_state;
+    let BasicClusterStatus { cluster, to_hash } = basic;
     let state_hash = format!("{:032x}", to_hash.state_hash());
     let sites = board.site_rows_within(scope).into_iter().map(site_status).collect();
     let mut cluster = api::ClusterStatus { state_hash, sites, ..cluster };
@@ -127,7 +127,7 @@ pub(in crate::api) fn add_local_data<RT: AsyncRuntime>(
     node: &Node<RT>,
     freshness: &api::Freshness,
 ) {
-    cluster.id = format!("{:032x}", node.directory().own().cluster);
+    cluster.id = format!("{:032x}", node.directory().own_identity().cluster);
     for alarm in &mut cluster.alarms {
         // Show an alarm whose shelving has expired as not shelved.
         alarm.shelved_until_ms.take_if(|until| *until <= freshness.now_ms);
@@ -200,7 +200,7 @@ pub(in crate::api) fn add_local_data<RT: AsyncRuntime>(
     let mut reported = node.peer_probes().peer_links();
     reported.insert(node.number(), (node.peer_probes().links(), Duration::ZERO));
     (cluster.lines, cluster.lines_shortened) =
-        inter_site_links(&node.directory().own().site, &sites, &reported);
+        inter_site_links(&node.directory().own_identity().site, &sites, &reported);
     cluster.nodes = statuses.into_values().collect();
     if is_current(freshness) {
         // With many sites, this field would dominate the response.

@@ -14,7 +14,7 @@ use acd::time::LogTime;
 use openraft_rt::AsyncRuntime;
 
 use super::ReadsService;
-use crate::island::earliest_record;
+use crate::island::earliest_record_time;
 use crate::peers::{MergeStatus, UNREACHABLE_TIMEOUT};
 
 /// The last known merge status of a node.
@@ -22,11 +22,12 @@ use crate::peers::{MergeStatus, UNREACHABLE_TIMEOUT};
 struct NodeMerge {
     status: MergeStatus,
     is_reachable: bool,
-    /// Whether this replica has applied everything that the node had applied, including its merges.
+    /// Whether this replica has applied everything that the reporting node had applied, including
+    /// its island merges.
     is_applied_here: bool,
 }
 
-/// What the replicated state says about islands of a site.
+/// Whether a site may hold an unmerged island, according to the replicated state.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum IslandRisk {
     /// Island mode is off, or the site is drained.
@@ -54,15 +55,17 @@ impl IslandRisk {
     }
 }
 
-/// The time from which a site may hold unmerged records. `nodes` has None for each node that has never answered.
+/// Returns the time from which a site may hold unmerged records. `nodes` has `None` for each node
+/// that has never responded.
 fn unmerged_since(risk: IslandRisk, nodes: &[Option<NodeMerge>]) -> Option<LogTime> {
     // The leader may not have declared the site lost yet.
     let is_unreachable = nodes.iter().all(|node| node.is_some_and(|node| !node.is_reachable));
     let since = nodes.iter().filter_map(|node| {
         let status = node.map(|node| node.status).unwrap_or_default();
         let is_reachable = node.is_some_and(|node| node.is_reachable);
-        let is_confirmed =
-            is_reachable && status.until.is_some() && node.is_some_and(|node| node.is_applied_here);
+        let is_confirmed = is_reachable
+            && status.merged_until.is_some()
+            && node.is_some_and(|node| node.is_applied_here);
         let may_hold_records = match risk {
             IslandRisk::Disabled => status.has_island,
             IslandRisk::Enabled => status.has_island || is_unreachable,
@@ -70,12 +73,13 @@ fn unmerged_since(risk: IslandRisk, nodes: &[Option<NodeMerge>]) -> Option<LogTi
             IslandRisk::Returned => status.has_island || !is_confirmed,
             IslandRisk::WrittenOff => status.has_island && is_reachable,
         };
-        may_hold_records.then(|| status.until.unwrap_or(LogTime(0)))
+        may_hold_records.then(|| status.merged_until.unwrap_or(LogTime(0)))
     });
     since.min()
 }
 
-/// The earliest time to which a disconnected ingress may still backdate the end of one of its contacts. Scans the live contacts.
+/// Returns the earliest time to which a disconnected ingress may still backdate the end of one of
+/// its contacts. Scans the live contacts.
 fn unreported_since(centre: &Centre) -> Option<LogTime> {
     if centre.version() < level::EVENT_AGE || centre.is_replay() {
         return None;
@@ -89,23 +93,25 @@ fn unreported_since(centre: &Centre) -> Option<LogTime> {
 }
 
 impl<RT: AsyncRuntime> ReadsService<RT> {
-    /// Whether a disconnected ingress may still report hang-ups from before `end`.
+    /// Returns whether a disconnected ingress may still report hang-ups from before `end`.
     pub(super) fn awaits_hang_ups_before(&self, end: LogTime) -> bool {
         unreported_since(self.node.state().view().centre()).is_some_and(|since| since < end)
     }
 
-    /// The time from which this node may lack records because of a partition. None: it lacks none.
+    /// Returns the time from which this node may lack records because of a partition, or `None` if
+    /// its records are complete.
     ///
-    /// Call this before reading the records, so that a merge in between cannot make a partial result look complete.
+    /// Call this before reading the records, so that a merge in between cannot make a partial
+    /// result look complete.
     pub(in crate::api) fn incomplete_since(&self) -> Option<LogTime> {
         let (node, info) = (&self.node, self.node.freshness());
         let own =
             self.islands.as_ref().map(|all| all.merge_status(node.state(), info.confirmed_at));
-        let own = own.unwrap_or(MergeStatus { until: info.confirmed_at, has_island: false });
+        let own = own.unwrap_or(MergeStatus { merged_until: info.confirmed_at, has_island: false });
         let view = node.state().view();
         let (centre, applied) = (view.centre(), view.applied().map_or(0, |id| id.index));
         if let Some(own) = centre.island() {
-            return Some(earliest_record(&own.island));
+            return Some(earliest_record_time(&own.island));
         }
         let merge_of = |member: u64| {
             if member == node.number() {
@@ -128,7 +134,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         islands.chain(frozen).min()
     }
 
-    /// Whether a partition may hide records from before `end`.
+    /// Returns whether this node may lack records from before `end` because of a partition.
     pub(in crate::api) fn is_incomplete_before(&self, end: LogTime) -> bool {
         self.incomplete_since().is_some_and(|since| since < end)
     }
@@ -142,7 +148,7 @@ mod tests {
     const AT: Option<LogTime> = Some(LogTime(5_000));
 
     fn node(has_island: bool, is_reachable: bool) -> Option<NodeMerge> {
-        let status = MergeStatus { until: AT, has_island };
+        let status = MergeStatus { merged_until: AT, has_island };
         Some(NodeMerge { status, is_reachable, is_applied_here: true })
     }
 

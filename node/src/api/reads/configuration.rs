@@ -40,14 +40,14 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
     }
 }
 
-/// Encodes the objects of a configuration. Uses whole-object form if the client requests it and the
-/// feature level supports it.
+/// Encodes the objects of a configuration. Each is sent as one complete object if
+/// `complete_objects` is set and the feature level supports that form.
 pub fn objects_to_wire(
     configuration: Configuration,
-    whole: bool,
+    complete_objects: bool,
 ) -> Box<dyn Iterator<Item = api::ConfiguredObject> + Send> {
     let rule_set = configuration.version();
-    if !whole || rule_set < Put::SINCE {
+    if !complete_objects || rule_set < Put::SINCE {
         return Box::new(configuration.objects().map(to_wire));
     }
     Box::new(configuration.wholes().map(move |(object, Revision(revision))| {
@@ -82,7 +82,8 @@ pub(super) fn agent_codes(centre: &Centre) -> api::GetRulesResponse {
     api::GetRulesResponse { version: centre.version(), choices, ..Default::default() }
 }
 
-/// Returns the configuration that is not part of the individual objects.
+/// Encodes the centre-wide configuration that does not belong to any individual object, as the
+/// response to `GetRules`.
 pub fn rules_to_wire(centre: &Centre) -> api::GetRulesResponse {
     let queues = centre.tables().queues();
     let callbacks = queues.filter(|queue| queue.callbacks != CallbackRules::default());

@@ -23,15 +23,15 @@ use proto::stored::v1 as stored;
 use tonic::Status;
 
 use super::{
-    PAGE_ROWS_MAX, ReadsService, Viewer, check_filter_targets, malformed, not_found_status, one_of,
-    page, page_rows, parse, parse_search_text,
+    PAGE_ROWS_MAX, ReadsService, Viewer, check_filter_targets, check_one_of, malformed,
+    not_found_status, page, page_rows, parse_optional_id, parse_search_text,
 };
 use crate::api::catch_up::ensure_erasures_applied;
 use crate::api::contact_history::{CHUNK_EVENTS_MAX, HistoryReader, append_late_wrap_up};
 use crate::api::missing_records::{not_found, unreadable_error};
-use crate::api::visibility::{VisibleScope, has_live};
+use crate::api::visibility::{VisibleScope, is_live_contact_in_scope};
 use crate::storage::StorageError;
-use crate::storage::records::{By, ErasedCustomers, LoggedRecord, RecordStore};
+use crate::storage::records::{ErasedCustomers, LoggedRecord, RecordStore, SearchKey};
 
 const STAGES: [&str; 8] =
     ["scheduled", "queued", "stranded", "offered", "accepted", "connected", "held", "wrap-up"];
@@ -61,10 +61,10 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         caller: &PrincipalId,
         request: api::ListContactsRequest,
     ) -> Result<api::ListContactsResponse, Status> {
-        one_of(request.stage.as_deref(), "stage", &STAGES)?;
+        check_one_of(request.stage.as_deref(), "stage", &STAGES)?;
         let filter = LiveContactFilter {
-            queue: parse(request.queue, QueueId::new)?,
-            site: parse(request.site, SiteId::new)?,
+            queue: parse_optional_id(request.queue, QueueId::new)?,
+            site: parse_optional_id(request.site, SiteId::new)?,
             stage: request.stage,
             text: parse_search_text(&request.text)?,
         };
@@ -103,7 +103,9 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             request.linearizable,
             |centre, scope| {
                 let closed = centre.closed_contact(&id).map(closed_contact_to_stored);
-                let live = centre.contact(&id).filter(|contact| has_live(scope, centre, contact));
+                let live = centre
+                    .contact(&id)
+                    .filter(|contact| is_live_contact_in_scope(scope, centre, contact));
                 let slot = live.and_then(|_| centre.contact_slot(&id));
                 Ok((slot, closed, id, ErasedCustomers::by(centre)))
             },
@@ -190,11 +192,11 @@ fn whole(
     board: &Board,
     contact: &Contact,
     histories: &HistoryReader<'_>,
-    room: &mut usize,
+    budget: &mut usize,
 ) -> Result<api::ContactStatus, StorageError> {
     let Contact { id, arrived, way: history, .. } = contact;
     let history =
-        histories.whole((id, *arrived), history.chunk_summary(), history.entries(), room)?;
+        histories.whole((id, *arrived), history.chunk_summary(), history.entries(), budget)?;
     Ok(api::ContactStatus {
         ahead: board.ahead(contact),
         attributes: Bytes::copy_from_slice(contact.attributes.as_bytes()),
@@ -236,7 +238,7 @@ pub(in crate::api) fn status(board: &Board, contact: &Contact) -> api::ContactSt
 #[derive(Default)]
 pub(in crate::api) struct ContactRecords {
     records: VecDeque<ContactRecord>,
-    /// Amendments with the times at which they were recorded.
+    /// The contact's amendments, with the times at which they were recorded.
     amendments: VecDeque<(LogTime, stored::Amendment)>,
     /// Whether the latest record is withheld because its customer was erased or it is out of scope.
     is_hidden: bool,
@@ -312,23 +314,23 @@ impl ContactRecords {
     }
 }
 
-/// Returns the latest records of a contact from disk and from `recent`. `is_seen` decides whether
-/// the caller may see a record.
+/// Returns the latest records of a contact from disk and from `recent`. `is_visible` decides
+/// whether the caller may see a record.
 pub(in crate::api) fn latest_records(
     store: &RecordStore,
     recent: &[LoggedRecord],
     id: &ContactId,
-    forgotten: &ErasedCustomers,
-    is_seen: impl Fn(&ContactRecord) -> bool,
+    erased: &ErasedCustomers,
+    is_visible: impl Fn(&ContactRecord) -> bool,
 ) -> Result<ContactRecords, StorageError> {
     // Check for gaps first: records fetched from a peer during the search may be missed.
     let lacked_to = store.incomplete_until();
     let mut found = ContactRecords::default();
     let mut add = |logged: &LoggedRecord| {
-        found.add(logged, |record| forgotten.must_erase(logged.index, record) || !is_seen(record));
+        found.add(logged, |record| erased.must_erase(logged.index, record) || !is_visible(record));
     };
     let mut on_disk = None;
-    store.find_each(By::Contact(id.clone()), |logged| {
+    store.find_each(SearchKey::Contact(id.clone()), |logged| {
         add(&logged);
         on_disk = Some((logged.index, logged.ordinal));
     })?;

@@ -11,14 +11,14 @@ use acd::record::Record;
 use acd::time::LogTime;
 
 use crate::storage::StorageError;
-use crate::storage::records::{By, LoggedRecord, RecordQuery, RecordStore};
+use crate::storage::records::{LoggedRecord, RecordQuery, RecordStore, SearchKey};
 
 /// Number of a customer's contacts read per page. Most customers have only a few.
 const CONTACTS_PER_PAGE: usize = 10;
 
 pub(super) struct CustomerLookup<'a> {
     records: &'a RecordStore,
-    /// Recent contacts, keyed by each name of their customer.
+    /// Recent contact records, keyed by each of their customer's ids.
     recent: BTreeMap<String, Vec<&'a LoggedRecord>>,
 }
 
@@ -36,26 +36,26 @@ impl<'a> CustomerLookup<'a> {
         Self { records, recent: by_name }
     }
 
-    /// Returns whether `is_true` holds for any contact of this customer recorded during `time`.
+    /// Returns whether `predicate` holds for any contact of `customer_id` recorded during `time`.
     ///
     /// Records up to the cursor `after` may be skipped, and some contacts may be visited twice.
     ///
     /// # Errors
     ///
-    /// Returns any error from [`RecordStore::find`] or `is_true`.
+    /// Returns any error from [`RecordStore::find`] or `predicate`.
     pub fn any(
         &self,
-        name: &str,
+        customer_id: &str,
         time: Range<LogTime>,
         after: Option<String>,
-        mut is_true: impl FnMut(&LoggedRecord) -> Result<bool, StorageError>,
+        mut predicate: impl FnMut(&LoggedRecord) -> Result<bool, StorageError>,
     ) -> Result<bool, StorageError> {
-        let (by, limit) = (By::Customer(name.to_owned()), CONTACTS_PER_PAGE);
+        let (by, limit) = (SearchKey::Customer(customer_id.to_owned()), CONTACTS_PER_PAGE);
         let mut query = RecordQuery { by, from: time.start, to: time.end, limit, after };
         loop {
             let page = self.records.find(&query)?;
             for logged in &page.records {
-                if is_true(logged)? {
+                if predicate(logged)? {
                     return Ok(true);
                 }
             }
@@ -64,8 +64,8 @@ impl<'a> CustomerLookup<'a> {
                 break;
             }
         }
-        for logged in self.recent.get(name).into_iter().flatten() {
-            if time.contains(&logged.timestamp) && is_true(logged)? {
+        for logged in self.recent.get(customer_id).into_iter().flatten() {
+            if time.contains(&logged.timestamp) && predicate(logged)? {
                 return Ok(true);
             }
         }

@@ -11,7 +11,7 @@ use tonic::Status;
 
 use super::{ReadsService, Viewer};
 
-/// Maximum number of customers per response: at most 1 MB with 20 recordings each.
+/// Maximum number of erased customers per response: at most 1 MB with 20 recordings each.
 const PAGE_ROWS: usize = 1_000;
 /// Maximum number of recordings per response, unless a single customer has more.
 const RECORDINGS_PER_RESPONSE_MAX: usize = 10_000;

@@ -22,13 +22,13 @@ pub(in crate::api) fn time_zone(centre: &Centre) -> String {
     days.map_or_else(String::new, |days| days.rules.as_str().to_owned())
 }
 
-/// Returns the freshness of a view. `known` must be read before the view is taken.
+/// Encodes the freshness of a state view. `freshness` must be read before `view` is taken.
 pub(in crate::api) fn to_wire<RT: AsyncRuntime>(
     node: &Node<RT>,
     freshness: Freshness,
     view: &StateView<'_>,
 ) -> api::Freshness {
-    let own = node.directory().own();
+    let own = node.directory().own_identity();
     let part = match freshness.role {
         Role::Leader => api::Part::Leader,
         Role::Follower => api::Part::Follower,

@@ -13,10 +13,10 @@ const SITES_MAX: usize = 16;
 
 /// Returns the links between sites and whether the list was shortened.
 ///
-/// A shortened list omits healthy links that do not involve `own`, this node's site. `reported`
-/// holds each node's links and the age of its report.
+/// A shortened list omits healthy links that do not involve `own_site`. `reported` holds each
+/// node's links and the age of its report.
 pub(super) fn inter_site_links(
-    own: &str,
+    own_site: &str,
     sites: &BTreeMap<NodeId, &str>,
     reported: &BTreeMap<NodeId, (NodeLinks, Duration)>,
 ) -> (Vec<api::LineStatus>, bool) {
@@ -36,7 +36,10 @@ pub(super) fn inter_site_links(
         |from: &str, to: &str| matches!(between.get(&(from, to)), Some((LinkState::Down, _)));
     let is_reported = |from: &str, to: &str| {
         // Report both directions, so that clients can distinguish one-way from two-way failures.
-        !is_shortened || [from, to].contains(&own) || is_broken(from, to) || is_broken(to, from)
+        !is_shortened
+            || [from, to].contains(&own_site)
+            || is_broken(from, to)
+            || is_broken(to, from)
     };
     let links = between.iter().filter(|((from, to), _)| is_reported(from, to));
     let status =

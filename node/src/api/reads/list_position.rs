@@ -19,9 +19,9 @@ use acd::time::LogTime;
 use super::search::RecordFilter;
 use crate::api::contact_history::HistoryReader;
 use crate::storage::StorageError;
-use crate::storage::records::{By, LoggedRecord, RecordStore};
+use crate::storage::records::{LoggedRecord, RecordStore, SearchKey};
 
-/// Decides which record represents each contact in a list.
+/// Decides at which of its records each contact appears in a list of closed contacts.
 pub(super) struct ListPositions<'a> {
     records: &'a RecordStore,
     recent: &'a [Arc<LoggedRecord>],
@@ -29,10 +29,11 @@ pub(super) struct ListPositions<'a> {
     filter: &'a RecordFilter,
     /// Whether the list is a drill-down for a report figure.
     is_drill_down: bool,
-    /// Whether the index returns the history chunks that count towards the figure.
+    /// Whether the index being searched also returns the history chunks that count towards the
+    /// report figure.
     finds_chunks: bool,
-    /// Caches the event offset of the first history chunk that counts, by contact and arrival time.
-    /// `None` if no chunk counts.
+    /// For each contact and arrival time, the cached event offset of the first history chunk that
+    /// counts towards the report figure, or `None` if there is no such chunk.
     first_offsets: BTreeMap<(ContactId, LogTime), Option<u32>>,
 }
 
@@ -44,11 +45,11 @@ impl<'a> ListPositions<'a> {
         histories: &'a HistoryReader<'a>,
         filter: &'a RecordFilter,
         is_drill_down: bool,
-        by: &By,
+        by: &SearchKey,
     ) -> Self {
         let is_of_whole_contacts = match by {
-            By::Customer(_) | By::Customers(_) => true,
-            By::Marked(mark, _) => mark.is_outcome(),
+            SearchKey::Customer(_) | SearchKey::Customers(_) => true,
+            SearchKey::Marked(mark, _) => mark.is_outcome(),
             _ => false,
         };
         let finds_chunks = is_drill_down && !is_of_whole_contacts;
@@ -113,8 +114,8 @@ impl<'a> ListPositions<'a> {
             && self.filter.figure.as_ref().is_some_and(|number| number.counts_passage(chunk))
     }
 
-    /// Returns the event offset of the contact's first history chunk that counts, or `None` if none
-    /// does.
+    /// Returns the event offset of the contact's first history chunk that counts towards the report
+    /// figure, or `None` if none does.
     fn first_chunk_offset(
         &mut self,
         contact: &ContactId,
@@ -169,10 +170,12 @@ mod tests {
     use crate::api::reads::search::SearchPlan;
     use crate::api::reads::testing::store_of;
     use crate::storage::records::tests::contact;
-    use crate::storage::records::tests::history_chunks::{chunk_summary, declined, history_chunk};
+    use crate::storage::records::tests::history_chunks::{
+        chunk_summary, declined_history, history_chunk,
+    };
 
     /// Pages through the contacts that Anna declined in the given period.
-    fn listed(
+    fn list_declined_contacts(
         records: &RecordStore,
         recent: &[Arc<LoggedRecord>],
         (from, to): (LogTime, LogTime),
@@ -216,7 +219,7 @@ mod tests {
             let chunks = chunk_summary(chunks).filter(|_| chunks > 0);
             Record::Contact(Box::new(ContactRecord { passages: chunks, way: history, ..of(n) }))
         };
-        let (now, then) = (|| declined(Millis::seconds(1)), || declined(later));
+        let (now, then) = (|| declined_history(Millis::seconds(1)), || declined_history(later));
         let all = [
             // Contact 1 counts in both history chunks and in its own record.
             (Millis::ZERO, history_chunk(&of(1), 0, now())),
@@ -240,7 +243,12 @@ mod tests {
             let recent: Vec<_> = recent.map(Arc::new).collect();
             for limit in 1..=4 {
                 let listed = |from: LogTime, newest_first| {
-                    listed(&store, &recent, (from, from.plus(quarter)), (limit, newest_first))
+                    list_declined_contacts(
+                        &store,
+                        &recent,
+                        (from, from.plus(quarter)),
+                        (limit, newest_first),
+                    )
                 };
                 let at_first = ["call-1", "call-3", "call-4"];
                 assert_eq!(listed(start, false), at_first, "{on_disk} on the disk, {limit}");

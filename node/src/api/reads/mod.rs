@@ -44,7 +44,7 @@ mod webhooks;
 
 pub use configuration::{objects_to_wire, rules_to_wire};
 pub(super) use impact::remaining_quorum;
-pub(super) use outcome::first_answer;
+pub(super) use outcome::original_response;
 pub(super) use preview::REQUEST_BYTES_MAX;
 pub use preview::preview_to_wire;
 pub(super) use read_audit::audit_customer_read;
@@ -78,7 +78,7 @@ use crate::storage::records::RecordStore;
 /// Maximum number of concurrent scans of all agents or contacts. Each takes a few milliseconds of
 /// CPU time.
 const CONCURRENT_SCANS_MAX: usize = 4;
-/// Maximum time that a read waits for a permit.
+/// Maximum time that a read waits for a concurrency permit.
 const PERMIT_TIMEOUT: Duration = Duration::from_secs(10);
 /// The default number of rows on a page.
 const PAGE_ROWS: u32 = 100;
@@ -90,7 +90,7 @@ const PAGE_ROWS_MAX: u32 = 1_000;
 pub enum Viewer<'a> {
     /// A caller, who may be scoped to part of the centre.
     Caller(&'a PrincipalId),
-    /// Like `Caller`, but for statistics only.
+    /// A caller who reads only statistics, and who may be scoped to part of the centre.
     Statistics(&'a PrincipalId),
     /// No scope applies: the access table denies scoped callers, the data is the caller's own, or
     /// the result stays inside this node.
@@ -162,16 +162,16 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         Ok(())
     }
 
-    /// Runs `take` on the current state and returns the result with its freshness. Blocks the apply
-    /// loop while it runs.
+    /// Runs `extract` on the current state and returns the result with its freshness. Blocks the
+    /// apply loop while it runs.
     fn read_current_state<T>(
         &self,
         viewer: Viewer<'_>,
-        take: impl FnOnce(&Centre, &Scope) -> Result<T, Status>,
+        extract: impl FnOnce(&Centre, &Scope) -> Result<T, Status>,
     ) -> Result<(api::Freshness, T), Status> {
         let freshness = self.node.freshness();
         let view = self.node.state().view();
-        let taken = take(view.centre(), &viewer.scope(view.centre())?)?;
+        let taken = extract(view.centre(), &viewer.scope(view.centre())?)?;
         Ok((freshness::to_wire(&self.node, freshness, &view), taken))
     }
 
@@ -192,14 +192,14 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         turn.map_err(|_| busy())?.map_err(|_| busy())
     }
 
-    /// Forks the tables, extracts further data with `take`, and runs `answer` on a blocking thread.
-    /// Both closures receive the viewer's scope.
+    /// Takes a copy of the state's tables, reads further data with `extract`, and then runs
+    /// `build_response` on a blocking thread. Both closures receive the viewer's scope.
     pub async fn scan<T, A>(
         &self,
         viewer: Viewer<'_>,
         linearizable: bool,
-        take: impl FnOnce(&Centre, &Scope) -> Result<T, Status> + Send,
-        answer: impl FnOnce(&Board, &Scope, T) -> A + Send + 'static,
+        extract: impl FnOnce(&Centre, &Scope) -> Result<T, Status> + Send,
+        build_response: impl FnOnce(&Board, &Scope, T) -> A + Send + 'static,
     ) -> Result<(api::Freshness, A), Status>
     where
         T: Send + 'static,
@@ -211,16 +211,17 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         let turn = Self::acquire_permit(&self.scan_permits).await?;
         let (freshness, (taken, scope, board)) = self
             .read_current_state(viewer, |centre, scope| {
-                Ok((take(centre, scope)?, scope.clone(), centre.board()))
+                Ok((extract(centre, scope)?, scope.clone(), centre.board()))
             })?;
         let board = board.at(LogTime(freshness.now_ms));
-        let answer = RT::spawn_blocking(move || {
-            let answer = answer(&board, &scope, taken);
+        let build_response = RT::spawn_blocking(move || {
+            let build_response = build_response(&board, &scope, taken);
             drop(turn);
-            answer
+            build_response
         });
-        let answer = answer.await.map_err(|error| Status::internal(error.to_string()))?;
-        Ok((freshness, answer))
+        let build_response =
+            build_response.await.map_err(|error| Status::internal(error.to_string()))?;
+        Ok((freshness, build_response))
     }
 }
 
@@ -422,7 +423,7 @@ fn check_filter_targets(
 }
 
 /// Parses an optional id.
-fn parse<T>(
+fn parse_optional_id<T>(
     id: Option<String>,
     new: impl FnOnce(&str) -> Result<T, Rejection>,
 ) -> Result<Option<T>, Status> {
@@ -448,12 +449,12 @@ pub(super) fn parse_search_text(text: &str) -> Result<String, Status> {
     Ok(language::fold(text))
 }
 
-/// Checks that `word`, if present, is one of `words`.
-fn one_of(word: Option<&str>, what: &str, message: &[&'static str]) -> Result<(), Status> {
-    match word {
-        Some(word) if !message.contains(&word) => {
-            let message = message.join(", ");
-            Err(Status::invalid_argument(format!("{what} must be one of: {message}")))
+/// Checks that `value`, if present, is one of `allowed`. `field` names the value in the error.
+fn check_one_of(value: Option<&str>, field: &str, allowed: &[&'static str]) -> Result<(), Status> {
+    match value {
+        Some(value) if !allowed.contains(&value) => {
+            let allowed = allowed.join(", ");
+            Err(Status::invalid_argument(format!("{field} must be one of: {allowed}")))
         }
         _ => Ok(()),
     }

@@ -21,21 +21,21 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         let id = RequestId(u128::from_be_bytes(id));
         let taken = self.read_state(Viewer::Unscoped, request.linearizable, |centre, _| {
             // Knowing the random request id proves that the caller made the request.
-            Ok(first_answer(centre, id))
+            Ok(original_response(centre, id))
         });
         let (freshness, answer) = taken.await?;
         Ok(api::GetOutcomeResponse { freshness: Some(freshness), answer })
     }
 }
 
-/// Returns the original answer to a request, if this node still has it.
-pub(in crate::api) fn first_answer(centre: &Centre, id: RequestId) -> Option<api::Answer> {
+/// Returns the original response to an administrative request, if this node still has it.
+pub(in crate::api) fn original_response(centre: &Centre, id: RequestId) -> Option<api::Answer> {
     centre.first_answer(id).map(|first| answer_to_wire(&first.answer))
 }
 
-/// Encodes an answer without a log index.
-pub(super) fn answer_to_wire(answer: &Result<Reply, Rejection>) -> api::Answer {
-    submit::answer_to_wire(match answer {
+/// Encodes a command's result as a response without a log index.
+pub(super) fn answer_to_wire(result: &Result<Reply, Rejection>) -> api::Answer {
+    submit::answer_to_wire(match result {
         Ok(reply) => Answer::Committed { index: 0, reply: reply.clone() },
         Err(why) => Answer::refused(0, why),
     })

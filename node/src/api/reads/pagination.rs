@@ -8,14 +8,16 @@ use tonic::Status;
 
 use crate::api::missing_records::unreadable_error;
 use crate::storage::StorageError;
-use crate::storage::records::{By, LoggedRecord, RecordQuery, RecordStore, cursor_at, cursor_of};
+use crate::storage::records::{
+    LoggedRecord, RecordQuery, RecordStore, SearchKey, cursor_at, cursor_of,
+};
 
 /// Maximum number of disk pages scanned per response, since few records may match.
 const PAGES_MAX: usize = 10;
 
-/// The records to scan.
+/// Specifies which records to scan for one page of results.
 pub(in crate::api) struct PageRequest {
-    pub by: By,
+    pub by: SearchKey,
     pub from: LogTime,
     pub to: LogTime,
     pub limit: usize,
@@ -30,44 +32,44 @@ pub(in crate::api) type Page<T> = (Vec<T>, Option<String>);
 ///
 /// `recent` holds the latest records of all kinds, at least those since the last segment, and must
 /// be fetched before the disk is read.
-pub(in crate::api) fn page<T>(
+pub(in crate::api) fn read_page<T>(
     records: &RecordStore,
     recent: &[Arc<LoggedRecord>],
-    mut wanted: PageRequest,
+    mut request: PageRequest,
     mut pick: impl FnMut(&LoggedRecord) -> Option<T>,
 ) -> Result<Page<T>, StorageError> {
-    if wanted.newest_first {
-        return page_in_reverse(records, recent, wanted, pick);
+    if request.newest_first {
+        return page_in_reverse(records, recent, request, pick);
     }
     let mut picked = Vec::new();
     let mut is_disk_read = false;
     for _ in 0..PAGES_MAX {
         let found = records.find(&RecordQuery {
-            by: wanted.by.clone(),
-            from: wanted.from,
-            to: wanted.to,
-            limit: wanted.limit - picked.len(),
-            after: wanted.after.clone(),
+            by: request.by.clone(),
+            from: request.from,
+            to: request.to,
+            limit: request.limit - picked.len(),
+            after: request.after.clone(),
         })?;
         picked.extend(found.records.iter().filter_map(&mut pick));
-        wanted.after = found.records.last().map(cursor_of).or(wanted.after);
+        request.after = found.records.last().map(cursor_of).or(request.after);
         is_disk_read = found.next.is_none();
-        if is_disk_read || picked.len() >= wanted.limit {
+        if is_disk_read || picked.len() >= request.limit {
             break;
         }
     }
     if !is_disk_read {
-        return Ok((picked, wanted.after));
+        return Ok((picked, request.after));
     }
     // Cursors are in log order, so on-disk records come first.
     let up_to = |after: &String| recent.partition_point(|logged| cursor_of(logged) <= *after);
-    let cursor_position = wanted.after.as_ref().map_or(0, up_to);
-    let (time, mut last) = (wanted.from..wanted.to, None);
+    let cursor_position = request.after.as_ref().map_or(0, up_to);
+    let (time, mut last) = (request.from..request.to, None);
     for logged in recent[cursor_position..].iter().filter(|logged| time.contains(&logged.timestamp))
     {
         let Some(one) = pick(logged) else { continue };
-        if picked.len() >= wanted.limit {
-            return Ok((picked, last.map(cursor_of).or(wanted.after)));
+        if picked.len() >= request.limit {
+            return Ok((picked, last.map(cursor_of).or(request.after)));
         }
         picked.push(one);
         last = Some(&**logged);
@@ -80,23 +82,23 @@ pub(in crate::api) fn page<T>(
 fn page_in_reverse<T>(
     records: &RecordStore,
     recent: &[Arc<LoggedRecord>],
-    mut wanted: PageRequest,
+    mut request: PageRequest,
     mut pick: impl FnMut(&LoggedRecord) -> Option<T>,
 ) -> Result<Page<T>, StorageError> {
-    let time = wanted.from..wanted.to;
+    let time = request.from..request.to;
     // Cursors are in log order.
     let before = |end: &String| recent.partition_point(|logged| cursor_of(logged) < *end);
-    let left = wanted.after.as_ref().map_or(recent.len(), before);
+    let left = request.after.as_ref().map_or(recent.len(), before);
     let is_in_time = |logged: &&Arc<LoggedRecord>| time.contains(&logged.timestamp);
     let mut recent = recent[..left].iter().rev().filter(is_in_time).peekable();
     let mut picked = Vec::new();
     for _ in 0..PAGES_MAX {
         let found = records.find_newest_first(&RecordQuery {
-            by: wanted.by.clone(),
-            from: wanted.from,
-            to: wanted.to,
-            limit: wanted.limit - picked.len(),
-            after: wanted.after.clone(),
+            by: request.by.clone(),
+            from: request.from,
+            to: request.to,
+            limit: request.limit - picked.len(),
+            after: request.after.clone(),
         })?;
         let is_disk_read = found.next.is_none();
         let mut all = Vec::new();
@@ -114,8 +116,8 @@ fn page_in_reverse<T>(
         }
         let mut last = None;
         for logged in &all {
-            if picked.len() >= wanted.limit {
-                return Ok((picked, last.map(cursor_of).or(wanted.after)));
+            if picked.len() >= request.limit {
+                return Ok((picked, last.map(cursor_of).or(request.after)));
             }
             picked.extend(pick(logged));
             last = Some(&**logged);
@@ -123,26 +125,26 @@ fn page_in_reverse<T>(
         if is_disk_read {
             return Ok((picked, None));
         }
-        wanted.after = last.map(cursor_of).or(wanted.after);
+        request.after = last.map(cursor_of).or(request.after);
     }
-    Ok((picked, wanted.after))
+    Ok((picked, request.after))
 }
 
 fn record_position(logged: &LoggedRecord) -> (u64, u32) {
     (logged.index, logged.ordinal)
 }
 
-/// Returns a drill-down page for a report figure: first the contacts recorded soon after its
-/// period, then the late ones.
+/// Returns a page of the contacts behind a report figure: first those recorded soon after the
+/// figure's period, then those recorded later.
 pub(super) fn drill_down_page<T>(
     records: &RecordStore,
     recent: &[Arc<LoggedRecord>],
-    wanted: PageRequest,
+    request: PageRequest,
     mut pick: impl FnMut(&LoggedRecord) -> Option<T>,
 ) -> Result<Page<T>, StorageError> {
-    let PageRequest { by, from, to, limit, after, newest_first } = wanted;
+    let PageRequest { by, from, to, limit, after, newest_first } = request;
     let (soon, end) = (to.plus(LATE_AFTER), LogTime(u64::MAX));
-    let mut parts = vec![(by, from..soon), (By::LateContacts, soon..end)];
+    let mut parts = vec![(by, from..soon), (SearchKey::LateContacts, soon..end)];
     parts.retain(|(_, time)| !time.is_empty());
     if newest_first {
         parts.reverse();
@@ -153,8 +155,9 @@ pub(super) fn drill_down_page<T>(
             return Ok((picked, Some(cursor_at(soon))));
         }
         let (limit, after) = (limit - picked.len(), after.clone());
-        let wanted = PageRequest { by, from: time.start, to: time.end, limit, after, newest_first };
-        let (more, next) = page(records, recent, wanted, &mut pick)?;
+        let request =
+            PageRequest { by, from: time.start, to: time.end, limit, after, newest_first };
+        let (more, next) = read_page(records, recent, request, &mut pick)?;
         picked.extend(more);
         if next.is_some() {
             return Ok((picked, next));
@@ -193,7 +196,7 @@ mod tests {
     ) -> Vec<u64> {
         let (mut found, mut after) = (Vec::new(), None);
         loop {
-            let (by, from, to) = (By::Time, time.start, time.end);
+            let (by, from, to) = (SearchKey::Time, time.start, time.end);
             let (page, next) =
                 read(PageRequest { by, from, to, limit, after, newest_first }).unwrap();
             assert!(page.len() <= limit);
@@ -230,7 +233,7 @@ mod tests {
         for newest_first in [false, true] {
             let before = CURSORS_WRITTEN.get();
             let found = read_all(LogTime(0)..LogTime(u64::MAX), 50, newest_first, |wanted| {
-                page(&store, &recent, wanted, |logged| Some(logged.index))
+                read_page(&store, &recent, wanted, |logged| Some(logged.index))
             });
             assert_eq!(found, (1..=200).collect::<Vec<u64>>());
             let written = CURSORS_WRITTEN.get() - before;

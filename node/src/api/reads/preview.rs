@@ -29,22 +29,23 @@ use tonic::Status;
 
 use super::cluster::agent_counts;
 use super::outcome::answer_to_wire;
-use super::{ReadsService, Viewer, malformed, parse};
+use super::{ReadsService, Viewer, malformed, parse_optional_id};
 use crate::api::visibility::{ScopedEventFilter, VisibleScope, has_queue};
 use crate::rpc::Caller;
 
-/// Maximum request size in bytes: a full log entry of commands at 800 bytes each.
+/// Maximum size of a preview request in bytes: a full log entry of commands at 800 bytes each.
 pub(in crate::api) const REQUEST_BYTES_MAX: usize = 8 << 20;
-/// Maximum simulated time after the commands, enough for effects that a command defers to a
-/// deadline.
+/// Maximum time simulated after the previewed commands, enough for effects that a command defers to
+/// a deadline.
 const SIMULATED_TIME_MAX: Millis = Millis::minutes(1);
 /// Time budget for all commands of a preview. Most take under 0.1 ms, but changing a queue visits
 /// all of its waiting contacts.
 const PREVIEW_TIME_BUDGET: Duration = Duration::from_secs(5);
-/// Pause after a copy, as a multiple of its duration, so that previews block the log at most a
-/// tenth of the time.
+/// The pause after copying the state for a preview, as a multiple of the time that the copy took.
+/// Previews therefore block the log at most a tenth of the time.
 const PAUSE_FACTOR: u32 = 10;
-/// Maximum number of events returned: about 1 MB if each carries the record of a closed contact.
+/// Maximum number of events returned by a preview: about 1 MB if each carries the record of a
+/// closed contact.
 const EVENTS_MAX: usize = 1_000;
 /// Maximum number of contact ids listed per predicted outcome.
 const LISTED_CONTACTS_MAX: usize = 10;
@@ -163,7 +164,7 @@ impl PreviewPlan {
             let message = format!("a preview can simulate at most {} ms", SIMULATED_TIME_MAX.0);
             return Err(Status::invalid_argument(message));
         }
-        let reason = parse(reason, Label::new)?;
+        let reason = parse_optional_id(reason, Label::new)?;
         let submission = |command: stored::AnyCommand| {
             let command = command_from_stored(command).map_err(malformed)?;
             match command.metadata().sent_by.not_streamed() {

@@ -12,7 +12,7 @@ use proto::api::v1 as api;
 use tonic::Status;
 
 use super::cluster::agent_counts;
-use super::{ReadsService, Viewer, not_found_status, parse};
+use super::{ReadsService, Viewer, not_found_status, parse_optional_id};
 
 impl<RT: AsyncRuntime> ReadsService<RT> {
     pub(super) async fn queues(
@@ -20,7 +20,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         caller: &PrincipalId,
         request: api::ListQueuesRequest,
     ) -> Result<api::ListQueuesResponse, Status> {
-        let queue = parse(request.queue, QueueId::new)?;
+        let queue = parse_optional_id(request.queue, QueueId::new)?;
         let scan = self.scan(
             Viewer::Statistics(caller),
             request.linearizable,

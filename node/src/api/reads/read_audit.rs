@@ -11,13 +11,13 @@ use acd::time::LogTime;
 use openraft_rt::AsyncRuntime;
 use tonic::Status;
 
-use super::pagination::{PageRequest, page};
+use super::pagination::{PageRequest, read_page};
 use super::{PAGE_ROWS_MAX, malformed};
 use crate::node::Node;
 use crate::read_index::ReadError;
 use crate::rpc::{Caller, not_started};
 use crate::storage::StorageError;
-use crate::storage::records::{By, LoggedRecord, RecordStore};
+use crate::storage::records::{LoggedRecord, RecordStore, SearchKey};
 use crate::submit::{Answer, describe_auth_origin};
 
 /// Retry delay after an audit entry could not be submitted.
@@ -69,7 +69,7 @@ pub(in crate::api) async fn audit_customer_read<RT: AsyncRuntime>(
     stored.map_err(audit_write_error)
 }
 
-/// The error for a read whose audit entry cannot be stored.
+/// Builds the error for a read whose audit entry cannot be stored.
 pub(super) fn audit_write_error(error: StorageError) -> Status {
     tracing::error!(%error, "customer data read denied: audit write failed");
     not_started("this node cannot record reads in the audit log; try another node")
@@ -129,7 +129,7 @@ pub async fn submit_read_audits<RT: AsyncRuntime>(node: Node<RT>) {
     }
 }
 
-/// Returns whether the audit log already contains this entry, to avoid duplicates.
+/// Returns whether the audit log already contains the entry for `read`, to avoid duplicates.
 async fn is_in_audit_log<RT: AsyncRuntime>(
     node: &Node<RT>,
     read: &Submission,
@@ -150,15 +150,15 @@ async fn is_in_audit_log<RT: AsyncRuntime>(
     Ok(exists)
 }
 
-/// Returns whether the entry is among the last 10,000 audit entries. Its millisecond timestamp
-/// identifies it.
+/// Returns whether the entry for `read`, identified by its millisecond timestamp, is among the last
+/// 10,000 audit entries.
 fn has_audit_entry(
     records: &RecordStore,
     recent: &[Arc<LoggedRecord>],
     read: &Submission,
 ) -> Result<bool, StorageError> {
     let wanted = PageRequest {
-        by: By::Audit,
+        by: SearchKey::Audit,
         from: LogTime(0),
         to: LogTime(u64::MAX),
         limit: PAGE_ROWS_MAX as usize,
@@ -170,7 +170,7 @@ fn has_audit_entry(
         // Audit entries omit the key.
         *key = None;
     }
-    let (found, _) = page(records, recent, wanted, |logged| {
+    let (found, _) = read_page(records, recent, wanted, |logged| {
         let Record::Audit(audit_record) = &logged.record else { return None };
         (audit_record.principal == read.principal && audit_record.command == command)
             .then_some(logged.index)

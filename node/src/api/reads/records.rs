@@ -29,12 +29,14 @@ use crate::api::catch_up::ensure_erasures_applied;
 use crate::api::contact_history::{CHUNK_EVENTS_MAX, HistoryReader, append_late_wrap_up};
 use crate::api::visibility::VisibleScope;
 use crate::storage::StorageError;
-use crate::storage::records::{By, ErasedCustomers, Expiry, LoggedRecord, RecordStore, cursor_of};
+use crate::storage::records::{
+    ErasedCustomers, Expiry, LoggedRecord, RecordStore, SearchKey, cursor_of,
+};
 
 /// Returns the retention cutoff if contacts since `from` have been deleted. Returns `None` if all
 /// are retained or the query has no start time.
-fn deleted_before(from: LogTime, now: LogTime, keep: Retention) -> Option<LogTime> {
-    let Expiry { contacts, .. } = Expiry::at(now, keep);
+fn deleted_before(from: LogTime, now: LogTime, retention: Retention) -> Option<LogTime> {
+    let Expiry { contacts, .. } = Expiry::at(now, retention);
     (LogTime(0) < from && from < contacts).then_some(contacts)
 }
 
@@ -89,9 +91,9 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                 let visible_scope = VisibleScope::new(scope, &state);
                 let mut wanted = wanted;
                 if let Some(customer) = &request.customer {
-                    let names = language::numbers::recorded_names(board, customer);
+                    let names = language::numbers::customer_id_variants(board, customer);
                     if names.len() > 1 {
-                        wanted.by = By::Customers(names.clone());
+                        wanted.by = SearchKey::Customers(names.clone());
                     }
                     filter.customer = Some(names);
                 }
@@ -171,7 +173,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                 };
                 let page = match is_drill_down {
                     true => pagination::drill_down_page(&records, &recent, wanted, pick),
-                    false => pagination::page(&records, &recent, wanted, pick),
+                    false => pagination::read_page(&records, &recent, wanted, pick),
                 };
                 if let Some(error) = failure {
                     return Err(error);
@@ -249,9 +251,9 @@ fn full_record_to_wire(
     recent: &BTreeMap<ContactId, Vec<&LoggedRecord>>,
     histories: &HistoryReader<'_>,
     mut record: ContactRecord,
-    room: &mut usize,
+    budget: &mut usize,
 ) -> Result<api::RecordedContact, StorageError> {
-    histories.complete_history(&mut record, room)?;
+    histories.complete_history(&mut record, budget)?;
     let on_disk = records.contact(&record.contact)?;
     let last = on_disk.last().map(|last| (last.index, last.ordinal));
     let is_later =

@@ -31,7 +31,7 @@ pub(super) enum RepeatKind {
 }
 
 pub(super) struct RepeatFilter<'a> {
-    /// The customers' other contacts.
+    /// Looks up the other contacts of the same customer.
     pub customers: CustomerLookup<'a>,
     /// The queue to consider, or `None` for all queues.
     pub queue: Option<&'a QueueId>,
@@ -70,42 +70,45 @@ impl RepeatFilter<'_> {
         let at = (logged.index, logged.ordinal);
         let before = LogTime(logged.timestamp.0.saturating_sub(self.window.0))
             ..logged.timestamp.plus(Millis(1));
-        let was_there = self.queues(&customer, before, &queues, |other, of_other| {
-            (other.index, other.ordinal) < at && occurrence.repeats(of_other, self.window)
-        })?;
+        let was_there =
+            self.queues_with_other_contact(&customer, before, &queues, |other, of_other| {
+                (other.index, other.ordinal) < at && occurrence.repeats(of_other, self.window)
+            })?;
         if self.kind == RepeatKind::Repeat {
             return Ok(!was_there.is_empty());
         }
         queues.retain(|queue| !was_there.contains(queue));
         if self.kind == RepeatKind::Resolved && !queues.is_empty() {
             let after = logged.timestamp..logged.timestamp.plus(self.window).plus(Millis(1));
-            let comes_again = self.queues(&customer, after, &queues, |other, of_other| {
-                (other.index, other.ordinal) > at && of_other.repeats(occurrence, self.window)
-            })?;
+            let comes_again =
+                self.queues_with_other_contact(&customer, after, &queues, |other, of_other| {
+                    (other.index, other.ordinal) > at && of_other.repeats(occurrence, self.window)
+                })?;
             queues.retain(|queue| !comes_again.contains(queue));
         }
         Ok(!queues.is_empty())
     }
 
-    /// Returns the queues among `of` in which the customer has another contact that satisfies
-    /// `is_such`.
-    fn queues(
+    /// Returns the queues among `candidates` in which the customer has another contact that
+    /// satisfies `predicate`.
+    fn queues_with_other_contact(
         &self,
         customer: &str,
         time: Range<LogTime>,
-        of: &BTreeSet<&QueueId>,
-        is_such: impl Fn(&LoggedRecord, QueueVisit) -> bool,
+        candidates: &BTreeSet<&QueueId>,
+        predicate: impl Fn(&LoggedRecord, QueueVisit) -> bool,
     ) -> Result<BTreeSet<QueueId>, StorageError> {
         let mut found = BTreeSet::new();
         self.customers.any(customer, time, None, |other| {
             if let Record::Contact(contact) = &other.record
                 && self.channel.is_none_or(|channel| contact.channel == channel)
-                && QueueVisit::of(contact).is_some_and(|occurrence| is_such(other, occurrence))
+                && QueueVisit::of(contact).is_some_and(|occurrence| predicate(other, occurrence))
             {
-                let queues = contact.queues().into_iter().filter(|queue| of.contains(queue));
+                let queues =
+                    contact.queues().into_iter().filter(|queue| candidates.contains(queue));
                 found.extend(queues.cloned());
             }
-            Ok(found.len() == of.len())
+            Ok(found.len() == candidates.len())
         })?;
         Ok(found)
     }

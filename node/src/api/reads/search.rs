@@ -16,8 +16,8 @@ use tonic::Status;
 
 use super::repeats::RepeatKind;
 use super::report::{expand_to_quarters, repeat_window};
-use super::{malformed, parse};
-use crate::storage::records::{By, Mark, MarkScope};
+use super::{malformed, parse_optional_id};
+use crate::storage::records::{ContactFlag, FlagScope, SearchKey};
 
 /// The report figure to drill down into.
 #[derive(Clone, Copy)]
@@ -63,31 +63,35 @@ impl DrillDownFigure {
     }
 }
 
-/// Returns the index mark for the contacts behind a figure, if such contacts are rare.
-fn mark_of(counted_as: api::CountedAs) -> Option<Mark> {
+/// Returns the index tag under which the contacts behind a report figure can be looked up. Only
+/// figures that count rare contacts have one.
+fn index_tag_for(counted_as: api::CountedAs) -> Option<ContactFlag> {
     use api::CountedAs as As;
     Some(match counted_as {
-        As::Abandoned | As::AbandonedInTarget | As::ShortAbandon => Mark::Ended(Outcome::Abandoned),
-        As::Rejected | As::Lost => Mark::OtherOutcome,
-        As::Overflowed => Mark::Overflowed,
-        As::Callback => Mark::Callback,
-        As::Transferred => Mark::Transferred,
-        As::Declined => Mark::Declined,
-        As::Rona => Mark::Rona,
-        As::Called | As::Reached => Mark::Called,
+        As::Abandoned | As::AbandonedInTarget | As::ShortAbandon => {
+            ContactFlag::Ended(Outcome::Abandoned)
+        }
+        As::Rejected | As::Lost => ContactFlag::OtherOutcome,
+        As::Overflowed => ContactFlag::Overflowed,
+        As::Callback => ContactFlag::Callback,
+        As::Transferred => ContactFlag::Transferred,
+        As::Declined => ContactFlag::Declined,
+        As::Rona => ContactFlag::Rona,
+        As::Called | As::Reached => ContactFlag::Called,
         _ => return None,
     })
 }
 
-/// Selects the contacts to return.
+/// The criteria that a closed contact must meet to appear in search results.
 pub(super) struct RecordFilter {
     pub queue: Option<QueueId>,
     agent: Option<AgentId>,
-    /// The contact's media site. Contacts that match `number` are returned too.
+    /// The media site that a contact must have. Contacts that count towards `figure` are returned
+    /// too.
     site: Option<SiteId>,
     /// The report figure that contacts must count towards.
     pub figure: Option<ReportFigure>,
-    /// The names under which the customer may be recorded.
+    /// The ids under which the customer may be recorded.
     pub customer: Option<Vec<String>>,
     /// The outcomes to match. Empty matches all.
     outcomes: Vec<Outcome>,
@@ -120,20 +124,20 @@ impl RecordFilter {
     }
 }
 
-/// Returns whether any of `customers` is in `names`.
-pub(in crate::api) fn has_any(customers: &[String], names: &[String]) -> bool {
-    customers.iter().any(|customer| names.contains(customer))
+/// Returns whether any of `customers` is in `wanted_ids`.
+pub(in crate::api) fn has_any(customers: &[String], wanted_ids: &[String]) -> bool {
+    customers.iter().any(|customer| wanted_ids.contains(customer))
 }
 
 /// The query plan for a request.
 pub(super) struct SearchPlan {
     pub filter: RecordFilter,
     /// The most selective index. `filter` also checks everything that the index guarantees.
-    pub by: By,
+    pub by: SearchKey,
     /// The period in which the contacts closed.
     pub time: Range<LogTime>,
-    /// Whether `time` is instead the period in which the contacts counted. They may have closed
-    /// later.
+    /// Whether `time` is the period in which the contacts counted towards a report figure, rather
+    /// than the period in which they closed.
     pub is_drill_down: bool,
     /// Restricts the search to one repeat-contact figure with the given window.
     pub repeats: Option<(RepeatKind, Millis)>,
@@ -147,9 +151,9 @@ impl SearchPlan {
                 format!("a customer number or id must be at most {CUSTOMER_BYTES_MAX} bytes long");
             return Err(Status::invalid_argument(why));
         }
-        let queue = parse(request.queue.clone(), QueueId::new)?;
-        let agent = parse(request.agent.clone(), AgentId::new)?;
-        let site = parse(request.site.clone(), SiteId::new)?;
+        let queue = parse_optional_id(request.queue.clone(), QueueId::new)?;
+        let agent = parse_optional_id(request.agent.clone(), AgentId::new)?;
+        let site = parse_optional_id(request.site.clone(), SiteId::new)?;
         let outcomes = request.outcomes.iter().copied().map(outcome_from_stored);
         let outcomes = outcomes.collect::<Result<Vec<_>, _>>().map_err(malformed)?;
         let channel = request.channel.map(channel_from_stored).transpose().map_err(malformed)?;
@@ -167,21 +171,25 @@ impl SearchPlan {
         let is_in_vain =
             matches!(request.counted_as(), api::CountedAs::Declined | api::CountedAs::Rona);
         let rare = match outcomes[..] {
-            [outcome] if outcome != Outcome::Handled => Some(Mark::Ended(outcome)),
-            _ => mark_of(request.counted_as()),
+            [outcome] if outcome != Outcome::Handled => Some(ContactFlag::Ended(outcome)),
+            _ => index_tag_for(request.counted_as()),
         };
         // The channel is the last choice, since most contacts may share one channel.
-        let mark = rare.or(channel.map(Mark::Channel));
+        let mark = rare.or(channel.map(ContactFlag::Channel));
         let by = match (&customer, &agent, mark, &queue, &site) {
-            (Some(customer), ..) => By::Customer(customer.clone()),
-            (_, Some(agent), ..) if is_in_vain => By::FailedOffer(agent.clone()),
-            (_, Some(agent), ..) => By::Agent(agent.clone()),
-            (_, _, Some(mark), Some(queue), _) => By::Marked(mark, MarkScope::Queue(queue.clone())),
-            (_, _, Some(mark), _, Some(site)) => By::Marked(mark, MarkScope::Site(site.clone())),
-            (_, _, Some(mark), ..) => By::Marked(mark, MarkScope::All),
-            (.., Some(queue), _) => By::Queue(queue.clone()),
-            (.., Some(site)) => By::Site(site.clone()),
-            _ => By::Time,
+            (Some(customer), ..) => SearchKey::Customer(customer.clone()),
+            (_, Some(agent), ..) if is_in_vain => SearchKey::FailedOffer(agent.clone()),
+            (_, Some(agent), ..) => SearchKey::Agent(agent.clone()),
+            (_, _, Some(mark), Some(queue), _) => {
+                SearchKey::Marked(mark, FlagScope::Queue(queue.clone()))
+            }
+            (_, _, Some(mark), _, Some(site)) => {
+                SearchKey::Marked(mark, FlagScope::Site(site.clone()))
+            }
+            (_, _, Some(mark), ..) => SearchKey::Marked(mark, FlagScope::All),
+            (.., Some(queue), _) => SearchKey::Queue(queue.clone()),
+            (.., Some(site)) => SearchKey::Site(site.clone()),
+            _ => SearchKey::Time,
         };
         let figure = |counter, queue, agent, site, time| {
             let targets = BTreeMap::new();
@@ -315,36 +323,39 @@ mod tests {
         let of_lviv = || api::ListRecordsRequest { site: Some("lviv".to_owned()), ..all() };
         let counted = |counted: As| Some(counted.into());
         for (counted_as, mark) in [
-            (As::ShortAbandon, Mark::Ended(Outcome::Abandoned)),
-            (As::Lost, Mark::OtherOutcome),
-            (As::Overflowed, Mark::Overflowed),
-            (As::Callback, Mark::Callback),
-            (As::Transferred, Mark::Transferred),
-            (As::Declined, Mark::Declined),
-            (As::Rona, Mark::Rona),
-            (As::Reached, Mark::Called),
+            (As::ShortAbandon, ContactFlag::Ended(Outcome::Abandoned)),
+            (As::Lost, ContactFlag::OtherOutcome),
+            (As::Overflowed, ContactFlag::Overflowed),
+            (As::Callback, ContactFlag::Callback),
+            (As::Transferred, ContactFlag::Transferred),
+            (As::Declined, ContactFlag::Declined),
+            (As::Rona, ContactFlag::Rona),
+            (As::Reached, ContactFlag::Called),
         ] {
             let counted_as = counted(counted_as);
             assert_eq!(
                 by(api::ListRecordsRequest { counted_as, ..all() }),
-                By::Marked(mark, MarkScope::All)
+                SearchKey::Marked(mark, FlagScope::All)
             );
             assert_eq!(
                 by(api::ListRecordsRequest { counted_as, ..of_sales() }),
-                By::Marked(mark, MarkScope::Queue(sales.clone()))
+                SearchKey::Marked(mark, FlagScope::Queue(sales.clone()))
             );
             assert_eq!(
                 by(api::ListRecordsRequest { counted_as, ..of_lviv() }),
-                By::Marked(mark, MarkScope::Site(lviv.clone()))
+                SearchKey::Marked(mark, FlagScope::Site(lviv.clone()))
             );
         }
-        let chat = Mark::Channel(Channel::Chat);
+        let chat = ContactFlag::Channel(Channel::Chat);
         let (channel, counted_as) = (Some(stored::Channel::Chat.into()), counted(As::Answered));
         let chats = api::ListRecordsRequest { channel, counted_as, ..of_sales() };
-        assert_eq!(by(chats), By::Marked(chat, MarkScope::Queue(sales.clone())));
-        assert_eq!(by(api::ListRecordsRequest { counted_as, ..of_lviv() }), By::Site(lviv));
-        assert_eq!(by(api::ListRecordsRequest { counted_as, ..of_sales() }), By::Queue(sales));
-        assert_eq!(by(all()), By::Time);
+        assert_eq!(by(chats), SearchKey::Marked(chat, FlagScope::Queue(sales.clone())));
+        assert_eq!(by(api::ListRecordsRequest { counted_as, ..of_lviv() }), SearchKey::Site(lviv));
+        assert_eq!(
+            by(api::ListRecordsRequest { counted_as, ..of_sales() }),
+            SearchKey::Queue(sales)
+        );
+        assert_eq!(by(all()), SearchKey::Time);
     }
 
     #[test]

@@ -13,10 +13,10 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use tonic::Status;
 
-use super::pagination::{Page, PageRequest, page, refused};
+use super::pagination::{Page, PageRequest, read_page, refused};
 use super::{ReadsService, Viewer, malformed, not_found_status, page_rows};
 use crate::storage::StorageError;
-use crate::storage::records::{By, LoggedRecord, RecordStore};
+use crate::storage::records::{LoggedRecord, RecordStore, SearchKey};
 
 /// Returns an agent's current state as if it ended at `now`, or `None` if the agent is not logged
 /// in.
@@ -35,7 +35,7 @@ fn past_states(
     after: Option<String>,
 ) -> Result<Page<stored::AgentRecord>, StorageError> {
     // A state is recorded when it ends, which may be after the period.
-    let (by, from, to) = (By::States(agent.clone()), time.start, LogTime(u64::MAX));
+    let (by, from, to) = (SearchKey::States(agent.clone()), time.start, LogTime(u64::MAX));
     let wanted = PageRequest { by, from, to, limit, after, newest_first: false };
     let mut is_behind = false;
     let pick = |logged: &LoggedRecord| match &logged.record {
@@ -46,7 +46,7 @@ fn past_states(
         }
         _ => None,
     };
-    let (states, next) = page(records, recent, wanted, pick)?;
+    let (states, next) = read_page(records, recent, wanted, pick)?;
     // Once a state starts after the period, all later states do too.
     Ok((states, next.filter(|_| !is_behind)))
 }
@@ -112,9 +112,9 @@ mod tests {
     use crate::api::reads::testing::store_of;
 
     /// Returns a one-hour state, recorded at its end.
-    fn hour_state(index: u64, who: &str) -> LoggedRecord {
+    fn hour_state(index: u64, agent_id: &str) -> LoggedRecord {
         let (started, ended) = (LogTime(3_600_000 * (index - 1)), LogTime(3_600_000 * index));
-        let (agent, site) = (AgentId::new(who).unwrap(), SiteId::new("kyiv").unwrap());
+        let (agent, site) = (AgentId::new(agent_id).unwrap(), SiteId::new("kyiv").unwrap());
         let state = AgentState::Ready;
         let record = AgentRecord { agent, site, state, began: started, ended, set_by: None };
         LoggedRecord {

@@ -26,8 +26,9 @@ pub(super) fn store_of(records: &[LoggedRecord]) -> (TempDir, RecordStore) {
     (dir, store)
 }
 
-/// Returns the `Board` of a centre that uses the number plan of the given country code.
-pub(super) fn board_in(country: &str) -> Board {
+/// Returns the state tables (`Board`) of a centre that uses the numbering plan of the given country
+/// code.
+pub(super) fn board_for_country(country: &str) -> Board {
     let mut centre = Centre::new();
     let olena = PrincipalId::new("olena").unwrap();
     let init = ClusterCommand::Init {

@@ -36,7 +36,7 @@ impl TextFilter {
         // Words contain no line breaks, so matches cannot span fields.
         let text = fold(&texts.join("\n"));
         let is_kind = |means: &[String]| means.iter().any(|word| kinds.contains(&word.as_str()));
-        self.0.iter().all(|(word, means)| is_kind(means) || word.is_in(&text))
+        self.0.iter().all(|(word, means)| is_kind(means) || word.occurs_in(&text))
     }
 }
 

@@ -18,11 +18,11 @@ use crate::storage::records::{LoggedRecord, RecordStore};
 /// Maximum length of a search text, in bytes.
 const TEXT_BYTES_MAX: usize = 200;
 /// Minimum length of a complete phone number. Fewer digits may be a suffix or no number at all.
-const WHOLE_NUMBER_DIGITS: usize = 7;
+const FULL_NUMBER_DIGITS_MIN: usize = 7;
 
 /// The search terms that a contact must match.
 pub(super) struct TextQuery {
-    /// Words or word fragments.
+    /// The words or word fragments that a contact must contain.
     terms: Vec<SearchTerm>,
     disposition: Option<String>,
 }
@@ -63,7 +63,7 @@ fn drop_prefix(groups: &mut [String]) {
     let digits: usize = groups.iter().map(String::len).sum();
     let Some(first) = groups.first_mut().filter(|first| is_number(first)) else { return };
     let rest = first.trim_start_matches('0');
-    if digits >= WHOLE_NUMBER_DIGITS && !rest.is_empty() {
+    if digits >= FULL_NUMBER_DIGITS_MIN && !rest.is_empty() {
         *first = rest.to_owned();
     }
 }
@@ -155,7 +155,7 @@ impl SearchableText {
     }
 
     fn contains(&self, word: &SearchTerm) -> bool {
-        self.texts.iter().any(|text| word.is_in(text))
+        self.texts.iter().any(|text| word.occurs_in(text))
     }
 }
 

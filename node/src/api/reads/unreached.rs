@@ -16,15 +16,15 @@ use super::customers::CustomerLookup;
 use crate::storage::StorageError;
 use crate::storage::records::{LoggedRecord, cursor_of};
 
-/// Maximum number of other customers' later contacts examined per phone number. A number with more
-/// is assumed to belong to a company.
+/// Maximum number of later contacts from other customers that are examined per phone number. A
+/// number with more is assumed to be shared by a company.
 const OTHER_CONTACTS_MAX: usize = 100;
 
 pub(super) struct UnreachedFilter<'a> {
     customers: CustomerLookup<'a>,
-    /// Provides the number plans.
+    /// The centre's state tables, which provide the telephone numbering plans.
     board: &'a Board,
-    /// Customers with a live contact, keyed by each of their names.
+    /// Customers with a live contact, keyed by each of their ids and numbers.
     live_customers: BTreeMap<String, Vec<CustomerIdentifiers>>,
 }
 
@@ -122,8 +122,9 @@ impl CustomerIdentifiers {
         let abroad = numbers.iter().map(|number| plain(&format!("00{number}")).into_owned());
         let abroad = abroad.filter(|number| number.starts_with('+'));
         // Contacts recorded before number normalisation was configured use other forms.
-        let recorded =
-            numbers.iter().flat_map(|number| language::numbers::recorded_names(board, number));
+        let recorded = numbers
+            .iter()
+            .flat_map(|number| language::numbers::customer_id_variants(board, number));
         let numbers: BTreeSet<_> = recorded.chain(abroad).collect();
         Self { ids, numbers: numbers.into_iter().collect() }
     }
@@ -132,8 +133,8 @@ impl CustomerIdentifiers {
         self.ids.iter().chain(&self.numbers)
     }
 
-    /// Returns whether both belong to the same customer. A shared number suffices only if at least
-    /// one side has no id.
+    /// Returns whether `self` and `other` identify the same customer. A shared number suffices only
+    /// if at least one of them has no customer id.
     fn is_same_customer(&self, other: &Self) -> bool {
         let has_id_of = |one: &Self, other: &Self| one.all().any(|name| other.ids.contains(name));
         let may_differ = !self.ids.is_empty() && !other.ids.is_empty();
@@ -164,9 +165,11 @@ mod tests {
     use crate::api::contact_history::HistoryReader;
     use crate::api::reads::list_position::ListPositions;
     use crate::api::reads::search::SearchPlan;
-    use crate::api::reads::testing::{board_in, store_of};
+    use crate::api::reads::testing::{board_for_country, store_of};
     use crate::storage::records::tests::contact;
-    use crate::storage::records::tests::history_chunks::{chunk_summary, declined, history_chunk};
+    use crate::storage::records::tests::history_chunks::{
+        chunk_summary, declined_history, history_chunk,
+    };
 
     #[test]
     fn customer_answered_under_any_name_is_reached() {
@@ -243,7 +246,8 @@ mod tests {
         });
         let recent: Vec<_> = logged.collect();
         let (_dir, store) = store_of(&[]);
-        for (board, is_listed) in [(Centre::new().board(), true), (board_in("380"), false)] {
+        for (board, is_listed) in [(Centre::new().board(), true), (board_for_country("380"), false)]
+        {
             let customers = CustomerLookup::new(&store, &recent);
             let unreached =
                 UnreachedFilter { customers, board: &board, live_customers: BTreeMap::new() };
@@ -263,7 +267,7 @@ mod tests {
         let later = ContactRecord { passages: chunk_summary(2), ..abandoned(2, "kyiv") };
         let all = [
             Record::Contact(Box::new(abandoned(1, "lviv"))),
-            history_chunk(&later, 0, declined(Millis(10))),
+            history_chunk(&later, 0, declined_history(Millis(10))),
             Record::Contact(Box::new(later)),
         ];
         let logged = (1..).zip(all).map(|(index, record)| {

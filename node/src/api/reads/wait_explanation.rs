@@ -67,13 +67,14 @@ fn explanation_to_wire(
         next_review_ms: next_review.map(|time| time.0),
         with: with.as_ref().map(engagement_to_stored),
         past_offers: past_offers.iter().map(past_offer_to_stored).collect(),
-        excluded: exclusions(excluded),
+        excluded: exclusions_to_wire(excluded),
         agents: agents.collect(),
     }
 }
 
-/// Encodes each rule with the number of agents for which it is the first to exclude them.
-pub(in crate::api) fn exclusions(excluded: BTreeMap<Rule, u32>) -> Vec<Exclusion> {
+/// Encodes the routing rules that keep agents from a waiting contact, each with the number of
+/// agents that it is the first to exclude.
+pub(in crate::api) fn exclusions_to_wire(excluded: BTreeMap<Rule, u32>) -> Vec<Exclusion> {
     let exclusion = |(rule, agents): (Rule, u32)| Exclusion {
         rule: rule.code().to_owned(),
         about: rule_subject(&rule).to_owned(),
@@ -82,7 +83,7 @@ pub(in crate::api) fn exclusions(excluded: BTreeMap<Rule, u32>) -> Vec<Exclusion
     excluded.into_iter().map(exclusion).collect()
 }
 
-/// Returns the skill, agent or site that a rule refers to, or an empty string.
+/// Returns the skill, agent or site that a routing rule refers to, or an empty string.
 pub(in crate::api) fn rule_subject(rule: &Rule) -> &str {
     match rule {
         Rule::WaitsForAnother(agent) => agent.as_str(),

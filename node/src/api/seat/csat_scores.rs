@@ -17,8 +17,8 @@ pub(super) struct CsatScores {
     day: LogTime,
     /// The timestamp and log position of the last record read.
     last_read: Option<(LogTime, (u64, u32))>,
-    /// Whether records were missing on the previous read. They may have arrived since and would
-    /// precede `last`.
+    /// Whether records were missing on the previous read. They may have arrived since, and would
+    /// precede `last_read`.
     had_gaps: bool,
     /// Each contact's score and last agent. The agent is `None` until the contact closes.
     scores: BTreeMap<ContactId, (u8, Option<AgentId>)>,
@@ -114,7 +114,7 @@ mod tests {
     const DAY: LogTime = LogTime(1_000);
 
     /// Returns the record of a contact handled by Anna or, if `score` is set, its CSAT amendment.
-    fn logged(index: u64, id: &str, score: Option<u8>) -> LoggedRecord {
+    fn contact_or_score_record(index: u64, id: &str, score: Option<u8>) -> LoggedRecord {
         let id = ContactId::new(id).unwrap();
         let record = match score {
             Some(score) => {
@@ -149,12 +149,12 @@ mod tests {
     #[test]
     fn scores_count_once_on_disk_or_in_memory() {
         let all = [
-            logged(0, "yesterday", Some(1)),
-            logged(1, "a", None),
-            logged(2, "a", Some(90)),
-            logged(3, "b", Some(70)),
-            logged(4, "b", None),
-            logged(5, "c", Some(50)),
+            contact_or_score_record(0, "yesterday", Some(1)),
+            contact_or_score_record(1, "a", None),
+            contact_or_score_record(2, "a", Some(90)),
+            contact_or_score_record(3, "b", Some(70)),
+            contact_or_score_record(4, "b", None),
+            contact_or_score_record(5, "c", Some(50)),
         ];
         for on_disk in 0..=all.len() {
             let (_dir, store) = store();
@@ -175,9 +175,11 @@ mod tests {
         let (_dir, store) = store();
         store.on_restored(2, LogTime(1_010));
         let mut opinions = CsatScores::default();
-        let recent = [logged(3, "b", None), logged(4, "b", Some(70))];
+        let recent =
+            [contact_or_score_record(3, "b", None), contact_or_score_record(4, "b", Some(70))];
         assert_eq!(read_scores(&mut opinions, &store, &recent), [70]);
-        let earlier = vec![logged(1, "a", None), logged(2, "a", Some(90))];
+        let earlier =
+            vec![contact_or_score_record(1, "a", None), contact_or_score_record(2, "a", Some(90))];
         store.write_segment(0..=2, earlier).unwrap();
         assert_eq!(read_scores(&mut opinions, &store, &recent), [90, 70]);
     }

@@ -23,8 +23,8 @@ use super::csat_scores::CsatScores;
 use crate::api::missing_records::unreadable_error;
 use crate::api::reads::report::AgentsToday;
 
-/// How long the aggregates are cached. Computing them takes about 0.3 s of CPU time with 2,500
-/// agents.
+/// How long today's aggregated agent statistics are cached. Computing them takes about 0.3 s of CPU
+/// time with 2,500 agents.
 const CACHE_TTL: Duration = Duration::from_secs(30);
 /// Not-ready reasons that the agent did not choose and that do not count as breaks.
 const NON_BREAK_REASONS: [&str; 4] = ["logged-in", "rona", "phone-off", "other-call"];
@@ -110,17 +110,17 @@ struct DailyStats {
 }
 
 impl DailyStats {
-    /// Aggregates the agents who were present today. `is_work` lists the break reasons that count
-    /// as work.
+    /// Aggregates the statistics of the agents who were present today. `work_reasons` lists the
+    /// break reasons that count as work.
     fn aggregate(
         board: &Board,
         mut rows: BTreeMap<String, Row>,
-        is_work: &BTreeSet<String>,
-        opinions: &CsatScores,
+        work_reasons: &BTreeSet<String>,
+        csat_scores: &CsatScores,
     ) -> Self {
         let mut day = Self::default();
         let is_break =
-            |reason: &str| !NON_BREAK_REASONS.contains(&reason) && !is_work.contains(reason);
+            |reason: &str| !NON_BREAK_REASONS.contains(&reason) && !work_reasons.contains(reason);
         for agent in board.agents() {
             let Some(row) = rows.remove(agent.id().as_str()) else { continue };
             let breaks = row.not_ready.iter().filter(|(reason, _)| is_break(reason));
@@ -129,7 +129,7 @@ impl DailyStats {
             sums.set_handling(&board.agent_row(agent).metrics.today);
             day.agents.insert(agent.id().clone(), sums);
         }
-        for (agent, score) in opinions.iter() {
+        for (agent, score) in csat_scores.iter() {
             if let Some(sums) = day.agents.get_mut(agent) {
                 sums.score_count += 1;
                 sums.score_sum += u64::from(score);

@@ -41,7 +41,7 @@ impl<RT: AsyncRuntime> WorkspaceService<RT> {
 }
 
 /// Returns the calling agent.
-fn agent<T>(request: &Request<T>) -> Result<AgentId, Status> {
+fn calling_agent<T>(request: &Request<T>) -> Result<AgentId, Status> {
     AgentId::new(caller(request)?.as_str()).map_err(malformed)
 }
 
@@ -51,28 +51,30 @@ impl<RT: AsyncRuntime> Seat for WorkspaceService<RT> {
         &self,
         request: Request<api::GetCardRequest>,
     ) -> Result<Response<api::Card>, Status> {
-        self.screen_pop(agent(&request)?, request.into_inner()).await.map(Response::new)
+        self.screen_pop(calling_agent(&request)?, request.into_inner()).await.map(Response::new)
     }
 
     async fn get_day(
         &self,
         request: Request<api::GetDayRequest>,
     ) -> Result<Response<api::Day>, Status> {
-        self.daily_stats(agent(&request)?).await.map(Response::new)
+        self.daily_stats(calling_agent(&request)?).await.map(Response::new)
     }
 
     async fn list_targets(
         &self,
         request: Request<api::ListTargetsRequest>,
     ) -> Result<Response<api::Targets>, Status> {
-        self.targets(agent(&request)?, request.into_inner()).await.map(Response::new)
+        self.targets(calling_agent(&request)?, request.into_inner()).await.map(Response::new)
     }
 
     async fn get_returned(
         &self,
         request: Request<api::GetReturnedRequest>,
     ) -> Result<Response<api::Returned>, Status> {
-        self.reassigned_contact(agent(&request)?, request.into_inner()).await.map(Response::new)
+        self.reassigned_contact(calling_agent(&request)?, request.into_inner())
+            .await
+            .map(Response::new)
     }
 
     async fn get_names(

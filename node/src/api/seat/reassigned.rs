@@ -84,14 +84,14 @@ fn last_record(
     records: &RecordStore,
     recent: &[LoggedRecord],
     id: &ContactId,
-    forgotten: &ErasedCustomers,
+    erased: &ErasedCustomers,
 ) -> Result<(Option<Box<ContactRecord>>, bool), StorageError> {
     // Check for gaps first: records fetched from a peer during the search may be missed.
     let lacked = records.is_index_incomplete();
     let on_disk = records.contact(id)?;
     let all = on_disk.into_iter().chain(recent.iter().cloned());
     let mut of_contact = all.filter_map(|logged| match logged.record {
-        Record::Contact(record) if !forgotten.must_erase(logged.index, &record) => Some(record),
+        Record::Contact(record) if !erased.must_erase(logged.index, &record) => Some(record),
         _ => None,
     });
     let last = of_contact.next_back();

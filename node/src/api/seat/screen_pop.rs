@@ -14,15 +14,16 @@ use tonic::Status;
 
 use super::WorkspaceService;
 use crate::api::catch_up::ensure_erasures_applied;
-use crate::api::reads::pagination::{PageRequest, page};
+use crate::api::reads::pagination::{PageRequest, read_page};
 use crate::api::reads::{Viewer, malformed};
 use crate::island::HostResources;
 use crate::replica::ReplicaState;
-use crate::storage::records::{By, ErasedCustomers, LoggedRecord, RecordStore};
+use crate::storage::records::{ErasedCustomers, LoggedRecord, RecordStore, SearchKey};
 
 /// Maximum number of earlier contacts shown in a screen pop.
 const PAST_CONTACTS_MAX: usize = 10;
-/// Maximum number of earlier contacts looked up. Those not shown are only counted.
+/// Maximum number of a customer's earlier contacts looked up for a screen pop. Those not shown are
+/// only counted.
 const COUNTED_MAX: usize = 100;
 
 impl<RT: AsyncRuntime> WorkspaceService<RT> {
@@ -72,7 +73,7 @@ impl<RT: AsyncRuntime> WorkspaceService<RT> {
                 let customer = customer(of_customer.channel, &of_customer.attributes);
                 let past = match customer.filter(|_| knows_erased) {
                     Some(customer) => {
-                        let names = language::numbers::recorded_names(board, &customer);
+                        let names = language::numbers::customer_id_variants(board, &customer);
                         let seen =
                             board.past_seen(board.agent(agent), is_match.then_some(of_customer));
                         let is_match = |logged: &LoggedRecord, record: &ContactRecord| {
@@ -117,11 +118,11 @@ struct PastContacts {
 
 impl PastContacts {
     /// Appends contacts from before the island began, which the island's own records lack.
-    fn append_older(mut self, before: Self) -> Self {
+    fn append_older(mut self, older: Self) -> Self {
         let room = PAST_CONTACTS_MAX - self.contacts.len();
-        self.more_count += before.more_count + before.contacts.len().saturating_sub(room);
-        self.contacts.extend(before.contacts.into_iter().take(room));
-        Self { is_complete: before.is_complete, ..self }
+        self.more_count += older.more_count + older.contacts.len().saturating_sub(room);
+        self.contacts.extend(older.contacts.into_iter().take(room));
+        Self { is_complete: older.is_complete, ..self }
     }
 }
 
@@ -182,7 +183,7 @@ fn past_contacts(
     let mut recent: Vec<_> = recent.collect();
     recent.sort_by_key(|logged| (logged.index, logged.ordinal));
     let wanted = PageRequest {
-        by: By::Customers(names.to_vec()),
+        by: SearchKey::Customers(names.to_vec()),
         from: LogTime(0),
         to: LogTime(u64::MAX),
         limit: COUNTED_MAX,
@@ -201,7 +202,7 @@ fn past_contacts(
     };
     // Check for gaps first: records fetched from a peer during the search may be missed.
     let lacked = records.is_index_incomplete();
-    let found = match page(records, &recent, wanted, pick) {
+    let found = match read_page(records, &recent, wanted, pick) {
         Ok((found, _)) => found,
         Err(error) => {
             tracing::warn!(%error, "failed to load earlier contacts for the screen pop");

@@ -13,7 +13,8 @@ use tonic::Status;
 use super::WorkspaceService;
 use crate::api::reads::{Viewer, parse_search_text};
 
-/// Maximum number of queues, and of colleagues, per response. Agents filter by name to find others.
+/// Maximum number of queues, and of colleagues, listed as transfer targets in one response. Agents
+/// filter by name to find the rest.
 const ROWS_MAX: usize = 100;
 
 impl<RT: AsyncRuntime> WorkspaceService<RT> {

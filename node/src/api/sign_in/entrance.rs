@@ -22,7 +22,8 @@ use crate::submit::Answer;
 /// Timeout for a quorum to confirm that this node has the current passwords.
 const QUORUM_TIMEOUT: Duration = Duration::from_millis(800);
 
-/// The final step shared by all sign-in methods.
+/// Records a sign-in in the log and opens its session. This is the final step of every sign-in
+/// method.
 pub(super) struct SignInRecorder<RT: AsyncRuntime> {
     pub node: Node<RT>,
     pub sessions: Sessions<RT>,
@@ -53,22 +54,22 @@ impl<RT: AsyncRuntime> SignInRecorder<RT> {
         }
     }
 
-    /// Opens a session. `way` describes the authentication method and source address for the audit
-    /// log.
+    /// Opens a session. `origin` describes the authentication method and source address for the
+    /// audit log.
     pub async fn sign_in(
         &self,
         principal: PrincipalId,
         origin: &str,
-        vouched: bool,
+        via_idp: bool,
     ) -> Result<api::SignedIn, Status> {
         let origin = Label::new(origin).map_err(|why| Status::internal(why.to_string()))?;
         let secret = new_secret::<RT>();
         let key = hash_secret(secret.as_bytes());
         let expires = self.sessions.now(self.node.state().view().centre()).plus(SESSION_MAX);
-        let session = Some(NewSession { key, expires, ssh_key: None, vouched });
+        let session = Some(NewSession { key, expires, ssh_key: None, vouched: via_idp });
         let signs_in = OperationsCommand::SignIn { way: origin, session }.into();
         self.submit(&Submission::new(principal.clone(), signs_in)).await?;
-        let person = user_profile(self.node.state().view().centre(), &principal, expires, vouched);
+        let person = user_profile(self.node.state().view().centre(), &principal, expires, via_idp);
         Ok(api::SignedIn { secret, person: Some(person) })
     }
 }
@@ -77,8 +78,8 @@ impl<RT: AsyncRuntime> SignInRecorder<RT> {
 pub(super) fn user_profile(
     centre: &Centre,
     principal: &PrincipalId,
-    until: LogTime,
-    vouched: bool,
+    expires: LogTime,
+    via_idp: bool,
 ) -> api::Person {
     let agent = AgentId::new(principal.as_str()).ok();
     let agent = agent.as_ref().and_then(|agent| centre.agent(agent));
@@ -90,8 +91,8 @@ pub(super) fn user_profile(
         principal: principal.to_string(),
         roles: roles_to_stored(&centre.roles_of(principal)),
         agent_name: agent.map(|agent| agent.name().to_string()),
-        until_ms: until.0,
-        vouched,
+        until_ms: expires.0,
+        vouched: via_idp,
         supervises: limit_of(&[Role::Supervisor]),
         closes: limit_of(&[Role::Supervisor, Role::Operator]),
     }

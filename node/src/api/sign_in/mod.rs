@@ -62,12 +62,13 @@ impl<RT: AsyncRuntime> SignInService<RT> {
         Self { recorder, relying_party, limiter: Arc::default(), hash_permits }
     }
 
-    /// Applies the rate limit, so that throttled attempts do not cost a quorum round trip.
+    /// Checks the sign-in rate limit without counting `attempt`, so that throttled attempts do not
+    /// cost a quorum round trip.
     fn check_rate_limit(&self, attempt: &SignInAttempt) -> Result<(), Status> {
         lock(&self.limiter).check(attempt, RT::Instant::now()).map_err(rate_limit_error)
     }
 
-    /// Applies the rate limit and counts this attempt.
+    /// Checks the sign-in rate limit and counts `attempt` towards it.
     fn count_attempt(&self, attempt: &SignInAttempt) -> Result<(), Status> {
         lock(&self.limiter).record_attempt(attempt, RT::Instant::now()).map_err(rate_limit_error)
     }
@@ -79,14 +80,15 @@ impl<RT: AsyncRuntime> SignInService<RT> {
         }
     }
 
-    /// Runs `hash` on a blocking thread, which holds the permit until it finishes.
+    /// Runs the password-hashing closure `hash` on a blocking thread, which holds `permit` until it
+    /// finishes.
     async fn hash<T: Send + 'static>(
-        turn: OwnedSemaphorePermit,
+        permit: OwnedSemaphorePermit,
         hash: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, Status> {
         let hashed = RT::spawn_blocking(move || {
             let hashed = hash();
-            drop(turn);
+            drop(permit);
             hashed
         });
         hashed.await.map_err(|error| Status::internal(error.to_string()))
@@ -135,7 +137,7 @@ impl<RT: AsyncRuntime> SignInService<RT> {
     }
 
     /// Sets the invitee's password.
-    async fn choose_password(
+    async fn set_password(
         &self,
         principal: &PrincipalId,
         invitation: PublicKey,
@@ -214,9 +216,8 @@ impl<RT: AsyncRuntime> SignIn for SignInService<RT> {
         let attempt = SignInAttempt { name: Some(principal.clone()), ..attempt };
         if !used {
             password_policy::check(&password, &invited).map_err(Status::invalid_argument)?;
-            let chosen = self
-                .choose_password(&principal, key.clone(), password.clone(), attempt.address)
-                .await;
+            let chosen =
+                self.set_password(&principal, key.clone(), password.clone(), attempt.address).await;
             match chosen {
                 // A concurrent attempt, possibly by the same user, may have redeemed the invitation
                 // first.

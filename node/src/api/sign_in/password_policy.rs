@@ -3,11 +3,13 @@
 use proto::api::v1 as api;
 use std::collections::BTreeSet;
 
-/// Minimum number of characters, not counting the user's names.
+/// Minimum number of characters in a password, not counting the user's own names.
 const CHARACTERS_MIN: usize = 12;
-/// Minimum number of distinct characters, which rules out passwords such as `111111111111`.
+/// Minimum number of distinct characters in a password, which rules out passwords such as
+/// `111111111111`.
 const DISTINCT_CHARACTERS_MIN: usize = 5;
-/// Minimum length of a name part that is discounted. Shorter parts occur in many ordinary words.
+/// Minimum length of a part of the user's name that is excluded when measuring a password's length.
+/// Shorter parts occur in many ordinary words.
 const NAME_PART_MIN: usize = 3;
 pub(super) const BYTES_MAX: usize = 256;
 

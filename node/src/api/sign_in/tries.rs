@@ -12,26 +12,26 @@ use std::time::Duration;
 use acd::ids::PrincipalId;
 use openraft_rt::Instant;
 
-/// Number of failures per name before the first delay.
+/// Number of failed sign-ins per user name before further attempts are delayed.
 const FAILURES_BEFORE_BACKOFF: u32 = 5;
-/// The first delay, which doubles with each further failure.
+/// The initial delay after repeated failed sign-ins, which doubles with each further failure.
 const BACKOFF_MIN: Duration = Duration::from_secs(15);
 const BACKOFF_MAX: Duration = Duration::from_secs(15 * 60);
-/// Time after which a name's failures are forgotten.
+/// Time after which a user name's failed sign-ins are forgotten.
 const FAILURE_TTL: Duration = Duration::from_secs(3_600);
-/// Burst of failures allowed per address. A whole office may share one address at the start of a
-/// shift.
+/// The burst of failed sign-ins allowed per IP address. A whole office may share one address at the
+/// start of a shift.
 const ADDRESS_BURST_MAX: u32 = 100;
-/// Interval at which an address regains one attempt.
+/// The interval at which a rate-limited IP address regains one sign-in attempt.
 const ADDRESS_REFILL_INTERVAL: Duration = Duration::from_secs(10);
-/// Maximum number of tracked names, and of addresses. Entries with the fewest failures are evicted
-/// first.
+/// Maximum number of user names, and of IP addresses, that the sign-in rate limiter tracks. Entries
+/// with the fewest failures are evicted first.
 const TRACKED_ENTRIES_MAX: usize = 10_000;
 
 /// A sign-in attempt, without its secret.
 #[derive(Clone, Debug)]
 pub(super) struct SignInAttempt {
-    /// `None` if the name is invalid or is to be derived from the secret.
+    /// The user name, or `None` if it is invalid or is to be derived from the secret.
     pub name: Option<PrincipalId>,
     pub address: IpAddr,
     /// The gateway's identifier for the browser, if the user has signed in from it before.
@@ -52,12 +52,13 @@ impl SignInAttempt {
 
 struct NameFailures<I> {
     failures: u32,
-    /// The end of the current delay.
+    /// The time until which sign-in attempts for this user name are blocked.
     blocked_until: I,
 }
 
 pub(super) struct SignInLimiter<I> {
-    /// Failures by name. Known browsers have separate entries.
+    /// Failed sign-ins by user name. Browsers from which the user has signed in before have
+    /// separate entries.
     names: BTreeMap<(PrincipalId, Option<String>), NameFailures<I>>,
     /// The time at which each address's failures will all have expired.
     addresses: BTreeMap<IpAddr, I>,
@@ -70,7 +71,8 @@ impl<I> Default for SignInLimiter<I> {
 }
 
 impl<I: Instant> SignInLimiter<I> {
-    /// Checks the limits without counting the attempt. The error is the remaining delay.
+    /// Checks the rate limits without counting the attempt. The error is the time until another
+    /// attempt is allowed.
     pub fn check(&self, attempt: &SignInAttempt, now: I) -> Result<(), Duration> {
         let of_name =
             attempt.name_key().and_then(|person| Some(self.names.get(&person)?.blocked_until));
@@ -106,7 +108,8 @@ impl<I: Instant> SignInLimiter<I> {
         Ok(())
     }
 
-    /// Undoes `begin` after a successful attempt.
+    /// Reverses the failure that `record_attempt` counted in advance, once the sign-in has
+    /// succeeded.
     pub fn on_success(&mut self, attempt: &SignInAttempt) {
         if let Some(person) = attempt.name_key() {
             self.names.remove(&person);
@@ -169,12 +172,12 @@ mod tests {
         SignInAttempt { name: Some(name(id)), address, browser: None }
     }
 
-    /// Returns an attempt from the office.
-    fn of(id: &str) -> SignInAttempt {
+    /// Returns a sign-in attempt by the user `id` from the office's IP address.
+    fn office_attempt(id: &str) -> SignInAttempt {
         from(OFFICE, id)
     }
 
-    /// Returns an attempt from the office without a valid name.
+    /// Returns a sign-in attempt from the office's IP address without a valid user name.
     fn nameless_attempt() -> SignInAttempt {
         SignInAttempt { name: None, address: OFFICE, browser: None }
     }
@@ -183,19 +186,19 @@ mod tests {
     fn delay_doubles_after_five_failures_up_to_15_minutes() {
         let (mut tries, mut now) = (SignInLimiter::default(), Instant::now());
         for _ in 0..FAILURES_BEFORE_BACKOFF {
-            assert_eq!(tries.record_attempt(&of("anna"), now), Ok(()));
+            assert_eq!(tries.record_attempt(&office_attempt("anna"), now), Ok(()));
         }
         let mut waits = Vec::new();
         for _ in 0..8 {
-            let wait = tries.record_attempt(&of("anna"), now).unwrap_err();
+            let wait = tries.record_attempt(&office_attempt("anna"), now).unwrap_err();
             assert_eq!(
-                tries.record_attempt(&of("ihor"), now),
+                tries.record_attempt(&office_attempt("ihor"), now),
                 Ok(()),
                 "another user is not limited"
             );
-            tries.on_success(&of("ihor"));
+            tries.on_success(&office_attempt("ihor"));
             now += wait;
-            assert_eq!(tries.record_attempt(&of("anna"), now), Ok(()));
+            assert_eq!(tries.record_attempt(&office_attempt("anna"), now), Ok(()));
             waits.push(wait.as_secs());
         }
         assert_eq!(waits, [15, 30, 60, 120, 240, 480, 900, 900]);
@@ -205,15 +208,15 @@ mod tests {
     fn success_or_one_hour_resets_delay() {
         let (mut tries, now) = (SignInLimiter::default(), Instant::now());
         let fill = |tries: &mut SignInLimiter<Instant>, now| {
-            while tries.record_attempt(&of("anna"), now).is_ok() {}
+            while tries.record_attempt(&office_attempt("anna"), now).is_ok() {}
         };
         fill(&mut tries, now);
-        tries.on_success(&of("anna"));
-        assert_eq!(tries.record_attempt(&of("anna"), now), Ok(()));
+        tries.on_success(&office_attempt("anna"));
+        assert_eq!(tries.record_attempt(&office_attempt("anna"), now), Ok(()));
         fill(&mut tries, now);
         let later = now + BACKOFF_MIN + FAILURE_TTL;
         for _ in 0..FAILURES_BEFORE_BACKOFF {
-            assert_eq!(tries.record_attempt(&of("anna"), later), Ok(()));
+            assert_eq!(tries.record_attempt(&office_attempt("anna"), later), Ok(()));
         }
     }
 
@@ -225,7 +228,10 @@ mod tests {
             failures += 1;
         }
         assert_eq!(failures, ADDRESS_BURST_MAX);
-        assert_eq!(tries.record_attempt(&of("anna"), now), Err(ADDRESS_REFILL_INTERVAL));
+        assert_eq!(
+            tries.record_attempt(&office_attempt("anna"), now),
+            Err(ADDRESS_REFILL_INTERVAL)
+        );
         assert_eq!(
             tries.record_attempt(&from(other(1), "anna"), now),
             Ok(()),
@@ -241,9 +247,9 @@ mod tests {
     #[test]
     fn known_browser_cannot_be_locked_out() {
         let (mut tries, now) = (SignInLimiter::default(), Instant::now());
-        while tries.record_attempt(&of("anna"), now).is_ok() {}
+        while tries.record_attempt(&office_attempt("anna"), now).is_ok() {}
         while tries.record_attempt(&nameless_attempt(), now).is_ok() {}
-        let hers = SignInAttempt { browser: Some("a".to_owned()), ..of("anna") };
+        let hers = SignInAttempt { browser: Some("a".to_owned()), ..office_attempt("anna") };
         for _ in 0..FAILURES_BEFORE_BACKOFF {
             assert_eq!(tries.record_attempt(&hers, now), Ok(()));
         }
@@ -254,15 +260,15 @@ mod tests {
         );
         tries.on_success(&hers);
         assert_eq!(tries.record_attempt(&hers, now), Ok(()));
-        assert!(tries.record_attempt(&of("anna"), now).is_err());
+        assert!(tries.record_attempt(&office_attempt("anna"), now).is_err());
     }
 
     #[test]
     fn successes_do_not_count_against_address() {
         let (mut tries, now) = (SignInLimiter::default(), Instant::now());
         for _ in 0..2 * ADDRESS_BURST_MAX {
-            assert_eq!(tries.record_attempt(&of("anna"), now), Ok(()));
-            tries.on_success(&of("anna"));
+            assert_eq!(tries.record_attempt(&office_attempt("anna"), now), Ok(()));
+            tries.on_success(&office_attempt("anna"));
         }
     }
 
@@ -277,7 +283,7 @@ mod tests {
     #[test]
     fn table_is_bounded_and_keeps_most_attacked_names() {
         let (mut tries, now) = (SignInLimiter::default(), Instant::now());
-        while tries.record_attempt(&of("anna"), now).is_ok() {}
+        while tries.record_attempt(&office_attempt("anna"), now).is_ok() {}
         for number in 0..=TRACKED_ENTRIES_MAX {
             let someone = from(other(number), &format!("x{number}"));
             assert_eq!(tries.record_attempt(&someone, now), Ok(()));
@@ -286,6 +292,6 @@ mod tests {
             (tries.names.len(), tries.addresses.len()),
             (TRACKED_ENTRIES_MAX, TRACKED_ENTRIES_MAX)
         );
-        assert!(tries.record_attempt(&of("anna"), now).is_err());
+        assert!(tries.record_attempt(&office_attempt("anna"), now).is_err());
     }
 }

@@ -14,18 +14,19 @@ use crate::leader::tasks::LeaderTasks;
 use crate::peers::ADDRESS_BYTES_MAX;
 use crate::raft::{Member, NodeId};
 
-/// How long a condition must persist to raise an alarm. A relocated node is rediscovered within
-/// seconds, and a snapshot transfer can slow a link for about this long.
+/// How long an address or latency problem must persist to raise an alarm. A relocated node is
+/// rediscovered within seconds, and a snapshot transfer can slow a link for about this long.
 const ALARM_DELAY: Duration = Duration::from_secs(30);
 
 /// A node's addresses and reachability.
 struct NodeReachability {
     node: NodeId,
     /// The address at which peers dial the node.
-    at: String,
+    dial_address: String,
     /// The address in the node's own configuration, if known.
     advertised: Option<String>,
-    /// Whether the node makes outbound calls but does not answer at `at`.
+    /// Whether the node makes outbound RPCs but does not respond at the address that its peers
+    /// dial.
     is_unreachable: bool,
     /// Whether the round-trip time exceeds what the Raft timing allows.
     is_too_distant: bool,
@@ -36,8 +37,9 @@ fn truncate_address(address: &str) -> String {
     address.get(..ADDRESS_BYTES_MAX).unwrap_or(address).to_owned()
 }
 
-/// Returns the alarms for the given nodes.
-fn address_alarms(places: &[NodeReachability]) -> BTreeMap<AlarmId, WantedAlarm> {
+/// Returns an alarm for each of `nodes` that has a wrong address, is unreachable, or is too distant
+/// for the Raft timing.
+fn address_alarms(nodes: &[NodeReachability]) -> BTreeMap<AlarmId, WantedAlarm> {
     let mut all = BTreeMap::new();
     let mut want = |critical, kind: &str, node: &NodeId, text: String| {
         // The id and text consist of names and numbers, so they are always valid.
@@ -45,14 +47,15 @@ fn address_alarms(places: &[NodeReachability]) -> BTreeMap<AlarmId, WantedAlarm>
             all.insert(id, WantedAlarm { text, critical });
         }
     };
-    for NodeReachability { node, at, advertised, is_unreachable, is_too_distant } in places {
+    for NodeReachability { node, dial_address, advertised, is_unreachable, is_too_distant } in nodes
+    {
         match advertised {
-            Some(advertised) if advertised != at => {
-                let text = alarm::node_elsewhere(node, at, advertised);
+            Some(advertised) if advertised != dial_address => {
+                let text = alarm::node_elsewhere(node, dial_address, advertised);
                 want(*is_unreachable, "address-differs", node, text);
             }
             _ if *is_unreachable => {
-                want(true, "node-unreachable", node, alarm::node_unreachable(node, at));
+                want(true, "node-unreachable", node, alarm::node_unreachable(node, dial_address));
             }
             _ => {}
         }
@@ -66,11 +69,11 @@ fn address_alarms(places: &[NodeReachability]) -> BTreeMap<AlarmId, WantedAlarm>
 impl<RT: AsyncRuntime> LeaderTasks<RT> {
     /// Returns the alarms for persistent address and latency problems.
     ///
-    /// `since` tracks when this leader first saw each problem. Alarms in `standing` are already
-    /// active and apply immediately.
+    /// `first_seen` tracks when this leader first saw each problem. Alarms in `active_alarms` apply
+    /// without delay.
     pub(super) fn reachability_alarms(
         &self,
-        since: &mut BTreeMap<AlarmId, RT::Instant>,
+        first_seen: &mut BTreeMap<AlarmId, RT::Instant>,
         active_alarms: &[Alarm],
     ) -> BTreeMap<AlarmId, WantedAlarm> {
         let (copies, unreached) =
@@ -78,7 +81,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         let readings = self.peer_probes.readings();
         let place = |(node, member): (NodeId, Member)| NodeReachability {
             node,
-            at: truncate_address(&member.address),
+            dial_address: truncate_address(&member.address),
             advertised: match node == self.node {
                 true => self.directory.own_address().map(truncate_address),
                 false => copies.advertised_address(node),
@@ -90,11 +93,11 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         };
         let places: Vec<_> = self.directory.all().into_iter().map(place).collect();
         let (mut all, now) = (address_alarms(&places), RT::Instant::now());
-        since.retain(|id, _| all.contains_key(id));
+        first_seen.retain(|id, _| all.contains_key(id));
         all.retain(|id, _| {
-            let since = *since.entry(id.clone()).or_insert(now);
+            let first_seen = *first_seen.entry(id.clone()).or_insert(now);
             let is_active = active_alarms.iter().any(|alarm| alarm.id == *id);
-            is_active || now.saturating_duration_since(since) >= ALARM_DELAY
+            is_active || now.saturating_duration_since(first_seen) >= ALARM_DELAY
         });
         all
     }
@@ -109,7 +112,7 @@ mod tests {
         let (long, other) = ("x".repeat(ADDRESS_BYTES_MAX), "y".repeat(ADDRESS_BYTES_MAX));
         let place = |node, advertised: Option<&String>, is_unreachable| NodeReachability {
             node,
-            at: long.clone(),
+            dial_address: long.clone(),
             advertised: advertised.cloned(),
             is_unreachable,
             is_too_distant: node == 2,

@@ -15,15 +15,17 @@ use super::debounce::has_ended;
 use super::rules::{AlarmFacts, WantedAlarm};
 use crate::raft::NodeId;
 
-/// How long a node must answer this leader before its measurements count. Peers report their links every 5 s.
+/// How long a node must have been responding to this leader before its measurements count for
+/// alarms. Peers report their links every 5 s.
 const SETTLE_TIME: Duration = Duration::from_secs(10);
 
-/// What the leader can currently observe.
+/// Which alarm conditions the leader can currently observe.
 #[derive(Default)]
 pub(super) struct Visibility {
-    /// The nodes that answer, and for how long they have answered this leader without interruption.
-    pub(super) answering: BTreeMap<NodeId, Duration>,
-    /// The leader itself, if too few peers answer for it to judge its own clock.
+    /// The responsive nodes, each with how long it has responded to this leader without
+    /// interruption.
+    pub(super) responsive_for: BTreeMap<NodeId, Duration>,
+    /// The leader's own id, if too few peers respond for it to estimate its clock error.
     pub(super) unjudged_clock: Option<NodeId>,
     /// Queues with stranded callers, who do not count as waiting until their ingress reconnects.
     pub(super) stranded: BTreeSet<QueueId>,
@@ -34,7 +36,8 @@ pub(super) fn is_handled(alarm: &Alarm) -> bool {
     alarm.acknowledged_by.is_some() || alarm.shelved_until.is_some()
 }
 
-/// Adds to `wanted` the handled alarms whose recovery is not proven, and keeps their severity from dropping.
+/// Adds to `wanted` the acknowledged or shelved alarms whose recovery is not proven, and keeps
+/// their severity from dropping.
 pub(super) fn keep_unproven(
     wanted: &mut BTreeMap<AlarmId, WantedAlarm>,
     active: &[Alarm],
@@ -45,7 +48,7 @@ pub(super) fn keep_unproven(
         let Some((kind, subject)) = alarm.id.as_str().split_once(':') else { continue };
         let member = subject.parse::<NodeId>().ok();
         let member = member.filter(|id| facts.nodes.iter().any(|known| known.node == *id));
-        let answering = member.and_then(|node| visibility.answering.get(&node));
+        let answering = member.and_then(|node| visibility.responsive_for.get(&node));
         let is_settling = answering.is_some_and(|time| *time < SETTLE_TIME);
         let is_down = member.is_some() && answering.is_none();
         let is_unobservable = match kind {
@@ -87,11 +90,12 @@ mod tests {
     use crate::leader::alarms::rules::{ConnectorFacts, NodeFacts, SiteFacts};
     use crate::peers::Vitals;
 
-    /// Returns the severity at which an acknowledged alarm stays, given the severity that the rules report.
+    /// Returns whether an acknowledged alarm stays critical or a warning, or `None` if it clears,
+    /// given the severity that the alarm rules report.
     fn retained_severity(
         id: &str,
-        was: bool,
-        reported: Option<bool>,
+        was_critical: bool,
+        reported_critical: Option<bool>,
         visibility: &Visibility,
     ) -> Option<bool> {
         let (site, name) = (SiteId::new("lviv").unwrap(), PrincipalId::new("pbx").unwrap());
@@ -113,15 +117,15 @@ mod tests {
         }];
         let connectors = vec![ConnectorFacts::new(name.clone(), site, Duration::ZERO, &[])];
         let facts = AlarmFacts { sites, nodes: vec![node], connectors, ..AlarmFacts::default() };
-        let mut active = active_alarms(&wanted_alarms([(id.to_owned(), was)]));
+        let mut active = active_alarms(&wanted_alarms([(id.to_owned(), was_critical)]));
         active[0].acknowledged_by = Some(name);
-        let mut wanted = wanted_alarms(reported.map(|critical| (id.to_owned(), critical)));
+        let mut wanted = wanted_alarms(reported_critical.map(|critical| (id.to_owned(), critical)));
         keep_unproven(&mut wanted, &active, &facts, visibility);
         wanted.pop_first().map(|(_, alarm)| alarm.critical)
     }
 
     fn answering_for(time: Duration) -> Visibility {
-        Visibility { answering: BTreeMap::from([(2, time)]), ..Visibility::default() }
+        Visibility { responsive_for: BTreeMap::from([(2, time)]), ..Visibility::default() }
     }
 
     #[test]

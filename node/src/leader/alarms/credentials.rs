@@ -10,14 +10,15 @@ use acd::time::{LogTime, Millis};
 use openraft_rt::AsyncRuntime;
 
 use super::rules::WantedAlarm;
-use crate::identity::{CredentialKind, Expiry, expiries, utc_date};
+use crate::identity::{CredentialKind, Expiry, expiring_credentials, utc_date};
 use crate::leader::tasks::LeaderTasks;
 
 /// The remaining validity at which an essential credential's alarm becomes critical.
 pub(super) const CRITICAL_THRESHOLD: Millis = Millis::days(7);
 /// The warning period for the CA certificate, whose replacement affects every node and client.
 const CA_WARNING: Millis = Millis::days(180);
-/// The most alarms for other than essential credentials. A roster issued on one day must not displace all other alarms.
+/// Maximum number of expiry alarms for non-essential credentials, so that many credentials issued
+/// on the same day cannot displace all other alarms.
 const ALARMS_MAX: usize = 20;
 
 /// How a replacement certificate is issued.
@@ -37,7 +38,13 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         let (now, https) = (LogTime(self.wall_clock.now_ms()), &self.vitals.https_reports);
         let view = self.state.view();
         let centre = view.centre();
-        let mut due = expiries(centre, &self.vitals.credentials, https, now, now.plus(CA_WARNING));
+        let mut due = expiring_credentials(
+            centre,
+            &self.vitals.credentials,
+            https,
+            now,
+            now.plus(CA_WARNING),
+        );
         due.retain(|expiry| {
             expiry.kind == CredentialKind::CaCertificate
                 || expiry.expires < now.plus(CERTIFICATE_LEFT_MIN)
@@ -64,7 +71,8 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
     }
 }
 
-/// Turns expiries into alarms. Beyond the limit, alarms that are already active keep their place.
+/// Turns credential expiries into alarms. If there are more than the limit allows, alarms that are
+/// already active take precedence.
 fn alarms_for_expiries(
     due: &[Expiry],
     now: LogTime,
@@ -134,7 +142,7 @@ mod tests {
     use super::*;
     use crate::leader::alarms::debounce::tests::{active_alarms, wanted_alarms};
 
-    /// 2024-10-04.
+    /// The current time in these tests: 2024-10-04.
     const NOW: LogTime = LogTime(20_000 * 86_400_000);
 
     fn certificate(name: &str, day: u64, is_essential: bool) -> Expiry {

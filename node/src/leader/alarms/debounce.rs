@@ -21,14 +21,15 @@ fn was_critical(alarm: &Alarm) -> bool {
     alarm.critical || alarm.text.as_str() == alarm::critical_over()
 }
 
-/// Returns the commands that bring the active alarms in line with conditions that were stable over
-/// the last two checks.
+/// Returns the commands that raise, update or clear alarms whose condition was the same in the
+/// `previous` and `current` checks.
 pub(super) fn due_commands(
-    before: &BTreeMap<AlarmId, WantedAlarm>,
-    now: &BTreeMap<AlarmId, WantedAlarm>,
+    previous: &BTreeMap<AlarmId, WantedAlarm>,
+    current: &BTreeMap<AlarmId, WantedAlarm>,
     active_alarms: &[Alarm],
 ) -> Vec<OperationsCommand> {
-    let is_gone = |alarm: &Alarm| !before.contains_key(&alarm.id) && !now.contains_key(&alarm.id);
+    let is_gone =
+        |alarm: &Alarm| !previous.contains_key(&alarm.id) && !current.contains_key(&alarm.id);
     // Keep a shelved alarm, marked as ended, until its shelving expires. Otherwise it would return
     // unshelved the next time the condition flaps.
     let is_over = |alarm: &&Alarm| is_gone(alarm) && alarm.shelved_until.is_none();
@@ -40,7 +41,7 @@ pub(super) fn due_commands(
     });
     let by_id: BTreeMap<_, _> = stay.iter().map(|alarm| (&alarm.id, *alarm)).collect();
     let mut raised: Vec<_> =
-        now.iter().filter(|(id, wanted)| before.get(id) == Some(wanted)).collect();
+        current.iter().filter(|(id, wanted)| previous.get(id) == Some(wanted)).collect();
     raised.sort_by_key(|(_, wanted)| Reverse(wanted.critical));
     // Skip alarms that would be rejected or immediately displaced, to avoid retrying forever.
     let mut room = ALARMS_MAX.saturating_sub(stay.len());

@@ -12,9 +12,9 @@ use acd::time::{LogTime, Millis};
 
 use super::rules::QueueFacts;
 
-/// Length of the sliding window.
+/// Length of the sliding window over which a queue's recent service level is measured.
 const WINDOW: Millis = Millis::minutes(5);
-/// Interval between samples, of which the window holds ten.
+/// Interval between service-level samples. The sliding window holds ten.
 const SAMPLE_INTERVAL: Millis = Millis::seconds(30);
 
 /// Counts of contacts whose wait has ended.
@@ -30,8 +30,9 @@ impl ServiceCounts {
     }
 
     /// Returns the increase since an earlier sample of the daily counters.
-    fn since(self, then: Self) -> Self {
-        match (self.in_target.checked_sub(then.in_target), self.total.checked_sub(then.total)) {
+    fn since(self, earlier: Self) -> Self {
+        match (self.in_target.checked_sub(earlier.in_target), self.total.checked_sub(earlier.total))
+        {
             (Some(in_target), Some(total)) => Self { in_target, total },
             // The counters were reset for a new day.
             _ => self,
@@ -39,7 +40,7 @@ impl ServiceCounts {
     }
 }
 
-/// Samples of the daily counters, oldest first.
+/// Samples of each queue's daily service-level counters, oldest first.
 #[derive(Default)]
 pub(super) struct RecentSamples(VecDeque<(LogTime, BTreeMap<QueueId, ServiceCounts>)>);
 

@@ -10,11 +10,11 @@ use super::rules::{NodeFacts, WantedAlarm};
 use crate::peers::RollbackState;
 use crate::raft::NodeId;
 
-/// Returns the alarms for the given nodes. `copies` holds both addresses of each cloned data
-/// directory.
+/// Returns the disk rollback and cloned-disk alarms for `nodes`. `cloned_disks` holds both
+/// addresses of each cloned data directory.
 pub(super) fn rollback_alarms(
     nodes: &[NodeFacts],
-    copies: &BTreeMap<NodeId, [String; 2]>,
+    cloned_disks: &BTreeMap<NodeId, [String; 2]>,
 ) -> BTreeMap<AlarmId, WantedAlarm> {
     let went_back = nodes.iter().filter_map(|node_facts| {
         let NodeFacts { node, site, .. } = node_facts;
@@ -25,7 +25,7 @@ pub(super) fn rollback_alarms(
         };
         Some((format!("disk-went-back:{node}"), is_missing_entries, text))
     });
-    let twice = copies.iter().map(|(node, [one, other])| {
+    let twice = cloned_disks.iter().map(|(node, [one, other])| {
         (format!("disk-runs-twice:{node}"), true, alarm::disk_runs_twice(node, one, other))
     });
     let alarm = |(id, critical, text): (String, bool, String)| {

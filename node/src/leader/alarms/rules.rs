@@ -34,7 +34,7 @@ pub(super) const CALENDAR_EXPIRY_WARNING: Millis = Millis::days(14);
 const WAIT_TARGET_MULTIPLE: u64 = 10;
 /// Minimum wait that raises an alarm, however short the target.
 const ALARM_WAIT_MIN: Millis = Millis::minutes(2);
-/// Minimum number of recent contacts needed to conclude that a queue has recovered.
+/// Minimum number of recent contacts needed to conclude that a queue's service level has recovered.
 const RECOVERY_CONTACTS_MIN: u32 = 10;
 /// Age of a webhook's backlog that raises an alarm, allowing for receiver restarts and upgrades.
 const WEBHOOK_BACKLOG_AGE_MAX: Millis = Millis::hours(1);
@@ -45,7 +45,7 @@ pub(super) struct SiteFacts {
     pub(super) state: SiteState,
     /// Whether all of the site's nodes are unreachable.
     pub(super) is_unreachable: bool,
-    /// Whether the drain expired while the site was unhealthy.
+    /// Whether the site's drain expired while the site was unhealthy.
     pub(super) drain_expired: bool,
     /// Whether the site was drained and then shut down.
     pub(super) off_as_planned: bool,
@@ -53,7 +53,7 @@ pub(super) struct SiteFacts {
     pub(super) may_be_island: bool,
 }
 
-/// Facts about a Raft member.
+/// The inputs to the alarm rules for one Raft member.
 #[derive(Clone, Debug)]
 pub(super) struct NodeFacts {
     pub(super) node: NodeId,
@@ -65,14 +65,15 @@ pub(super) struct NodeFacts {
     pub(super) vitals: Vitals,
 }
 
-/// Facts about a connector that has lost all its streams.
+/// The inputs to the alarm rules for a connector that has lost all its streams.
 #[derive(Clone, Debug)]
 pub(super) struct ConnectorFacts {
     pub(super) id: PrincipalId,
     pub(super) site: SiteId,
     /// How long this leader has seen the connector disconnected.
     pub(super) disconnected_for: Duration,
-    /// Whether the alarm is already active, possibly raised by an earlier leader.
+    /// Whether the connector's disconnection alarm is already active, possibly raised by an earlier
+    /// leader.
     pub(super) is_alarm_active: bool,
 }
 
@@ -93,11 +94,13 @@ impl ConnectorFacts {
 pub(super) struct QueueFacts {
     pub(super) id: QueueId,
     pub(super) target: ServiceTarget,
-    /// Counts for the current interval, plus the previous one if the sample is too small.
+    /// Service-level counts for the current interval, plus the previous one if the sample is too
+    /// small.
     pub(super) current: ServiceCounts,
-    /// Counts since the start of the day.
+    /// Service-level counts since the start of the day.
     pub(super) today: ServiceCounts,
-    /// Counts for the last few minutes. Zero if this node has only just become leader.
+    /// Service-level counts for the last few minutes. Zero if this node has only just become
+    /// leader.
     pub(super) recent: ServiceCounts,
     pub(super) longest_wait: Option<Millis>,
     /// Whether there are waiting contacts that no on-duty agent can take now or soon.
@@ -129,11 +132,11 @@ pub(super) struct WebhookFacts {
     /// How long events have been waiting for delivery.
     pub(super) delivery_lag: Millis,
     /// Whether events were dropped recently.
-    pub(super) missed: bool,
+    pub(super) has_dropped_events: bool,
 }
 
 impl WebhookFacts {
-    /// Returns the facts about a webhook at `now`.
+    /// Returns the alarm inputs for `webhook` at `now`.
     ///
     /// Events also count as waiting while no gateway is delivering them, but not if the receiver
     /// has unsubscribed.
@@ -142,7 +145,7 @@ impl WebhookFacts {
         let oldest = if progress.waiting > 0 { progress.upto } else { now };
         let delivery_lag =
             if progress.gone { Millis::ZERO } else { now.since(oldest.min(*reserved)) };
-        Self { id: config.id.clone(), delivery_lag, missed: progress.missed.is_some() }
+        Self { id: config.id.clone(), delivery_lag, has_dropped_events: progress.missed.is_some() }
     }
 }
 
@@ -150,20 +153,20 @@ impl WebhookFacts {
 #[derive(Clone, Debug, Default)]
 pub(super) struct AlarmFacts {
     pub(super) sites: Vec<SiteFacts>,
-    /// The site, if this node is an island.
+    /// The site that this node serves in island mode, or `None` if it is not an island's node.
     pub(super) island: Option<SiteId>,
     pub(super) nodes: Vec<NodeFacts>,
     /// Disconnected connectors.
     pub(super) connectors: Vec<ConnectorFacts>,
     pub(super) queues: Vec<QueueFacts>,
     /// Calendars that expire soon.
-    pub(super) calendars: Vec<CalendarId>,
+    pub(super) expiring_calendars: Vec<CalendarId>,
     /// Whether the list of reporting days ends soon, after which days would start at the wrong
     /// hour.
     pub(super) reporting_days_expiring: bool,
     /// Calendars that were replaced without their timetable and are no longer extended
     /// automatically. `None` denotes the reporting days.
-    pub(super) outdated: Vec<Option<CalendarId>>,
+    pub(super) outdated_calendars: Vec<Option<CalendarId>>,
     pub(super) webhooks: Vec<WebhookFacts>,
     /// Wall-clock time in milliseconds since the Unix epoch.
     pub(super) now_ms: u64,
@@ -176,7 +179,7 @@ pub(super) struct WantedAlarm {
 }
 
 impl WantedAlarm {
-    /// Returns an active alarm unchanged.
+    /// Returns a wanted alarm with the same text and severity as the active `alarm`.
     pub(super) fn as_raised(alarm: &Alarm) -> Self {
         Self { text: alarm.text.clone(), critical: alarm.critical }
     }
@@ -263,13 +266,13 @@ pub(super) fn evaluate_rules(facts: &AlarmFacts) -> BTreeMap<AlarmId, WantedAlar
             want(false, "no-spare-city", &site, alarm::no_spare_city(&site));
         }
     }
-    for calendar in &facts.calendars {
+    for calendar in &facts.expiring_calendars {
         want(false, "calendar-ends", calendar, alarm::calendar_ends(calendar));
     }
     if facts.reporting_days_expiring {
         want(false, "days-end", &"settings", alarm::days_end());
     }
-    for outdated in &facts.outdated {
+    for outdated in &facts.outdated_calendars {
         match outdated {
             Some(calendar) => {
                 want(false, "calendar-outdated", calendar, alarm::calendar_outdated(calendar));
@@ -277,11 +280,11 @@ pub(super) fn evaluate_rules(facts: &AlarmFacts) -> BTreeMap<AlarmId, WantedAlar
             None => want(false, "days-outdated", &"settings", alarm::days_outdated()),
         }
     }
-    for WebhookFacts { id, delivery_lag, missed } in &facts.webhooks {
+    for WebhookFacts { id, delivery_lag, has_dropped_events } in &facts.webhooks {
         if *delivery_lag > WEBHOOK_BACKLOG_AGE_MAX {
             want(false, "webhook-behind", id, alarm::webhook_behind(id));
         }
-        if *missed {
+        if *has_dropped_events {
             want(false, "webhook-missed", id, alarm::webhook_missed(id));
         }
     }
@@ -304,7 +307,7 @@ pub(super) fn evaluate_rules(facts: &AlarmFacts) -> BTreeMap<AlarmId, WantedAlar
     all
 }
 
-/// Returns the facts of a healthy queue.
+/// Returns the alarm inputs of a healthy queue.
 #[cfg(test)]
 pub(super) fn queue_facts() -> QueueFacts {
     let within = Millis::seconds(20);
@@ -329,8 +332,8 @@ mod tests {
         SiteId::new(id).unwrap()
     }
 
-    fn webhook(delivery_lag: Millis, missed: bool) -> WebhookFacts {
-        WebhookFacts { id: WebhookId::new("crm").unwrap(), delivery_lag, missed }
+    fn webhook(delivery_lag: Millis, has_dropped_events: bool) -> WebhookFacts {
+        WebhookFacts { id: WebhookId::new("crm").unwrap(), delivery_lag, has_dropped_events }
     }
 
     fn connector(gone: Duration, active_alarms: &[Alarm]) -> ConnectorFacts {
@@ -367,9 +370,9 @@ mod tests {
             nodes: (1..).zip(sites).map(node_facts).collect(),
             connectors: vec![connector(CONNECTOR_DOWN_TIMEOUT / 2, &[])],
             queues: vec![queue_facts()],
-            calendars: Vec::new(),
+            expiring_calendars: Vec::new(),
             reporting_days_expiring: false,
-            outdated: Vec::new(),
+            outdated_calendars: Vec::new(),
             webhooks: vec![webhook(WEBHOOK_BACKLOG_AGE_MAX, false)],
             now_ms: 0,
         }
@@ -532,7 +535,10 @@ mod tests {
             ["queue-unserved:billing"]
         );
         let calendar = CalendarId::new("office").unwrap();
-        assert_eq!(alarms_after(|facts| facts.calendars.push(calendar)), ["calendar-ends:office"]);
+        assert_eq!(
+            alarms_after(|facts| facts.expiring_calendars.push(calendar)),
+            ["calendar-ends:office"]
+        );
     }
 
     #[test]
@@ -542,7 +548,7 @@ mod tests {
             ["days-end:settings"]
         );
         let office = Some(CalendarId::new("office").unwrap());
-        let outdated = alarms_after(|facts| facts.outdated = vec![None, office]);
+        let outdated = alarms_after(|facts| facts.outdated_calendars = vec![None, office]);
         assert_eq!(outdated, ["calendar-outdated:office", "days-outdated:settings"]);
     }
 
@@ -586,8 +592,8 @@ mod tests {
         queue.id = QueueId::new(&long).unwrap();
         (queue.current.in_target, queue.longest_wait) = (0, Some(Millis(u64::MAX)));
         queue.is_unserved = true;
-        facts.calendars.push(CalendarId::new(&long).unwrap());
-        facts.outdated.push(Some(CalendarId::new(&long).unwrap()));
+        facts.expiring_calendars.push(CalendarId::new(&long).unwrap());
+        facts.outdated_calendars.push(Some(CalendarId::new(&long).unwrap()));
         let id = WebhookId::new(&long).unwrap();
         facts.webhooks.push(WebhookFacts { id, ..webhook(Millis::days(1), true) });
         let (id, site) = (PrincipalId::new(&long).unwrap(), SiteId::new(&long).unwrap());

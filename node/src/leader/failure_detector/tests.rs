@@ -24,7 +24,7 @@ struct Fixture {
     /// Nodes that the leader cannot reach.
     unreachable: BTreeSet<NodeId>,
     lags: BTreeMap<NodeId, u64>,
-    /// Whether findings reach the log.
+    /// Whether the failure detector's verdicts reach the log.
     is_written: bool,
     index: u64,
 }
@@ -41,12 +41,13 @@ impl Fixture {
         scene
     }
 
-    /// Like [`established`](Self::established), but with a newly elected leader.
-    fn elected(sites: &[&str], own: NodeId) -> Self {
+    /// Creates a cluster with nodes 1, 2, 3… at the given sites, in which `leader_id` has just been
+    /// elected.
+    fn elected(sites: &[&str], leader_id: NodeId) -> Self {
         let delays = Profile::City.timing().site_delays();
         let mut scene = Self {
-            leader: LeaderId { term: 7, node_id: own },
-            detector: FailureDetector::new(own, delays),
+            leader: LeaderId { term: 7, node_id: leader_id },
+            detector: FailureDetector::new(leader_id, delays),
             centre: Centre::new(),
             now: 5_000,
             nodes: (1..).zip(sites).map(|(node, _)| (node, None)).collect(),
@@ -83,10 +84,10 @@ impl Fixture {
         assert!(outcome.is_ok(), "{outcome:?}");
     }
 
-    /// Makes node `own` the leader in a new term.
-    fn elect(&mut self, own: NodeId) {
-        self.leader = LeaderId { term: self.leader.term + 1, node_id: own };
-        self.detector = FailureDetector::new(own, self.detector.delays);
+    /// Makes node `leader_id` the leader in a new term.
+    fn elect(&mut self, leader_id: NodeId) {
+        self.leader = LeaderId { term: self.leader.term + 1, node_id: leader_id };
+        self.detector = FailureDetector::new(leader_id, self.detector.delays);
         self.nodes.values_mut().for_each(|last| *last = None);
     }
 
@@ -107,7 +108,7 @@ impl Fixture {
     }
 
     /// Returns the time of the last response from a quorum, counting the leader itself.
-    fn quorum(&self) -> Option<Duration> {
+    fn last_quorum_response(&self) -> Option<Duration> {
         let own = self.leader.node_id;
         let now = Duration::from_millis(self.now);
         let answers =
@@ -129,7 +130,7 @@ impl Fixture {
 
     fn run_detector(&mut self) -> Vec<Finding> {
         let mut found = Vec::new();
-        if let Some(quorum) = self.quorum() {
+        if let Some(quorum) = self.last_quorum_response() {
             self.detector.record_responses(self.leader, quorum, self.nodes.clone());
         }
         let now = Duration::from_millis(self.now);
@@ -146,7 +147,7 @@ impl Fixture {
         found
     }
 
-    /// Advances time, with a heartbeat every 40 ms, and returns the findings.
+    /// Advances time, with a heartbeat every 40 ms, and returns the failure detector's verdicts.
     fn advance(&mut self, ms: u64) -> Vec<Finding> {
         let mut found = Vec::new();
         let until = self.now + ms;

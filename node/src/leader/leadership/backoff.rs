@@ -12,11 +12,13 @@ use crate::raft::NodeId;
 /// Minimum time in office before a leader transfers leadership for priority reasons. This also
 /// limits how often leadership moves.
 pub const TENURE_MIN: Duration = Duration::from_secs(60);
-/// Maximum backoff for a node that keeps losing leadership quickly. The backoff doubles each time.
+/// Maximum backoff before leadership is transferred to a node that keeps losing it quickly. The
+/// backoff doubles each time.
 pub const BACKOFF_MAX: Duration = Duration::from_secs(3_600);
-/// Time in office after which losing leadership no longer counts as quick.
+/// Time as leader after which a loss of leadership no longer counts as flapping.
 pub const STABLE_TENURE: Duration = Duration::from_secs(300);
-/// The pause between two attempts to leave a site that is being drained, or to route around a partial partition.
+/// Delay between two attempts to transfer leadership away from a site that is being drained, or
+/// around a partial partition.
 const URGENT_RETRY_DELAY: Duration = Duration::from_secs(10);
 
 /// The leader history seen by this node. Times are durations since a fixed earlier instant.
@@ -33,7 +35,7 @@ pub struct TransferBackoff {
 #[derive(Clone, Copy, Debug)]
 struct LeaderHistory {
     ended: Duration,
-    /// Number of consecutive quick losses of leadership.
+    /// Number of consecutive times that the node lost leadership soon after gaining it.
     quick_losses: u32,
 }
 
@@ -52,9 +54,9 @@ impl TransferBackoff {
     }
 
     /// Records a transfer attempt and whether it succeeded.
-    pub fn record_attempt(&mut self, now: Duration, to: NodeId, was_taken: bool) {
+    pub fn record_attempt(&mut self, now: Duration, to: NodeId, succeeded: bool) {
         self.last_attempt = Some(now);
-        if !was_taken {
+        if !succeeded {
             self.record_tenure_end(now, to, true);
         }
     }
@@ -72,22 +74,23 @@ impl TransferBackoff {
             .is_none_or(|attempted_at| now.saturating_sub(attempted_at) >= URGENT_RETRY_DELAY)
     }
 
-    /// Returns whether leader `own` may transfer leadership to `to` now.
+    /// Returns whether leader `own_id` may transfer leadership to `to` now.
     ///
-    /// If `leaves` is set, the leader's site is being drained, and it waits only for the target's
-    /// backoff or after a recent attempt.
-    pub fn allows(&self, now: Duration, own: NodeId, to: NodeId, leaves: bool) -> bool {
+    /// If `is_draining` is set, the leader's site is being drained, and only the target's backoff
+    /// or a recent attempt delays the transfer.
+    pub fn allows(&self, now: Duration, own_id: NodeId, to: NodeId, is_draining: bool) -> bool {
         let since = |instant: Duration| now.saturating_sub(instant);
         let rests = self.history.get(&to).is_some_and(|past| {
             let pause = TENURE_MIN.saturating_mul(1 << past.quick_losses.min(16)).min(BACKOFF_MAX);
             past.quick_losses > 0 && since(past.ended) < pause
         });
-        let again_after = if leaves { URGENT_RETRY_DELAY } else { TENURE_MIN };
+        let again_after = if is_draining { URGENT_RETRY_DELAY } else { TENURE_MIN };
         let was_tried =
             self.last_attempt.is_some_and(|attempted_at| since(attempted_at) < again_after);
-        let leads_long =
-            self.current.is_some_and(|(node, started)| node == own && since(started) >= TENURE_MIN);
-        !rests && !was_tried && (leaves || leads_long)
+        let leads_long = self
+            .current
+            .is_some_and(|(node, started)| node == own_id && since(started) >= TENURE_MIN);
+        !rests && !was_tried && (is_draining || leads_long)
     }
 }
 
@@ -101,20 +104,20 @@ mod tests {
         Duration::from_secs(seconds)
     }
 
-    /// Returns a history in which node 1 leads first, followed by `leads` as `(second, node)`
+    /// Returns a history in which node 1 leads first, followed by `leaders` as `(second, node)`
     /// pairs.
-    fn with_history(leads: &[(u64, NodeId)]) -> TransferBackoff {
+    fn with_history(leaders: &[(u64, NodeId)]) -> TransferBackoff {
         let mut backoff = TransferBackoff::default();
         backoff.record_leader(at(0), Some(1));
-        for (second, node) in leads {
+        for (second, node) in leaders {
             backoff.record_leader(at(*second), Some(*node));
         }
         backoff
     }
 
     /// Returns the first second, starting at `from`, at which node 1 may transfer to node 2.
-    fn first_allowed(backoff: &TransferBackoff, from: u64, leaves: bool) -> u64 {
-        (from..100_000).find(|second| backoff.allows(at(*second), 1, 2, leaves)).expect("ever")
+    fn first_allowed(backoff: &TransferBackoff, from: u64, is_draining: bool) -> u64 {
+        (from..100_000).find(|second| backoff.allows(at(*second), 1, 2, is_draining)).expect("ever")
     }
 
     #[test]

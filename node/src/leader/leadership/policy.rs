@@ -48,7 +48,7 @@ pub struct VoterHealth {
 
 pub struct PolicyInput<'a> {
     pub own_id: NodeId,
-    /// The state, including everything committed before this term.
+    /// The replicated state, including everything committed before this term.
     pub centre: &'a Centre,
     pub voters: BTreeMap<NodeId, VoterHealth>,
     pub links: Links,
@@ -126,7 +126,7 @@ impl TransferBlocker {
     }
 }
 
-/// A transfer that is due.
+/// A leadership transfer that is due.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DueTransfer {
     pub to: NodeId,
@@ -144,8 +144,8 @@ pub enum TransferReason {
 }
 
 impl PolicyInput<'_> {
-    /// Returns the best node for an operator's choice, or `None` if the current leader already
-    /// matches.
+    /// Returns the best node to lead among those matching an operator's `choice`, or `None` if the
+    /// current leader already matches.
     ///
     /// # Errors
     ///
@@ -176,7 +176,7 @@ impl PolicyInput<'_> {
     }
 
     /// Returns the transfer that is due because of site priority or a drain, if any.
-    pub fn next(&self, backoff: &TransferBackoff, now: Duration) -> Option<DueTransfer> {
+    pub fn due_transfer(&self, backoff: &TransferBackoff, now: Duration) -> Option<DueTransfer> {
         let is_silent = |site: &Site| site.silent || site.state == SiteState::Suspect;
         if !self.is_settled || self.centre.tables().sites().any(is_silent) {
             return None;
@@ -199,12 +199,12 @@ impl PolicyInput<'_> {
     /// Returns whether an undrained site is lost because the leader's links to it are down.
     pub fn has_unreachable_site(&self) -> bool {
         let is_lost = |id| self.centre.site(id).is_some_and(|site| site.state == SiteState::Lost);
-        self.links.unreachable(self.centre).into_iter().any(is_lost)
+        self.links.unreachable_sites(self.centre).into_iter().any(is_lost)
     }
 
     /// Returns the best voter that reaches a lost site as well as every site that the leader
     /// reaches.
-    pub fn better_connected(&self) -> Option<NodeId> {
+    pub fn better_connected_voter(&self) -> Option<NodeId> {
         if !self.is_settled || !self.has_unreachable_site() {
             return None;
         }
@@ -242,7 +242,7 @@ impl PolicyInput<'_> {
         fit.max_by_key(rank).map(|(node, _)| *node)
     }
 
-    /// Returns why a node is ineligible, or `None` if it is eligible.
+    /// Returns why `node` is ineligible to lead, or `None` if it is eligible.
     fn obstacle(&self, node: NodeId) -> Option<LeadershipObstacle> {
         let Some(voter) = self.voters.get(&node) else { return Some(LeadershipObstacle::NotVoter) };
         let Some(site) = self.site_of(node) else { return Some(LeadershipObstacle::NoSite) };
@@ -263,15 +263,16 @@ impl PolicyInput<'_> {
             .then(|| LeadershipObstacle::SiteOutOfService(site.id().clone(), state.word()))
     }
 
-    /// Ranks an eligible node by fewest sites lost, then priority, then log length, then lowest id.
+    /// Ranks a leadership candidate by fewest sites lost, then priority, then log length, then
+    /// lowest id.
     fn rank(&self, node: NodeId) -> (Reverse<usize>, Option<u8>, Reverse<u64>, Reverse<NodeId>) {
         let lag = self.voters.get(&node).map_or(0, |voter| voter.lag);
         let lost = self.links.sites_lost_by(node, self.centre);
         (Reverse(lost), self.priority(node), Reverse(lag), Reverse(node))
     }
 
-    /// Returns a node's priority, or `None` if its site is out of service. Witnesses have priority
-    /// 0, so they lead only as a last resort.
+    /// Returns a node's leadership priority, or `None` if its site is out of service. Witnesses
+    /// have priority 0, so they lead only as a last resort.
     fn priority(&self, node: NodeId) -> Option<u8> {
         let site = self.site_of(node)?;
         let is_in_service = site.state == SiteState::Active && !site.silent;

@@ -8,7 +8,7 @@ use openraft_rt::watch::WatchReceiver;
 use crate::raft::NodeId;
 use crate::replica::Raft;
 
-/// Transfers leadership to `to`. Returns whether this node's leadership ended within `patience`.
+/// Transfers leadership to `to`. Returns whether this node's leadership ended within `timeout`.
 ///
 /// Once triggered, Raft on this node stops proposing and sending heartbeats until the term changes.
 /// If the transfer message is lost, another node therefore starts an election after its timeout.

@@ -21,7 +21,7 @@ const STABLE_PERIOD: Duration = Duration::from_secs(3);
 /// The state of the links between nodes, as known to the leader.
 #[derive(Clone, Debug, Default)]
 pub struct Links {
-    /// The leader's links.
+    /// The state of the leader's own links to its peers.
     pub own: NodeLinks,
     /// Each peer's links, with the age of its report.
     pub peers: BTreeMap<NodeId, (NodeLinks, Duration)>,
@@ -29,14 +29,14 @@ pub struct Links {
 
 impl Links {
     /// Returns the undrained sites to which all of the leader's links are down.
-    pub fn unreachable<'a>(&self, centre: &'a Centre) -> BTreeSet<&'a SiteId> {
+    pub fn unreachable_sites<'a>(&self, centre: &'a Centre) -> BTreeSet<&'a SiteId> {
         unreachable_from(&self.own, centre)
     }
 
     /// Counts the sites that the leader reaches and that `peer` reports as unreachable.
     pub fn sites_lost_by(&self, peer: NodeId, centre: &Centre) -> usize {
         let Some((links, _)) = self.peers.get(&peer) else { return 0 };
-        unreachable_from(links, centre).difference(&self.unreachable(centre)).count()
+        unreachable_from(links, centre).difference(&self.unreachable_sites(centre)).count()
     }
 
     /// Counts the sites that the leader cannot reach and that `peer` has recently reached.
@@ -47,11 +47,12 @@ impl Links {
             let mut nodes = centre.nodes().filter(|(_, at)| at == site);
             nodes.any(|(node, _)| matches!(links.get(&node.0), Some(LinkState::Up(_))))
         };
-        self.unreachable(centre).into_iter().filter(is_reached).count()
+        self.unreachable_sites(centre).into_iter().filter(is_reached).count()
     }
 }
 
-/// Returns the undrained sites to which all of these links are down. A node has no link to itself, so it reaches its own site.
+/// Returns the undrained sites to which all of a node's `links` are down. A node has no link to
+/// itself, so it reaches its own site.
 fn unreachable_from<'a>(links: &NodeLinks, centre: &'a Centre) -> BTreeSet<&'a SiteId> {
     let is_down = |node: NodeId| links.get(&node) == Some(&LinkState::Down);
     let is_unreachable = |site: &&SiteId| {

@@ -26,11 +26,11 @@ use crate::raft::NodeId;
 /// Time without a durable write after which the disk counts as stalled. This is 50 times the
 /// `QuorumcallDiskSlow` alert threshold, so a merely slow disk does not cause a transfer.
 const STALL_TIMEOUT: Duration = Duration::from_secs(5);
-/// Maximum time counted between two checks. A longer gap means that the whole process stalled,
-/// which says nothing about the disk.
+/// Maximum time counted between two disk stall checks. A longer gap means that the whole process
+/// stalled, which says nothing about the disk.
 const CHECK_GAP_MAX: Duration = Duration::from_secs(1);
 
-/// The end of a leader's log.
+/// The indexes of the last written and last durable entries in a leader's log.
 #[derive(Clone, Copy, Debug)]
 struct LogEnd {
     /// The index of the last entry.
@@ -69,15 +69,19 @@ impl StallDetector {
 pub struct DiskWatch {
     detector: StallDetector,
     is_stalled: bool,
-    /// Whether a transfer has been triggered for the current stall.
+    /// Whether a leadership transfer has been triggered for the current disk stall.
     transfer_triggered: bool,
 }
 
 impl DiskWatch {
     /// Transfers leadership if the disk has stalled and the other voters form a quorum. Returns
     /// whether the disk has stalled.
-    pub async fn check<RT: AsyncRuntime>(&mut self, lead: &Leadership<RT>, now: Duration) -> bool {
-        let is_stalled = self.detector.detect_stall(now, lead.log_end());
+    pub async fn check<RT: AsyncRuntime>(
+        &mut self,
+        leadership: &Leadership<RT>,
+        now: Duration,
+    ) -> bool {
+        let is_stalled = self.detector.detect_stall(now, leadership.log_end());
         if is_stalled != self.is_stalled {
             (self.is_stalled, self.transfer_triggered) = (is_stalled, false);
             match is_stalled {
@@ -91,12 +95,12 @@ impl DiskWatch {
         }
         if is_stalled
             && !self.transfer_triggered
-            && let Some(to) = lead.successor_of_stalled()
+            && let Some(to) = leadership.successor_of_stalled()
         {
             tracing::warn!(to, "transferring leadership: this node's disk has stalled");
             // Do not wait for the result: until the disk responds, this node cannot even record a
             // new leader. An error means that Raft has stopped.
-            self.transfer_triggered = lead.raft.trigger().transfer_leader(to).await.is_ok();
+            self.transfer_triggered = leadership.raft.trigger().transfer_leader(to).await.is_ok();
         }
         is_stalled
     }

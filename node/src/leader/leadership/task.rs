@@ -32,8 +32,8 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                     self.leadership.peer_probes.watch_links();
                 }
                 (
-                    input.better_connected(),
-                    input.next(&backoff, since_start()),
+                    input.better_connected_voter(),
+                    input.due_transfer(&backoff, since_start()),
                     input.drain_blocker(),
                 )
             });

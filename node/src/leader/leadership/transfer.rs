@@ -30,13 +30,13 @@ use crate::peers::{MemberDirectory, PeerProbes, Peers};
 use crate::raft::NodeId;
 use crate::replica::{Raft, ReplicaState};
 use crate::rpc::RpcError;
-use crate::submit::{Answer, COMMAND_DEADLINE, CommandRouter, answer_from_wire, answer_to_wire};
+use crate::submit::{Answer, COMMAND_DEADLINE, CommandRouter, answer_to_wire, response_from_wire};
 
 /// The outcome of a leadership transfer request.
 #[derive(Clone, Debug, PartialEq)]
 pub struct TransferOutcome {
-    /// The answer to the request. `Unknown` if this node stepped down and no new leader is known
-    /// yet.
+    /// The response to the transfer request. `Unknown` if this node stepped down and no new leader
+    /// is known yet.
     pub answer: Answer,
     /// The new leader, if the command was committed. An election may have chosen a node other than
     /// the requested one.
@@ -57,7 +57,7 @@ impl TransferOutcome {
 
     fn from_wire(response: TransferLeaderResponse) -> Self {
         let TransferLeaderResponse { answer, leader } = response;
-        Self { answer: answer_from_wire(answer), leader }
+        Self { answer: response_from_wire(answer), leader }
     }
 }
 
@@ -99,8 +99,8 @@ impl<RT: AsyncRuntime> Clone for Leadership<RT> {
 }
 
 impl<RT: AsyncRuntime> Leadership<RT> {
-    /// Calls `look` with the current policy input. Returns `None` if this node is not the leader or
-    /// has only just been elected.
+    /// Calls `read` with the current input to the leadership policy. Returns `None` if this node is
+    /// not the leader or has only just been elected.
     pub(in crate::leader) fn with_policy_input<T>(
         &self,
         read: impl FnOnce(&PolicyInput<'_>) -> T,
@@ -157,7 +157,7 @@ impl<RT: AsyncRuntime> Leadership<RT> {
     }
 
     /// Transfers leadership, blocking writes in the meantime. Returns whether this node's
-    /// leadership ended within `patience`.
+    /// leadership ended within `timeout`.
     pub async fn transfer_to(&self, to: NodeId, timeout: Duration) -> bool {
         transfer_leadership(&self.raft, to, timeout).await
     }
@@ -192,7 +192,7 @@ impl<RT: AsyncRuntime> Leadership<RT> {
             return Answer::unavailable("no leader is currently known", leader).into();
         };
         let submission = encode_submission(wish).into();
-        let mut peer = self.peers.urgent(leader, &member);
+        let mut peer = self.peers.urgent_client(leader, &member);
         match peer.hand_over(HandOverRequest { submission }).await {
             Ok(response) => TransferOutcome::from_wire(response.into_inner()),
             Err(status) => {
@@ -256,16 +256,16 @@ impl<RT: AsyncRuntime> Leadership<RT> {
         }
     }
 
-    /// Waits up to the duration of an election for a leader that satisfies `will_do`.
+    /// Waits up to the duration of an election for a leader that satisfies `is_acceptable`.
     async fn wait_for_leader(
         &self,
-        will_do: impl Fn(NodeId) -> bool + Send + Sync,
+        is_acceptable: impl Fn(NodeId) -> bool + Send + Sync,
     ) -> Option<NodeId> {
         let mut metrics = self.raft.server_metrics();
         let current = async {
             loop {
                 let leader = metrics.borrow_watched().current_leader;
-                if let Some(leader) = leader.filter(|leader| will_do(*leader)) {
+                if let Some(leader) = leader.filter(|leader| is_acceptable(*leader)) {
                     return Some(leader);
                 }
                 if metrics.changed().await.is_err() {
@@ -277,8 +277,8 @@ impl<RT: AsyncRuntime> Leadership<RT> {
     }
 }
 
-/// Builds the command that audits a request. Rejections are transient, so they omit the request id
-/// and a retry is evaluated afresh.
+/// Builds the command that records a leadership transfer request in the audit log. Rejections are
+/// transient, so they omit the request id and a retry is evaluated afresh.
 fn audit_command(submission: Submission, blocker: Option<&TransferBlocker>) -> Submission {
     let Command::Cluster(ClusterCommand::TransferLeader { to, .. }) = submission.command else {
         return submission;

@@ -33,7 +33,7 @@ pub struct DesiredMember {
     /// Whether the node is meant to vote.
     pub is_voter: bool,
     /// Whether the node is being retired.
-    pub leaving: bool,
+    pub is_retiring: bool,
     /// The node's Raft membership entry, or `None` for an initial member, which Raft already knows.
     pub raft_member: Option<Member>,
     /// The new address set by an operator.
@@ -51,7 +51,7 @@ pub fn desired_members(centre: &Centre) -> BTreeMap<NodeId, DesiredMember> {
             site: site.to_string(),
             incarnation: raft_member.incarnation,
         });
-        let (is_voter, leaving) = (node.role.votes(), node.leaving);
+        let (is_voter, is_retiring) = (node.role.votes(), node.leaving);
         let moved_to = node.moved_to.as_ref().map(address_text);
         let successor = centre.successor_of(node.id).map(|successor| successor.0);
         (
@@ -59,7 +59,7 @@ pub fn desired_members(centre: &Centre) -> BTreeMap<NodeId, DesiredMember> {
             DesiredMember {
                 site: site.clone(),
                 is_voter,
-                leaving,
+                is_retiring,
                 raft_member,
                 moved_to,
                 successor,
@@ -95,13 +95,13 @@ pub struct PlanInput {
     pub with_island: BTreeSet<NodeId>,
     /// Injected bug for mutation tests: demotes lost voters regardless of how many remain.
     #[cfg(any(debug_assertions, feature = "mutations"))]
-    pub shrinks: bool,
+    pub demotes_lost_voters: bool,
 }
 
 impl PlanInput {
     #[cfg(any(debug_assertions, feature = "mutations"))]
     fn shrinks(&self) -> bool {
-        self.shrinks
+        self.demotes_lost_voters
     }
 
     #[cfg(not(any(debug_assertions, feature = "mutations")))]
@@ -128,13 +128,13 @@ pub enum MembershipStep {
     RemoveFromState(NodeId),
 }
 
-/// Returns the next step, or `None` if the membership is as desired or must wait.
-pub fn next(input: &PlanInput) -> Option<MembershipStep> {
+/// Returns the next membership change, or `None` if the membership is as desired or must wait.
+pub fn next_step(input: &PlanInput) -> Option<MembershipStep> {
     if let Some(to) = &input.changing_to {
         return Some(MembershipStep::Finish(to.clone()));
     }
     let missing = input.desired.iter().find_map(|(node, desired)| {
-        let home = desired.raft_member.clone().filter(|_| !desired.leaving)?;
+        let home = desired.raft_member.clone().filter(|_| !desired.is_retiring)?;
         (!input.members.contains(node)).then_some(MembershipStep::AddLearner(*node, home))
     });
     if missing.is_some() {
@@ -145,7 +145,8 @@ pub fn next(input: &PlanInput) -> Option<MembershipStep> {
     }
     let remains = |node: &NodeId| {
         // Initial members are in the Raft membership before they are in the state.
-        *node > input.last_node || input.desired.get(node).is_some_and(|desired| !desired.leaving)
+        *node > input.last_node
+            || input.desired.get(node).is_some_and(|desired| !desired.is_retiring)
     };
     // The last copy of the CA key must not leave until a voter has confirmed holding it.
     let is_available = |node: &NodeId| *node == input.own_id || input.ready.contains(node);
@@ -174,26 +175,26 @@ pub fn next(input: &PlanInput) -> Option<MembershipStep> {
     if let Some(node) = dropped {
         return Some(MembershipStep::DropLearner(*node));
     }
-    let mut leaving = input.desired.iter().filter(|(_, desired)| desired.leaving);
+    let mut leaving = input.desired.iter().filter(|(_, desired)| desired.is_retiring);
     let (node, _) = leaving.find(|(node, _)| !input.members.contains(node))?;
     Some(MembershipStep::RemoveFromState(*node))
 }
 
 /// Returns the next address change, or `None` if all addresses are as desired.
 ///
-/// Changes are tried round-robin, starting after `last`, the node whose change failed most
+/// Changes are tried round-robin, starting after `last_failed`, the node whose change failed most
 /// recently.
 pub fn next_address_change(
     desired_members: &BTreeMap<NodeId, DesiredMember>,
     members: &BTreeMap<NodeId, Member>,
-    last: Option<NodeId>,
+    last_failed: Option<NodeId>,
 ) -> Option<MembershipStep> {
     let step = |(node, desired): (&NodeId, &DesiredMember)| {
-        let address = desired.moved_to.clone().filter(|_| !desired.leaving)?;
+        let address = desired.moved_to.clone().filter(|_| !desired.is_retiring)?;
         let member = members.get(node).filter(|member| member.address != address)?;
         Some(MembershipStep::ChangeAddress(*node, Member { address, ..member.clone() }))
     };
-    let after = last.map_or(0, |node| node + 1);
+    let after = last_failed.map_or(0, |node| node + 1);
     desired_members.range(after..).chain(desired_members.range(..after)).find_map(step)
 }
 
@@ -212,12 +213,12 @@ pub fn is_replaced(
 
 /// Returns the intersection of two lists of ranges.
 fn intersect_ranges(
-    some: &[RangeInclusive<u64>],
-    others: &[RangeInclusive<u64>],
+    left: &[RangeInclusive<u64>],
+    right: &[RangeInclusive<u64>],
 ) -> Vec<RangeInclusive<u64>> {
     let mut parts = Vec::new();
-    for range in some {
-        for other in others {
+    for range in left {
+        for other in right {
             let part = *range.start().max(other.start())..=*range.end().min(other.end());
             if !part.is_empty() {
                 parts.push(part);
@@ -237,7 +238,7 @@ fn next_voter_step(input: &PlanInput) -> Option<MembershipStep> {
     // A replaced voter keeps its vote until its successor has caught up. Otherwise a spare would take the vote for good.
     let is_vacating = |node: &NodeId, desired: &DesiredMember| {
         let is_coming = |successor| !is_ready(&successor) && !input.gone.contains(&successor);
-        desired.leaving
+        desired.is_retiring
             && !(input.voters.contains(node) && desired.successor.is_some_and(is_coming))
     };
     let by_hand = |node: &NodeId| {
@@ -316,15 +317,15 @@ mod tests {
         Member { address: format!("n{node}:1"), site: site.into(), incarnation: node.into() }
     }
 
-    /// Returns an input in which all nodes are ready members meant to vote, and the first `voting`
-    /// are voters.
-    fn plan_input(sites: &[&str], voting: usize) -> PlanInput {
+    /// Returns a planner input in which all nodes are ready members meant to vote, and the first
+    /// `voter_count` are voters.
+    fn plan_input(sites: &[&str], voter_count: usize) -> PlanInput {
         let all: BTreeSet<_> = (1..=sites.len() as u64).collect();
         let desired = |(node, site): (u64, &&str)| {
             let desired = DesiredMember {
                 site: SiteId::new(site).unwrap(),
                 is_voter: true,
-                leaving: false,
+                is_retiring: false,
                 raft_member: (node > 1).then(|| member(node, site)),
                 moved_to: None,
                 successor: None,
@@ -335,7 +336,7 @@ mod tests {
             own_id: 1,
             desired: (1..).zip(sites).map(desired).collect(),
             last_node: sites.len() as u64,
-            voters: all.iter().copied().take(voting).collect(),
+            voters: all.iter().copied().take(voter_count).collect(),
             changing_to: None,
             members: all.clone(),
             ready: all,
@@ -345,7 +346,7 @@ mod tests {
             missing_ranges: BTreeMap::new(),
             with_island: BTreeSet::new(),
             #[cfg(any(debug_assertions, feature = "mutations"))]
-            shrinks: false,
+            demotes_lost_voters: false,
         }
     }
 
@@ -364,22 +365,22 @@ mod tests {
         let mut input = plan_input(&THREE_SITES, 1);
         input.members = BTreeSet::from([1]);
         input.ready = BTreeSet::from([1]);
-        assert_eq!(next(&input), Some(MembershipStep::AddLearner(2, member(2, "lviv"))));
+        assert_eq!(next_step(&input), Some(MembershipStep::AddLearner(2, member(2, "lviv"))));
         input.members = BTreeSet::from([1, 2]);
-        assert_eq!(next(&input), Some(MembershipStep::AddLearner(3, member(3, "dnipro"))));
+        assert_eq!(next_step(&input), Some(MembershipStep::AddLearner(3, member(3, "dnipro"))));
         input.members = BTreeSet::from([1, 2, 3]);
-        assert_eq!(next(&input), None, "no node has caught up");
+        assert_eq!(next_step(&input), None, "no node has caught up");
     }
 
     #[test]
     fn caught_up_learners_are_promoted_keeping_voters_odd() {
         let mut input = plan_input(&THREE_SITES, 1);
         input.ready = BTreeSet::from([1, 2]);
-        assert_eq!(next(&input), None, "two voters tolerate no more failures than one");
+        assert_eq!(next_step(&input), None, "two voters tolerate no more failures than one");
         input.ready.insert(3);
-        assert_eq!(next(&input), vote(&[1, 2, 3]));
+        assert_eq!(next_step(&input), vote(&[1, 2, 3]));
         input.is_stable = false;
-        assert_eq!(next(&input), None, "no membership change while a site is suspect");
+        assert_eq!(next_step(&input), None, "no membership change while a site is suspect");
     }
 
     #[test]
@@ -399,7 +400,7 @@ mod tests {
             other => panic!("{other:?}"),
         };
         assert_eq!([None, Some(1), Some(3)].map(moved), [1, 3, 1].map(Some));
-        desired_members.get_mut(&1).unwrap().leaving = true;
+        desired_members.get_mut(&1).unwrap().is_retiring = true;
         desired_members.get_mut(&3).unwrap().moved_to = Some(members[&3].address.clone());
         assert_eq!(next_address_change(&desired_members, &members, None), None, "the entry exists");
     }
@@ -410,43 +411,43 @@ mod tests {
         let to = BTreeSet::from([1, 2, 3]);
         input.changing_to = Some(to.clone());
         input.is_stable = false;
-        assert_eq!(next(&input), Some(MembershipStep::Finish(to)));
+        assert_eq!(next_step(&input), Some(MembershipStep::Finish(to)));
     }
 
     #[test]
     fn desired_membership_needs_no_step() {
-        assert_eq!(next(&plan_input(&THREE_SITES, 3)), None);
-        assert_eq!(next(&plan_input(&["kyiv"], 1)), None);
+        assert_eq!(next_step(&plan_input(&THREE_SITES, 3)), None);
+        assert_eq!(next_step(&plan_input(&["kyiv"], 1)), None);
         let five = ["kyiv", "kyiv", "lviv", "lviv", "dnipro"];
-        assert_eq!(next(&plan_input(&five, 5)), None);
+        assert_eq!(next_step(&plan_input(&five, 5)), None);
     }
 
     #[test]
     fn third_site_removes_single_site_quorum() {
         let mut input = plan_input(&["kyiv", "kyiv", "lviv", "dnipro"], 3);
-        assert_eq!(next(&input), vote(&[1, 3, 4]));
+        assert_eq!(next_step(&input), vote(&[1, 3, 4]));
         input.own_id = 2;
-        assert_eq!(next(&input), transfer_step(&[1, 3]), "the leader is to be demoted");
+        assert_eq!(next_step(&input), transfer_step(&[1, 3]), "the leader is to be demoted");
     }
 
     #[test]
     fn gone_voter_is_replaced_but_never_just_dropped() {
         let mut input = plan_input(&["kyiv", "lviv", "dnipro", "dnipro"], 3);
         input.ready.remove(&3);
-        assert_eq!(next(&input), None, "the node may come back");
+        assert_eq!(next_step(&input), None, "the node may come back");
         input.gone.insert(3);
-        assert_eq!(next(&input), vote(&[1, 2, 4]));
+        assert_eq!(next_step(&input), vote(&[1, 2, 4]));
         input.ready.remove(&4);
-        assert_eq!(next(&input), None, "no replacement node is available");
+        assert_eq!(next_step(&input), None, "no replacement node is available");
     }
 
     #[test]
     fn site_outage_gives_no_other_site_a_quorum() {
         let mut input = plan_input(&["kyiv", "lviv", "dnipro", "kyiv"], 3);
         (input.gone, input.ready) = (BTreeSet::from([3]), BTreeSet::from([1, 2, 4]));
-        assert_eq!(next(&input), None, "Kyiv would have two of three voters");
-        input.desired.get_mut(&3).unwrap().leaving = true;
-        assert_eq!(next(&input), vote(&[1, 2, 4]), "Dnipro was declared lost");
+        assert_eq!(next_step(&input), None, "Kyiv would have two of three voters");
+        input.desired.get_mut(&3).unwrap().is_retiring = true;
+        assert_eq!(next_step(&input), vote(&[1, 2, 4]), "Dnipro was declared lost");
     }
 
     #[test]
@@ -454,25 +455,25 @@ mod tests {
         let mut input = plan_input(&["kyiv", "lviv", "dnipro", "kyiv", "lviv"], 3);
         (input.gone, input.ready) = (BTreeSet::from([3]), BTreeSet::from([1, 2, 4, 5]));
         input.own_id = 2;
-        input.desired.get_mut(&1).unwrap().leaving = true;
+        input.desired.get_mut(&1).unwrap().is_retiring = true;
         // The desired voters span three sites. Dnipro is down, but no operator has given it up.
-        assert_eq!(next(&input), vote(&[2, 3, 4]));
+        assert_eq!(next_step(&input), vote(&[2, 3, 4]));
     }
 
     #[test]
     fn retired_node_is_demoted_dropped_then_removed() {
         let mut input = plan_input(&["kyiv", "lviv", "dnipro", "odesa"], 3);
-        input.desired.get_mut(&2).unwrap().leaving = true;
-        assert_eq!(next(&input), vote(&[1, 3, 4]));
+        input.desired.get_mut(&2).unwrap().is_retiring = true;
+        assert_eq!(next_step(&input), vote(&[1, 3, 4]));
         input.voters = BTreeSet::from([1, 3, 4]);
         (input.with_island, input.gone) = (BTreeSet::from([2]), BTreeSet::from([2]));
-        assert_eq!(next(&input), None, "the node's site is partitioned and in island mode");
+        assert_eq!(next_step(&input), None, "the node's site is partitioned and in island mode");
         input.with_island.clear();
-        assert_eq!(next(&input), Some(MembershipStep::DropLearner(2)));
+        assert_eq!(next_step(&input), Some(MembershipStep::DropLearner(2)));
         input.members.remove(&2);
-        assert_eq!(next(&input), Some(MembershipStep::RemoveFromState(2)));
+        assert_eq!(next_step(&input), Some(MembershipStep::RemoveFromState(2)));
         input.desired.remove(&2);
-        assert_eq!(next(&input), None);
+        assert_eq!(next_step(&input), None);
     }
 
     const WITH_SPARE: [&str; 5] = ["kyiv", "lviv", "dnipro", "odesa", "dnipro"];
@@ -482,8 +483,8 @@ mod tests {
         for voting in [3, 5] {
             let mut input = plan_input(&WITH_SPARE, voting);
             input.ready.remove(&3);
-            input.desired.get_mut(&3).unwrap().leaving = true;
-            assert_eq!(next(&input), vote(&[1, 2, 5]));
+            input.desired.get_mut(&3).unwrap().is_retiring = true;
+            assert_eq!(next_step(&input), vote(&[1, 2, 5]));
         }
     }
 
@@ -491,13 +492,13 @@ mod tests {
     fn spare_is_promoted_only_if_successor_never_starts() {
         let mut input = plan_input(&WITH_SPARE, 3);
         let old = input.desired.get_mut(&3).unwrap();
-        (old.leaving, old.successor) = (true, Some(5));
+        (old.is_retiring, old.successor) = (true, Some(5));
         input.ready = BTreeSet::from([1, 2, 4]);
-        assert_eq!(next(&input), None);
+        assert_eq!(next_step(&input), None);
         input.gone = BTreeSet::from([5]);
-        assert_eq!(next(&input), vote(&[1, 2, 4]));
+        assert_eq!(next_step(&input), vote(&[1, 2, 4]));
         (input.gone, input.ready) = (BTreeSet::new(), BTreeSet::from([1, 2, 4, 5]));
-        assert_eq!(next(&input), vote(&[1, 2, 5]));
+        assert_eq!(next_step(&input), vote(&[1, 2, 5]));
     }
 
     #[test]
@@ -516,24 +517,24 @@ mod tests {
     #[test]
     fn last_ca_key_holder_stays_until_voter_has_key() {
         let mut input = plan_input(&["kyiv", "lviv", "dnipro", "odesa"], 3);
-        input.desired.get_mut(&4).unwrap().leaving = true;
+        input.desired.get_mut(&4).unwrap().is_retiring = true;
         input.ca_key_holders = BTreeSet::from([4]);
-        assert_eq!(next(&input), None);
+        assert_eq!(next_step(&input), None);
         input.gone = BTreeSet::from([4]);
         assert_eq!(
-            next(&input),
+            next_step(&input),
             Some(MembershipStep::DropLearner(4)),
             "the data cannot be fetched from that node"
         );
         input.gone = BTreeSet::new();
         input.ca_key_holders.insert(2);
         input.ready.remove(&2);
-        assert_eq!(next(&input), None, "that voter no longer confirms it");
+        assert_eq!(next_step(&input), None, "that voter no longer confirms it");
         input.ready.insert(2);
-        assert_eq!(next(&input), Some(MembershipStep::DropLearner(4)));
+        assert_eq!(next_step(&input), Some(MembershipStep::DropLearner(4)));
         input.ca_key_holders = BTreeSet::new();
         assert_eq!(
-            next(&input),
+            next_step(&input),
             Some(MembershipStep::DropLearner(4)),
             "the data is stored elsewhere"
         );
@@ -542,49 +543,49 @@ mod tests {
     #[test]
     fn sole_holder_of_records_stays_until_replicated() {
         let mut input = plan_input(&["kyiv", "lviv", "dnipro", "odesa"], 3);
-        input.desired.get_mut(&4).unwrap().leaving = true;
+        input.desired.get_mut(&4).unwrap().is_retiring = true;
         // The others have just joined, and node 4 has years of records with a gap.
         input.missing_ranges = (1..=3).map(|node| (node, vec![1..=900])).collect();
         input.missing_ranges.insert(4, vec![500..=510]);
-        assert_eq!(next(&input), None);
+        assert_eq!(next_step(&input), None);
         input.gone = BTreeSet::from([4]);
         assert_eq!(
-            next(&input),
+            next_step(&input),
             Some(MembershipStep::DropLearner(4)),
             "the records cannot be fetched from that node"
         );
         input.gone = BTreeSet::new();
         input.missing_ranges.insert(1, vec![1..=510]);
         input.missing_ranges.insert(2, vec![400..=900]);
-        assert_eq!(next(&input), None, "no other node has 400 to 499");
+        assert_eq!(next_step(&input), None, "no other node has 400 to 499");
         input.missing_ranges.insert(2, vec![500..=900]);
         assert_eq!(
-            next(&input),
+            next_step(&input),
             Some(MembershipStep::DropLearner(4)),
             "two other nodes have all of the node's records"
         );
         input.ready.remove(&2);
-        assert_eq!(next(&input), None, "one of the nodes is unreachable");
+        assert_eq!(next_step(&input), None, "one of the nodes is unreachable");
     }
 
     #[test]
     fn retired_leader_transfers_leadership_first() {
         let mut input = plan_input(&["kyiv", "lviv", "dnipro", "odesa"], 3);
-        input.desired.get_mut(&1).unwrap().leaving = true;
-        assert_eq!(next(&input), transfer_step(&[2, 3]));
+        input.desired.get_mut(&1).unwrap().is_retiring = true;
+        assert_eq!(next_step(&input), transfer_step(&[2, 3]));
     }
 
     #[test]
     fn leadership_is_not_transferred_to_outgoing_voter() {
         let mut input = plan_input(&["kyiv", "lviv", "dnipro", "kyiv", "lviv", "dnipro"], 3);
-        input.desired.get_mut(&1).unwrap().leaving = true;
-        input.desired.get_mut(&2).unwrap().leaving = true;
+        input.desired.get_mut(&1).unwrap().is_retiring = true;
+        input.desired.get_mut(&2).unwrap().is_retiring = true;
         input.desired.get_mut(&3).unwrap().is_voter = false;
-        assert_eq!(next(&input), vote(&[1, 4, 5, 6]), "the successors are promoted first");
+        assert_eq!(next_step(&input), vote(&[1, 4, 5, 6]), "the successors are promoted first");
         input.voters = BTreeSet::from([1, 4, 5, 6]);
-        assert_eq!(next(&input), transfer_step(&[4, 5, 6]));
+        assert_eq!(next_step(&input), transfer_step(&[4, 5, 6]));
         input.own_id = 5;
-        assert_eq!(next(&input), vote(&[4, 5, 6]));
+        assert_eq!(next_step(&input), vote(&[4, 5, 6]));
     }
 
     #[test]
@@ -592,7 +593,7 @@ mod tests {
         let mut input = plan_input(&THREE_SITES, 3);
         input.desired.get_mut(&3).unwrap().is_voter = false;
         assert_eq!(
-            next(&input),
+            next_step(&input),
             vote(&[1]),
             "with only two sites, the quorum stays at one of them"
         );
@@ -601,12 +602,12 @@ mod tests {
     #[test]
     fn sole_voter_promotes_successor_before_transfer() {
         let mut input = plan_input(&["kyiv", "lviv"], 1);
-        input.desired.get_mut(&1).unwrap().leaving = true;
-        assert_eq!(next(&input), vote(&[1, 2]));
+        input.desired.get_mut(&1).unwrap().is_retiring = true;
+        assert_eq!(next_step(&input), vote(&[1, 2]));
         input.voters = BTreeSet::from([1, 2]);
-        assert_eq!(next(&input), transfer_step(&[2]));
+        assert_eq!(next_step(&input), transfer_step(&[2]));
         input.own_id = 2;
-        assert_eq!(next(&input), vote(&[2]));
+        assert_eq!(next_step(&input), vote(&[2]));
     }
 
     #[test]
@@ -615,21 +616,21 @@ mod tests {
         input.desired.get_mut(&3).unwrap().is_voter = false;
         input.gone = BTreeSet::from([4, 5]);
         input.ready = BTreeSet::from([1, 2, 3]);
-        assert_eq!(next(&input), None, "two of the planned voters are unreachable");
+        assert_eq!(next_step(&input), None, "two of the planned voters are unreachable");
         (input.gone, input.ready) = (BTreeSet::new(), BTreeSet::from([1, 2, 3, 4, 5]));
-        assert_eq!(next(&input), vote(&[1, 4, 5]));
+        assert_eq!(next_step(&input), vote(&[1, 4, 5]));
     }
 
     #[test]
     fn voters_do_not_shrink_automatically() {
-        assert_eq!(next(&plan_input(&["kyiv", "lviv"], 2)), None);
-        assert_eq!(next(&plan_input(&["kyiv", "lviv", "dnipro", "odesa"], 4)), None);
+        assert_eq!(next_step(&plan_input(&["kyiv", "lviv"], 2)), None);
+        assert_eq!(next_step(&plan_input(&["kyiv", "lviv", "dnipro", "odesa"], 4)), None);
     }
 
     #[test]
     fn voters_shrink_to_gain_site_fault_tolerance() {
         let input = plan_input(&["kyiv", "kyiv", "kyiv", "kyiv", "kyiv", "lviv", "dnipro"], 5);
-        assert_eq!(next(&input), vote(&[1, 6, 7]));
+        assert_eq!(next_step(&input), vote(&[1, 6, 7]));
     }
 
     #[test]
@@ -637,13 +638,13 @@ mod tests {
         let mut input = plan_input(&THREE_SITES, 3);
         input.desired.remove(&3);
         input.last_node = 2;
-        assert_eq!(next(&input), None);
+        assert_eq!(next_step(&input), None);
     }
 
     #[test]
     fn member_removed_from_state_is_dropped() {
         let mut input = plan_input(&["kyiv", "lviv", "dnipro", "odesa"], 3);
         input.desired.remove(&4);
-        assert_eq!(next(&input), Some(MembershipStep::DropLearner(4)));
+        assert_eq!(next_step(&input), Some(MembershipStep::DropLearner(4)));
     }
 }

@@ -10,16 +10,17 @@ use flate2::write::DeflateEncoder;
 use prost::Message;
 use proto::stored::v1;
 
-use super::StoredScreen;
+use super::StoredDashboardSnapshot;
 
-/// Maximum uncompressed size of a minute in bytes: four times six screens of 1,000 queues at about
-/// 2 KB each.
+/// Maximum uncompressed size of one minute's dashboard snapshots, in bytes: four times the size of
+/// six snapshots of 1,000 queues at about 2 KB per queue.
 const MINUTE_BYTES_MAX: u64 = 48 << 20;
 
-pub(super) fn compress(minute: u64, screens: &[StoredScreen]) -> v1::ScreenMinute {
-    let stored = screens
-        .iter()
-        .map(|StoredScreen { at, screen }| v1::KeptScreen { at_ms: at.0, screen: screen.clone() });
+pub(super) fn compress(minute: u64, screens: &[StoredDashboardSnapshot]) -> v1::ScreenMinute {
+    let stored = screens.iter().map(|StoredDashboardSnapshot { at, encoded }| v1::KeptScreen {
+        at_ms: at.0,
+        screen: encoded.clone(),
+    });
     let screens = v1::KeptScreens { screens: stored.collect() }.encode_to_vec();
     let mut encoder = DeflateEncoder::new(Vec::new(), Compression::fast());
     // Writing to memory cannot fail.
@@ -27,8 +28,9 @@ pub(super) fn compress(minute: u64, screens: &[StoredScreen]) -> v1::ScreenMinut
     v1::ScreenMinute { minute_ms: minute, length: screens.len() as u32, screens: packed.into() }
 }
 
-/// Decompresses the screens of a minute, in order. Returns none if a newer release wrote them.
-pub(super) fn decompress(minute: &v1::ScreenMinute) -> Vec<StoredScreen> {
+/// Decompresses one minute's dashboard snapshots, in order. Returns an empty list if a newer
+/// release wrote them.
+pub(super) fn decompress(minute: &v1::ScreenMinute) -> Vec<StoredDashboardSnapshot> {
     let mut screens = Vec::new();
     let mut packed = DeflateDecoder::new(&*minute.screens).take(MINUTE_BYTES_MAX);
     let read = packed.read_to_end(&mut screens);
@@ -36,7 +38,9 @@ pub(super) fn decompress(minute: &v1::ScreenMinute) -> Vec<StoredScreen> {
         return Vec::new();
     }
     let stored = v1::KeptScreens::decode(Bytes::from(screens)).unwrap_or_default();
-    let screen =
-        |stored: v1::KeptScreen| StoredScreen { at: LogTime(stored.at_ms), screen: stored.screen };
+    let screen = |stored: v1::KeptScreen| StoredDashboardSnapshot {
+        at: LogTime(stored.at_ms),
+        encoded: stored.screen,
+    };
     stored.screens.into_iter().map(screen).collect()
 }

@@ -7,7 +7,7 @@ use prost::Message;
 use proto::stored::v1;
 use xxhash_rust::xxh3::xxh3_128;
 
-use super::SCREEN_DIR;
+use super::DASHBOARD_SNAPSHOT_DIR;
 use crate::environment::{Disk, DiskFile};
 use crate::storage::StorageError;
 use crate::storage::framed::{self, FileFormat, TEMPORARY_SUFFIX, path, write_atomically};
@@ -24,10 +24,10 @@ fn read_v1(message: &[u8]) -> Result<v1::ScreenFileHead, String> {
     v1::ScreenFileHead::decode(message).map_err(|_| "invalid header".to_owned())
 }
 
-/// The screens of an hour, compressed per minute.
+/// One hour's dashboard snapshots, compressed per minute.
 pub(super) type Minutes = BTreeMap<u64, v1::ScreenMinute>;
 
-/// File metadata that is available without reading the body.
+/// Metadata of an hourly dashboard snapshot file that is available without reading its body.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct HourInfo {
     pub(super) minutes: u32,
@@ -40,7 +40,7 @@ pub(super) fn name(hour: u64) -> String {
 }
 
 pub(super) fn open_hour(disk: &dyn Disk, name: &str) -> Option<(u64, HourInfo)> {
-    let full = path(SCREEN_DIR, name);
+    let full = path(DASHBOARD_SNAPSHOT_DIR, name);
     let hour = name.strip_suffix(SUFFIX).and_then(|hour| hour.parse().ok());
     let Some(hour) = hour.filter(|hour| self::name(*hour) == name) else {
         tracing::warn!(file = full, "ignoring file: not a dashboard snapshot file");
@@ -67,7 +67,8 @@ pub(super) fn open_hour(disk: &dyn Disk, name: &str) -> Option<(u64, HourInfo)> 
     }
 }
 
-/// Reads a file's header and returns it with the offset of the screens.
+/// Reads the header of an hourly file and returns it with the offset at which the dashboard
+/// snapshots start.
 fn read_header(
     file: &dyn DiskFile,
     name: &str,
@@ -86,7 +87,7 @@ fn damaged(name: &str, what: &str) -> StorageError {
 }
 
 pub(super) fn read_hour(disk: &dyn Disk, hour: u64) -> Result<Minutes, StorageError> {
-    let full = path(SCREEN_DIR, &name(hour));
+    let full = path(DASHBOARD_SNAPSHOT_DIR, &name(hour));
     let file = disk.open(&full).map_err(StorageError::io("open", &full))?;
     let (head, at) = read_header(&*file, &full, hour)?;
     let mut body = vec![0; head.length as usize];
@@ -115,7 +116,7 @@ pub(super) fn write_hour(
         checksum: xxh3_128(&body).to_be_bytes().to_vec().into(),
     };
     let head_bytes = FORMAT.frame(&head.encode_to_vec());
-    let name = path(SCREEN_DIR, &name(hour));
+    let name = path(DASHBOARD_SNAPSHOT_DIR, &name(hour));
     let temporary = format!("{name}{TEMPORARY_SUFFIX}");
     write_atomically(disk, &temporary, &name, [&head_bytes[..], &body[..]])?;
     let bytes = (head_bytes.len() + body.len()) as u64;

@@ -30,24 +30,25 @@ use super::StorageError;
 use super::framed::{path, remove_temporary};
 use crate::environment::Disk;
 
-/// The screens subdirectory of the data directory.
-pub const SCREEN_DIR: &str = "screens";
+/// The subdirectory of the data directory that holds dashboard snapshots.
+pub const DASHBOARD_SNAPSHOT_DIR: &str = "screens";
 
 const MINUTE_MS: u64 = 60_000;
 const HOUR_MS: u64 = 60 * MINUTE_MS;
-/// Age in hours after which screens are downsampled to one a minute.
+/// Age in hours after which dashboard snapshots are downsampled to one a minute.
 const FULL_RESOLUTION_HOURS: u64 = 24;
-/// Age in hours after which screens are deleted (31 days).
+/// Age in hours after which dashboard snapshots are deleted (31 days).
 pub const RETENTION_HOURS: u64 = 31 * 24;
-/// Total size in bytes above which the oldest files are deleted. Ten times what twenty queues need.
+/// Total size of the dashboard snapshot files, in bytes, above which the oldest are deleted. Ten
+/// times what twenty queues need.
 const BYTES_MAX: u64 = 1 << 30;
 
 /// A dashboard snapshot at one point in time.
 #[derive(Clone, Debug, PartialEq)]
-pub struct StoredScreen {
+pub struct StoredDashboardSnapshot {
     pub at: LogTime,
     /// The snapshot as an encoded API message.
-    pub screen: Bytes,
+    pub encoded: Bytes,
 }
 
 pub struct ScreenStore {
@@ -57,20 +58,23 @@ pub struct ScreenStore {
 
 #[derive(Default)]
 struct Inner {
-    /// The hours stored in files, keyed by start time.
+    /// Metadata of the hourly dashboard snapshot files, keyed by the start of the hour.
     hours: BTreeMap<u64, HourInfo>,
     /// The current hour and the contents of its file.
     current_hour: Option<(u64, Minutes)>,
-    /// The screens of the current minute.
-    minute: Vec<StoredScreen>,
+    /// The dashboard snapshots of the current minute.
+    minute: Vec<StoredDashboardSnapshot>,
 }
 
 impl ScreenStore {
-    /// Opens the screen store of a data directory. Unusable files are logged and skipped, because
-    /// missing screens must not prevent startup.
+    /// Opens the dashboard snapshot store of a data directory. Unusable files are logged and
+    /// skipped, because missing snapshots must not prevent startup.
     pub fn open(disk: Arc<dyn Disk>) -> Self {
-        let hours = remove_temporary(&*disk, SCREEN_DIR)
-            .and_then(|()| disk.list(SCREEN_DIR).map_err(StorageError::io("list", SCREEN_DIR)))
+        let hours = remove_temporary(&*disk, DASHBOARD_SNAPSHOT_DIR)
+            .and_then(|()| {
+                disk.list(DASHBOARD_SNAPSHOT_DIR)
+                    .map_err(StorageError::io("list", DASHBOARD_SNAPSHOT_DIR))
+            })
             .map(|names| names.iter().filter_map(|name| open_hour(&*disk, name)).collect());
         let hours = hours.unwrap_or_else(|error| {
             tracing::error!(%error, "stored dashboard snapshots are unusable");
@@ -84,14 +88,15 @@ impl ScreenStore {
         self.inner.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Adds a screen. The previous minute is written when a new one begins.
+    /// Adds a dashboard snapshot. The previous minute's snapshots are written when a new minute
+    /// begins.
     ///
     /// # Errors
     ///
     /// Returns `StorageError::Io`, in which case the data is written with the next minute.
-    pub fn add_screen(&self, screen: StoredScreen) -> Result<(), StorageError> {
+    pub fn add_snapshot(&self, snapshot: StoredDashboardSnapshot) -> Result<(), StorageError> {
         let mut inner = self.inner();
-        let at = screen.at.0;
+        let at = snapshot.at.0;
         let last = inner.minute.last().map(|last| last.at.0);
         // Log time is frozen on a partitioned node, and never goes backwards.
         if last.is_some_and(|last| at <= last) {
@@ -101,11 +106,11 @@ impl ScreenStore {
             Some(minute) if at - minute >= MINUTE_MS => self.write_minute(&mut inner, minute),
             _ => Ok(()),
         };
-        inner.minute.push(screen);
+        inner.minute.push(snapshot);
         written
     }
 
-    /// Compresses a completed minute and rewrites its hour's file.
+    /// Compresses the dashboard snapshots of a completed minute and rewrites its hour's file.
     fn write_minute(&self, inner: &mut Inner, minute: u64) -> Result<(), StorageError> {
         let packed = compress(minute, &std::mem::take(&mut inner.minute));
         let hour = minute / HOUR_MS * HOUR_MS;
@@ -142,14 +147,14 @@ impl ScreenStore {
     fn remove(&self, inner: &mut Inner, hour: u64) {
         inner.hours.remove(&hour);
         inner.current_hour.take_if(|(running, _)| *running == hour);
-        let name = path(SCREEN_DIR, &name(hour));
+        let name = path(DASHBOARD_SNAPSHOT_DIR, &name(hour));
         if let Err(error) = self.disk.remove(&name) {
             tracing::warn!(%error, file = name, "failed to delete dashboard snapshot file");
         }
     }
 
-    /// Returns the screens of an hour by minute, if there are any.
-    fn hour(&self, hour: u64) -> Option<Minutes> {
+    /// Returns an hour's dashboard snapshots by minute, if there are any.
+    fn snapshots_in_hour(&self, hour: u64) -> Option<Minutes> {
         let mut inner = self.inner();
         if let Some((running, minutes)) = &inner.current_hour
             && *running == hour
@@ -161,14 +166,14 @@ impl ScreenStore {
 
     // -- Queries ----------------------------------------------------------------------------------
 
-    /// Returns the last screen at or before `at`, unless it is more than an hour older.
-    pub fn at(&self, at: LogTime) -> Option<StoredScreen> {
-        let not_later = |screen: &StoredScreen| screen.at <= at;
+    /// Returns the last dashboard snapshot at or before `at`, unless it is more than an hour older.
+    pub fn at(&self, at: LogTime) -> Option<StoredDashboardSnapshot> {
+        let not_later = |screen: &StoredDashboardSnapshot| screen.at <= at;
         let running = self.inner().minute.iter().rfind(|screen| not_later(screen)).cloned();
         let hour = at.0 / HOUR_MS * HOUR_MS;
         let found = running.or_else(|| {
             [Some(hour), hour.checked_sub(HOUR_MS)].into_iter().flatten().find_map(|hour| {
-                let minutes = self.hour(hour)?;
+                let minutes = self.snapshots_in_hour(hour)?;
                 let mut before = minutes.range(..=at.0).rev();
                 before.find_map(|(_, minute)| decompress(minute).into_iter().rfind(not_later))
             })
@@ -176,14 +181,14 @@ impl ScreenStore {
         found.filter(|screen| at.0 - screen.at.0 <= HOUR_MS)
     }
 
-    /// Divides a period into `parts` equal intervals and returns one screen for each, oldest first.
-    /// Empty intervals are omitted.
-    pub fn sampled(&self, time: Range<LogTime>, parts: u64) -> Vec<StoredScreen> {
-        let (from, to) = (time.start.0, time.end.0);
-        let width = to.saturating_sub(from).div_ceil(parts.max(1)).max(1);
-        let mut sampled: BTreeMap<u64, StoredScreen> = BTreeMap::new();
-        let mut take = |screens: Vec<StoredScreen>| {
-            for screen in screens.into_iter().filter(|screen| time.contains(&screen.at)) {
+    /// Divides `period` into `count` equal intervals and returns one dashboard snapshot for each,
+    /// oldest first. Empty intervals are omitted.
+    pub fn sample(&self, period: Range<LogTime>, count: u64) -> Vec<StoredDashboardSnapshot> {
+        let (from, to) = (period.start.0, period.end.0);
+        let width = to.saturating_sub(from).div_ceil(count.max(1)).max(1);
+        let mut sampled: BTreeMap<u64, StoredDashboardSnapshot> = BTreeMap::new();
+        let mut take = |screens: Vec<StoredDashboardSnapshot>| {
+            for screen in screens.into_iter().filter(|screen| period.contains(&screen.at)) {
                 sampled.entry((screen.at.0 - from) / width).or_insert(screen);
             }
         };
@@ -199,7 +204,7 @@ impl ScreenStore {
             if width >= HOUR_MS && taken == Some(part(hour)) {
                 continue;
             }
-            for (minute, packed) in self.hour(hour).unwrap_or_default() {
+            for (minute, packed) in self.snapshots_in_hour(hour).unwrap_or_default() {
                 let is_new = taken != Some(part(minute)) || width < MINUTE_MS;
                 if is_new && minute + MINUTE_MS > from && minute < to {
                     taken = Some(part(minute));
@@ -218,7 +223,8 @@ impl ScreenStore {
 
     // -- Retention --------------------------------------------------------------------------------
 
-    /// Downsamples or deletes one old hour. Returns whether more work may remain.
+    /// Downsamples or deletes one old hour of dashboard snapshots. Returns whether more work may
+    /// remain.
     ///
     /// # Errors
     ///
@@ -257,8 +263,8 @@ impl ScreenStore {
 
     // -- Backfill ---------------------------------------------------------------------------------
 
-    /// Returns the hours with missing minutes, newest first, each with the number of minutes
-    /// present.
+    /// Returns the hours in which some minutes lack dashboard snapshots, newest first, each with
+    /// the number of minutes present.
     pub fn incomplete_hours(&self, now: LogTime) -> Vec<(u64, u32)> {
         let inner = self.inner();
         let running = now.0 / HOUR_MS;
@@ -277,7 +283,7 @@ impl ScreenStore {
         hours.filter_map(incomplete).collect()
     }
 
-    /// Filters `hours` to those with screens on this node.
+    /// Filters `hours` to those with dashboard snapshots on this node.
     pub fn filter_stored_hours(&self, mut hours: Vec<u64>) -> Vec<u64> {
         let inner = self.inner();
         let running = inner.current_hour.as_ref().map(|(hour, _)| *hour);
@@ -286,10 +292,11 @@ impl ScreenStore {
     }
 
     pub fn minutes(&self, hour: u64) -> Vec<v1::ScreenMinute> {
-        self.hour(hour).unwrap_or_default().into_values().collect()
+        self.snapshots_in_hour(hour).unwrap_or_default().into_values().collect()
     }
 
-    /// Adds missing minutes from a peer, and returns how many were added.
+    /// Adds a peer's dashboard snapshots for the minutes that are missing here, and returns the
+    /// number of minutes added.
     ///
     /// # Errors
     ///

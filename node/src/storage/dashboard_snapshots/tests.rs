@@ -5,16 +5,19 @@ use crate::environment::RealDisk;
 use crate::storage::power_cut::PowerCutDisk;
 
 const DAY_MS: u64 = 24 * HOUR_MS;
-/// 2026-07-01, midnight.
+/// The start time of these tests: midnight on 2026-07-01, in milliseconds since the Unix epoch.
 const START_MS: u64 = 20_635 * DAY_MS;
 
-fn screen(at: u64) -> StoredScreen {
-    StoredScreen { at: LogTime(at), screen: format!("shown at {at}").into_bytes().into() }
+fn screen(at: u64) -> StoredDashboardSnapshot {
+    StoredDashboardSnapshot {
+        at: LogTime(at),
+        encoded: format!("shown at {at}").into_bytes().into(),
+    }
 }
 
 fn add_screens(store: &ScreenStore, from: u64, to: u64) {
     for at in (from..to).step_by(10_000) {
-        store.add_screen(screen(at)).unwrap();
+        store.add_snapshot(screen(at)).unwrap();
     }
 }
 
@@ -41,7 +44,7 @@ fn recent_screen_is_found_across_restarts() {
     assert_eq!(at(&store, 2 * HOUR_MS + 35_000), Some(2 * HOUR_MS - 10_000));
     add_screens(&store, START_MS + 2 * HOUR_MS + 60_000, START_MS + 2 * HOUR_MS + 180_000);
     assert_eq!(at(&store, 2 * HOUR_MS + 70_000), Some(2 * HOUR_MS + 70_000));
-    let sampled = store.sampled(LogTime(START_MS)..LogTime(START_MS + 2 * HOUR_MS), 4);
+    let sampled = store.sample(LogTime(START_MS)..LogTime(START_MS + 2 * HOUR_MS), 4);
     let times: Vec<_> = sampled.iter().map(|screen| (screen.at.0 - START_MS) / MINUTE_MS).collect();
     assert_eq!(times, [0, 30, 60, 90]);
 }
@@ -86,7 +89,7 @@ fn corrupt_file_is_skipped_without_affecting_others() {
     let dir = tempfile::tempdir().unwrap();
     let store = open(&dir);
     add_screens(&store, START_MS, START_MS + 2 * HOUR_MS + 60_000);
-    let file = dir.path().join(SCREEN_DIR).join(name(START_MS));
+    let file = dir.path().join(DASHBOARD_SNAPSHOT_DIR).join(name(START_MS));
     let mut bytes = fs::read(&file).unwrap();
     let last = bytes.len() - 1;
     bytes[last] ^= 1;
@@ -105,15 +108,15 @@ fn power_cut_loses_at_most_the_last_minute() {
     let (mut bytes, mut is_written) = (0, false);
     while !is_written {
         // Rewrite the hour's file with one more minute.
-        let store = ScreenStore::open(Arc::new(PowerCutDisk::after(bytes, dir.path())));
-        store.add_screen(screen(START_MS + MINUTE_MS)).unwrap();
-        is_written = store.add_screen(screen(START_MS + 2 * MINUTE_MS)).is_ok();
+        let store = ScreenStore::open(Arc::new(PowerCutDisk::failing_after(bytes, dir.path())));
+        store.add_snapshot(screen(START_MS + MINUTE_MS)).unwrap();
+        is_written = store.add_snapshot(screen(START_MS + 2 * MINUTE_MS)).is_ok();
         drop(store);
         let store = open(&dir);
         let at = |ms| store.at(LogTime(START_MS + ms)).map(|found| found.at.0 - START_MS);
         let last = if is_written { MINUTE_MS } else { 50_000 };
         assert_eq!((at(59_999), at(MINUTE_MS)), (Some(50_000), Some(last)), "{bytes} bytes");
-        let files = fs::read_dir(dir.path().join(SCREEN_DIR)).unwrap();
+        let files = fs::read_dir(dir.path().join(DASHBOARD_SNAPSHOT_DIR)).unwrap();
         assert_eq!(files.count(), 1, "{bytes} bytes");
         bytes += 1;
     }
@@ -124,7 +127,7 @@ fn power_cut_loses_at_most_the_last_minute() {
 fn corrupt_or_truncated_file_is_backfilled() {
     let dir = tempfile::tempdir().unwrap();
     add_screens(&open(&dir), START_MS, START_MS + MINUTE_MS + 1);
-    let file = dir.path().join(SCREEN_DIR).join(name(START_MS));
+    let file = dir.path().join(DASHBOARD_SNAPSHOT_DIR).join(name(START_MS));
     let original = fs::read(&file).unwrap();
     let incomplete = |store: &ScreenStore| {
         store.incomplete_hours(LogTime(START_MS + HOUR_MS)).first().copied().unwrap()

@@ -67,7 +67,7 @@ impl EventStore {
         }
         let block = self.last_block_up_to(to)?;
         let is_old = block.header.length > 0 && block.header.newest < since;
-        if is_old { None } else { block.within(*range.start()..=to).ok()? }
+        if is_old { None } else { block.trim_to(*range.start()..=to).ok()? }
     }
 
     /// Returns the block containing entry `to`, or else the last block before it.

@@ -14,9 +14,10 @@ use xxhash_rust::xxh3::xxh3_64;
 use super::EntryEvents;
 use crate::storage::yield_cpu;
 
-/// Size in bytes at which a block is full, about 300 events. Entries are never split.
+/// Size in bytes at which an event block is full, about 300 events. A log entry's events are never
+/// split across blocks.
 const BLOCK_BYTES: usize = 64 << 10;
-/// Size of an entry's length prefix.
+/// Size of an entry's length prefix in an event block, in bytes.
 const LENGTH_BYTES: usize = 4;
 /// Capacity reserved per event, in bytes. Events typically average 200–300. Over-reserving is free
 /// because pages are committed only when written, whereas under-reserving causes reallocation.
@@ -29,7 +30,7 @@ const EVENTS_FIELD: u8 = 3;
 pub struct BlockHeader {
     pub from: u64,
     pub to: u64,
-    /// Timestamp of the oldest entry. Both this and `newest` are 0 in an empty block.
+    /// Timestamp of the block's oldest entry, or 0 if the block is empty.
     pub oldest: LogTime,
     pub newest: LogTime,
     pub(super) length: u32,
@@ -97,7 +98,7 @@ impl EventBlock {
     /// # Errors
     ///
     /// See [`entries`](Self::entries).
-    pub(super) fn within(&self, range: RangeInclusive<u64>) -> Result<Option<Self>, String> {
+    pub(super) fn trim_to(&self, range: RangeInclusive<u64>) -> Result<Option<Self>, String> {
         let (from, to) = (self.header.from.max(*range.start()), self.header.to.min(*range.end()));
         if from > to {
             return Ok(None);
@@ -138,7 +139,7 @@ fn decode_entry(stored: v1::KeptEntry) -> Result<EntryEvents, String> {
     Ok(EntryEvents { index, timestamp: LogTime(stamp_ms), events })
 }
 
-/// A block under construction.
+/// An event block under construction.
 pub(super) struct BlockWriter {
     from: u64,
     oldest: Option<LogTime>,

@@ -24,7 +24,7 @@ use crate::storage::records::ErasedCustomers;
 
 pub(super) type EventErasure = ErasureProgress<EventErasureScan>;
 
-/// An erasure scan over all files.
+/// A scan of all event files that deletes the events of erased customers.
 pub(super) struct EventErasureScan {
     erased: ErasedCustomers,
     /// The log index of the latest erasure.
@@ -83,8 +83,8 @@ pub fn names_erased_customer(erased: &ErasedCustomers, index: u64, event: &Event
 }
 
 impl EventStore {
-    /// Runs the next erasure step, treating all contacts as known. Returns whether more work
-    /// remains.
+    /// Runs the next step of erasing customers' events, without looking for orphaned contacts.
+    /// Returns whether more work remains.
     ///
     /// # Errors
     ///
@@ -102,8 +102,9 @@ impl EventStore {
         self.write_lock().reset(&*self.disk)
     }
 
-    /// Like [`erase_step`](Self::erase_step), but also deletes the events of contacts that have no closing
-    /// event here and, according to `is_known`, are neither live nor recorded.
+    /// Runs the next step of erasing customers' events. Also deletes the events of contacts that
+    /// have no closing event here and, according to `is_known`, are neither live nor recorded.
+    /// Returns whether more work remains.
     ///
     /// # Errors
     ///
@@ -190,10 +191,10 @@ impl EventStore {
     fn rewrite_without_erased(
         &self,
         file: &EventFile,
-        walk: &EventErasureScan,
+        scan: &EventErasureScan,
     ) -> Result<(), StorageError> {
         let all = self.read_file(file)?;
-        let is_gone = |entry: &EntryEvents, event: &Event| walk.should_delete(entry.index, event);
+        let is_gone = |entry: &EntryEvents, event: &Event| scan.should_delete(entry.index, event);
         if !all.iter().any(|entry| entry.events.iter().any(|event| is_gone(entry, event))) {
             return Ok(());
         }

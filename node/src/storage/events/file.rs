@@ -44,7 +44,7 @@ fn read_v1(message: &[u8]) -> Result<Vec<BlockHeader>, String> {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum SyncPolicy {
     Now,
-    /// By the next snapshot. Until then, the log can reproduce the events.
+    /// The file must be durable by the next snapshot. Until then, the log can reproduce its events.
     Later,
 }
 
@@ -101,16 +101,16 @@ impl EventFile {
     pub(super) fn write(
         disk: &dyn Disk,
         blocks: &[EventBlock],
-        durable: SyncPolicy,
+        sync_policy: SyncPolicy,
     ) -> Result<Self, StorageError> {
         let heads: Vec<_> = blocks.iter().map(EventBlock::header).collect();
         let head = encode_header(&heads);
         let written = Self::new(heads, head.len() as u64);
         let written = written.unwrap_or_else(|| unreachable!("a file has at least one block"));
-        let (temporary, name) = temporary_name(written.from, written.to);
+        let (temporary, name) = file_paths(written.from, written.to);
         let blocks = blocks.iter().map(|block| &block.bytes()[..]);
         let parts = iter::once(&head[..]).chain(blocks);
-        match durable {
+        match sync_policy {
             // The directory is not synced, so a power cut may lose the file. That is acceptable
             // because peers also have these events.
             SyncPolicy::Now => write_atomically(disk, &temporary, &name, parts)?,
@@ -159,8 +159,9 @@ pub(super) fn encode_header(blocks: &[BlockHeader]) -> Vec<u8> {
     FORMAT.frame(&stored.encode_to_vec())
 }
 
-/// Returns a file's temporary and final paths, relative to the data directory.
-pub(super) fn temporary_name(from: u64, to: u64) -> (String, String) {
+/// Returns the temporary and final paths of the event file for log entries `from` to `to`, relative
+/// to the data directory.
+pub(super) fn file_paths(from: u64, to: u64) -> (String, String) {
     let name = path(EVENT_DIR, &name(from, to));
     (format!("{name}{TEMPORARY_SUFFIX}"), name)
 }
@@ -223,8 +224,8 @@ pub(super) fn open_files(disk: &dyn Disk) -> OpenedFiles {
 }
 
 /// Deletes an unusable file.
-pub(super) fn delete(disk: &dyn Disk, full: &str) {
-    if let Err(error) = disk.remove(full) {
-        tracing::warn!(%error, file = full, "failed to delete file");
+pub(super) fn delete(disk: &dyn Disk, path: &str) {
+    if let Err(error) = disk.remove(path) {
+        tracing::warn!(%error, file = path, "failed to delete file");
     }
 }

@@ -52,12 +52,13 @@ use crate::environment::{Disk, DiskSpace};
 const EVENTS_PER_FILE: usize = 32_768;
 /// Maximum number of events buffered while writes fail. Beyond this, the oldest are dropped.
 const EVENTS_BUFFERED_MAX: usize = 8 * EVENTS_PER_FILE;
-/// Size in bytes at which a new file is started, which matters for events with many attributes.
+/// Size in bytes at which a new event file is started, which matters for events with many
+/// attributes.
 const FILE_BYTES: usize = 16 << 20;
 /// Free disk percentage below which the oldest events are deleted, because a full disk stops the
 /// node. Well below the alarm threshold.
 const FREE_PERCENT_MIN: u64 = DISK_FREE_PERCENT_MIN / 2;
-/// Maximum number of entries returned per read.
+/// Maximum number of log entries whose events one read of the event store returns.
 const ENTRIES_PER_READ: usize = 256;
 
 /// The events of one log entry.
@@ -65,12 +66,12 @@ const ENTRIES_PER_READ: usize = 256;
 pub struct EntryEvents {
     pub index: u64,
     pub timestamp: LogTime,
-    /// In log order. Never empty.
+    /// The entry's events, in log order. Never empty.
     pub events: Vec<Event>,
 }
 
 impl EntryEvents {
-    /// Returns `None` if `events` is empty.
+    /// Wraps the events of the log entry at `index`. Returns `None` if `events` is empty.
     pub fn of(index: u64, timestamp: LogTime, events: Vec<Event>) -> Option<Arc<Self>> {
         (!events.is_empty()).then(|| Arc::new(Self { index, timestamp, events }))
     }
@@ -79,7 +80,7 @@ impl EntryEvents {
 /// Retention limits for stored events.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct EventRetention {
-    /// The maximum age.
+    /// The maximum age of stored events.
     pub age_max: Millis,
     /// The maximum total file size in bytes. 0 disables storing events on disk.
     pub bytes: u64,
@@ -100,7 +101,7 @@ pub struct EventGap {
 pub struct EventStore {
     disk: Arc<dyn Disk>,
     retention: EventRetention,
-    /// Keyed by first log index.
+    /// The event files, keyed by first log index.
     files: Mutex<BTreeMap<u64, Arc<EventFile>>>,
     /// Corrupt files found at startup that precede all usable files, pending deletion.
     damaged: Mutex<Vec<String>>,
@@ -117,7 +118,7 @@ pub struct EventStore {
     expired_before: AtomicU64,
 }
 
-/// Entries not yet written to a file.
+/// Log entries whose events have not yet been written to a file.
 #[derive(Default)]
 struct BufferedEntries {
     /// The buffer has all events from this log index on.
@@ -311,7 +312,7 @@ impl EventStore {
     fn write_blocks(
         &self,
         blocks: Vec<EventBlock>,
-        durable: SyncPolicy,
+        sync_policy: SyncPolicy,
     ) -> Result<(), StorageError> {
         let mut rest = &blocks[..];
         while !rest.is_empty() {
@@ -323,16 +324,16 @@ impl EventStore {
             };
             let count = rest.iter().take_while(fits).count().max(1);
             let (now, later) = rest.split_at(count);
-            self.add(EventFile::write(&*self.disk, now, durable)?, durable);
+            self.add(EventFile::write(&*self.disk, now, sync_policy)?, sync_policy);
             rest = later;
         }
         Ok(())
     }
 
     /// Registers a completely written file.
-    fn add(&self, file: EventFile, durable: SyncPolicy) {
+    fn add(&self, file: EventFile, sync_policy: SyncPolicy) {
         let to = file.to;
-        if durable == SyncPolicy::Later {
+        if sync_policy == SyncPolicy::Later {
             self.unsynced().insert(file.from);
         }
         self.files().insert(file.from, Arc::new(file));

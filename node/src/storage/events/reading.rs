@@ -18,7 +18,7 @@ impl EventStore {
     /// # Errors
     ///
     /// Returns `EventsGone` if the next events are not available on this node.
-    pub fn after(&self, index: u64) -> Result<Vec<Arc<EntryEvents>>, EventsGone> {
+    pub fn read_after(&self, index: u64) -> Result<Vec<Arc<EntryEvents>>, EventsGone> {
         if !self.is_enabled() {
             return Err(EventsGone);
         }
@@ -76,11 +76,11 @@ impl EventStore {
     fn read_block(
         &self,
         file: &Arc<EventFile>,
-        at: usize,
+        block_index: usize,
     ) -> Result<Option<EventBlock>, EventsGone> {
         let is_registered =
             || self.files().get(&file.from).is_some_and(|current| Arc::ptr_eq(current, file));
-        if let Ok(block) = file.block(&*self.disk, at) {
+        if let Ok(block) = file.block(&*self.disk, block_index) {
             return Ok(Some(block));
         }
         // The file may have just been rewritten.
@@ -88,7 +88,7 @@ impl EventStore {
         if !is_registered() {
             return Ok(None);
         }
-        match file.block(&*self.disk, at) {
+        match file.block(&*self.disk, block_index) {
             Ok(block) => Ok(Some(block)),
             Err(error @ StorageError::Io { .. }) => {
                 tracing::warn!(%error, "failed to read events");
@@ -111,11 +111,11 @@ impl EventStore {
         })
     }
 
-    /// Calls `see` for each entry in the period, newest first, until it breaks. Skips missing
+    /// Calls `visit` for each entry in `period`, newest first, until it breaks. Skips missing
     /// events and blocks that start at or after `before`.
     pub fn visit_newest_first(
         &self,
-        time: Range<LogTime>,
+        period: Range<LogTime>,
         before: Option<u64>,
         mut visit: impl FnMut(&EntryEvents) -> ControlFlow<()>,
     ) {
@@ -124,7 +124,7 @@ impl EventStore {
             (recent.from, recent.entries.iter().cloned().collect::<Vec<_>>())
         };
         let mut show = |entries: &[Arc<EntryEvents>]| -> ControlFlow<()> {
-            let mut wanted = entries.iter().rev().filter(|entry| time.contains(&entry.timestamp));
+            let mut wanted = entries.iter().rev().filter(|entry| period.contains(&entry.timestamp));
             wanted.try_for_each(|entry| visit(entry))
         };
         if show(&recent).is_break() {
@@ -135,10 +135,10 @@ impl EventStore {
             for at in (0..file.blocks.len()).rev() {
                 let (block, _) = file.blocks[at];
                 let is_later = before.is_some_and(|before| block.from >= before);
-                if block.length == 0 || block.oldest >= time.end || is_later {
+                if block.length == 0 || block.oldest >= period.end || is_later {
                     continue;
                 }
-                if block.newest < time.start {
+                if block.newest < period.start {
                     return;
                 }
                 let Ok(Some(block)) = self.read_block(file, at) else { continue };

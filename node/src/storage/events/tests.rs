@@ -53,7 +53,7 @@ fn write_three_files(store: &EventStore) {
 fn read(store: &EventStore, mut after: u64) -> Result<Vec<u64>, EventsGone> {
     let mut all = Vec::new();
     loop {
-        let entries = store.after(after)?;
+        let entries = store.read_after(after)?;
         let Some(last) = entries.last() else { return Ok(all) };
         after = last.index;
         all.extend(entries.iter().map(|entry| entry.index));
@@ -75,7 +75,7 @@ fn events_are_read_in_order_from_any_cursor_across_restarts() {
     store.write(2_000).unwrap();
     assert_eq!(read(&store, 0).unwrap(), (1..=3_000).collect::<Vec<_>>());
     assert_eq!(read(&store, 1_999).unwrap()[0], 2_000);
-    assert_eq!(store.after(1_234).unwrap()[0], entry(1_235), "whole");
+    assert_eq!(store.read_after(1_234).unwrap()[0], entry(1_235), "whole");
     assert_eq!(read(&store, 3_000), Ok(vec![]));
 
     // The log replays everything after its snapshot, which overlaps the files.
@@ -110,7 +110,7 @@ fn returning_node_backfills_missing_events() {
     local.write(1_000).unwrap();
     local.on_restored(3_000);
     buffer_entries(&local, 3_001..=4_000);
-    assert_eq!(local.after(1_000), Err(EventsGone), "the following events are unknown");
+    assert_eq!(local.read_after(1_000), Err(EventsGone), "the following events are unknown");
     assert_eq!(local.contiguous_after(), Some(3_000));
     let gaps = local.gaps(NOW);
     assert_eq!(gaps, [EventGap { range: 1_001..=3_000, is_oldest: false }]);
@@ -185,17 +185,17 @@ fn files_are_deleted_by_age_and_size() {
         store.write(100 * n + 100).unwrap();
     }
     store.expire(LogTime(NOW.0 + RETENTION.age_max.0 + 150));
-    assert_eq!(store.after(50), Err(EventsGone));
+    assert_eq!(store.read_after(50), Err(EventsGone));
     assert_eq!(read(&store, 100).unwrap().len(), 300);
     let bytes = store.bytes();
     let store = open(&dir, EventRetention { bytes: bytes / 2, ..RETENTION });
     store.expire(NOW);
     assert_eq!(read(&store, 300).unwrap().len(), 100);
-    assert_eq!((store.after(200), files(&dir).len()), (Err(EventsGone), 1));
+    assert_eq!((store.read_after(200), files(&dir).len()), (Err(EventsGone), 1));
 
     let none = open(&tempfile::tempdir().unwrap(), EventRetention { bytes: 0, ..RETENTION });
     buffer_entries(&none, 1..=10);
-    assert_eq!((none.after(0), none.gaps(NOW)), (Err(EventsGone), vec![]));
+    assert_eq!((none.read_after(0), none.gaps(NOW)), (Err(EventsGone), vec![]));
 }
 
 #[test]
@@ -215,12 +215,12 @@ fn corrupt_file_becomes_gap_without_affecting_others() {
     let files = files(&dir);
     // Corrupt the events while running, and a header before startup.
     change(&files[1], |length| length - 10);
-    assert_eq!(store.after(100), Err(EventsGone));
+    assert_eq!(store.read_after(100), Err(EventsGone));
     assert_eq!(read(&store, 200).unwrap().len(), 100);
     assert_eq!(store.gaps(NOW), [EventGap { range: 101..=200, is_oldest: false }]);
     change(&files[0], |_| 40);
     let store = open(&dir, RETENTION);
-    assert_eq!(store.after(0), Err(EventsGone));
+    assert_eq!(store.read_after(0), Err(EventsGone));
     assert_eq!(read(&store, 200).unwrap().len(), 100);
     assert_eq!(store.gaps(NOW), [EventGap { range: 0..=200, is_oldest: true }]);
 }
@@ -239,7 +239,8 @@ fn power_cut_at_any_byte_loses_no_event() {
     };
     let (mut bytes, mut is_written) = (0, false);
     while !is_written {
-        let store = EventStore::open(Arc::new(PowerCutDisk::after(bytes, dir.path())), RETENTION);
+        let store =
+            EventStore::open(Arc::new(PowerCutDisk::failing_after(bytes, dir.path())), RETENTION);
         replay(&store);
         is_written = store.write(6).is_ok();
         drop(store);
@@ -317,13 +318,13 @@ fn corrupt_or_truncated_file_never_yields_wrong_events() {
         fs::write(file, &original).unwrap();
         let store = open(&dir, RETENTION);
         fs::write(file, &bytes).unwrap();
-        let result = store.after(3);
+        let result = store.read_after(3);
         assert!(result == Err(EventsGone) || result.as_ref() == Ok(&whole), "{number}: {result:?}");
         drop(store);
         // Corruption at startup.
         fs::write(file, &bytes).unwrap();
         let store = open(&dir, RETENTION);
-        assert_eq!(store.after(3), Err(EventsGone), "{number}");
+        assert_eq!(store.read_after(3), Err(EventsGone), "{number}");
         assert_eq!(store.gaps(NOW), [EventGap { range: 4..=6, is_oldest: false }], "{number}");
         assert_eq!(read(&store, 6).unwrap(), [7, 8, 9], "{number}");
     }
@@ -342,7 +343,7 @@ fn unwritable_disk_drops_oldest_events_to_bound_memory() {
         store.buffer(&many(index));
     }
     assert!(store.write_if_due().is_err());
-    assert_eq!(store.after(1), Err(EventsGone));
+    assert_eq!(store.read_after(1), Err(EventsGone));
     let retained = read(&store, 90).unwrap();
     assert_eq!(retained, (91..=100).collect::<Vec<_>>());
     assert!(store.buffered().events <= EVENTS_BUFFERED_MAX);
@@ -363,7 +364,7 @@ fn timeline_visits_newest_first() {
 }
 
 /// Returns an entry that closes a contact and names its customer.
-fn closed(index: u64, number: u64, customer: &str) -> Arc<EntryEvents> {
+fn closing_entry(index: u64, number: u64, customer: &str) -> Arc<EntryEvents> {
     let mut record = contact(number);
     record.attributes = record.attributes.with_prepended("from", customer).unwrap();
     let contact = record.contact.clone();
@@ -375,7 +376,8 @@ fn closed(index: u64, number: u64, customer: &str) -> Arc<EntryEvents> {
 fn streamed_file_reads_like_any_other() {
     let dir = tempfile::tempdir().unwrap();
     let disk = RealDisk::new(dir.path());
-    let entries: Vec<_> = (10..2_010).map(|index| closed(index, index, "+380441234567")).collect();
+    let entries: Vec<_> =
+        (10..2_010).map(|index| closing_entry(index, index, "+380441234567")).collect();
     let written = EventFile::write_entries(&disk, 5..=2_020, &entries).unwrap();
     let written = written.expect("the header length is as predicted");
     let file = EventFile::open(&disk, &written.name()).unwrap();
@@ -389,7 +391,7 @@ fn streamed_file_reads_like_any_other() {
 #[test]
 fn events_are_written_when_size_estimate_is_wrong() {
     let dir = tempfile::tempdir().unwrap();
-    let long = (321..=640).map(|index| closed(index, index, "+380441234567"));
+    let long = (321..=640).map(|index| closing_entry(index, index, "+380441234567"));
     let entries: Vec<_> = (1..=320).map(entry).chain(long).collect();
     let unforeseen = EventFile::write_entries(&RealDisk::new(dir.path()), 1..=640, &entries);
     assert!(unforeseen.unwrap().is_none());
@@ -405,7 +407,7 @@ fn oversized_batch_is_split_into_two_files() {
     let dir = tempfile::tempdir().unwrap();
     let store = open(&dir, RETENTION);
     let long = "x".repeat(4_000);
-    (1..=3_400).for_each(|index| store.buffer(&closed(index, index, &long)));
+    (1..=3_400).for_each(|index| store.buffer(&closing_entry(index, index, &long)));
     store.write(3_400).unwrap();
     assert_eq!(files(&dir).len(), 2);
     assert_eq!(read(&open(&dir, RETENTION), 0).unwrap(), (1..=3_400).collect::<Vec<_>>());
@@ -419,13 +421,13 @@ fn erasure_removes_all_events_of_customer_contacts() {
     // The third of seven contacts belongs to the customer, who later calls again.
     buffer_entries(&store, 1..=50);
     store.write(30).unwrap();
-    store.buffer(&closed(51, 3, ERASED));
-    store.buffer(&closed(52, 4, "+380441111111"));
-    store.buffer(&closed(61, 5, ERASED));
+    store.buffer(&closing_entry(51, 3, ERASED));
+    store.buffer(&closing_entry(52, 4, "+380441111111"));
+    store.buffer(&closing_entry(61, 5, ERASED));
     let erased = ErasedCustomers::with_erasures(Erasures::of_all(5, [hashed(5, ERASED)], 60));
     let is_named =
         |entry: &EntryEvents| names_erased_customer(&erased, entry.index, &entry.events[0]);
-    assert!(store.after(50).unwrap().iter().any(|entry| is_named(entry)));
+    assert!(store.read_after(50).unwrap().iter().any(|entry| is_named(entry)));
     while store.erase_step(&erased).unwrap() {}
     let left: Vec<_> = (1..=50).filter(|index| index % 7 != 3).chain([52, 61]).collect();
     assert_eq!(read(&store, 0).unwrap(), left);
@@ -435,7 +437,7 @@ fn erasure_removes_all_events_of_customer_contacts() {
     let store = open(&dir, RETENTION);
     assert!(!store.erase_step(&erased).unwrap(), "the erasure is not repeated after a restart");
     store.on_restored(99);
-    let peer_blocks = encode_blocks(61..=99, [&*closed(61, 5, ERASED)]);
+    let peer_blocks = encode_blocks(61..=99, [&*closing_entry(61, 5, ERASED)]);
     store.backfill(peer_blocks).unwrap();
     assert!(store.erase_step(&erased).unwrap());
 }
@@ -448,7 +450,7 @@ fn erasure_removes_contacts_without_closing_event() {
     // closing events.
     buffer_entries(&store, 1..=20);
     store.write(20).unwrap();
-    store.buffer(&closed(21, 4, "+380441111111"));
+    store.buffer(&closing_entry(21, 4, "+380441111111"));
     buffer_entries(&store, 22..=30);
     let erased =
         ErasedCustomers::with_erasures(Erasures::of_all(5, [hashed(5, "+380441234567")], 29));
@@ -504,7 +506,7 @@ fn erasure_is_repeated_after_log_replay() {
         let store = open(&dir, RETENTION);
         let happen = |store: &EventStore| {
             buffer_entries(store, 11..=20);
-            store.buffer(&closed(21, 3, ERASED));
+            store.buffer(&closing_entry(21, 3, ERASED));
             buffer_entries(store, 22..=70);
         };
         buffer_entries(&store, 1..=2);
@@ -540,7 +542,7 @@ fn interrupted_erasure_leaves_no_events() {
         // The event naming the customer is in a file between two others with the contact's events.
         buffer_entries(&store, 1..=20);
         store.write(20).unwrap();
-        store.buffer(&closed(21, 3, ERASED));
+        store.buffer(&closing_entry(21, 3, ERASED));
         store.write(21).unwrap();
         buffer_entries(&store, 22..=40);
         store.write(59).unwrap();

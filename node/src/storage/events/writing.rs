@@ -14,16 +14,17 @@ use std::sync::Arc;
 use acd::time::LogTime;
 
 use super::block::{BlockHeader, BlockWriter};
-use super::file::{EventFile, encode_header, temporary_name};
+use super::file::{EventFile, encode_header, file_paths};
 use super::{EntryEvents, FILE_BYTES};
 use crate::environment::Disk;
 use crate::storage::framed::write_unsynced_with;
 use crate::storage::{StorageError, yield_cpu};
 
-/// Number of events that typically fill a block. Entries are never split.
+/// Number of events that typically fill a block. A log entry's events are never split across
+/// blocks.
 const EVENTS_PER_BLOCK: usize = 320;
-/// Target file size in bytes, assuming that all blocks are as long as the first. Longer blocks may
-/// take the file up to [`FILE_BYTES`].
+/// Target size of an event file in bytes, assuming that all blocks are as long as the first. Longer
+/// blocks may take the file up to [`FILE_BYTES`].
 const PLANNED_BYTES: usize = FILE_BYTES / 4 * 3;
 
 /// The entries and log range of a block to be written.
@@ -99,7 +100,7 @@ impl EventFile {
         planned.truncate((PLANNED_BYTES / (first.length as usize).max(1)).max(1));
         let blocks_start = header_bytes(&planned, first);
         let to = planned.last().map_or(first.to, |last| last.to);
-        let (temporary, name) = temporary_name(first.from, to);
+        let (temporary, name) = file_paths(first.from, to);
         let mut heads = vec![first];
         let is_written = write_unsynced_with(disk, &temporary, &name, |file| {
             let mut write = |at: usize, bytes: &[u8]| {

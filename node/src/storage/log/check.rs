@@ -59,7 +59,7 @@ const LOCK: &str = "LOCK";
 /// The file system block size. After a power cut, ext4 may show a file at its full length, with
 /// zeros in blocks that were never written.
 const BLOCK_BYTES: u64 = 4096;
-/// The highest record type. Types are numbered from 0.
+/// The highest `raft-log` record type. Types are numbered from 0.
 const RECORD_TYPE_MAX: u8 = 5;
 
 /// The result of checking a log.
@@ -75,7 +75,7 @@ pub struct LogCheck {
 /// A torn write left by a crash.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum TornWrite {
-    /// An incomplete record at the end.
+    /// An incomplete record at the end of the log.
     Record {
         file: PathBuf,
         /// The length to truncate the file to, which is the record's offset.
@@ -85,8 +85,8 @@ pub enum TornWrite {
     Chunk { file: PathBuf },
 }
 
-/// Reads a log without modifying it, and passes each complete record to `see` in order. The caller
-/// must hold the log's lock.
+/// Reads a log without modifying it, and passes each complete record to `visit` in order. The
+/// caller must hold the log's lock.
 ///
 /// # Errors
 ///
@@ -96,7 +96,7 @@ pub(super) fn check<RT: AsyncRuntime>(
     dir: &Path,
     visit: &mut dyn FnMut(Record<RT>),
 ) -> Result<LogCheck, StorageError> {
-    let mut chunks = chunks(dir)?;
+    let mut chunks = list_chunks(dir)?;
     let mut found = LogCheck::default();
     while let Some(chunk) = chunks.last()
         && chunk.is_unwritten()?
@@ -174,7 +174,7 @@ struct Chunk {
 }
 
 /// Lists a log's chunks in order.
-fn chunks(dir: &Path) -> Result<Vec<Chunk>, StorageError> {
+fn list_chunks(dir: &Path) -> Result<Vec<Chunk>, StorageError> {
     let failed = |error| StorageError::io("list", &name(dir))(error);
     let mut chunks = Vec::new();
     for entry in fs::read_dir(dir).map_err(failed)? {
@@ -297,17 +297,17 @@ impl Chunk {
         }
     }
 
-    /// Returns whether the record at `at` would be torn if the file ended at `border`. A complete
-    /// but corrupt record does not qualify, as it may have been acknowledged.
+    /// Returns whether the record at offset `at` would be torn if the file ended at `boundary`. A
+    /// complete but corrupt record does not qualify, as it may have been acknowledged.
     fn is_truncated_at<RT: AsyncRuntime>(
         &self,
         at: u64,
-        border: u64,
+        boundary: u64,
     ) -> Result<bool, StorageError> {
-        if border >= self.length {
+        if boundary >= self.length {
             return Ok(false);
         }
-        match Record::<RT>::decode(self.open_at(at)?.take(border - at)) {
+        match Record::<RT>::decode(self.open_at(at)?.take(boundary - at)) {
             Ok(_) => Ok(false),
             Err(error) => match error.kind() {
                 ErrorKind::UnexpectedEof => Ok(true),

@@ -29,13 +29,13 @@ use crate::raft::stored::{
     vote_from_stored, vote_to_stored,
 };
 use crate::raft::{LogId, Payload, Types, Vote};
-use crate::storage::framed::known_versions;
+use crate::storage::framed::format_versions;
 
 pub(super) type Record<RT> = RaftLogRecord<Types<RT>>;
 
 const HEADER_BYTES: usize = 10;
-/// Maximum message size in bytes. An entry has at most 10,000 commands, and batches between peers
-/// are much smaller.
+/// Maximum size of the message in one log record, in bytes. An entry has at most 10,000 commands,
+/// and batches between peers are much smaller.
 const MESSAGE_BYTES_MAX: usize = 64 << 20;
 
 struct ValueFormat<T: 'static> {
@@ -103,7 +103,8 @@ impl<T> ValueFormat<T> {
         Ok(HEADER_BYTES + length)
     }
 
-    /// Returns [`io::ErrorKind::UnexpectedEof`] if and only if the value is incomplete.
+    /// Reads and decodes one framed value. Returns [`io::ErrorKind::UnexpectedEof`] if and only if
+    /// the value is incomplete.
     fn read(&self, mut from: impl Read) -> io::Result<T> {
         let what = self.name;
         let mut head = [0; HEADER_BYTES];
@@ -139,7 +140,7 @@ impl<T> ValueFormat<T> {
             what: self.name,
             version,
             newer: self.readers.last().is_none_or(|(last, _)| version > *last),
-            known: known_versions(self.readers.iter().map(|(version, _)| u32::from(*version))),
+            known: format_versions(self.readers.iter().map(|(version, _)| u32::from(*version))),
         })
     }
 }
@@ -215,7 +216,8 @@ impl<RT: AsyncRuntime> raft_log::Types for Types<RT> {
 /// Returns a lower bound on an entry's size on disk, so that the entries in a file never count for
 /// more than the file's size.
 pub(super) fn file_bytes(payload: &Payload) -> u64 {
-    /// The record type, the log id and payload headers, and the checksum.
+    /// Bytes that a log record occupies on disk besides its payload: the record type, the log id
+    /// and payload headers, and the checksum.
     const RECORD_OVERHEAD_BYTES: u64 = 4 + 2 * HEADER_BYTES as u64 + 8;
     RECORD_OVERHEAD_BYTES
         + match payload {
@@ -227,9 +229,10 @@ pub(super) fn file_bytes(payload: &Payload) -> u64 {
 
 /// Returns the approximate memory usage of a payload.
 pub(super) fn payload_bytes(payload: &Payload) -> u64 {
-    /// The tree node and the byte containers.
+    /// Approximate memory overhead of a cached payload, in bytes: the tree node and the byte
+    /// containers.
     const OVERHEAD: u64 = 128;
-    /// A member's address, site and incarnation.
+    /// Approximate memory usage of a member's address, site and incarnation, in bytes.
     const MEMBER_BYTES: u64 = 128;
     OVERHEAD
         + match payload {
@@ -293,7 +296,7 @@ mod tests {
         }
     }
 
-    /// Existing disks depend on this encoding.
+    /// The encoding of values in log records must not change, because existing disks depend on it.
     #[test]
     fn value_encoding_is_stable() {
         let hex = |bytes: &[u8]| bytes.iter().map(|b| format!("{b:02x}")).collect::<String>();

@@ -18,7 +18,8 @@ const LOCK: &str = "LOCK";
 /// A lock that prevents other processes from opening a log. Taking it does not modify the log.
 pub struct LogLock<RT> {
     disk: RealDisk,
-    /// `None` if there is no lock file, in which case no process has the log open.
+    /// The held lock, or `None` if there is no lock file, in which case no process has the log
+    /// open.
     _lock: Option<chunked_wal::WalLock>,
     runtime: PhantomData<fn() -> RT>,
 }

@@ -45,7 +45,7 @@ async fn log_with_all_kinds(last: u8) -> (tempfile::TempDir, RealDisk, Vec<u64>)
     }
     if matches!(last, 2 | 4) {
         // These records are not on disk yet.
-        log.save_mark().unwrap();
+        log.save_durable_position().unwrap();
         // Reset the mark, so that the other checks must find the corruption.
         durable_mark::write(&disk, 0).unwrap();
     }
@@ -64,8 +64,8 @@ fn check_log(disk: &RealDisk) -> Result<check::LogCheck, StorageError> {
     check::<TokioRuntime>(&disk.root().join(LOG_DIR), &mut |_| {})
 }
 
-/// Demonstrates why these checks exist: `raft-log` does not protect the length prefix of a string,
-/// and drops entries if it is corrupt.
+/// Demonstrates why the log is validated before it is opened: `raft-log` does not protect the
+/// length prefix of a string, and drops entries if it is corrupt.
 #[test]
 fn plain_raft_log_drops_entries_on_corrupt_length() {
     use std::sync::mpsc::{SyncSender, sync_channel};
@@ -255,7 +255,7 @@ async fn log_with_corrupt_or_missing_chunk_is_rejected() {
     let (_original, disk) = new_disk();
     let mut log = Log::open_or_create(&disk, settings(600)).unwrap();
     append(&mut log, (0..40).map(|index| entry(1, index, 50))).await;
-    log.save_mark().unwrap();
+    log.save_durable_position().unwrap();
     let files = chunk_files(&disk).len();
     assert!(files >= 4, "{files} files");
 

@@ -11,8 +11,8 @@ use super::super::framed::{self, FileFormat};
 use crate::environment::Disk;
 use crate::storage::StorageError;
 
-/// The mark's file name, next to the log directory.
-pub const MARK: &str = "log-mark";
+/// The name of the file, next to the log directory, that records how far the log has been synced.
+pub const DURABLE_POSITION_FILE: &str = "log-mark";
 const MARK_TEMPORARY: &str = "log-mark.tmp";
 
 const FORMAT: FileFormat<u64> = FileFormat {
@@ -21,23 +21,23 @@ const FORMAT: FileFormat<u64> = FileFormat {
     damaged: |file, what| StorageError::LogDamaged { file, at: 0, what },
 };
 
-/// Returns the durable position in bytes from the start of the log, or `None` if the log was never
-/// opened.
+/// Reads the saved position up to which the log was synced, in bytes from its start. Returns `None`
+/// if the log was never opened.
 pub(super) fn read(disk: &dyn Disk) -> Result<Option<u64>, StorageError> {
-    match disk.open(MARK) {
-        Ok(file) => Ok(Some(FORMAT.read(&*file, MARK)?.0)),
+    match disk.open(DURABLE_POSITION_FILE) {
+        Ok(file) => Ok(Some(FORMAT.read(&*file, DURABLE_POSITION_FILE)?.0)),
         Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(None),
-        Err(error) => Err(StorageError::io("open", MARK)(error)),
+        Err(error) => Err(StorageError::io("open", DURABLE_POSITION_FILE)(error)),
     }
 }
 
-/// Saves the durable position.
+/// Saves the position up to which the log has been synced, in bytes from its start.
 pub(super) fn write(disk: &dyn Disk, durable_to: u64) -> Result<(), StorageError> {
     let failed = |action| StorageError::io(action, MARK_TEMPORARY);
     let mut file = disk.create(MARK_TEMPORARY).map_err(failed("create"))?;
     file.write_at(0, &FORMAT.frame(&durable_to.to_be_bytes())).map_err(failed("write"))?;
     file.sync().map_err(failed("sync"))?;
-    framed::publish(disk, "", MARK_TEMPORARY, MARK)
+    framed::publish(disk, "", MARK_TEMPORARY, DURABLE_POSITION_FILE)
 }
 
 fn read_v1(message: &[u8]) -> Result<u64, String> {

@@ -9,8 +9,8 @@ use openraft_rt::{AsyncRuntime, Instant as _};
 use crate::metric_types::Histogram;
 use crate::raft::Types;
 
-/// Write latency buckets in µs. They range from a fast disk's `fdatasync` to a delay that, on most
-/// of the other voters, deposes the leader in any profile.
+/// Histogram buckets for log write latency, in µs. They range from a fast disk's `fdatasync` to a
+/// delay that, on most of the other voters, deposes the leader in any profile.
 const FLUSH_US: [u64; 14] = [
     250, 500, 1_000, 2_000, 4_000, 8_000, 16_000, 32_000, 64_000, 128_000, 256_000, 512_000,
     1_000_000, 4_000_000,

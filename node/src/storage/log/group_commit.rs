@@ -43,7 +43,7 @@ type LogWriteGuard<'a, RT> = RwLockWriteGuard<'a, Option<RaftLog<Types<RT>>>>;
 pub(super) struct PendingSyncs<RT: AsyncRuntime> {
     /// Number of requests that the `raft-log` thread has not completed.
     in_flight: usize,
-    /// Bytes of appends covered by those requests.
+    /// Bytes of appends covered by the requests that the `raft-log` thread has not completed.
     bytes_in_flight: u64,
     /// Callbacks waiting for the next sync.
     waiting: Vec<FlushCallback<RT>>,
@@ -153,9 +153,9 @@ impl<RT: AsyncRuntime> Shared<RT> {
         self.begin_sync_with(|log| log.try_write().ok());
     }
 
-    /// Like `begin_sync`, for use after a disk read, but blocks until other readers finish. While
-    /// several peers catch up, their reads overlap and each would otherwise leave the sync to the
-    /// next.
+    /// Starts the next sync if appends are waiting, blocking until other readers release the log.
+    /// For use after a disk read: while several peers catch up, their reads overlap and each would
+    /// otherwise leave the sync to the next.
     pub(super) fn begin_sync_after_readers(self: &Arc<Self>) {
         self.begin_sync_with(|log| log.write().ok());
     }
@@ -182,7 +182,7 @@ pub struct Request<RT: AsyncRuntime> {
     waiting: Vec<FlushCallback<RT>>,
     /// Bytes of appends covered by this request.
     bytes: u64,
-    /// `None` once the request has completed.
+    /// The log to notify on completion, or `None` once the request has completed.
     log: Option<Arc<dyn InFlightRequests>>,
 }
 
@@ -280,7 +280,7 @@ mod tests {
     /// The result of an append's sync.
     type Synced = BoxFuture<'static, io::Result<()>>;
 
-    /// Creates a log with a request in flight, which the test [completes](end).
+    /// Creates a log with a request in flight, which the test finishes with `complete_request`.
     fn busy_log(settings: LogSettings) -> (TempDir, Log) {
         let (dir, disk) = new_disk();
         let log = Log::open_or_create(&disk, settings).expect("a new log");
@@ -288,7 +288,7 @@ mod tests {
         (dir, log)
     }
 
-    /// Like `busy`, with one append waiting.
+    /// Creates a log with a request in flight and one append waiting for the next sync.
     async fn busy_with_append() -> (TempDir, Log, Synced) {
         let (dir, mut log) = busy_log(LogSettings::default());
         let synced = append(&mut log, 0).await;

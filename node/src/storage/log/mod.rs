@@ -46,7 +46,7 @@ use raft_log::{RaftLog, RaftWalTypes};
 use tokio::sync::Notify;
 
 pub use self::contents::{LogContents, LogLock};
-pub use self::durable_mark::MARK;
+pub use self::durable_mark::DURABLE_POSITION_FILE;
 pub use self::flushed::FlushTimes;
 use self::flushed::{FailureLatch, FlushCallback, flush_times};
 use self::group_commit::PendingSyncs;
@@ -58,9 +58,10 @@ use crate::raft::Types;
 /// The log subdirectory of the data directory.
 pub const LOG_DIR: &str = "log";
 
-/// Maximum number of cached entries. The cache's byte limit is reached long before this.
+/// Maximum number of cached log entries. The cache's byte limit is reached long before this.
 const CACHE_ITEMS_MAX: usize = 4 << 20;
-/// Number of appended entries between updates of `cached_from`.
+/// Number of appended entries between updates of `first_cached_index`, the lower bound on the first cached
+/// log index.
 const CACHE_CHECK_ENTRIES: u64 = 256;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -88,7 +89,7 @@ pub struct FileLog<RT: AsyncRuntime> {
 struct CloseGuard<RT: AsyncRuntime>(Arc<Shared<RT>>);
 
 struct Shared<RT: AsyncRuntime> {
-    /// `None` once closed.
+    /// The `raft-log` instance, or `None` once the log is closed.
     log: RwLock<Option<RaftLog<Types<RT>>>>,
     syncs: Mutex<PendingSyncs<RT>>,
     /// Notified when changes become durable or fail.
@@ -101,7 +102,7 @@ struct Shared<RT: AsyncRuntime> {
     dir: PathBuf,
     /// The data directory.
     disk: RealDisk,
-    /// Held while the mark is written.
+    /// Held while the log's durable position is written to its file.
     mark_lock: Mutex<()>,
     /// A lower bound on the index of the first cached entry.
     cached_from: AtomicU64,
@@ -124,14 +125,14 @@ impl<RT: AsyncRuntime> FileLog<RT> {
     /// Returns [`StorageError::LogDamaged`] if the log is corrupt or missing, or
     /// `StorageError::UnexpectedFile`, [`StorageError::LogInUse`], [`StorageError::NewerVersion`],
     /// [`StorageError::OlderVersion`] or [`StorageError::Io`].
-    pub fn open(data: &RealDisk, settings: LogSettings) -> Result<Self, StorageError> {
-        if durable_mark::read(data)?.is_none() {
-            let file = check::name(&data.root().join(LOG_DIR));
+    pub fn open(disk: &RealDisk, settings: LogSettings) -> Result<Self, StorageError> {
+        if durable_mark::read(disk)?.is_none() {
+            let file = check::name(&disk.root().join(LOG_DIR));
             let what =
                 "the log's durability mark is missing, so the log may have been lost too".into();
             return Err(StorageError::LogDamaged { file, at: 0, what });
         }
-        Self::open_or_create(data, settings)
+        Self::open_or_create(disk, settings)
     }
 
     /// Opens the log, creating it if it never existed.
@@ -143,8 +144,8 @@ impl<RT: AsyncRuntime> FileLog<RT> {
     /// # Errors
     ///
     /// As for [`open`](Self::open), except for a missing log.
-    pub fn open_or_create(data: &RealDisk, settings: LogSettings) -> Result<Self, StorageError> {
-        let dir = data.root().join(LOG_DIR);
+    pub fn open_or_create(disk: &RealDisk, settings: LogSettings) -> Result<Self, StorageError> {
+        let dir = disk.root().join(LOG_DIR);
         let name = check::name(&dir);
         if dir.to_str().is_none() {
             // `raft-log` takes the path as a string.
@@ -155,7 +156,7 @@ impl<RT: AsyncRuntime> FileLog<RT> {
         let config = config(&dir, settings);
         {
             let _lock = lock::<RT>(&config.wal, &name)?;
-            let found = Self::inspect(data, &dir, &mut |_| {})?;
+            let found = Self::inspect(disk, &dir, &mut |_| {})?;
             for torn in &found.torn {
                 tracing::warn!(?torn, "discarding incomplete log record");
             }
@@ -167,7 +168,7 @@ impl<RT: AsyncRuntime> FileLog<RT> {
         })?;
         let chunk_bytes = settings.chunk_bytes as u64;
         let shared = Arc::new(Shared {
-            cached_from: AtomicU64::new(cached_from(&log)),
+            cached_from: AtomicU64::new(first_cached_index(&log)),
             chunk_bytes_left: AtomicU64::new(chunk_bytes_left(&log, chunk_bytes)),
             log: RwLock::new(Some(log)),
             syncs: Mutex::default(),
@@ -175,13 +176,13 @@ impl<RT: AsyncRuntime> FileLog<RT> {
             queue: Mutex::default(),
             chunk_bytes,
             dir,
-            disk: data.clone(),
+            disk: disk.clone(),
             mark_lock: Mutex::default(),
             failure: FailureLatch::default(),
             flush_times: Arc::new(flush_times()),
         });
         let log = Self { open: Arc::new(CloseGuard(shared.clone())), shared };
-        log.save_mark()?;
+        log.save_durable_position()?;
         Ok(log)
     }
 
@@ -191,11 +192,11 @@ impl<RT: AsyncRuntime> FileLog<RT> {
     /// # Errors
     ///
     /// See [`open`](Self::open).
-    pub fn verify(data: &RealDisk) -> Result<check::LogCheck, StorageError> {
-        let dir = data.root().join(LOG_DIR);
+    pub fn verify(disk: &RealDisk) -> Result<check::LogCheck, StorageError> {
+        let dir = disk.root().join(LOG_DIR);
         let config = config(&dir, LogSettings::default());
         let _lock = lock::<RT>(&config.wal, &check::name(&dir))?;
-        Self::inspect(data, &dir, &mut |_| {})
+        Self::inspect(disk, &dir, &mut |_| {})
     }
 
     fn inspect(
@@ -234,13 +235,13 @@ impl<RT: AsyncRuntime> FileLog<RT> {
     /// # Errors
     ///
     /// Returns [`StorageError::Io`].
-    pub fn save_mark(&self) -> Result<(), StorageError> {
+    pub fn save_durable_position(&self) -> Result<(), StorageError> {
         self.shared.save_mark()
     }
 }
 
 impl<RT: AsyncRuntime> Shared<RT> {
-    /// Applies all queued changes, then runs `look` on the log, passing its error through. Blocks.
+    /// Applies all queued changes, then runs `read` on the log, passing its error through. Blocks.
     fn read<T>(
         self: &Arc<Self>,
         read: impl FnOnce(&RaftLog<Types<RT>>) -> io::Result<T>,
@@ -300,7 +301,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
     }
 
     fn update_cached_from(&self, log: &RaftLog<Types<RT>>) {
-        self.cached_from.store(cached_from(log), Ordering::Relaxed);
+        self.cached_from.store(first_cached_index(log), Ordering::Relaxed);
     }
 }
 
@@ -327,10 +328,10 @@ fn closed_error() -> io::Error {
     io::Error::other("the log is closed")
 }
 
-fn config(folder: &Path, settings: LogSettings) -> raft_log::Config {
+fn config(directory: &Path, settings: LogSettings) -> raft_log::Config {
     raft_log::Config {
         wal: chunked_wal::Config {
-            dir: check::name(folder),
+            dir: check::name(directory),
             read_buffer_size: Some(1 << 20),
             // Records are at least 13 bytes, so the size limit is reached first.
             chunk_max_records: Some(8 << 20),
@@ -359,13 +360,13 @@ fn lock<RT: AsyncRuntime>(
     })
 }
 
-/// Checks that the log reaches the marked position.
+/// Checks that the log reaches `durable_to`, the saved position up to which it was synced.
 fn check_durable_mark(
-    marked: Option<u64>,
+    durable_to: Option<u64>,
     found: &check::LogCheck,
     dir: &str,
 ) -> Result<(), StorageError> {
-    let Some(marked) = marked else {
+    let Some(durable_to) = durable_to else {
         // A crash during the first opening leaves the first record and no mark.
         if found.records <= 1 {
             return Ok(());
@@ -373,8 +374,8 @@ fn check_durable_mark(
         let what = "the log exists, but its durability mark is missing".into();
         return Err(StorageError::LogDamaged { file: dir.into(), at: found.end, what });
     };
-    if found.end < marked {
-        let what = format!("the log was synced up to byte {marked}, but its tail is missing");
+    if found.end < durable_to {
+        let what = format!("the log was synced up to byte {durable_to}, but its tail is missing");
         return Err(StorageError::LogDamaged { file: dir.into(), at: found.end, what });
     }
     Ok(())
@@ -390,7 +391,7 @@ fn refused(dir: &str, action: &'static str, error: io::Error) -> StorageError {
 }
 
 /// Returns the index of the first cached entry. The cache holds a contiguous tail of the log.
-fn cached_from<RT: AsyncRuntime>(log: &RaftLog<Types<RT>>) -> u64 {
+fn first_cached_index<RT: AsyncRuntime>(log: &RaftLog<Types<RT>>) -> u64 {
     let end = log.log_state().last().map_or(0, |last| last.0.index + 1);
     end.saturating_sub(log.stat().payload_cache_item_count)
 }

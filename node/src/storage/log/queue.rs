@@ -20,10 +20,11 @@ use raft_log::RaftLog;
 use super::{Shared, closed_error, poisoned_error};
 use crate::raft::Types;
 
-/// An upper bound on the per-entry overhead, and on the size of any change without entries.
+/// An upper bound, in bytes, on the log's per-entry overhead and on the size of any change without
+/// entries.
 pub(super) const RECORD_BYTES: u64 = 256;
-/// Number of lock attempts, a few µs in total. The sync thread holds the lock for less than that
-/// after each sync, and handing off to another thread costs more.
+/// Number of attempts to take the log's lock by spinning, a few µs in total. The sync thread holds
+/// the lock for less than that after each sync, and handing off to another thread costs more.
 const LOCK_TRIES: usize = 64;
 
 /// A change to the log. It reports failure to its waiters, including when dropped.
@@ -47,7 +48,7 @@ impl<RT: AsyncRuntime> Default for ChangeQueue<RT> {
 
 impl<RT: AsyncRuntime> ChangeQueue<RT> {
     /// Pops the next change.
-    fn next(&mut self) -> Option<Change<RT>> {
+    fn pop(&mut self) -> Option<Change<RT>> {
         let Some((bytes, change)) = self.changes.pop_front() else {
             self.is_drain_spawned = false;
             return None;
@@ -181,7 +182,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
 
     /// Pops the next change, releasing the queue lock before the change is applied.
     fn next_change(&self) -> Option<Change<RT>> {
-        self.queue().next()
+        self.queue().pop()
     }
 
     /// Reads the log after all queued changes are applied, without blocking the runtime.
@@ -200,7 +201,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
         }
     }
 
-    /// Runs `look` immediately, or returns it if it would block.
+    /// Runs `read` on the log immediately, or returns the closure if it would block.
     fn try_read_now<T, F>(self: &Arc<Self>, read: F) -> Result<io::Result<T>, F>
     where
         F: FnOnce(&RaftLog<Types<RT>>) -> io::Result<T>,

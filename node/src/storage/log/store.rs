@@ -21,7 +21,7 @@ use super::queue::RECORD_BYTES;
 use super::{CACHE_CHECK_ENTRIES, FileLog, Shared, check, refused};
 use crate::raft::{Entry, LogId, Types, Vote};
 
-/// Bytes of entries per message to a peer. The last entry may exceed the limit.
+/// Maximum bytes of log entries per message to a peer. The last entry may exceed the limit.
 const READ_BYTES_MAX: u64 = 1 << 20;
 
 /// Reads entries until they exceed `bytes_max`.
@@ -113,7 +113,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
         flushed.and_then(|result| result).map_err(|error| self.record_failure(action, error))
     }
 
-    /// Applies a change that appends no entries, and notifies `tell` once it is durable.
+    /// Applies a change that appends no entries, and notifies `callback` once it is durable.
     fn change_and_sync<F>(
         self: &Arc<Self>,
         action: &'static str,
@@ -141,8 +141,8 @@ impl<RT: AsyncRuntime> RaftLogReader<Types<RT>> for FileLog<RT> {
         self.entries(from, to, u64::MAX).await
     }
 
-    /// Reads in batches, so that replay after a restart does not hold all entries in memory. The
-    /// entries are committed, so they cannot change between batches.
+    /// Streams log entries, reading them in batches so that replay after a restart does not hold
+    /// them all in memory. The entries are committed, so they cannot change between batches.
     async fn entries_stream<RB>(
         &mut self,
         range: RB,
@@ -200,14 +200,14 @@ impl<RT: AsyncRuntime> RaftLogStorage<Types<RT>> for FileLog<RT> {
         self.clone()
     }
 
-    /// The vote is durable on return.
+    /// Saves the vote, which is durable on return.
     async fn save_vote(&mut self, vote: &Vote) -> io::Result<()> {
         let vote = StoredVote(*vote);
         self.shared.change_durably("save a vote", move |log| log.save_vote(vote).map(drop)).await
     }
 
-    /// The value is persisted with the next change. A crash may leave an older value, which Raft
-    /// permits.
+    /// Saves the last committed log id, which is persisted with the next change. A crash may leave
+    /// an older value, which Raft permits.
     async fn save_committed(&mut self, committed: Option<LogId>) -> io::Result<()> {
         let Some(committed) = committed.map(StoredLogId) else { return Ok(()) };
         self.shared.submit_change(RECORD_BYTES, move |shared, log| {
@@ -230,8 +230,8 @@ impl<RT: AsyncRuntime> RaftLogStorage<Types<RT>> for FileLog<RT> {
         self.shared.read_async(|log| Ok(log.log_state().committed().map(|id| id.0))).await
     }
 
-    /// The entries are readable on return, and durable once `callback` is notified. Waits while 64
-    /// MiB are pending.
+    /// Appends entries to the log. They are readable on return, and durable once `callback` is
+    /// notified. Waits while 64 MiB are pending.
     async fn append<I>(&mut self, entries: I, callback: IOFlushed<Types<RT>>) -> io::Result<()>
     where
         I: IntoIterator<Item = Entry> + OptionalSend,
@@ -259,7 +259,7 @@ impl<RT: AsyncRuntime> RaftLogStorage<Types<RT>> for FileLog<RT> {
         })
     }
 
-    /// The truncation is durable on return.
+    /// Removes the entries after `last_log_id`. The truncation is durable on return.
     async fn truncate_after(&mut self, last_log_id: Option<LogId>) -> io::Result<()> {
         let keep = last_log_id.map_or(0, |id| id.index + 1);
         let truncate = move |log: &mut RaftLog<Types<RT>>| {

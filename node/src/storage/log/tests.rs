@@ -177,7 +177,7 @@ fn concurrent_marks_are_safe() {
     let log = create(&disk);
     std::thread::scope(|scope| {
         for _ in 0..4 {
-            scope.spawn(|| (0..5).for_each(|_| log.save_mark().unwrap()));
+            scope.spawn(|| (0..5).for_each(|_| log.save_durable_position().unwrap()));
         }
     });
     drop(log);
@@ -192,7 +192,7 @@ async fn purging_removes_whole_files_and_keeps_the_rest_readable() {
     let (size, files) = (log.on_disk_size(), chunk_files(&disk).len());
     assert!(files > 5, "{files} files");
     log.purge(id(1, 89)).await.unwrap();
-    log.save_mark().unwrap();
+    log.save_durable_position().unwrap();
     assert!(log.on_disk_size() < size / 3);
     assert!(chunk_files(&disk).len() < files / 3);
 

@@ -8,16 +8,16 @@ use std::ops::Range;
 use flate2::read::DeflateDecoder;
 use flate2::{Compress, Compression, FlushCompress, Status};
 
-/// Uncompressed size of a piece, about 30 contacts.
+/// Uncompressed size of an independently compressed piece of a record segment, about 30 contacts.
 pub(super) const PIECE_BYTES: usize = 16 << 10;
 
 /// Compresses records as they are written, while they are still in the CPU cache.
 pub(super) struct Compressor {
-    /// `None` if compression is disabled.
+    /// The deflate state, or `None` if compression is disabled.
     compress: Option<Compress>,
-    /// The finished pieces, concatenated.
+    /// The finished, independently compressed pieces of record data, concatenated.
     compressed: Vec<u8>,
-    /// The stored length of each piece.
+    /// The stored length of each independently compressed piece, in bytes.
     lengths: Vec<u32>,
     /// The uncompressed length of the finished pieces.
     finished_bytes: usize,
@@ -30,20 +30,23 @@ pub(super) struct Compressor {
 /// The encoded records of a segment.
 pub(super) struct SegmentBody {
     pub bytes: Vec<u8>,
-    /// The stored length of each piece. Empty if the records are not compressed.
-    pub pieces: Vec<u32>,
+    /// The stored length of each independently compressed piece, in bytes. Empty if the records are
+    /// not compressed.
+    pub piece_lengths: Vec<u32>,
     /// The uncompressed length, or 0 if the records are not compressed.
     pub uncompressed_length: u64,
 }
 
 impl Compressor {
-    /// Creates a packer with capacity for `bytes` bytes of records.
-    pub fn new(packs: bool, bytes: usize) -> Self {
+    /// Creates a compressor with capacity for `capacity` bytes of records. It compresses only if
+    /// `is_enabled` is set.
+    pub fn new(is_enabled: bool, capacity: usize) -> Self {
         // Records typically compress to half their size.
-        let (packed, rest) = if packs { (bytes / 2, 2 * PIECE_BYTES) } else { (0, bytes) };
+        let (packed, rest) =
+            if is_enabled { (capacity / 2, 2 * PIECE_BYTES) } else { (0, capacity) };
         Self {
             // Reuse one compressor, since its tables are many times larger than a piece.
-            compress: packs.then(|| Compress::new(Compression::fast(), false)),
+            compress: is_enabled.then(|| Compress::new(Compression::fast(), false)),
             compressed: Vec::with_capacity(packed),
             lengths: Vec::new(),
             finished_bytes: 0,
@@ -67,13 +70,17 @@ impl Compressor {
 
     pub fn finish(mut self) -> SegmentBody {
         if self.compress.is_none() {
-            return SegmentBody { bytes: self.pending, pieces: Vec::new(), uncompressed_length: 0 };
+            return SegmentBody {
+                bytes: self.pending,
+                piece_lengths: Vec::new(),
+                uncompressed_length: 0,
+            };
         }
         self.compress_piece(self.pending.len());
         let Self { compressed, lengths, finished_bytes, .. } = self;
         SegmentBody {
             bytes: compressed,
-            pieces: lengths,
+            piece_lengths: lengths,
             uncompressed_length: finished_bytes as u64,
         }
     }

@@ -13,7 +13,7 @@ use acd::record::Record;
 use acd::time::{LogTime, Millis};
 use xxhash_rust::xxh3::xxh3_128;
 
-use super::{By, LoggedRecord, PAGE_MAX, RecordQuery, RecordStore, UnrecordedContacts};
+use super::{LoggedRecord, PAGE_MAX, RecordQuery, RecordStore, SearchKey, UnrecordedContacts};
 use crate::storage::StorageError;
 
 /// The cutoff times before which records of each kind are deleted. 0 disables deletion.
@@ -27,8 +27,8 @@ pub struct Expiry {
 impl Expiry {
     /// Computes the cutoffs from the cluster's retention policy. They advance once a day, so that
     /// each segment is rewritten at most daily.
-    pub fn at(now: LogTime, keep: Retention) -> Self {
-        let Retention { contacts, audit, counters } = keep;
+    pub fn at(now: LogTime, retention: Retention) -> Self {
+        let Retention { contacts, audit, counters } = retention;
         let before = |retained: Option<Millis>| {
             let day = Millis::days(1).0;
             retained.map_or(LogTime(0), |retained| {
@@ -55,23 +55,25 @@ impl Expiry {
     }
 
     /// Returns the time before which all records matching `by` have been deleted.
-    pub(super) fn of(&self, by: &By) -> LogTime {
+    pub(super) fn cutoff_for(&self, by: &SearchKey) -> LogTime {
         let Self { contacts, audit, counters } = *self;
         match by {
-            By::Time => contacts.min(audit).min(counters),
-            By::Principal(_) => contacts.min(audit),
-            By::Audit => audit,
-            By::States(_) | By::Stats { .. } | By::LateStats { .. } => counters,
-            By::Contact(_)
-            | By::HistoryChunks(_)
-            | By::Queue(_)
-            | By::Agent(_)
-            | By::Customer(_)
-            | By::Customers(_)
-            | By::FailedOffer(_)
-            | By::Site(_)
-            | By::Marked(..)
-            | By::LateContacts => contacts,
+            SearchKey::Time => contacts.min(audit).min(counters),
+            SearchKey::Principal(_) => contacts.min(audit),
+            SearchKey::Audit => audit,
+            SearchKey::States(_) | SearchKey::Stats { .. } | SearchKey::LateStats { .. } => {
+                counters
+            }
+            SearchKey::Contact(_)
+            | SearchKey::HistoryChunks(_)
+            | SearchKey::Queue(_)
+            | SearchKey::Agent(_)
+            | SearchKey::Customer(_)
+            | SearchKey::Customers(_)
+            | SearchKey::FailedOffer(_)
+            | SearchKey::Site(_)
+            | SearchKey::Marked(..)
+            | SearchKey::LateContacts => contacts,
         }
     }
 
@@ -84,15 +86,22 @@ impl Expiry {
         if *self == Self::default() { 0 } else { xxh3_128(&times) }
     }
 
-    /// Returns whether this expiry may delete more records between `oldest` and `newest` than
-    /// `done` did.
-    pub(super) fn can_delete_more(&self, done: &Self, oldest: LogTime, newest: LogTime) -> bool {
+    /// Returns whether this expiry may delete more records between `oldest` and `newest` than the
+    /// `previous` one did.
+    pub(super) fn can_delete_more(
+        &self,
+        previous: &Self,
+        oldest: LogTime,
+        newest: LogTime,
+    ) -> bool {
         let kinds = [
-            (self.contacts, done.contacts),
-            (self.audit, done.audit),
-            (self.counters, done.counters),
+            (self.contacts, previous.contacts),
+            (self.audit, previous.audit),
+            (self.counters, previous.counters),
         ];
-        kinds.iter().any(|(before, done)| before > done && *done <= newest && oldest < *before)
+        kinds
+            .iter()
+            .any(|(before, previous)| before > previous && *previous <= newest && oldest < *before)
     }
 
     /// Returns the later of the two cutoffs for each kind.
@@ -154,7 +163,7 @@ impl RecordStore {
             let is_done = done == expiry;
             // A segment with spared history chunks is revisited anyway.
             if is_done || retained.len() < before {
-                self.replace(segment, &retained, done)?;
+                self.replace_segment(segment, &retained, done)?;
             }
             if is_done {
                 self.spared().remove(&segment);
@@ -209,7 +218,7 @@ impl RecordStore {
             Record::Contact(record) => record.arrived == *arrived,
             _ => false,
         };
-        let (by, limit) = (By::Contact(contact.clone()), PAGE_MAX);
+        let (by, limit) = (SearchKey::Contact(contact.clone()), PAGE_MAX);
         let (from, to) = (later.start, later.end);
         match self.find(&RecordQuery { by, from, to, limit, after: None }) {
             Ok(page) => Ok(page.records.iter().any(is_its)),

@@ -60,12 +60,12 @@ impl ErasedCustomers {
 
 pub(super) type RecordErasure = ErasureProgress<RecordErasureScan>;
 
-/// An erasure scan over the segments.
+/// A scan of the record segments that deletes the records of erased customers.
 ///
 /// Only a contact's own record names its customer. Its amendments come before and after it,
 /// possibly in other segments. The scan therefore first finds the contacts, then deletes their
 /// amendments, and deletes their records last, so that after a crash at any point the next scan
-/// finds the contacts again. [`OrphanScan`] are amendments whose contact record another node had
+/// finds the contacts again. [`OrphanScan`] finds amendments whose contact record another node had
 /// deleted before sending its records.
 pub(super) struct RecordErasureScan {
     erased: ErasedCustomers,
@@ -75,11 +75,12 @@ pub(super) struct RecordErasureScan {
     /// The contacts of erased customers, each with the period of its amendments, since contact ids
     /// can be reused.
     contacts: BTreeMap<ContactId, Period>,
-    /// The segments that hold these contacts' records.
+    /// The segments that hold the contact records of erased customers.
     contact_segments: Vec<u64>,
-    /// `None` if records are missing, in which case strays cannot be identified.
+    /// The scan for amendments without a contact record. `None` if records are missing, in which
+    /// case such orphans cannot be identified.
     orphans: Option<OrphanScan>,
-    /// An unreadable segment that may hold more of these contacts.
+    /// An unreadable segment that may hold more contacts of erased customers.
     unreadable: Option<u64>,
 }
 
@@ -190,7 +191,7 @@ impl RecordStore {
         match (walk.phase, walk.contacts.values().map(|period| period.from).min()) {
             (RecordErasurePhase::Find, Some(first)) => {
                 (walk.phase, walk.remaining) =
-                    (RecordErasurePhase::Amendments, self.segments.since(first));
+                    (RecordErasurePhase::Amendments, self.segments.segments_since(first));
             }
             (RecordErasurePhase::Amendments, _) => {
                 (walk.phase, walk.remaining) =
@@ -226,29 +227,29 @@ impl RecordStore {
     fn erase_in_segment(
         &self,
         segment: u64,
-        walk: &mut RecordErasureScan,
+        scan: &mut RecordErasureScan,
     ) -> Result<(), StorageError> {
         let placed = match self.segments.read_all(segment) {
             Ok((_, placed)) => placed,
             Err(error) => {
                 tracing::error!(%error, "an unreadable segment may still hold data of erased customers");
-                walk.orphans = None;
+                scan.orphans = None;
                 // Retry only after I/O errors. A corrupt segment will never be readable.
                 if let StorageError::Io { .. } = error {
-                    walk.unreadable = Some(segment);
+                    scan.unreadable = Some(segment);
                 }
                 return Ok(());
             }
         };
         let mut retained: Vec<_> = placed.into_iter().map(|placed| placed.record).collect();
-        if walk.phase == RecordErasurePhase::Find {
-            walk.collect_contacts(segment, &retained);
+        if scan.phase == RecordErasurePhase::Find {
+            scan.collect_contacts(segment, &retained);
             return Ok(());
         }
         let before = retained.len();
-        retained.retain(|logged| !walk.is_erased(logged));
+        retained.retain(|logged| !scan.is_erased(logged));
         match retained.len() < before {
-            true => self.replace(segment, &retained, Expiry::default()),
+            true => self.replace_segment(segment, &retained, Expiry::default()),
             false => Ok(()),
         }
     }

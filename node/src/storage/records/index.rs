@@ -23,18 +23,18 @@ use data_encoding::HEXLOWER;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::keys::{KeyNumbers, SegmentKeys, encode_key};
-use super::marks::{Mark, MarkScope};
+use super::marks::{ContactFlag, FlagScope};
 use super::segments::{LoggedRecord, SegmentIdentity};
 use crate::storage::StorageError;
 
 /// The key by which to search for records.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum By {
+pub enum SearchKey {
     Time,
     /// A contact's record and its associated records, except history chunks.
     Contact(ContactId),
-    /// A contact's history chunks. Searches by time, queue, agent, site and mark also find these,
-    /// because they contribute to the contact's statistics.
+    /// A contact's history chunks. Searches by time, queue, agent, site and contact flag also find
+    /// these, because they contribute to the contact's statistics.
     HistoryChunks(ContactId),
     /// Contacts that were in a queue.
     Queue(QueueId),
@@ -51,18 +51,18 @@ pub enum By {
     /// A customer's contacts, matched by
     /// [`ContactRecord::customers`](acd::record::ContactRecord::customers).
     Customer(String),
-    /// The contacts of a customer who may be recorded under any of these names.
+    /// The contacts of a customer who may be recorded under any of these customer ids.
     Customers(Vec<String>),
     /// Contacts that were unsuccessfully offered to an agent.
     FailedOffer(AgentId),
     /// Contacts attributed to a site by
     /// [`ContactRecord::sites`](acd::record::ContactRecord::sites).
     Site(SiteId),
-    /// Contacts with a mark, within the given scope.
-    Marked(Mark, MarkScope),
-    /// Contacts whose records are [late](acd::report::LATE_AFTER).
+    /// Contacts with a given flag, such as an outcome or channel, within the given scope.
+    Marked(ContactFlag, FlagScope),
+    /// Contacts whose records were written [late](acd::report::LATE_AFTER).
     LateContacts,
-    /// Late interval statistics, by agent or by queue and site.
+    /// Interval statistics that were recorded late, by agent or by queue and site.
     LateStats {
         agents: bool,
     },
@@ -90,7 +90,7 @@ mod kind {
     pub(super) const CUSTOMER: u8 = 17;
 }
 
-/// A bit mask of all key kinds.
+/// A bit mask of all kinds of record index key.
 pub(super) const KINDS: u32 = 1 << kind::TIME
     | 1 << kind::CONTACT
     | 1 << kind::QUEUE
@@ -113,7 +113,7 @@ pub type IndexPair = (Vec<u8>, RecordPosition);
 pub struct RecordPosition {
     /// The first log index of the segment.
     pub segment: u64,
-    /// The offset in the file.
+    /// The record's byte offset in its segment file.
     pub offset: u64,
 }
 
@@ -133,8 +133,8 @@ pub trait RecordIndex: Send + Sync + 'static {
     /// Removes a deleted or unreadable segment from the index.
     fn remove(&self, segment: u64);
 
-    /// Returns up to `limit` pairs in key order, from `after` (exclusive) to `to` (inclusive). Both
-    /// bounds must be of the same kind.
+    /// Returns up to `limit` keys with their record positions, in key order, from `after`
+    /// (exclusive) to `to` (inclusive). Both bounds must be of the same kind.
     ///
     /// # Errors
     ///
@@ -142,7 +142,8 @@ pub trait RecordIndex: Send + Sync + 'static {
     /// [`StorageError::Index`], after which the affected segments count as unindexed.
     fn scan(&self, after: &[u8], to: &[u8], limit: usize) -> Result<Vec<IndexPair>, StorageError>;
 
-    /// Like [`scan`](Self::scan), but in descending key order, with both bounds exclusive.
+    /// Returns up to `limit` keys with their record positions, in descending key order, with both
+    /// bounds exclusive. Fails like [`scan`](Self::scan).
     fn scan_back(
         &self,
         after: &[u8],
@@ -183,10 +184,10 @@ pub trait RecordIndex: Send + Sync + 'static {
     }
 }
 
-/// Length of the part of a key that follows the name.
+/// Length in bytes of an index key's suffix: the record's timestamp, log index and ordinal.
 pub(super) const LOG_POSITION_BYTES: usize = 20;
 
-impl By {
+impl SearchKey {
     pub(super) fn prefix(&self) -> Vec<u8> {
         let mut text = String::new();
         let (kind, name) = match self {
@@ -223,13 +224,14 @@ impl By {
         prefix
     }
 
-    /// Returns an older key that matches a superset of these contacts, or `None` if there is none
-    /// or it would match far too many.
+    /// Returns a broader search key, of a kind that older indexes also have, that matches a
+    /// superset of this key's contacts. Returns `None` if there is none or it would match far too
+    /// many.
     pub(super) fn wider(&self) -> Option<Self> {
         match self {
-            Self::Marked(_, MarkScope::Queue(queue)) => Some(Self::Queue(queue.clone())),
-            Self::Marked(_, MarkScope::Site(site)) => Some(Self::Site(site.clone())),
-            Self::Marked(_, MarkScope::All) | Self::Site(_) | Self::FailedOffer(_) => {
+            Self::Marked(_, FlagScope::Queue(queue)) => Some(Self::Queue(queue.clone())),
+            Self::Marked(_, FlagScope::Site(site)) => Some(Self::Site(site.clone())),
+            Self::Marked(_, FlagScope::All) | Self::Site(_) | Self::FailedOffer(_) => {
                 Some(Self::Time)
             }
             _ => None,
@@ -237,10 +239,11 @@ impl By {
     }
 }
 
-/// The first byte of every visit key.
+/// The first byte of every index key for a contact's visit to a queue. These keys identify repeat
+/// contacts.
 pub(super) const VISITS: u8 = kind::VISIT;
 
-/// Returns the key prefix for visits to a queue.
+/// Returns the index key prefix for contacts' visits to `queue`.
 pub(super) fn visit_key_prefix(queue: &QueueId) -> Vec<u8> {
     let mut prefix = Vec::new();
     push_prefix(&mut prefix, kind::VISIT, queue.as_str());
@@ -260,9 +263,9 @@ fn history_key_name(contact: &ContactId) -> String {
 /// The key name for late contacts, which share a kind with late interval statistics.
 const LATE_CONTACTS: &str = "contacts";
 
-/// Hashes a customer name for use in keys, because merged files retain keys after their records are
-/// deleted, until they are [shed](RecordIndex::purge_step). Readers must verify the customer in the
-/// record.
+/// Hashes a customer id for use in index keys, because merged files retain keys after their records
+/// are deleted, until they are [purged](RecordIndex::purge_step). Readers must verify the customer
+/// in the record.
 fn hash_customer(customer: &str) -> String {
     HEXLOWER.encode(&xxh3_64(customer.as_bytes()).to_be_bytes())
 }
@@ -279,7 +282,7 @@ pub(super) fn encode_log_position(record: &LoggedRecord) -> [u8; LOG_POSITION_BY
     encode_position(&[record.timestamp.0, record.index, record.ordinal.into(), 0])
 }
 
-/// Like `encode_log_position`, from the numbers of a key.
+/// Encodes an index key's timestamp, log index and ordinal so that they sort by time.
 pub(super) fn encode_position([stamp, index, ordinal, _]: &KeyNumbers) -> [u8; LOG_POSITION_BYTES] {
     let mut bytes = [0; LOG_POSITION_BYTES];
     bytes[..8].copy_from_slice(&stamp.to_be_bytes());
@@ -288,7 +291,7 @@ pub(super) fn encode_position([stamp, index, ordinal, _]: &KeyNumbers) -> [u8; L
     bytes
 }
 
-/// Returns the lowest encoded position at `time`.
+/// Returns the lowest possible index key suffix for a record with timestamp `time`.
 pub(super) fn first_position_at(time: LogTime) -> [u8; LOG_POSITION_BYTES] {
     encode_position(&[time.0, 0, 0, 0])
 }
@@ -343,7 +346,8 @@ impl SegmentKeys {
         let in_vain = contact.offered_in_vain().into_iter();
         in_vain.for_each(|agent| self.push(kind::FAILED_OFFER, agent.as_str()));
 
-        let (queues, sites, marks) = (contact.queues(), contact.sites(), Mark::all_of(contact));
+        let (queues, sites, marks) =
+            (contact.queues(), contact.sites(), ContactFlag::for_contact(contact));
         let describe = |bytes: &mut Vec<u8>| {
             // This encoding is unambiguous: mark numbers are below 255 and names contain no zero
             // byte.
@@ -362,7 +366,7 @@ impl SegmentKeys {
                 }
             }
             sites.iter().for_each(|site| add(kind::SITE, site.as_str()));
-            add_marks(&marks, &MarkScope::all_of(&queues, &sites), &mut *add);
+            add_marks(&marks, &FlagScope::for_contact(&queues, &sites), &mut *add);
             if is_late {
                 add(kind::LATE, LATE_CONTACTS);
             }
@@ -370,7 +374,7 @@ impl SegmentKeys {
     }
 }
 
-fn add_marks(marks: &[Mark], among: &[MarkScope], mut add: impl FnMut(u8, &str)) {
+fn add_marks(marks: &[ContactFlag], among: &[FlagScope], mut add: impl FnMut(u8, &str)) {
     let mut name = String::new();
     for mark in marks {
         name.clear();
@@ -395,7 +399,11 @@ fn add_history_chunk(chunk: &HistoryChunk, recorded: LogTime, mut add: impl FnMu
     chunk.agents().into_iter().for_each(|agent| add(kind::AGENT, agent.as_str()));
     let in_vain = chunk.offered_in_vain().into_iter();
     in_vain.for_each(|agent| add(kind::FAILED_OFFER, agent.as_str()));
-    add_marks(&Mark::for_history_chunk(chunk), &MarkScope::all_of(&queues, &sites), &mut add);
+    add_marks(
+        &ContactFlag::for_history_chunk(chunk),
+        &FlagScope::for_contact(&queues, &sites),
+        &mut add,
+    );
     if chunk.is_late(recorded) {
         add(kind::LATE, LATE_CONTACTS);
     }

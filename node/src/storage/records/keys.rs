@@ -16,33 +16,38 @@ use xxhash_rust::xxh3::xxh3_64;
 use super::index::{LOG_POSITION_BYTES, VISITS, encode_position, push_prefix};
 use crate::storage::StorageError;
 
-/// The numbers that follow a key's name: timestamp, log index and ordinal. The fourth is the
-/// record's offset, which is not part of the key.
+/// The numbers that end an index key: timestamp, log index and ordinal. The fourth is the record's
+/// offset, which is not part of the key.
 pub(super) type KeyNumbers = [u64; 4];
 
 /// Exclusive upper bound on key kinds, each of which is a bit in [`KINDS`](super::index::KINDS).
 const KINDS_MAX: usize = 32;
-/// Length of the name prefix that is compared as a single integer.
+/// Length in bytes of the prefix of an index key name that is compared as a single integer when
+/// sorting.
 const NAME_PREFIX_BYTES: usize = size_of::<u128>();
-/// Expected new names per record (contact and customer). `NEW_BYTES_PER_RECORD` is their expected size.
+/// Expected number of new index key names per record (contact and customer), for preallocation.
+/// `NEW_BYTES_PER_RECORD` is their expected size.
 const NEW_NAMES_PER_RECORD: usize = 2;
 const NEW_BYTES_PER_RECORD: usize = 64;
-/// Expected names and groups per record: contact, customer, agent and one group.
+/// Expected number of references to index key names or name groups per record, for preallocation:
+/// contact, customer, agent and one group.
 const NAME_REFS_PER_RECORD: usize = 4;
 
 #[derive(Default)]
 pub struct SegmentKeys {
     names: Interner,
-    /// The shared attributes that identify each group of names.
+    /// The interned combinations of shared attributes (queue, site, ingress, outcome), each of
+    /// which identifies a group of index key names.
     groups: Interner,
-    /// The names in each group.
+    /// The ids of the index key names in each group.
     members: Vec<Vec<u32>>,
     records: Vec<RecordPlace>,
-    /// Each record's names and groups, paired with the record's position.
-    named: Vec<(NameRef, u32)>,
+    /// Each record's references to index key names and name groups, paired with the record's
+    /// position.
+    name_refs: Vec<(NameRef, u32)>,
 }
 
-/// The id of a name or a group.
+/// The id of an index key name, or of a group of names that many records share.
 #[derive(Clone, Copy)]
 enum NameRef {
     Name(u32),
@@ -52,7 +57,8 @@ enum NameRef {
 #[derive(Clone, Copy)]
 struct RecordPlace {
     numbers: KeyNumbers,
-    /// The value that visit keys store instead of the offset.
+    /// The data for identifying repeat contacts that a queue visit's index key stores instead of
+    /// the record's offset.
     visit: u64,
 }
 
@@ -63,7 +69,7 @@ impl SegmentKeys {
         keys.names.bytes.reserve(records * NEW_BYTES_PER_RECORD);
         keys.names.ends.reserve(records * NEW_NAMES_PER_RECORD);
         keys.records.reserve(records);
-        keys.named.reserve(records * NAME_REFS_PER_RECORD);
+        keys.name_refs.reserve(records * NAME_REFS_PER_RECORD);
         keys
     }
 
@@ -80,7 +86,7 @@ impl SegmentKeys {
     }
 
     fn add_name_ref(&mut self, named: NameRef) {
-        self.named.push((named, self.records.len() as u32 - 1));
+        self.name_refs.push((named, self.records.len() as u32 - 1));
     }
 
     /// Adds a key whose name is shared with other records.
@@ -93,7 +99,7 @@ impl SegmentKeys {
     /// either this method or `push` exclusively.
     pub(super) fn push_uninterned(&mut self, kind: u8, name: &str) {
         push_prefix(&mut self.names.bytes, kind, name);
-        let name = self.names.end();
+        let name = self.names.finish_uninterned();
         self.add_name_ref(NameRef::Name(name));
     }
 
@@ -115,9 +121,9 @@ impl SegmentKeys {
         self.add_name_ref(NameRef::Group(group));
     }
 
-    /// Calls `see` with each name id and the position of its record.
+    /// Calls `visitor` with the id of each index key name and the position of its record.
     fn for_each_name_ref(&self, mut visitor: impl FnMut(usize, u32)) {
-        for (named, record) in &self.named {
+        for (named, record) in &self.name_refs {
             match named {
                 NameRef::Name(name) => visitor(*name as usize, *record),
                 NameRef::Group(group) => {
@@ -128,7 +134,8 @@ impl SegmentKeys {
         }
     }
 
-    /// Calls `see` with the name and numbers of each key in key order, stopping at the first error.
+    /// Calls `visitor` with the name and numbers of each index key in key order, stopping at the
+    /// first error.
     pub(super) fn for_each_key(
         self,
         mut visitor: impl FnMut(&[u8], &KeyNumbers) -> Result<(), StorageError>,
@@ -136,7 +143,8 @@ impl SegmentKeys {
         self.for_each_name(|name, mut keys| keys.try_for_each(|numbers| visitor(name, &numbers)))
     }
 
-    /// Like `each`, but passes all keys of one name at once, since most keys share a name.
+    /// Calls `visitor` once per index key name, in key order, with all keys of that name. Stops at
+    /// the first error.
     pub(super) fn for_each_name(
         mut self,
         mut visitor: impl FnMut(&[u8], KeysWithName<'_>) -> Result<(), StorageError>,
@@ -145,7 +153,7 @@ impl SegmentKeys {
         // each name.
         if !self.records.is_sorted_by(|a, b| a.numbers <= b.numbers) {
             let records = &self.records;
-            self.named.sort_by_key(|(_, record)| records[*record as usize].numbers);
+            self.name_refs.sort_by_key(|(_, record)| records[*record as usize].numbers);
         }
         // Counting sort: `ends` first holds the key count per name, then the next free slot, and
         // finally the end offset.
@@ -190,7 +198,8 @@ impl SegmentKeys {
     }
 }
 
-/// An iterator over the numbers of all keys with one name, in key order.
+/// An iterator over the timestamps, log positions and offsets of all index keys with one name, in
+/// key order.
 pub(super) struct KeysWithName<'a> {
     records: &'a [RecordPlace],
     /// The positions of the keys' records.
@@ -208,7 +217,7 @@ impl Iterator for KeysWithName<'_> {
     }
 }
 
-/// Encodes a key.
+/// Encodes an index key from its name and its record's timestamp, log index and ordinal.
 pub(super) fn encode_key(name: &[u8], numbers: &KeyNumbers) -> Vec<u8> {
     let mut key = Vec::with_capacity(name.len() + LOG_POSITION_BYTES);
     key.extend_from_slice(name);
@@ -216,8 +225,8 @@ pub(super) fn encode_key(name: &[u8], numbers: &KeyNumbers) -> Vec<u8> {
     key
 }
 
-/// Returns a name's prefix as an integer with the same order. This works because names contain a
-/// zero byte only at the end.
+/// Returns the prefix of an index key name as an integer that sorts in the same order. This works
+/// because names contain a zero byte only at the end.
 fn name_prefix(name: &[u8]) -> u128 {
     let mut first = [0; NAME_PREFIX_BYTES];
     let length = name.len().min(NAME_PREFIX_BYTES);
@@ -255,13 +264,13 @@ impl Interner {
             self.bytes.truncate(start);
             return number;
         }
-        let number = self.end();
+        let number = self.finish_uninterned();
         self.index.insert_unique(hash, (hash, number), |(hash, _)| *hash);
         number
     }
 
     /// Finishes the appended string without interning it, and returns its id.
-    fn end(&mut self) -> u32 {
+    fn finish_uninterned(&mut self) -> u32 {
         self.ends.push(self.bytes.len());
         self.ends.len() as u32 - 1
     }

@@ -11,12 +11,13 @@ use acd::ids::{QueueId, SiteId};
 use acd::record::{ContactRecord, Outcome};
 use acd::report::Sums;
 
-/// A filter for contact lists, in addition to queue, site or agent.
+/// An indexed flag for a contact's channel, its outcome or a report counter that it affects.
+/// Filters contact lists, in addition to queue, site or agent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Mark {
-    /// The contact's final channel. Every contact has this mark.
+pub enum ContactFlag {
+    /// The contact's final channel. Every contact has this flag.
     Channel(Channel),
-    /// The contact's outcome. Handled contacts do not get this mark.
+    /// The contact's outcome. Handled contacts do not get this flag.
     Ended(Outcome),
     /// The contact was neither handled nor abandoned.
     OtherOutcome,
@@ -30,9 +31,9 @@ pub enum Mark {
     Called,
 }
 
-/// The scope within which contacts with a [`Mark`] are searched.
+/// The scope within which contacts with a given flag are searched: all contacts, a queue or a site.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum MarkScope {
+pub enum FlagScope {
     All,
     /// Contacts that were in a queue.
     Queue(QueueId),
@@ -40,9 +41,10 @@ pub enum MarkScope {
     Site(SiteId),
 }
 
-impl Mark {
-    /// Returns a contact's marks.
-    pub(super) fn all_of(contact: &ContactRecord) -> Vec<Self> {
+impl ContactFlag {
+    /// Returns the flags under which a contact is indexed: its channel, its outcome and the report
+    /// counters that it affects.
+    pub(super) fn for_contact(contact: &ContactRecord) -> Vec<Self> {
         let mut marks = vec![Self::Channel(contact.channel)];
         if contact.outcome != Outcome::Handled {
             marks.push(Self::Ended(contact.outcome));
@@ -54,10 +56,11 @@ impl Mark {
         marks
     }
 
-    /// Returns the marks of a history chunk.
-    pub(super) fn for_history_chunk(passage: &HistoryChunk) -> Vec<Self> {
-        let mut marks = vec![Self::Channel(passage.channel)];
-        marks.extend(Self::counted(Sums::of_passage(passage)));
+    /// Returns the flags under which a history chunk is indexed: its channel and the report
+    /// counters that it affects.
+    pub(super) fn for_history_chunk(chunk: &HistoryChunk) -> Vec<Self> {
+        let mut marks = vec![Self::Channel(chunk.channel)];
+        marks.extend(Self::counted(Sums::of_passage(chunk)));
         marks
     }
 
@@ -73,7 +76,7 @@ impl Mark {
         counted.into_iter().filter(|(count, _)| *count > 0).map(|(_, mark)| mark)
     }
 
-    /// Returns a unique number below 255.
+    /// Returns a number below 255 that uniquely identifies this flag.
     pub(super) fn number(self) -> u8 {
         // There are fewer than 100 channels and outcomes.
         match self {
@@ -89,13 +92,14 @@ impl Mark {
         }
     }
 
-    /// Returns whether the mark describes a contact's outcome, and therefore never appears on a
+    /// Returns whether the flag describes a contact's outcome, and therefore never appears on a
     /// history chunk.
     pub fn is_outcome(self) -> bool {
         matches!(self, Self::Ended(_) | Self::OtherOutcome)
     }
 
-    /// Appends the mark's key name, to which the scope's name is then [appended](MarkScope::push_name).
+    /// Appends the flag's part of an index key name. The scope's part is then
+    /// [appended](FlagScope::push_name) to it.
     pub(super) fn push_name(self, name: &mut String) {
         let (word, number) = match self {
             Self::Channel(channel) => ("channel-", Some(channel as u8)),
@@ -120,15 +124,15 @@ impl Mark {
     }
 }
 
-impl MarkScope {
+impl FlagScope {
     /// Returns the scopes of a contact with these queues and sites.
-    pub(super) fn all_of(queues: &[&QueueId], sites: &[&SiteId]) -> Vec<Self> {
+    pub(super) fn for_contact(queues: &[&QueueId], sites: &[&SiteId]) -> Vec<Self> {
         let queues = queues.iter().copied().cloned().map(Self::Queue);
         let sites = sites.iter().copied().cloned().map(Self::Site);
         iter::once(Self::All).chain(queues).chain(sites).collect()
     }
 
-    /// Appends the scope's key name.
+    /// Appends the scope's part of an index key name.
     pub(super) fn push_name(&self, name: &mut String) {
         let (group, id) = match self {
             Self::All => return,

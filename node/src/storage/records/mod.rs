@@ -45,9 +45,9 @@ use tokio::sync::Notify;
 pub use self::expiry::Expiry;
 pub use self::forgetting::ErasedCustomers;
 use self::forgetting::RecordErasure;
-pub use self::index::{By, IndexPair, MemoryIndex, RecordIndex, RecordPosition};
+pub use self::index::{IndexPair, MemoryIndex, RecordIndex, RecordPosition, SearchKey};
 pub use self::keys::SegmentKeys;
-pub use self::marks::{Mark, MarkScope};
+pub use self::marks::{ContactFlag, FlagScope};
 pub use self::orphans::UnrecordedContacts;
 #[cfg(test)]
 pub(crate) use self::search::CURSORS_WRITTEN;
@@ -70,7 +70,7 @@ pub const PAGE_MAX: usize = 1_000;
 /// A log range and all of its records.
 pub type RangeRecords = (RangeInclusive<u64>, Vec<LoggedRecord>);
 
-/// The progress of a [visit](RecordStore::visit).
+/// How far a [scan of the segments](RecordStore::visit) got, and whether it missed any records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct VisitProgress {
     /// The log position of the last record read.
@@ -84,7 +84,7 @@ pub struct VisitProgress {
 pub struct RecordCheck {
     /// The segments, oldest first.
     pub segments: Vec<SegmentInfo>,
-    /// Uncovered ranges between the segments.
+    /// The log ranges between segments that no segment covers.
     pub missing: Vec<RangeInclusive<u64>>,
     /// The errors for corrupt segments.
     pub damage: Vec<StorageError>,
@@ -106,11 +106,11 @@ pub struct RecordStore {
     backfilling: Mutex<Option<u64>>,
     /// The progress of erasing customers.
     erasure: Mutex<RecordErasure>,
-    /// Segments holding expired history chunks whose contacts are still retained, keyed by first
-    /// log index, with the expiry that spared them.
+    /// Segments that keep expired history chunks because the chunks' contacts are still retained.
+    /// Maps each segment's first log index to the expiry that was in force when it was checked.
     spared: Mutex<BTreeMap<u64, Expiry>>,
-    /// Read-locked while following the index to a record, so that the segment is not rewritten in
-    /// between.
+    /// Read-locked from an index lookup until the record has been read, so that its segment is not
+    /// rewritten in between.
     rewrite_lock: RwLock<()>,
     /// Records past this expiry are excluded from results, even before they are deleted.
     expiry: Mutex<Expiry>,
@@ -171,7 +171,7 @@ impl RecordStore {
 
     /// Returns the segments that end at or before `to`, oldest first, with their paths relative to
     /// the data directory.
-    pub fn files(&self, to: u64) -> Vec<(SegmentInfo, String)> {
+    pub fn segment_files(&self, to: u64) -> Vec<(SegmentInfo, String)> {
         let covering = self.segments.list().into_iter().filter(|segment| segment.to <= to);
         covering
             .filter_map(|segment| {
@@ -183,8 +183,8 @@ impl RecordStore {
 
     /// Injects a bug for mutation tests: segments are reported as written but are not.
     #[cfg(any(debug_assertions, feature = "mutations"))]
-    pub fn write_nothing(&mut self) {
-        self.segments.write_nothing();
+    pub fn inject_lost_writes(&mut self) {
+        self.segments.inject_lost_writes();
     }
 
     /// Records that the state was restored from a snapshot ending at entry `last` and log time
@@ -258,8 +258,9 @@ impl RecordStore {
         self.write_and_index(range, records)
     }
 
-    /// Writes an empty segment for entry 0, Raft's initial membership. It shows that a gap after it
-    /// is missing rather than deleted, even if a corrupt file is moved away.
+    /// Writes an empty segment for log entry 0, Raft's initial membership. This segment shows that
+    /// the records of a gap after it are missing rather than deleted, even if a corrupt file is
+    /// moved away.
     fn write_initial_segment(&self) -> Result<(), StorageError> {
         self.write_and_index(0..=0, &[])
     }
@@ -347,7 +348,7 @@ impl RecordStore {
     fn unsearchable_until(&self) -> Option<LogTime> {
         let (arriving, unread) = (*self.backfilling(), self.damaged());
         let unfound = unread.iter().copied().chain(arriving);
-        unfound.filter_map(|segment| self.segments.newest(segment)).max()
+        unfound.filter_map(|segment| self.segments.newest_record_time(segment)).max()
     }
 
     /// Returns whether the index may lack records because of corrupt or missing files.
@@ -377,7 +378,10 @@ impl RecordStore {
     /// # Errors
     ///
     /// Returns the newest segment's error if none is readable.
-    pub fn latest(&self, range: RangeInclusive<u64>) -> Result<Option<RangeRecords>, StorageError> {
+    pub fn latest_records(
+        &self,
+        range: RangeInclusive<u64>,
+    ) -> Result<Option<RangeRecords>, StorageError> {
         let mut failed = None;
         for segment in self.segments.list().iter().rev() {
             let part = segment.from.max(*range.start())..=segment.to.min(*range.end());
@@ -393,8 +397,8 @@ impl RecordStore {
         failed.map_or(Ok(None), Err)
     }
 
-    /// Calls `see` for each record of a period in log order, until it breaks. Bypasses the index
-    /// and skips corrupt files.
+    /// Calls `visitor` for each record of a period, in log order, until it returns `Break`.
+    /// Bypasses the index and skips corrupt files.
     ///
     /// # Errors
     ///
@@ -408,7 +412,7 @@ impl RecordStore {
         let is_complete = !missing.iter().any(|missing| missing.time.overlaps_range(&time));
         let mut visited = VisitProgress { last: None, is_complete };
         let expiry = self.expiry();
-        for segment in self.segments.since(time.start) {
+        for segment in self.segments.segments_since(time.start) {
             let placed = match self.read_segment(segment) {
                 Ok((_, placed)) => placed,
                 Err(error @ StorageError::Io { .. }) if self.segments.has(segment) => {
@@ -455,8 +459,8 @@ impl RecordStore {
         *self.expiry.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Rewrites a segment with only the `kept` records.
-    fn replace(
+    /// Rewrites a segment with only the `retained` records.
+    fn replace_segment(
         &self,
         segment: u64,
         retained: &[LoggedRecord],

@@ -15,7 +15,7 @@ use super::segments::{LoggedRecord, Period};
 /// The contacts whose records have not been written to a segment yet.
 #[derive(Clone, Debug, Default)]
 pub struct UnrecordedContacts {
-    /// The last log index reflected in `contacts`.
+    /// The last log index that the set of unrecorded contacts reflects.
     pub index: u64,
     pub contacts: BTreeSet<ContactId>,
 }

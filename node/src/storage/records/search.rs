@@ -6,7 +6,7 @@ use std::sync::PoisonError;
 use acd::ids::ContactId;
 use acd::time::LogTime;
 
-use super::index::{By, LOG_POSITION_BYTES, encode_log_position, first_position_at};
+use super::index::{LOG_POSITION_BYTES, SearchKey, encode_log_position, first_position_at};
 use super::{LoggedRecord, PAGE_MAX, RecordStore};
 use crate::storage::StorageError;
 
@@ -20,7 +20,7 @@ enum SearchOrder {
 /// A record query. Results are ordered by time.
 #[derive(Clone, Debug)]
 pub struct RecordQuery {
-    pub by: By,
+    pub by: SearchKey,
     /// The start time, inclusive.
     pub from: LogTime,
     /// The end time, exclusive.
@@ -49,7 +49,7 @@ impl RecordStore {
     /// See [`find`](Self::find).
     pub fn contact(&self, id: &ContactId) -> Result<Vec<LoggedRecord>, StorageError> {
         let page = self.find(&RecordQuery {
-            by: By::Contact(id.clone()),
+            by: SearchKey::Contact(id.clone()),
             from: LogTime(0),
             to: LogTime(u64::MAX),
             limit: PAGE_MAX,
@@ -65,7 +65,7 @@ impl RecordStore {
     /// See [`find`](Self::find).
     pub fn find_each(
         &self,
-        by: By,
+        by: SearchKey,
         mut visit: impl FnMut(LoggedRecord),
     ) -> Result<(), StorageError> {
         let (from, to) = (LogTime(0), LogTime(u64::MAX));
@@ -84,7 +84,7 @@ impl RecordStore {
     ///
     /// After an upgrade, records may lack new kinds of keys until they are reindexed. The caller
     /// must then filter the results.
-    pub fn usable_key(&self, mut by: By) -> By {
+    pub fn usable_key(&self, mut by: SearchKey) -> SearchKey {
         while self.index.lacks_kind(&by.prefix())
             && let Some(wider) = by.wider()
         {
@@ -137,20 +137,22 @@ impl RecordStore {
 
     /// Returns the earliest time to search. This skips the keys of expired records, which remain in
     /// the index and would otherwise be read one by one.
-    fn earliest(&self, query: &RecordQuery, order: SearchOrder) -> LogTime {
-        let oldest = || self.segments.oldest(&query.by).max(query.from);
+    fn earliest_search_time(&self, query: &RecordQuery, order: SearchOrder) -> LogTime {
+        let oldest = || self.segments.oldest_record_time(&query.by).max(query.from);
         match query.by {
             // These lookups are frequent and match few keys.
-            By::Contact(_) | By::HistoryChunks(_) | By::Customer(_) => query.from,
+            SearchKey::Contact(_) | SearchKey::HistoryChunks(_) | SearchKey::Customer(_) => {
+                query.from
+            }
             // The cursor is already past the expired keys.
             _ if query.after.is_some() && order == SearchOrder::OldestFirst => query.from,
             // These never match history chunks, which can outlive the cutoff, so expired records
             // still on disk can be skipped too.
-            By::Principal(_)
-            | By::Audit
-            | By::States(_)
-            | By::Stats { .. }
-            | By::LateStats { .. } => oldest().max(self.expiry().of(&query.by)),
+            SearchKey::Principal(_)
+            | SearchKey::Audit
+            | SearchKey::States(_)
+            | SearchKey::Stats { .. }
+            | SearchKey::LateStats { .. } => oldest().max(self.expiry().cutoff_for(&query.by)),
             _ => oldest(),
         }
     }
@@ -161,12 +163,12 @@ impl RecordStore {
         order: SearchOrder,
         mut unreadable: impl FnMut(StorageError) -> Result<(), StorageError>,
     ) -> Result<RecordPage, StorageError> {
-        let By::Customers(names) = &query.by else {
+        let SearchKey::Customers(names) = &query.by else {
             return self.look_up_one(query, order, unreadable);
         };
         let mut pages = Vec::new();
         for name in names {
-            let query = RecordQuery { by: By::Customer(name.clone()), ..query.clone() };
+            let query = RecordQuery { by: SearchKey::Customer(name.clone()), ..query.clone() };
             pages.push(self.look_up_one(&query, order, &mut unreadable)?);
         }
         Ok(merge_pages(pages, order, query.limit.clamp(1, PAGE_MAX)))
@@ -182,7 +184,7 @@ impl RecordStore {
         let prefix = query.by.prefix();
         let key = |at: &[u8]| [&prefix[..], at].concat();
         // These bounds are prefixes of the keys at those times, so they sort before them.
-        let mut after = key(&first_position_at(self.earliest(query, order))[..8]);
+        let mut after = key(&first_position_at(self.earliest_search_time(query, order))[..8]);
         let mut to = key(&first_position_at(query.to)[..8]);
         if let Some(cursor) = &query.after {
             let cursor = key(&parse_cursor(cursor)?);

@@ -29,9 +29,9 @@ use prost::Message;
 use proto::stored::v1;
 use xxhash_rust::xxh3::xxh3_128;
 
-use self::pieces::{RECORD_BYTES_MAX, RECORD_HEADER_BYTES, record_at};
+use self::pieces::{RECORD_BYTES_MAX, RECORD_HEADER_BYTES, decode_record_at};
 use super::expiry::Expiry;
-use super::index::By;
+use super::index::SearchKey;
 use crate::environment::Disk;
 use crate::storage::StorageError;
 use crate::storage::erasure_progress::PROGRESS_FILE;
@@ -51,7 +51,7 @@ const FORMAT: FileFormat<SegmentHeader> = FileFormat {
 #[derive(Clone, Debug, PartialEq)]
 pub struct LoggedRecord {
     pub index: u64,
-    /// The zero-based position among the entry's records.
+    /// The record's zero-based position among the records of its log entry.
     pub ordinal: u32,
     pub timestamp: LogTime,
     pub record: Record,
@@ -85,7 +85,7 @@ impl Period {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct MissingRange {
     pub range: RangeInclusive<u64>,
-    /// When the records were written, inferred from the surrounding records.
+    /// When the missing records were written, inferred from the surrounding records.
     pub time: Period,
 }
 
@@ -94,7 +94,8 @@ pub(super) struct MissingRange {
 pub struct SegmentIdentity {
     pub(super) from: u64,
     pub(super) to: u64,
-    /// The size of the records. `checksum` covers both the records and the expiry.
+    /// The size of the segment's records in bytes. `checksum` covers both the records and the
+    /// expiry.
     pub(super) length: u64,
     pub(super) checksum: u128,
 }
@@ -111,9 +112,9 @@ pub(super) struct SegmentHeader {
     expiry: Expiry,
     /// The uncompressed length of the records, or 0 if they are not compressed.
     uncompressed_length: u64,
-    /// The lengths of the compressed pieces.
+    /// The length of each separately compressed piece of the segment's body.
     pieces: Vec<u32>,
-    /// The file offset of the records. Not stored.
+    /// The file offset at which the records start. Not stored in the file.
     body_offset: u64,
 }
 
@@ -168,18 +169,18 @@ impl SegmentHeader {
 
 struct Segment {
     to: u64,
-    /// `None` if the header was unreadable at startup.
+    /// The segment's header, or `None` if it was unreadable at startup.
     header: Option<SegmentHeader>,
 }
 
 pub(super) struct Segments {
     disk: Arc<dyn Disk>,
-    /// Keyed by first log index.
+    /// All segments, keyed by first log index.
     segments: RwLock<BTreeMap<u64, Segment>>,
     /// The last entry and log time of the snapshot that the state was restored from.
     restored: Mutex<Option<(u64, LogTime)>>,
-    /// The most recently decompressed piece, as segment, piece number and bytes. It usually also
-    /// holds the next record.
+    /// A cache of the most recently decompressed piece of a segment body, as segment, piece number
+    /// and bytes. That piece usually also holds the next record to be read.
     last_piece: Mutex<Option<(u64, usize, Bytes)>>,
     #[cfg(any(debug_assertions, feature = "mutations"))]
     writes_nothing: bool,
@@ -254,7 +255,7 @@ impl Segments {
 
     /// Injects a bug for mutation tests: segments are reported as written but are not.
     #[cfg(any(debug_assertions, feature = "mutations"))]
-    pub fn write_nothing(&mut self) {
+    pub fn inject_lost_writes(&mut self) {
         self.writes_nothing = true;
     }
 
@@ -414,7 +415,7 @@ impl Segments {
         let mut placed = Vec::new();
         let mut at = 0;
         while at < body.len() {
-            let (record, next) = record_at(&body, at).map_err(|what| damaged(&what))?;
+            let (record, next) = decode_record_at(&body, at).map_err(|what| damaged(&what))?;
             placed.push(PlacedRecord { offset: body_at + at as u64, record });
             at = next;
         }
@@ -450,7 +451,7 @@ impl Segments {
         };
         if let Some(head) = head.filter(|head| !head.pieces.is_empty()) {
             let bytes = self.decompress_at(&head, &*file, offset).map_err(failed())?;
-            let read = record_at(&bytes, 0).map(|(record, _)| Some(record));
+            let read = decode_record_at(&bytes, 0).map(|(record, _)| Some(record));
             return read.map_err(|what| damaged(&what));
         }
         let mut head = [0; RECORD_HEADER_BYTES];
@@ -462,7 +463,9 @@ impl Segments {
         let mut bytes = vec![0; RECORD_HEADER_BYTES + length];
         let read = file.read_at(offset, &mut bytes).map_err(failed())?;
         bytes.truncate(read);
-        record_at(&bytes.into(), 0).map(|(record, _)| Some(record)).map_err(|what| damaged(&what))
+        decode_record_at(&bytes.into(), 0)
+            .map(|(record, _)| Some(record))
+            .map_err(|what| damaged(&what))
     }
 
     /// Reads and verifies a segment's header, and returns it with the offset of the records.
@@ -485,10 +488,10 @@ impl Segments {
 
     /// Returns the time of the oldest record that a search by `by` could find, or 0 if there is
     /// none.
-    pub fn oldest(&self, by: &By) -> LogTime {
+    pub fn oldest_record_time(&self, by: &SearchKey) -> LogTime {
         let oldest = |segment: &Segment| {
             let head = segment.header.as_ref().filter(|head| head.records > 0)?;
-            let oldest = head.oldest.max(head.expiry.of(by));
+            let oldest = head.oldest.max(head.expiry.cutoff_for(by));
             (oldest <= head.newest).then_some(oldest)
         };
         // Timestamps increase with the log index.
@@ -497,14 +500,14 @@ impl Segments {
 
     /// Returns an upper bound on the record times in a segment, or `None` if the segment does not
     /// exist.
-    pub fn newest(&self, from: u64) -> Option<LogTime> {
+    pub fn newest_record_time(&self, from: u64) -> Option<LogTime> {
         let segments = self.read();
         let head = segments.get(&from)?.header.as_ref();
         Some(head.map_or(LogTime(u64::MAX), |head| head.newest))
     }
 
     /// Returns the segments that may have records at or after `time`, oldest first.
-    pub fn since(&self, time: LogTime) -> Vec<u64> {
+    pub fn segments_since(&self, time: LogTime) -> Vec<u64> {
         let newer =
             |segment: &Segment| segment.header.as_ref().is_none_or(|head| head.newest >= time);
         let segments = self.read();

@@ -80,7 +80,7 @@ pub(crate) fn contact(n: u64) -> ContactRecord {
 }
 
 /// Returns the records of a log range.
-fn of(range: RangeInclusive<u64>) -> Vec<LoggedRecord> {
+fn records_in(range: RangeInclusive<u64>) -> Vec<LoggedRecord> {
     (2 * range.start()..2 * (range.end() + 1)).map(record).collect()
 }
 
@@ -96,7 +96,7 @@ fn in_files(dir: &tempfile::TempDir) -> RecordStore {
 }
 
 fn write(store: &RecordStore, range: RangeInclusive<u64>) {
-    store.write_segment(range.clone(), of(range)).unwrap();
+    store.write_segment(range.clone(), records_in(range)).unwrap();
 }
 
 fn segment_files(dir: &tempfile::TempDir) -> Vec<PathBuf> {
@@ -115,11 +115,11 @@ fn new_dir() -> tempfile::TempDir {
     tempfile::tempdir().unwrap()
 }
 
-fn query(by: By) -> RecordQuery {
+fn query(by: SearchKey) -> RecordQuery {
     RecordQuery { by, from: LogTime(0), to: LogTime(u64::MAX), limit: PAGE_MAX, after: None }
 }
 
-fn find_all(store: &RecordStore, by: By) -> Vec<LoggedRecord> {
+fn find_all(store: &RecordStore, by: SearchKey) -> Vec<LoggedRecord> {
     store.find(&query(by)).unwrap().records
 }
 
@@ -130,12 +130,12 @@ fn matches_scan(store: &RecordStore, records: &[LoggedRecord]) -> bool {
             records.iter().filter(|logged| wanted(&logged.record)).cloned().collect();
         find_all(store, by) == expected
     };
-    let queue = |name| By::Queue(QueueId::new(name).unwrap());
-    let principal = |name| By::Principal(PrincipalId::new(name).unwrap());
-    is(|_| true, By::Time)
+    let queue = |name| SearchKey::Queue(QueueId::new(name).unwrap());
+    let principal = |name| SearchKey::Principal(PrincipalId::new(name).unwrap());
+    is(|_| true, SearchKey::Time)
         && is(|r| matches!(r, Record::Contact(c) if c.queue.as_str() == "sales"), queue("sales"))
         && is(|r| matches!(r, Record::Contact(c) if c.agent.is_some()), {
-            By::Agent(AgentId::new("anna").unwrap())
+            SearchKey::Agent(AgentId::new("anna").unwrap())
         })
         && is(|r| matches!(r, Record::Contact(_)), principal("sip"))
         && is(|r| matches!(r, Record::Audit(_)), principal("olena"))
@@ -152,12 +152,12 @@ fn records_are_found_by_each_key() {
     for store in [in_memory(&dir).unwrap(), in_files(&new_dir())] {
         write(&store, 0..=9);
         write(&store, 10..=24);
-        assert!(matches_scan(&store, &of(0..=24)));
+        assert!(matches_scan(&store, &records_in(0..=24)));
         assert_eq!(store.covered_to(), Some(24));
     }
     // The same after a restart, from the files alone.
-    assert!(matches_scan(&in_memory(&dir).unwrap(), &of(0..=24)));
-    assert!(matches_scan(&in_files(&dir), &of(0..=24)));
+    assert!(matches_scan(&in_memory(&dir).unwrap(), &records_in(0..=24)));
+    assert!(matches_scan(&in_files(&dir), &records_in(0..=24)));
 }
 
 #[test]
@@ -166,7 +166,7 @@ fn pagination_has_no_gaps_or_duplicates() {
     let store = in_memory(&dir).unwrap();
     write(&store, 0..=24);
     for limit in [1, 7, 50, 51] {
-        let mut query = RecordQuery { limit, ..query(By::Time) };
+        let mut query = RecordQuery { limit, ..query(SearchKey::Time) };
         let mut records = Vec::new();
         loop {
             let page = store.find(&query).unwrap();
@@ -177,7 +177,7 @@ fn pagination_has_no_gaps_or_duplicates() {
                 break;
             }
         }
-        assert_eq!(records, of(0..=24), "{limit} a page");
+        assert_eq!(records, records_in(0..=24), "{limit} a page");
     }
 }
 
@@ -187,7 +187,7 @@ fn reverse_pagination_goes_from_newest_to_oldest() {
         write(&store, 0..=9);
         write(&store, 10..=24);
         for limit in [1, 7, 50, 51] {
-            let mut query = RecordQuery { limit, ..query(By::Time) };
+            let mut query = RecordQuery { limit, ..query(SearchKey::Time) };
             let mut records = Vec::new();
             loop {
                 let page = store.find_newest_first(&query).unwrap();
@@ -199,7 +199,7 @@ fn reverse_pagination_goes_from_newest_to_oldest() {
                 }
             }
             records.reverse();
-            assert_eq!(records, of(0..=24), "{limit} a page");
+            assert_eq!(records, records_in(0..=24), "{limit} a page");
         }
     }
 }
@@ -209,11 +209,11 @@ fn time_range_is_half_open() {
     let dir = new_dir();
     let store = in_memory(&dir).unwrap();
     write(&store, 0..=24);
-    let query = RecordQuery { from: LogTime(3_000), to: LogTime(5_000), ..query(By::Time) };
-    assert_eq!(store.find(&query).unwrap().records, of(3..=4));
+    let query = RecordQuery { from: LogTime(3_000), to: LogTime(5_000), ..query(SearchKey::Time) };
+    assert_eq!(store.find(&query).unwrap().records, records_in(3..=4));
     let mut back = store.find_newest_first(&query).unwrap().records;
     back.reverse();
-    assert_eq!(back, of(3..=4));
+    assert_eq!(back, records_in(3..=4));
 }
 
 #[test]
@@ -221,7 +221,7 @@ fn malformed_cursor_is_rejected() {
     let dir = new_dir();
     let store = in_memory(&dir).unwrap();
     for cursor in ["", "zz", "дзвінок", &"g".repeat(40)] {
-        let query = RecordQuery { after: Some(cursor.into()), ..query(By::Time) };
+        let query = RecordQuery { after: Some(cursor.into()), ..query(SearchKey::Time) };
         assert_eq!(store.find(&query).unwrap_err().code(), "E-BAD-CURSOR");
     }
 }
@@ -231,7 +231,7 @@ fn ranges_may_leave_gaps_and_never_overlap() {
     let dir = new_dir();
     let store = in_memory(&dir).unwrap();
     let refused = |range: RangeInclusive<u64>| {
-        let error = store.write_segment(range.clone(), of(range)).unwrap_err();
+        let error = store.write_segment(range.clone(), records_in(range)).unwrap_err();
         assert_eq!(error.code(), "E-SEGMENT-OUT-OF-ORDER");
     };
     store.write_segment(100..=109, vec![]).unwrap();
@@ -248,8 +248,11 @@ fn ranges_may_leave_gaps_and_never_overlap() {
     assert!(matches!(error, StorageError::SegmentMissing { from: 50, to: 60, .. }), "{error}");
     write(&store, 50..=99);
     assert_eq!(store.missing(), []);
-    assert_eq!(store.records(40..=60).unwrap(), of(40..=60));
-    assert_eq!(store.records(95..=112).unwrap(), [of(95..=99), of(110..=112)].concat());
+    assert_eq!(store.records(40..=60).unwrap(), records_in(40..=60));
+    assert_eq!(
+        store.records(95..=112).unwrap(),
+        [records_in(95..=99), records_in(110..=112)].concat()
+    );
     assert_eq!(store.records(115..=130).unwrap_err().code(), "E-SEGMENT-MISSING");
     assert_eq!(store.covered_to(), Some(119));
 }
@@ -265,15 +268,15 @@ fn snapshot_range_is_missing_until_backfilled_across_restarts() {
         |from: u64, to: u64| Some(Period { from: LogTime(1_000 * from), to: LogTime(1_000 * to) });
     assert_eq!((store.missing(), store.missing_period()), (vec![0..=99], time(0, 99)));
     // The log continues after the snapshot, and backfill starts with the newest records.
-    store.write_next(100..=109, of(100..=109)).unwrap();
+    store.write_next(100..=109, records_in(100..=109)).unwrap();
     write(&store, 80..=99);
     assert_eq!((store.missing(), store.missing_period()), (vec![1..=79], time(0, 80)));
     drop(store);
     let store = in_memory(&dir).unwrap();
     assert_eq!(store.missing(), [1..=79]);
     // After a restart, the log replays its entries.
-    store.write_next(100..=119, of(100..=119)).unwrap();
-    assert!(matches_scan(&store, &of(80..=119)));
+    store.write_next(100..=119, records_in(100..=119)).unwrap();
+    assert!(matches_scan(&store, &records_in(80..=119)));
     // The node falls behind and installs another snapshot.
     store.on_restored(149, LogTime(149_000));
     assert_eq!((store.missing(), store.missing_period()), (vec![1..=79, 120..=149], time(0, 149)));
@@ -292,7 +295,7 @@ fn snapshot_range_is_missing_until_backfilled_across_restarts() {
     write(&store, 40..=79);
     assert_eq!((store.missing(), store.missing_period()), (vec![], None));
     assert!(!may_lack(0, 200));
-    assert!(matches_scan(&store, &of(30..=149)));
+    assert!(matches_scan(&store, &records_in(30..=149)));
 }
 
 #[test]
@@ -309,8 +312,10 @@ fn backfilled_records_are_searchable_once_not_missing() {
             for from in starts.clone() {
                 let (from, to) = (LogTime(1_000 * from), LogTime(1_000 * (from + 100)));
                 let may_lack = store.may_be_incomplete(&(from..to));
-                let found =
-                    store.find(&RecordQuery { from, to, ..query(By::Time) }).unwrap().records;
+                let found = store
+                    .find(&RecordQuery { from, to, ..query(SearchKey::Time) })
+                    .unwrap()
+                    .records;
                 assert!(may_lack || found.len() == 200, "{} from {from:?} on", found.len());
             }
         }
@@ -322,8 +327,8 @@ fn backfilled_records_are_searchable_once_not_missing() {
 fn records_out_of_range_or_order_are_rejected() {
     let dir = new_dir();
     let store = in_memory(&dir).unwrap();
-    assert!(store.write_segment(0..=4, of(0..=5)).is_err());
-    let mut turned = of(0..=4);
+    assert!(store.write_segment(0..=4, records_in(0..=5)).is_err());
+    let mut turned = records_in(0..=4);
     turned.reverse();
     assert!(store.write_segment(0..=4, turned).is_err());
     assert_eq!(store.covered_to(), None);
@@ -343,14 +348,21 @@ fn unhandled_contacts_are_found_by_outcome() {
         LoggedRecord { index, ordinal: 0, timestamp: LogTime(1_000 * index), record }
     };
     store.write_segment(0..=8, (0..=8).map(ended).collect()).unwrap();
-    assert_eq!(marked(&store, Mark::Ended(Outcome::Abandoned), MarkScope::All), [1, 4, 7]);
-    assert_eq!(marked(&store, Mark::Ended(Outcome::Busy), MarkScope::All), [2, 5, 8]);
-    assert_eq!(marked(&store, Mark::OtherOutcome, MarkScope::All), [2, 5, 8]);
+    assert_eq!(
+        marked_log_indexes(&store, ContactFlag::Ended(Outcome::Abandoned), FlagScope::All),
+        [1, 4, 7]
+    );
+    assert_eq!(
+        marked_log_indexes(&store, ContactFlag::Ended(Outcome::Busy), FlagScope::All),
+        [2, 5, 8]
+    );
+    assert_eq!(marked_log_indexes(&store, ContactFlag::OtherOutcome, FlagScope::All), [2, 5, 8]);
 }
 
-/// Returns the log indexes of the contacts with a mark.
-fn marked(store: &RecordStore, mark: Mark, among: MarkScope) -> Vec<u64> {
-    find_all(store, By::Marked(mark, among)).into_iter().map(|logged| logged.index).collect()
+/// Returns the log indexes of the contacts that match the contact list filter `mark` within
+/// `scope`.
+fn marked_log_indexes(store: &RecordStore, mark: ContactFlag, scope: FlagScope) -> Vec<u64> {
+    find_all(store, SearchKey::Marked(mark, scope)).into_iter().map(|logged| logged.index).collect()
 }
 
 #[test]
@@ -386,22 +398,34 @@ fn contacts_are_found_by_mark_per_queue_and_site() {
     let store = in_files(&dir);
     store.write_segment(0..=9, records.collect()).unwrap();
     for (mark, expected) in [
-        (Mark::Channel(Channel::Chat), vec![0]),
-        (Mark::Declined, vec![1]),
-        (Mark::Rona, vec![2]),
-        (Mark::Overflowed, vec![3, 5]),
-        (Mark::Callback, vec![4, 5]),
-        (Mark::Transferred, vec![6]),
-        (Mark::Called, vec![]),
+        (ContactFlag::Channel(Channel::Chat), vec![0]),
+        (ContactFlag::Declined, vec![1]),
+        (ContactFlag::Rona, vec![2]),
+        (ContactFlag::Overflowed, vec![3, 5]),
+        (ContactFlag::Callback, vec![4, 5]),
+        (ContactFlag::Transferred, vec![6]),
+        (ContactFlag::Called, vec![]),
     ] {
-        assert_eq!(marked(&store, mark, MarkScope::All), expected, "{mark:?}");
-        assert_eq!(marked(&store, mark, MarkScope::Site(kyiv.clone())), expected, "{mark:?}");
+        assert_eq!(marked_log_indexes(&store, mark, FlagScope::All), expected, "{mark:?}");
+        assert_eq!(
+            marked_log_indexes(&store, mark, FlagScope::Site(kyiv.clone())),
+            expected,
+            "{mark:?}"
+        );
     }
-    assert_eq!(marked(&store, Mark::Overflowed, MarkScope::Queue(billing)), [3]);
-    assert_eq!(marked(&store, Mark::Overflowed, MarkScope::Queue(sales)), [3, 5]);
-    assert_eq!(marked(&store, Mark::Declined, MarkScope::Site(lviv.clone())), [1]);
-    assert!(marked(&store, Mark::Callback, MarkScope::Site(lviv.clone())).is_empty());
-    let of_lviv = find_all(&store, By::Site(lviv));
+    assert_eq!(marked_log_indexes(&store, ContactFlag::Overflowed, FlagScope::Queue(billing)), [3]);
+    assert_eq!(
+        marked_log_indexes(&store, ContactFlag::Overflowed, FlagScope::Queue(sales)),
+        [3, 5]
+    );
+    assert_eq!(
+        marked_log_indexes(&store, ContactFlag::Declined, FlagScope::Site(lviv.clone())),
+        [1]
+    );
+    assert!(
+        marked_log_indexes(&store, ContactFlag::Callback, FlagScope::Site(lviv.clone())).is_empty()
+    );
+    let of_lviv = find_all(&store, SearchKey::Site(lviv));
     assert_eq!(of_lviv.iter().map(|logged| logged.index).collect::<Vec<_>>(), [1, 2, 6]);
 }
 
@@ -436,7 +460,7 @@ fn contacts_are_found_by_their_customers() {
     let records: Vec<_> = records.collect();
     store.write_segment(0..=9, records.clone()).unwrap();
     let found = |customer: &str| {
-        let records = find_all(&store, By::Customer(customer.into()));
+        let records = find_all(&store, SearchKey::Customer(customer.into()));
         records.iter().map(|logged| logged.index).collect::<Vec<_>>()
     };
     assert_eq!(found("+380441234567"), [0, 2, 5, 6], "also found by the number entered via DTMF");
@@ -448,7 +472,7 @@ fn contacts_are_found_by_their_customers() {
     for (limit, newest_first) in (1..=7).flat_map(|limit| [(limit, false), (limit, true)]) {
         let (mut seen, mut after) = (Vec::new(), None);
         loop {
-            let by = By::Customers(names.map(str::to_owned).to_vec());
+            let by = SearchKey::Customers(names.map(str::to_owned).to_vec());
             let query = RecordQuery { limit, after, ..query(by) };
             let page =
                 if newest_first { store.find_newest_first(&query) } else { store.find(&query) };
@@ -464,7 +488,7 @@ fn contacts_are_found_by_their_customers() {
         }
         assert_eq!(seen, [0, 2, 3, 4, 5, 6], "{limit} per page, {newest_first}");
     }
-    let prefix = By::Customer(String::new()).prefix();
+    let prefix = SearchKey::Customer(String::new()).prefix();
     assert_eq!(
         prefix, b"\x112d06800538d394c2\0",
         "the index prefix must stay stable across releases"
@@ -489,7 +513,7 @@ fn unfinished_segment_is_discarded() {
     write(&store, 0..=9);
     let file = &segment_files(&dir)[0];
     fs::copy(file, file.with_extension("seg.tmp")).unwrap();
-    assert!(matches_scan(&in_memory(&dir).unwrap(), &of(0..=9)));
+    assert!(matches_scan(&in_memory(&dir).unwrap(), &records_in(0..=9)));
     assert_eq!(segment_files(&dir).len(), 1);
 }
 
@@ -519,7 +543,7 @@ fn compressed_records_are_searchable_and_half_the_size() {
     assert!(bytes < whole as u64 / 2, "{bytes} bytes instead of {whole}");
     for store in [store, in_memory(&dir).unwrap()] {
         assert_eq!(store.records(0..=2_999).unwrap(), all);
-        assert_eq!(find_all(&store, By::Time), all[..PAGE_MAX]);
+        assert_eq!(find_all(&store, SearchKey::Time), all[..PAGE_MAX]);
         for logged in all.iter().step_by(70) {
             if let Record::Contact(contact) = &logged.record {
                 assert_eq!(store.contact(&contact.contact).unwrap(), *std::slice::from_ref(logged));

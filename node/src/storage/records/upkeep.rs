@@ -7,7 +7,7 @@ use super::{IndexPair, RecordIndex, RecordStore, SegmentInfo, build_keys};
 use crate::storage::StorageError;
 
 /// Maximum number of records indexed inline, which takes about 0.1 s. Larger backlogs are left to
-/// [`RecordStore::tend`].
+/// `RecordStore::maintain_index`.
 pub(super) const INLINE_RECORDS_MAX: u64 = 20_000;
 
 impl RecordStore {
@@ -18,8 +18,7 @@ impl RecordStore {
     /// files: about 30, or more under heavy write load.
     ///
     /// Each corrupt file costs another search and about 50 ms per segment of 10,000 records.
-    /// Rebuilding a merged file would take too long, so its segments are left to
-    /// [`tend`](Self::tend).
+    /// Rebuilding a merged file would take too long, so its segments are left to `maintain_index`.
     pub(super) fn search(
         &self,
         search: impl Fn(&dyn RecordIndex) -> Result<Vec<IndexPair>, StorageError>,
@@ -93,17 +92,17 @@ impl RecordStore {
         failed.map_or(Ok(false), Err)
     }
 
-    /// Returns whether [`tend`](Self::tend) is too urgent to wait for a quiet period.
+    /// Returns whether index maintenance is too urgent to wait for a quiet period.
     pub fn is_maintenance_urgent(&self) -> bool {
         self.index.is_compaction_urgent()
     }
 
-    /// Waits until there may be work for [`tend`](Self::tend).
+    /// Waits until there may be work for `maintain_index`.
     pub async fn wait_for_work(&self) {
         self.maintenance_due.notified().await;
     }
 
-    /// Returns whether this store needs [`tend`](Self::tend) to be called.
+    /// Returns whether this store needs `maintain_index` to be called.
     pub fn needs_maintenance(&self) -> bool {
         self.index.needs_compaction()
     }

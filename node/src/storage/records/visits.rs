@@ -14,10 +14,10 @@ use super::index::{
 use super::{IndexPair, LoggedRecord, RecordStore};
 use crate::storage::StorageError;
 
-/// Number of visits read per batch, about 1 MB.
+/// Number of queue visits read from the index per batch, about 1 MB.
 const VISITS_PER_BATCH: usize = 10_000;
 
-/// The result of reading the visits to a queue.
+/// The result of reading contacts' visits to a queue from the index.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct QueueVisits {
     /// The log position of the last visit.
@@ -64,12 +64,13 @@ impl RecordStore {
         Ok(queues)
     }
 
-    /// Calls `see` for each visit to `queue` in a period, in log order, until it breaks.
+    /// Calls `visitor` for each visit of a contact to `queue` in a period, in log order, until it
+    /// returns `Break`.
     ///
     /// # Errors
     ///
     /// See [`find`](Self::find).
-    pub fn visits(
+    pub fn for_each_visit(
         &self,
         queue: &QueueId,
         time: Range<LogTime>,

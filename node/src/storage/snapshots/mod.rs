@@ -80,7 +80,7 @@ impl SnapshotHeader {
 }
 
 /// Returns a snapshot's file name. Names sort by how much of the log they cover.
-fn name(meta: &SnapshotMeta) -> String {
+fn file_name(meta: &SnapshotMeta) -> String {
     let (next, term, node) = meta.last_log_id.as_ref().map_or((0, 0, 0), |id| {
         let leader = id.committed_leader_id();
         (id.index.saturating_add(1), leader.term, leader.node_id)
@@ -142,7 +142,7 @@ impl SnapshotStore {
     /// Returns [`StorageError::Io`].
     pub fn writer(&self, meta: &SnapshotMeta) -> Result<SnapshotWriter, StorageError> {
         let payload_offset = SnapshotHeader::frame(meta, 0, 0).len() as u64;
-        let file = self.temporary(name(meta))?;
+        let file = self.temporary(file_name(meta))?;
         Ok(SnapshotWriter {
             file,
             meta: meta.clone(),
@@ -167,7 +167,7 @@ impl SnapshotStore {
     ///
     /// Returns [`StorageError::Io`].
     pub fn remove_older_than(&self, snapshot: &Snapshot) -> Result<(), StorageError> {
-        let keep = name(&snapshot.meta);
+        let keep = file_name(&snapshot.meta);
         let older: Vec<_> = self.names()?.into_iter().filter(|name| *name < keep).collect();
         for name in &older {
             let file = path(SNAPSHOT_DIR, name);
@@ -274,7 +274,7 @@ impl SnapshotWriter {
         let head = SnapshotHeader::frame(&self.meta, self.length, self.hash.digest128());
         debug_assert_eq!(head.len() as u64, self.payload_offset);
         self.file.write(0, &head)?;
-        let name = name(&self.meta);
+        let name = file_name(&self.meta);
         let disk = self.file.disk.clone();
         self.file.publish(&name)?;
         Snapshot::open(&*disk, &name)
@@ -335,7 +335,7 @@ pub struct Snapshot {
     length: u64,
     payload_offset: u64,
     payload_checksum: u128,
-    /// The temporary file of a received snapshot, until `keep` is called.
+    /// The temporary file of a received snapshot, until `persist` is called.
     temporary: Option<Arc<Mutex<Option<TemporaryFile>>>>,
 }
 
@@ -370,7 +370,7 @@ impl Snapshot {
     pub fn persist(&self) -> Result<(), StorageError> {
         let Some(unnamed) = &self.temporary else { return Ok(()) };
         match unnamed.lock().unwrap_or_else(PoisonError::into_inner).take() {
-            Some(file) => file.publish(&name(&self.meta)),
+            Some(file) => file.publish(&file_name(&self.meta)),
             None => Ok(()),
         }
     }
@@ -379,19 +379,19 @@ impl Snapshot {
         self.length
     }
 
-    /// Passes the payload to `each` in pieces. The data must not be trusted until this returns
+    /// Passes the payload to `on_chunk` in chunks. The data must not be trusted until this returns
     /// `Ok`, because the checksum is verified last.
     ///
     /// # Errors
     ///
-    /// Returns [`StorageError::SnapshotDamaged`], [`StorageError::Io`] or an error from `each`.
+    /// Returns [`StorageError::SnapshotDamaged`], [`StorageError::Io`] or an error from `on_chunk`.
     pub fn read_payload<E: From<StorageError>>(
         &self,
-        mut each: impl FnMut(&[u8]) -> Result<(), E>,
+        mut on_chunk: impl FnMut(&[u8]) -> Result<(), E>,
     ) -> Result<(), E> {
         let mut payload = self.payload();
         while let Some(piece) = payload.next_chunk()? {
-            each(&piece)?;
+            on_chunk(&piece)?;
         }
         Ok(())
     }
@@ -429,8 +429,8 @@ impl Snapshot {
     }
 
     /// Returns the error for a payload that is intact but unusable.
-    pub fn damaged(&self, what: &str) -> StorageError {
-        StorageError::SnapshotDamaged { file: self.path.clone(), what: what.into() }
+    pub fn damaged(&self, reason: &str) -> StorageError {
+        StorageError::SnapshotDamaged { file: self.path.clone(), what: reason.into() }
     }
 }
 

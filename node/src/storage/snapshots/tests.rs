@@ -78,7 +78,7 @@ fn removed_snapshots_stay_readable_while_open() {
     let new = write(&store, 2, b"new");
     let newest = write(&store, 3, b"newest");
     store.remove_older_than(&new).unwrap();
-    assert_eq!(files(&dir), [name(&new.meta), name(&newest.meta)]);
+    assert_eq!(files(&dir), [file_name(&new.meta), file_name(&newest.meta)]);
     assert_eq!(payload(&old).unwrap(), b"old");
 }
 
@@ -113,7 +113,7 @@ fn peer_receives_identical_file() {
     assert_eq!(raw(&received), raw(&sent));
     assert!(peer.latest().unwrap().is_none(), "not visible until Raft has installed the snapshot");
     received.persist().unwrap();
-    assert_eq!(files(&dir), [name(&sent.meta)]);
+    assert_eq!(files(&dir), [file_name(&sent.meta)]);
     assert_eq!(raw(&received), raw(&sent));
 }
 
@@ -132,7 +132,7 @@ fn any_corrupt_byte_is_detected() {
     let (dir, store) = new_store();
     let snapshot = write(&store, 5, b"the state of the contact centre");
     let original = raw(&snapshot);
-    let path = dir.path().join(SNAPSHOT_DIR).join(name(&snapshot.meta));
+    let path = dir.path().join(SNAPSHOT_DIR).join(file_name(&snapshot.meta));
     let file = fs::OpenOptions::new().write(true).open(path).unwrap();
     for at in 0..original.len() {
         file.write_all_at(&[original[at] ^ 0x20], at as u64).unwrap();
@@ -168,7 +168,8 @@ fn corrupt_received_snapshot_is_not_published() {
     assert!(peer.latest().unwrap().is_none());
 }
 
-/// Existing disks depend on this encoding.
+/// Checks that the snapshot encoding has not changed, because existing data directories depend on
+/// it.
 #[test]
 fn snapshot_encoding_is_stable() {
     let (_dir, store) = new_store();

@@ -21,7 +21,7 @@ pub(in crate::streams) struct LoginGuard {
     agent: AgentId,
     /// Whether a login was sent and its outcome is unknown.
     in_doubt: bool,
-    /// A session that is open but has no slot yet.
+    /// The epoch of the session that the login opened, until the session has a connection slot.
     session: Option<SessionEpoch>,
 }
 
@@ -124,7 +124,8 @@ impl Drop for LoginGuard {
     }
 }
 
-/// A session's slot. Dropping it reports the session as lost, unless the session has already ended.
+/// A guard that holds an agent session's connection slot. Dropping it reports the session as lost,
+/// unless the session has already ended.
 pub(in crate::streams) struct SessionGuard {
     connections: Arc<Connections>,
     agent: AgentId,
@@ -191,8 +192,8 @@ impl Connections {
         Ok(AttachGuard { connections: self.clone(), ingress, in_doubt: false })
     }
 
-    /// Runs `act` if the ingress has no open or opening stream here, holding a lock that prevents
-    /// new ones. Returns whether it ran.
+    /// Runs `action` if the ingress has no open or opening stream to this node, holding a lock that
+    /// prevents new ones. Returns whether it ran.
     pub(in crate::streams) fn run_if_no_streams(
         &self,
         ingress: &PrincipalId,
@@ -213,7 +214,7 @@ impl AttachGuard {
         self.in_doubt = true;
     }
 
-    /// Records that the report's outcome is known.
+    /// Records that the outcome of reporting the stream to the cluster is known.
     pub(in crate::streams) fn mark_resolved(&mut self) {
         self.in_doubt = false;
     }
@@ -264,8 +265,8 @@ impl Drop for AttachGuard {
     }
 }
 
-/// A stream's slot. When an ingress's last guard on this node is dropped, the ingress is reported
-/// as detached.
+/// A guard that holds an ingress stream's connection slot. When an ingress's last guard on this
+/// node is dropped, the ingress is reported as detached.
 pub(in crate::streams) struct StreamGuard {
     connections: Arc<Connections>,
     ingress: PrincipalId,

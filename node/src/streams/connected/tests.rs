@@ -21,7 +21,7 @@ use acd::time::LogTime;
 use futures::FutureExt as _;
 use openraft_rt_tokio::TokioRuntime;
 use proto::api::v1::desktop_event::{self, Stage};
-use test_support::{MORNING, label, principal};
+use test_support::{MORNING_MS, label, principal};
 
 use self::messages::{drain_desktop, drain_ingress};
 use super::*;
@@ -29,7 +29,7 @@ use crate::streams::outbox::OutboxItem;
 use crate::streams::reaper::Reaper;
 use crate::submit::Answer;
 
-/// The node under test. `OTHER_NODE` is another node.
+/// The id of the node under test.
 const LOCAL_NODE: NodeId = NodeId(1);
 const OTHER_NODE: NodeId = NodeId(2);
 
@@ -58,7 +58,7 @@ impl Fixture {
         let state = ReplicaState::standalone(1_000);
         let reports = Arc::new(PendingReports::default());
         let (connections, watch) = Connections::new(LOCAL_NODE, state.clone(), reports.clone());
-        let scene = Self { state, connections, reports, watch, now: Cell::new(MORNING) };
+        let scene = Self { state, connections, reports, watch, now: Cell::new(MORNING_MS) };
         let site = |id: &str| SiteId::new(id).unwrap();
         scene.apply_ok(
             "olena",
@@ -110,7 +110,7 @@ impl Fixture {
         self.state.apply(LogTime(self.now.get()), submission).1.unwrap()
     }
 
-    /// Delivers the events since the last call.
+    /// Delivers the events that have been emitted since the previous call.
     fn pump(&mut self) {
         while let Some(next) = self.watch.next().now_or_never() {
             match next {
@@ -163,7 +163,7 @@ impl Fixture {
         stage.engagement().unwrap().token
     }
 
-    /// Reports pending losses to the state, and returns them.
+    /// Reports the pending lost sessions and streams to the state machine, and returns the reports.
     async fn reap(&self, refusing: usize) -> Vec<String> {
         let reported: Arc<Mutex<Vec<String>>> = Arc::default();
         let (state, now, task_reported) = (self.state.clone(), self.now.get(), reported.clone());

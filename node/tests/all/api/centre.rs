@@ -28,7 +28,7 @@ use tonic::{Code, Request, Response, Status};
 /// Three sites with two queues, three agents and one principal of each kind.
 pub struct TestCentre {
     pub cluster: Cluster,
-    /// Connections for unary calls.
+    /// Shared connections for unary gRPC calls, keyed by node and principal.
     channels: Mutex<BTreeMap<(u64, String), TestChannel>>,
 }
 
@@ -59,15 +59,15 @@ impl TestCentre {
     }
 
     /// Returns the connection shared by all of a principal's calls to a node.
-    fn shared_channel(&self, number: u64, who: &str) -> TestChannel {
+    fn shared_channel(&self, node_id: u64, principal_name: &str) -> TestChannel {
         let mut channels = self.channels.lock().unwrap();
-        let entry = channels.entry((number, who.to_owned()));
-        entry.or_insert_with(|| self.channel(number, who)).clone()
+        let entry = channels.entry((node_id, principal_name.to_owned()));
+        entry.or_insert_with(|| self.channel(node_id, principal_name)).clone()
     }
 
-    /// Opens a dedicated connection.
-    pub fn channel(&self, number: u64, who: &str) -> TestChannel {
-        self.cluster.channel(number, &self.cluster.identity(who))
+    /// Opens a dedicated connection to a node as the given principal.
+    pub fn channel(&self, node_id: u64, principal_name: &str) -> TestChannel {
+        self.cluster.channel(node_id, &self.cluster.identity(principal_name))
     }
 
     pub fn contacts(&self, number: u64, who: &str) -> ContactsClient<TestChannel> {
@@ -93,7 +93,7 @@ impl TestCentre {
     /// Configures the centre as the administrator, over the network.
     pub async fn configure(&self, command: ConfigCommand) {
         let request = Some(request());
-        let reply = committed(async || {
+        let reply = retry_until_committed(async || {
             let submission::Command::Config(command) = stored_command(command.clone()) else {
                 panic!()
             };
@@ -109,7 +109,8 @@ impl TestCentre {
         self.cluster.assert_converged().await;
     }
 
-    /// Submits a command that has no unary method to a node.
+    /// Submits a command to a node over the command stream, for commands that have no unary gRPC
+    /// method.
     pub async fn submit(&self, number: u64, who: &str, command: impl Into<Command>) -> Reply {
         self.cluster.reply(number, who, command).await
     }
@@ -128,12 +129,13 @@ impl TestCentre {
 
     pub async fn enqueue(&self, id: &str, queue: &str) -> Reply {
         let enqueue = call(id, queue);
-        committed(async || self.contacts(2, "edge").enqueue(enqueue.clone()).await).await
+        retry_until_committed(async || self.contacts(2, "edge").enqueue(enqueue.clone()).await)
+            .await
     }
 
     pub async fn hang_up(&self, id: &str) {
         let contact = id.to_owned();
-        committed(async || {
+        retry_until_committed(async || {
             let hang_up = contact_command::HangUp { contact: contact.clone() };
             self.contacts(2, "edge").hang_up(hang_up).await
         })
@@ -149,18 +151,19 @@ impl TestCentre {
 
     /// Waits until a contact is offered and returns the offer token. Offers may be delayed while a
     /// site is briefly suspect.
-    pub async fn token(&self, id: &str) -> u64 {
+    pub async fn wait_offer_token(&self, id: &str) -> u64 {
         let offered = async || Some(self.contact(id).await.live.unwrap().with?.token);
         wait_for("it is offered", offered).await
     }
 
     /// Has an agent accept the offered call and be connected.
-    pub async fn talk(&self, who: &str, id: &str) {
-        let token = self.token(id).await;
+    pub async fn accept_and_connect(&self, who: &str, id: &str) {
+        let token = self.wait_offer_token(id).await;
         let (contact, offer) = (ContactId::new(id).unwrap(), OfferToken(token));
         self.submit(1, who, WorkCommand::Accept { contact, token: offer }).await;
         let bridged = contact_command::Bridged { contact: id.to_owned(), token };
-        committed(async || self.contacts(1, "edge").bridged(bridged.clone()).await).await;
+        retry_until_committed(async || self.contacts(1, "edge").bridged(bridged.clone()).await)
+            .await;
     }
 }
 
@@ -213,7 +216,7 @@ pub async fn with_retry<T>(mut attempt: impl AsyncFnMut() -> Result<Response<T>,
 }
 
 /// Retries a command until it is committed. Its request id makes this idempotent.
-pub async fn committed(
+pub async fn retry_until_committed(
     mut attempt: impl AsyncFnMut() -> Result<Response<api::Answer>, Status>,
 ) -> Reply {
     wait_for("carried out", async || match attempt().await.unwrap().into_inner().answer.unwrap() {

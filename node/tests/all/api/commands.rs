@@ -33,7 +33,7 @@ async fn unary_calls_cover_contact_lifecycle() {
         panic!()
     };
     assert_eq!(again, seq, "a retry gets the original response");
-    let (contact, token) = ("c1".to_owned(), centre.token("c1").await);
+    let (contact, token) = ("c1".to_owned(), centre.wait_offer_token("c1").await);
 
     // An agent must name a session, whereas a gateway manages sessions itself.
     let accept = work_command::Accept { contact: contact.clone(), token };
@@ -46,8 +46,8 @@ async fn unary_calls_cover_contact_lifecycle() {
     let stale = in_session(session + 1_000_000, accept.clone());
     assert_eq!(refused(centre.work(3, "anna").accept(stale)).await.1, "stale-session");
     let anna = async || centre.work(3, "anna").accept(in_session(session, accept.clone())).await;
-    assert_eq!(committed(anna).await, Reply::Accepted { bridging: true });
-    assert_eq!(committed(anna).await, Reply::Accepted { bridging: true });
+    assert_eq!(retry_until_committed(anna).await, Reply::Accepted { bridging: true });
+    assert_eq!(retry_until_committed(anna).await, Reply::Accepted { bridging: true });
     // The command stream applies the same checks.
     let id = ContactId::new("c1").unwrap();
     let command = WorkCommand::Accept { contact: id, token: OfferToken(token) };
@@ -65,19 +65,25 @@ async fn unary_calls_cover_contact_lifecycle() {
         centre.cluster.submit(3, &centre.cluster.identity("nobody"), &unknown_principal).await;
     assert!(matches!(&answer, Answer::Unavailable { .. }), "{answer:?}");
     let desk = async || centre.work(2, "desk").accept(accept.clone()).await;
-    assert_eq!(committed(desk).await, Reply::Accepted { bridging: true });
+    assert_eq!(retry_until_committed(desk).await, Reply::Accepted { bridging: true });
 
     let bridged = contact_command::Bridged { contact: contact.clone(), token };
-    committed(async || centre.contacts(3, "edge").bridged(bridged.clone()).await).await;
+    retry_until_committed(async || centre.contacts(3, "edge").bridged(bridged.clone()).await).await;
     let hold = work_command::Hold { contact: contact.clone(), token };
-    committed(async || centre.work(1, "anna").hold(in_session(session, hold.clone())).await).await;
+    retry_until_committed(async || {
+        centre.work(1, "anna").hold(in_session(session, hold.clone())).await
+    })
+    .await;
     assert_eq!(centre.contact("c1").await.live.unwrap().stage, "held");
     let retrieve = work_command::Retrieve { contact: contact.clone(), token };
     let retrieve =
         async || centre.work(1, "anna").retrieve(in_session(session, retrieve.clone())).await;
-    committed(retrieve).await;
+    retry_until_committed(retrieve).await;
     let end = work_command::End { contact: contact.clone(), token };
-    committed(async || centre.work(1, "anna").end(in_session(session, end.clone())).await).await;
+    retry_until_committed(async || {
+        centre.work(1, "anna").end(in_session(session, end.clone())).await
+    })
+    .await;
     assert_eq!(centre.contact("c1").await.live.unwrap().stage, "wrap-up");
     let complete = work_command::Complete {
         contact: contact.clone(),
@@ -87,9 +93,10 @@ async fn unary_calls_cover_contact_lifecycle() {
     };
     let complete =
         async || centre.work(1, "anna").complete(in_session(session, complete.clone())).await;
-    committed(complete).await;
+    retry_until_committed(complete).await;
     let csat = contact_command::RecordCsat { contact: contact.clone(), score: 90 };
-    committed(async || centre.contacts(1, "edge").record_csat(csat.clone()).await).await;
+    retry_until_committed(async || centre.contacts(1, "edge").record_csat(csat.clone()).await)
+        .await;
     let over = centre.contact("c1").await;
     assert_eq!(over.live, None);
     let closed = over.closed.unwrap();
@@ -97,20 +104,28 @@ async fn unary_calls_cover_contact_lifecycle() {
 
     // A bridge that fails with a reason, and a customer who withdraws a callback.
     centre.enqueue("c2", "billing").await;
-    let (other, accepted) = ("c2".to_owned(), centre.token("c2").await);
+    let (other, accepted) = ("c2".to_owned(), centre.wait_offer_token("c2").await);
     let accept = work_command::Accept { contact: other.clone(), token: accepted };
-    committed(async || centre.work(2, "desk").accept(accept.clone()).await).await;
+    retry_until_committed(async || centre.work(2, "desk").accept(accept.clone()).await).await;
     let why = stored::BridgeFailure::AgentPhoneOff.into();
     let failed =
         contact_command::BridgeFailedBecause { contact: other.clone(), token: accepted, why };
-    committed(async || centre.contacts(1, "edge").bridge_failed_because(failed.clone()).await)
-        .await;
+    retry_until_committed(async || {
+        centre.contacts(1, "edge").bridge_failed_because(failed.clone()).await
+    })
+    .await;
     assert_eq!(centre.contact("c2").await.live.unwrap().stage, "queued");
     let call_back =
         contact_command::RequestCallback { contact: other.clone(), ..Default::default() };
-    committed(async || centre.contacts(1, "edge").request_callback(call_back.clone()).await).await;
+    retry_until_committed(async || {
+        centre.contacts(1, "edge").request_callback(call_back.clone()).await
+    })
+    .await;
     let withdraw = contact_command::WithdrawCallback { contact: other };
-    committed(async || centre.contacts(1, "edge").withdraw_callback(withdraw.clone()).await).await;
+    retry_until_committed(async || {
+        centre.contacts(1, "edge").withdraw_callback(withdraw.clone()).await
+    })
+    .await;
     assert_eq!(centre.contact("c2").await.live, None);
 
     // The state machine rejects a stale token and reports the current one.
@@ -141,7 +156,7 @@ async fn reenqueueing_closed_contact_returns_original_reply_flagged_over() {
         mut request: impl AsyncFnMut() -> Result<Response<api::Answer>, Status>,
     ) -> (Reply, bool) {
         let mut is_over = false;
-        let reply = committed(async || {
+        let reply = retry_until_committed(async || {
             let answer = request().await?;
             is_over = answer.metadata().contains_key(CONTACT_OVER);
             if let Some(api::answer::Answer::Committed(committed)) = &answer.get_ref().answer {
@@ -156,9 +171,9 @@ async fn reenqueueing_closed_contact_returns_original_reply_flagged_over() {
     let centre = TestCentre::open("").await;
     centre.log_in(1, "anna").await;
     centre.enqueue("c1", "billing").await;
-    centre.talk("anna", "c1").await;
+    centre.accept_and_connect("anna", "c1").await;
     let at_ms = SystemClock.now_ms() + 3_600_000;
-    let (contact, token) = ("c1".to_owned(), centre.token("c1").await);
+    let (contact, token) = ("c1".to_owned(), centre.wait_offer_token("c1").await);
     let promise =
         work_command::CallBackAt { contact, token, callback: "p1".to_owned(), at_ms, number: None };
     let promised = async || centre.work(3, "desk").call_back_at(promise.clone()).await;
@@ -173,7 +188,10 @@ async fn reenqueueing_closed_contact_returns_original_reply_flagged_over() {
     );
 
     let withdraw = contact_command::WithdrawCallback { contact: "p1".to_owned() };
-    committed(async || centre.contacts(2, "edge").withdraw_callback(withdraw.clone()).await).await;
+    retry_until_committed(async || {
+        centre.contacts(2, "edge").withdraw_callback(withdraw.clone()).await
+    })
+    .await;
     centre.hang_up("c2").await;
     // The other nodes apply this slightly later.
     centre.cluster.assert_converged().await;
@@ -324,8 +342,8 @@ async fn admin_methods_require_request_id_and_matching_command() {
     assert_eq!(refused(sasha.configure(put.clone())).await.1, "request-missing");
     let put =
         api::ConfigureRequest { request: Some(request()), reason: Some("asked".into()), ..put };
-    let first = committed(async || sasha.clone().configure(put.clone()).await).await;
-    let again = committed(async || sasha.clone().configure(put.clone()).await).await;
+    let first = retry_until_committed(async || sasha.clone().configure(put.clone()).await).await;
+    let again = retry_until_committed(async || sasha.clone().configure(put.clone()).await).await;
     assert_eq!(first, again);
     let other = api::ConfigureRequest { request: Some(request()), ..put.clone() };
     assert_eq!(refused(sasha.configure(other)).await.1, "stale-revision");
@@ -345,7 +363,7 @@ async fn admin_methods_require_request_id_and_matching_command() {
         |command| api::SteerAgentRequest { request: Some(request()), reason: None, command };
     let not_ready =
         steer(agent(AgentCommand::SetNotReady { agent: anna.clone(), reason: label("training") }));
-    committed(async || sasha.clone().steer_agent(not_ready.clone()).await).await;
+    retry_until_committed(async || sasha.clone().steer_agent(not_ready.clone()).await).await;
     let ask = api::GetAgentRequest { linearizable: true, agent: "anna".to_owned() };
     let now = with_retry(async || centre.reads(1, "vera").get_agent(ask.clone()).await).await;
     assert_eq!(now.agent.unwrap().set_by.as_deref(), Some("sasha"));
@@ -358,7 +376,7 @@ async fn admin_methods_require_request_id_and_matching_command() {
         |command| api::SteerContactRequest { request: Some(request()), reason: None, command };
     let to = QueueId::new("loans").unwrap();
     let moved = steer(contact(ContactCommand::Move { contact: c1.clone(), to }));
-    committed(async || sasha.clone().steer_contact(moved.clone()).await).await;
+    retry_until_committed(async || sasha.clone().steer_contact(moved.clone()).await).await;
     assert_eq!(centre.contact("c1").await.live.unwrap().queue, "loans");
     let hang_up = steer(contact(ContactCommand::HangUp { contact: c1.clone() }));
     assert_eq!(refused(sasha.steer_contact(hang_up)).await.1, "wrong-method");
@@ -367,7 +385,7 @@ async fn admin_methods_require_request_id_and_matching_command() {
     let listen = steer(contact(ContactCommand::Overhear { contact: contact_id, phone, how }));
     assert_eq!(refused(sasha.steer_contact(listen)).await.1, "reason-missing");
     let remove = steer(contact(ContactCommand::Remove { contact: c1 }));
-    committed(async || sasha.clone().steer_contact(remove.clone()).await).await;
+    retry_until_committed(async || sasha.clone().steer_contact(remove.clone()).await).await;
 
     let kyiv = SiteId::new("kyiv").unwrap();
     let steer = |command| api::SteerSiteRequest { request: Some(request()), reason: None, command };
@@ -375,7 +393,7 @@ async fn admin_methods_require_request_id_and_matching_command() {
         SiteConfig { leader_priority: 60, ..SiteConfig::new(kyiv.clone(), label("Київ")) };
     let put = steer(site(SiteCommand::Put { config, expected: None }));
     denied(sasha.steer_site(put.clone())).await;
-    committed(async || olena.clone().steer_site(put.clone()).await).await;
+    retry_until_committed(async || olena.clone().steer_site(put.clone()).await).await;
     for reported in [
         SiteCommand::Suspect { site: kyiv.clone() },
         SiteCommand::Lost { site: kyiv },

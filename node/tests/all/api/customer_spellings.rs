@@ -19,12 +19,12 @@ fn from_attribute(number: &str) -> Attributes {
 async fn call_from(centre: &TestCentre, id: &str, number: &str) {
     let attributes = from_attribute(number).as_bytes().to_vec().into();
     let call = stored::Enqueue { attributes, ..call(id, "billing") };
-    committed(async || centre.contacts(2, "edge").enqueue(call.clone()).await).await;
+    retry_until_committed(async || centre.contacts(2, "edge").enqueue(call.clone()).await).await;
     centre.hang_up(id).await;
 }
 
-/// The `from` attributes of the closed contacts of a customer, or of all customers.
-async fn recorded(centre: &TestCentre, customer: Option<&str>) -> Vec<String> {
+/// Returns the `from` attributes of the closed contacts of a customer, or of all customers.
+async fn recorded_from_attributes(centre: &TestCentre, customer: Option<&str>) -> Vec<String> {
     let customer = customer.map(str::to_owned);
     let request = api::ListRecordsRequest { linearizable: true, customer, ..Default::default() };
     let found =
@@ -38,7 +38,10 @@ async fn recorded(centre: &TestCentre, customer: Option<&str>) -> Vec<String> {
 async fn erase(centre: &TestCentre, customer: &str) {
     let (request, customer) = (Some(request()), customer.to_owned());
     let erase = api::EraseCustomerRequest { request, reason: None, customer };
-    committed(async || centre.administration(1, ADMIN).erase_customer(erase.clone()).await).await;
+    retry_until_committed(async || {
+        centre.administration(1, ADMIN).erase_customer(erase.clone()).await
+    })
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -48,9 +51,9 @@ async fn address_erasure_ignores_case() {
     call_from(&centre, "c-1", spellings[0]).await;
     call_from(&centre, "c-2", spellings[1]).await;
     call_from(&centre, "c-3", "андріи@приклад.укр").await;
-    assert_eq!(recorded(&centre, Some("андрій@приклад.укр")).await, spellings);
+    assert_eq!(recorded_from_attributes(&centre, Some("андрій@приклад.укр")).await, spellings);
     erase(&centre, "АНДРІЙ@ПРИКЛАД.УКР").await;
-    assert_eq!(recorded(&centre, None).await, ["андріи@приклад.укр"]);
+    assert_eq!(recorded_from_attributes(&centre, None).await, ["андріи@приклад.укр"]);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -58,7 +61,7 @@ async fn numbers_are_completed_by_the_node_and_erased_with_their_old_spelling() 
     const MUNICH: &str = "+498921800";
     const AT_LEVEL_4: &str = "+493008921800";
     let plan = NumberPlan { area: "30".into(), local_digits: 8, ..NumberPlan::new("49") };
-    language::numbers::preload(&plan);
+    language::numbers::preload_metadata(&plan);
     let centre = TestCentre::open("").await;
     let mut settings = WholeSettings::default();
     settings.options.numbers = Some(plan);
@@ -77,13 +80,13 @@ async fn numbers_are_completed_by_the_node_and_erased_with_their_old_spelling() 
 
     for spelling in [MUNICH, "089 2180-0"] {
         assert_eq!(
-            recorded(&centre, Some(spelling)).await,
+            recorded_from_attributes(&centre, Some(spelling)).await,
             [AT_LEVEL_4, MUNICH, MUNICH],
             "{spelling}"
         );
     }
     erase(&centre, MUNICH).await;
-    assert_eq!(recorded(&centre, None).await, ["+493012345678"]);
+    assert_eq!(recorded_from_attributes(&centre, None).await, ["+493012345678"]);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -94,8 +97,8 @@ async fn an_address_is_found_and_erased_with_its_domain_in_unicode_or_punycode()
         for (n, address) in spellings.into_iter().enumerate() {
             call_from(&centre, &format!("c-{round}-{n}"), address).await;
         }
-        assert_eq!(recorded(&centre, Some(asked)).await, spellings, "{asked}");
+        assert_eq!(recorded_from_attributes(&centre, Some(asked)).await, spellings, "{asked}");
         erase(&centre, asked).await;
-        assert_eq!(recorded(&centre, None).await, [""; 0], "{asked}");
+        assert_eq!(recorded_from_attributes(&centre, None).await, [""; 0], "{asked}");
     }
 }

@@ -74,7 +74,7 @@ impl DashboardStream {
         tokio::time::timeout(TEST_TIMEOUT, ended).await.unwrap()
     }
 
-    /// Returns the first response that satisfies `is_so`.
+    /// Returns the first response that satisfies `condition`.
     async fn wait_until(
         &mut self,
         condition: impl Fn(&api::FollowResponse) -> bool,
@@ -90,8 +90,8 @@ impl DashboardStream {
         tokio::time::timeout(TEST_TIMEOUT, found).await.unwrap()
     }
 
-    /// Returns a window of agents once the node has caught up: their ids, the total, and the number
-    /// before the window.
+    /// Requests a window of the agent list once the node has caught up. Returns the agents' ids,
+    /// the total number of agents, and the number before the window.
     async fn agents(&mut self, window: AgentWindow) -> (Vec<String>, u64, u64) {
         // A response to the previous request may be in flight, so first request something
         // distinguishable.
@@ -105,9 +105,9 @@ impl DashboardStream {
 }
 
 /// Summarises the fields whose changes bypass the update rate limit.
-fn urgent_fields(answer: &api::FollowResponse) -> String {
-    let freshness = answer.freshness.as_ref().unwrap();
-    let cluster = answer.cluster.as_ref().unwrap();
+fn urgent_fields(response: &api::FollowResponse) -> String {
+    let freshness = response.freshness.as_ref().unwrap();
+    let cluster = response.cluster.as_ref().unwrap();
     let alarms: Vec<_> = cluster.alarms.iter().map(|alarm| (&alarm.id, alarm.critical)).collect();
     let sites: Vec<_> = cluster.sites.iter().map(|site| (&site.state, site.silent)).collect();
     format!("{:?}", (freshness.part, freshness.term, freshness.leader, alarms, sites))
@@ -190,7 +190,7 @@ async fn agents_are_paged_filtered_and_sorted() {
     centre.log_in(2, "anna").await;
     centre.enqueue("call-1", "billing").await;
     // The longest-idle agent gets the call.
-    centre.talk("bohdan", "call-1").await;
+    centre.accept_and_connect("bohdan", "call-1").await;
     centre.cluster.assert_converged().await;
 
     let mut dashboard = DashboardStream::open(&centre, 3, None).await;
@@ -308,15 +308,15 @@ async fn contacts_are_listed_by_position_with_wait_reasons() {
     centre.configure(ConfigCommand::PutQueue { config, expected: None }).await;
     centre.log_in(1, "anna").await;
     centre.enqueue("call-1", "billing").await;
-    centre.talk("anna", "call-1").await;
+    centre.accept_and_connect("anna", "call-1").await;
     // Bohdan declines this call and is then offered others.
     centre.log_in(2, "bohdan").await;
     centre.enqueue("call-2", "billing").await;
-    let offer = OfferToken(centre.token("call-2").await);
+    let offer = OfferToken(centre.wait_offer_token("call-2").await);
     let contact = ContactId::new("call-2").unwrap();
     centre.submit(1, "bohdan", WorkCommand::Decline { contact, token: offer }).await;
     // A consultation does not count as a waiting contact.
-    let token = OfferToken(centre.token("call-1").await);
+    let token = OfferToken(centre.wait_offer_token("call-1").await);
     let (contact, consult) = (ContactId::new("call-1").unwrap(), ContactId::new("ask").unwrap());
     let to = TransferTarget::Queue(QueueId::new("loans").unwrap());
     centre.submit(1, "anna", WorkCommand::Consult { contact, token, consult, to }).await;

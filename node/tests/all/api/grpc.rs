@@ -46,7 +46,7 @@ fn check(service: &str) -> HealthCheckRequest {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn health_is_serving_while_node_runs_with_leader() {
     let centre = TestCentre::open("").await;
-    leader(&centre.cluster).await;
+    wait_for_leader(&centre.cluster).await;
     // Any principal with a cluster certificate may check health.
     let health = HealthClient::with_origin(centre.channel(2, "probe"), origin());
     wait_for("it serves", async || {

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use acd::time::LogTime;
 use node::environment::RealDisk;
-use node::storage::dashboard_snapshots::{ScreenStore, StoredScreen};
+use node::storage::dashboard_snapshots::{ScreenStore, StoredDashboardSnapshot};
 use prost::Message;
 use proto::api::v1 as api;
 use proto::api::v1::history_client::HistoryClient;
@@ -100,19 +100,19 @@ async fn returning_node_backfills_screens() {
     let store = ScreenStore::open(Arc::new(RealDisk::new(centre.cluster.data(1))));
     for now_ms in (then..then + 1_800_000).step_by(10_000) {
         let freshness = Some(api::Freshness { now_ms, ..Default::default() });
-        let screen = api::Screen { freshness, ..Default::default() }.encode_to_vec().into();
-        store.add_screen(StoredScreen { at: LogTime(now_ms), screen }).unwrap();
+        let encoded = api::Screen { freshness, ..Default::default() }.encode_to_vec().into();
+        store.add_snapshot(StoredDashboardSnapshot { at: LogTime(now_ms), encoded }).unwrap();
     }
     drop(store);
     centre.cluster.start(1).await;
     centre.cluster.start(3).await;
     let at_ms = then + 600_000;
-    let screen = wait_for("the screens have come", async || {
+    let encoded = wait_for("the screens have come", async || {
         let response =
             history(&centre, 3, "vera").get_screen(api::GetScreenRequest { at_ms }).await;
         response.ok()?.into_inner().screen
     });
-    assert_eq!(screen.await.freshness.unwrap().now_ms, at_ms);
+    assert_eq!(encoded.await.freshness.unwrap().now_ms, at_ms);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

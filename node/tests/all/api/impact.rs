@@ -14,17 +14,17 @@ use super::centre::*;
 use crate::common::*;
 
 impl TestCentre {
-    /// Reads the impact of draining a site, as a plan would.
-    async fn impact(&self, at: u64, site: &str) -> (api::Freshness, api::SiteImpact) {
+    /// Queries a node for the predicted impact of draining a site.
+    async fn impact(&self, node_id: u64, site: &str) -> (api::Freshness, api::SiteImpact) {
         let request = api::GetSiteImpactRequest { linearizable: true, site: site.into() };
-        let reads = self.reads(at, "vera");
+        let reads = self.reads(node_id, "vera");
         let response =
             with_retry(async || reads.clone().get_site_impact(request.clone()).await).await;
         (response.freshness.unwrap(), response.impact.unwrap())
     }
 
     /// Requests a drain and returns the outcome, whatever it is.
-    async fn drain(&self, at: u64, request: &stored::Request, revision: u64) -> Outcome {
+    async fn drain(&self, node_id: u64, request: &stored::Request, revision: u64) -> Outcome {
         let command: Command = SiteCommand::Drain {
             site: SiteId::new("lviv").unwrap(),
             deadline: Millis::minutes(10),
@@ -41,7 +41,7 @@ impl TestCentre {
             command: Some(command),
         };
         wait_for("an outcome", async || {
-            let answer = self.administration(at, ADMIN).steer_site(rpc_request.clone()).await;
+            let answer = self.administration(node_id, ADMIN).steer_site(rpc_request.clone()).await;
             let answer = answer.ok()?.into_inner().answer;
             answer.filter(|answer| matches!(answer, Outcome::Committed(_) | Outcome::Refused(_)))
         })
@@ -89,7 +89,7 @@ async fn impact_reports_remaining_work_and_quorum() {
     centre.log_in(1, "anna").await;
     centre.enqueue("c1", "billing").await;
     centre.enqueue("c2", "billing").await;
-    let leads = leader(&centre.cluster).await;
+    let leads = wait_for_leader(&centre.cluster).await;
     // Nodes probe their peers every second.
     let (freshness, kyiv, quorum) = wait_for("all answer", async || {
         let (freshness, impact) = centre.impact(leads, "kyiv").await;

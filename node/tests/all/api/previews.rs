@@ -165,7 +165,7 @@ async fn preview_is_limited_to_caller_scope() {
     centre.configure(ConfigCommand::PutScope { principal, scope, expected: None }).await;
     centre.log_in(3, "iryna").await;
     centre.enqueue("loan", "loans").await;
-    centre.token("loan").await;
+    centre.wait_offer_token("loan").await;
     centre.enqueue("bill", "billing").await;
     centre.cluster.assert_converged().await;
     let remove = |id: &str| ContactCommand::Remove { contact: ContactId::new(id).unwrap() };

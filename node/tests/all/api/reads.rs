@@ -40,7 +40,7 @@ async fn lists_support_filters_pagination_and_totals() {
     for n in 1..=3 {
         centre.enqueue(&format!("loan-{n}"), "loans").await;
     }
-    centre.talk("anna", "call-1").await;
+    centre.accept_and_connect("anna", "call-1").await;
 
     // Contacts are ordered by queue position.
     let reads = centre.reads(1, "vera");
@@ -168,7 +168,7 @@ async fn contact_is_explained_while_live_and_recorded_when_closed() {
         None,
         "the contact is not waiting"
     );
-    let token = centre.token("first").await;
+    let token = centre.wait_offer_token("first").await;
     let (contact, offer) = (ContactId::new("first").unwrap(), OfferToken(token));
     centre.submit(1, "bohdan", WorkCommand::Decline { contact, token: offer }).await;
     let first = explain("first").await;
@@ -190,10 +190,11 @@ async fn contact_is_explained_while_live_and_recorded_when_closed() {
     centre.log_in(3, "iryna").await;
     let channel = stored::Channel::Callback.into();
     let callback = stored::Enqueue { channel, ..call("wish", "loans") };
-    committed(async || centre.contacts(1, "edge").enqueue(callback.clone()).await).await;
+    retry_until_committed(async || centre.contacts(1, "edge").enqueue(callback.clone()).await)
+        .await;
     assert_eq!(centre.contact("wish").await.live.unwrap().waits_as, None);
-    centre.talk("iryna", "wish").await;
-    let (contact, token) = (ContactId::new("wish").unwrap(), centre.token("wish").await);
+    centre.accept_and_connect("iryna", "wish").await;
+    let (contact, token) = (ContactId::new("wish").unwrap(), centre.wait_offer_token("wish").await);
     let to = TransferTarget::Queue(QueueId::new("billing").unwrap());
     let transfer = WorkCommand::Transfer { contact, token: OfferToken(token), to };
     centre.submit(1, "iryna", transfer).await;
@@ -207,7 +208,7 @@ async fn contact_is_explained_while_live_and_recorded_when_closed() {
 async fn wait_times_advance_when_idle_and_freeze_without_leader() {
     let mut centre = TestCentre::open("").await;
     centre.enqueue("call", "loans").await;
-    let leads = leader(&centre.cluster).await;
+    let leads = wait_for_leader(&centre.cluster).await;
     let follows = leads % 3 + 1;
     let response = async |reads: &ReadsClient<TestChannel>| {
         let queue = Some("loans".to_owned());
@@ -255,7 +256,7 @@ async fn cluster_status_lists_nodes_and_sites() {
     centre.log_in(2, "bohdan").await;
     centre.enqueue("c1", "billing").await;
     centre.enqueue("c2", "loans").await;
-    let leads = leader(&centre.cluster).await;
+    let leads = wait_for_leader(&centre.cluster).await;
     let follows = leads % 3 + 1;
     let request = api::GetClusterRequest { linearizable: true };
     let reads = centre.reads(follows, "vera");
@@ -394,9 +395,12 @@ async fn configuration_streams_completely_in_dependency_order() {
 async fn linearizable_follower_read_sees_latest_commit() {
     let centre = TestCentre::open("").await;
     for n in 1..=20 {
-        let leads = leader(&centre.cluster).await;
+        let leads = wait_for_leader(&centre.cluster).await;
         let id = format!("call-{n}");
-        committed(async || centre.contacts(leads, "edge").enqueue(call(&id, "loans")).await).await;
+        retry_until_committed(async || {
+            centre.contacts(leads, "edge").enqueue(call(&id, "loans")).await
+        })
+        .await;
         let contact = id.clone();
         let get = api::GetContactRequest { linearizable: true, contact };
         let follower = centre.reads(leads % 3 + 1, "vera");
@@ -511,7 +515,8 @@ async fn abandoned_caller_stays_on_callback_list_until_answered() {
         let attributes = attributes.with_prepended("customer", customer).unwrap();
         let attributes = attributes.as_bytes().to_vec().into();
         let call = stored::Enqueue { attributes, ..call(id, "billing") };
-        committed(async || centre.contacts(2, "edge").enqueue(call.clone()).await).await;
+        retry_until_committed(async || centre.contacts(2, "edge").enqueue(call.clone()).await)
+            .await;
     };
     let to_call_back = async |node: u64| {
         let request = api::ListRecordsRequest {
@@ -572,14 +577,17 @@ async fn abandoned_caller_stays_on_callback_list_until_answered() {
     }
     let (request, customer) = (Some(request()), "0441111111".to_owned());
     let erase = api::EraseCustomerRequest { request, reason: None, customer };
-    committed(async || centre.administration(1, ADMIN).erase_customer(erase.clone()).await).await;
+    retry_until_committed(async || {
+        centre.administration(1, ADMIN).erase_customer(erase.clone()).await
+    })
+    .await;
     let all = api::ListRecordsRequest { linearizable: true, ..api::ListRecordsRequest::default() };
     let left = with_retry(async || reads.clone().list_records(all.clone()).await).await;
     let left = ids(&left.contacts, |contact| &contact.record.as_ref().unwrap().contact);
     assert_eq!(left, ["c-2", "c-4", "c-5"]);
     for (agent, id, _) in again {
         centre.log_in(1, agent).await;
-        centre.talk(agent, id).await;
+        centre.accept_and_connect(agent, id).await;
     }
     for (_, id, _) in again {
         centre.hang_up(id).await;
@@ -597,7 +605,7 @@ async fn restarted_node_withholds_records_until_erasures_are_known() {
     let attributes = Attributes::default().with_prepended("account", caller).unwrap();
     let attributes = attributes.as_bytes().to_vec().into();
     let call = stored::Enqueue { attributes, ..call("c-1", "billing") };
-    committed(async || centre.contacts(2, "edge").enqueue(call.clone()).await).await;
+    retry_until_committed(async || centre.contacts(2, "edge").enqueue(call.clone()).await).await;
     centre.hang_up("c-1").await;
     centre.cluster.assert_converged().await;
     centre.cluster.stop(3).await;
@@ -613,7 +621,7 @@ async fn restarted_node_withholds_records_until_erasures_are_known() {
         "the value matches many customers: {all:?}"
     );
     // With trailing whitespace, as if pasted.
-    committed(async || erase(&format!("{caller} ")).await).await;
+    retry_until_committed(async || erase(&format!("{caller} ")).await).await;
 
     // Without peers, the node cannot learn of the erasure.
     centre.cluster.stop(2).await;

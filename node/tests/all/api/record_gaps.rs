@@ -20,7 +20,7 @@ use node::environment::{RealDisk, SystemClock, WallClock};
 use node::identity::node_name;
 use node::rpc::{Channel, DialConfig, Timer};
 use node::setup::NodeSetup;
-use node::storage::dashboard_snapshots::{ScreenStore, StoredScreen};
+use node::storage::dashboard_snapshots::{ScreenStore, StoredDashboardSnapshot};
 use node::storage::events::EventRetention;
 use node::storage::records::{RECORD_DIR, segment_file};
 use openraft_rt::watch::WatchReceiver;
@@ -39,7 +39,7 @@ use tonic::{Code, Response, Status};
 
 use super::centre::*;
 use super::recorded::decode_read;
-use crate::common::joining::{Joiner, bootstrap, bootstrap_with, invite};
+use crate::common::joining::{Joiner, bootstrap, bootstrap_with, issue_join_token};
 use crate::common::*;
 use crate::month::replica::Replica;
 
@@ -93,10 +93,11 @@ impl HistoryResponses {
 }
 
 /// Connects to a joined node as the administrator.
-fn to_joined(cluster: &Cluster, daemon: &Daemon, address: String) -> TestChannel {
+fn connect_to_joined(cluster: &Cluster, daemon: &Daemon, address: String) -> TestChannel {
     let number = NodeId(daemon.node().number());
     let server_name = node_name(cluster.bootstrapped.bootstrap.cluster, number);
-    let dial = DialConfig { address, server_name, ..cluster.dial(1, &cluster.identity(ADMIN)) };
+    let dial =
+        DialConfig { address, server_name, ..cluster.dial_config(1, &cluster.identity(ADMIN)) };
     Channel::new(dial, Timer::start())
 }
 
@@ -133,9 +134,9 @@ async fn new_and_lagging_nodes_report_gaps_until_backfilled() {
         let contact = format!("call-{calls}");
         let attributes = attributes.as_bytes().to_vec().into();
         let enqueue = proto::stored::v1::Enqueue { attributes, ..call(&contact, "billing") };
-        committed(async || edge.clone().enqueue(enqueue.clone()).await).await;
+        retry_until_committed(async || edge.clone().enqueue(enqueue.clone()).await).await;
         let hang_up = HangUp { contact };
-        committed(async || edge.clone().hang_up(hang_up.clone()).await).await;
+        retry_until_committed(async || edge.clone().hang_up(hang_up.clone()).await).await;
     }
 
     // Make the records of the other nodes temporarily unreadable.
@@ -145,7 +146,7 @@ async fn new_and_lagging_nodes_report_gaps_until_backfilled() {
     });
     dirs.iter().for_each(|(records, aside)| move_files(records, aside));
     cluster.start(away).await;
-    let token = invite(&cluster, 1, "lviv", NodeRole::Learner).await;
+    let token = issue_join_token(&cluster, 1, "lviv", NodeRole::Learner).await;
     let joiner = Joiner::new(&cluster, "late").await;
     let address = joiner.address.clone();
     let late = joiner.join(&token).await;
@@ -155,7 +156,7 @@ async fn new_and_lagging_nodes_report_gaps_until_backfilled() {
 
     let admin = cluster.identity(ADMIN);
     let joined = late.daemon.node().number();
-    let late_channel = to_joined(&cluster, &late.daemon, address);
+    let late_channel = connect_to_joined(&cluster, &late.daemon, address);
     let reads = |channel| ReadsClient::with_origin(channel, origin());
     let first = reads(cluster.channel(1, &admin));
     let others = [reads(cluster.channel(away, &admin)), reads(late_channel)];
@@ -225,15 +226,15 @@ async fn node_down_for_week_backfills_and_applies_retention() {
     let mut cluster = bootstrap(&["kyiv"]).await;
     cluster.reply(1, ADMIN, put_queue("billing")).await;
     cluster.grant("edge", &[Role::Ingress], Some("kyiv")).await;
-    let token = invite(&cluster, 1, "lviv", NodeRole::Learner).await;
+    let token = issue_join_token(&cluster, 1, "lviv", NodeRole::Learner).await;
     let joiner = Joiner::new(&cluster, "lviv").await;
     let address = joiner.address.clone();
     let away = joiner.join(&token).await;
     let edge = cluster.channel(1, &cluster.identity("edge"));
     let edge = ContactsClient::with_origin(edge, origin());
-    committed(async || edge.clone().enqueue(call("before", "billing")).await).await;
+    retry_until_committed(async || edge.clone().enqueue(call("before", "billing")).await).await;
     let hang_up = HangUp { contact: "before".into() };
-    committed(async || edge.clone().hang_up(hang_up.clone()).await).await;
+    retry_until_committed(async || edge.clone().hang_up(hang_up.clone()).await).await;
     let (ahead, lagging) = (cluster.node(1).state(), away.daemon.node().state());
     wait_until("it has caught up", || lagging.last_applied() >= ahead.last_applied()).await;
     let left = cluster.node(1).now();
@@ -247,8 +248,8 @@ async fn node_down_for_week_backfills_and_applies_retention() {
     for seconds in [0, 60] {
         let at = noon(2).plus(Millis::seconds(seconds));
         let freshness = Some(api::Freshness { now_ms: at.0, ..Default::default() });
-        let screen = api::Screen { freshness, ..Default::default() }.encode_to_vec().into();
-        screens.add_screen(StoredScreen { at, screen }).unwrap();
+        let encoded = api::Screen { freshness, ..Default::default() }.encode_to_vec().into();
+        screens.add_snapshot(StoredDashboardSnapshot { at, encoded }).unwrap();
     }
     drop(screens);
     cluster.start(1).await;
@@ -259,7 +260,7 @@ async fn node_down_for_week_backfills_and_applies_retention() {
 
     // Records and counters, each within its retention period.
     let kyiv = cluster.channel(1, &cluster.identity(ADMIN));
-    let lviv = to_joined(&cluster, &back, address);
+    let lviv = connect_to_joined(&cluster, &back, address);
     let mut response = Vec::new();
     for channel in [&kyiv, &lviv] {
         let reads = ReadsClient::with_origin(channel.clone(), origin());
@@ -310,11 +311,11 @@ async fn node_down_for_week_backfills_and_applies_retention() {
     })
     .await;
     let at_ms = noon(2).0;
-    let screen = wait_for("the screen has come", async || {
+    let encoded = wait_for("the screen has come", async || {
         let response = history(&lviv).get_screen(api::GetScreenRequest { at_ms }).await;
         response.ok()?.into_inner().screen
     });
-    assert_eq!(screen.await.freshness.unwrap().now_ms, at_ms);
+    assert_eq!(encoded.await.freshness.unwrap().now_ms, at_ms);
     back.stop().await;
 }
 
@@ -432,7 +433,7 @@ async fn corrupt_record_file_marks_results_incomplete() {
     let attributes = Attributes::default().with_prepended("from", &rpc_request.customer).unwrap();
     let attributes = attributes.as_bytes().to_vec().into();
     let enqueue = proto::stored::v1::Enqueue { attributes, ..call("c-2", "billing") };
-    committed(async || centre.contacts(2, "edge").enqueue(enqueue.clone()).await).await;
+    retry_until_committed(async || centre.contacts(2, "edge").enqueue(enqueue.clone()).await).await;
     centre.hang_up("c-2").await;
     centre.cluster.assert_converged().await;
     let node = centre.cluster.node(1);
@@ -447,7 +448,7 @@ async fn corrupt_record_file_marks_results_incomplete() {
         None
     })
     .await;
-    for (_, file) in node.records().files(u64::MAX) {
+    for (_, file) in node.records().segment_files(u64::MAX) {
         fs::write(centre.cluster.data(1).join(file), "damaged").unwrap();
     }
     wait_for("it cannot read its records", async || not_yet(erase(1).await.ok()?, "records")).await;
@@ -478,7 +479,7 @@ async fn corrupt_record_file_marks_results_incomplete() {
     })
     .await;
     // Reports skip corrupt files, but fail on read errors.
-    for (_, file) in node.records().files(u64::MAX) {
+    for (_, file) in node.records().segment_files(u64::MAX) {
         let file = centre.cluster.data(1).join(file);
         fs::remove_file(&file).unwrap();
         fs::create_dir(file).unwrap();

@@ -22,30 +22,32 @@ use super::centre::*;
 use super::reads::SMALL_LOG;
 use crate::common::*;
 
-/// Number of holds, enough to exceed the history that the state keeps per contact.
+/// Number of times that the test call is put on hold, enough to exceed the history that the state
+/// keeps per contact.
 const HOLDS: usize = 32;
 
 /// Runs a call that Anna transfers to Iryna, who holds it repeatedly. Anna is still in wrap-up when
 /// the call closes.
-async fn long_call(centre: &TestCentre) {
+async fn run_long_call(centre: &TestCentre) {
     let billing = QueueConfig::new(QueueId::new("billing").unwrap(), label("billing"));
     let config = QueueConfig { wrap_up: Millis::hours(1), ..billing };
     centre.configure(ConfigCommand::PutQueue { config, expected: None }).await;
     centre.log_in(1, "anna").await;
     centre.log_in(3, "iryna").await;
     centre.enqueue("long", "billing").await;
-    centre.talk("anna", "long").await;
+    centre.accept_and_connect("anna", "long").await;
     let id = || ContactId::new("long").unwrap();
     let complete = |token| {
         let (contact, disposition, resolved) = (id(), None, None);
         WorkCommand::Complete { contact, token, disposition, resolved }
     };
-    let (first, to) = (OfferToken(centre.token("long").await), QueueId::new("loans").unwrap());
+    let (first, to) =
+        (OfferToken(centre.wait_offer_token("long").await), QueueId::new("loans").unwrap());
     let to = TransferTarget::Queue(to);
     let transfer = WorkCommand::Transfer { contact: id(), token: first, to };
     centre.submit(1, "anna", transfer).await;
-    centre.talk("iryna", "long").await;
-    let token = OfferToken(centre.token("long").await);
+    centre.accept_and_connect("iryna", "long").await;
+    let token = OfferToken(centre.wait_offer_token("long").await);
     for _ in 0..HOLDS {
         centre.submit(1, "iryna", WorkCommand::Hold { contact: id(), token }).await;
         centre.submit(1, "iryna", WorkCommand::Retrieve { contact: id(), token }).await;
@@ -100,7 +102,7 @@ async fn check_long_call(reads: &ReadsClient<TestChannel>, node: u64) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn all_nodes_serve_full_audit_log_and_contact_history() {
     let centre = TestCentre::open(SMALL_LOG).await;
-    long_call(&centre).await;
+    run_long_call(&centre).await;
     for n in 0..30 {
         centre.configure(put_skill(&format!("skill-{n}"))).await;
     }
@@ -193,8 +195,9 @@ async fn audit_entries_of(
     .await
 }
 
-/// Decodes the audit entry of a read: the contact (`None` for a list), whether it was a customer
-/// search, and the authentication origin. Returns `None` for other entries.
+/// Decodes the audit entry of a read, and returns the contact (`None` for a list), whether the read
+/// was a customer search, and the authentication origin. Returns `None` if the entry is not for a
+/// read.
 pub(super) fn decode_read(entry: &stored::AuditRecord) -> Option<(Option<&str>, bool, &str)> {
     use stored::any_command::Command;
     use stored::duty_command::Command as Duty;
@@ -214,7 +217,7 @@ async fn each_customer_search_is_audited_except_by_a_gateway() {
     let attributes = Attributes::default().with_prepended("from", customer).unwrap();
     let attributes = attributes.as_bytes().to_vec().into();
     let enqueue = stored::Enqueue { attributes, ..call("c1", "billing") };
-    committed(async || centre.contacts(2, "edge").enqueue(enqueue.clone()).await).await;
+    retry_until_committed(async || centre.contacts(2, "edge").enqueue(enqueue.clone()).await).await;
     let customer = Some(customer.to_owned());
     let request =
         api::ListRecordsRequest { linearizable: true, live: true, customer, ..Default::default() };

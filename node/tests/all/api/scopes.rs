@@ -26,8 +26,8 @@ async fn limit(centre: &TestCentre, who: &str) {
 }
 
 /// Restricts the scope of `who` to one site.
-async fn limit_to_site(centre: &TestCentre, who: &str, city: &str) {
-    limit_to(centre, who, Scope { sites: vec![site(city)], ..Scope::default() }).await;
+async fn limit_to_site(centre: &TestCentre, who: &str, site_name: &str) {
+    limit_to(centre, who, Scope { sites: vec![site(site_name)], ..Scope::default() }).await;
 }
 
 async fn limit_to(centre: &TestCentre, who: &str, scope: Scope) {
@@ -37,13 +37,13 @@ async fn limit_to(centre: &TestCentre, who: &str, scope: Scope) {
 }
 
 /// Asserts that a response has data about `loans` and none about `billing`.
-fn assert_only_loans(answer: &impl Debug) {
-    let text = format!("{answer:?}");
+fn assert_only_loans(response: &impl Debug) {
+    let text = format!("{response:?}");
     assert!(
         text.contains("loans") || text.contains("iryna"),
         "nothing in scope is reported: {text}"
     );
-    assert_no_billing(answer);
+    assert_no_billing(response);
 }
 
 fn assert_no_billing(answer: &impl Debug) {
@@ -126,7 +126,7 @@ async fn wallboard_reads_statistics_but_no_customer_data() {
     centre.cluster.grant("lobby", &[Role::Wallboard], None).await;
     centre.log_in(1, "iryna").await;
     centre.enqueue("call", "loans").await;
-    centre.talk("iryna", "call").await;
+    centre.accept_and_connect("iryna", "call").await;
     centre.cluster.assert_converged().await;
     let reads = || centre.reads(1, "lobby");
     let queues = reads().list_queues(api::ListQueuesRequest::default()).await.unwrap();
@@ -218,7 +218,7 @@ async fn queue_scope_rejects_commands_for_other_queues() {
     let mut sasha = centre.administration(1, "sasha");
     assert_eq!(refused(sasha.steer_contact(remove("theirs"))).await.1, "out-of-scope");
     let in_scope = remove("ours");
-    committed(async || sasha.clone().steer_contact(in_scope.clone()).await).await;
+    retry_until_committed(async || sasha.clone().steer_contact(in_scope.clone()).await).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -226,9 +226,9 @@ async fn agent_statistics_exclude_queues_outside_scope() {
     let centre = TestCentre::open("").await;
     centre.log_in(1, "iryna").await;
     centre.enqueue("call", "loans").await;
-    centre.talk("iryna", "call").await;
+    centre.accept_and_connect("iryna", "call").await;
     let (contact, token) =
-        (ContactId::new("call").unwrap(), OfferToken(centre.token("call").await));
+        (ContactId::new("call").unwrap(), OfferToken(centre.wait_offer_token("call").await));
     centre.hang_up("call").await;
     let done = WorkCommand::Complete { contact, token, disposition: None, resolved: None };
     centre.submit(1, "iryna", done).await;

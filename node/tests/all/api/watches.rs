@@ -54,7 +54,7 @@ async fn ended(watch: &mut Streaming<api::WatchResponse>) -> Why {
     }
 }
 
-/// Collects events up to `index`, grouped by entry, each group with its token.
+/// Collects events up to log index `index`, grouped by log entry, each group with its resume token.
 async fn events_up_to(
     watch: &mut Streaming<api::WatchResponse>,
     index: u64,
@@ -175,7 +175,7 @@ impl SlowConnection {
     const WINDOW_BYTES: u32 = 65_535;
 
     async fn open(centre: &TestCentre, number: u64, who: &str) -> Self {
-        let dial = centre.cluster.dial(number, &centre.cluster.identity(who));
+        let dial = centre.cluster.dial_config(number, &centre.cluster.identity(who));
         let stream = TcpConnector.connect(&dial.address).await.unwrap();
         let tls = tokio_rustls::TlsConnector::from(dial.tls.config());
         let stream = tls.connect(dial.server_name, stream).await.unwrap();
@@ -229,9 +229,9 @@ async fn slow_watcher_uses_bounded_memory_and_ends_as_compacted() {
             let id = format!("call-{n}-{m}");
             let enqueue =
                 proto::stored::v1::Enqueue { attributes: attributes.clone(), ..call(&id, "loans") };
-            committed(async || client.clone().enqueue(enqueue.clone()).await).await;
+            retry_until_committed(async || client.clone().enqueue(enqueue.clone()).await).await;
             let hang_up = proto::stored::v1::contact_command::HangUp { contact: id };
-            committed(async || client.clone().hang_up(hang_up.clone()).await).await;
+            retry_until_committed(async || client.clone().hang_up(hang_up.clone()).await).await;
         }
     });
     join_all(calls).await;
@@ -264,13 +264,13 @@ async fn slow_watcher_uses_bounded_memory_and_ends_as_compacted() {
 
 /// Returns the configuration events from `from` up to the object named `last`, or `None` if the
 /// node does not have them all.
-async fn configured(
+async fn config_events(
     centre: &TestCentre,
-    number: u64,
+    node_id: u64,
     from: api::Token,
     last: &str,
 ) -> Option<Vec<(api::Token, String)>> {
-    let mut watch = watch(centre, number, Some(from), &[Kind::Config]).await;
+    let mut watch = watch(centre, node_id, Some(from), &[Kind::Config]).await;
     let mut received = Vec::new();
     loop {
         match next(&mut watch).await {
@@ -313,8 +313,9 @@ async fn restarted_and_lagging_nodes_serve_events_from_disk() {
         number += 50;
     }
     centre.cluster.reply(1, ADMIN, put_skill("the-last")).await;
-    let all =
-        configured(&centre, 1, from, "the-last").await.expect("the event was available throughout");
+    let all = config_events(&centre, 1, from, "the-last")
+        .await
+        .expect("the event was available throughout");
     let names: BTreeSet<_> =
         all.iter().map(|(_, id)| id).filter(|id| id.starts_with('x')).collect();
     assert_eq!(names.len() as u64, number);
@@ -323,17 +324,17 @@ async fn restarted_and_lagging_nodes_serve_events_from_disk() {
     centre.cluster.start(2).await;
     centre.cluster.start(away).await;
     centre.cluster.assert_converged().await;
-    let restarted = configured(&centre, 2, from, "the-last").await;
+    let restarted = config_events(&centre, 2, from, "the-last").await;
     assert_eq!(restarted.as_ref(), Some(&all));
     // The node installed a snapshot and backfills the earlier events.
     let fetched = wait_for("it has fetched the events", async || {
-        configured(&centre, away, from, "the-last").await
+        config_events(&centre, away, from, "the-last").await
     });
     assert_eq!(fetched.await, all);
     // Resume midway, after the last event of an entry.
     let middle = all[500].0;
     let rest: Vec<_> = all.into_iter().filter(|(token, _)| token.index > middle.index).collect();
-    assert_eq!(configured(&centre, away, middle, "the-last").await.unwrap(), rest);
+    assert_eq!(config_events(&centre, away, middle, "the-last").await.unwrap(), rest);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -349,7 +350,7 @@ async fn large_entry_is_split_across_messages() {
             let id = format!("call-{n}-{m}");
             let enqueue =
                 proto::stored::v1::Enqueue { attributes: attributes.clone(), ..call(&id, "loans") };
-            committed(async || client.clone().enqueue(enqueue.clone()).await).await;
+            retry_until_committed(async || client.clone().enqueue(enqueue.clone()).await).await;
         }
     });
     join_all(calls).await;

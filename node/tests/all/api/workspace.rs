@@ -17,7 +17,7 @@ async fn arrive(centre: &TestCentre, id: &str, queue: &str) {
     let attributes = Attributes::default().with_prepended("from", "+380441234567").unwrap();
     let attributes = attributes.as_bytes().to_vec().into();
     let call = stored::Enqueue { attributes, ..call(id, queue) };
-    committed(async || centre.contacts(2, "edge").enqueue(call.clone()).await).await;
+    retry_until_committed(async || centre.contacts(2, "edge").enqueue(call.clone()).await).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -27,7 +27,7 @@ async fn agent_sees_history_of_other_queues_only_if_shared() {
     centre.hang_up("call-1").await;
     centre.log_in(1, "iryna").await;
     arrive(&centre, "call-2", "loans").await;
-    let token = centre.token("call-2").await;
+    let token = centre.wait_offer_token("call-2").await;
     let workspace = SeatClient::with_origin(centre.channel(1, "iryna"), origin());
     let request = api::GetCardRequest { contact: "call-2".to_owned(), token };
     let screen_pop =
@@ -52,8 +52,9 @@ async fn workspace_shows_customer_day_colleagues_and_only_own_contacts() {
     centre.configure(ConfigCommand::PutCard { queue, rules, expected: None }).await;
     centre.log_in(1, "anna").await;
     arrive(&centre, "call-1", "billing").await;
-    centre.talk("anna", "call-1").await;
-    let (contact, token) = (ContactId::new("call-1").unwrap(), centre.token("call-1").await);
+    centre.accept_and_connect("anna", "call-1").await;
+    let (contact, token) =
+        (ContactId::new("call-1").unwrap(), centre.wait_offer_token("call-1").await);
     let token = OfferToken(token);
     let complete = WorkCommand::Complete {
         contact: contact.clone(),
@@ -68,7 +69,7 @@ async fn workspace_shows_customer_day_colleagues_and_only_own_contacts() {
 
     let workspace = |who: &str| SeatClient::with_origin(centre.channel(1, who), origin());
     let (anna, bohdan) = (workspace("anna"), workspace("bohdan"));
-    let token = centre.token("call-2").await;
+    let token = centre.wait_offer_token("call-2").await;
     let request = |token| api::GetCardRequest { contact: "call-2".to_owned(), token };
     let screen_pop = with_retry(async || anna.clone().get_card(request(token)).await).await;
     assert_eq!(
@@ -123,7 +124,7 @@ async fn workspace_shows_customer_day_colleagues_and_only_own_contacts() {
 
     // Shortly after losing its peers, a node cannot report a contact's outcome.
     let mut centre = centre;
-    let follows = leader(&centre.cluster).await % 3 + 1;
+    let follows = wait_for_leader(&centre.cluster).await % 3 + 1;
     let mut isolated = SeatClient::with_origin(centre.channel(follows, "anna"), origin());
     for number in (1..=3).filter(|number| *number != follows) {
         centre.cluster.stop(number).await;

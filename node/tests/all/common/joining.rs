@@ -29,7 +29,7 @@ pub async fn bootstrap(sites: &[&str]) -> Cluster {
     bootstrap_with(sites, "").await
 }
 
-/// Like [`bootstrap`], with more settings in each `node.toml`.
+/// Bootstraps a cluster with the CA key on node 1, appending `settings` to each `node.toml`.
 pub async fn bootstrap_with(sites: &[&str], settings: &str) -> Cluster {
     let keep = |new_cluster: &NewCluster, dir: &Path| {
         if dir.ends_with("node-1") {
@@ -56,7 +56,7 @@ pub async fn submit_site_command(cluster: &Cluster, node: u64, command: SiteComm
 }
 
 /// Issues a join token for one node.
-pub async fn invite(cluster: &Cluster, number: u8, site: &str, role: NodeRole) -> Token {
+pub async fn issue_join_token(cluster: &Cluster, number: u8, site: &str, role: NodeRole) -> Token {
     let (hash, site) = (TokenKey::from_secret(&secret(number)).hash(), super::site(site));
     submit_site_command(cluster, 1, SiteCommand::IssueToken { hash, site, role, ttl: HOUR }).await;
     token(cluster, number)
@@ -73,7 +73,7 @@ pub fn token_of(cluster: ClusterId, ca: &CertificateAuthority, number: u8, addre
     Token::parse(&token_text(cluster, &ca, number, address, "lviv")).unwrap()
 }
 
-/// Formats a token as `cluster join-token` prints it. `authority` is the SHA-256 of the CA
+/// Formats a join token as `cluster join-token` prints it. `ca` is the SHA-256 of the CA
 /// certificate.
 pub fn token_text(cluster: ClusterId, ca: &[u8], number: u8, address: &str, site: &str) -> String {
     let token = api::JoinToken {
@@ -172,9 +172,9 @@ pub fn first_node(cluster: &Cluster) -> &Daemon {
 }
 
 pub async fn grow_to_three(cluster: &Cluster) -> (JoinedNode, JoinedNode) {
-    let lviv = invite(cluster, 1, "lviv", NodeRole::Voter).await;
+    let lviv = issue_join_token(cluster, 1, "lviv", NodeRole::Voter).await;
     let lviv = Joiner::new(cluster, "lviv").await.join(&lviv).await;
-    let dnipro = invite(cluster, 2, "dnipro", NodeRole::Voter).await;
+    let dnipro = issue_join_token(cluster, 2, "dnipro", NodeRole::Voter).await;
     let dnipro = Joiner::new(cluster, "dnipro").await.join(&dnipro).await;
     for daemon in [first_node(cluster), &lviv.daemon, &dnipro.daemon] {
         wait_until("three vote", || voters(daemon) == [1, 2, 3]).await;

@@ -66,7 +66,7 @@ pub fn validity() -> Validity {
     Validity { not_before_ms: now_ms - YEAR_MS, not_after_ms: now_ms + YEAR_MS }
 }
 
-/// Polls `ask` until it returns `Some`.
+/// Calls `poll` repeatedly until it returns `Some`.
 pub async fn wait_for<T>(what: &str, mut poll: impl AsyncFnMut() -> Option<T>) -> T {
     let asking = async {
         loop {
@@ -86,7 +86,7 @@ pub async fn wait_until(what: &str, mut condition: impl FnMut() -> bool) {
 
 /// Returns a unique loopback address, so that no other process takes a node's ports while it is
 /// down.
-pub fn host() -> Ipv4Addr {
+pub fn allocate_loopback_address() -> Ipv4Addr {
     static CLUSTERS_CREATED: AtomicU8 = AtomicU8::new(0);
     if !cfg!(target_os = "linux") {
         return Ipv4Addr::LOCALHOST;
@@ -114,7 +114,7 @@ pub struct ClusterOptions<'a> {
     /// The timing profile. Profiles for distant sites have longer timeouts, so a brief stall on a
     /// loaded machine does not change the leader.
     pub profile: Profile,
-    /// Extra text for each `node.toml`.
+    /// Extra settings to append to each `node.toml`.
     pub settings: &'a str,
     /// The validity of the nodes' certificates.
     pub validity: Validity,
@@ -146,7 +146,7 @@ impl Cluster {
     pub async fn bootstrap_with_options(how: ClusterOptions<'_>) -> Self {
         let ClusterOptions { sites, profile, settings, validity: valid, feature_level, prepare } =
             how;
-        let host = host();
+        let host = allocate_loopback_address();
         let mut acceptors = Vec::new();
         let mut nodes = Vec::new();
         for site in sites {
@@ -204,7 +204,7 @@ impl Cluster {
         self.start_at_level(number, CLUSTER_VERSION_MAX).await.unwrap();
     }
 
-    /// Like `start`, but the node supports feature levels only up to `rules`.
+    /// Starts a node that supports feature levels only up to `feature_level`.
     pub async fn start_at_level(
         &mut self,
         number: u64,
@@ -231,7 +231,7 @@ impl Cluster {
     }
 
     /// Returns the settings for connecting to a node as `identity`.
-    pub fn dial(&self, number: u64, identity: &Identity) -> DialConfig {
+    pub fn dial_config(&self, number: u64, identity: &Identity) -> DialConfig {
         DialConfig {
             connector: Arc::new(TcpConnector),
             address: self.setup(number).config.address,
@@ -245,7 +245,7 @@ impl Cluster {
 
     /// Opens a separate connection to a node as `identity`.
     pub fn channel(&self, number: u64, identity: &Identity) -> TestChannel {
-        Channel::new(self.dial(number, identity), Timer::start())
+        Channel::new(self.dial_config(number, identity), Timer::start())
     }
 
     pub fn administration(
@@ -317,12 +317,12 @@ impl Cluster {
 
     /// Submits a command as `who`, retrying until there is a leader, and returns the reply.
     pub async fn reply(&self, number: u64, who: &str, command: impl Into<Command>) -> Reply {
-        reply_of(self.node(number), who, command).await
+        submit_with_retry(self.node(number), who, command).await
     }
 
     /// Grants roles to a principal.
-    pub async fn grant(&self, who: &str, roles: &[Role], at: Option<&str>) {
-        let (principal, roles, site) = (principal(who), Roles::of(roles), at.map(site));
+    pub async fn grant(&self, who: &str, roles: &[Role], site_name: Option<&str>) {
+        let (principal, roles, site) = (principal(who), Roles::of(roles), site_name.map(site));
         let put = ConfigCommand::PutPrincipal { principal, roles, site, expected: None };
         self.reply(1, ADMIN, put).await;
     }
@@ -345,22 +345,22 @@ impl Cluster {
     }
 }
 
-/// Creates peer connections to the node `to`, using the given identity and disk incarnation.
+/// Creates peer connections to the node `target`, using the given identity and disk incarnation.
 pub fn peers_of(
-    marker: DiskIdentity,
+    disk_identity: DiskIdentity,
     identity: Identity,
-    to: &(u64, Member),
+    target: &(u64, Member),
 ) -> Peers<TokioRuntime> {
     let own = Member {
-        address: to.1.address.clone(),
-        site: marker.site.clone(),
-        incarnation: marker.incarnation,
+        address: target.1.address.clone(),
+        site: disk_identity.site.clone(),
+        incarnation: disk_identity.incarnation,
     };
-    let members = BTreeMap::from([(marker.node, own), to.clone()]);
+    let members = BTreeMap::from([(disk_identity.node, own), target.clone()]);
     let credentials = Credentials::new(identity, Arc::new(SystemClock)).unwrap();
     let heartbeat = Duration::from_millis(250);
     let timeouts = PeerTimeouts { connect: TEST_TIMEOUT, keep_alive: TEST_TIMEOUT, heartbeat };
-    let directory = MemberDirectory::new(marker, members);
+    let directory = MemberDirectory::new(disk_identity, members);
     let connector = Arc::new(TcpConnector);
     let (timer, fence) = (Timer::start(), Fence::new(Arc::new(|| Duration::ZERO)));
     Peers::new(directory, connector, credentials, timer, timeouts, fence)
@@ -368,7 +368,7 @@ pub fn peers_of(
 
 /// Submits a command to a node, retrying until there is a leader, and returns the reply. The node
 /// need not belong to a [`Cluster`].
-pub async fn reply_of(
+pub async fn submit_with_retry(
     target: &node::Node<TokioRuntime>,
     who: &str,
     command: impl Into<Command>,
@@ -396,7 +396,7 @@ pub fn put_skill(name: &str) -> ConfigCommand {
 }
 
 /// Waits until all running nodes agree on a leader and returns it.
-pub async fn leader(cluster: &Cluster) -> u64 {
+pub async fn wait_for_leader(cluster: &Cluster) -> u64 {
     use openraft_rt::watch::WatchReceiver;
     let found = std::cell::Cell::new(0);
     wait_until("one leads and knows it", || {

@@ -29,11 +29,12 @@ pub enum Step {
     Call,
     /// The agent makes an outbound call, if idle.
     CallCustomer(AgentId),
-    /// The customer abandons, unless already answered.
+    /// The customer abandons the contact, unless it has been answered.
     Abandon(ContactId),
     /// An action on a contact, if the offer is still current.
     Work(ContactId, OfferToken, CallAction),
-    /// The agent of this offer ends wrap-up. The contact may be with another agent by then.
+    /// The agent who accepted this offer ends wrap-up. The contact may be with another agent by
+    /// then.
     WrapUp(ContactId, OfferToken),
 }
 
@@ -100,7 +101,7 @@ impl Actors {
     }
 
     /// Returns the time of the next step.
-    pub fn next(&self) -> Option<LogTime> {
+    pub fn next_step_time(&self) -> Option<LogTime> {
         self.steps.first_key_value().map(|((at, _), _)| *at)
     }
 
@@ -300,7 +301,7 @@ impl Actors {
         now: LogTime,
         contact: &ContactId,
         token: OfferToken,
-        may_go_on: bool,
+        may_transfer: bool,
     ) {
         let work = |action| Step::Work(contact.clone(), token, action);
         let length = self.rng.seconds(20, 130);
@@ -311,7 +312,7 @@ impl Actors {
             }
         }
         let end = match self.rng.below(100) {
-            0..10 if may_go_on => CallAction::Transfer,
+            0..10 if may_transfer => CallAction::Transfer,
             0..55 => CallAction::HangUp,
             _ => CallAction::End,
         };

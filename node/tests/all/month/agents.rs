@@ -10,7 +10,7 @@ use proto::api::v1::ReportSubject;
 
 use super::rows::{ExpectedRows, QUARTER_MS, add_not_ready};
 
-/// All agents that have logged in.
+/// A reference model of the time spent by every agent who has logged in.
 #[derive(Default)]
 pub struct AgentModel(BTreeMap<AgentId, Agent>);
 
@@ -35,7 +35,7 @@ enum Presence {
 }
 
 impl AgentModel {
-    /// Accounts for the period that `event` ends.
+    /// Counts the agent time for the period that `event` ends.
     pub fn on_event(&mut self, at: LogTime, event: &Event, rows: &mut ExpectedRows) {
         match event {
             Event::Agent { agent, what } => {
@@ -81,9 +81,9 @@ impl AgentModel {
         let agent = self.0.entry(id.clone()).or_default();
         let spent = at.since(agent.counted_to).0;
         if agent.contacts > 0 {
-            rows.at(ReportSubject::Agents, at, id.as_str()).handling_ms += spent;
+            rows.row_at(ReportSubject::Agents, at, id.as_str()).handling_ms += spent;
         } else if agent.presence == Presence::Ready {
-            rows.at(ReportSubject::Agents, at, id.as_str()).available_ms += spent;
+            rows.row_at(ReportSubject::Agents, at, id.as_str()).available_ms += spent;
         }
         agent.counted_to = at;
         agent
@@ -103,7 +103,7 @@ impl AgentModel {
         while before != Presence::LoggedOut && from < at {
             let until = LogTime((from.0 / QUARTER_MS + 1) * QUARTER_MS).min(at);
             let spent = until.since(from).0;
-            let row = rows.at(ReportSubject::Agents, from, id.as_str());
+            let row = rows.row_at(ReportSubject::Agents, from, id.as_str());
             match before {
                 Presence::LoggedOut => {}
                 Presence::Ready => row.ready_ms += spent,

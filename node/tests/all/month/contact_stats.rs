@@ -21,11 +21,11 @@ use super::rows::ExpectedRows;
 pub const TARGET_MS: u64 = 20_000;
 /// The short abandon threshold.
 pub const SHORT_ABANDON_MS: u64 = 5_000;
-/// Upper bounds of all wait time buckets but the last.
+/// Upper bounds of all wait time histogram buckets but the last, in milliseconds.
 const WAITS_MS: [u64; 11] =
     [5_000, 10_000, 15_000, 20_000, 30_000, 45_000, 60_000, 120_000, 300_000, 600_000, 1_800_000];
 
-/// The statistics accumulated so far.
+/// A reference model that accumulates the expected contact statistics from events.
 #[derive(Default)]
 pub struct StatsModel {
     open: BTreeMap<ContactId, LiveContact>,
@@ -74,7 +74,7 @@ struct AgentLeg {
 
 #[derive(Clone, Copy)]
 enum Activity {
-    /// An activity that is not counted.
+    /// An agent activity that counts towards no statistic.
     Other,
     Talk,
     Hold,
@@ -87,7 +87,7 @@ impl StatsModel {
         self.rows
     }
 
-    /// Accounts for an event.
+    /// Updates the expected statistics with an event.
     pub fn on_event(&mut self, at: LogTime, event: &Event) {
         let Self { open, wrap_ups, agents, rows } = self;
         agents.on_event(at, event, rows);
@@ -213,11 +213,11 @@ impl LiveContact {
     }
 
     /// Moves the contact to another queue.
-    fn move_to_queue(&mut self, at: LogTime, to: &QueueId) {
-        if !self.queues.contains(to) {
-            self.queues.push(to.clone());
+    fn move_to_queue(&mut self, at: LogTime, queue: &QueueId) {
+        if !self.queues.contains(queue) {
+            self.queues.push(queue.clone());
         }
-        (self.queue, self.entered_at) = (to.clone(), at);
+        (self.queue, self.entered_at) = (queue.clone(), at);
     }
 
     /// Closes the contact and returns the legs that may still be in wrap-up.
@@ -254,7 +254,7 @@ fn end_wrap_up(
 }
 
 impl AgentLeg {
-    /// Ends the current activity and starts `doing`.
+    /// Ends the agent's current activity and starts `activity`.
     fn start_activity(&mut self, at: LogTime, activity: Activity) {
         let spent = at.since(self.since).0;
         match self.activity {

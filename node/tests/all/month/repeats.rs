@@ -19,8 +19,8 @@ impl RepeatModel {
         queue.entry(customer).or_default().push((at, is_answered));
     }
 
-    /// Counts contacts by end time, calling `count` with the queue, the time and a function that
-    /// updates the counters.
+    /// Counts first and repeat contacts by end time, calling `count` with the queue, the time and a
+    /// function that updates the counters.
     pub fn count<'a>(
         &'a self,
         within: Millis,

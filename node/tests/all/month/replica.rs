@@ -59,14 +59,14 @@ pub struct Replica {
     observer: Arc<OutcomeObserver>,
     records: Arc<RecordStore>,
     log: FileLog<TokioRuntime>,
-    /// The last entry that was applied.
+    /// The id of the last log entry that was applied.
     last: LogId,
 }
 
 impl Replica {
-    /// Opens the data directory of a stopped single-node cluster. `keep` sets the retention of
-    /// events on disk.
-    pub async fn open(data: &Path, keep: EventRetention) -> Self {
+    /// Opens the data directory of a stopped single-node cluster. `event_retention` sets how long
+    /// events stay on disk.
+    pub async fn open(data: &Path, event_retention: EventRetention) -> Self {
         let disk = RealDisk::new(data);
         let mut log = FileLog::<TokioRuntime>::open(&disk, LogSettings::default()).expect("a log");
         let index = SortedIndex::open(disk.clone()).expect("an index");
@@ -77,7 +77,7 @@ impl Replica {
         let mut machine = StateMachine::open(StateMachineParts {
             snapshots: Arc::new(SnapshotStore::open(disk.clone()).expect("snapshots")),
             segments: SegmentWriter::start::<TokioRuntime>(records.clone()),
-            events: Arc::new(EventStore::open(disk, keep)),
+            events: Arc::new(EventStore::open(disk, event_retention)),
             watch_events_max: WATCH_EVENTS,
             feature_level: acd::limits::CLUSTER_VERSION_MAX,
             snapshot_after_bytes: u64::MAX,
@@ -111,7 +111,8 @@ impl Replica {
         self.state.view().centre().next_deadline()
     }
 
-    /// Applies a command in its own entry and returns the events. The command must not be rejected.
+    /// Applies a command in its own log entry and returns the events. The command must not be
+    /// rejected.
     pub async fn submit(&mut self, at: LogTime, submission: &Submission) -> Vec<Event> {
         self.last = LogId::new(self.last.leader_id, self.last.index + 1);
         let bytes = encode_entry(at, [encode_submission(submission)]);

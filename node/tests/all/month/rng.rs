@@ -2,7 +2,7 @@
 
 use acd::time::Millis;
 
-/// SplitMix64.
+/// A seeded SplitMix64 random number generator, which gives the same sequence on every machine.
 pub struct SplitMix64(pub u64);
 
 impl SplitMix64 {

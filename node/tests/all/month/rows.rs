@@ -12,7 +12,7 @@ pub const QUARTER_MS: u64 = 15 * 60_000;
 /// Number of buckets in the node's wait time histogram.
 const WAIT_BUCKETS: usize = 12;
 
-/// The expected statistics.
+/// The report rows that a node is expected to produce, accumulated per 15-minute interval.
 #[derive(Default)]
 pub struct ExpectedRows {
     /// Rows by subject, interval start and id.
@@ -22,7 +22,7 @@ pub struct ExpectedRows {
 
 impl ExpectedRows {
     /// Returns the row for `id` in the 15-minute interval that contains `time`.
-    pub fn at(
+    pub fn row_at(
         &mut self,
         subject: api::ReportSubject,
         time: LogTime,
@@ -32,24 +32,26 @@ impl ExpectedRows {
         self.rows.entry((subject, quarter, id.to_owned())).or_default()
     }
 
-    /// Returns the contact counters of the row that `at` selects.
+    /// Returns the contact counters of the row for `id` in the 15-minute interval that contains
+    /// `time`.
     pub fn contacts_at(
         &mut self,
         subject: api::ReportSubject,
         time: LogTime,
         id: &str,
     ) -> &mut stored::QueueCounters {
-        self.at(subject, time, id).contacts.get_or_insert_with(no_contacts)
+        self.row_at(subject, time, id).contacts.get_or_insert_with(no_contacts)
     }
 
-    /// Returns the outbound call counters of the row that `at` selects.
+    /// Returns the outbound call counters of the row for `id` in the 15-minute interval that
+    /// contains `time`.
     pub fn calls_at(
         &mut self,
         subject: api::ReportSubject,
         time: LogTime,
         id: &str,
     ) -> &mut stored::OutgoingCounters {
-        self.at(subject, time, id).outgoing.get_or_insert_default()
+        self.row_at(subject, time, id).outgoing.get_or_insert_default()
     }
 
     /// Returns the expected rows for a request, summed per requested interval and ordered by
@@ -83,15 +85,15 @@ impl ExpectedRows {
     pub fn compare(
         &self,
         request: &api::GetReportRequest,
-        answer: &api::GetReportResponse,
+        response: &api::GetReportResponse,
     ) -> Result<(), String> {
-        if answer.incomplete {
+        if response.incomplete {
             return Err("the node lacks records".into());
         }
-        let now = answer.freshness.as_ref().map_or(0, |freshness| freshness.now_ms);
+        let now = response.freshness.as_ref().map_or(0, |freshness| freshness.now_ms);
         let counted = self.expected_for(request, LogTime(now));
         // A zero-length wrap-up or call may leave an all-zero row.
-        let reported: Vec<_> = answer.rows.iter().filter(|row| !is_empty(row)).collect();
+        let reported: Vec<_> = response.rows.iter().filter(|row| !is_empty(row)).collect();
         for (reported, counted) in reported.iter().zip(&counted) {
             if *reported != counted {
                 return Err(format!(
@@ -146,7 +148,7 @@ fn is_empty(row: &api::ReportRow) -> bool {
 
 fn merge(sum: &mut api::ReportRow, row: &api::ReportRow) {
     if let Some(contacts) = &row.contacts {
-        add(sum.contacts.get_or_insert_with(no_contacts), contacts);
+        add_counters(sum.contacts.get_or_insert_with(no_contacts), contacts);
     }
     if let Some(calls) = &row.outgoing {
         let sum = sum.outgoing.get_or_insert_default();
@@ -163,25 +165,26 @@ fn merge(sum: &mut api::ReportRow, row: &api::ReportRow) {
     }
 }
 
-/// Adds the counters that the simulation exercises. All others stay 0 and must be 0 in the report.
-fn add(sum: &mut stored::QueueCounters, more: &stored::QueueCounters) {
-    sum.offered += more.offered;
-    sum.answered += more.answered;
-    sum.answered_in_target += more.answered_in_target;
-    sum.abandoned += more.abandoned;
-    sum.abandoned_in_target += more.abandoned_in_target;
-    sum.short_abandons += more.short_abandons;
-    sum.overflowed += more.overflowed;
-    sum.transferred += more.transferred;
-    sum.declined += more.declined;
-    sum.rona += more.rona;
-    sum.handled += more.handled;
-    sum.wait_ms += more.wait_ms;
-    sum.wait_max_ms = sum.wait_max_ms.max(more.wait_max_ms);
-    sum.talk_ms += more.talk_ms;
-    sum.hold_ms += more.hold_ms;
-    sum.wrap_up_ms += more.wrap_up_ms;
-    for (class, more) in sum.wait_histogram.iter_mut().zip(&more.wait_histogram) {
-        *class += more;
+/// Adds the counters that the simulation exercises to `sum`. The remaining counters stay 0 and must
+/// be 0 in the report.
+fn add_counters(sum: &mut stored::QueueCounters, counters: &stored::QueueCounters) {
+    sum.offered += counters.offered;
+    sum.answered += counters.answered;
+    sum.answered_in_target += counters.answered_in_target;
+    sum.abandoned += counters.abandoned;
+    sum.abandoned_in_target += counters.abandoned_in_target;
+    sum.short_abandons += counters.short_abandons;
+    sum.overflowed += counters.overflowed;
+    sum.transferred += counters.transferred;
+    sum.declined += counters.declined;
+    sum.rona += counters.rona;
+    sum.handled += counters.handled;
+    sum.wait_ms += counters.wait_ms;
+    sum.wait_max_ms = sum.wait_max_ms.max(counters.wait_max_ms);
+    sum.talk_ms += counters.talk_ms;
+    sum.hold_ms += counters.hold_ms;
+    sum.wrap_up_ms += counters.wrap_up_ms;
+    for (class, counters) in sum.wait_histogram.iter_mut().zip(&counters.wait_histogram) {
+        *class += counters;
     }
 }

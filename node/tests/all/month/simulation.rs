@@ -22,10 +22,10 @@ use super::replica::Replica;
 use super::rng::SplitMix64;
 use super::rows::ExpectedRows;
 
-/// The sites. The first hosts node 1, the only real node.
+/// The simulated sites. The first hosts node 1, the only real node.
 const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 const QUEUES: usize = 6;
-/// Maximum wait in the last queue, after which contacts overflow to the first.
+/// Maximum wait in the last simulated queue, after which contacts overflow to the first queue.
 const OVERFLOW_DELAY: Millis = Millis::seconds(30);
 const OPENING_TIME: Millis = Millis::hours(8);
 const OPEN_DURATION: Millis = Millis::hours(12);
@@ -34,7 +34,7 @@ const SHIFT_MARGIN: Millis = Millis::minutes(30);
 /// Outbound calls attempted per day by each agent of the first site. Most are skipped under high
 /// load.
 const OUTBOUND_PER_DAY: u64 = 20;
-/// Average handle time.
+/// Average handling time of the simulated calls, in milliseconds.
 const HANDLING_MS: u64 = 105_000;
 
 /// Simulation parameters.
@@ -48,7 +48,7 @@ pub struct SimulationPlan {
 
 /// The result of a simulation.
 pub struct SimulationResult {
-    /// The start of the first day.
+    /// The start of the first simulated day.
     pub from: LogTime,
     /// The expected report rows.
     pub rows: ExpectedRows,
@@ -62,7 +62,7 @@ struct Simulator {
     admin: PrincipalId,
     /// The principal that acts as both the ingress and the desktops.
     lab: PrincipalId,
-    /// The leader, which writes ticks.
+    /// The principal of the leader, which writes ticks.
     leader: PrincipalId,
     /// Each agent, with the node that it logs in at.
     agents: Vec<(AgentId, NodeId)>,
@@ -186,7 +186,7 @@ impl Simulator {
 
     /// Runs all scheduled steps, writing ticks for due deadlines as a leader would.
     async fn run(&mut self) {
-        while let Some(at) = self.actors.next() {
+        while let Some(at) = self.actors.next_step_time() {
             if let Some(due) = self.replica.next_deadline().filter(|due| *due <= at) {
                 self.now = self.now.max(due);
                 self.submit(self.leader.clone(), ClusterCommand::Tick).await;

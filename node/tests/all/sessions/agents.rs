@@ -17,7 +17,7 @@ async fn new_session_takes_over_agent_contacts() {
     let cluster = setup_centre(&["anna"]).await;
     let anna = cluster.identity("anna");
     let mut edge = attach(cluster.channel(1, &cluster.identity(EDGE)), EDGE, &[]).await;
-    edge.attached().await;
+    edge.wait_attached().await;
     let mut first = log_in(cluster.channel(2, &anna), "anna").await;
     let (old, _) = first.opened().await;
     first.request_ok(Ask::Ready(Ready {})).await;
@@ -54,7 +54,7 @@ async fn broken_stream_marks_agent_unreachable_until_new_session() {
     let cluster = setup_centre(&["anna"]).await;
     let anna = cluster.identity("anna");
     let mut edge = attach(cluster.channel(1, &cluster.identity(EDGE)), EDGE, &[]).await;
-    edge.attached().await;
+    edge.wait_attached().await;
     let mut first = log_in(cluster.channel(2, &anna), "anna").await;
     first.opened().await;
     first.request_ok(Ask::Ready(Ready {})).await;
@@ -114,10 +114,10 @@ async fn stopping_node_notifies_agents_to_reconnect_elsewhere() {
     let mut session = log_in(cluster.channel(3, &anna), "anna").await;
     session.opened().await;
     let mut edge = attach(cluster.channel(3, &cluster.identity(EDGE)), EDGE, &[]).await;
-    edge.attached().await;
+    edge.wait_attached().await;
     let ending = async {
         let why = session.wait_ended().await;
-        (why, edge.end().await.code())
+        (why, edge.read_to_end().await.code())
     };
     let stop = cluster.stop(3);
     let (_, (why, status)) = tokio::join!(stop, ending);
@@ -167,7 +167,7 @@ async fn agent_sees_who_changed_their_state_and_when() {
 async fn logout_during_conversation_is_rejected() {
     let cluster = setup_centre(&["anna"]).await;
     let mut edge = attach(cluster.channel(1, &cluster.identity(EDGE)), EDGE, &[]).await;
-    edge.attached().await;
+    edge.wait_attached().await;
     let mut anna = log_in(cluster.channel(1, &cluster.identity("anna")), "anna").await;
     anna.opened().await;
     anna.request_ok(Ask::Ready(Ready {})).await;
@@ -263,7 +263,7 @@ async fn invalid_session_requests_are_rejected_with_reason() {
     let mut twice = log_in(anna.clone(), "anna").await;
     twice.opened().await;
     twice.send(DesktopRequest { tag: 1, request: Some(open("anna")) }).await;
-    assert_eq!(twice.end().await.code(), Code::InvalidArgument);
+    assert_eq!(twice.read_to_end().await.code(), Code::InvalidArgument);
     wait_until("that session is over", || is_unreachable(&cluster, 1, "anna")).await;
 
     let mut line = log_in(anna, "anna").await;
@@ -339,6 +339,6 @@ async fn stalled_desktop_is_disconnected() {
         // Rejected once the session is lost.
         let _ = cluster.node(2).call(&not_ready).await;
     }
-    let status = anna.end().await;
+    let status = anna.read_to_end().await;
     assert_eq!(status.code(), Code::ResourceExhausted, "{status}");
 }

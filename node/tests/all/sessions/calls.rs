@@ -15,7 +15,7 @@ use stored::{contact_command, work_command};
 
 use super::*;
 
-/// Like `centre`, but the ingress also rings phones and Lina may listen to recordings.
+/// Sets up a test centre in which the ingress also rings phones and Lina may listen to recordings.
 async fn centre_with_phones(agents: &[&str]) -> Cluster {
     let cluster = setup_centre(agents).await;
     cluster.grant(EDGE, &[Role::Ingress, Role::Gateway], Some("kyiv")).await;
@@ -30,10 +30,16 @@ fn call(contact: &str, number: &str) -> Ask {
 }
 
 impl Desktop {
-    /// Waits until the desktop's item for `contact` satisfies `is`, and returns it.
-    async fn wait_item_matching(&mut self, contact: &str, is: impl Fn(&Item) -> bool) -> Item {
+    /// Waits until the desktop's item for `contact` satisfies `condition`, and returns the item.
+    async fn wait_item_matching(
+        &mut self,
+        contact: &str,
+        condition: impl Fn(&Item) -> bool,
+    ) -> Item {
         self.find(&format!("{contact} in another way"), |message| match &message.event {
-            Some(Told::Changed(item)) if item.contact == contact && is(item) => Some(item.clone()),
+            Some(Told::Changed(item)) if item.contact == contact && condition(item) => {
+                Some(item.clone())
+            }
             _ => None,
         })
         .await
@@ -44,7 +50,7 @@ impl Desktop {
 async fn agent_hands_outbound_call_to_colleague() {
     let cluster = centre_with_phones(&["anna", "bohdan"]).await;
     let mut edge = attach(cluster.channel(1, &cluster.identity(EDGE)), EDGE, &[]).await;
-    edge.attached().await;
+    edge.wait_attached().await;
     // Anna works at the site of the ingress.
     let mut anna = log_in(cluster.channel(1, &cluster.identity("anna")), "anna").await;
     anna.opened().await;
@@ -124,7 +130,7 @@ async fn agent_hands_outbound_call_to_colleague() {
 async fn listener_can_play_recording_of_closed_contact() {
     let cluster = centre_with_phones(&["anna"]).await;
     let mut edge = attach(cluster.channel(1, &cluster.identity(EDGE)), EDGE, &[]).await;
-    edge.attached().await;
+    edge.wait_attached().await;
     for contact in ["c-1", "c-2"] {
         edge.call(contact).await;
     }
@@ -143,7 +149,7 @@ async fn listener_can_play_recording_of_closed_contact() {
         let channel = cluster.channel(2, &cluster.identity(who));
         let mut client = AdministrationClient::with_origin(channel, origin());
         let answer = client.play_recording(ask).await?.into_inner();
-        Ok::<_, Status>(answer_from_wire(Some(answer)))
+        Ok::<_, Status>(response_from_wire(Some(answer)))
     };
     let code = |answer: Result<Answer, Status>| match answer {
         Ok(Answer::Rejected { code, .. }) => code,
@@ -185,7 +191,7 @@ async fn listener_can_play_recording_of_closed_contact() {
 async fn erased_customer_is_hidden_on_all_nodes() {
     let cluster = centre_with_phones(&["anna"]).await;
     let mut edge = attach(cluster.channel(1, &cluster.identity(EDGE)), EDGE, &[]).await;
-    edge.attached().await;
+    edge.wait_attached().await;
     let called = |contact: &str, from: &str| {
         let attributes = Attributes::default().with_prepended("from", from).unwrap();
         let OfContact::Enqueue(call) = enqueue(contact) else { unreachable!() };
@@ -223,7 +229,7 @@ async fn erased_customer_is_hidden_on_all_nodes() {
             let (request, customer) = (Some(erase.clone()), "+380441234567".to_owned());
             let ask = api::EraseCustomerRequest { request, reason: None, customer };
             let answer = client.erase_customer(ask).await.unwrap().into_inner();
-            committed_or_retry(&answer_from_wire(Some(answer)))
+            committed_or_retry(&response_from_wire(Some(answer)))
         })
         .await;
     }
@@ -259,7 +265,7 @@ async fn all_recordings_of_erased_customer_are_listed_for_connectors() {
 
     let cluster = centre_with_phones(&["anna"]).await;
     let mut edge = attach(cluster.channel(1, &cluster.identity(EDGE)), EDGE, &[]).await;
-    edge.attached().await;
+    edge.wait_attached().await;
     let customer = "+380441234567";
     let attributes = Attributes::default().with_prepended("from", customer).unwrap();
     let calls = || (0..CALLS).map(|n| (n, format!("c-{n}")));
@@ -282,7 +288,7 @@ async fn all_recordings_of_erased_customer_are_listed_for_connectors() {
         let (request, customer) = (Some(erase.clone()), customer.to_owned());
         let ask = api::EraseCustomerRequest { request, reason: None, customer };
         let answer = client.erase_customer(ask).await.unwrap().into_inner();
-        committed_or_retry(&answer_from_wire(Some(answer)))
+        committed_or_retry(&response_from_wire(Some(answer)))
     })
     .await;
     let mut reads = ReadsClient::with_origin(cluster.channel(1, &cluster.identity(EDGE)), origin());

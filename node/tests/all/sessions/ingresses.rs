@@ -12,7 +12,7 @@ use super::*;
 async fn call_enqueued_at_one_node_is_answered_at_another() {
     let cluster = setup_centre(&["anna"]).await;
     let mut edge = attach(cluster.channel(1, &cluster.identity(EDGE)), EDGE, &[]).await;
-    assert_eq!(edge.attached().await, []);
+    assert_eq!(edge.wait_attached().await, []);
     let mut anna = log_in(cluster.channel(2, &cluster.identity("anna")), "anna").await;
     assert_eq!(anna.opened().await.1, []);
     anna.request_ok(Ask::Ready(Ready {})).await;
@@ -54,7 +54,7 @@ async fn ingress_reclaims_contacts_at_another_node() {
     let cluster = setup_centre(&["anna"]).await;
     let who = cluster.identity(EDGE);
     let mut edge = attach(cluster.channel(2, &who), EDGE, &[]).await;
-    edge.attached().await;
+    edge.wait_attached().await;
     edge.call("c-1").await;
     edge.call("c-2").await;
     let contact = "c-2".to_owned();
@@ -64,7 +64,7 @@ async fn ingress_reclaims_contacts_at_another_node() {
 
     let mut edge = attach(cluster.channel(3, &who), EDGE, &["c-1", "c-2", "c-3"]).await;
     use acd::reply::Verdict::{Closed, Unknown, Waiting};
-    assert_eq!(edge.attached().await, [Waiting, Closed, Unknown]);
+    assert_eq!(edge.wait_attached().await, [Waiting, Closed, Unknown]);
     let resumed = |event: &Happened| matches!(event, Happened::Resumed(_)).then_some(());
     edge.wait_event("c-1", resumed).await;
     let mut anna = log_in(cluster.channel(1, &cluster.identity("anna")), "anna").await;
@@ -78,8 +78,8 @@ async fn ingress_reclaims_contacts_at_another_node() {
 
 /// Returns whether the response reports the enqueued contact as closed, or `None` if there is no
 /// leader yet.
-fn already_closed(answer: Option<api::Answer>) -> Option<bool> {
-    match answer?.answer? {
+fn already_closed(response: Option<api::Answer>) -> Option<bool> {
+    match response?.answer? {
         Outcome::Committed(committed) => Some(committed.over),
         _ => None,
     }
@@ -87,7 +87,8 @@ fn already_closed(answer: Option<api::Answer>) -> Option<bool> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn enqueueing_closed_contact_reports_it_on_every_stream() {
-    /// Enqueues the same contact again on the ingress stream.
+    /// Enqueues the test contact again on the ingress stream, and returns whether the response
+    /// reports it as closed.
     async fn reenqueue(edge: &mut TestIngress) -> bool {
         wait_for("put in", async || {
             let tag = edge.send_command(enqueue("c-1")).await;
@@ -103,7 +104,7 @@ async fn enqueueing_closed_contact_reports_it_on_every_stream() {
     let cluster = setup_centre(&[]).await;
     let who = cluster.identity(EDGE);
     let mut edge = attach(cluster.channel(2, &who), EDGE, &[]).await;
-    edge.attached().await;
+    edge.wait_attached().await;
     assert!(!reenqueue(&mut edge).await && !reenqueue(&mut edge).await, "the contact is waiting");
     let contact = "c-1".to_owned();
     edge.submit_ok(OfContact::HangUp(stored::contact_command::HangUp { contact })).await;
@@ -133,11 +134,11 @@ async fn parallel_streams_get_same_events_until_last_one_closes() {
     let cluster = setup_centre(&[]).await;
     let who = cluster.identity(EDGE);
     let mut first = attach(cluster.channel(1, &who), EDGE, &[]).await;
-    first.attached().await;
+    first.wait_attached().await;
     let mut on_node_1 = attach(cluster.channel(1, &who), EDGE, &[]).await;
-    on_node_1.attached().await;
+    on_node_1.wait_attached().await;
     let mut on_node_2 = attach(cluster.channel(2, &who), EDGE, &[]).await;
-    on_node_2.attached().await;
+    on_node_2.wait_attached().await;
     first.call("c-1").await;
     let enqueued = |event: &Happened| matches!(event, Happened::Enqueued(_)).then_some(());
     for edge in [&mut first, &mut on_node_1, &mut on_node_2] {
@@ -172,7 +173,7 @@ async fn invalid_ingress_requests_are_rejected_with_reason() {
     assert_eq!(status.code(), Code::NotFound, "{status}");
 
     let mut edge = attach(channel, EDGE, &[]).await;
-    edge.attached().await;
+    edge.wait_attached().await;
     use stored::contact_command as of;
     let contact = || "c-1".to_owned();
     let refused = [
@@ -196,14 +197,14 @@ async fn invalid_ingress_requests_are_rejected_with_reason() {
     // A gateway may handle the contacts of the ingress, but enqueues only under its own name.
     let gateway = cluster.channel(2, &cluster.identity(DESK));
     let mut for_edge = attach(gateway.clone(), EDGE, &["c-1"]).await;
-    assert_eq!(for_edge.attached().await, [acd::reply::Verdict::Waiting]);
+    assert_eq!(for_edge.wait_attached().await, [acd::reply::Verdict::Waiting]);
     let answer = for_edge.submit(enqueue("c-2")).await;
     assert!(matches!(&answer, Answer::Rejected { code, .. } if code == "not-yours"), "{answer:?}");
     for_edge.submit_ok(OfContact::HangUp(of::HangUp { contact: contact() })).await;
     let closed = |event: &Happened| matches!(event, Happened::Closed(_)).then_some(());
     edge.wait_event("c-1", closed).await;
     let mut own = attach(gateway, DESK, &[]).await;
-    own.attached().await;
+    own.wait_attached().await;
     own.call("c-2").await;
     own.wait_event("c-2", |event| matches!(event, Happened::Enqueued(_)).then_some(())).await;
 }

@@ -24,8 +24,8 @@ use stored::{contact_command, work_command};
 
 use super::*;
 
-/// Returns the origin that routes calls to an island.
-fn on(island: u64) -> Uri {
+/// Returns the origin URI that routes gRPC requests to an island.
+fn island_origin(island: u64) -> Uri {
     format!("https://{}", proto::island_authority(island)).parse().unwrap()
 }
 
@@ -56,11 +56,12 @@ fn epoch_of(status: &api::IslandStatus) -> u64 {
     status.island.as_ref().expect("the state is in island mode").epoch
 }
 
-/// Returns the island status, or `None` if the request came too early.
+/// Returns the island status, or `None` if the node is not yet ready for the request
+/// (`FAILED_PRECONDITION` or `UNAVAILABLE`).
 fn status_if_due(
-    answer: Result<tonic::Response<api::IslandStatus>, Status>,
+    response: Result<tonic::Response<api::IslandStatus>, Status>,
 ) -> Option<api::IslandStatus> {
-    match answer {
+    match response {
         Ok(status) => Some(status.into_inner()),
         Err(status) if [Code::FailedPrecondition, Code::Unavailable].contains(&status.code()) => {
             None
@@ -121,7 +122,7 @@ async fn attach_to(
     let first = Report::Attach(Attach { ingress: front_end.to_owned(), held: held.collect() });
     let channel = cluster.channel(node, &cluster.identity(front_end));
     let mut edge = open_ingress_at(side, channel, first).await.unwrap();
-    let verdicts = edge.attached().await;
+    let verdicts = edge.wait_attached().await;
     (edge, verdicts)
 }
 
@@ -135,7 +136,7 @@ async fn log_in_anna(cluster: &Cluster, side: Uri) -> (Desktop, Vec<(String, Sta
 }
 
 /// Returns an enqueue command for a call from a fixed customer number.
-fn from_olha(contact: &str) -> OfContact {
+fn enqueue_fixed_caller(contact: &str) -> OfContact {
     let attributes = Attributes::default().with_prepended("from", "+380441234567").unwrap();
     let OfContact::Enqueue(call) = enqueue(contact) else { unreachable!() };
     let attributes = attributes.as_bytes().to_vec().into();
@@ -276,7 +277,7 @@ async fn drill_measures_an_island_wait_after_an_earlier_longer_one() {
     abandon_after(&mut edge, "c-1", 900_000).await;
     partition_kyiv(&cluster).await;
     let island = start_island(&cluster, 1).await;
-    let (mut edge, _) = attach_edge(&cluster, on(island), &[]).await;
+    let (mut edge, _) = attach_edge(&cluster, island_origin(island), &[]).await;
     abandon_after(&mut edge, "c-2", 20_000).await;
 
     let founding = &cluster.bootstrapped.bootstrap;
@@ -331,7 +332,7 @@ async fn results_are_incomplete_until_the_island_is_merged() {
     becomes(2, None, false).await;
     let has_reported = || {
         let status = cluster.node(2).peer_probes().merge_status(1);
-        status.is_some_and(|(status, ..)| status.until.is_some())
+        status.is_some_and(|(status, ..)| status.merged_until.is_some())
     };
     wait_until("Kyiv has answered a probe", has_reported).await;
 
@@ -362,11 +363,11 @@ async fn partitioned_site_serves_callers_and_merges() {
     let cluster = setup_centre(&["anna"]).await;
     enable_island_mode(&cluster).await;
     let (mut edge, _) = attach_edge(&cluster, origin(), &[]).await;
-    edge.submit_ok(from_olha("c-0")).await;
+    edge.submit_ok(enqueue_fixed_caller("c-0")).await;
     let contact = "c-0".to_owned();
     edge.submit_ok(OfContact::HangUp(contact_command::HangUp { contact })).await;
     let (mut anna, _) = log_in_anna(&cluster, origin()).await;
-    edge.submit_ok(from_olha("c-1")).await;
+    edge.submit_ok(enqueue_fixed_caller("c-1")).await;
     let first = connect(&mut edge, &mut anna, "c-1").await;
     assert_eq!(refusal(&cluster, 1).await, "this node can still reach a quorum");
 
@@ -376,16 +377,17 @@ async fn partitioned_site_serves_callers_and_merges() {
     assert_eq!(other_node.code(), Code::Unavailable, "{other_node}");
     let island = start_island(&cluster, 1).await;
     assert_eq!(start_island(&cluster, 1).await, island, "the island already exists");
-    let (mut edge, verdicts) = attach_edge(&cluster, on(island), &[("c-1", Some(first))]).await;
+    let (mut edge, verdicts) =
+        attach_edge(&cluster, island_origin(island), &[("c-1", Some(first))]).await;
     assert_eq!(verdicts, [Verdict::WithAgent(OfferToken(first))]);
-    let (mut anna, items) = log_in_anna(&cluster, on(island)).await;
+    let (mut anna, items) = log_in_anna(&cluster, island_origin(island)).await;
     assert_eq!(items, [("c-1".to_owned(), Stage::Connected)]);
     complete(&mut anna, "c-1", first).await;
     let over = SystemClock.now_ms() + 500;
-    edge.submit_ok(from_olha("c-2")).await;
+    edge.submit_ok(enqueue_fixed_caller("c-2")).await;
     let second = connect(&mut edge, &mut anna, "c-2").await;
     let channel = cluster.channel(1, &cluster.identity("anna"));
-    let mut workspace = SeatClient::with_origin(channel, on(island));
+    let mut workspace = SeatClient::with_origin(channel, island_origin(island));
     let screen_pop = api::GetCardRequest { contact: "c-2".to_owned(), token: second };
     let screen_pop = workspace.get_card(screen_pop).await.unwrap().into_inner();
     assert_eq!(
@@ -399,7 +401,7 @@ async fn partitioned_site_serves_callers_and_merges() {
     let (drill, why) = (DrillId(1), label("enough seen"));
     cluster.reply(2, ADMIN, DrillCommand::Abort { drill, why }).await;
     merge_island(&cluster, 1, island).await;
-    edge.end().await;
+    edge.read_to_end().await;
     let (mut edge, verdicts) = attach_edge(&cluster, origin(), &[("c-2", Some(second))]).await;
     assert_eq!(verdicts, [Verdict::WithAgent(OfferToken(second))]);
     let (mut anna, items) = log_in_anna(&cluster, origin()).await;
@@ -432,7 +434,7 @@ async fn consecutive_islands_survive_restart_without_loss() {
     cluster.stop(2).await;
     cluster.stop(3).await;
     let first = start_island(&cluster, 1).await;
-    let (mut edge, _) = attach_edge(&cluster, on(first), &[]).await;
+    let (mut edge, _) = attach_edge(&cluster, island_origin(first), &[]).await;
     edge.call("c-1").await;
 
     // Simulate a crash while another island was being created.
@@ -443,7 +445,7 @@ async fn consecutive_islands_survive_restart_without_loss() {
     let status = get_island_status(&cluster, 1).await.island.expect("the operation continues");
     assert_eq!((epoch_of(&status), status.state(), status.contacts), (first, State::Serves, 1));
     assert!(!dir.join("new").exists());
-    let (_edge, verdicts) = attach_edge(&cluster, on(first), &[("c-1", None)]).await;
+    let (_edge, verdicts) = attach_edge(&cluster, island_origin(first), &[("c-1", None)]).await;
     assert_eq!(verdicts, [Verdict::Waiting]);
 
     let reason = Some("somebody is on the way to the line".to_owned());
@@ -467,7 +469,7 @@ async fn consecutive_islands_survive_restart_without_loss() {
     let second = islands(&cluster, 1, ADMIN).begin(begin).await.unwrap().into_inner();
     let second = epoch_of(&second);
     assert_ne!(second, first);
-    let (mut edge, verdicts) = attach_edge(&cluster, on(second), &[("c-1", None)]).await;
+    let (mut edge, verdicts) = attach_edge(&cluster, island_origin(second), &[("c-1", None)]).await;
     assert_eq!(verdicts, [Verdict::Waiting], "the second island resumes where the first ended");
     edge.call("c-2").await;
 
@@ -485,10 +487,11 @@ async fn consecutive_islands_survive_restart_without_loss() {
     cluster.assert_converged().await;
 }
 
-/// Kyiv's second connector.
+/// The principal name of Kyiv's second connector.
 const OTHER: &str = "other-edge";
 
-/// Sets up a cluster with nodes 1 and 2 in Kyiv, and stops the other three.
+/// Sets up a five-node cluster with nodes 1 and 2 in Kyiv, and stops the three nodes at other
+/// sites.
 async fn two_surviving_nodes() -> Cluster {
     let sites = ["kyiv", "kyiv", "lviv", "lviv", "dnipro"];
     let mut cluster = Cluster::bootstrap_with_options(ClusterOptions {
@@ -519,15 +522,16 @@ async fn site_with_two_nodes_has_one_island() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn island_ends_automatically_after_its_ingress_moves_on() {
-    /// Enough calls that the merge needs more parts than can be in flight at once.
+    /// Number of calls made on the island: enough that its merge needs more batches than can be in
+    /// flight at once.
     const CALLS: u32 = 800;
     let mut cluster = two_surviving_nodes().await;
     let first = start_island(&cluster, 1).await;
-    let (mut edge, _) = attach_edge(&cluster, on(first), &[]).await;
+    let (mut edge, _) = attach_edge(&cluster, island_origin(first), &[]).await;
     edge.call("c-0").await;
     cluster.stop(1).await;
     let second = start_island(&cluster, 2).await;
-    let (mut edge, _) = attach_to(&cluster, (EDGE, 2), on(second), &[]).await;
+    let (mut edge, _) = attach_to(&cluster, (EDGE, 2), island_origin(second), &[]).await;
     for number in 0..CALLS {
         edge.call(&format!("c-{number}")).await;
     }
@@ -554,13 +558,13 @@ async fn island_ends_automatically_after_its_ingress_moves_on() {
 async fn connectors_keep_calls_if_partition_recurs_between_merges() {
     let mut cluster = two_surviving_nodes().await;
     let first = start_island(&cluster, 1).await;
-    let (mut edge, _) = attach_edge(&cluster, on(first), &[]).await;
+    let (mut edge, _) = attach_edge(&cluster, island_origin(first), &[]).await;
     edge.call("c-1").await;
     let end = api::EndIslandRequest { epoch: first, request: Some(request()), reason: None };
     islands(&cluster, 1, ADMIN).end(end).await.unwrap();
     cluster.stop(1).await;
     let second = start_island_for(&cluster, 2, OTHER).await;
-    let (mut other, _) = attach_to(&cluster, (OTHER, 2), on(second), &[]).await;
+    let (mut other, _) = attach_to(&cluster, (OTHER, 2), island_origin(second), &[]).await;
     other.call("c-2").await;
     for back in 3..=5 {
         cluster.start(back).await;
@@ -577,11 +581,12 @@ async fn connectors_keep_calls_if_partition_recurs_between_merges() {
         State::Ended
     );
     let fourth = start_island_for(&cluster, 2, OTHER).await;
-    let (_other, verdicts) = attach_to(&cluster, (OTHER, 2), on(fourth), &[("c-2", None)]).await;
+    let (_other, verdicts) =
+        attach_to(&cluster, (OTHER, 2), island_origin(fourth), &[("c-2", None)]).await;
     assert_eq!(verdicts, [Verdict::Waiting]);
     let begin = api::BeginIslandRequest { request: Some(request()), reason: None };
     let third = epoch_of(islands(&cluster, 1, ADMIN).begin(begin).await.unwrap().get_ref());
-    let (_edge, verdicts) = attach_edge(&cluster, on(third), &[("c-1", None)]).await;
+    let (_edge, verdicts) = attach_edge(&cluster, island_origin(third), &[("c-1", None)]).await;
     assert_eq!(verdicts, [Verdict::Waiting]);
 
     for back in 3..=5 {

@@ -11,7 +11,7 @@ async fn alarm_lasts_from_all_agents_missing_call_until_one_is_ready() {
     config.offer_timeout = Millis::seconds(1);
     cluster.reply(1, ADMIN, ConfigCommand::PutQueue { config, expected: None }).await;
     let mut edge = attach(cluster.channel(1, &cluster.identity(EDGE)), EDGE, &[]).await;
-    edge.attached().await;
+    edge.wait_attached().await;
     let mut desktops = Vec::new();
     for (agent, at) in [("anna", 2), ("boris", 3)] {
         let mut desktop = log_in(cluster.channel(at, &cluster.identity(agent)), agent).await;

@@ -12,9 +12,9 @@ use lab::local::{LocalCluster, LocalPlan};
 use lab::testbed::wait_for_nodes;
 use serde_json::Value;
 
-/// Test timeout, generous enough for a loaded machine.
+/// Timeout for each wait in a test, generous enough for a loaded machine.
 pub const TEST_TIMEOUT: Duration = Duration::from_secs(120);
-/// Sites of nodes 1, 2 and 3.
+/// The sites of nodes 1, 2 and 3 in the test cluster.
 pub const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 
 pub fn text(bytes: &[u8]) -> &str {
@@ -52,7 +52,7 @@ impl Operator {
         text(&output.stdout).to_owned()
     }
 
-    /// Retries a command until its output satisfies `is_so`.
+    /// Runs a CLI command repeatedly until its output satisfies `condition`.
     pub fn retry_until(&self, args: &[&str], condition: impl Fn(&Output) -> bool) -> Output {
         let start = Instant::now();
         loop {
@@ -65,7 +65,8 @@ impl Operator {
         }
     }
 
-    /// Watches a command until its JSON output satisfies `is_so`.
+    /// Runs a CLI command with `--watch` until its JSON output satisfies `condition`, and returns
+    /// that output.
     pub fn watch_until(&self, args: &[&str], condition: impl Fn(&Value) -> bool) -> Value {
         let watched = self.command(&[args, &["-o", "json", "--watch=250ms"]].concat());
         test_support::watch_output(&args.join(" "), watched, TEST_TIMEOUT, |line| {
@@ -74,13 +75,14 @@ impl Operator {
     }
 }
 
-/// Bootstraps three sites and waits until all are reachable and their nodes are recorded in the
-/// state, which happens after they join Raft.
+/// Bootstraps a three-site cluster, and waits until all sites are reachable and their nodes are
+/// recorded in the replicated state, which happens after they join Raft.
 pub fn bootstrap_three_sites(name: &str) -> (LocalCluster, Operator) {
     bootstrap_sites(&SITES, name, "metro")
 }
 
-/// Like `found`, with the given node sites and timing profile.
+/// Bootstraps and starts a cluster with one node per element of `sites`, using the timing profile
+/// `profile`.
 pub fn bootstrap_sites(
     sites: &[&str],
     name: &str,
@@ -89,7 +91,7 @@ pub fn bootstrap_sites(
     start(set_up(sites, name, profile))
 }
 
-/// Like `bootstrap_sites`, but does not start the nodes.
+/// Creates the files of a cluster with one node per element of `sites`, without starting the nodes.
 pub fn set_up(sites: &[&str], name: &str, profile: &'static str) -> LocalCluster {
     let dir = test_support::folder(env!("CARGO_TARGET_TMPDIR"), name);
     let plan = LocalPlan {

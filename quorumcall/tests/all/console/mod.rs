@@ -53,21 +53,21 @@ const AGENTS: usize = 6;
 const COLUMNS: &str =
     "QUEUE  WAITING  HANDLED  THERE  AGENTS THERE  LEFT  LEFT FREE  LOAD NOW  LOAD THEN";
 
-/// Executes `commands` as principal `who`, once node 1 knows that principal.
-fn execute_as(cluster: &LocalCluster, who: &str, commands: Vec<Command>) {
+/// Executes `commands` as the principal named `principal_name`, once node 1 knows that principal.
+fn execute_as(cluster: &LocalCluster, principal_name: &str, commands: Vec<Command>) {
     let runtime = tokio::runtime::Runtime::new().expect("threads");
     runtime.block_on(async {
-        let identity = cluster.identity(&principal(who)).expect("an identity");
+        let identity = cluster.identity(&principal(principal_name)).expect("an identity");
         let endpoint = cluster.endpoint(1).expect("node 1").to_owned();
         let client = Client::new(&identity, &[endpoint], Duration::from_secs(60)).expect("a way");
         for command in commands {
-            let encoded = encode_submission(&Submission::new(principal(who), command));
+            let encoded = encode_submission(&Submission::new(principal(principal_name), command));
             client.submit(encoded.into()).await.expect("the command is applied");
         }
     });
 }
 
-/// Sets up six agents, logged in but not ready, and waiting e-mails.
+/// Configures a contact centre with waiting e-mails and six agents who are logged in but not ready.
 fn set_up_centre(cluster: &LocalCluster, operator: &Operator) {
     let mut centre = CENTRE.to_owned();
     for number in 0..AGENTS {
@@ -108,7 +108,7 @@ fn enqueue_email(number: usize) -> Command {
 
 #[test]
 fn console_supports_night_shift_workflow() {
-    let _turn = ClusterPermit::quiet();
+    let _turn = ClusterPermit::acquire_idle();
     // A drill is rejected while a site is unresponsive. The WAN profile has the longest timeouts.
     let (mut cluster, operator) = bootstrap_sites(&SITES, "console", "wan");
     set_up_centre(&cluster, &operator);
@@ -154,13 +154,13 @@ fn console_supports_night_shift_workflow() {
     pane.wait_for_text(&["agent move agent-0 agent-1 agent-2 agent-3 agent-4 --to"]);
     pane.press("billing\r1h\r");
     pane.confirm_plan();
-    pane.answer("Reason for the audit log", "a flood of bills\r");
+    pane.answer_prompt("Reason for the audit log", "a flood of bills\r");
     pane.wait_for_text(&["billing 1", "in 59m"]);
 
     // A drain is cluster state and outlives the terminal.
     pane.press("2/lviv\rd");
-    pane.answer("Type lviv to drain the site", "lviv\r");
-    pane.answer("Reason for the audit log", "works\r");
+    pane.answer_prompt("Type lviv to drain the site", "lviv\r");
+    pane.answer_prompt("Reason for the audit log", "works\r");
     pane.wait_for_text(&["▲ drain"]);
     pane.hang_up();
     // Write access does not outlive the terminal.
@@ -174,8 +174,8 @@ fn console_supports_night_shift_workflow() {
     pane.press("Eback to work\r");
     pane.wait_for_text(&["READ-WRITE 14m"]);
     pane.press(":site return lviv\r");
-    pane.answer("Type lviv to", "lviv\r");
-    pane.answer("Reason for the audit log", "works are over\r");
+    pane.answer_prompt("Type lviv to", "lviv\r");
+    pane.answer_prompt("Reason for the audit log", "works are over\r");
     pane.press("2");
     pane.wait_for_text(&["lviv", "● active"]);
 
@@ -184,7 +184,7 @@ fn console_supports_night_shift_workflow() {
     operator.retry_until(&kyiv, |output| output.status.success());
     pane.press("/dnipro\rL");
     pane.confirm_plan();
-    pane.answer("Reason for the audit log", "rehearsal\r");
+    pane.answer_prompt("Reason for the audit log", "rehearsal\r");
     pane.wait_for_text(&["dnipro", "leader"]);
     cluster.kill(3);
     pane.wait_for_text(&["✖ lost"]);
@@ -200,7 +200,7 @@ fn console_supports_night_shift_workflow() {
     pane.press("7");
     pane.wait_for_text(&["site-lost:dnipro", "✖ critical"]);
     pane.press("/site-lost\ra");
-    pane.answer("Note for the next shift", "their power is out\r");
+    pane.answer_prompt("Note for the next shift", "their power is out\r");
     pane.wait_for_text(&["site-lost:dnipro", "operator", ": their power is out"]);
     // A second loss costs the quorum. Dashboards remain visible and show their age.
     cluster.kill(2);
@@ -229,9 +229,9 @@ fn console_supports_night_shift_workflow() {
 
     // Run a drill and check its phases and report.
     pane.press(":drill run site-loss --site lviv --duration 10s\r");
-    pane.answer("Objective of the drill", "nobody is lost\r");
-    pane.answer("Type lviv to take the site down for the drill", "lviv\r");
-    pane.answer("Reason for the audit log", "twice a year\r");
+    pane.answer_prompt("Objective of the drill", "nobody is lost\r");
+    pane.answer_prompt("Type lviv to take the site down for the drill", "lviv\r");
+    pane.answer_prompt("Reason for the audit log", "twice a year\r");
     pane.wait_for_text(&["DRILL 1: lviv: simulated failure"]);
     pane.press("f");
     pane.wait_until("the phases of the drill", |text| {
@@ -263,9 +263,9 @@ fn console_supports_night_shift_workflow() {
     check_viewer_is_read_only(&cluster, &operator);
 }
 
-/// Returns whether the screen shows `phase` as reached.
-fn has_reached(text: &str, phase: &str) -> bool {
-    text.lines().any(|line| line.contains(phase) && !line.contains("not yet"))
+/// Returns whether the console's `screen` text shows that a drill has reached `phase`.
+fn has_reached(screen: &str, phase: &str) -> bool {
+    screen.lines().any(|line| line.contains(phase) && !line.contains("not yet"))
 }
 
 /// Checks that the cluster rejects a viewer's changes, whether made from the console or by a
@@ -298,11 +298,12 @@ fn check_viewer_is_read_only(cluster: &LocalCluster, operator: &Operator) {
     assert_eq!(revisions(operator), before);
 }
 
-/// `cargo test -p quorumcall --test all -- --ignored --nocapture how_soon`
+/// Measures how soon the console shows its first content. Ignored by default; run it by name with
+/// `cargo test -p quorumcall --test all -- --ignored --nocapture`.
 #[test]
 #[ignore = "it prints numbers"]
 fn how_soon_there_is_something_to_see() {
-    let _turn = ClusterPermit::loaded();
+    let _turn = ClusterPermit::acquire_loaded();
     let (cluster, _operator) = bootstrap_three_sites("console-start");
     let mut took: Vec<_> = (0..20)
         .map(|_| {

@@ -13,19 +13,19 @@ use crate::world::TEST_TIMEOUT;
 
 const ROWS: u16 = 34;
 const COLUMNS: u16 = 130;
-/// Time within which all writes of a single frame arrive.
+/// Time within which all of the console's terminal writes for a single frame arrive.
 const FRAME_WINDOW: Duration = Duration::from_millis(10);
 
-/// The emulated screen.
+/// The screen of the emulated terminal.
 struct Screen {
     parser: vt100::Parser,
-    /// Number of output chunks processed.
+    /// Number of chunks of terminal output parsed so far.
     chunks_processed: u64,
 }
 
 /// A pseudo-terminal running the console.
 pub struct Pane {
-    /// The condition variable is notified after each draw.
+    /// The emulated screen, with a condition variable that is notified after each update.
     screen: Arc<(Mutex<Screen>, Condvar)>,
     keys: Box<dyn Write + Send>,
     child: Box<dyn Child + Send + Sync>,
@@ -33,19 +33,19 @@ pub struct Pane {
 }
 
 impl Pane {
-    /// Starts `quorumcall` with the given identity file.
+    /// Starts the `quorumcall` console in a pseudo-terminal, with the given identity file.
     pub fn open(identity: &Path) -> Self {
         Self::run(&["--identity".as_ref(), identity])
     }
 
-    /// Runs `quorumcall` with these arguments.
+    /// Runs `quorumcall` with `args` in a pseudo-terminal.
     pub fn run(args: &[&Path]) -> Self {
         let mut command = CommandBuilder::new(env!("CARGO_BIN_EXE_quorumcall"));
         command.args(args);
         Self::start(command)
     }
 
-    /// Runs another program, with these arguments.
+    /// Runs `program` with `args` in a pseudo-terminal.
     pub fn run_program(program: &str, args: &[String]) -> Self {
         let mut command = CommandBuilder::new(program);
         command.args(args);
@@ -53,8 +53,8 @@ impl Pane {
         Self::start(command)
     }
 
-    /// Runs an interactive shell in `folder`.
-    pub fn shell(dir: &Path, environment: &[(&str, &str)]) -> Self {
+    /// Runs an interactive shell in a pseudo-terminal, with `dir` as its working directory.
+    pub fn run_shell(dir: &Path, environment: &[(&str, &str)]) -> Self {
         let mut command = CommandBuilder::new("bash");
         command.args(["--norc", "--noprofile", "-i"]);
         command.cwd(dir);
@@ -114,7 +114,7 @@ impl Pane {
         self.master.resize(size).expect("a pseudo-terminal");
     }
 
-    /// Returns whether the alternate screen is active.
+    /// Returns whether the terminal's alternate screen buffer is active.
     pub fn is_alternate_screen(&self) -> bool {
         self.screen().parser.screen().alternate_screen()
     }
@@ -134,19 +134,22 @@ impl Pane {
         }
     }
 
-    /// Sends `keys` in a single write.
+    /// Sends `keys` to the terminal in a single write, without pauses.
     pub fn send(&mut self, keys: &str) {
         self.keys.write_all(keys.as_bytes()).expect("the peer is reading");
         self.keys.flush().expect("the peer is reading");
     }
 
-    /// Waits until the screen contains every string in `all`.
-    pub fn wait_for_text(&self, all: &[&str]) -> String {
-        self.wait_until(&format!("{all:?}"), |text| all.iter().all(|what| text.contains(what)))
+    /// Waits until the screen contains every string in `expected`, and returns its text.
+    pub fn wait_for_text(&self, expected: &[&str]) -> String {
+        self.wait_until(&format!("{expected:?}"), |text| {
+            expected.iter().all(|what| text.contains(what))
+        })
     }
 
-    /// Waits until the screen satisfies `is_so`. `what` describes the condition.
-    pub fn wait_until(&self, what: &str, condition: impl Fn(&str) -> bool) -> String {
+    /// Waits until the screen's text satisfies `condition`, and returns that text. `description`
+    /// names the condition in the timeout message.
+    pub fn wait_until(&self, description: &str, condition: impl Fn(&str) -> bool) -> String {
         let start = Instant::now();
         loop {
             let (text, drawn) = {
@@ -157,20 +160,20 @@ impl Pane {
                 return text;
             }
             let left = TEST_TIMEOUT.saturating_sub(start.elapsed());
-            assert!(!left.is_zero(), "timed out waiting for {what} on:\n{text}");
+            assert!(!left.is_zero(), "timed out waiting for {description} on:\n{text}");
             let is_same = |screen: &mut Screen| screen.chunks_processed == drawn;
             drop(self.screen.1.wait_timeout_while(self.screen(), left, is_same));
             thread::sleep(FRAME_WINDOW);
         }
     }
 
-    /// Waits for a prompt and answers it.
-    pub fn answer(&mut self, prompt: &str, keys: &str) {
+    /// Waits for `prompt` to appear on the screen, then types `keys`.
+    pub fn answer_prompt(&mut self, prompt: &str, keys: &str) {
         self.wait_for_text(&[prompt]);
         self.press(keys);
     }
 
-    /// Waits for a plan and confirms it.
+    /// Waits for the console's `[y/N]` prompt for a planned change, and confirms it.
     pub fn confirm_plan(&mut self) {
         self.wait_for_text(&["[y/N]"]);
         thread::sleep(Duration::from_millis(600));

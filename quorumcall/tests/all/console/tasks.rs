@@ -14,7 +14,8 @@ use super::pane::Pane;
 use super::{execute_as, set_up_centre};
 use crate::cities::{SITES, bootstrap_sites};
 
-/// Enables voice: calls count as unserved while no agent is ready, unlike e-mails.
+/// Configuration that enables the voice channel. Unlike e-mails, calls count as unserved while no
+/// agent is ready.
 const VOICE_CONFIG: &str =
     "[[queue]]\nid = \"post\"\nname = \"Post\"\nchannels = [\"email\", \"voice\"]\n";
 
@@ -42,7 +43,7 @@ fn count_keystrokes(pane: &mut Pane, steps: &[(&str, &str)]) -> usize {
 
 #[test]
 fn five_routine_tasks_take_few_keystrokes() {
-    let _turn = ClusterPermit::quiet();
+    let _turn = ClusterPermit::acquire_idle();
     let (cluster, operator) = bootstrap_sites(&SITES, "tasks", "wan");
     set_up_centre(&cluster, &operator);
     let file = cluster.dir().join("calls.toml");

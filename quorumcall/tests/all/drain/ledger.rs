@@ -4,35 +4,36 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use acd::event::{ContactEvent, Event, SiteState};
 
-/// Work held by the site's agents.
+/// The contacts that the agents of a draining site are still handling.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct RemainingWork {
-    /// Contacts that are offered or connecting.
+    /// Number of contacts that are offered or connecting.
     pub offered: u64,
-    /// Connected contacts.
+    /// Number of contacts that are connected to an agent.
     pub talking: u64,
 }
 
-/// Independent record of a site's state and work.
+/// An independent model of a draining site's state and remaining work, built from watch events.
 pub struct Ledger {
     site: &'static str,
     /// Contacts assigned to the site's agents, and whether each is connected.
     assigned: BTreeMap<String, bool>,
-    /// Remaining work, keyed by the log index at which it changed.
+    /// The site's remaining work, keyed by the log index at which it changed.
     remaining: BTreeMap<u64, RemainingWork>,
     /// Site state changes, with their log indexes.
     pub states: Vec<(u64, SiteState)>,
     /// Leader changes, with their log indexes.
     pub leaders: Vec<(u64, u64)>,
-    /// Offers made to the site's agents while the site was to receive none.
+    /// Offers that were made to the site's agents while the site should have received none, with
+    /// their log indexes.
     pub wrong_offers: Vec<(u64, String)>,
     /// Number of offers to the site's agents since the site last became eligible for offers.
     pub offers: u64,
-    /// Live contacts.
+    /// IDs of the contacts that have been enqueued and not yet closed.
     pub live: BTreeSet<String>,
-    /// Closed contacts.
+    /// IDs of the contacts that have been closed.
     pub closed: BTreeSet<String>,
-    /// Index of the last entry seen.
+    /// Index of the last log entry recorded in the ledger.
     pub last_index: u64,
 }
 
@@ -107,19 +108,20 @@ impl Ledger {
         self.states.last().expect("an initial state exists").1
     }
 
-    /// Returns the index at which the site first entered `state` after leaving service.
+    /// Returns the log index at which the site first entered `state`, ignoring its initial state.
     pub fn first_index_in(&self, state: SiteState) -> Option<u64> {
         self.states.iter().skip(1).find(|(_, other)| *other == state).map(|(index, _)| *index)
     }
 
-    /// Returns the remaining work at `index`, or `None` if the ledger has not reached that index.
+    /// Returns the site's remaining work as of log index `index`, or `None` if the ledger has not
+    /// reached that index.
     pub fn remaining_at(&self, index: u64) -> Option<RemainingWork> {
         let remaining = self.remaining.range(..=index).next_back().map(|(_, left)| *left);
         // Entries without events are not delivered, so only a later entry confirms them.
         remaining.filter(|_| self.last_index >= index)
     }
 
-    /// Returns the current remaining work.
+    /// Returns the work that the site's agents currently have left.
     pub fn left(&self) -> RemainingWork {
         self.remaining.last_key_value().map(|(_, left)| *left).unwrap_or_default()
     }

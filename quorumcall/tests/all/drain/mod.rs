@@ -23,7 +23,9 @@ use serde_json::Value;
 use test_support::ClusterPermit;
 use tokio::sync::watch;
 use tokio::time::sleep;
-use workload::{AGENTS, DESK, SITES, configuration, execute_all, log_in_agents, principal, site};
+use workload::{
+    AGENTS_PER_SITE, DESK, SITES, execute_all, log_in_agents, principal, setup_commands, site,
+};
 
 use crate::cities::{TEST_TIMEOUT, with_long_timeout};
 
@@ -48,7 +50,7 @@ fn bootstrap() -> LocalCluster {
 }
 
 /// Builds a CLI command that uses `identity`.
-fn quorumcall(identity: &Path, args: &[&str]) -> Command {
+fn cli_command(identity: &Path, args: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
     command.arg("--identity").arg(identity).args(args);
     command
@@ -56,7 +58,7 @@ fn quorumcall(identity: &Path, args: &[&str]) -> Command {
 
 async fn json(identity: PathBuf, args: &'static [&'static str]) -> Value {
     let output = tokio::task::spawn_blocking(move || {
-        quorumcall(&identity, &with_long_timeout(args)).output()
+        cli_command(&identity, &with_long_timeout(args)).output()
     });
     let output = output.await.expect("no panic").expect("the process starts");
     let stderr = String::from_utf8_lossy(&output.stderr);
@@ -74,17 +76,17 @@ fn client(cluster: &LocalCluster, who: &str) -> Client {
     Client::new(&identity, &endpoints.collect::<Vec<_>>(), TEST_TIMEOUT).expect("a way")
 }
 
-/// Polls until `is_so` returns `true`.
-async fn wait_until(what: &str, mut condition: impl AsyncFnMut() -> bool) {
+/// Polls until `condition` returns `true`. Panics with `description` on timeout.
+async fn wait_until(description: &str, mut condition: impl AsyncFnMut() -> bool) {
     let start = Instant::now();
     while !condition().await {
-        assert!(start.elapsed() < TEST_TIMEOUT, "timed out: {what}");
+        assert!(start.elapsed() < TEST_TIMEOUT, "timed out: {description}");
         sleep(POLL_INTERVAL).await;
     }
 }
 
-/// Queries another site's node for the impact on the drained site.
-async fn impact(client: &Client) -> api::GetSiteImpactResponse {
+/// Queries a node at another site for the impact of taking the drained site out of service.
+async fn query_site_impact(client: &Client) -> api::GetSiteImpactResponse {
     let (_, channel) = client.nodes().nth(1).expect("three nodes");
     let request = api::GetSiteImpactRequest { linearizable: false, site: SITE.to_owned() };
     reads(channel.clone()).get_site_impact(request).await.expect("the node is up").into_inner()
@@ -93,7 +95,7 @@ async fn impact(client: &Client) -> api::GetSiteImpactResponse {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[allow(clippy::await_holding_lock, reason = "no other task of this test takes a turn")]
 async fn busy_site_drains_after_requesting_terminal_dies() {
-    let _turn = ClusterPermit::loaded();
+    let _turn = ClusterPermit::acquire_loaded();
     let cluster = bootstrap();
     let operator_path = cluster.operator_path();
     let operator = client(&cluster, OPERATOR);
@@ -108,7 +110,7 @@ async fn busy_site_drains_after_requesting_terminal_dies() {
         })
     })
     .await;
-    execute_all(&operator, OPERATOR, configuration()).await;
+    execute_all(&operator, OPERATOR, setup_commands()).await;
     let desk = client(&cluster, DESK);
     let (_, first) = desk.nodes().next().expect("three nodes");
     let lets_in = async || CommandStream::open(first.clone()).await.is_ok();
@@ -125,11 +127,11 @@ async fn busy_site_drains_after_requesting_terminal_dies() {
     let (doors, open) = watch::channel(true);
     let (lights, lit) = watch::channel(true);
     let desk = tokio::spawn(workload::run_desktop_server(desk, seen, ledger.clone(), lit));
-    let ingresses = SITES.map(|city| {
-        let client = client(&cluster, &workload::ingress_name(city));
-        tokio::spawn(workload::run_ingress(city, client, open.clone()))
+    let ingresses = SITES.map(|site_name| {
+        let client = client(&cluster, &workload::ingress_name(site_name));
+        tokio::spawn(workload::run_ingress(site_name, client, open.clone()))
     });
-    let all = AGENTS[0] as u64;
+    let all = AGENTS_PER_SITE[0] as u64;
     wait_until("all of its agents talk", async || account().left().talking * 10 >= all * 9).await;
     let choice = LeaderChoice::Site(site(SITE));
     let (_, leader) =
@@ -138,7 +140,7 @@ async fn busy_site_drains_after_requesting_terminal_dies() {
 
     // Request the drain, and kill the requesting process as soon as the drain is visible.
     let args = ["site", "drain", SITE, "--reason", "works", "--yes", "--wait"];
-    let mut terminal = quorumcall(&operator_path, &args);
+    let mut terminal = cli_command(&operator_path, &args);
     let mut terminal =
         terminal.stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("the process starts");
     wait_until("the cordon", async || account().state() != SiteState::Active).await;
@@ -154,7 +156,7 @@ async fn busy_site_drains_after_requesting_terminal_dies() {
     // Reported progress must match the log throughout.
     let mut reports = Vec::new();
     wait_until("the city is drained", async || {
-        let answer = impact(&operator).await;
+        let answer = query_site_impact(&operator).await;
         let (freshness, impact) = (answer.freshness.expect("the field is present"), answer.impact);
         let impact = impact.expect("the site");
         let reported =
@@ -171,7 +173,7 @@ async fn busy_site_drains_after_requesting_terminal_dies() {
         assert_eq!(account().remaining_at(*applied), Some(*reported), "at {applied}");
         assert_eq!(*wrapping_up, 0);
     }
-    let last = impact(&operator).await.impact.expect("the site");
+    let last = query_site_impact(&operator).await.impact.expect("the site");
     assert_eq!((last.offered, last.talking, last.wrapping_up), (0, 0, 0));
     let shown = json(operator_path.clone(), &["site", "show", SITE, "-o", "json"]).await;
     assert_eq!(shown["site"]["state"], "drained");
@@ -193,7 +195,10 @@ async fn busy_site_drains_after_requesting_terminal_dies() {
         }
         assert_ne!(led(drained), Some(1));
         assert_eq!(account.wrong_offers, [], "no offers are made after the cordon");
-        assert!(account.live.len() > AGENTS[1] + AGENTS[2], "other contacts keep waiting");
+        assert!(
+            account.live.len() > AGENTS_PER_SITE[1] + AGENTS_PER_SITE[2],
+            "other contacts keep waiting"
+        );
     }
 
     // Return the site to service and check that it gets work again.
@@ -215,7 +220,7 @@ async fn busy_site_drains_after_requesting_terminal_dies() {
             .await;
         }
     }
-    assert!(2 * acknowledged > 3 * AGENTS.iter().sum::<usize>(), "{acknowledged}");
+    assert!(2 * acknowledged > 3 * AGENTS_PER_SITE.iter().sum::<usize>(), "{acknowledged}");
     assert!(account().live.is_empty(), "{:?}", account().live);
     lights.send(false).expect("the desktop is running");
     desk.await.expect("no panic");

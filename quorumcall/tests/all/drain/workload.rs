@@ -34,20 +34,20 @@ use tokio::time::{Instant, sleep_until};
 
 use super::ledger::Ledger;
 
-/// The sites, in order of node ID.
+/// The site of each node in the drain test's cluster, in order of node ID.
 pub const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
-/// Environment variable that sets the number of agents at the first site.
+/// Environment variable that sets the number of agents at the site to be drained.
 const DRAINED_AGENTS_VAR: &str = "QUORUMCALL_DRAINED_AGENTS";
-/// Number of agents per site.
-pub static AGENTS: LazyLock<[usize; 3]> = LazyLock::new(|| {
+/// Number of agents at each site, in the order of `SITES`.
+pub static AGENTS_PER_SITE: LazyLock<[usize; 3]> = LazyLock::new(|| {
     let first = env::var(DRAINED_AGENTS_VAR).map_or(40, |text| text.parse().expect("a number"));
     [first, first * 3 / 10, first * 3 / 10]
 });
-/// Talk times in milliseconds, used round-robin.
+/// Durations of the simulated conversations in milliseconds, used round-robin.
 const TALK_TIMES_MS: [u64; 5] = [2_000, 3_500, 5_000, 2_500, 4_000];
-/// RPC timeout, including elections.
+/// Timeout for each RPC, long enough to include leader elections.
 const RPC_TIMEOUT: Duration = Duration::from_secs(60);
-/// Principal that acts on behalf of the agents.
+/// ID of the desktop server's principal, which acts on behalf of the agents.
 pub const DESK: &str = "desk";
 const QUEUE: &str = "calls";
 
@@ -61,21 +61,21 @@ fn agent(site: &str, number: usize) -> AgentId {
 
 /// Returns all agents, each with its site and that site's node.
 fn agents() -> impl Iterator<Item = (AgentId, &'static str, NodeId)> {
-    SITES.into_iter().zip(*AGENTS).zip(1..).flat_map(|((site, count), node)| {
+    SITES.into_iter().zip(*AGENTS_PER_SITE).zip(1..).flat_map(|((site, count), node)| {
         (0..count).map(move |number| (agent(site, number), site, NodeId(node)))
     })
 }
 
-/// Returns the commands that configure the centre.
-pub fn configuration() -> Vec<Command> {
+/// Returns the commands that configure the contact centre for the drain test.
+pub fn setup_commands() -> Vec<Command> {
     let grant = |name: &str, role, site| {
         let roles = Roles::of(&[role]);
         let principal = principal(name);
         ConfigCommand::PutPrincipal { principal, roles, site, expected: None }.into()
     };
     let mut all: Vec<Command> = vec![grant(DESK, Role::Gateway, None)];
-    for city in SITES {
-        all.push(grant(&ingress_name(city), Role::Ingress, Some(site(city))));
+    for site_name in SITES {
+        all.push(grant(&ingress_name(site_name), Role::Ingress, Some(site(site_name))));
     }
     let id = QueueId::new(QUEUE).expect("a slug");
     let config = QueueConfig {
@@ -87,11 +87,11 @@ pub fn configuration() -> Vec<Command> {
         ..QueueConfig::new(id.clone(), Label::new(QUEUE).expect("a label"))
     };
     all.push(ConfigCommand::PutQueue { config, expected: None }.into());
-    for (agent, city, _) in agents() {
+    for (agent, site_name, _) in agents() {
         let config = AgentConfig {
             name: Label::new(agent.as_str()).expect("a label"),
             id: agent,
-            home_site: site(city),
+            home_site: site(site_name),
             skills: Vec::new(),
             queues: vec![Assignment { queue: id.clone(), grade: Grade::new(1).expect("a grade") }],
             capacity: Capacity::default(),
@@ -106,11 +106,15 @@ pub fn ingress_name(site: &str) -> String {
 }
 
 /// Pipelines `commands` to one node and returns the replies.
-pub async fn execute_all(client: &Client, who: &str, commands: Vec<Command>) -> Vec<Reply> {
+pub async fn execute_all(
+    client: &Client,
+    principal_name: &str,
+    commands: Vec<Command>,
+) -> Vec<Reply> {
     let (_, channel) = client.nodes().next().expect("a node");
     let mut stream = CommandStream::open(channel.clone()).await.expect("a stream");
     let encoded = commands.into_iter().enumerate().map(|(tag, command)| {
-        (tag as u64, encode_submission(&Submission::new(principal(who), command)).into())
+        (tag as u64, encode_submission(&Submission::new(principal(principal_name), command)).into())
     });
     let encoded: Vec<_> = encoded.collect();
     let count = encoded.len();
@@ -141,8 +145,8 @@ pub async fn log_in_agents(client: &Client) {
     execute_all(client, DESK, ready.collect()).await;
 }
 
-/// Returns the endpoints for an ingress, local site first.
-pub fn endpoints(client: &Client, city: &str) -> Vec<Endpoint> {
+/// Returns the node endpoints for an ingress at `site`, with the local node first.
+pub fn endpoints(client: &Client, site_name: &str) -> Vec<Endpoint> {
     let nodes = SITES.into_iter().zip(client.nodes());
     let mut endpoints: Vec<_> = nodes
         .map(|(site, (address, channel))| Endpoint {
@@ -151,25 +155,25 @@ pub fn endpoints(client: &Client, city: &str) -> Vec<Endpoint> {
             channel: channel.clone(),
         })
         .collect();
-    endpoints.sort_by_key(|endpoint| endpoint.site != city);
+    endpoints.sort_by_key(|endpoint| endpoint.site != site_name);
     endpoints
 }
 
-/// Runs an ingress that keeps a constant number of contacts live until `open` turns false, then
-/// waits for them to close. Returns the acknowledged contacts.
+/// Runs an ingress that keeps a constant number of contacts live until `running` becomes `false`,
+/// then waits for them to close. Returns the acknowledged contacts.
 pub async fn run_ingress(
     site: &str,
     client: Client,
-    mut open: watch::Receiver<bool>,
+    mut running: watch::Receiver<bool>,
 ) -> BTreeSet<String> {
     let mut ingress = Ingress::new(&ingress_name(site), endpoints(&client, site), 2, RPC_TIMEOUT);
     let mut acknowledged = BTreeSet::new();
     let mut alive = BTreeSet::new();
     let mut enqueued = 0;
     // In total, the ingresses keep more contacts live than there are agents.
-    let at_a_time = AGENTS.iter().sum::<usize>() * 2 / 5;
+    let at_a_time = AGENTS_PER_SITE.iter().sum::<usize>() * 2 / 5;
     loop {
-        let is_open = *open.borrow_and_update();
+        let is_open = *running.borrow_and_update();
         if !is_open && alive.is_empty() && ingress.pending() == 0 {
             return acknowledged;
         }
@@ -187,7 +191,7 @@ pub async fn run_ingress(
         }
         let news = tokio::select! {
             news = ingress.next() => news,
-            changed = open.changed() => {
+            changed = running.changed() => {
                 changed.expect("the sender is alive");
                 continue;
             }
@@ -218,18 +222,18 @@ pub async fn run_ingress(
     }
 }
 
-/// Runs the desktop server until it is signalled to stop: accepts offers and ends each contact
-/// after its talk time. Events are recorded in the ledger first.
+/// Runs a desktop server that accepts offers and ends each contact after its talk time, until
+/// `running` becomes `false`. Each event is recorded in `ledger` before it is acted on.
 pub async fn run_desktop_server(
     client: Client,
     mut seen: Watch,
     ledger: Arc<Mutex<Ledger>>,
-    mut open: watch::Receiver<bool>,
+    mut running: watch::Receiver<bool>,
 ) {
     let mut calls: FuturesUnordered<BoxFuture<'static, ()>> = FuturesUnordered::new();
     let mut due: BTreeMap<(Instant, u64), (String, u64)> = BTreeMap::new();
     let mut number = 0;
-    while *open.borrow_and_update() {
+    while *running.borrow_and_update() {
         let first = due.first_key_value().map(|((at, _), _)| *at);
         let timer = pin!(async {
             match first {
@@ -271,7 +275,7 @@ pub async fn run_desktop_server(
                     calls.push(Box::pin(complete_contact(client.clone(), complete)));
                 }
             }
-            changed = open.changed() => changed.expect("the sender is alive"),
+            changed = running.changed() => changed.expect("the sender is alive"),
         }
     }
 }

@@ -15,15 +15,16 @@ use node::storage::records::{LoggedRecord, MemoryIndex};
 use node::storage::{RecordStore, SnapshotStore, StorageError};
 use serde_json::{Map, Value, json};
 
-use super::{DIR, PROGRAM, daemon};
+use super::{DIR, PROGRAM, node_command};
 use crate::cities::text;
 
-/// Backup names, with the number of calls in each cluster. Every closed call has a record.
+/// Names of the backups made by earlier releases, each with the number of calls in its cluster.
+/// Every closed call has a record.
 const BACKUPS: [(&str, usize); 3] =
     [("backup", 1_600), ("backup-5d74c742", 600), ("backup-092e8bd4", 605)];
 
 /// Loads the state from a node's snapshot and verifies it against the stored hash.
-fn centre(disk: &RealDisk) -> Centre {
+fn load_verified_snapshot(disk: &RealDisk) -> Centre {
     let snapshots = SnapshotStore::open_read_only(Arc::new(disk.clone()));
     let snapshot = snapshots.latest().expect("the data is readable").expect("a snapshot");
     let mut restorer = Some(Restorer::new());
@@ -43,8 +44,9 @@ fn records(disk: &RealDisk) -> Vec<LoggedRecord> {
     store.records(0..=last).expect("the records are readable")
 }
 
-/// Extracts the facts that `backup.json` records.
-fn facts(centre: &Centre, records: &[LoggedRecord]) -> Value {
+/// Summarises a restored state and its records in the format of the `backup.json` fixture, for
+/// comparison with that file.
+fn summarise_state(centre: &Centre, records: &[LoggedRecord]) -> Value {
     let tables = centre.tables();
     let queues = tables.queues().map(|queue| {
         let id = queue.config.id.as_str().to_owned();
@@ -76,7 +78,7 @@ fn facts(centre: &Centre, records: &[LoggedRecord]) -> Value {
 
 fn assert_fully_restored(name: &str, calls: usize) {
     let data = test_support::folder(env!("CARGO_TARGET_TMPDIR"), &format!("released-{name}"));
-    let mut restore = daemon(PROGRAM.as_ref(), "restore", &data);
+    let mut restore = node_command(PROGRAM.as_ref(), "restore", &data);
     restore.arg(format!("{DIR}/{name}.qc")).arg("--new-authority");
     // The address is unused, since the node is never started.
     restore.args(["--site", "kyiv", "--listen", "127.0.0.1:7800", "--profile", "city"]);
@@ -85,11 +87,12 @@ fn assert_fully_restored(name: &str, calls: usize) {
     let warning = text(&restored.stderr);
     assert!(warning.contains("--erased FILE"), "no list of erased customers is given: {warning}");
 
-    let checked = daemon(PROGRAM.as_ref(), "check", &data).output().expect("the binary starts");
+    let checked =
+        node_command(PROGRAM.as_ref(), "check", &data).output().expect("the binary starts");
     assert_eq!(checked.status.code(), Some(0), "{}", text(&checked.stdout));
     let disk = RealDisk::new(&data);
     let records = records(&disk);
-    let mut found = facts(&centre(&disk), &records);
+    let mut found = summarise_state(&load_verified_snapshot(&disk), &records);
     let recorded = std::fs::read_to_string(format!("{DIR}/{name}.json")).expect("facts");
     let recorded: Value = serde_json::from_str(&recorded).expect("JSON");
     // More actions were performed between the query and the backup.

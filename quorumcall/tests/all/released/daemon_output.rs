@@ -9,8 +9,8 @@ use crate::cities::text;
 const PLAN: &str = "cluster = \"Test\"\nadmin = \"olena\"\nprofile = \"city\"\n\
                     [[nodes]]\nsite = \"kyiv\"\naddress = \"127.0.0.1:7400\"\n";
 
-/// Command lines, with the prefix of each line that they print.
-const PRINTED: [(&str, &[&str]); 3] = [
+/// Daemon command lines, each with the expected prefix of every line that it prints.
+const EXPECTED_OUTPUT: [(&str, &[&str]); 3] = [
     (
         "found --plan plan.toml --out cluster",
         &[
@@ -38,8 +38,8 @@ const PRINTED: [(&str, &[&str]); 3] = [
     ),
 ];
 
-/// Replaces a 32-digit ID in `line` with `ID`.
-fn without_id(line: &str) -> String {
+/// Replaces a 32-digit hexadecimal ID in `line` with the placeholder `ID`.
+fn mask_id(line: &str) -> String {
     let id = line.split(|c: char| !c.is_ascii_hexdigit()).find(|word| word.len() == 32);
     id.map_or_else(|| line.to_owned(), |id| line.replace(id, "ID"))
 }
@@ -51,12 +51,12 @@ fn daemon_output_stays_parseable_by_scripts() {
     // Invoke the daemon by its own name, as packages install it.
     let daemon = dir.join("quorumcall-node");
     std::os::unix::fs::symlink(env!("CARGO_BIN_EXE_quorumcall"), &daemon).expect("a link");
-    for (line, begin) in PRINTED {
+    for (line, begin) in EXPECTED_OUTPUT {
         let mut command = Command::new(&daemon);
         let output = command.args(line.split(' ')).current_dir(&dir).output();
         let output = output.expect("the binary starts");
         assert_eq!(output.status.code(), Some(0), "{line}: {}", text(&output.stderr));
-        let printed: Vec<_> = text(&output.stdout).lines().map(without_id).collect();
+        let printed: Vec<_> = text(&output.stdout).lines().map(mask_id).collect();
         assert!(printed.len() >= begin.len(), "{line}: {printed:#?}");
         for (printed, begin) in printed.iter().zip(begin) {
             assert!(printed.starts_with(begin), "{line}: got {printed}, expected {begin}");

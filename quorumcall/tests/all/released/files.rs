@@ -9,7 +9,7 @@ use node::config::NodeConfig;
 
 use super::DIR;
 
-/// 2027-02-01T10:00:00Z.
+/// The fixed current time for the tests: 2027-02-01T10:00:00Z.
 const NOW: LogTime = LogTime(1_801_476_000_000);
 
 fn file(name: &str) -> String {

@@ -23,26 +23,30 @@ use test_support::ClusterPermit;
 
 use super::http_clients::HttpClient;
 use super::normalise::{Normaliser, RELEASE_TIME_MS};
-use super::{DIR, PROGRAM, ReleasedCluster, differences, read_fixture, unpack};
+use super::{DIR, PROGRAM, ReleasedCluster, collect_differences, read_fixture, unpack};
 use crate::cities::text;
 use crate::http::Gateway;
-use crate::receiver::{Delivery, receiver};
+use crate::receiver::{Delivery, start_receiver};
 use crate::web_app::sso::Provider;
-use crate::world::{TEST_TIMEOUT, address, host};
+use crate::world::{TEST_TIMEOUT, loopback_ip, reserve_address};
 
 const RESPONSES_FILE: &str = "http-5d74c742";
-/// Time for the released binary to settle before each request. No response indicates that it has.
+/// Delay before each request to an earlier release's binary, to let it settle. A fixed delay is
+/// needed because no response shows when it has settled.
 const SETTLE_DELAY: Duration = Duration::from_millis(300);
 
-/// Strings that have been extended since the release, as (old, new) pairs.
+/// Strings in HTTP responses that have been extended since the earlier release, as (old, new)
+/// pairs.
 const EXTENDED_STRINGS: [(&str, &str); 1] = [("GET, DELETE", "GET, HEAD, DELETE")];
-/// The human-readable explanation of a problem, whose wording may differ. Clients use its `code`.
-const DETAIL: &str = "/body/detail";
+/// JSON path of the human-readable explanation in an HTTP error response. Its wording may change
+/// between releases, because clients use the `code` field.
+const PROBLEM_DETAIL_PATH: &str = "/body/detail";
 
-/// A gateway in front of the released cluster, and its clients.
+/// A gateway and its HTTP clients, in front of a cluster whose data was written by an earlier
+/// release.
 struct HttpScenario {
     clients: BTreeMap<String, HttpClient>,
-    /// Webhook deliveries.
+    /// Receives the webhook requests that the gateway sends.
     deliveries: Receiver<Delivery>,
     normaliser: Normaliser,
     gateway: Gateway,
@@ -51,12 +55,12 @@ struct HttpScenario {
 }
 
 impl HttpScenario {
-    /// Sets up what the requests need and replaces the configured servers with local ones. Returns
-    /// `None` if the OpenID provider is not installed.
-    fn start(program: &Path) -> Option<Self> {
-        let cluster = ReleasedCluster::start(program, unpack("5d74c742.tar.xz"));
+    /// Starts the cluster and gateway from `binary`, replacing the configured external servers with
+    /// local ones. Returns `None` if the OpenID provider is not installed.
+    fn start(binary: &Path) -> Option<Self> {
+        let cluster = ReleasedCluster::start(binary, unpack("5d74c742.tar.xz"));
         let ReleasedCluster { dir, operator, .. } = &cluster;
-        let (gateway_address, (receiver, deliveries)) = (address(), receiver());
+        let (gateway_address, (receiver, deliveries)) = (reserve_address(), start_receiver());
         let provider = Provider::listen(dir, &gateway_address)?;
         let centre = read_fixture("http.toml").replace("PROVIDER", &provider.address);
         let file = |name: &str| dir.join(name).display().to_string();
@@ -97,18 +101,18 @@ impl HttpScenario {
             );
         }
         // Another site's web app, which is never contacted.
-        let other = format!("{}:1", host());
+        let other = format!("{}:1", loopback_ip());
         set_variable("nobody", "other", format!("http://{other}"));
         set_variable("admin", "receiver", receiver.clone());
         set_variable("screen", "key", must("identity key add crm --name screen"));
-        for (program, principal) in [("crm", "crm"), ("admin", "operator")] {
-            let key = must(&format!("identity key add {principal} --name {program}"));
-            clients.entry(program.to_owned()).or_default().key = Some(key);
+        for (binary, principal) in [("crm", "crm"), ("admin", "operator")] {
+            let key = must(&format!("identity key add {principal} --name {binary}"));
+            clients.entry(binary.to_owned()).or_default().key = Some(key);
         }
         let pages = format!(
             "[pages]\naddress = \"http://{gateway_address}\"\nothers = [\"http://{other}\"]\n"
         );
-        let gateway = Gateway::run(program, dir, "kyiv", &gateway_address, &pages);
+        let gateway = Gateway::start_binary(binary, dir, "kyiv", &gateway_address, &pages);
         let addresses = [
             (gateway_address, "GATEWAY"),
             (provider.address.clone(), "PROVIDER"),
@@ -119,7 +123,8 @@ impl HttpScenario {
         Some(Self { clients, deliveries, normaliser, gateway, _provider: provider, cluster })
     }
 
-    /// Executes a line and returns the response in its recorded form.
+    /// Executes one line of the request script, and returns the response in the format of the
+    /// recorded fixtures.
     fn run_line(&mut self, line: &str) -> Value {
         let (who, what) = line.split_once(' ').expect("the line names the requester");
         let client = self.clients.entry(who.to_owned()).or_default();
@@ -150,15 +155,15 @@ impl HttpScenario {
         answer
     }
 
-    /// Returns the differences that would break a client of `old`. Reads are retried until the
-    /// gateway's node has caught up.
+    /// Repeats the request recorded in `old`, and returns the differences in the response that
+    /// would break an existing client. Reads are retried until the gateway's node has caught up.
     fn compare(&mut self, old: &Value, timeout: Duration) -> Vec<String> {
         let line = old["asked"].as_str().expect("a line");
         let start = Instant::now();
         loop {
             let mut found = Vec::new();
-            let is_open = |place: &str, _: &Value| place.ends_with(DETAIL);
-            differences(old, &self.run_line(line), line, &is_open, &mut found);
+            let is_open = |place: &str, _: &Value| place.ends_with(PROBLEM_DETAIL_PATH);
+            collect_differences(old, &self.run_line(line), line, &is_open, &mut found);
             if found.is_empty() || !line.contains(" GET /") || start.elapsed() > timeout {
                 return found;
             }
@@ -184,7 +189,7 @@ fn record(program: &Path) {
 #[test]
 fn routes_match_release_before_and_after_finalising_upgrade() {
     let _addresses = test_support::lock_resource("released");
-    let _turn = ClusterPermit::quiet();
+    let _turn = ClusterPermit::acquire_idle();
     if let Some(program) = std::env::var_os("RECORD_RELEASED") {
         return record(Path::new(&program));
     }

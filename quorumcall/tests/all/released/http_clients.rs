@@ -12,19 +12,21 @@ use crate::cities::text;
 use crate::http::{HttpResponse, send};
 use crate::world::{EXTERNAL_CAS_FILE, TEST_TIMEOUT};
 
-/// An API client or a browser.
+/// A simulated HTTP API client or browser.
 #[derive(Default)]
 pub struct HttpClient {
     /// The API key, if this is an API client.
     pub key: Option<String>,
-    /// Latest value received for each field, for `$name` substitution.
+    /// The latest value received for each response field, substituted for `$name` in the request
+    /// script.
     pub variables: BTreeMap<String, String>,
     cookies: BTreeMap<String, String>,
     stream: Option<HttpResponse>,
 }
 
 impl HttpClient {
-    /// Executes one script line and returns the response. `folder` contains the IdP's certificate.
+    /// Executes one line of the request script and returns the response. `dir` contains the
+    /// identity provider's certificate.
     pub fn run_line(&mut self, line: &str, gateway: &str, dir: &Path) -> Value {
         if let Some((request, wanted)) = line.split_once(" until ") {
             let start = Instant::now();
@@ -57,9 +59,10 @@ impl HttpClient {
         })
     }
 
-    /// Records the fields of a response. Outer fields take precedence over nested ones.
-    fn record_fields(&mut self, answer: &Value) {
-        match answer {
+    /// Stores the fields of a JSON response as script variables. Outer fields take precedence over
+    /// nested ones.
+    fn record_fields(&mut self, response: &Value) {
+        match response {
             Value::Array(all) => all.iter().for_each(|one| self.record_fields(one)),
             Value::Object(fields) => {
                 fields.values().for_each(|value| self.record_fields(value));
@@ -97,23 +100,23 @@ impl HttpClient {
         if kind == "text/event-stream" {
             self.stream = Some(answer);
         } else if kind.ends_with("json") {
-            response["body"] = serde_json::from_slice(&body_of(&mut answer)).expect("JSON");
+            response["body"] = serde_json::from_slice(&read_body(&mut answer)).expect("JSON");
         }
         response
     }
 
-    /// Returns the next event that contains `wanted`. Each event is its own chunk, so none starts
-    /// mid-line.
-    fn next_event(&mut self, wanted: &str) -> Value {
+    /// Returns the next server-sent event that contains `expected`. Each event is its own HTTP
+    /// chunk, so no chunk starts mid-line.
+    fn next_event(&mut self, expected: &str) -> Value {
         let stream = &mut self.stream.as_mut().expect("a stream").body;
         let (start, mut name) = (Instant::now(), None);
         // Keep-alives arrive continuously, so check the deadline here.
         for line in stream.lines().take_while(|_| start.elapsed() < TEST_TIMEOUT) {
-            let line = line.unwrap_or_else(|error| panic!("no event with {wanted}: {error}"));
+            let line = line.unwrap_or_else(|error| panic!("no event with {expected}: {error}"));
             match line.split_once(": ") {
                 Some(("event", event)) => name = Some(event.to_owned()),
                 Some(("id", place)) => drop(self.variables.insert("place".into(), place.into())),
-                Some(("data", data)) if data.contains(wanted) => {
+                Some(("data", data)) if data.contains(expected) => {
                     let data: Value = serde_json::from_str(data).expect("JSON");
                     return json!({ "event": name, "body": data });
                 }
@@ -121,10 +124,11 @@ impl HttpClient {
                 _ => {}
             }
         }
-        panic!("no event with {wanted}")
+        panic!("no event with {expected}")
     }
 
-    /// Follows the last redirect through the IdP until it redirects back to the gateway.
+    /// Follows the last redirect through the identity provider until it redirects back to the
+    /// gateway.
     fn visit_provider(&self, gateway: &str, dir: &Path) -> Value {
         let mut address = self.variables["location"].clone();
         while address.starts_with("https://127.") {
@@ -139,21 +143,21 @@ impl HttpClient {
     }
 }
 
-/// Reads the whole body, decoding chunked transfer coding (RFC 9112, section 7.1).
-fn body_of(answer: &mut HttpResponse) -> Vec<u8> {
+/// Reads the whole body of `response`, decoding chunked transfer coding (RFC 9112, section 7.1).
+fn read_body(response: &mut HttpResponse) -> Vec<u8> {
     let mut body = Vec::new();
-    if !answer.headers.contains_key("transfer-encoding") {
-        answer.body.read_to_end(&mut body).expect("a body");
+    if !response.headers.contains_key("transfer-encoding") {
+        response.body.read_to_end(&mut body).expect("a body");
         return body;
     }
     loop {
         let mut size = String::new();
-        answer.body.read_line(&mut size).expect("a chunk");
+        response.body.read_line(&mut size).expect("a chunk");
         let size = u64::from_str_radix(size.trim_end(), 16).expect("a valid size");
         if size == 0 {
             return body;
         }
-        answer.body.by_ref().take(size).read_to_end(&mut body).expect("a chunk");
-        answer.body.skip_until(b'\n').expect("the block is terminated");
+        response.body.by_ref().take(size).read_to_end(&mut body).expect("a chunk");
+        response.body.skip_until(b'\n').expect("the block is terminated");
     }
 }

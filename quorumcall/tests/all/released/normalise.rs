@@ -3,12 +3,12 @@
 use jiff::Timestamp;
 use serde_json::{Value, json};
 
-/// 2026-12-25. Everything that the release stored is older; later timestamps belong to the test
-/// run.
+/// Cut-off (2026-12-25, in Unix milliseconds) between the timestamps that the earlier release
+/// stored and those generated during the test run.
 pub const RELEASE_TIME_MS: i64 = 1_798_156_800_000;
 
-/// Suffixes of paths whose values are random or depend on the version, the log or a text's length.
-/// Only their type is kept.
+/// Suffixes of JSON paths whose values are random or depend on the version, the log or a text's
+/// length. Normalisation keeps only their type.
 const VOLATILE_PATHS: [&str; 15] = [
     "/back",
     "/body/id",
@@ -26,33 +26,36 @@ const VOLATILE_PATHS: [&str; 15] = [
     "/webhook-timestamp",
     "_wait_ms",
 ];
-/// Like `VOLATILE_PATHS`, for durations of activity during the run.
-const DURATIONS: [&str; 6] =
+/// Suffixes of JSON paths whose values are durations that depend on the test's timing.
+/// Normalisation keeps only their type.
+const DURATION_PATHS: [&str; 6] =
     ["/after_ms", "/breaks_ms", "/hold_ms", "/talk_ms", "/waited_ms", "/wrap_up_ms"];
-/// Statistics for the current minute, 15-minute interval or day. They are null or 0 at the start of
-/// a new period.
+/// JSON paths of the statistics for the current minute, 15-minute interval or day. They are null or
+/// 0 at the start of a new period.
 const CURRENT_PERIOD_STATS: [&str; 5] =
     ["/average_ms", "/body/service_level", "/own/handled", "/level", "/queues/service_level"];
-/// Strings with random parts: secrets and generated IDs.
-const PARTLY_RANDOM: [&str; 5] = ["/contact", "/location", "/secret", "/set-cookie", "/subject"];
-/// Minimum length of a random part. The only other words this long are addresses.
+/// JSON paths of strings that contain random tokens, such as secrets and generated IDs.
+const PARTLY_RANDOM_PATHS: [&str; 5] =
+    ["/contact", "/location", "/secret", "/set-cookie", "/subject"];
+/// Minimum length of a word in a response for it to be treated as a random token. The only other
+/// words this long are addresses.
 const RANDOM_PART_LEN_MIN: usize = 32;
 
 pub struct Normaliser {
-    /// Addresses allocated for this run, with their placeholders.
+    /// Network addresses allocated for this test run, each with the placeholder that replaces it.
     pub addresses: [(String, &'static str); 4],
-    /// Whether the scenario has changed anything yet. Until then, all durations are those that the
-    /// release stored.
+    /// Whether the test has changed the cluster's state yet. Until then, all durations are those
+    /// that the earlier release stored.
     pub has_changed_state: bool,
 }
 
 impl Normaliser {
-    /// Replaces run-specific data in `value`, which is at the path `place` of a response.
-    pub fn normalise(&self, value: &mut Value, place: &str) {
-        let is_among = |ends: &[&str]| ends.iter().any(|end| place.ends_with(end));
+    /// Replaces run-specific data in `value`, which is at the JSON path `path` of a response.
+    pub fn normalise(&self, value: &mut Value, path: &str) {
+        let is_among = |ends: &[&str]| ends.iter().any(|end| path.ends_with(end));
         let time = value.as_str().and_then(|text| text.parse().ok()).map(Timestamp::as_millisecond);
         let is_momentary = is_among(&VOLATILE_PATHS)
-            || self.has_changed_state && is_among(&DURATIONS)
+            || self.has_changed_state && is_among(&DURATION_PATHS)
             || time.or(value.as_i64()) > Some(RELEASE_TIME_MS);
         match value {
             Value::Null | Value::Number(_) if is_among(&CURRENT_PERIOD_STATS) => {
@@ -60,7 +63,7 @@ impl Normaliser {
             }
             Value::Object(fields) => {
                 for (name, value) in fields {
-                    self.normalise(value, &format!("{place}/{name}"));
+                    self.normalise(value, &format!("{path}/{name}"));
                 }
             }
             // A time series has one point per minute of the run.
@@ -69,16 +72,16 @@ impl Normaliser {
                 if let Some(waiting @ Value::Number(_)) = points[0].get_mut("waiting") {
                     *waiting = json!("NUMBER");
                 }
-                self.normalise(&mut points[0], place);
+                self.normalise(&mut points[0], path);
             }
-            Value::Array(all) => all.iter_mut().for_each(|one| self.normalise(one, place)),
+            Value::Array(all) => all.iter_mut().for_each(|one| self.normalise(one, path)),
             Value::Number(_) if is_momentary => *value = json!("NUMBER"),
             Value::String(_) if is_momentary => *value = json!("TEXT"),
             Value::String(text) => {
                 for (address, name) in &self.addresses {
                     *text = text.replace(address, name).replace(&address.replace(':', "%3A"), name);
                 }
-                if is_among(&PARTLY_RANDOM) {
+                if is_among(&PARTLY_RANDOM_PATHS) {
                     *text = without_random_parts(text);
                 }
             }

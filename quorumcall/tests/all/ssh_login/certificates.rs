@@ -5,7 +5,10 @@ use crate::world::{World, text};
 
 const STATUS: [&str; 2] = ["cluster", "status"];
 
-/// Requires that Petro has a role and no key other than `other`.
+/// Checks that `sshd` admits a user with a valid OpenSSH certificate, and rejects expired,
+/// untrusted and impersonating certificates.
+///
+/// The user `petro` must have a role, and no key apart from the one named `other`.
 pub fn check_certificate_logins(world: &World, sshd: &Sshd) {
     for (ca, names, validity, code) in [
         ("authority", ("petro", "petro"), "+1h", 0),

@@ -24,13 +24,13 @@ id = "petro"
 roles = ["viewer"]
 "#;
 
-/// Each user and the queue they close.
+/// The two concurrent SSH users, each with the queue that they close.
 const USERS: [(&str, &str); 2] = [("olena", "post"), ("vera", "billing")];
 
-/// Returns whether the audit log has this action by this user.
-pub fn has_audit_entry(audit_log: &Value, who: &str, what: &str, subject: &str) -> bool {
+/// Returns whether the audit log shows that `principal` performed `action` on `subject`.
+pub fn has_audit_entry(audit_log: &Value, principal: &str, action: &str, subject: &str) -> bool {
     let is_match = |entry: &Value| {
-        entry["principal"] == who && entry["command"] == what && entry["subject"] == subject
+        entry["principal"] == principal && entry["command"] == action && entry["subject"] == subject
     };
     audit_log["acts"].as_array().is_some_and(|entries| entries.iter().any(is_match))
 }
@@ -45,7 +45,7 @@ pub fn check_separate_identities(world: &World, sshd: &Sshd) {
     }
 
     // Both users complete each step before the next.
-    let mut consoles = USERS.map(|(who, _)| sshd.console(who));
+    let mut consoles = USERS.map(|(who, _)| sshd.open_console(who));
     for (console, (who, _)) in consoles.iter_mut().zip(USERS) {
         console.wait_for_text(&["Three cities", &format!("{who} supervisor")]);
         console.press("Enight shift\r");
@@ -56,7 +56,7 @@ pub fn check_separate_identities(world: &World, sshd: &Sshd) {
     }
     for console in &mut consoles {
         console.confirm_plan();
-        console.answer("Reason for the audit log", "a flood of letters\r");
+        console.answer_prompt("Reason for the audit log", "a flood of letters\r");
     }
     for console in &consoles {
         console.wait_for_text(&["v details"]);

@@ -13,15 +13,17 @@ use crate::world::World;
 
 const STARTS: usize = 20;
 const SILENCES: u32 = 10;
-/// The centre size for which docs/benchmarks.md lists the console's costs.
+/// Number of simulated agents, matching the size for which `docs/benchmarks.md` lists the console's
+/// resource usage.
 const AGENTS: u64 = 10_000;
 const WAITING: u64 = 5_000;
-/// The terminal size used there, in lines and columns.
+/// The terminal size, in rows and columns, for which `docs/benchmarks.md` lists the console's
+/// resource usage.
 const TERMINAL_SIZE: (u16, u16) = (50, 200);
-/// How long each screen is measured.
+/// How long the resource usage of each console screen is measured.
 const MEASURE_DURATION: Duration = Duration::from_secs(30);
 
-/// Simulated agents and customers, running until dropped.
+/// A process that simulates agents and customers until it is dropped.
 struct SimulatedLoad(Child);
 
 impl Drop for SimulatedLoad {
@@ -55,9 +57,9 @@ impl SimulatedLoad {
     }
 }
 
-/// A session's cumulative resource usage.
+/// The cumulative CPU time and traffic of an SSH session.
 struct ResourceUsage {
-    /// CPU time on the node's host.
+    /// CPU time that the session has used on the node's host.
     cpu_time: Duration,
     /// Bytes read by `ssh`, all from the network since nothing is typed.
     network_bytes: u64,
@@ -82,9 +84,9 @@ impl ResourceUsage {
     }
 }
 
-/// Returns a process and all its descendants.
-fn process_tree(process: u32) -> Vec<u32> {
-    let mut all = vec![process];
+/// Returns the IDs of process `pid` and all its descendants.
+fn process_tree(pid: u32) -> Vec<u32> {
+    let mut all = vec![pid];
     let mut at = 0;
     while let Some(&id) = all.get(at) {
         // The process may have exited meanwhile.
@@ -107,14 +109,16 @@ fn cpu_time(process: u32) -> Duration {
     times.sum()
 }
 
-/// `cargo test --release -p quorumcall --test all -- --ignored --nocapture what_a_log_in_by_ssh_costs`
+/// Measures the start-up time, bandwidth and CPU time of a console session over SSH. Ignored by
+/// default; run it with `cargo test --release -p quorumcall --test all -- --ignored --nocapture`
+/// and this test's name.
 #[test]
 #[ignore = "it prints numbers"]
 fn what_a_log_in_by_ssh_costs() {
     if let Some(why) = skip_reason() {
         return test_support::skip(why);
     }
-    let _turn = ClusterPermit::loaded();
+    let _turn = ClusterPermit::acquire_loaded();
     let mut world = World::bootstrap_with_profile("ssh-cost", "metro");
     world.grow_to_three();
     let sshd = Sshd::start(&world);
@@ -122,7 +126,7 @@ fn what_a_log_in_by_ssh_costs() {
     let mut took: Vec<_> = (0..STARTS)
         .map(|_| {
             let start = Instant::now();
-            let console = sshd.console("olena");
+            let console = sshd.open_console("olena");
             console.wait_for_text(&["service level"]);
             let took = start.elapsed();
             assert!(console.quit());
@@ -141,34 +145,35 @@ fn what_a_log_in_by_ssh_costs() {
         ("agents", "4", "agents "),
         ("a queue", "\r", "wallboard ›"),
     ] {
-        let console = sshd.console("olena");
+        let console = sshd.open_console("olena");
         // From here, Enter opens the backlog queue.
         console.wait_for_text(&["service level", "waiting in bench-backlog"]);
         measure_screen(console, &sshd, screen, keys, path);
     }
 }
 
-/// Run as above with the filter `what_a_quiet_day`. Also times the failover from an unresponsive
-/// node.
+/// Measures the resource usage of a console session over SSH in a quiet contact centre, and times
+/// its failover from an unresponsive node. Ignored by default; run it with `--release`,
+/// `--ignored --nocapture` and this test's name.
 #[test]
 #[ignore = "it prints numbers"]
 fn what_a_quiet_day_by_ssh_costs() {
     if let Some(why) = skip_reason() {
         return test_support::skip(why);
     }
-    let _turn = ClusterPermit::quiet();
+    let _turn = ClusterPermit::acquire_idle();
     let mut world = World::bootstrap_with_profile("ssh-quiet", "metro");
     world.grow_to_three();
     let sshd = Sshd::start(&world);
     sshd.register_key(&world, "operator", "olena");
     let centre = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released/centre.toml");
     world.must_run(&["apply", "-f", centre, "--yes", "--reason", "a small centre"]);
-    let console = sshd.console("olena");
+    let console = sshd.open_console("olena");
     console.wait_for_text(&["service level"]);
     measure_screen(console, &sshd, "wallboard on a quiet day", "1", "wallboard");
 
     let took = (0..SILENCES).map(|silence| {
-        let console = sshd.console("olena");
+        let console = sshd.open_console("olena");
         console.wait_for_text(&["service level", "node 1 kyiv"]);
         // Vary the timing relative to the node's updates.
         std::thread::sleep(Duration::from_secs(2) + Duration::from_secs(1) * silence / SILENCES);
@@ -183,7 +188,7 @@ fn what_a_quiet_day_by_ssh_costs() {
     println!("the wallboard leaves a silent node after {:.2?}", took.collect::<Vec<_>>());
 }
 
-/// Opens a screen with `keys` and prints its cost.
+/// Opens a console screen by typing `keys`, and prints its bandwidth and CPU usage.
 fn measure_screen(mut console: Pane, sshd: &Sshd, screen: &str, keys: &str, path: &str) {
     console.resize(TERMINAL_SIZE.0, TERMINAL_SIZE.1);
     console.press(keys);

@@ -8,7 +8,7 @@ use super::sshd::{SECOND_FACTOR_SOURCE, Sshd, run, skip_reason};
 use crate::world::{World, json, text};
 
 /// Debian's path for the helper that loads OpenSSH security key drivers.
-const HELPER: &str = "/usr/lib/openssh/ssh-sk-helper";
+const SK_HELPER_PATH: &str = "/usr/lib/openssh/ssh-sk-helper";
 const DRIVER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/all/by_ssh/security_key.rs");
 const STATUS: [&str; 4] = ["cluster", "status", "-o", "json"];
 
@@ -17,10 +17,12 @@ fn hardware_key_with_touch_logs_in_as_owner() {
     if let Some(why) = skip_reason() {
         return test_support::skip(why);
     }
-    if !Path::new(HELPER).exists() {
-        return test_support::skip(format_args!("there is no {HELPER} (Debian's openssh-client)"));
+    if !Path::new(SK_HELPER_PATH).exists() {
+        return test_support::skip(format_args!(
+            "there is no {SK_HELPER_PATH} (Debian's openssh-client)"
+        ));
     }
-    let _turn = ClusterPermit::quiet();
+    let _turn = ClusterPermit::acquire_idle();
     let world = World::bootstrap_single("hardware-key");
     let sshd = Sshd::start(&world);
     // Compile the driver here. As a crate, it would rebuild all these tests on every switch between

@@ -9,12 +9,16 @@ use crate::world::{World, json, text};
 /// The console's banner for stale data.
 const STALE_BANNER: &str = "NO QUORUM: showing node 1's data";
 
-/// Requires that Olena and Vera have keys, Petro is revoked, and all three sites are voters.
+/// Checks that SSH sessions at the only surviving site keep working when the other two sites are
+/// lost.
+///
+/// The users `olena` and `vera` must have keys, `petro` must be revoked, and all three sites must
+/// have a voter.
 pub fn check_sessions_survive_site_loss(world: &mut World, sshd: &Sshd) {
     let lead = ["cluster", "transfer-leader", "--to", "2", "--yes", "--reason", "rehearsal"];
     let operator = Operator::at(world.identity.clone());
     operator.retry_until(&lead, |output| output.status.success());
-    let mut olena = sshd.console("olena");
+    let mut olena = sshd.open_console("olena");
     olena.wait_for_text(&["Three cities", "olena supervisor"]);
     olena.press("2");
     olena.wait_for_text(&["dnipro", "leader"]);
@@ -27,13 +31,14 @@ pub fn check_sessions_survive_site_loss(world: &mut World, sshd: &Sshd) {
     olena.wait_for_text(&[STALE_BANNER]);
     // Without a leader the sites cannot be declared lost, but they must not show as active.
     olena.wait_until("two silent cities", |text| {
-        let is_silent =
-            |city: &str| text.lines().any(|line| line.contains(city) && line.contains("silent"));
+        let is_silent = |site_name: &str| {
+            text.lines().any(|line| line.contains(site_name) && line.contains("silent"))
+        };
         is_silent("lviv") && is_silent("dnipro")
     });
 
     // A user who logs in now, by key or by certificate, sees the same.
-    let vera = sshd.console("vera");
+    let vera = sshd.open_console("vera");
     let status = ["cluster", "status", "-o", "json"];
     let close = ["queue", "close", "billing", "--for", "1h", "--yes", "--reason", "rain"];
     let close = [&close[..], &["--timeout", "1s"]].concat();
@@ -62,13 +67,13 @@ pub fn check_sessions_survive_site_loss(world: &mut World, sshd: &Sshd) {
     vera.wait_for_text(&[STALE_BANNER, "vera supervisor", "1 of 3 voters reachable, 2 required"]);
 
     // A dropped connection leaves no session behind and does not affect others.
-    assert_eq!(sshd.sessions(), 2);
+    assert_eq!(sshd.session_count(), 2);
     vera.hang_up();
     sshd.wait_for_sessions_at_most(1);
 
     // A login made without a quorum is audited once the quorum returns, if the session is still
     // open.
-    let vera = sshd.console("vera");
+    let vera = sshd.open_console("vera");
     vera.wait_for_text(&[STALE_BANNER]);
 
     // Two sites restore the quorum. Only a leader declares a site lost; the symbol depends on the

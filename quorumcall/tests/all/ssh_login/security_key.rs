@@ -10,16 +10,17 @@ use std::ffi::{CStr, c_char, c_int, c_long, c_void};
 use std::ptr::{null, null_mut};
 use std::slice::from_raw_parts;
 
-/// The interface version, `SSH_SK_VERSION_MAJOR`. OpenSSH has used it since 9.1 and loads no other.
+/// The version of OpenSSH's security key API, `SSH_SK_VERSION_MAJOR`. OpenSSH has used this version
+/// since 9.1 and loads no other.
 const VERSION: u32 = 0x000a_0000;
 const UNSUPPORTED: c_int = -2;
 const P256: u32 = 0;
 /// libcrypto's algorithm names and public key lengths, indexed by OpenSSH's algorithm number.
 static ALGORITHMS: [(&CStr, usize); 2] = [(c"EC", 65), (c"ED25519", 32)];
-/// Flags for user presence and verification, as required by a key or asserted by a signature.
+/// The FIDO user-presence flag, as required by a key or asserted by a signature.
 const TOUCHED: u8 = 1;
 const VERIFIED: u8 = 4;
-/// The device's signature counter.
+/// The signature counter that the emulated security key reports.
 const COUNTER: u32 = 1;
 
 unsafe extern "C" {
@@ -56,7 +57,7 @@ unsafe extern "C" {
     ) -> c_int;
 }
 
-/// A buffer that OpenSSH frees.
+/// A C byte buffer whose ownership passes to OpenSSH, which frees it.
 #[repr(C)]
 #[derive(Clone, Copy)]
 pub struct Bytes {
@@ -64,7 +65,7 @@ pub struct Bytes {
     length: usize,
 }
 
-/// `struct sk_enroll_response`.
+/// The result of generating a key: OpenSSH's `struct sk_enroll_response`.
 #[repr(C)]
 #[derive(Clone, Copy)]
 pub struct Enrolled {
@@ -76,7 +77,7 @@ pub struct Enrolled {
     authenticator_data: Bytes,
 }
 
-/// `struct sk_sign_response`.
+/// The result of signing: OpenSSH's `struct sk_sign_response`.
 #[repr(C)]
 #[derive(Clone, Copy)]
 pub struct CertificateInfo {
@@ -88,7 +89,7 @@ pub struct CertificateInfo {
 
 const NOTHING: Bytes = Bytes { start: null_mut(), length: 0 };
 
-/// Copies values into memory that OpenSSH can free.
+/// Copies `values` into memory allocated with `malloc`, so that OpenSSH can free it.
 unsafe fn given<T: Copy>(values: &[T]) -> *mut T {
     let copy = malloc(size_of_val(values)).cast::<T>();
     copy.copy_from_nonoverlapping(values.as_ptr(), values.len());
@@ -152,7 +153,7 @@ pub unsafe extern "C" fn sk_enroll(
     0
 }
 
-/// Signs as specified in OpenSSH's `PROTOCOL.u2f`.
+/// Signs `data` with the emulated security key, as specified in OpenSSH's `PROTOCOL.u2f`.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn sk_sign(
     algorithm: u32,
@@ -203,7 +204,8 @@ pub unsafe extern "C" fn sk_sign(
     0
 }
 
-/// A stub that OpenSSH requires in order to load the library.
+/// Reports that resident keys are unsupported. OpenSSH requires this symbol in order to load the
+/// library.
 #[unsafe(no_mangle)]
 pub extern "C" fn sk_load_resident_keys(
     _pin: *const c_char,

@@ -8,29 +8,30 @@ use std::process::{Child, Command, Output, Stdio};
 use std::time::{Duration, Instant};
 
 use crate::console::pane::Pane;
-use crate::world::{TEST_TIMEOUT, World, ok, wait_for_listener};
+use crate::world::{TEST_TIMEOUT, World, expect_success, wait_for_listener};
 
-/// The shipped configuration, used with only its paths changed.
+/// The `sshd` configuration that is shipped in `deploy/ssh`. Tests change only its paths.
 const SSHD_CONFIG: &str = include_str!("../../../../deploy/ssh/sshd.conf");
-/// The guide whose example requires a second factor.
+/// The text of `docs/ssh.md`, from which the tests take the example that requires a second factor.
 const GUIDE: &str = include_str!("../../../../docs/ssh.md");
-/// The source address to which the second-factor example applies.
+/// The client source address for which the test `sshd` requires a second authentication factor.
 pub const SECOND_FACTOR_SOURCE: &str = "127.0.0.2";
-/// The source address whose unresponsive clients are dropped after seconds instead of a minute.
+/// The client source address for which the test `sshd` drops unresponsive clients after seconds
+/// instead of a minute.
 pub const SHORT_TIMEOUT_SOURCE: &str = "127.0.0.3";
-/// The account that the tests log in to.
+/// The SSH destination, as `user@host`, that the tests log in to.
 const ACCOUNT: &str = "root@127.0.0.1";
 
-/// An `sshd` backed by the first node of a `World`. It uses the test's own account, root, so that
-/// no user is added to the machine.
+/// An `sshd` process that authenticates users against the first node of a test cluster. It uses the
+/// test's own account, root, so that no user is added to the machine.
 pub struct Sshd {
     process: Child,
     pub port: u16,
     /// A directory writable only by root, as `sshd` requires.
     secure_dir: PathBuf,
-    /// The directory of key files.
+    /// The directory that holds the tests' SSH key files.
     pub dir: PathBuf,
-    /// The node's login socket.
+    /// Path of the Unix socket on which the node accepts SSH logins.
     socket: String,
 }
 
@@ -44,10 +45,12 @@ impl Drop for Sshd {
 }
 
 pub fn run(program: &str, args: &[&str]) -> String {
-    ok(Command::new(program).args(args).stdin(Stdio::null()).output().expect("the process starts"))
+    expect_success(
+        Command::new(program).args(args).stdin(Stdio::null()).output().expect("the process starts"),
+    )
 }
 
-/// Returns why the test cannot run here, if it cannot.
+/// Returns the reason why the SSH tests cannot run on this machine, or `None` if they can.
 pub fn skip_reason() -> Option<&'static str> {
     if !rustix::process::getuid().is_root() {
         return Some("only root can let people in");
@@ -124,7 +127,7 @@ impl Sshd {
         self.process.id()
     }
 
-    /// Returns a public key line.
+    /// Returns the contents of the `.pub` file of the test key named `key`.
     pub fn public_key(&self, key: &str) -> String {
         fs::read_to_string(self.dir.join(key).with_extension("pub")).expect("made")
     }
@@ -136,8 +139,8 @@ impl Sshd {
         world.must_run(&add);
     }
 
-    /// Issues a certificate that `ssh` then offers with `key`. `names` holds its key id and
-    /// principal.
+    /// Issues an OpenSSH certificate, signed by `ca`, that `ssh` then offers with `key`. `names`
+    /// holds the certificate's key ID and principal.
     pub fn certify(&self, key: &str, ca: &str, names: (&str, &str), validity: &str) {
         let file = |name: &str| self.dir.join(name).display().to_string();
         let ((id, principal), key) = (names, file(&format!("{key}.pub")));
@@ -157,30 +160,30 @@ impl Sshd {
         all.into_iter().map(str::to_owned).collect()
     }
 
-    /// Runs a command as the owner of `key`.
+    /// Runs a command over SSH, authenticating with `key`.
     pub fn ssh(&self, key: &str, args: &[&str]) -> Output {
         self.ssh_with(key, &[], args)
     }
 
-    /// Like `ssh`, with extra options.
+    /// Runs a command over SSH, authenticating with `key` and passing extra `options` to `ssh`.
     pub fn ssh_with(&self, key: &str, options: &[&str], args: &[&str]) -> Output {
         let mut ssh = Command::new("ssh");
         let ssh = ssh.args(self.arguments(key, options, args)).stdin(Stdio::null());
         ssh.output().expect("the process starts")
     }
 
-    /// Opens the console in a new terminal.
-    pub fn console(&self, key: &str) -> Pane {
-        self.terminal(key, &[], &[])
+    /// Opens the console over SSH in a new pseudo-terminal, authenticating with `key`.
+    pub fn open_console(&self, key: &str) -> Pane {
+        self.run_in_terminal(key, &[], &[])
     }
 
-    /// Runs a command in a new terminal, with extra `ssh` options.
-    pub fn terminal(&self, key: &str, options: &[&str], args: &[&str]) -> Pane {
+    /// Runs a command over SSH in a new pseudo-terminal, passing extra `options` to `ssh`.
+    pub fn run_in_terminal(&self, key: &str, options: &[&str], args: &[&str]) -> Pane {
         Pane::run_program("ssh", &self.arguments(key, &[&["-t"][..], options].concat(), args))
     }
 
-    /// Returns the number of open sessions.
-    pub fn sessions(&self) -> usize {
+    /// Returns the number of open SSH sessions.
+    pub fn session_count(&self) -> usize {
         let processes = fs::read_dir("/proc").expect("a system with /proc");
         let lines = processes.filter_map(|entry| {
             // Processes that exit meanwhile cannot be read.
@@ -190,10 +193,10 @@ impl Sshd {
         lines.filter(|line| line.contains("\0ssh\0enter\0") && line.contains(&self.socket)).count()
     }
 
-    /// Waits until at most `people` sessions are open.
+    /// Waits until at most `sessions_max` SSH sessions are open.
     pub fn wait_for_sessions_at_most(&self, sessions_max: usize) {
         let start = Instant::now();
-        while self.sessions() > sessions_max {
+        while self.session_count() > sessions_max {
             assert!(
                 start.elapsed() < TEST_TIMEOUT,
                 "a session outlived its connection: {}",

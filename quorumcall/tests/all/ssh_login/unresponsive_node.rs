@@ -24,7 +24,7 @@ fn session_fails_over_to_other_nodes() {
     if let Some(why) = skip_reason() {
         return test_support::skip(why);
     }
-    let _turn = ClusterPermit::quiet();
+    let _turn = ClusterPermit::acquire_idle();
     let mut world = World::bootstrap_single("ssh-silent");
     let sshd = Sshd::start(&world);
     sshd.register_key(&world, "operator", "olena");
@@ -33,7 +33,7 @@ fn session_fails_over_to_other_nodes() {
     world.must_run(&["apply", "-f", &centre.display().to_string(), "--yes", "--reason", "a queue"]);
     world.grow_to_three();
 
-    let mut olena = sshd.console("olena");
+    let mut olena = sshd.open_console("olena");
     olena.wait_for_text(&["Three cities", "dnipro"]);
     world.signal("kyiv", Signal::STOP);
     olena.wait_for_text(&["the local node did not respond; tried"]);
@@ -42,7 +42,7 @@ fn session_fails_over_to_other_nodes() {
     olena.wait_for_text(&["READ-WRITE"]);
     olena.press(":queue close billing --for 1h\r");
     olena.confirm_plan();
-    olena.answer("Reason for the audit log", "nobody is there\r");
+    olena.answer_prompt("Reason for the audit log", "nobody is there\r");
     olena.wait_for_text(&["v details"]);
     assert!(olena.quit());
     let operator = Operator::at(world.identity.clone());
@@ -61,9 +61,9 @@ fn session_fails_over_to_other_nodes() {
         ["drill", "run", "site-loss", "--site", "kyiv", "--duration", "5m", "--reason", "x"];
     let plan = [&drill[..], &["--dry-run"]].concat();
     operator.retry_until(&plan, |output| output.status.success());
-    let console = sshd.console("olena");
+    let console = sshd.open_console("olena");
     console.wait_for_text(&["node 1 kyiv"]);
-    let mut olena = sshd.terminal("olena", &[], &[&drill[..], &["--yes"]].concat());
+    let mut olena = sshd.run_in_terminal("olena", &[], &[&drill[..], &["--yes"]].concat());
     olena.wait_for_text(&["drill 1: kyiv was declared lost"]);
     console
         .wait_until("another node", |text| ["node 2 ", "node 3 "].iter().any(|n| text.contains(n)));

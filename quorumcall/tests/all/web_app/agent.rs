@@ -6,9 +6,9 @@ use serde_json::json;
 use super::axe;
 use super::fixture::WebFixture;
 use super::page::Page;
-use super::screens::SCREENS;
+use super::screens::VIEWPORTS;
 
-/// Script that returns the agent's timer in seconds.
+/// JavaScript expression that returns the value of the agent workspace's timer, in seconds.
 const TIMER_SECONDS: &str = "document.getElementById('clock').textContent.split(':')
     .reduce((seconds, part) => 60 * seconds + Number(part), 0)";
 
@@ -25,13 +25,14 @@ pub fn handle_contact(page: &Page<'_>, notes: &str) {
     page.find("heading", "Ready");
 }
 
-/// Runs through a working day, from going ready to signing out, by keyboard or by touch.
+/// Runs an agent's working day in the web app, from going ready to signing out. Uses the keyboard
+/// if `use_keyboard` is set, and touch otherwise.
 fn run_working_day(
     centre: &WebFixture,
     anna: &Page<'_>,
     ihor: &Page<'_>,
     language: Language,
-    has_keys: bool,
+    use_keyboard: bool,
 ) {
     let code = language.code();
     let [lunch, solved] = match language {
@@ -39,7 +40,7 @@ fn run_working_day(
         Language::Ukrainian => ["Обід", "Вирішено"],
         Language::Russian => ["Обед", "Решено"],
     };
-    let activate = |key: &str, button: &str| match has_keys {
+    let activate = |key: &str, button: &str| match use_keyboard {
         true => anna.press(key),
         false => anna.touch("button", button),
     };
@@ -79,7 +80,7 @@ fn run_working_day(
             |queue: &str| seen.iter().any(|one| one.role == "button" && one.name.contains(queue));
         is_present("Complaints") && !is_present("Billing")
     });
-    if has_keys {
+    if use_keyboard {
         anna.press("ArrowDown");
     }
     activate("Enter", "Complaints");
@@ -125,7 +126,7 @@ fn agent_workflow_on_three_screens_in_three_languages() {
     let Some(centre) = WebFixture::shared() else { return };
     let ihor = centre.start_agent("ihor", &centre.gateway);
     let anna = centre.onboard("anna", &centre.gateway);
-    for (language, (width, height, scale)) in Language::ALL.into_iter().zip(SCREENS) {
+    for (language, (width, height, scale)) in Language::ALL.into_iter().zip(VIEWPORTS) {
         println!("a day in {language:?} at {width}×{height}");
         anna.resize(width, height, scale);
         if language != Language::English {
@@ -147,7 +148,7 @@ fn reload_and_second_tab_preserve_state() {
     borys.find("button", "Answer");
     borys.press("Enter");
     borys.find("heading", "Writing");
-    let before = centre.agent("borys");
+    let before = centre.agent_state("borys");
     borys.press("Alt+W");
     borys.wait_for_script("document.activeElement?.matches('textarea.notes')");
     borys.fill("textbox", "Notes", "Sends a picture.");
@@ -155,7 +156,7 @@ fn reload_and_second_tab_preserve_state() {
     borys.find("heading", "Writing");
     borys.find("heading", "Max Example");
     borys.wait_for_value("Sends a picture.");
-    assert_eq!(centre.agent("borys"), before);
+    assert_eq!(centre.agent_state("borys"), before);
 
     let second = borys.open_tab(&format!("http://{}", centre.gateway.address));
     second.find("heading", "Writing");
@@ -171,7 +172,7 @@ fn reload_and_second_tab_preserve_state() {
     let floor = format!("http://{}/floor#report", centre.gateway.address);
     let floor = second.open_tab(&floor);
     floor.wait_for_all(&["You may not do this."]);
-    floor.run("document.getElementById('sign-out').click()");
+    floor.evaluate("document.getElementById('sign-out').click()");
     floor.wait_for_all(&["Finish your contacts first."]);
     second.find("heading", "Writing");
 }
@@ -187,11 +188,11 @@ fn consulted_colleague_takes_over_customer() {
     nina.find("heading", "Writing");
     nina.press("Alt+C");
     nina.find("button", "Ostap");
-    nina.run("void (window.ostap = document.querySelector('[name=to][value*=ostap]'))");
+    nina.evaluate("void (window.ostap = document.querySelector('[name=to][value*=ostap]'))");
     nina.fill("searchbox", "Colleague, queue or number", "ostap");
     nina.wait_for_script("document.querySelectorAll('[name=to]').length === 1");
     // Click a stale element: the list changed just before she selected his name.
-    nina.run("ostap.click()");
+    nina.evaluate("ostap.click()");
     ostap.wait_for_all(&["A colleague asks you about a customer."]);
     ostap.press("Enter");
     nina.wait_for_all(&["talks with you, the customer hears music"]);
@@ -213,11 +214,11 @@ fn agent_declines_timed_offer_logs_out_and_resumes_elsewhere() {
     solomia.click("checkbox", "Keyboard shortcuts");
     solomia.press("Alt+N");
     let was_pressed = "document.querySelector('[data-do=decline]')?.hasAttribute('aria-busy')";
-    assert_eq!(solomia.run(was_pressed), false, "keyboard shortcuts are disabled");
+    assert_eq!(solomia.evaluate(was_pressed), false, "keyboard shortcuts are disabled");
     solomia.click("checkbox", "Keyboard shortcuts");
     solomia.press("Alt+N");
     solomia.find("heading", "Ready");
-    assert_eq!(centre.agent("solomia")["contacts"], json!([]));
+    assert_eq!(centre.agent_state("solomia")["contacts"], json!([]));
 
     solomia.click("button", "End work");
     solomia.find("heading", "Not at work");
@@ -228,12 +229,12 @@ fn agent_declines_timed_offer_logs_out_and_resumes_elsewhere() {
 
     // A page that has just lost its gateway reclaims the session, so either page may show the
     // notice.
-    let other = centre.open("");
+    let other = centre.open_path("");
     centre.sign_in(&other, "solomia");
     let is_left = |desk: &Page<'_>| desk.shows("You work elsewhere now");
     solomia
         .wait_for_condition("one desk that she has left", |_| is_left(&solomia) || is_left(&other));
-    axe::check(if is_left(&solomia) { &solomia } else { &other });
+    axe::assert_accessible(if is_left(&solomia) { &solomia } else { &other });
 }
 
 #[test]
@@ -259,7 +260,7 @@ fn agent_resumes_email_after_rona_and_accepts_transfers() {
     khrystyna.wait_for_all(&["A colleague passes this customer on to you."]);
     khrystyna.press("Enter");
     khrystyna.find("heading", "Writing");
-    assert_eq!(centre.agent("khrystyna")["contacts"][0]["contact"], "hammer");
+    assert_eq!(centre.agent_state("khrystyna")["contacts"][0]["contact"], "hammer");
 }
 
 #[test]
@@ -293,7 +294,7 @@ fn screen_pop_opens_on_offer_and_with_auto_answer() {
 fn offer_rings_and_notifies_in_background() {
     let Some(centre) = WebFixture::shared() else { return };
     let nadia = centre.start_agent("nadia", &centre.gateway);
-    nadia.run(
+    nadia.evaluate(
         "window.notes = []
          window.Notification = class {
              static permission = 'granted'

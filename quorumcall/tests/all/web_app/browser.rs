@@ -18,14 +18,14 @@ use rustix::process::{Pid, Signal, kill_process_group};
 use serde_json::{Value, json};
 
 use super::hostnames::DOMAIN;
-use crate::world::{TEST_TIMEOUT, host};
+use crate::world::{TEST_TIMEOUT, loopback_ip};
 
-/// Browser binary. Uses two thirds of the CPU time of `chromium --headless`, which keeps invisible
-/// windows.
+/// Name of the headless Chromium binary. It uses two thirds of the CPU time of
+/// `chromium --headless`, which keeps invisible windows.
 const BROWSER_BINARY: &str = "chromium-headless-shell";
-/// Shell wrapper for the pipe protocol: Chromium reads commands from descriptor 3, replies on 4,
-/// and exits when the pipe closes.
-const SHELL: &str = r#"exec "$0" "$@" 3<&0 4>&1 </dev/null >/dev/null"#;
+/// Shell script that starts Chromium with DevTools on a pipe: Chromium reads commands from file
+/// descriptor 3, replies on 4, and exits when the pipe closes.
+const PIPE_WRAPPER_SCRIPT: &str = r#"exec "$0" "$@" 3<&0 4>&1 </dev/null >/dev/null"#;
 const OPTIONS: [&str; 7] = [
     "--remote-debugging-pipe",
     "--mute-audio",
@@ -39,19 +39,19 @@ const OPTIONS: [&str; 7] = [
     "--blink-settings=primaryHoverType=2,availableHoverTypes=2,primaryPointerType=4,availablePointerTypes=4",
 ];
 
-/// A browser process shared by several users.
+/// A headless Chromium process, shared by several simulated users.
 pub struct Browser {
     process: Child,
     commands: Mutex<ChildStdin>,
-    /// ID of the next command.
-    next: AtomicU64,
+    /// ID of the next DevTools command.
+    next_command_id: AtomicU64,
     inbox: Arc<BrowserInbox>,
 }
 
 /// State shared with the thread that reads the browser's messages.
 #[derive(Default)]
 struct BrowserInbox {
-    /// Reply channels for pending commands, by command ID.
+    /// Reply channels for pending DevTools commands, by command ID.
     pending: Mutex<HashMap<u64, Sender<Value>>>,
     /// Errors reported by pages.
     errors: Mutex<Vec<String>>,
@@ -80,7 +80,8 @@ impl Drop for Browser {
 }
 
 impl Browser {
-    /// Returns whether the browser is installed, and reports a skip if it is not.
+    /// Returns whether headless Chromium is installed. If it is not, reports the calling test as
+    /// skipped.
     pub fn is_installed() -> bool {
         let dirs = env::var_os("PATH").unwrap_or_default();
         let is_present = env::split_paths(&dirs).any(|dir| dir.join(BROWSER_BINARY).is_file());
@@ -90,13 +91,13 @@ impl Browser {
         is_present
     }
 
-    /// Starts a browser with a fresh profile in `folder` and a log file next to it.
+    /// Starts a browser with a fresh profile in `dir` and a log file next to that directory.
     pub fn start(dir: &Path, time_zone: &str) -> Self {
         let profile = format!("--user-data-dir={}", dir.display());
-        let names = format!("--host-resolver-rules=MAP *.{DOMAIN} {}", host());
+        let names = format!("--host-resolver-rules=MAP *.{DOMAIN} {}", loopback_ip());
         let log = File::create(dir.with_extension("err")).expect("writable");
         let mut command = Command::new("sh");
-        command.args(["-c", SHELL, BROWSER_BINARY, &profile, &names]);
+        command.args(["-c", PIPE_WRAPPER_SCRIPT, BROWSER_BINARY, &profile, &names]);
         if rustix::process::geteuid().is_root() {
             // Chromium does not start as root with the sandbox enabled.
             command.arg("--no-sandbox");
@@ -109,7 +110,7 @@ impl Browser {
         let inbox = Arc::<BrowserInbox>::default();
         let listener = inbox.clone();
         thread::spawn(move || listener.dispatch_messages(answers));
-        Self { process, commands, next: AtomicU64::new(1), inbox }
+        Self { process, commands, next_command_id: AtomicU64::new(1), inbox }
     }
 
     /// Suspends all browser processes to simulate system sleep. Incoming data is buffered and read
@@ -121,9 +122,10 @@ impl Browser {
         SuspendGuard(group)
     }
 
-    /// Sends a command to a page, or to the browser itself if `session` is empty.
+    /// Sends a DevTools command to the page with `session`, or to the browser itself if `session`
+    /// is empty.
     pub fn call(&self, session: &str, method: &str, params: Value) -> Result<Value, String> {
-        let id = self.next.fetch_add(1, Ordering::Relaxed);
+        let id = self.next_command_id.fetch_add(1, Ordering::Relaxed);
         let mut command = json!({ "id": id, "method": method, "params": params });
         if !session.is_empty() {
             command["sessionId"] = session.into();
@@ -148,9 +150,9 @@ impl Browser {
 }
 
 impl BrowserInbox {
-    /// Dispatches the browser's messages until it exits.
-    fn dispatch_messages(&self, answers: ChildStdout) {
-        for message in BufReader::new(answers).split(0).map_while(Result::ok) {
+    /// Reads and dispatches the browser's DevTools messages until the browser exits.
+    fn dispatch_messages(&self, stdout: ChildStdout) {
+        for message in BufReader::new(stdout).split(0).map_while(Result::ok) {
             // Unlike the generic deserialisers, `parse` is compiled in its own crate and is
             // therefore optimised in test builds too.
             let message = str::from_utf8(&message).ok().and_then(|text| text.parse::<Value>().ok());

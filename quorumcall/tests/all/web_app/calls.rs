@@ -12,14 +12,14 @@ use super::fixture::WebFixture;
 use super::page::Page;
 use super::pbx::MockPbx;
 
-/// An external number, in display format and in dial format.
+/// An external phone number, in display format and in dial format.
 const EXTERNAL_NUMBER: [&str; 2] = ["+380 44 123 45 67", "+380441234567"];
 
-/// Customer numbers, one per test: tests run concurrently, and a customer who is already on a call
-/// cannot be called.
+/// Customer phone numbers, one per test: tests run concurrently, and a customer who is already on a
+/// call cannot be called.
 const CUSTOMERS: [&str; 2] = ["+380670002345", "+380670003456"];
 
-/// Extracts the request to ring a phone.
+/// Returns the request to ring a phone, if `event` is one.
 fn ring_request(event: Event) -> Option<Ring> {
     match event {
         Event::Ring(ring) => Some(ring),
@@ -27,7 +27,7 @@ fn ring_request(event: Event) -> Option<Ring> {
     }
 }
 
-/// Extracts the requested recording state.
+/// Returns whether recording is to be on, if `event` is a request to start or stop recording.
 fn recording_request(event: Event) -> Option<bool> {
     match event {
         Event::RecordingAsked(on) => Some(on),
@@ -35,7 +35,7 @@ fn recording_request(event: Event) -> Option<bool> {
     }
 }
 
-/// Extracts the requested mute state.
+/// Returns whether the call is to be muted, if `event` is a request to mute or unmute it.
 fn mute_request(event: Event) -> Option<bool> {
     match event {
         Event::Muted(on) => Some(on),
@@ -43,12 +43,12 @@ fn mute_request(event: Event) -> Option<bool> {
     }
 }
 
-/// Matches the start of a three-way conference.
-fn conference(event: Event) -> Option<()> {
+/// Returns `Some` if `event` is the start of a three-way conference.
+fn conference_started(event: Event) -> Option<()> {
     matches!(event, Event::ConferenceStarted(_)).then_some(())
 }
 
-/// Extracts the destination of an external transfer.
+/// Returns the destination number, if `event` is an external transfer.
 fn external_transfer(event: Event) -> Option<String> {
     match event {
         Event::PassedOut(passed) => Some(passed.number),
@@ -56,19 +56,19 @@ fn external_transfer(event: Event) -> Option<String> {
     }
 }
 
-/// Sets the agent's phone. If `answers` is set, calls are answered by picking up the phone rather
-/// than in the workspace.
-fn use_phone(page: &Page<'_>, number: &str, answers: bool) {
+/// Sets the agent's phone number. If `answer_by_phone` is set, calls are answered by picking up the
+/// phone rather than in the workspace.
+fn use_phone(page: &Page<'_>, number: &str, answer_by_phone: bool) {
     page.click("button", "My phone");
     page.fill("textbox", "Number", number);
-    if page.run("document.querySelector('#phones [name=alone]').checked") != answers {
+    if page.evaluate("document.querySelector('#phones [name=alone]').checked") != answer_by_phone {
         page.click("checkbox", "Calls are answered by picking it up");
     }
     page.click("button", "Save");
     page.wait_for_actions();
 }
 
-/// Inspects the open dialog and closes it.
+/// Checks that the controls of the open dialog are visible and legible, then closes the dialog.
 fn inspect_dialog(page: &Page<'_>, inspector: &ControlInspector) {
     page.find("button", "Close");
     inspector.inspect(page);
@@ -99,12 +99,12 @@ fn cycle_session(page: &Page<'_>, inspector: &ControlInspector) {
 }
 
 /// Answers a call, first waiting for focus to move from any previously pressed button.
-fn answer(page: &Page<'_>) {
+fn answer_call(page: &Page<'_>) {
     page.wait_for_script("document.activeElement?.dataset.do === 'accept'");
     page.press("Enter");
 }
 
-/// Selects an external number in the dialog that `key` opens.
+/// Opens a dialog with the keyboard shortcut `key`, and selects an external phone number in it.
 fn choose_external_number(page: &Page<'_>, key: &str) {
     page.press(key);
     page.fill("searchbox", "Colleague, queue or number", EXTERNAL_NUMBER[0]);
@@ -137,7 +137,7 @@ fn agent_changes_phone_records_call_and_schedules_callback() {
     telephones.enqueue_call(&contact, "hotline", CUSTOMERS[0]);
     lev.find("button", "Answer");
     inspector.inspect(&lev);
-    answer(&lev);
+    answer_call(&lev);
     let Ring { token, phone, answers, .. } =
         telephones.wait_for_event("rings a phone", ring_request);
     assert_eq!(phone, Some(Phone { name: "7001".to_owned(), site: "kyiv".to_owned() }));
@@ -205,7 +205,7 @@ fn calls_can_be_handled_by_buttons_or_keyboard_alone() {
     zlata.wait_for_all(&["You have just begun."]);
     zlata.touch("button", "Take contacts");
     zlata.wait_for_all(&["The next contact comes to you"]);
-    axe::check(&zlata);
+    axe::assert_accessible(&zlata);
     switchboard.enqueue_call("deposit-1", "deposits", CUSTOMERS[1]);
     zlata.touch("button", "Answer");
     switchboard.connect();
@@ -222,7 +222,7 @@ fn calls_can_be_handled_by_buttons_or_keyboard_alone() {
     is_solved("deposit-1");
 
     switchboard.enqueue_call("deposit-2", "deposits", CUSTOMERS[1]);
-    answer(&zlata);
+    answer_call(&zlata);
     switchboard.connect();
     zlata.find("heading", "Talking");
     zlata.press("Alt+H");
@@ -249,14 +249,14 @@ fn agent_dials_out_consults_and_transfers() {
     let severyn = centre.start_agent("severyn", &centre.gateway);
     let tamara = centre.start_agent("tamara", &centre.gateway);
     severyn.press("Alt+D");
-    severyn.choose("For the queue", "Loans");
+    severyn.select_option("For the queue", "Loans");
     severyn.fill("textbox", "Number", "+380 67 000 12 34");
     severyn.press("Enter");
     severyn.find("heading", "Connecting");
     let customer = exchange.connect();
     severyn.find("heading", "+380 67 000 12 34");
     severyn.find("heading", "Talking");
-    assert_eq!(centre.agent("severyn")["contacts"][0]["contact"], customer);
+    assert_eq!(centre.agent_state("severyn")["contacts"][0]["contact"], customer);
 
     // Start a consultation and cancel it.
     severyn.press("Alt+C");
@@ -265,7 +265,7 @@ fn agent_dials_out_consults_and_transfers() {
     tamara.wait_for_all(&["A colleague asks you about a customer."]);
     severyn.press("Alt+Q");
     tamara.find("heading", "Ready");
-    assert_eq!(centre.agent("tamara")["contacts"], json!([]));
+    assert_eq!(centre.agent_state("tamara")["contacts"], json!([]));
     severyn.wait_for_condition("nobody who is asked", |seen| {
         !seen.iter().any(|one| one.name.contains("is being called"))
     });
@@ -273,14 +273,14 @@ fn agent_dials_out_consults_and_transfers() {
     // Start a conference, then complete the transfer.
     severyn.press("Alt+C");
     severyn.click("button", "Tamara");
-    answer(&tamara);
+    answer_call(&tamara);
     exchange.connect();
     severyn.wait_for_all(&["talks with you, the customer hears music"]);
     let inspector = ControlInspector::starting_at(1);
     inspector.inspect(&severyn);
     inspector.assert_all_inspected(&severyn, "#consult");
     severyn.press("Alt+J");
-    exchange.wait_for_event("brings three together", conference);
+    exchange.wait_for_event("brings three together", conference_started);
     severyn.wait_for_all(&["talks with both of you"]);
     severyn.press("Alt+E");
     severyn.find("heading", "Wrap-up");
@@ -323,7 +323,7 @@ fn agent_dials_out_consults_and_transfers() {
 
     // Consult an external party first, on a separate call.
     exchange.enqueue_call("loan", "loans", "+380670005678");
-    answer(&severyn);
+    answer_call(&severyn);
     assert_eq!(exchange.connect(), "loan");
     severyn.find("heading", "Talking");
     severyn.wait_for_condition("no call to promise in a queue without callbacks", |seen| {

@@ -5,18 +5,18 @@ use std::net::{Ipv4Addr, TcpListener, TcpStream};
 use std::sync::{Arc, Mutex};
 use std::thread;
 
-/// The CRM page. It grabs focus, as search pages do, and reports that. It also tries to navigate
-/// the agent's page away.
+/// HTML of the mock CRM page. It takes the keyboard focus, as search pages do, and reports having
+/// done so. It also tries to navigate the agent's page away.
 const PAGE: &str = "<!doctype html><title>CRM</title><input autofocus><script>\
     try { opener.top.location = 'about:blank' } catch {}
     document.querySelector('input').focus()
     fetch('/focused' + location.search, {referrerPolicy: 'no-referrer'})</script>";
 
 pub struct Crm {
-    /// `http://127.0.0.1:PORT`. The host differs from the gateways', so browsers do not send it
-    /// their cookies.
+    /// The mock CRM's base URL, `http://127.0.0.1:PORT`. The host differs from the gateways', so
+    /// browsers do not send it their cookies.
     pub address: String,
-    /// Heads of all page requests.
+    /// The request line and headers of every page request that the mock CRM has received.
     requests: Arc<Mutex<Vec<String>>>,
 }
 
@@ -35,7 +35,7 @@ impl Crm {
         crm
     }
 
-    /// Returns the heads of the requests whose URL ends with the contact's ID.
+    /// Returns the request line and headers of each request whose URL ends with the contact's ID.
     pub fn requests_for(&self, contact: &str) -> Vec<String> {
         let end = format!("id={contact} HTTP");
         let requests = self.requests.lock().expect("no thread panicked");
@@ -43,7 +43,8 @@ impl Crm {
     }
 }
 
-/// Serves one request. Browsers may also open a connection without using it.
+/// Serves one HTTP request to the mock CRM. Returns `None` if the browser opened the connection
+/// without using it.
 fn serve_request(stream: TcpStream, requests: &Mutex<Vec<String>>) -> Option<()> {
     let mut stream = BufReader::new(stream);
     let mut head = String::new();

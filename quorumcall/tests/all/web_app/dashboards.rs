@@ -7,7 +7,7 @@ use super::agent::handle_contact;
 use super::axe;
 use super::controls::ControlInspector;
 use super::fixture::{WebFixture, start_gateway};
-use crate::world::address;
+use crate::world::reserve_address;
 
 /// Script that advances the page's clock by a day and shortens later timeouts.
 const ADVANCE_ONE_DAY: &str = "(() => {
@@ -80,8 +80,8 @@ fn supervisor_moves_agent_to_another_queue_and_back() {
     let lesia = centre.onboard("lesia", &centre.gateway);
     lesia.click("button", "Marko");
     lesia.click("button", "Other queues");
-    lesia.choose("Warranty", "–");
-    lesia.choose("Example letters", "1");
+    lesia.select_option("Warranty", "–");
+    lesia.select_option("Example letters", "1");
     lesia.wait_for_all(&["Then serves: Example letters."]);
     lesia.fill("textbox", "Reason", "many letters");
     let inspector = ControlInspector::starting_at(0);
@@ -94,13 +94,13 @@ fn supervisor_moves_agent_to_another_queue_and_back() {
     lesia.click("button", "Marko");
     lesia.click("button", "Other queues");
     lesia.wait_for_all(&["Then serves: Example letters."]);
-    lesia.choose("For how long", "for good");
+    lesia.select_option("For how long", "for good");
     lesia.wait_for_all(&["Then serves: Warranty."]);
-    lesia.choose("For how long", "no longer: back to the usual queues");
+    lesia.select_option("For how long", "no longer: back to the usual queues");
     lesia.wait_for_all(&["Then serves: Warranty."]);
     lesia.fill("textbox", "Reason", "few letters");
     // The action succeeds, but its response is lost.
-    lesia.run(
+    lesia.evaluate(
         "window.send = fetch;
         window.fetch = async (to, how) => {
             const answer = await send(to, how)
@@ -112,7 +112,7 @@ fn supervisor_moves_agent_to_another_queue_and_back() {
     lesia.wait_for_all(&["Marko serves the usual queues again."]);
     lesia.wait_for_all(&["Nothing would change."]);
     lesia.wait_for_script("document.querySelector('#move [name=for_ms]').validity.valueMissing");
-    let after = centre.agent("marko");
+    let after = centre.agent_state("marko");
     assert_eq!(
         (&after["moved"], &after["usual_queues"]),
         (&json!(null), &json!({ "warranty": 1 }))
@@ -163,7 +163,7 @@ fn queue_closes_for_waiting_contacts_and_reopens() {
 #[test]
 fn supervisor_action_during_outage_is_not_executed_later() {
     let Some(centre) = WebFixture::shared() else { return };
-    let gateway_address = address();
+    let gateway_address = reserve_address();
     let kyiv = start_gateway(&centre.world, "kyiv", &gateway_address, &gateway_address);
     let polina = centre.onboard("polina", &kyiv);
     polina.click("button", "Example ferries");
@@ -173,10 +173,10 @@ fn supervisor_action_during_outage_is_not_executed_later() {
         "E-mail: new contacts wait in Example visits while",
     ]);
     polina.fill("textbox", "Reason", "a storm");
-    kill_process(kyiv.id(), Signal::STOP).expect("the process is running");
+    kill_process(kyiv.pid(), Signal::STOP).expect("the process is running");
     polina.click("button", "Do it");
     polina.wait_for_all(&["This is not current"]);
-    kill_process(kyiv.id(), Signal::CONT).expect("the process is running");
+    kill_process(kyiv.pid(), Signal::CONT).expect("the process is running");
     // On a busy machine, the page may have timed out first.
     polina.wait_for_condition("what became of it", |seen| {
         let shows = |text: &str| seen.iter().any(|one| one.name.contains(text));
@@ -195,11 +195,14 @@ fn supervisor_moves_and_rejects_waiting_contacts() {
     centre.enqueue_email("tour-1", "tours", &json!({ "name": "Max Example" }));
     let ruslana = centre.onboard("ruslana", &centre.gateway);
     ruslana.find("heading", "Queues");
-    ruslana.go(&format!("http://{}/floor#live?queue=tours&state=queued", centre.gateway.address));
+    ruslana.navigate(&format!(
+        "http://{}/floor#live?queue=tours&state=queued",
+        centre.gateway.address
+    ));
     ruslana.click("button", "Max Example");
     ruslana.find("heading", "tour-1");
     ruslana.click("radio", "waits in another queue");
-    ruslana.choose("New queue", "Example visits");
+    ruslana.select_option("New queue", "Example visits");
     ruslana.wait_for_all(&["Waits in Example visits with its own arrival."]);
     ruslana.fill("textbox", "Reason", "the guide is ill");
     let inspector = ControlInspector::starting_at(2);
@@ -237,7 +240,7 @@ fn supervisor_monitors_with_reason() {
     yana.find("heading", "Queues");
     // An e-mail cannot be monitored, and there are no phones here, so make the page treat it as a
     // call.
-    yana.run(
+    yana.evaluate(
         "window.send = fetch;
         window.fetch = async (to, how) => {
             const answer = await send(to, how)
@@ -252,7 +255,7 @@ fn supervisor_monitors_with_reason() {
     yana.click("button", "Listen in");
     yana.fill("textbox", "Your phone", "7001");
     yana.wait_for_script("document.querySelector('#listen [name=site]').validity.valueMissing");
-    yana.choose("City of the phone", "Lviv");
+    yana.select_option("City of the phone", "Lviv");
     yana.click("radio", "the agent");
     yana.fill("textbox", "Reason", "coaching");
     inspector.inspect(&yana);
@@ -265,7 +268,7 @@ fn supervisor_monitors_with_reason() {
     yana.wait_for_value("7001");
     yana.wait_for_script("document.querySelector('#listen [name=site]').value === 'lviv'");
     // Mock the error, since there is no PBX to report it.
-    yana.run(
+    yana.evaluate(
         "window.sent = fetch;
         window.fetch = async (to, how) => {
             if (!to.endsWith('/listen')) return sent(to, how)
@@ -297,7 +300,7 @@ fn supervisor_compares_with_previous_week_and_lists_abandoned_contacts() {
     inspector.inspect(&ivanna);
     inspector.assert_all_inspected(&ivanna, "header, #report");
     ivanna.click("DisclosureTriangle", "More");
-    ivanna.choose("About", "agents");
+    ivanna.select_option("About", "agents");
     ivanna.wait_for_script("document.querySelector('#period [name=repeat_days]').disabled");
     ivanna.click("button", "Show");
     ivanna.wait_for_all(&["Let ring"]);
@@ -310,18 +313,18 @@ fn supervisor_compares_with_previous_week_and_lists_abandoned_contacts() {
     });
     ivanna.click("link", "To call back");
     ivanna.wait_for_all(&["+380 44 111 22 33"]);
-    axe::check(&ivanna);
+    axe::assert_accessible(&ivanna);
 
     // Each number links to the underlying contacts.
     ivanna.click("link", "Today");
     let gave_up = "document.querySelector('#report [href*=\"queue=parcels\"][href*=abandoned]')";
     ivanna.wait_for_script(&format!("{gave_up} !== null"));
-    ivanna.run(&format!("{gave_up}.click()"));
+    ivanna.evaluate(&format!("{gave_up}.click()"));
     ivanna.wait_for_all(&["Gave up · Parcels", "+380 44 111 22 33"]);
 
     // "Today" uses the centre's time zone, not the browser's.
     ivanna.set_time_zone(&centre.distant_time_zone());
-    ivanna.go(&format!("http://{}/floor", centre.gateway.address));
+    ivanna.navigate(&format!("http://{}/floor", centre.gateway.address));
     ivanna.click("link", "Today");
     ivanna.wait_for_script(&format!("{gave_up} !== null"));
 }
@@ -343,10 +346,11 @@ fn break_time_drills_down_to_individual_breaks() {
         let row = "document.querySelector('#states tbody tr').textContent";
         stefania.wait_for_script(&format!("{row}.includes('{first}')"));
     }
-    axe::check(&stefania);
+    axe::assert_accessible(&stefania);
 
     // Reports link to the same view.
-    stefania.go(&format!("http://{}/floor#contacts?counted_as=breaks", centre.gateway.address));
+    stefania
+        .navigate(&format!("http://{}/floor#contacts?counted_as=breaks", centre.gateway.address));
     stefania.click("link", "Hanna");
     stefania.find("heading", "Breaks · Hanna");
     stefania.wait_for_condition("her break alone", |seen| {
@@ -372,11 +376,11 @@ fn sign_out_clears_open_supervisor_views() {
     let floor = format!("http://{}/floor", centre.gateway.address);
     let report = maria.open_tab(&format!("{floor}#report?time=today"));
     report.wait_for_script("document.querySelector('#report h1').textContent !== ''");
-    maria.run("document.getElementById('sign-out').click()");
+    maria.evaluate("document.getElementById('sign-out').click()");
     maria.find("heading", "Sign in");
-    axe::check(&maria);
+    axe::assert_accessible(&maria);
     // The next user switches to that tab.
-    report.run("document.dispatchEvent(new Event('visibilitychange'))");
+    report.evaluate("document.dispatchEvent(new Event('visibilitychange'))");
     report.find("heading", "Sign in");
     report.wait_for_script("document.querySelector('#report h1').textContent === ''");
 
@@ -385,7 +389,7 @@ fn sign_out_clears_open_supervisor_views() {
     let link = centre.world.must_run(&["identity", "invite", "maria", "--address", pages]);
     let invitation = centre.open_page(link.trim());
     invitation.find("heading", "Welcome");
-    axe::check(&invitation);
+    axe::assert_accessible(&invitation);
 }
 
 #[test]
@@ -397,8 +401,8 @@ fn dashboard_warns_of_stale_data_on_return() {
     // She cannot manage agents, so nothing in the long agent list is focusable.
     halyna.resize(1280, 720, 1);
     halyna.find("button", "Zoya");
-    axe::check(&halyna);
-    let is_warned = halyna.run(
+    axe::assert_accessible(&halyna);
+    let is_warned = halyna.evaluate(
         "Date.now = (now => () => now() + 600_000)(Date.now);
         document.dispatchEvent(new Event('visibilitychange'));
         !document.getElementById('warning').hidden",
@@ -410,17 +414,17 @@ fn dashboard_warns_of_stale_data_on_return() {
 fn wallboard_authenticates_by_key_and_reloads_daily() {
     let Some(centre) = WebFixture::shared() else { return };
     let key = centre.world.must_run(&["identity", "key", "add", "lobby", "--name", "lobby screen"]);
-    let screen = centre.open(&format!("wall#key={}&queues=parcels", key.trim()));
+    let screen = centre.open_path(&format!("wall#key={}&queues=parcels", key.trim()));
     screen.find("heading", "Parcels");
     screen.wait_for_script("location.hash === '#queues=parcels'");
     screen.reload();
     screen.find("heading", "Parcels");
     // Wallboards run unattended for weeks; the reload keeps state from accumulating.
-    assert_eq!(screen.run(ADVANCE_ONE_DAY), true);
+    assert_eq!(screen.evaluate(ADVANCE_ONE_DAY), true);
     screen.wait_for_script("window.isOld === undefined");
     screen.find("heading", "Parcels");
     // The key gives no access to other pages.
-    screen.go(&format!("http://{}/floor", centre.gateway.address));
+    screen.navigate(&format!("http://{}/floor", centre.gateway.address));
     screen.find("heading", "Sign in");
 }
 
@@ -439,7 +443,7 @@ fn admin_turns_screen_into_wallboard() {
     screen.reload();
     screen.wait_for_script("document.querySelector('#queues article') !== null");
     // She is now signed out on that screen.
-    screen.go(&format!("http://{}/floor", centre.gateway.address));
+    screen.navigate(&format!("http://{}/floor", centre.gateway.address));
     screen.find("heading", "Sign in");
     let keys = centre.world.must_run(&["identity", "key", "list"]);
     assert!(keys.contains("wallboards") && keys.contains("screen at 127."), "{keys}");
@@ -448,21 +452,21 @@ fn admin_turns_screen_into_wallboard() {
 #[test]
 fn wallboard_shows_waiting_contacts_chart_and_staleness() {
     let Some(centre) = WebFixture::shared() else { return };
-    let gateway_address = address();
+    let gateway_address = reserve_address();
     let gateway = start_gateway(&centre.world, "kyiv", &gateway_address, &gateway_address);
     let wallboard = centre.onboard("board", &gateway);
     wallboard.find("heading", "Queues");
     // With many queues the wallboard rotates, so select this queue.
-    wallboard.go(&format!("http://{gateway_address}/wall#queues=parcels"));
+    wallboard.navigate(&format!("http://{gateway_address}/wall#queues=parcels"));
     for contact in ["parcel-1", "parcel-2"] {
         centre.enqueue_email(contact, "parcels", &json!({}));
     }
     wallboard.find("heading", "Parcels");
     wallboard.wait_for_all(&["2 wait"]);
-    assert_eq!(wallboard.run(MOCK_TIME_SERIES), true);
+    assert_eq!(wallboard.evaluate(MOCK_TIME_SERIES), true);
     wallboard
         .wait_for_script("/^M.+L/.test(document.querySelector('path + path').getAttribute('d'))");
-    assert_eq!(wallboard.run(MOCK_AGENT_STATES), true);
+    assert_eq!(wallboard.evaluate(MOCK_AGENT_STATES), true);
     for (width, height) in [(1280, 720), (1024, 768)] {
         wallboard.resize(width, height, 1);
         wallboard.wait_for_script(NO_TRUNCATED_TITLES);
@@ -493,10 +497,10 @@ fn every_page_warns_of_unstaffed_queue() {
         page.wait_for_script(is_marked);
         page.wait_for_all(&["nobody is there for them"]);
     }
-    axe::check(&wall);
+    axe::assert_accessible(&wall);
     // The warning appears in every view.
     for view in ["report?time=today", "now"] {
-        floor.go(&format!("http://{}/floor#{view}", centre.gateway.address));
+        floor.navigate(&format!("http://{}/floor#{view}", centre.gateway.address));
         floor.wait_for_all(&["Chats: customers wait, and nobody is there for them."]);
     }
     // On a phone, all columns fit without scrolling.
@@ -518,6 +522,6 @@ fn every_page_warns_of_unstaffed_queue() {
         page.wait_for_script(&format!("!({is_marked})"));
     }
     handle_contact(&danylo, "Asks for the next parcel.");
-    floor.go(&format!("http://{}/floor#contacts?queue=chats", centre.gateway.address));
+    floor.navigate(&format!("http://{}/floor#contacts?queue=chats", centre.gateway.address));
     floor.wait_for_all(&["Solved · Asks for the next parcel."]);
 }

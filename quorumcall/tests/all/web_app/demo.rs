@@ -7,15 +7,15 @@ use std::time::{Duration, Instant};
 use super::browser::Browser;
 use super::page::{Page, screenshots_enabled};
 
-/// Maximum time from going ready to talking with a customer. Restarts after a RONA caused by a busy
-/// machine.
+/// Maximum time from an agent going ready to talking with a customer. The timer restarts after a
+/// missed offer (RONA) caused by a busy machine.
 const FIRST_CALL_TIMEOUT: Duration = Duration::from_secs(60);
 /// Script that checks whether a queue's chart has been drawn, which takes a few seconds.
 const IS_CHART_DRAWN: &str =
     "[...document.querySelectorAll('path + path')].some(path => path.getAttribute('d'))";
 
-/// Takes a call at `address` (as shown on the first screen, without `http://`) and checks the
-/// wallboard. Browser files are stored in `folder`.
+/// Answers a call in the demo's web app and checks the wallboard. `address` is the URL that the
+/// demo prints, without `http://`. Browser files are stored in `dir`.
 pub fn take_a_call(dir: &Path, address: &str) {
     if !Browser::is_installed() {
         return;
@@ -48,7 +48,7 @@ pub fn take_a_call(dir: &Path, address: &str) {
     }
 }
 
-/// Takes the screenshots for the manual.
+/// Takes the web app screenshots for the user manual.
 fn save_screenshots(agent: &Page<'_>, address: &str) {
     let keep = |page: &Page<'_>, name: &str| {
         page.resize(1280, 720, 1);

@@ -11,7 +11,7 @@ const MARKUP: &str = "<img src=x onerror=alert(1)> \"&amp;' {name}";
 /// A customer-supplied URL, which agents must not open by accident.
 const CUSTOMER_URL: &str = "https://example.net/";
 const NOTES: &str = "</textarea><script>alert(2)</script>";
-/// Right-to-left text and a word wider than a phone screen.
+/// Test text that stresses the layout: right-to-left script and a word wider than a phone screen.
 const LONG_TEXT: &str = "שלום Rindfleischetikettierungsüberwachungsaufgabenübertragungsgesetz";
 /// Script that counts elements that could only come from unescaped test strings.
 const INJECTED_ELEMENTS: &str = "document.querySelectorAll('i, img, u, script:not([src])').length";
@@ -19,7 +19,7 @@ const INJECTED_ELEMENTS: &str = "document.querySelectorAll('i, img, u, script:no
 /// Asserts that the page shows `texts` literally and still fits every screen size.
 fn assert_layout_intact(page: &Page<'_>, name: &str, texts: &[&str]) {
     page.wait_for_all(texts);
-    assert_eq!(page.run(INJECTED_ELEMENTS), 0, "markup on the page: {name}");
+    assert_eq!(page.evaluate(INJECTED_ELEMENTS), 0, "markup on the page: {name}");
     assert_fits(page, &format!("odd-{name}"));
 }
 
@@ -37,7 +37,7 @@ fn user_text_is_escaped_and_fits_on_every_page() {
     // The CRM receives the name as a single value, and Enter still answers the offer.
     vira.find("link", "Customer’s card");
     assert_eq!(
-        vira.run("document.querySelectorAll('#contacts a').length"),
+        vira.evaluate("document.querySelectorAll('#contacts a').length"),
         1,
         "there is exactly one link"
     );
@@ -66,9 +66,9 @@ fn user_text_is_escaped_and_fits_on_every_page() {
     floor.find("heading", "broken-too");
     assert_layout_intact(&floor, "waiting", &[LONG_TEXT]);
     floor.click("button", "Close");
-    floor.go(&at("floor#contacts?queue=returns"));
+    floor.navigate(&at("floor#contacts?queue=returns"));
     assert_layout_intact(&floor, "contacts", &[MARKUP, &result, &queue]);
-    floor.go(&at("floor#now"));
+    floor.navigate(&at("floor#now"));
     floor.find("button", &format!("Vira{AWKWARD_SUFFIX}"));
     assert_layout_intact(&floor, "floor", &[&queue]);
     let wall = vira.open_tab(&at("wall#queues=returns"));

@@ -15,41 +15,46 @@ use super::fixture::{WebFixture, start_gateway};
 use super::hostnames::start_named_gateways;
 use super::page::{AxNode, Page};
 use crate::http::Gateway;
-use crate::world::{TEST_TIMEOUT, address};
+use crate::world::{TEST_TIMEOUT, reserve_address};
 
 /// Maximum time for a page to detect the loss of its gateway, as enforced by the JavaScript tests.
 const DETECTION_MAX: Duration = Duration::from_secs(2);
-/// Remainder of the 3 s recovery budget.
+/// The part of the web app's 3 s failover budget that remains after it has detected the loss of its
+/// gateway.
 const REMAINING_BUDGET: Duration = Duration::from_secs(1);
-/// Remainder of the budget on a busy machine, as a multiple of the page's normal load time.
-const BUDGET_IN_LOADS: u32 = 3;
+/// Time allowed for the web app to recover after detecting the loss of its gateway on a busy
+/// machine, as a multiple of its normal page load time.
+const BUDGET_IN_PAGE_LOADS: u32 = 3;
 /// Time for which the service worker waits for the gateway before using its cache.
 const CACHE_FALLBACK_DELAY: Duration = Duration::from_millis(700);
-/// Sleep duration. After a shorter sleep, the page would simply resume its stream.
-const SLEEP: Duration = Duration::from_secs(6);
-/// Script that advances the wall clock by ten minutes after a sleep. The page relies on wall time
-/// to measure sleep.
+/// How long the browser is suspended to simulate system sleep. After a shorter sleep, the page
+/// would simply resume its event stream.
+const SLEEP_DURATION: Duration = Duration::from_secs(6);
+/// Script that advances the page's wall clock by ten minutes after a simulated system sleep. The
+/// page relies on wall time to measure how long it slept.
 const ADVANCE_AFTER_SLEEP: &str = "(() => {
     const [now, closed] = [Date.now, Date.now()]
     Date.now = () => now() + (now() - closed > 3_000 ? 600_000 : 0)
     return true
 })()";
 
-/// Returns whether the page is connected to `city` and the agent is in one of `states`.
-fn is_connected_to(site: &str, states: &[&str], seen: &[AxNode]) -> bool {
+/// Returns whether the accessibility `tree` shows the page connected to `site` and the agent in one
+/// of `states`.
+fn is_connected_to(site: &str, states: &[&str], tree: &[AxNode]) -> bool {
     let is = |one: &AxNode, name: &str| one.name.eq_ignore_ascii_case(name);
-    let has_heading = |name: &str| seen.iter().any(|one| one.role == "heading" && is(one, name));
-    seen.iter().any(|one| is(one, site)) && states.iter().any(|state| has_heading(state))
+    let has_heading = |name: &str| tree.iter().any(|one| one.role == "heading" && is(one, name));
+    tree.iter().any(|one| is(one, site)) && states.iter().any(|state| has_heading(state))
 }
 
-/// Like `is_connected_to`, for a conversation in which the customer appears exactly once.
-fn is_conversation_intact(site: &str, seen: &[AxNode]) -> bool {
+/// Returns whether the accessibility `tree` shows the page connected to `site` and a conversation
+/// in which the customer appears exactly once.
+fn is_conversation_intact(site: &str, tree: &[AxNode]) -> bool {
     let is_customer = |one: &&AxNode| one.role == "heading" && one.name == "Max Example";
-    is_connected_to(site, &["Writing", "On hold"], seen)
-        && seen.iter().filter(is_customer).count() == 1
+    is_connected_to(site, &["Writing", "On hold"], tree)
+        && tree.iter().filter(is_customer).count() == 1
 }
 
-/// Reloads the page and returns the time until `is_so` holds.
+/// Reloads the page and returns the time until `condition` holds.
 fn time_reload(page: &Page<'_>, condition: impl Fn(&[AxNode]) -> bool) -> Duration {
     let start = Instant::now();
     page.reload();
@@ -57,8 +62,8 @@ fn time_reload(page: &Page<'_>, condition: impl Fn(&[AxNode]) -> bool) -> Durati
     start.elapsed()
 }
 
-/// Like `load`, for a page connected to Kyiv. On a busy machine the page may pick the other site if
-/// that responds sooner.
+/// Reloads the page with the Kyiv gateway preferred, and returns the time until `condition` holds.
+/// On a busy machine the page may still pick another site's gateway if that responds sooner.
 fn time_reload_in_kyiv(
     page: &Page<'_>,
     kyiv: &Gateway,
@@ -67,7 +72,7 @@ fn time_reload_in_kyiv(
     let prefer = format!("localStorage.setItem('quorumcall.gateway', '{}')", kyiv.web_app_url);
     let start = Instant::now();
     loop {
-        page.run(&prefer);
+        page.evaluate(&prefer);
         let is_connected = Cell::new(false);
         let took = time_reload(page, |seen| {
             is_connected.set(condition("Kyiv", seen));
@@ -82,20 +87,30 @@ fn time_reload_in_kyiv(
 
 /// Suspends the browser for what the page will measure as ten minutes.
 fn simulate_sleep(laptop: &Browser, page: &Page<'_>) -> SuspendGuard {
-    assert_eq!(page.run(ADVANCE_AFTER_SLEEP), true);
+    assert_eq!(page.evaluate(ADVANCE_AFTER_SLEEP), true);
     laptop.suspend()
 }
 
-/// Asserts that the page recovered within 3 s, with an allowance for a busy machine.
-fn assert_within_budget(took: Duration, load: Duration) {
-    println!("everything is there again after {took:.1?}; the page loads in {load:.1?}");
-    let longest = DETECTION_MAX + REMAINING_BUDGET.max(BUDGET_IN_LOADS * load);
-    assert!(took < longest, "the page was degraded for {took:.1?}; the limit is {longest:.1?}");
+/// Asserts that `recovery_time` is within the web app's 3 s failover budget, which is extended on a
+/// busy machine according to the page's `load_time`.
+fn assert_within_budget(recovery_time: Duration, load_time: Duration) {
+    println!(
+        "everything is there again after {recovery_time:.1?}; the page loads in {load_time:.1?}"
+    );
+    let longest = DETECTION_MAX + REMAINING_BUDGET.max(BUDGET_IN_PAGE_LOADS * load_time);
+    assert!(
+        recovery_time < longest,
+        "the page was degraded for {recovery_time:.1?}; the limit is {longest:.1?}"
+    );
 }
 
-/// Takes down Petro's site during a conversation. Returns his page, connected to Lviv with the
-/// contact on hold.
-fn fail_over<'a>(centre: &'a WebFixture, kyiv: &Gateway, lose: impl FnOnce(&Gateway)) -> Page<'a> {
+/// Calls `take_down` on the Kyiv gateway while an agent is in a conversation there. Returns the
+/// agent's page, reconnected to Lviv with the contact on hold.
+fn fail_over<'a>(
+    centre: &'a WebFixture,
+    kyiv: &Gateway,
+    take_down: impl FnOnce(&Gateway),
+) -> Page<'a> {
     let page = centre.start_agent("petro", kyiv);
     // From the second visit on, the service worker has the page cached.
     page.wait_for_script("navigator.serviceWorker.controller !== null");
@@ -108,7 +123,7 @@ fn fail_over<'a>(centre: &'a WebFixture, kyiv: &Gateway, lose: impl FnOnce(&Gate
     let before = time_reload_in_kyiv(&page, kyiv, is_conversation_intact);
 
     let lost = Instant::now();
-    lose(kyiv);
+    take_down(kyiv);
     // No site is reachable yet for this action.
     page.press("Alt+H");
     page.wait_for_condition("in Lviv, with the customer", |seen| {
@@ -134,22 +149,22 @@ fn page_fails_over_to_gateway_with_another_hostname() {
     let Some(centre) = WebFixture::shared() else { return };
     let [kyiv, lviv] = start_named_gateways(&centre.world);
     let page = fail_over(&centre, &kyiv, |gateway| {
-        kill_process(gateway.id(), Signal::KILL).expect("the process is running");
+        kill_process(gateway.pid(), Signal::KILL).expect("the process is running");
     });
     // The other site's own URL does not require a new sign-in either.
     let other = page.open_tab("about:blank");
     drop(page);
-    other.go(&lviv.web_app_url);
+    other.navigate(&lviv.web_app_url);
     other.find("heading", "On hold");
 }
 
 #[test]
 fn page_fails_over_from_frozen_site_and_reports_outage() {
-    let _turn = ClusterPermit::loaded();
+    let _turn = ClusterPermit::acquire_loaded();
     let Some(centre) = WebFixture::with_three_sites("pages-cities") else { return };
-    let (city, node) = &centre.world.nodes[0];
-    assert_eq!(city, "kyiv");
-    let (kyiv_address, lviv_address) = (address(), address());
+    let (site_name, node) = &centre.world.nodes[0];
+    assert_eq!(site_name, "kyiv");
+    let (kyiv_address, lviv_address) = (reserve_address(), reserve_address());
     let kyiv = start_gateway(&centre.world, "kyiv", &kyiv_address, &lviv_address);
     let _lviv = start_gateway(&centre.world, "lviv", &lviv_address, &kyiv_address);
     let site = centre.world.data_path("site.toml");
@@ -169,7 +184,7 @@ fn page_fails_over_from_frozen_site_and_reports_outage() {
     let node = Pid::from_child(node);
     let petro = fail_over(&centre, &kyiv, |gateway| {
         // Simulate a power cut: connections are not closed.
-        signal(gateway.id(), Signal::STOP);
+        signal(gateway.pid(), Signal::STOP);
         signal(node, Signal::STOP);
     });
     // On a busy machine, the session may move to Dnipro.
@@ -193,14 +208,14 @@ fn page_fails_over_from_frozen_site_and_reports_outage() {
 fn page_refreshes_after_sleep_and_ignores_stale_offer() {
     let Some(centre) = WebFixture::shared() else { return };
     let laptop = centre.new_browser("laptop");
-    let (kyiv_address, lviv_address) = (address(), address());
+    let (kyiv_address, lviv_address) = (reserve_address(), reserve_address());
     let kyiv = start_gateway(&centre.world, "kyiv", &kyiv_address, &lviv_address);
     let _lviv = start_gateway(&centre.world, "lviv", &lviv_address, &kyiv_address);
     let oksana = centre.start_agent_in(&laptop, "oksana", &kyiv);
     let loads =
         time_reload_in_kyiv(&oksana, &kyiv, |site, seen| is_connected_to(site, &["Ready"], seen));
     // Record the page's requests.
-    oksana.run(
+    oksana.evaluate(
         "window.done = []; window.send = fetch;
         window.fetch = (to, how) => (done.push(`${to} ${how?.body}`), send(to, how)); true",
     );
@@ -210,7 +225,7 @@ fn page_refreshes_after_sleep_and_ignores_stale_offer() {
     // Her page would auto-answer this contact.
     centre.enqueue_email("refund", "refunds", &json!({ "name": "Max Example" }));
     centre.wait_for_resource("agents/oksana", |agent| agent["contacts"][0]["state"] == "offered");
-    thread::sleep(SLEEP.saturating_sub(closed.elapsed()));
+    thread::sleep(SLEEP_DURATION.saturating_sub(closed.elapsed()));
     drop(kyiv);
     centre.withdraw("refund");
 
@@ -218,13 +233,13 @@ fn page_refreshes_after_sleep_and_ignores_stale_offer() {
     drop(lid);
     oksana.wait_for_condition("ready in Lviv", |seen| is_connected_to("Lviv", &["Ready"], seen));
     assert_within_budget(opened.elapsed(), loads);
-    let done = oksana.run("done.join()");
+    let done = oksana.evaluate("done.join()");
     assert!(!done.as_str().expect("a text").contains("accept"), "{done}");
 }
 
 #[test]
 fn long_sleep_restores_conversation_or_reports_its_outcome() {
-    let _turn = ClusterPermit::loaded();
+    let _turn = ClusterPermit::acquire_loaded();
     let Some(centre) = WebFixture::isolated("pages-lid") else { return };
     let file = centre.world.data_path("settings.toml").display().to_string();
     let set = |settings: &str| {
@@ -233,7 +248,7 @@ fn long_sleep_restores_conversation_or_reports_its_outcome() {
     };
     set("unreachable_for = \"5s\"\n");
     let laptop = centre.new_browser("laptop");
-    let (kyiv_address, lviv_address) = (address(), address());
+    let (kyiv_address, lviv_address) = (reserve_address(), reserve_address());
     let kyiv = start_gateway(&centre.world, "kyiv", &kyiv_address, &lviv_address);
     let lviv = start_gateway(&centre.world, "lviv", &lviv_address, &kyiv_address);
     let petro = centre.start_agent_in(&laptop, "petro", &kyiv);
@@ -246,7 +261,7 @@ fn long_sleep_restores_conversation_or_reports_its_outcome() {
     let (lid, closed) = (simulate_sleep(&laptop, &petro), Instant::now());
     drop(kyiv);
     centre.wait_for_resource("agents/petro", |agent| agent["state"] == "offline");
-    thread::sleep(SLEEP.saturating_sub(closed.elapsed()));
+    thread::sleep(SLEEP_DURATION.saturating_sub(closed.elapsed()));
     let opened = Instant::now();
     drop(lid);
     petro.wait_for_condition("the conversation in Lviv", |seen| {
@@ -265,7 +280,7 @@ fn long_sleep_restores_conversation_or_reports_its_outcome() {
     let _lviv = start_gateway(&centre.world, "lviv", &lviv_address, &kyiv_address);
     drop(lid);
     petro.wait_for_all(&expected);
-    axe::check(&petro);
+    axe::assert_accessible(&petro);
     petro.click("button", "Close");
 
     // He closes his browser while handling the next contact.
@@ -278,6 +293,6 @@ fn long_sleep_restores_conversation_or_reports_its_outcome() {
     drop(petro);
     centre.wait_for_resource("agents/petro", has_nothing);
     let _kyiv = start_gateway(&centre.world, "kyiv", &kyiv_address, &lviv_address);
-    desk.go(&format!("http://{kyiv_address}"));
+    desk.navigate(&format!("http://{kyiv_address}"));
     desk.wait_for_all(&expected);
 }

@@ -13,9 +13,10 @@ use super::browser::Browser;
 use super::crm::Crm;
 use super::page::Page;
 use crate::http::Gateway;
-use crate::world::{TEST_TIMEOUT, World, address};
+use crate::world::{TEST_TIMEOUT, World, reserve_address};
 
-/// Agents, each with a dedicated queue, so that tests cannot receive each other's contacts.
+/// The test agents, each with a dedicated queue, so that concurrent tests cannot receive each
+/// other's contacts.
 pub const AGENT_QUEUES: [(&str, &str); 32] = [
     ("Anna", "Billing"),
     ("Ihor", "Complaints"),
@@ -51,8 +52,8 @@ pub const AGENT_QUEUES: [(&str, &str); 32] = [
     ("Zoya", "Parcels"),
     ("Rostyslav", "Deliveries"),
 ];
-/// Awkward suffix for the names of Vira, her queue and one of its dispositions: markup, quotes,
-/// braces and right-to-left text.
+/// Suffix that tests escaping in the names of one agent, queue and disposition. Contains markup,
+/// quotes, braces and right-to-left text.
 pub const AWKWARD_SUFFIX: &str = " <u>\"&amp;'</u> {name} שלום";
 const EXTRA_CONFIG: &str = r#"
 [[site]]
@@ -207,15 +208,15 @@ roles = ["wallboard"]
 "#;
 const PASSWORD: &str = "four words nobody combines";
 
-/// Number of centres created so far, and the current centre.
-static SHARED: Mutex<(u32, Weak<WebFixture>)> = Mutex::new((0, Weak::new()));
+/// The number of shared fixtures created so far, and a weak reference to the current one.
+static SHARED_FIXTURE: Mutex<(u32, Weak<WebFixture>)> = Mutex::new((0, Weak::new()));
 
 pub struct WebFixture {
-    /// Started on first use, since some tests use their own browser.
+    /// The shared browser, started on first use because some tests run their own.
     browser: OnceLock<Browser>,
-    /// Serves a screen pop for each customer of `returns`, `reviews` and `opinions`.
+    /// A mock CRM that serves the screen pops for the queues `returns`, `reviews` and `opinions`.
     pub crm: Crm,
-    /// A gateway that lives as long as the centre.
+    /// The default gateway, which runs for as long as the fixture exists.
     pub gateway: Gateway,
     pub world: World,
     time_zone: String,
@@ -223,7 +224,7 @@ pub struct WebFixture {
     api_key: String,
 }
 
-/// One test's handle to the shared centre.
+/// One test's handle to the shared web app fixture.
 pub struct FixtureHandle {
     centre: Arc<WebFixture>,
     _turn: ClusterPermit,
@@ -245,34 +246,37 @@ fn noon_time_zone() -> String {
     format!("Etc/GMT{:+}", hour - 12)
 }
 
-/// Returns a time zone whose date differs from that in `noon`, a result of [`noon_time_zone`].
-fn other_day_time_zone(noon: &str) -> String {
-    let offset: i32 = noon.trim_start_matches("Etc/GMT").parse().expect("hours");
+/// Returns a time zone whose current date differs from that in `noon_zone`, a result of
+/// [`noon_time_zone`].
+fn other_day_time_zone(noon_zone: &str) -> String {
+    let offset: i32 = noon_zone.trim_start_matches("Etc/GMT").parse().expect("hours");
     // `Etc/GMT` names range from GMT-14 to GMT+12.
     let other_offset = if offset >= -2 { offset - 12 } else { offset + 13 };
     format!("Etc/GMT{other_offset:+}")
 }
 
-/// Starts a site's gateway, with `other` as its fallback gateway.
-pub fn start_gateway(world: &World, site: &str, address: &str, other: &str) -> Gateway {
-    let pages = format!("[pages]\naddress = \"http://{address}\"\nothers = [\"http://{other}\"]\n");
+/// Starts a site's gateway at `address`, with the gateway at `fallback_address` as its fallback.
+pub fn start_gateway(world: &World, site: &str, address: &str, fallback_address: &str) -> Gateway {
+    let pages = format!(
+        "[pages]\naddress = \"http://{address}\"\nothers = [\"http://{fallback_address}\"]\n"
+    );
     Gateway::serve(world, site, address, &pages)
 }
 
 impl WebFixture {
-    /// Waits for a turn and returns the centre shared by the running tests, or `None` if no browser
-    /// is installed.
+    /// Waits until the test may run, and returns the fixture shared by the running tests. Returns
+    /// `None` if no browser is installed.
     pub fn shared() -> Option<FixtureHandle> {
         if !Browser::is_installed() {
             return None;
         }
         // Hold the centre while waiting for a turn, so that it is bootstrapped only once.
         let centre = Self::running();
-        Some(FixtureHandle { centre, _turn: ClusterPermit::loaded() })
+        Some(FixtureHandle { centre, _turn: ClusterPermit::acquire_loaded() })
     }
 
     fn running() -> Arc<Self> {
-        let mut shared = SHARED.lock().expect("the first test bootstrapped the cluster");
+        let mut shared = SHARED_FIXTURE.lock().expect("the first test bootstrapped the cluster");
         let (count, centre) = &mut *shared;
         if let Some(centre) = centre.upgrade() {
             return centre;
@@ -284,13 +288,14 @@ impl WebFixture {
         fixture
     }
 
-    /// Creates a private centre for a test that changes global settings. Returns `None` if no
+    /// Creates a private fixture for a test that changes global settings. Returns `None` if no
     /// browser is installed.
     pub fn isolated(name: &str) -> Option<Self> {
         Browser::is_installed().then(|| Self::bootstrap_fixture(name))
     }
 
-    /// Like `apart`, but with three sites, for tests of site loss.
+    /// Creates a private fixture with three sites, for tests of site loss. Returns `None` if no
+    /// browser is installed.
     pub fn with_three_sites(name: &str) -> Option<Self> {
         Browser::is_installed().then(|| {
             let mut centre = Self::start_in(World::bootstrap_with_profile(name, "metro"));
@@ -353,7 +358,7 @@ impl WebFixture {
         let identity = world.data_path("gateway.identity").display().to_string();
         world.must_run(&["identity", "issue", "web", "--out", &identity]);
         let api_key = world.must_run(&["identity", "key", "add", "crm", "--name", "test"]);
-        let gateway_address = address();
+        let gateway_address = reserve_address();
         let gateway = start_gateway(&world, "kyiv", &gateway_address, &gateway_address);
         let api_key = api_key.trim().to_owned();
         Self { browser: OnceLock::new(), crm, gateway, world, time_zone, api_key }
@@ -363,7 +368,7 @@ impl WebFixture {
         self.browser.get_or_init(|| self.new_browser("browser"))
     }
 
-    /// Returns a time zone whose date differs from the centre's.
+    /// Returns a time zone whose current date differs from the contact centre's.
     pub fn distant_time_zone(&self) -> String {
         other_day_time_zone(&self.time_zone)
     }
@@ -374,7 +379,7 @@ impl WebFixture {
     }
 
     /// Opens `path` on the gateway in a fresh browser profile.
-    pub fn open(&self, path: &str) -> Page<'_> {
+    pub fn open_path(&self, path: &str) -> Page<'_> {
         Page::open(self.browser(), &format!("http://{}/{path}", self.gateway.address))
     }
 
@@ -384,8 +389,8 @@ impl WebFixture {
     }
 
     /// Invites a user and sets their password.
-    pub fn onboard(&self, person: &str, gateway: &Gateway) -> Page<'_> {
-        self.onboard_in(self.browser(), person, gateway)
+    pub fn onboard(&self, user: &str, gateway: &Gateway) -> Page<'_> {
+        self.onboard_in(self.browser(), user, gateway)
     }
 
     fn onboard_in<'a>(&self, browser: &'a Browser, person: &str, gateway: &Gateway) -> Page<'a> {
@@ -404,8 +409,8 @@ impl WebFixture {
     }
 
     /// Signs in a user who has already accepted an invitation.
-    pub fn sign_in(&self, page: &Page<'_>, person: &str) {
-        page.fill("textbox", "Name", person);
+    pub fn sign_in(&self, page: &Page<'_>, user: &str) {
+        page.fill("textbox", "Name", user);
         page.fill("textbox", "Password", PASSWORD);
         page.press("Enter");
     }
@@ -415,7 +420,7 @@ impl WebFixture {
         self.start_agent_in(self.browser(), agent, gateway)
     }
 
-    /// Like `begin`, in the given browser.
+    /// Invites an agent and makes them ready, using `browser`.
     pub fn start_agent_in<'a>(
         &self,
         browser: &'a Browser,
@@ -456,7 +461,7 @@ impl WebFixture {
     }
 
     /// Returns an agent's state, its start time and the agent's contacts.
-    pub fn agent(&self, agent: &str) -> Value {
+    pub fn agent_state(&self, agent: &str) -> Value {
         self.resource(&format!("agents/{agent}"))
     }
 
@@ -466,15 +471,16 @@ impl WebFixture {
         resource
     }
 
-    /// Waits until a resource, such as `agents/anna` or `contacts/invoice`, satisfies `is_so`.
-    pub fn wait_for_resource(&self, what: &str, condition: impl Fn(&Value) -> bool) {
+    /// Waits until the API resource at `path`, such as `agents/anna` or `contacts/invoice`,
+    /// satisfies `condition`.
+    pub fn wait_for_resource(&self, path: &str, condition: impl Fn(&Value) -> bool) {
         let start = Instant::now();
         loop {
-            let resource = self.resource(what);
+            let resource = self.resource(path);
             if condition(&resource) {
                 return;
             }
-            assert!(start.elapsed() < TEST_TIMEOUT, "{what} is {resource}");
+            assert!(start.elapsed() < TEST_TIMEOUT, "{path} is {resource}");
             thread::sleep(Duration::from_millis(100));
         }
     }

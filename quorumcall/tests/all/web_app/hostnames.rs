@@ -12,9 +12,9 @@ use rustls::version::TLS13;
 use rustls::{ClientConfig, ClientConnection, RootCertStore};
 
 use crate::http::Gateway;
-use crate::world::{World, address};
+use crate::world::{World, reserve_address};
 
-/// Parent domain of all hostnames. Test browsers resolve it to this machine.
+/// Parent domain of the test gateways' hostnames. Test browsers resolve it to the local machine.
 pub const DOMAIN: &str = "desk.example";
 
 /// Starts the Kyiv and Lviv gateways, each with its own hostname.
@@ -26,7 +26,7 @@ pub fn start_named_gateways(world: &World) -> [Gateway; 2] {
     let issuer = Issuer::new(ca, key);
 
     let gateways = ["kyiv", "lviv"].map(|site| {
-        let (name, listen) = (format!("{site}.{DOMAIN}"), address());
+        let (name, listen) = (format!("{site}.{DOMAIN}"), reserve_address());
         let (_, port) = listen.rsplit_once(':').expect("a port");
         let pages = format!("https://{name}:{port}");
         (site, name, listen, pages)
@@ -49,17 +49,17 @@ pub fn start_named_gateways(world: &World) -> [Gateway; 2] {
     })
 }
 
-/// Asserts that a client that trusts only the CA can connect. Test browsers ignore certificate
-/// errors.
-fn assert_trusted(ca: &Certificate, name: String, address: &str) {
+/// Asserts that a TLS client that trusts only `ca` can connect to `address` as `hostname`. Needed
+/// because test browsers ignore certificate errors.
+fn assert_trusted(ca: &Certificate, hostname: String, address: &str) {
     let mut roots = RootCertStore::empty();
     roots.add(ca.der().clone()).expect("a valid CA certificate");
     let config = ClientConfig::builder_with_provider(Arc::new(default_provider()));
     let config =
         config.with_protocol_versions(&[&TLS13]).expect("the protocol version is supported");
     let config = config.with_root_certificates(roots).with_no_client_auth();
-    let name = ServerName::try_from(name).expect("a name");
-    let mut tls = ClientConnection::new(Arc::new(config), name).expect("valid settings");
+    let hostname = ServerName::try_from(hostname).expect("a name");
+    let mut tls = ClientConnection::new(Arc::new(config), hostname).expect("valid settings");
     let mut line = TcpStream::connect(address).expect("a listen address");
     tls.complete_io(&mut line).expect("the certificate is valid for this name");
 }

@@ -14,15 +14,15 @@ use super::browser::Browser;
 use super::translations::{native_name, translate};
 use crate::world::TEST_TIMEOUT;
 
-/// Minimum polling interval.
+/// Minimum interval between polls of a page.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// How long an in-page script waits for a condition before returning.
 const SCRIPT_TIMEOUT: Duration = Duration::from_millis(500);
-/// How long a cached accessibility tree stays valid while `STATE` is unchanged.
+/// How long a cached accessibility tree stays valid while the page appears unchanged.
 const TREE_CACHE_TTL: Duration = Duration::from_secs(2);
 /// JavaScript function that returns the document's identity, its mutation count, and state that
 /// changes without DOM mutations.
-const STATE: &str = "(() => {
+const PAGE_STATE: &str = "(() => {
     const name = Symbol.for('state')
     if (!document[name]) {
         let changes = 1
@@ -39,8 +39,8 @@ const STATE: &str = "(() => {
     }
     return document[name]
 })()";
-/// JavaScript function that waits until the page state has changed and all `words` appear in text
-/// or accessible names.
+/// JavaScript function that waits until the page state has changed and all the given strings appear
+/// in the page's text or accessible names.
 const WAIT_FOR_CHANGE: &str = "async (state, before, words, ms) => {
     const bare = text => text.replace(/\\s/g, '').toLowerCase()
     const wanted = words.map(bare)
@@ -74,7 +74,7 @@ const WAIT_UNTIL_TRUE: &str = "async (isSo, ms) => {
         await new Promise(done => setTimeout(done, 50))
     }
 }";
-/// Letters of the Ukrainian keyboard layout. `LATIN` has the Latin letters on the same keys.
+/// Letters of the Ukrainian keyboard layout, in the same key order as `LATIN`.
 const UKRAINIAN: &str = "йцукенгшщзфівапролдячсмить";
 const LATIN: &str = "qwertyuiopasdfghjklzxcvbnm";
 /// Environment variable that names the screenshot directory.
@@ -89,7 +89,7 @@ const TOUCH: &str = "function () {
     return isThere
 }";
 
-/// Returns whether screenshots are enabled.
+/// Returns whether the tests should save screenshots, as requested by an environment variable.
 pub fn screenshots_enabled() -> bool {
     env::var_os(SCREENSHOTS_VAR).is_some()
 }
@@ -101,10 +101,10 @@ pub struct AxNode {
     /// role `StaticText`.
     pub role: String,
     pub name: String,
-    /// The value, if the node is a field.
+    /// The current value, if the node is a form field.
     pub value: String,
     /// Backend node ID for DevTools commands.
-    node: u64,
+    backend_node_id: u64,
 }
 
 impl AxNode {
@@ -114,7 +114,7 @@ impl AxNode {
             role: text("role"),
             name: text("name"),
             value: text("value"),
-            node: node["backendDOMNodeId"].as_u64().unwrap_or_default(),
+            backend_node_id: node["backendDOMNodeId"].as_u64().unwrap_or_default(),
         }
     }
 }
@@ -126,14 +126,14 @@ struct AxSnapshot {
     nodes: Rc<[AxNode]>,
 }
 
-/// A browser tab, closed on drop.
+/// A browser tab that a test can inspect and operate as a user would. Closed on drop.
 pub struct Page<'a> {
     browser: &'a Browser,
-    /// Browser context that holds one user's cookies and storage.
+    /// ID of the browser context that holds one user's cookies and storage.
     profile: String,
     target: String,
     session: String,
-    /// The page's current language, into which search strings are translated.
+    /// The page's current UI language. Labels that tests search for are translated into it.
     language: Cell<Language>,
     last_snapshot: RefCell<Option<AxSnapshot>>,
 }
@@ -176,7 +176,7 @@ impl<'a> Page<'a> {
         page.call("Page.enable", json!({}));
         let script = json!({ "source": POP_UP_BLOCKER });
         page.call("Page.addScriptToEvaluateOnNewDocument", script);
-        page.go(address);
+        page.navigate(address);
         page
     }
 
@@ -187,7 +187,7 @@ impl<'a> Page<'a> {
     }
 
     /// Navigates to `address`.
-    pub fn go(&self, address: &str) {
+    pub fn navigate(&self, address: &str) {
         let answer = self.call("Page.navigate", json!({ "url": address }));
         assert!(answer["errorText"].is_null(), "{address}: {answer}");
     }
@@ -199,7 +199,7 @@ impl<'a> Page<'a> {
 
     /// Reloads the page.
     pub fn reload(&self) {
-        self.run("window.isOld = true");
+        self.evaluate("window.isOld = true");
         self.call("Page.reload", json!({}));
         self.wait_for_script("window.isOld === undefined");
     }
@@ -209,7 +209,7 @@ impl<'a> Page<'a> {
     /// Returns the current accessibility tree. Fetching it is slow, so it is cached until the page
     /// may have changed.
     fn ax_tree(&self) -> Rc<[AxNode]> {
-        let (at, state) = (Instant::now(), self.run(&format!("{STATE}()")));
+        let (at, state) = (Instant::now(), self.evaluate(&format!("{PAGE_STATE}()")));
         if let Some(last) = &*self.last_snapshot.borrow()
             && state.is_string()
             && last.state == state
@@ -235,9 +235,9 @@ impl<'a> Page<'a> {
         lines.chain(self.browser.errors(&self.session)).collect::<Vec<_>>().join("\n")
     }
 
-    /// Polls `ask` until it returns a value. Letting `ask` wait inside the page saves the browser
-    /// most of the work.
-    fn poll_until_some<T>(&self, what: &str, mut probe: impl FnMut() -> Option<T>) -> T {
+    /// Polls `probe` until it returns a value. Letting `probe` wait inside the page saves the
+    /// browser most of the work.
+    fn poll_until_some<T>(&self, description: &str, mut probe: impl FnMut() -> Option<T>) -> T {
         let start = Instant::now();
         loop {
             let polled_at = Instant::now();
@@ -245,20 +245,29 @@ impl<'a> Page<'a> {
                 return found;
             }
             // The actual content is printed on drop.
-            assert!(start.elapsed() < TEST_TIMEOUT, "timed out waiting on this page for: {what}");
+            assert!(
+                start.elapsed() < TEST_TIMEOUT,
+                "timed out waiting on this page for: {description}"
+            );
             // A page that is loading returns without waiting.
             thread::sleep(POLL_INTERVAL.saturating_sub(polled_at.elapsed()));
         }
     }
 
-    /// Calls `look` after each page change, once all `words` may be visible.
-    fn wait<T>(&self, what: &str, label: &[&str], probe: impl Fn() -> Option<T>) -> T {
-        let (mut before, label) = (Value::Null, json!(label));
+    /// Calls `probe` after each page change until it returns a value. To save work, changes are
+    /// skipped for a while if the page does not yet contain all of `texts`.
+    fn wait_for_change<T>(
+        &self,
+        description: &str,
+        texts: &[&str],
+        probe: impl Fn() -> Option<T>,
+    ) -> T {
+        let (mut before, texts) = (Value::Null, json!(texts));
         // CSS can add text. Without `words`, the condition may depend on state outside the page.
-        let longest = if label == json!([]) { SCRIPT_TIMEOUT } else { TREE_CACHE_TTL };
-        self.poll_until_some(what, || {
+        let longest = if texts == json!([]) { SCRIPT_TIMEOUT } else { TREE_CACHE_TTL };
+        self.poll_until_some(description, || {
             let ms = longest.as_millis();
-            self.run(&format!("({WAIT_FOR_CHANGE})({STATE}, {before}, {label}, {ms})"));
+            self.evaluate(&format!("({WAIT_FOR_CHANGE})({PAGE_STATE}, {before}, {texts}, {ms})"));
             let found = probe();
             before =
                 self.last_snapshot.borrow().as_ref().map_or(Value::Null, |last| last.state.clone());
@@ -266,33 +275,37 @@ impl<'a> Page<'a> {
         })
     }
 
-    /// Waits until the page satisfies `is_so`. `what` describes the condition.
-    pub fn wait_for_condition(&self, what: &str, condition: impl Fn(&[AxNode]) -> bool) {
-        self.wait(what, &[], || condition(&self.ax_tree()).then_some(()));
+    /// Waits until the page's accessibility tree satisfies `condition`. `description` names the
+    /// condition in the timeout message.
+    pub fn wait_for_condition(&self, description: &str, condition: impl Fn(&[AxNode]) -> bool) {
+        self.wait_for_change(description, &[], || condition(&self.ax_tree()).then_some(()));
     }
 
-    /// Waits until every string in `all` is visible.
-    pub fn wait_for_all(&self, all: &[&str]) {
-        let all: Vec<_> = all.iter().map(|label| self.say(label)).collect();
-        let all: Vec<_> = all.iter().map(String::as_str).collect();
-        self.wait(&format!("{all:?}"), &all, || {
+    /// Waits until every string in `texts` is visible on the page.
+    pub fn wait_for_all(&self, texts: &[&str]) {
+        let texts: Vec<_> = texts.iter().map(|label| self.say(label)).collect();
+        let texts: Vec<_> = texts.iter().map(String::as_str).collect();
+        self.wait_for_change(&format!("{texts:?}"), &texts, || {
             let seen = self.ax_tree();
             let is_present = |what: &&str| seen.iter().any(|seen| seen.name.contains(*what));
-            all.iter().all(is_present).then_some(())
+            texts.iter().all(is_present).then_some(())
         });
     }
 
     /// Waits until a field contains `value`.
     pub fn wait_for_value(&self, value: &str) {
-        self.wait(&format!("{value:?} in a field"), &[value], || {
+        self.wait_for_change(&format!("{value:?} in a field"), &[value], || {
             self.ax_tree().iter().any(|seen| seen.value == value).then_some(())
         });
     }
 
-    /// Waits for an element with `role` whose name contains `words`.
+    /// Waits for an element with the ARIA `role` whose accessible name contains `label`, and
+    /// returns it.
     pub fn find(&self, role: &str, label: &str) -> AxNode {
         let label = self.say(label);
-        self.wait(&format!("a {role} {label:?}"), &[&label], || self.try_find(role, &label))
+        self.wait_for_change(&format!("a {role} {label:?}"), &[&label], || {
+            self.try_find(role, &label)
+        })
     }
 
     fn try_find(&self, role: &str, label: &str) -> Option<AxNode> {
@@ -300,8 +313,8 @@ impl<'a> Page<'a> {
         seen.iter().find(|seen| seen.role == role && seen.name.contains(label)).cloned()
     }
 
-    /// Waits until the element `id` has exactly this text. In some languages, other elements use
-    /// the same word.
+    /// Waits until the text of the element `id` is exactly `label`. Searching the whole page would
+    /// not do, because in some languages other elements use the same word.
     pub fn wait_for_exact_text(&self, id: &str, label: &str) {
         let label = json!(self.say(label));
         self.wait_for_script(&format!("document.getElementById('{id}')?.textContent === {label}"));
@@ -312,9 +325,9 @@ impl<'a> Page<'a> {
         translate(self.language.get(), english)
     }
 
-    /// Evaluates a script, awaiting any promise. Returns null if there is no value or the page is
-    /// loading.
-    pub fn run(&self, script: &str) -> Value {
+    /// Evaluates JavaScript in the page, awaiting any promise. Returns null if there is no value or
+    /// the page is loading.
+    pub fn evaluate(&self, script: &str) -> Value {
         let script = json!({ "expression": script, "awaitPromise": true, "returnByValue": true });
         let answer = self.browser.call(&self.session, "Runtime.evaluate", script);
         answer.map_or(Value::Null, |mut answer| answer["result"]["value"].take())
@@ -324,10 +337,10 @@ impl<'a> Page<'a> {
     pub fn wait_for_script(&self, script: &str) {
         let expression =
             format!("({WAIT_UNTIL_TRUE})(() => ({script}), {})", SCRIPT_TIMEOUT.as_millis());
-        self.poll_until_some(script, || (self.run(&expression) == true).then_some(()));
+        self.poll_until_some(script, || (self.evaluate(&expression) == true).then_some(()));
     }
 
-    /// Returns the URLs of all windows in this profile.
+    /// Returns the URLs of all windows in this page's browser profile.
     pub fn window_urls(&self) -> Vec<String> {
         let all = self.browser.call("", "Target.getTargets", json!({}));
         let all = all.unwrap_or_else(|error| panic!("{error}"));
@@ -337,12 +350,13 @@ impl<'a> Page<'a> {
         own.map(|one| one["url"].as_str().expect("a text").to_owned()).collect()
     }
 
-    /// Waits for all pending actions to complete.
+    /// Waits until the page has no user actions in progress, that is, no element is marked
+    /// `aria-busy`.
     pub fn wait_for_actions(&self) {
         self.wait_for_script("!document.querySelector('[aria-busy=true]')");
     }
 
-    /// Waits for pending actions, then returns whether the page shows `words`.
+    /// Waits for any user actions in progress, then returns whether the page shows `label`.
     pub fn shows(&self, label: &str) -> bool {
         self.wait_for_actions();
         self.ax_tree().iter().any(|seen| seen.name.contains(label))
@@ -414,29 +428,29 @@ impl<'a> Page<'a> {
         }
     }
 
-    /// Clicks an element.
+    /// Clicks the element with the ARIA `role` whose accessible name contains `label`.
     pub fn click(&self, role: &str, label: &str) {
         self.act_on(role, label, "this.click()");
     }
 
-    /// Taps an element once it is no longer obscured.
+    /// Taps the element with the given `role` and `label`, once no other element obscures it.
     pub fn touch(&self, role: &str, label: &str) {
         self.find(role, label);
         let label = self.say(label);
-        self.wait(&format!("a {role} {label:?} to touch"), &[], || {
+        self.wait_for_change(&format!("a {role} {label:?} to touch"), &[], || {
             let seen = self.try_find(role, &label)?;
-            (self.apply(TOUCH, &seen) == true).then_some(())
+            (self.call_on_element(TOUCH, &seen) == true).then_some(())
         });
     }
 
-    /// Replaces the content of a field.
+    /// Replaces the content of the form field with the given `role` and `label` with `text`.
     pub fn fill(&self, role: &str, label: &str, text: &str) {
         self.act_on(role, label, "this.focus(); this.select()");
         self.call("Input.insertText", json!({ "text": text }));
     }
 
     /// Selects an option in a drop-down list.
-    pub fn choose(&self, label: &str, choice: &str) {
+    pub fn select_option(&self, label: &str, choice: &str) {
         let choice = json!(choice);
         let choose = format!(
             "this.value = [...this.options].find(option => option.text === {choice}).value
@@ -445,16 +459,17 @@ impl<'a> Page<'a> {
         self.act_on("combobox", label, &choose);
     }
 
-    /// Switches the page's language. Later searches use that language.
+    /// Switches the page's UI language. Labels that the test searches for are then translated into
+    /// that language.
     pub fn set_language(&self, language: Language) {
-        self.choose("Language", native_name(language));
+        self.select_option("Language", native_name(language));
         self.wait_for_language(language);
     }
 
-    /// Like `speak`, but simulates a switch made in another tab.
-    pub fn set_language_elsewhere(&self, language: Language) {
+    /// Switches the page's UI language as if the user had changed it in another tab.
+    pub fn set_language_from_other_tab(&self, language: Language) {
         let code = language.code();
-        self.run(&format!(
+        self.evaluate(&format!(
             "localStorage.setItem('quorumcall.language', '{code}')
             dispatchEvent(new StorageEvent('storage', {{key: 'quorumcall.language'}}))"
         ));
@@ -466,19 +481,21 @@ impl<'a> Page<'a> {
         self.language.set(language);
     }
 
-    /// Runs `act` with the element as `this`, retrying if the page has just replaced the element.
-    fn act_on(&self, role: &str, label: &str, act: &str) {
-        let function =
-            format!("function () {{\nif (!this.isConnected) return false\n{act}\nreturn true\n}}");
+    /// Runs `script` with `this` bound to the element with the given `role` and `label`, retrying
+    /// if the page has just replaced that element.
+    fn act_on(&self, role: &str, label: &str, script: &str) {
+        let function = format!(
+            "function () {{\nif (!this.isConnected) return false\n{script}\nreturn true\n}}"
+        );
         self.poll_until_some(&format!("a {role} {label:?} that stays"), || {
-            (self.apply(&function, &self.find(role, label)) == true).then_some(())
+            (self.call_on_element(&function, &self.find(role, label)) == true).then_some(())
         });
     }
 
-    /// Calls `function` with the element as `this` and returns the result, or null if the element
-    /// is gone.
-    fn apply(&self, function: &str, seen: &AxNode) -> Value {
-        let node = json!({ "backendNodeId": seen.node });
+    /// Calls the JavaScript `function` with `this` bound to `element`, and returns the result, or
+    /// null if the element is gone.
+    fn call_on_element(&self, function: &str, element: &AxNode) -> Value {
+        let node = json!({ "backendNodeId": element.backend_node_id });
         let Ok(found) = self.browser.call(&self.session, "DOM.resolveNode", node) else {
             return Value::Null;
         };

@@ -21,7 +21,7 @@ pub struct MockPbx {
 }
 
 impl MockPbx {
-    /// Connects to the centre as the ingress `name`.
+    /// Connects a mock PBX to the cluster as the ingress `name`.
     pub fn start(world: &World, name: &str) -> Self {
         let file = world.data_path(&format!("{name}.identity"));
         world.must_run(&["identity", "issue", name, "--out", &file.display().to_string()]);
@@ -83,9 +83,13 @@ impl MockPbx {
         }
     }
 
-    /// Waits for a contact event that `find` matches.
-    pub fn wait_for_event<T>(&mut self, what: &str, find: impl Fn(Event) -> Option<T>) -> T {
-        self.find(what, |happened| happened.event.and_then(&find))
+    /// Waits for a contact event for which `extract` returns a value, and returns that value.
+    pub fn wait_for_event<T>(
+        &mut self,
+        description: &str,
+        extract: impl Fn(Event) -> Option<T>,
+    ) -> T {
+        self.find(description, |happened| happened.event.and_then(&extract))
     }
 
     fn find<T>(&mut self, what: &str, find: impl Fn(ContactEvent) -> Option<T>) -> T {
@@ -103,11 +107,11 @@ impl MockPbx {
         }
     }
 
-    /// Receives the next message and prints it for diagnostics.
-    fn receive(&mut self, what: &str) -> IngressUpdate {
+    /// Receives the ingress's next update from the cluster, and prints it for diagnostics.
+    fn receive(&mut self, description: &str) -> IngressUpdate {
         let Self { ingress, runtime, .. } = self;
         let news = runtime.block_on(async { timeout(TEST_TIMEOUT, ingress.next()).await });
-        let news = news.unwrap_or_else(|_| panic!("the PBX never {what}"));
+        let news = news.unwrap_or_else(|_| panic!("the PBX never {description}"));
         println!("the telephone system hears: {news:?}");
         news
     }

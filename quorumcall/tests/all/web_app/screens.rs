@@ -8,7 +8,7 @@ use super::fixture::{AGENT_QUEUES, WebFixture};
 use super::page::{AxNode, Page};
 
 /// Width, height and device pixel ratio of a laptop, a phone, and the laptop at 200% zoom.
-pub const SCREENS: [(u32, u32, u32); 3] = [(1280, 720, 1), (390, 844, 2), (640, 360, 2)];
+pub const VIEWPORTS: [(u32, u32, u32); 3] = [(1280, 720, 1), (390, 844, 2), (640, 360, 2)];
 /// Script that lists the elements that cause horizontal scrolling in the page or an open dialog.
 const OVERFLOWING_ELEMENTS: &str = "(() => {
     const places = [document.documentElement, ...document.querySelectorAll('dialog[open]')]
@@ -18,7 +18,7 @@ const OVERFLOWING_ELEMENTS: &str = "(() => {
     const beyond = [...wide.querySelectorAll('*')].filter(one => one.getBoundingClientRect().right > end)
     return `${wide.scrollWidth} > ${wide.clientWidth}: ${beyond.map(one => one.cloneNode().outerHTML).join(' ')}`
 })()";
-/// Roles whose names are UI text rather than user-supplied text.
+/// ARIA roles whose accessible names are UI text rather than user-supplied text.
 const UI_TEXT_ROLES: [&str; 11] = [
     "DisclosureTriangle",
     "button",
@@ -38,26 +38,26 @@ const BROWSER_LABELS: [&str; 2] = ["Show date picker", "Show time picker"];
 
 /// Asserts that neither the page nor its open dialog scrolls horizontally at any screen size.
 pub fn assert_fits(page: &Page<'_>, name: &str) {
-    for (width, height, scale) in SCREENS {
+    for (width, height, scale) in VIEWPORTS {
         page.resize(width, height, scale);
-        assert_eq!(page.run(OVERFLOWING_ELEMENTS), "", "{name} at {width}×{height}");
+        assert_eq!(page.evaluate(OVERFLOWING_ELEMENTS), "", "{name} at {width}×{height}");
         page.screenshot(&format!("{name}-{width}x{height}"));
     }
 }
 
-/// Returns whether the text looks untranslated: it has letters, none of them Cyrillic, and is not a
-/// name.
-fn is_english(seen: &AxNode) -> bool {
+/// Returns whether `node`'s accessible name looks untranslated: it has letters, none of them
+/// Cyrillic, and is not a proper name.
+fn is_untranslated(node: &AxNode) -> bool {
     let is_cyrillic = |letter: char| ('\u{400}'..='\u{4ff}').contains(&letter);
     let is_name = |name: &str| {
         let names = AGENT_QUEUES.into_iter().flat_map(|(agent, queue)| [agent, queue]);
         names.chain(["Example", "example"]).any(|allowed| name.contains(allowed))
     };
-    UI_TEXT_ROLES.contains(&seen.role.as_str())
-        && seen.name.contains(char::is_alphabetic)
-        && !seen.name.contains(is_cyrillic)
-        && !is_name(&seen.name)
-        && !BROWSER_LABELS.iter().any(|own| seen.name.starts_with(own))
+    UI_TEXT_ROLES.contains(&node.role.as_str())
+        && node.name.contains(char::is_alphabetic)
+        && !node.name.contains(is_cyrillic)
+        && !is_name(&node.name)
+        && !BROWSER_LABELS.iter().any(|own| node.name.starts_with(own))
 }
 
 #[test]
@@ -86,7 +86,7 @@ fn pages_fit_each_screen_in_each_language() {
     wall.find("heading", "Orders");
     // The wallboard must also fit with all queues. It rotates through them, so do not wait for a
     // specific queue.
-    wall.run("location.hash = ''");
+    wall.evaluate("location.hash = ''");
     for language in ["en", "uk", "ru"] {
         if language != "en" {
             // The language applies to all pages in the browser.
@@ -96,23 +96,23 @@ fn pages_fit_each_screen_in_each_language() {
             page.wait_for_script(&format!("document.documentElement.lang === '{language}'"));
             if language != "en" {
                 page.wait_for_condition("all of it translated", |seen| {
-                    !seen.iter().any(is_english)
+                    !seen.iter().any(is_untranslated)
                 });
             } else {
-                axe::check(page);
+                axe::assert_accessible(page);
             }
             assert_fits(page, &format!("{name}-{language}"));
         }
         for form in ["steer", "move", "listen", "closing", "waiting"] {
-            floor.run(&format!("document.getElementById('{form}').showModal()"));
+            floor.evaluate(&format!("document.getElementById('{form}').showModal()"));
             floor.wait_for_condition("a form", |seen| seen.iter().any(|one| one.role == "dialog"));
             if language != "en" {
                 floor.wait_for_condition("all of it translated", |seen| {
-                    !seen.iter().any(is_english)
+                    !seen.iter().any(is_untranslated)
                 });
             }
             floor.screenshot(&format!("floor-{form}-{language}"));
-            floor.run(&format!("document.getElementById('{form}').close()"));
+            floor.evaluate(&format!("document.getElementById('{form}').close()"));
         }
     }
 }

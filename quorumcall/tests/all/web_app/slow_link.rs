@@ -7,8 +7,8 @@ use serde_json::json;
 use super::fixture::WebFixture;
 use crate::world::TEST_TIMEOUT;
 
-/// 400 kbit/s.
-const BYTES_PER_S: u32 = 50_000;
+/// Bandwidth of the emulated slow link in each direction, in bytes per second (400 kbit/s).
+const SLOW_LINK_BYTES_PER_S: u32 = 50_000;
 const LATENCY_MS: u32 = 300;
 const USABLE_WITHIN_MS: f64 = 3_000.0;
 /// Script that records when the workspace becomes usable, and the requests and bytes loaded by
@@ -28,8 +28,8 @@ fn workspace_loads_quickly_on_slow_link_with_cold_cache() {
     orysia.call("Page.addScriptToEvaluateOnNewDocument", json!({ "source": RECORD_STARTUP }));
     orysia.call("Network.enable", json!({}));
     let line = json!({
-        "offline": false, "latency": LATENCY_MS, "downloadThroughput": BYTES_PER_S,
-        "uploadThroughput": BYTES_PER_S,
+        "offline": false, "latency": LATENCY_MS, "downloadThroughput": SLOW_LINK_BYTES_PER_S,
+        "uploadThroughput": SLOW_LINK_BYTES_PER_S,
     });
     orysia.call("Network.emulateNetworkConditions", line);
     let start = Instant::now();
@@ -41,7 +41,7 @@ fn workspace_loads_quickly_on_slow_link_with_cold_cache() {
         orysia.call("Network.clearBrowserCache", json!({}));
         orysia.reload();
         orysia.wait_for_script("window.usable !== undefined");
-        let usable = orysia.run("usable");
+        let usable = orysia.evaluate("usable");
         println!("{usable}");
         let number = |name: &str| usable[name].as_f64().expect("a number");
         assert!(number("requests") <= 15.0 && number("bytes") < 45_000.0, "{usable}");

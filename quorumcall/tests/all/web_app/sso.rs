@@ -11,12 +11,12 @@ use serde_json::json;
 
 use super::fixture::{AGENT_QUEUES, WebFixture};
 use super::page::{AxNode, Page};
-use crate::world::{EXTERNAL_CAS_FILE, address};
+use crate::world::{EXTERNAL_CAS_FILE, reserve_address};
 
 /// Script that checks whether the page has recorded a session renewal.
 const RENEWED: &str = "localStorage.getItem('quorumcall.renewed') !== null";
 
-/// Serialises the tests, since a centre has only one provider.
+/// Lock that serialises the SSO tests, since a contact centre has only one OpenID provider.
 static PROVIDER_LOCK: Mutex<()> = Mutex::new(());
 
 pub struct Provider {
@@ -35,8 +35,8 @@ impl Drop for Provider {
 }
 
 impl Provider {
-    /// Starts a provider for a gateway's web app and writes its certificate to `EXTERNAL_CAS_FILE` in
-    /// `folder`. Returns `None` if the provider is not installed.
+    /// Starts an OpenID provider for a gateway's web app, and writes its certificate to
+    /// `EXTERNAL_CAS_FILE` in `dir`. Returns `None` if the provider is not installed.
     pub fn listen(dir: &Path, gateway: &str) -> Option<Self> {
         let library =
             test_support::cache_dir().join("clients/node_modules/oidc-provider/lib/index.js");
@@ -45,7 +45,7 @@ impl Provider {
             test_support::skip(format_args!("there is no {library}: .ci/install gets it"));
             return None;
         }
-        let address = address();
+        let address = reserve_address();
         let (host, _) = address.rsplit_once(':').expect("a port");
         let certified = generate_simple_self_signed(vec![host.to_owned()]).expect("a certificate");
         let CertifiedKey { cert, signing_key } = certified;
@@ -67,8 +67,8 @@ impl Provider {
         Some(provider)
     }
 
-    /// Starts a provider and configures the centre to use it. Returns `None` if the provider is not
-    /// installed.
+    /// Starts an OpenID provider and configures the contact centre to use it. Returns `None` if the
+    /// provider is not installed.
     fn start(centre: &WebFixture) -> Option<Self> {
         // Ignore poisoning: a failed test still stops its provider.
         let only = PROVIDER_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
@@ -89,7 +89,7 @@ impl Provider {
         Some(provider)
     }
 
-    /// Sends a command to the provider's script and waits for completion.
+    /// Sends a command to the script that runs the OpenID provider, and waits for it to complete.
     fn send_command(&mut self, command: &str) {
         let mut stdin = self.process.stdin.as_ref().expect("a pipe");
         writeln!(stdin, "{command}").expect("a listen address");
@@ -106,9 +106,9 @@ impl Provider {
     }
 }
 
-/// Forces an immediate session renewal with the provider.
+/// Makes the page renew its SSO session with the OpenID provider immediately.
 fn force_renewal(page: &Page<'_>) {
-    page.run("localStorage.removeItem('quorumcall.renewed')");
+    page.evaluate("localStorage.removeItem('quorumcall.renewed')");
     page.reload();
 }
 
@@ -124,7 +124,7 @@ fn sso_grants_group_roles_until_provider_revokes_access() {
     let audit = centre.world.must_run(&["audit", "list"]);
     assert!(audit.contains("Example ID from"), "{audit}");
 
-    page.run("document.getElementById('sign-out').click()");
+    page.evaluate("document.getElementById('sign-out').click()");
     page.click("button", "Leave Example ID");
     page.click("button", "Sign in with Example ID");
     // She lands on the supervisor page.
@@ -149,9 +149,9 @@ fn sso_grants_group_roles_until_provider_revokes_access() {
     page.find("heading", "Queues");
 }
 
-/// Returns whether the page shows only this agent and queue.
-fn shows_only((agent, queue): (&str, &str), seen: &[AxNode]) -> bool {
-    let shows = |name: &str| seen.iter().any(|one| one.name.contains(name));
+/// Returns whether the accessibility `tree` shows only the given agent and queue.
+fn shows_only((agent, queue): (&str, &str), tree: &[AxNode]) -> bool {
+    let shows = |name: &str| tree.iter().any(|one| one.name.contains(name));
     let mut others = AGENT_QUEUES.into_iter().filter(|desk| desk.1 != queue);
     shows(agent) && shows(queue) && !others.any(|(agent, queue)| shows(agent) || shows(queue))
 }
@@ -174,7 +174,7 @@ fn queue_scoped_group_sees_only_its_queue() {
     sofia.click("button", "Sign in with Example ID");
     let desk = ("Uliana", "Renewals");
     sofia.wait_for_condition("her agent and queue alone", |seen| shows_only(desk, seen));
-    sofia.go(&format!("{floor}#live?state=offered"));
+    sofia.navigate(&format!("{floor}#live?state=offered"));
     sofia.wait_for_condition("her contact alone", |seen| {
         let shows = |name: &str| seen.iter().any(|one| one.name.contains(name));
         shows("contract-of-renewals") && !shows("contract-of-upgrades")

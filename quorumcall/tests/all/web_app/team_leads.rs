@@ -9,9 +9,9 @@ use super::axe;
 use super::fixture::WebFixture;
 use super::page::Page;
 
-/// Script that returns the text of the e-mail link.
+/// Script that returns the decoded URL of the e-mail link in a contact record.
 const MAIL_LINK: &str = "decodeURIComponent(document.querySelector('#record a').href)";
-/// Script that captures the next saved file as text.
+/// Script that captures the page's next file download as text.
 const CAPTURE_DOWNLOAD: &str = "(() => {
     window.saved = ''
     const make = URL.createObjectURL
@@ -19,8 +19,8 @@ const CAPTURE_DOWNLOAD: &str = "(() => {
     return true
 })()";
 
-/// URL fragments for every kind of list except reports, each with the minimum number of printed
-/// rows. The last list initially loads only one row.
+/// URL fragments for every kind of list in the supervisor dashboard except reports, each with the
+/// minimum number of rows in its printout. The last list initially loads only one row.
 const LISTS: [(&str, u32); 8] = [
     ("now", 2),
     ("team", 2),
@@ -31,8 +31,8 @@ const LISTS: [(&str, u32); 8] = [
     ("states?agent=myroslava", 2),
     ("contacts?queue=mistakes&limit=1", 2),
 ];
-/// Script that lists the report subjects.
-const SUBJECTS: &str =
+/// Script that lists the subjects for which the dashboard offers reports.
+const LIST_REPORT_SUBJECTS: &str =
     "[...document.querySelectorAll('#period [name=subject] option')].map(({value}) => value)";
 /// Script that clicks each header of the visible list twice. Returns the list's container, the
 /// headers that fail to reverse the order, and whether the row order changed.
@@ -60,58 +60,58 @@ const CHECK_PRINT_LAYOUT: &str = "(() => {
     return !lists.some(cuts) && !others.some(one => document.querySelector(one).checkVisibility())
 })()";
 
-/// Sorts, prints and exports every list.
-fn export_all_lists(floor: &Page<'_>) {
-    let subjects = floor.run(SUBJECTS);
+/// Sorts, prints and exports every list in the supervisor dashboard.
+fn export_all_lists(page: &Page<'_>) {
+    let subjects = page.evaluate(LIST_REPORT_SUBJECTS);
     let subjects = subjects.as_array().expect("a list").iter().filter_map(Value::as_str);
     let reports = subjects.map(|subject| (format!("report?time=today&subject={subject}"), 1));
     let lists = LISTS.map(|(list, lines)| (list.to_owned(), lines));
     let mut ordered = BTreeSet::new();
     for (list, lines) in lists.into_iter().chain(reports) {
         let address = json!(list);
-        floor.run(&format!(
+        page.evaluate(&format!(
             "new Promise(gone => {{
                 addEventListener('hashchange', () => gone(true), {{once: true}})
                 location.hash = {address}
             }})"
         ));
-        floor.wait_for_script(
+        page.wait_for_script(
             "document.querySelector('main > [aria-busy=false]:not([hidden]) tbody tr') !== null",
         );
 
         if list == "team" {
-            axe::check(floor);
+            axe::assert_accessible(page);
         }
-        let result = floor.run(CHECK_SORTING);
+        let result = page.evaluate(CHECK_SORTING);
         assert_eq!(result["wrong"], json!([]), "{list}: {result}");
         if result["isOrdered"] == true {
             ordered.insert(result["place"].to_string());
         }
-        floor.run("document.querySelector('main > :not([hidden]) thead button').focus()");
-        floor.press("Enter");
-        floor.wait_for_script(
+        page.evaluate("document.querySelector('main > :not([hidden]) thead button').focus()");
+        page.press("Enter");
+        page.wait_for_script(
             "['ascending', 'descending'].includes(document.activeElement.closest('th').ariaSort)",
         );
 
-        floor.call("Emulation.setEmulatedMedia", json!({ "media": "print" }));
-        floor.wait_for_script(CHECK_PRINT_LAYOUT);
-        floor.call("Emulation.setEmulatedMedia", json!({ "media": "" }));
-        floor.run(
+        page.call("Emulation.setEmulatedMedia", json!({ "media": "print" }));
+        page.wait_for_script(CHECK_PRINT_LAYOUT);
+        page.call("Emulation.setEmulatedMedia", json!({ "media": "" }));
+        page.evaluate(
             "window.rows = () => document.querySelector('main > :not([hidden]) table').rows.length
             window.printed = 0
             window.print = () => (window.printed = rows())
             document.getElementById('print').click()",
         );
-        floor.wait_for_script(&format!("printed > {lines}"));
-        floor.run("window.saved = ''; document.getElementById('save').click()");
-        floor.wait_for_script("saved.split('\\r\\n').length === rows() + 1");
+        page.wait_for_script(&format!("printed > {lines}"));
+        page.evaluate("window.saved = ''; document.getElementById('save').click()");
+        page.wait_for_script("saved.split('\\r\\n').length === rows() + 1");
     }
-    let places = floor.run("[...document.querySelectorAll('main > div')].map(({id}) => id)");
+    let places = page.evaluate("[...document.querySelectorAll('main > div')].map(({id}) => id)");
     let places = places.as_array().expect("a list").iter().map(ToString::to_string);
     assert_eq!(ordered, places.collect::<BTreeSet<_>>(), "each view has a sortable list");
     // The site and news lists are short, and agents also appear in a table.
     let others = "[...document.querySelectorAll('main ul')].filter(one => !one.closest('#sites, #news, #agents')).length";
-    assert_eq!(floor.run(others), 0, "unexpected lists that are not tables");
+    assert_eq!(page.evaluate(others), 0, "unexpected lists that are not tables");
 }
 
 #[test]
@@ -138,7 +138,7 @@ fn lead_finds_complaint_by_partial_search_and_forwards_it() {
     floor.click("button", "Marta Example");
     floor.find("dialog", "Marta Example");
     floor.wait_for_all(&["Was charged twice, wants a Refund.", "Solved"]);
-    axe::check(&floor);
+    axe::assert_accessible(&floor);
     for result in
         ["Marta Example", "+380 44 123 45 67", "Was charged twice", "Mistakes", "text=mistake-1"]
     {
@@ -155,7 +155,7 @@ fn lead_finds_complaint_by_partial_search_and_forwards_it() {
         floor.wait_for_script(&format!("{row}.includes({})", json!(notes)));
     };
     first("too");
-    axe::check(&floor);
+    axe::assert_accessible(&floor);
     floor.click("button", "Result");
     floor.wait_for_script(
         "document.querySelector('#contacts [aria-sort=ascending]')?.textContent === 'Result'",
@@ -163,12 +163,12 @@ fn lead_finds_complaint_by_partial_search_and_forwards_it() {
     floor.click("button", "Arrived");
     floor.click("button", "Arrived");
     first("twice");
-    assert_eq!(floor.run(CAPTURE_DOWNLOAD), true);
+    assert_eq!(floor.evaluate(CAPTURE_DOWNLOAD), true);
     floor.click("button", "Save as a table");
     floor.wait_for_script("/Arrived.*Customer.*\\r\\n.*twice.*\\r\\n.*too/.test(saved)");
 
     // Filter by disposition, check that only the list is printed, then filter by day.
-    floor.choose("Result", "Solved");
+    floor.select_option("Result", "Solved");
     floor.click("button", "Show");
     floor.wait_for_script(
         "location.hash.includes('disposition=solved')
@@ -181,7 +181,7 @@ fn lead_finds_complaint_by_partial_search_and_forwards_it() {
     );
     floor.call("Emulation.setEmulatedMedia", json!({ "media": "" }));
     // Set and submit atomically: a late response to the previous search would reset the dates.
-    floor.run(
+    floor.evaluate(
         "void (form => {
             form.elements.last.value = form.elements.from.value
             form.requestSubmit()

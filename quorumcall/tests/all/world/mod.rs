@@ -11,17 +11,17 @@ use serde_json::Value;
 
 pub use crate::cities::{TEST_TIMEOUT, with_long_timeout};
 
-/// Optional file with the external CAs that nodes trust.
+/// Name of the optional file with the external CA certificates that nodes trust.
 pub const EXTERNAL_CAS_FILE: &str = "authorities.pem";
 
 /// A test cluster with its own loopback address and one directory for all nodes.
 pub struct World {
     dir: PathBuf,
-    /// Running processes, each with the name of its data directory.
+    /// The running node processes, each with the name of its data directory.
     pub nodes: Vec<(String, Child)>,
     /// The operator's identity file.
     pub identity: PathBuf,
-    /// Endpoint for operator commands, or `None` to use those in the identity.
+    /// The node address for operator commands, or `None` to use the addresses in the identity file.
     pub endpoint: Option<String>,
 }
 
@@ -44,13 +44,13 @@ pub fn json(text: &str) -> Value {
 }
 
 /// Asserts that a command succeeded and returns its stdout.
-pub fn ok(output: Output) -> String {
+pub fn expect_success(output: Output) -> String {
     assert_eq!(output.status.code(), Some(0), "{}", text(&output.stderr));
     text(&output.stdout).to_owned()
 }
 
-/// Returns a loopback address for this process.
-pub fn host() -> Ipv4Addr {
+/// Returns the loopback IP address reserved for this test process.
+pub fn loopback_ip() -> Ipv4Addr {
     match cfg!(target_os = "linux") {
         true => {
             let [_, _, high, low] = std::process::id().to_be_bytes();
@@ -60,9 +60,9 @@ pub fn host() -> Ipv4Addr {
     }
 }
 
-/// Reserves a free port on that loopback address.
-pub fn address() -> String {
-    test_support::address(host()).to_string()
+/// Reserves a free port on this test process's loopback address, and returns the socket address.
+pub fn reserve_address() -> String {
+    test_support::address(loopback_ip()).to_string()
 }
 
 /// Waits until `address` accepts connections.
@@ -74,7 +74,7 @@ pub fn wait_for_listener(address: &str) {
     }
 }
 
-/// Returns the IDs of the voters.
+/// Returns the IDs of the voting nodes in the JSON output of `cluster status`.
 pub fn voters(status: &Value) -> Vec<u64> {
     let nodes = status["nodes"].as_array().expect("nodes").iter();
     let voting = nodes.filter(|node| node["role"] == "voter");
@@ -88,16 +88,19 @@ impl World {
         Self::bootstrap_with_profile(name, "wan")
     }
 
-    /// Like `found`, with the given timing profile, for tests that measure failover time.
+    /// Bootstraps a single-node cluster with the given timing profile, for tests that measure
+    /// failover time.
     pub fn bootstrap_with_profile(name: &str, profile: &str) -> Self {
         let dir = test_support::folder(env!("CARGO_TARGET_TMPDIR"), name);
         let identity = dir.join("kyiv/operator.identity");
         let mut world = Self { dir, nodes: Vec::new(), identity, endpoint: None };
-        let listen = address();
+        let listen = reserve_address();
         // Mimic a freshly formatted dedicated disk.
         std::fs::create_dir_all(world.data_path("kyiv/lost+found")).expect("a folder");
         let init = ["init", "--cluster", "Three cities", "--site", "kyiv", "--listen", &listen];
-        ok(world.node(&[&init[..], &["--profile", profile]].concat(), "kyiv"));
+        expect_success(
+            world.run_node_command(&[&init[..], &["--profile", profile]].concat(), "kyiv"),
+        );
         world.start(&["run"], "kyiv");
         world.wait_for_status("the first one leads", |status| status["leader"] == 1);
         world
@@ -118,21 +121,22 @@ impl World {
         command
     }
 
-    /// Runs `quorumcall node …` to completion.
-    pub fn node(&self, args: &[&str], data: &str) -> Output {
-        self.command(args, data).output().expect("the process starts")
+    /// Runs `quorumcall node` with `args` on the data directory `dir_name`, and waits for it to
+    /// exit.
+    pub fn run_node_command(&self, args: &[&str], dir_name: &str) -> Output {
+        self.command(args, dir_name).output().expect("the process starts")
     }
 
     /// Starts a node in the background, with its output redirected to files.
-    pub fn start(&mut self, args: &[&str], data: &str) {
+    pub fn start(&mut self, args: &[&str], dir_name: &str) {
         let file = |kind: &str| {
-            let path = self.data_path(&format!("{data}.{kind}"));
+            let path = self.data_path(&format!("{dir_name}.{kind}"));
             Stdio::from(std::fs::File::create(path).expect("a file"))
         };
-        let mut command = self.command(args, data);
+        let mut command = self.command(args, dir_name);
         let child =
             command.stdout(file("out")).stderr(file("err")).spawn().expect("the process starts");
-        self.nodes.push((data.to_owned(), child));
+        self.nodes.push((dir_name.to_owned(), child));
     }
 
     pub fn signal(&self, data: &str, signal: Signal) {
@@ -141,10 +145,13 @@ impl World {
         kill_process(Pid::from_child(node), signal).expect("the process is running");
     }
 
-    /// Kills a node with SIGKILL.
-    pub fn kill(&mut self, data: &str) {
-        let at =
-            self.nodes.iter().position(|(name, _)| name == data).expect("the process is running");
+    /// Kills the node whose data directory is `dir_name` with SIGKILL.
+    pub fn kill(&mut self, dir_name: &str) {
+        let at = self
+            .nodes
+            .iter()
+            .position(|(name, _)| name == dir_name)
+            .expect("the process is running");
         let (_, mut node) = self.nodes.remove(at);
         node.kill().expect("the process is running");
         node.wait().expect("the run ended");
@@ -171,12 +178,15 @@ impl World {
         text(&output.stdout).to_owned()
     }
 
-    /// Watches the cluster status until it satisfies `is_so`.
-    pub fn wait_for_status(&self, what: &str, condition: impl Fn(&Value) -> bool) -> Value {
+    /// Watches the cluster status until it satisfies `condition`, and returns that status.
+    pub fn wait_for_status(&self, description: &str, condition: impl Fn(&Value) -> bool) -> Value {
         let status = ["cluster", "status", "-o", "json", "--watch=250ms"];
-        test_support::watch_output(what, self.operator_command(&status), TEST_TIMEOUT, |line| {
-            serde_json::from_str(line).ok().filter(&condition)
-        })
+        test_support::watch_output(
+            description,
+            self.operator_command(&status),
+            TEST_TIMEOUT,
+            |line| serde_json::from_str(line).ok().filter(&condition),
+        )
     }
 
     pub fn join_token(&self, site: &str, role: &str) -> String {
@@ -194,7 +204,8 @@ impl World {
         token.trim().to_owned()
     }
 
-    /// Adds Lviv and Dnipro as voters 2 and 3.
+    /// Grows a single-node cluster to three voters by joining nodes at the sites `lviv` and
+    /// `dnipro`.
     pub fn grow_to_three(&mut self) {
         self.join("lviv", "lviv");
         self.wait_for_status("two", |status| {
@@ -205,14 +216,14 @@ impl World {
     }
 
     /// Joins a node to `site` as a voter and returns its join token.
-    pub fn join(&mut self, site: &str, data: &str) -> String {
-        self.join_as("voter", site, data)
+    pub fn join(&mut self, site: &str, dir_name: &str) -> String {
+        self.join_as("voter", site, dir_name)
     }
 
     /// Joins a node to `site` as a voter, witness or learner, and returns its join token.
-    pub fn join_as(&mut self, role: &str, site: &str, data: &str) -> String {
-        let (token, listen) = (self.join_token(site, role), address());
-        self.start(&["join", "--token", &token, "--listen", &listen], data);
+    pub fn join_as(&mut self, role: &str, site: &str, dir_name: &str) -> String {
+        let (token, listen) = (self.join_token(site, role), reserve_address());
+        self.start(&["join", "--token", &token, "--listen", &listen], dir_name);
         token
     }
 }

@@ -17,7 +17,7 @@ const READY_CODE: &str = "*45";
 const FEATURE_CODE_TIMEOUT: Duration = Duration::from_secs(60);
 /// Maximum time for which an unanswered phone may ring: five offer timeouts.
 const RING_MAX: Duration = Duration::from_secs(15);
-/// Interval at which an idle agent checks for other tasks.
+/// Interval at which an idle simulated agent checks whether to dial the ready code or stop.
 const IDLE_POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// Duration of silence after which a party hangs up.
 pub const SILENCE_MAX: Duration = Duration::from_secs(10);
@@ -29,16 +29,17 @@ enum RingResponse {
     Miss,
 }
 
-/// Chooses a response from the number of earlier rings.
-fn ring_response(ring: usize) -> RingResponse {
-    match ring % 50 {
+/// Chooses whether an agent answers, declines or misses a call, based on the number of earlier
+/// rings.
+fn ring_response(earlier_rings: usize) -> RingResponse {
+    match earlier_rings % 50 {
         10 | 35 => RingResponse::Decline,
         20 => RingResponse::Miss,
         _ => RingResponse::Answer,
     }
 }
 
-/// An agent at a phone.
+/// A simulated phone-only agent.
 pub struct Agent {
     pub name: String,
     pub site: usize,
@@ -46,14 +47,14 @@ pub struct Agent {
 }
 
 impl Agent {
-    /// Takes calls until the floor is closed.
-    pub async fn take_calls(self, floor: Arc<LoadTracker>) -> Self {
-        while !floor.is_closed() {
-            if floor.take_ready_request(&self.name) {
-                self.dial_ready(&floor).await;
+    /// Takes calls until `tracker` signals the end of the load test.
+    pub async fn take_calls(self, tracker: Arc<LoadTracker>) -> Self {
+        while !tracker.is_closed() {
+            if tracker.take_ready_request(&self.name) {
+                self.dial_ready(&tracker).await;
             }
-            if let Some(ring) = self.next_ring(&floor).await {
-                self.answer_call(&floor, &ring).await;
+            if let Some(ring) = self.next_ring(&tracker).await {
+                self.answer_call(&tracker, &ring).await;
             }
         }
         self
@@ -70,18 +71,19 @@ impl Agent {
         }
     }
 
-    /// Waits for the phone to ring. Returns `None` if the agent has another task.
-    async fn next_ring(&self, floor: &LoadTracker) -> Option<Call> {
-        floor.record_idle();
+    /// Waits for the agent's phone to ring. Returns `None` if the agent must dial the ready code or
+    /// the test is ending.
+    async fn next_ring(&self, tracker: &LoadTracker) -> Option<Call> {
+        tracker.record_idle();
         let ring = loop {
             if let Ok(ring) = timeout(IDLE_POLL_INTERVAL, self.phone.next_incoming_call()).await {
                 break Some(ring);
             }
-            if floor.is_closed() || floor.has_ready_request(&self.name) {
+            if tracker.is_closed() || tracker.has_ready_request(&self.name) {
                 break None;
             }
         };
-        floor.record_busy();
+        tracker.record_busy();
         ring
     }
 

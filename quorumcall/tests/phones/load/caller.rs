@@ -10,58 +10,67 @@ use super::agent::SILENCE_MAX;
 use super::floor::{CallOutcome, LoadTracker};
 use super::{POLL_INTERVAL, is_agent};
 
-/// The queue's phone number.
-const SUPPORT: &str = "600";
-/// Number of distinct caller voices. A process supports about 500, including the agents'.
+/// The extension that callers dial to reach the support queue.
+const SUPPORT_EXTENSION: &str = "600";
+/// Number of distinct test audio signals (voices) that identify callers. A process supports about
+/// 500, including the agents'.
 const VOICES: usize = 300;
-/// Prefix of caller numbers. `DIGITS` digits follow it.
-const AREA: &str = "044";
+/// Area code of the simulated callers' phone numbers. `DIGITS` digits follow it.
+const AREA_CODE: &str = "044";
 const DIGITS: usize = 7;
-/// Wait after which a call counts as forgotten.
+/// Waiting time after which an unanswered call counts as forgotten by the contact centre.
 const WAIT_MAX: Duration = Duration::from_secs(180);
 /// Delay before redialling a busy number.
 const REDIAL_DELAY: Duration = Duration::from_secs(1);
 
-/// Returns a caller's voice.
-pub fn voice(number: usize) -> String {
-    format!("caller{}", number % VOICES)
+/// Returns the name of the test audio signal that identifies a caller.
+pub fn voice(caller_index: usize) -> String {
+    format!("caller{}", caller_index % VOICES)
 }
 
 /// Extracts the caller's index from a caller ID.
 pub fn caller_index(from: &str) -> Option<usize> {
     let numbers = from.split(|c: char| !c.is_ascii_digit());
-    let mut numbers = numbers.filter_map(|digits| digits.strip_prefix(AREA));
+    let mut numbers = numbers.filter_map(|digits| digits.strip_prefix(AREA_CODE));
     numbers.find(|digits| digits.len() == DIGITS)?.parse().ok()
 }
 
 /// Returns whether the caller, rather than the agent, ends the call.
-pub fn caller_hangs_up(number: usize) -> bool {
-    (number / 2).is_multiple_of(2)
+pub fn caller_hangs_up(caller_index: usize) -> bool {
+    (caller_index / 2).is_multiple_of(2)
 }
 
 /// Returns the talk time of a call.
-pub fn talk_time(number: usize) -> Duration {
-    Duration::from_millis(700 + number as u64 * 131 % 1_300)
+pub fn talk_time(caller_index: usize) -> Duration {
+    Duration::from_millis(700 + caller_index as u64 * 131 % 1_300)
 }
 
 /// Returns how long an impatient caller waits before abandoning, or `None` for a patient caller.
-fn patience(number: usize) -> Option<Duration> {
-    (number % 19 == 7).then(|| Duration::from_millis(50 + number as u64 * 37 % 1_000))
+fn patience(caller_index: usize) -> Option<Duration> {
+    (caller_index % 19 == 7).then(|| Duration::from_millis(50 + caller_index as u64 * 37 % 1_000))
 }
 
-/// Dials until the call is accepted, and runs it to completion.
-pub async fn call(floor: Arc<LoadTracker>, phone: Arc<Phone>, site: usize, number: usize) {
-    let from = format!("{AREA}{number:0DIGITS$}");
+/// Simulates one caller: dials until the call is accepted, and runs the call to completion.
+pub async fn run_caller(
+    tracker: Arc<LoadTracker>,
+    phone: Arc<Phone>,
+    site: usize,
+    caller_index: usize,
+) {
+    let from = format!("{AREA_CODE}{caller_index:0DIGITS$}");
     let end = loop {
-        let dial = Dial::to(SUPPORT).from(from.as_str()).voice(voice(number));
-        let started = floor.record_dial(number, site);
+        let dial = Dial::to(SUPPORT_EXTENSION).from(from.as_str()).voice(voice(caller_index));
+        let started = tracker.record_dial(caller_index, site);
         let call = phone.dial(dial);
-        match (Caller { tracker: &floor, call, site, number, started }).wait().await {
+        match (Caller { tracker: &tracker, call, site, number: caller_index, started })
+            .wait_for_outcome()
+            .await
+        {
             Some(end) => break end,
             None => sleep(REDIAL_DELAY).await,
         }
     };
-    floor.record_outcome(number, end);
+    tracker.record_outcome(caller_index, end);
 }
 
 struct Caller<'a> {
@@ -75,7 +84,7 @@ struct Caller<'a> {
 impl Caller<'_> {
     /// Waits for the call's outcome. Returns `None` if Asterisk was starting up and rejected the
     /// call.
-    async fn wait(&self) -> Option<CallOutcome> {
+    async fn wait_for_outcome(&self) -> Option<CallOutcome> {
         let Self { tracker, call, number, started, .. } = self;
         loop {
             if self.is_lost() {
@@ -114,7 +123,8 @@ impl Caller<'_> {
         }
     }
 
-    /// Returns the voices that the caller hears. More than one is a fault.
+    /// Returns the test audio signals (voices) that the caller hears. Hearing more than one is
+    /// recorded as a violation.
     async fn listen(&self) -> Vec<String> {
         let voices = self.call.audible_voices().await;
         if voices.len() > 1 {

@@ -11,8 +11,8 @@ use std::time::{Duration, Instant};
 
 use super::SITES;
 
-/// Margin of idle agents required for a call to count as finding one. The cluster learns of idle
-/// agents with a delay.
+/// Number of idle agents, beyond the waiting callers, needed for a new call to count as having
+/// found an idle agent. The margin exists because the cluster learns of idle agents with a delay.
 const IDLE_MARGIN: usize = 5;
 /// Time after a failure during which calls are not measured, while the backlog is served.
 const SETTLE_TIME: Duration = Duration::from_secs(10);
@@ -30,11 +30,11 @@ pub enum CallOutcome {
     Abandoned,
     /// The Asterisk that carried the call died.
     Lost,
-    /// The call was never answered.
+    /// The call was not answered within the maximum waiting time.
     Forgotten,
 }
 
-/// A phone that rang for a caller.
+/// One period during which an agent's phone rang for a caller.
 struct Ring {
     agent: String,
     site: usize,
@@ -42,7 +42,7 @@ struct Ring {
     ended: Option<Instant>,
 }
 
-/// Observations of one call.
+/// What the simulated phones observed during one call.
 struct ObservedCall {
     site: usize,
     started: Instant,
@@ -63,13 +63,13 @@ struct PbxOutage {
 #[derive(Default)]
 struct State {
     calls: BTreeMap<usize, ObservedCall>,
-    /// Total number of rings.
+    /// Total number of times that any agent's phone has rung.
     rings: usize,
     /// Number of idle agents.
     idle: usize,
     /// Number of callers for whom no phone has rung yet.
     waiting: usize,
-    /// Agents that should dial the ready code.
+    /// Agents who have been asked to dial the ready feature code.
     ready_requests: BTreeSet<String>,
     outages: [Option<PbxOutage>; 2],
     failures: Vec<(Instant, Option<Instant>)>,
@@ -77,7 +77,7 @@ struct State {
     is_closed: bool,
 }
 
-/// Shared state and observations of a run.
+/// State and observations shared by the simulated agents and callers of a phone load test.
 #[derive(Default)]
 pub struct LoadTracker(Mutex<State>);
 
@@ -99,7 +99,8 @@ impl LoadTracker {
         self.state().ready_requests.contains(agent)
     }
 
-    /// Like `has_ready_request`, but clears the request.
+    /// Returns whether `agent` has been asked to dial the ready feature code, and clears the
+    /// request.
     pub fn take_ready_request(&self, agent: &str) -> bool {
         self.state().ready_requests.remove(agent)
     }
@@ -114,7 +115,8 @@ impl LoadTracker {
         self.state().idle -= 1;
     }
 
-    /// Records that a phone rings for `caller`, and returns the number of earlier rings.
+    /// Records that an agent's phone has started ringing for `caller`, and returns the total number
+    /// of earlier rings.
     pub fn record_ring(&self, caller: usize, agent: &str, site: usize, started: Instant) -> usize {
         let mut guard = self.state();
         let state = &mut *guard;
@@ -190,14 +192,14 @@ impl LoadTracker {
     }
 
     /// Records the end of a call.
-    pub fn record_outcome(&self, caller: usize, end: CallOutcome) {
+    pub fn record_outcome(&self, caller: usize, outcome: CallOutcome) {
         let mut guard = self.state();
         let state = &mut *guard;
         if let Some(call) = state.calls.get_mut(&caller) {
             if call.rings.is_empty() {
                 state.waiting -= 1;
             }
-            call.outcome = Some(end);
+            call.outcome = Some(outcome);
         }
     }
 
@@ -208,14 +210,15 @@ impl LoadTracker {
         self.state().failures.push((Instant::now(), None));
     }
 
-    /// Records that the killed component has restarted.
+    /// Records that the component killed by the latest injected failure has restarted.
     pub fn record_failure_end(&self) {
         if let Some((_, until)) = self.state().failures.last_mut() {
             *until = Some(Instant::now());
         }
     }
 
-    /// Returns whether a failure or its settling time overlaps the interval.
+    /// Returns whether an injected failure, or the settling time after it, overlaps the interval
+    /// from `from` to `to`.
     pub fn overlaps_failure(&self, from: Instant, to: Instant) -> bool {
         self.state().has_failure_between(from, to)
     }
@@ -244,30 +247,31 @@ impl LoadTracker {
         state.calls.get(&caller).is_some_and(|call| call.rings.iter().any(has_died))
     }
 
-    /// Returns whether a site's Asterisk was down at the time `at`.
-    pub fn was_down(&self, site: usize, at: Instant) -> bool {
+    /// Returns whether a site's Asterisk was down at `time`.
+    pub fn was_down(&self, site: usize, time: Instant) -> bool {
         self.state().outages[site]
-            .is_some_and(|death| death.at <= at && death.recovered.is_none_or(|back| at < back))
+            .is_some_and(|death| death.at <= time && death.recovered.is_none_or(|back| time < back))
     }
 
     // -- Results ----------------------------------------------------------------------------------
 
-    /// Records a violation.
-    pub fn record_violation(&self, what: String) {
-        self.state().violations.push(what);
+    /// Records a violation of the expected call handling, which fails the load test.
+    pub fn record_violation(&self, description: String) {
+        self.state().violations.push(description);
     }
 
-    /// Signals all participants to stop.
-    pub fn close(&self) {
+    /// Signals all simulated agents and callers to stop.
+    pub fn signal_stop(&self) {
         self.state().is_closed = true;
     }
 
-    /// Returns whether the run is stopping.
+    /// Returns whether the simulated agents and callers have been signalled to stop.
     pub fn is_closed(&self) -> bool {
         self.state().is_closed
     }
 
-    /// Returns all violations.
+    /// Returns descriptions of all violations of the expected call handling observed in the load
+    /// test.
     pub fn violations(&self) -> Vec<String> {
         let state = self.state();
         let mut faults = state.violations.clone();
@@ -326,7 +330,7 @@ impl LoadTracker {
         for (which, took) in
             [("all", all), ("in the caller's city", near), ("in the other city", remote)]
         {
-            row(&mut text, which, took);
+            append_percentile_row(&mut text, which, took);
         }
         text
     }
@@ -344,8 +348,8 @@ impl State {
         self.outages[site].is_some_and(|death| since < death.at)
     }
 
-    /// Returns whether a caller waited too long for a ring, with agents available and before any
-    /// failure.
+    /// Returns whether a caller who found an idle agent waited too long for a phone to ring. Time
+    /// after an injected failure does not count.
     fn was_stalled(&self, call: &ObservedCall) -> bool {
         // A caller who abandoned did not wait long.
         if !call.found_idle_agent
@@ -363,7 +367,8 @@ impl State {
 }
 
 impl ObservedCall {
-    /// Returns the rings that continued after a later phone started ringing.
+    /// Returns the rings for this call that continued for too long after another agent's phone
+    /// started ringing.
     fn overlapping_rings(&self) -> impl Iterator<Item = &Ring> {
         self.rings.iter().filter(move |ring| {
             let is_later = |other: &&Ring| other.started > ring.started;
@@ -374,14 +379,14 @@ impl ObservedCall {
     }
 }
 
-/// Appends a table row of nearest-rank percentiles.
-fn row(text: &mut String, which: &str, mut took: Vec<Duration>) {
-    took.sort();
-    *text += &format!("{which:<34} {:>7}", took.len());
+/// Appends a table row with `label` and the nearest-rank percentiles of `latencies`.
+fn append_percentile_row(text: &mut String, label: &str, mut latencies: Vec<Duration>) {
+    latencies.sort();
+    *text += &format!("{label:<34} {:>7}", latencies.len());
     for share in [50, 90, 99, 100] {
-        let rank = (took.len() * share).div_ceil(100);
-        match rank.checked_sub(1).and_then(|place| took.get(place)) {
-            Some(took) => *text += &format!(" {:>7.1}", took.as_secs_f64() * 1_000.0),
+        let rank = (latencies.len() * share).div_ceil(100);
+        match rank.checked_sub(1).and_then(|place| latencies.get(place)) {
+            Some(latencies) => *text += &format!(" {:>7.1}", latencies.as_secs_f64() * 1_000.0),
             None => *text += "       –",
         }
     }

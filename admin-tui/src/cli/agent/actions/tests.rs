@@ -26,7 +26,7 @@ fn run_action(node: &TestNode, args: &[&str]) -> CliRun {
 }
 
 /// Returns the agent to whom `c-1` is offered, and the offer token.
-fn offered(node: &TestNode) -> (String, OfferToken) {
+fn current_offer(node: &TestNode) -> (String, OfferToken) {
     let contact = ContactId::new("c-1").expect("a valid ID");
     let inside = node.state();
     let snapshot = inside.centre.board();
@@ -38,7 +38,7 @@ fn offered(node: &TestNode) -> (String, OfferToken) {
 /// Connects `c-1` to the agent it is offered to, and returns that agent.
 fn connect(node: &TestNode) -> String {
     let contact = ContactId::new("c-1").expect("a valid ID");
-    let (agent, token) = offered(node);
+    let (agent, token) = current_offer(node);
     let mut inside = node.state();
     inside.must_apply(&agent, WorkCommand::Accept { contact: contact.clone(), token });
     inside.must_apply("edge", ContactCommand::Bridged { contact, token });
@@ -51,7 +51,7 @@ fn connect(node: &TestNode) -> String {
 fn busy_agent_becomes_not_ready_once_idle() {
     let node = TestNode::with_live_work();
     let json = run_action(&node, &["not-ready", "anna", "--for-reason", "training", "-o", "json"]);
-    let json = json.ok().json();
+    let json = json.assert_ok().json();
     assert_documented(&json);
     assert_eq!(
         (&json["action"], &json["agents"][0]["then"]),
@@ -62,7 +62,7 @@ fn busy_agent_becomes_not_ready_once_idle() {
     let training = NotReadyReason::Supervisor(Label::new("training").expect("a label"));
     assert_eq!(pending, Some(training));
     node.refresh_dashboard();
-    run_action(&node, &["ready", "anna", "petro"]).ok();
+    run_action(&node, &["ready", "anna", "petro"]).assert_ok();
     assert_eq!(node.sent_commands().len(), 1, "petro is ready already");
     assert_eq!(node.state().centre.agent(&agent).expect("there").pending, None);
 }
@@ -76,7 +76,7 @@ fn agent_with_contact_is_never_shown_as_ready() {
         "agent not-ready anna --dry-run",
         "agent move anna --to general --dry-run",
     ] {
-        let text = node.run(&line.split(' ').collect::<Vec<_>>()).ok().out;
+        let text = node.run(&line.split(' ').collect::<Vec<_>>()).assert_ok().out;
         assert!(text.contains("  ringing") && !text.contains("  ready"), "{line}: {text}");
     }
 }
@@ -85,7 +85,7 @@ fn agent_with_contact_is_never_shown_as_ready() {
 fn audit_reason_doubles_as_not_ready_reason() {
     let node = TestNode::with_live_work();
     assert_eq!(run_action(&node, &["not-ready", "anna"]).error(), "E-NEEDS-REASON");
-    run_action(&node, &["not-ready", "anna", "--reason", "a talk"]).ok();
+    run_action(&node, &["not-ready", "anna", "--reason", "a talk"]).assert_ok();
     let reason = Label::new("a talk").expect("a label");
     let agent = AgentId::new("anna").expect("a slug");
     assert_eq!(node.sent_commands(), [AgentCommand::SetNotReady { agent, reason }.into()]);
@@ -100,12 +100,12 @@ fn named_agents_must_be_logged_in_but_filters_skip() {
     assert_eq!(run_action(&node, &["ready", "nobody"]).error(), "E-NOT-FOUND");
     assert_eq!(node.sent_commands(), []);
     let to_meeting = ["not-ready", "--queue", "billing", "--reason", "a meeting"];
-    run_action(&node, &to_meeting).ok();
+    run_action(&node, &to_meeting).assert_ok();
     assert_eq!(node.sent_commands().len(), 2);
     node.state().fault = Fault::NoPreviews;
-    run_action(&node, &to_meeting).ok();
+    run_action(&node, &to_meeting).assert_ok();
     assert_eq!(node.sent_commands().len(), 4, "nodes of the previous release give no preview");
-    run_action(&node, &["end-move", "--queue", "billing"]).ok();
+    run_action(&node, &["end-move", "--queue", "billing"]).assert_ok();
     assert_eq!(node.sent_commands().len(), 4, "no agent was moved");
 }
 
@@ -114,16 +114,16 @@ fn log_out_plan_names_orphaned_conversations() {
     let node = TestNode::with_live_work();
     let agent = connect(&node);
     let log_out = ["log-out", &agent, "--reason", "gone home"];
-    let plan = node.run(&[&["agent"], &log_out[..], &["--dry-run"]].concat()).ok();
+    let plan = node.run(&[&["agent"], &log_out[..], &["--dry-run"]].concat()).assert_ok();
     for part in ["1 conversation continues", "WITHOUT THE AGENT"] {
         assert!(plan.out.contains(part), "{part}: {}", plan.out);
     }
     assert_eq!(node.sent_commands(), []);
     assert_eq!(run_action(&node, &log_out[..2]).error(), "E-NEEDS-REASON");
-    run_action(&node, &log_out).ok();
+    run_action(&node, &log_out).assert_ok();
     assert_eq!(presence(&node, &agent), Presence::Offline);
     node.refresh_dashboard();
-    let again = run_action(&node, &log_out).ok();
+    let again = run_action(&node, &log_out).assert_ok();
     assert!(again.out.contains("unchanged"), "{}", again.out);
 }
 
@@ -137,13 +137,14 @@ fn plans_fit_standard_terminal_in_every_language() {
         &["not-ready", &agent],
     ];
     for change in changes {
-        run_action(&node, &[change, &["--reason", "training in the new building"]].concat()).ok();
+        run_action(&node, &[change, &["--reason", "training in the new building"]].concat())
+            .assert_ok();
         node.refresh_dashboard();
     }
     for language in Language::ALL {
         for verb in ["log-out", "end-move"] {
-            let plan = || node.run(&["agent", verb, &agent, "--dry-run"]).ok().out;
-            let plan = language.within(plan);
+            let plan = || node.run(&["agent", verb, &agent, "--dry-run"]).assert_ok().out;
+            let plan = language.scope(plan);
             let (table, _age) = plan.trim_end().rsplit_once('\n').expect("lines");
             assert!(table.lines().all(|line| line.width() < 80), "{plan}");
             assert!(table.contains(&agent) && table.contains("training"), "{plan}");
@@ -172,7 +173,7 @@ impl Terminal for SlowTerminal<'_> {
 #[test]
 fn log_out_fails_if_conversation_began_after_plan() {
     let node = TestNode::with_live_work();
-    let (agent, _) = offered(&node);
+    let (agent, _) = current_offer(&node);
     let identity = node.identity(ADMIN, &[node.address]);
     let identity = identity.to_str().expect("UTF-8");
     let line = ["quorumcall", "--identity", identity, "agent", "log-out", &agent, "--reason", "x"];
@@ -200,7 +201,7 @@ fn temporary_move_can_end_early() {
     };
     node.state().must_apply(ADMIN, moved);
     node.refresh_dashboard();
-    let output = run_action(&node, &["end-move", "anna", "petro"]).ok();
+    let output = run_action(&node, &["end-move", "anna", "petro"]).assert_ok();
     assert!(output.out.contains("serves billing 1  done, revision 3"), "{}", output.out);
     assert!(output.out.contains("unchanged"), "petro was not moved: {}", output.out);
     assert_eq!(node.state().centre.agent(&agent).expect("there").moved, None);

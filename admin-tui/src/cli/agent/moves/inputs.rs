@@ -11,12 +11,12 @@ use crate::failure::{ErrorCode, Failure};
 
 pub(super) struct MoveInputs {
     pub freshness: Option<api::Freshness>,
-    /// Sorted by id.
+    /// The agents to move, sorted by id.
     pub agents: Vec<api::AgentStatus>,
     pub queues: Vec<api::QueueStatus>,
 }
 
-/// Reads the agents and the queues of a move, linearizably.
+/// Reads, linearizably, the agents and queues needed to plan an agent move.
 pub(super) async fn read_inputs(
     client: Client,
     args: &AgentMoveArgs,

@@ -116,7 +116,7 @@ pub(super) fn run(
         to_do.iter().map(command).collect()
     };
     if !to_do.is_empty() {
-        plan.apply_preview(Preview::of(&conversation, &commands(&plan)).as_ref(), &queues);
+        plan.apply_preview(Preview::request(&conversation, &commands(&plan)).as_ref(), &queues);
     }
     // A temporary move of one agent needs no confirmation, except in the console, where a stray key
     // could trigger it.

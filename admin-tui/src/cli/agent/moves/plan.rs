@@ -6,7 +6,7 @@ use acd::command::ConfigCommand;
 use acd::config::{Assignment, Grade};
 use acd::ids::{AgentId, QueueId, Revision, SiteId};
 use acd::time::Millis;
-use language::{fixed, tr};
+use language::{localise_static, tr};
 use proto::api::v1 as api;
 use proto::api::v1::preview_response::Staffing;
 use proto::stored::v1 as stored;
@@ -18,14 +18,15 @@ use crate::cli::outcome::Outcome;
 use crate::cli::preview::{Preview, describe_offered, preview_caveat};
 use crate::failure::{ErrorCode, Failure};
 use crate::output::{
-    AgentCounts, Freshness, Printable, Table, ahead, incomplete, left, plain, right,
+    AgentCounts, Freshness, Printable, Table, format_future, left, missing_field_failure, right,
+    sanitise,
 };
 
 /// The agents to move, with the outcome of each.
 #[derive(Debug, Serialize)]
 pub(super) struct MovePlan {
     freshness: Freshness,
-    /// The queue to serve.
+    /// The queue to which the agents are moved.
     to: Option<String>,
     /// The queue being replaced. `None` if all queues are replaced.
     from: Option<String>,
@@ -33,7 +34,7 @@ pub(super) struct MovePlan {
     to_site: Option<String>,
     /// The duration of the move. `None` if it is permanent.
     for_ms: Option<u64>,
-    /// Sorted by agent.
+    /// The planned move of each agent, sorted by agent id.
     moves: Vec<MoveRow>,
     /// The queues that the agents leave or join.
     queues: Vec<QueueRow>,
@@ -45,16 +46,16 @@ pub(super) struct MovePlan {
     doubt: Option<String>,
 }
 
-/// An agent to move.
+/// One agent's row in the plan of a move to other queues.
 #[derive(Debug, Serialize)]
 pub(super) struct MoveRow {
     pub agent: String,
-    /// `offline`, `ready`, `not-ready` or `unreachable`.
+    /// The agent's presence: `offline`, `ready`, `not-ready` or `unreachable`.
     presence: &'static str,
     /// The agent's activity, for the human-readable table.
     #[serde(skip)]
     doing: String,
-    /// The site of the session.
+    /// The site of the agent's session.
     site: Option<String>,
     /// The site that the agent belongs to.
     home_site: String,
@@ -98,7 +99,7 @@ impl MovePlan {
         args: &AgentMoveArgs,
         freshness: Freshness,
         agents: Vec<api::AgentStatus>,
-        length: Option<Millis>,
+        duration: Option<Millis>,
     ) -> Result<Self, Failure> {
         let moves = agents.into_iter().map(|agent| MoveRow::new(args, agent));
         let mut moves = moves.collect::<Result<Vec<_>, _>>()?;
@@ -112,7 +113,7 @@ impl MovePlan {
             to: word(&args.to),
             from: word(&args.from),
             to_site: args.to_site.as_ref().map(|id| id.as_str().to_owned()),
-            for_ms: length.map(|length| length.0),
+            for_ms: duration.map(|duration| duration.0),
             moves,
             queues: Vec::new(),
             offered: None,
@@ -121,19 +122,15 @@ impl MovePlan {
     }
 
     /// Adds the previewed effects of the move. `queues` is the current state of the queues.
-    pub(super) fn apply_preview(
-        &mut self,
-        forecast: Option<&Preview>,
-        queues: &[api::QueueStatus],
-    ) {
-        self.doubt = preview_caveat(forecast);
-        let Some(forecast) = forecast else { return };
-        self.offered = Some(forecast.offered());
+    pub(super) fn apply_preview(&mut self, preview: Option<&Preview>, queues: &[api::QueueStatus]) {
+        self.doubt = preview_caveat(preview);
+        let Some(preview) = preview else { return };
+        self.offered = Some(preview.offered());
         let waiting: BTreeMap<_, _> = queues
             .iter()
             .filter_map(|queue| Some((&queue.config.as_ref()?.id, queue.waiting)))
             .collect();
-        let rows = forecast.staffing().iter().map(|Staffing { queue, before, after }| QueueRow {
+        let rows = preview.staffing().iter().map(|Staffing { queue, before, after }| QueueRow {
             queue: queue.clone(),
             waiting: waiting.get(queue).copied().unwrap_or_default(),
             agents_now: AgentCounts::of(*before).logged_in(),
@@ -213,9 +210,10 @@ impl MoveRow {
             Some(Assignment { queue, grade: Grade::new(*grade).ok()? })
         });
         let then = then.collect::<Option<Vec<_>>>();
-        let then = then.ok_or_else(|| incomplete(tr!("response-invalid-agent-queues")))?;
+        let then =
+            then.ok_or_else(|| missing_field_failure(tr!("response-invalid-agent-queues")))?;
         let id = AgentId::new(&agent.id);
-        let id = id.map_err(|_| incomplete(tr!("response-invalid-agent-id")))?;
+        let id = id.map_err(|_| missing_field_failure(tr!("response-invalid-agent-id")))?;
         Ok(Self {
             home_site: home_now.clone(),
             agent: agent.id,
@@ -273,14 +271,14 @@ impl Printable for MovePlan {
                 row.agent.clone(),
                 row.site.clone().unwrap_or_default(),
                 state_label(&row.doing).into_owned(),
-                fixed(row.presence).into(),
+                localise_static(row.presence).into(),
                 row.contacts.to_string(),
                 queues_text(&row.serves_now),
                 queues_text(&row.serves_then),
                 row.outcome.describe(),
             ]);
             if let Some(until) = row.moved_until_ms {
-                let (agent, until) = (plain(&row.agent), ahead(until, now_ms));
+                let (agent, until) = (sanitise(&row.agent), format_future(until, now_ms));
                 notes += &tr!("agent-move-replaces-existing", agent, until);
                 notes.push('\n');
             }
@@ -300,16 +298,16 @@ impl Printable for MovePlan {
             Some(_) if self.queues.is_empty() => String::new(),
             _ => queues.text("no queues affected"),
         };
-        let more = offered.iter().chain(&self.doubt).map(|text| format!("{}\n", plain(text)));
+        let more = offered.iter().chain(&self.doubt).map(|text| format!("{}\n", sanitise(text)));
         let more: String = more.collect();
         let count = self.move_count();
         let mut all = vec![tr!("agent-move-summary", count)];
         if let Some(site) = &self.to_site {
-            all.push(tr!("agent-move-summary-site", site = plain(site)));
+            all.push(tr!("agent-move-summary-site", site = sanitise(site)));
         }
         all.push(match self.for_ms {
             Some(ms) => {
-                let until = ahead(now_ms.saturating_add(ms), now_ms);
+                let until = format_future(now_ms.saturating_add(ms), now_ms);
                 tr!("agent-move-summary-expiry", until)
             }
             None => tr!("duration-permanent").into(),

@@ -97,7 +97,7 @@ fn queues(list: &[(&str, u8)]) -> Vec<(String, u8)> {
 #[test]
 fn temporary_move_expires() {
     let node = node(1);
-    let output = run_move(&node, &["agent-00", "--to", "billing", "--for", "1h"]).ok();
+    let output = run_move(&node, &["agent-00", "--to", "billing", "--for", "1h"]).assert_ok();
     assert!(output.out.contains("general 2, sales 1  billing 1  done"), "{}", output.out);
     assert!(output.out.contains("1 agent to move, reverts automatically"), "{}", output.out);
     assert_eq!(queues_of(&node, "agent-00"), queues(&[("billing", 1)]));
@@ -118,7 +118,7 @@ fn temporary_move_expires() {
 
     // A permanent move starts from the agent's usual queues.
     refresh_snapshots(&node);
-    let output = run_move(&node, &["agent-00", "--from", "sales", "--to", "billing"]).ok();
+    let output = run_move(&node, &["agent-00", "--from", "sales", "--to", "billing"]).assert_ok();
     assert!(output.out.contains("agent-00 already has a temporary move until"), "{}", output.out);
     assert_eq!(queues_of(&node, "agent-00"), queues(&[("billing", 1), ("general", 2)]));
     assert!(node.state().centre.agent(&agent("agent-00")).expect("there").moved.is_none());
@@ -127,7 +127,8 @@ fn temporary_move_expires() {
 #[test]
 fn temporary_move_of_one_agent_needs_no_confirmation() {
     let node = node(2);
-    let output = node.run(&["agent", "move", "agent-00", "--to", "billing", "--for", "1h"]).ok();
+    let output =
+        node.run(&["agent", "move", "agent-00", "--to", "billing", "--for", "1h"]).assert_ok();
     assert!(output.out.contains("done"), "{}", output.out);
     assert_eq!(queues_of(&node, "agent-00"), queues(&[("billing", 1)]));
     for more in [
@@ -145,10 +146,11 @@ fn temporary_move_of_one_agent_needs_no_confirmation() {
 #[test]
 fn from_replaces_only_the_named_queue() {
     let node = node(1);
-    run_move(&node, &["agent-00", "--from", "general", "--to", "billing"]).ok();
+    run_move(&node, &["agent-00", "--from", "general", "--to", "billing"]).assert_ok();
     assert_eq!(queues_of(&node, "agent-00"), queues(&[("billing", 2), ("sales", 1)]));
     refresh_snapshots(&node);
-    run_move(&node, &["agent-00", "--from", "billing", "--to", "general", "--grade", "5"]).ok();
+    run_move(&node, &["agent-00", "--from", "billing", "--to", "general", "--grade", "5"])
+        .assert_ok();
     assert_eq!(queues_of(&node, "agent-00"), queues(&[("general", 5), ("sales", 1)]));
     refresh_snapshots(&node);
     let output = run_move(&node, &["olha", "--from", "general", "--to", "billing"]);
@@ -161,7 +163,7 @@ fn from_replaces_only_the_named_queue() {
 fn filter_moves_and_lists_all_matching_agents() {
     let node = node(20);
     let filter = ["agent", "move", "--queue", "general", "--from", "general", "--to", "billing"];
-    let plan = node.run(&[&filter[..], &["--dry-run", "-o", "json"]].concat()).ok().json();
+    let plan = node.run(&[&filter[..], &["--dry-run", "-o", "json"]].concat()).assert_ok().json();
     let rows = plan["moves"].as_array().expect("moves");
     assert_eq!((rows.len(), &rows[19]["agent"]), (20, &"agent-19".into()));
     assert_eq!(
@@ -171,7 +173,7 @@ fn filter_moves_and_lists_all_matching_agents() {
     assert_documented(&plan);
     assert_eq!(node.state().commands.len(), 0);
 
-    let done = run_move(&node, &[&filter[2..], &["-o", "json"]].concat()).ok().json();
+    let done = run_move(&node, &[&filter[2..], &["-o", "json"]].concat()).assert_ok().json();
     let all = done["moves"].as_array().expect("moves");
     assert!(all.iter().all(|row| row["outcome"] == "done" && row["new_revision"] == 2), "{done}");
     assert_documented(&done);
@@ -179,7 +181,7 @@ fn filter_moves_and_lists_all_matching_agents() {
     assert_eq!(queues_of(&node, "olha"), queues(&[("sales", 1)]));
 
     refresh_snapshots(&node);
-    let none = run_move(&node, &["--queue", "general", "--to", "billing"]).ok();
+    let none = run_move(&node, &["--queue", "general", "--to", "billing"]).assert_ok();
     assert!(none.out.starts_with("no matching agents"), "{}", none.out);
 }
 
@@ -232,7 +234,7 @@ fn unknown_ids_move_no_agents() {
     ] {
         assert_eq!(run_move(&node, args).error(), "E-NOT-FOUND", "{args:?}");
     }
-    let so = run_move(&node, &["olha", "--to", "sales"]).ok();
+    let so = run_move(&node, &["olha", "--to", "sales"]).assert_ok();
     assert!(so.out.contains("unchanged") && so.out.contains("0 agents to move"), "{}", so.out);
     assert_eq!(node.state().commands.len(), 0);
 }
@@ -243,7 +245,7 @@ fn plan_reports_contacts_offered_immediately() {
     let contact = |id: &str| ContactId::new(id).expect("a valid ID");
     let plan = || {
         let petro = ["agent", "move", "petro", "--to", "general", "--for", "1h", "--dry-run"];
-        node.run(&[&petro[..], &["-o", "json"]].concat()).ok().json()
+        node.run(&[&petro[..], &["-o", "json"]].concat()).assert_ok().json()
     };
     let now = plan();
     assert_eq!(now["offered"], 0);
@@ -270,7 +272,7 @@ fn plan_reports_contacts_offered_immediately() {
 fn plan_reports_combined_effect_of_moves() {
     let node = TestNode::with_live_work();
     let to_general = ["agent", "move", "anna", "petro", "olha", "--to", "general"];
-    let plan = || node.run(&[&to_general[..], &["--dry-run"]].concat()).ok().out;
+    let plan = || node.run(&[&to_general[..], &["--dry-run"]].concat()).assert_ok().out;
     let text = plan();
     let row = |id: &str| text.lines().find(|line| line.starts_with(id)).map(str::to_owned);
     let numbers = |id: &str| {

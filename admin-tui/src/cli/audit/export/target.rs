@@ -15,10 +15,10 @@ use crate::cli::audit::line::json_of;
 use crate::cli::output_file::OutputFile;
 use crate::failure::{ErrorCode, Failure};
 
-/// How much of the file's end to read. It covers at least two lines, each with an object's old and
-/// new value (128 KiB each) and the undo command.
+/// How many bytes to read from the end of an audit export to find its last entry. This covers at
+/// least two lines, each with an object's old and new value (128 KiB each) and the undo command.
 const TAIL_BYTES: u64 = 4 << 20;
-/// The prefixes of JSON and syslog lines.
+/// The prefixes with which the lines of an audit export begin, in JSON and syslog format.
 const LINE_PREFIXES: [&[u8]; 2] = [b"{\"at_ms\":", b"<10"];
 
 /// The destination of the export.
@@ -31,7 +31,8 @@ pub(super) enum Target {
 }
 
 impl Target {
-    /// Opens the target. Also returns the last entry of a regular file.
+    /// Opens the export's destination. If it is a regular file, also returns the cursor of its last
+    /// audit entry.
     pub(super) fn open(args: &AuditExportArgs) -> Result<(Self, Option<Cursor>), Failure> {
         let path = &args.file;
         // The cursor may advance only after the lines are written, but buffered output is printed
@@ -42,7 +43,7 @@ impl Target {
         if files::is_stream(path) {
             return Ok((Self::Stream(OutputFile::create(path)?), None));
         }
-        let failed = |error| Failure::unwritable(path, &error);
+        let failed = |error| Failure::write_failed(path, &error);
         // Appending leaves no hole if the file is truncated meanwhile, and works on append-only files.
         let file = OpenOptions::new().read(true).append(true).create(true).mode(0o600).open(path);
         let file = file.map_err(failed)?;
@@ -72,9 +73,9 @@ impl Target {
 
     pub(super) fn write(&mut self, lines: &str) -> Result<(), Failure> {
         match self {
-            Self::File(path, file) => {
-                file.write_all(lines.as_bytes()).map_err(|error| Failure::unwritable(path, &error))
-            }
+            Self::File(path, file) => file
+                .write_all(lines.as_bytes())
+                .map_err(|error| Failure::write_failed(path, &error)),
             Self::Stream(stream) => stream.write(lines.as_bytes()),
             Self::Text(text) => {
                 text.push_str(lines);
@@ -89,9 +90,9 @@ pub(super) fn read_cursor(line: &[u8]) -> Option<Cursor> {
     serde_json::from_slice(json_of(line)?).ok()
 }
 
-/// Returns the hashes of all entries in a file.
+/// Returns the hashes of all audit entries in an exported file.
 pub(super) fn hashes_in(path: &Path) -> Result<BTreeSet<u128>, Failure> {
-    let failed = |error| Failure::unwritable(path, &error);
+    let failed = |error| Failure::write_failed(path, &error);
     let mut hashes = BTreeSet::new();
     for line in BufReader::new(File::open(path).map_err(failed)?).split(b'\n') {
         let act = read_cursor(&line.map_err(failed)?);

@@ -53,7 +53,7 @@ fn export_resumes_after_truncated_last_line() {
     let (node, all, dir) =
         (TestNode::start(), audit_records(5), tempfile::tempdir().expect("a dir"));
     let path = dir.path().join("trail.jsonl");
-    let export = || node.run(&["audit", "export", path.to_str().expect("a path")]).ok().out;
+    let export = || node.run(&["audit", "export", path.to_str().expect("a path")]).assert_ok().out;
     serve_records(&node, &all[..3], &all[..3]);
     assert!(export().starts_with("appended 3 audit entries"));
     let whole = fs::read(&path).expect("a file");
@@ -84,7 +84,7 @@ fn export_resumes_after_restore_from_older_backup() {
     let path = dir.path().join("trail.jsonl");
     let export = || node.run(&["audit", "export", path.to_str().expect("a path")]);
     serve_records(&node, &all, &all);
-    export().ok();
+    export().assert_ok();
     let mut anew = all[..2].to_vec();
     // The first entry records the recovery, with the backup's timestamp.
     for at in [all[1].at, LogTime(all[4].at.0 + 1)] {
@@ -99,7 +99,7 @@ fn export_resumes_after_restore_from_older_backup() {
         ran.out.starts_with("appended 2 audit entries") && ran.err.contains("a different entry 3"),
         "{ran:?}"
     );
-    assert!(export().ok().out.starts_with("appended 0 audit entries"));
+    assert!(export().assert_ok().out.starts_with("appended 0 audit entries"));
     assert_eq!(fs::read_to_string(&path).expect("a file").lines().count(), 7);
 }
 
@@ -108,7 +108,7 @@ fn export_resumes_after_island_merge() {
     let (node, all, dir) =
         (TestNode::start(), audit_records(5), tempfile::tempdir().expect("a dir"));
     let path = dir.path().join("trail.jsonl");
-    let export = || node.run(&["audit", "export", path.to_str().expect("a path")]).ok().out;
+    let export = || node.run(&["audit", "export", path.to_str().expect("a path")]).assert_ok().out;
     serve_records(&node, &all[..3], &all[..3]);
     assert!(export().starts_with("appended 3 audit entries"));
     let mut trail = all[..3].to_vec();
@@ -123,8 +123,8 @@ fn export_resumes_after_island_merge() {
     }
 }
 
-/// The numbers of the entries in an export.
-fn numbers(path: &Path) -> Vec<u64> {
+/// Returns the sequence numbers of the audit entries in an exported file.
+fn sequence_numbers(path: &Path) -> Vec<u64> {
     let text = fs::read_to_string(path).expect("a file");
     text.lines().filter_map(|line| Some(read_cursor(line.as_bytes())?.link()?.number)).collect()
 }
@@ -143,17 +143,17 @@ fn export_continues_and_detects_gaps_after_rotation() {
         let path = directory.path().join("audit.log");
         let export = || node.run(&["audit", "export", path.to_str().expect("a path")]);
         serve_records(&node, &all[..2], &all[..2]);
-        export().ok();
+        export().assert_ok();
         rotate(&path).expect("rotated");
-        assert!(export().ok().out.starts_with("appended 0 audit entries"));
+        assert!(export().assert_ok().out.starts_with("appended 0 audit entries"));
         serve_records(&node, &all[..4], &all[..4]);
-        export().ok();
-        assert_eq!(numbers(&path), [3, 4]);
-        node.run(&["audit", "verify", path.to_str().expect("a path")]).ok();
+        export().assert_ok();
+        assert_eq!(sequence_numbers(&path), [3, 4]);
+        node.run(&["audit", "verify", path.to_str().expect("a path")]).assert_ok();
         rotate(&path).expect("rotated");
         serve_records(&node, &all[5..], &all);
         assert!(export().err.contains("audit entry 5 is missing"));
-        assert_eq!(numbers(&path), [6, 7]);
+        assert_eq!(sequence_numbers(&path), [6, 7]);
     }
 }
 
@@ -168,8 +168,8 @@ fn deleted_export_is_rewritten_without_resending() {
     let export = || node.run(&["audit", "export", file, "--send-to", server]);
     for count in [2, 3] {
         serve_records(&node, &all[..count], &all[..count]);
-        export().ok();
-        assert_eq!(numbers(&path).len(), count);
+        export().assert_ok();
+        assert_eq!(sequence_numbers(&path).len(), count);
         fs::remove_file(&path).expect("deleted");
     }
     assert_eq!(std::iter::from_fn(|| socket.recv(&mut [0; 8192]).ok()).count(), 3);
@@ -184,9 +184,9 @@ fn cursor_file_resumes_an_export_to_a_device() {
     let cursor = dir.path().join("cursor").display().to_string();
     let export = || node.run(&["audit", "export", "/dev/null", "--cursor-file", &cursor]);
     serve_records(&node, &all[..2], &all[..2]);
-    assert!(export().ok().out.starts_with("appended 2 audit entries"));
+    assert!(export().assert_ok().out.starts_with("appended 2 audit entries"));
     serve_records(&node, &all, &all);
-    assert!(export().ok().out.starts_with("appended 1 audit entry"));
+    assert!(export().assert_ok().out.starts_with("appended 1 audit entry"));
     fs::write(&cursor, "something else").expect("a file");
     assert_eq!(export().error(), "E-PRECONDITION");
 }
@@ -204,7 +204,7 @@ fn concurrent_exports_to_one_file_are_rejected() {
     assert_eq!(refused.error(), "E-PRECONDITION");
     assert!(refused.err.contains("another export is writing to the file"), "{refused:?}");
     drop(other);
-    assert!(export().ok().out.starts_with("appended 1 audit entry"));
+    assert!(export().assert_ok().out.starts_with("appended 1 audit entry"));
 }
 
 #[test]
@@ -222,7 +222,7 @@ fn incomplete_log_or_newer_cluster_writes_nothing() {
     node.state().canned.cluster = Some(later);
     assert_eq!(export().error(), "E-PRECONDITION");
     node.state().canned.cluster = None;
-    assert!(export().ok().out.starts_with("appended 3 audit entries"));
+    assert!(export().assert_ok().out.starts_with("appended 3 audit entries"));
 }
 
 #[test]
@@ -245,7 +245,7 @@ fn missing_entries_are_reported_and_others_written() {
 fn syslog_lines_follow_rfc_5424() {
     let (node, all) = (TestNode::start(), audit_records(2));
     serve_records(&node, &all, &all);
-    let ran = node.run(&["audit", "export", "-", "--syslog"]).ok();
+    let ran = node.run(&["audit", "export", "-", "--syslog"]).assert_ok();
     let line = ran.out.lines().next().expect("a line");
     let head = "<109>1 2026-12-21T12:00:00Z ";
     assert!(line.starts_with(head) && line.contains(" quorumcall - audit - {\""), "{line}");
@@ -262,7 +262,7 @@ fn entries_are_sent_by_socket_or_tcp_and_retried() {
     serve_records(&node, &all[..2], &all[..2]);
     assert_eq!(export(&log).error(), "E-OUTPUT");
     let socket = UnixDatagram::bind(&log).expect("a socket");
-    export(&log).ok();
+    export(&log).assert_ok();
     let mut room = [0; 8192];
     for act in &all[..2] {
         let length = socket.recv(&mut room).expect("an audit entry");
@@ -280,7 +280,7 @@ fn entries_are_sent_by_socket_or_tcp_and_retried() {
         stream.read_to_string(&mut sent).expect("text");
         sent
     });
-    export(&address).ok();
+    export(&address).assert_ok();
     let sent = server.join().expect("the server has read everything");
     let (length, line) = sent.split_once(' ').expect("a length");
     assert_eq!(length, line.len().to_string());
@@ -301,7 +301,7 @@ fn oversized_entry_is_truncated_and_later_ones_sent() {
         let entry = api::AuditEntry { index: 1, ordinal: 0, record: stored };
         let mut line = ExportLine::of(entry, None).expect("an audit entry");
         line.act.changes = (0..changes).map(|n| change(format!("queues.{n}"))).collect();
-        let json = json(&line).expect("JSON");
+        let json = to_json_line(&line).expect("JSON");
         (line.act, json)
     };
     let all = audit_records(3);
@@ -326,11 +326,11 @@ fn export_with_the_longest_file_name_keeps_a_cursor() {
     let (node, all, dir) =
         (TestNode::start(), audit_records(3), tempfile::tempdir().expect("a dir"));
     let path = dir.path().join("a".repeat(255));
-    let export = || node.run(&["audit", "export", path.to_str().expect("a path")]).ok();
+    let export = || node.run(&["audit", "export", path.to_str().expect("a path")]).assert_ok();
     serve_records(&node, &all[..2], &all[..2]);
     export();
     fs::write(&path, "").expect("truncated");
     serve_records(&node, &all, &all);
     export();
-    assert_eq!(numbers(&path), [3]);
+    assert_eq!(sequence_numbers(&path), [3]);
 }

@@ -24,7 +24,7 @@ fn closed_until(node: &TestNode) -> Option<LogTime> {
 #[test]
 fn closure_keeps_positions_of_waiting_contacts() {
     let node = TestNode::with_live_work();
-    let output = node.run(&[&CLOSE[..], &CONSENT_ARGS].concat()).ok();
+    let output = node.run(&[&CLOSE[..], &CONSENT_ARGS].concat()).assert_ok();
     for part in [
         "plan: close billing\n",
         "closed until ",
@@ -41,7 +41,7 @@ fn closure_keeps_positions_of_waiting_contacts() {
     assert_eq!(node.state().centre.counts().0, 3, "no contact is rejected");
 
     node.refresh_dashboard();
-    let json = node.run(&["queue", "reopen", "billing", "--yes", "-o", "json"]).ok().json();
+    let json = node.run(&["queue", "reopen", "billing", "--yes", "-o", "json"]).assert_ok().json();
     assert_documented(&json);
     assert_eq!(
         (&json["plan"]["action"], &json["outcome"]["outcome"]),
@@ -63,7 +63,7 @@ fn plan_warns_when_overflow_target_is_closed() {
     node.state().must_apply(ADMIN, ConfigCommand::PutQueue { config, expected: None });
     let tells = |args: &[&str], expected: &str| {
         node.refresh_dashboard();
-        let out = node.run(args).ok().out;
+        let out = node.run(args).assert_ok().out;
         assert!(out.contains(expected), "{expected}: {out}");
     };
     let close_sales = [&["queue", "close", "sales", "--for", "1h"][..], &CONSENT_ARGS].concat();
@@ -76,8 +76,8 @@ fn plan_warns_when_overflow_target_is_closed() {
 #[test]
 fn plan_is_localised() {
     let node = TestNode::with_live_work();
-    let plan = || node.run(&[&CLOSE[..], &["--dry-run"]].concat()).ok().out;
-    let ukrainian = Language::Ukrainian.within(plan);
+    let plan = || node.run(&[&CLOSE[..], &["--dry-run"]].concat()).assert_ok().out;
+    let ukrainian = Language::Ukrainian.scope(plan);
     assert!(ukrainian.starts_with("план: закрити billing\n"), "{ukrainian}");
     assert!(ukrainian.contains("1 звернення чекає і збереже своє місце"), "{ukrainian}");
 }
@@ -86,19 +86,20 @@ fn plan_is_localised() {
 fn flush_rejects_waiting_contacts() {
     let node = TestNode::with_live_work();
     let flush = [&CLOSE[..], &["--flush"]].concat();
-    let plan = node.run(&[&flush[..], &["--dry-run", "-o", "json"]].concat()).ok().json();
+    let plan = node.run(&[&flush[..], &["--dry-run", "-o", "json"]].concat()).assert_ok().json();
     assert_documented(&plan);
     assert_eq!(
         (&plan["plan"]["flush"], &plan["plan"]["impact"]["waiting"]),
         (&true.into(), &1.into())
     );
     assert_eq!(node.sent_commands(), []);
-    let output = node.run(&[&flush[..], &CONSENT_ARGS].concat()).ok();
+    let output = node.run(&[&flush[..], &CONSENT_ARGS].concat()).assert_ok();
     assert!(output.out.contains("1 contact is REJECTED"), "{}", output.out);
     assert_eq!(node.state().centre.counts().0, 2, "contacts offered to agents remain");
 }
 
-/// The ingress is gone, and with it the other callers' channels.
+/// Checks that a callback, which stays in a flushed queue, is not counted as rejected. The other
+/// callers are rejected because their ingress is disconnected.
 #[test]
 fn callbacks_are_not_counted_as_rejected() {
     let node = TestNode::with_live_work();
@@ -115,7 +116,7 @@ fn callbacks_are_not_counted_as_rejected() {
     inside.must_apply("node-1", ContactCommand::Detach { ingress, node: at });
     drop(inside);
     node.refresh_dashboard();
-    let output = node.run(&[&CLOSE[..], &["--flush"], &CONSENT_ARGS].concat()).ok();
+    let output = node.run(&[&CLOSE[..], &["--flush"], &CONSENT_ARGS].concat()).assert_ok();
     assert!(output.out.contains("3 contacts are REJECTED"), "{}", output.out);
     assert_eq!(node.state().centre.counts().0, 1, "the callback stays");
 }
@@ -126,7 +127,7 @@ fn closure_ends_at_given_time() {
     let at = wall_time().0 / 1_000 * 1_000 + 3_600_000;
     let text = jiff::Timestamp::from_millisecond(at as i64).expect("a time").to_string();
     let until = ["queue", "close", "billing", "--until", &text];
-    node.run(&[&until[..], &CONSENT_ARGS].concat()).ok();
+    node.run(&[&until[..], &CONSENT_ARGS].concat()).assert_ok();
     assert_eq!(closed_until(&node), Some(LogTime(at)));
     let passed = ["queue", "close", "billing", "--until", "2001-01-01T00:00:00Z"];
     assert_eq!(node.run(&[&passed[..], &CONSENT_ARGS].concat()).error(), "E-PRECONDITION");
@@ -139,7 +140,7 @@ fn time_of_day_uses_centre_zone_with_older_nodes() {
     let time_zone = "Europe/Kyiv".to_owned();
     node.state().canned.cluster = Some(api::ClusterStatus { time_zone, ..Default::default() });
     let until = ["queue", "close", "billing", "--until", "12:00"];
-    node.run(&[&until[..], &CONSENT_ARGS].concat()).ok();
+    node.run(&[&until[..], &CONSENT_ARGS].concat()).assert_ok();
     let until = closed_until(&node).expect("closed").0;
     let until = jiff::Timestamp::from_millisecond(until as i64).expect("a time");
     let local =

@@ -11,14 +11,16 @@ use super::{CentreClock, ContactRecords, RecordRow};
 use crate::connection::ClusterConnection;
 use crate::failure::Failure;
 
-/// The valid lengths of a number suffix. A shorter suffix would match too many numbers.
+/// The valid number of digits in a search by phone number suffix. A shorter suffix would match too
+/// many numbers.
 const SUFFIX_DIGITS: RangeInclusive<usize> = 3..=15;
-/// From this length on, leading zeros are treated as a dialling prefix rather than part of the
-/// number.
+/// The number of digits from which a phone number's leading zeros are treated as a dialling prefix
+/// rather than part of the number.
 const NATIONAL_DIGITS: usize = 7;
-/// The default search period. It is limited because the node scans every contact in it.
+/// The default period of a search by phone number suffix. It is limited because the node scans
+/// every contact in it.
 const SUFFIX_SEARCH_WINDOW: Millis = Millis::days(30);
-/// The maximum number of contacts examined in a suffix search.
+/// The maximum number of contacts examined in a search by phone number suffix.
 const SUFFIX_SEARCH_MAX: usize = 1_000;
 
 /// Returns the suffix to search for, or `None` if `customer` is not a partial number.
@@ -43,15 +45,16 @@ impl RecordRow {
 }
 
 impl ContactRecords {
-    /// Like [`read`](Self::read), but falls back to a suffix search if the named customer has no
-    /// records. Users remember the last few digits, and gateways add country codes.
+    /// Reads the `limit` most recent matching contacts, falling back to a search by phone number
+    /// suffix if the named customer has no records. Users remember the last few digits, and
+    /// gateways add country codes.
     pub(in crate::cli) fn read_by_suffix(
-        conversation: &ClusterConnection,
+        connection: &ClusterConnection,
         request: api::ListRecordsRequest,
-        last: usize,
+        limit: usize,
         clock: CentreClock,
     ) -> Result<Self, Failure> {
-        let named = Self::read(conversation, request.clone(), last, clock)?;
+        let named = Self::read(connection, request.clone(), limit, clock)?;
         let digits = request.customer.as_deref().and_then(last_digits);
         let Some(digits) = digits.filter(|_| named.contacts.is_empty()) else { return Ok(named) };
         let ending = request.customer.clone();
@@ -64,9 +67,9 @@ impl ContactRecords {
             },
             ..request
         };
-        let mut found = Self::read(conversation, request, SUFFIX_SEARCH_MAX, named.clock)?;
+        let mut found = Self::read(connection, request, SUFFIX_SEARCH_MAX, named.clock)?;
         found.contacts.retain(|recorded| recorded.numbers_ending(&digits).next().is_some());
-        let surplus = found.contacts.len().saturating_sub(last);
+        let surplus = found.contacts.len().saturating_sub(limit);
         found.contacts.drain(..surplus);
         found.more |= surplus > 0;
         found.ending = ending.filter(|_| !found.contacts.is_empty());

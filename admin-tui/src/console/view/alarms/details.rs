@@ -10,14 +10,15 @@ use crate::console::first_step;
 use crate::console::list::{self, ListState, Listing};
 use crate::console::model::Model;
 use crate::console::theme::Tone;
-use crate::console::view::layout::body;
-use crate::console::view::page::wrapped;
+use crate::console::view::layout::body_area;
+use crate::console::view::page::wrap_line;
 
-/// Minimum view height for showing the alarm's meaning.
+/// The minimum view height at which the selected alarm's explanation is shown.
 const MEANING_HEIGHT_MIN: u16 = 16;
-/// Height of the details pane in tall and short views.
+/// The height of the alarm details pane, in tall and in short views.
 const PANE_HEIGHTS: [u16; 2] = [8, 3];
-/// Maximum lines for the meaning, leaving room for the rule, the command and the owner.
+/// The maximum number of lines for an alarm's explanation, leaving room for the separator, the
+/// suggested command and the owner.
 const MEANING_LINES_MAX: usize = 5;
 /// Column at which the text after a key hint starts.
 const COMMAND_COLUMN: u16 = 3;
@@ -26,9 +27,9 @@ fn is_tall(area: Rect) -> bool {
     area.height >= MEANING_HEIGHT_MIN
 }
 
-/// Returns the screen area of the list, above the details.
+/// Returns the screen area of the alarm list, above the details pane.
 pub(in crate::console::view) fn list_area(size: (u16, u16)) -> Rect {
-    area_above(body(size))
+    area_above(body_area(size))
 }
 
 fn area_above(area: Rect) -> Rect {
@@ -54,17 +55,17 @@ pub(in crate::console::view) fn draw(
     let width = usize::from(area.width);
     let mut y = 0;
     if is_tall(area) {
-        canvas.rule(0);
+        canvas.draw_rule(0);
         y = 1;
         let meaning = first_step::meaning(model, &alarm.id);
         for (line, tone) in
-            wrapped(meaning.into(), width, Tone::Plain).into_iter().take(MEANING_LINES_MAX)
+            wrap_line(meaning.into(), width, Tone::Plain).into_iter().take(MEANING_LINES_MAX)
         {
             canvas.text(0, y, area.width, &line, tone);
             y += 1;
         }
     }
-    if let Some(line) = first_step::of(model, &alarm.id) {
+    if let Some(line) = first_step::recommended_command(model, &alarm.id) {
         let line = line.replace(" _", " …");
         canvas.text(0, y, 1, "d", Tone::Key);
         canvas.text(COMMAND_COLUMN, y, area.width, &line, Tone::Title);
@@ -81,7 +82,7 @@ pub(in crate::console::view) fn draw(
     };
     canvas.text(0, y, 1, "a", Tone::Key);
     let room = width.saturating_sub(COMMAND_COLUMN.into());
-    for (line, tone) in wrapped(ownership.into(), room, Tone::Plain) {
+    for (line, tone) in wrap_line(ownership.into(), room, Tone::Plain) {
         canvas.text(COMMAND_COLUMN, y, area.width, &line, tone);
         y += 1;
     }

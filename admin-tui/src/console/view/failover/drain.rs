@@ -1,7 +1,7 @@
 //! The phases of a drain. The dashboard snapshot shows which were reached; events supply their
 //! times.
 
-use language::{fixed, tr};
+use language::{localise_static, tr};
 
 use super::Phase;
 use crate::cli::SiteRow;
@@ -47,7 +47,7 @@ pub(super) fn phases(
         }
         _ => mark_reached(offers("")),
     };
-    let state = fixed("drained");
+    let state = localise_static("drained");
     let drained = |remark: &str| {
         phase("drained", progress.drained_ms, &tr!("site-is-in-state", site, state), remark)
     };

@@ -14,7 +14,7 @@ const KEY_HINT_WIDTH: u16 = 1;
 /// Cells between two bars.
 const GAP: u16 = 2;
 
-/// The agents in one state.
+/// A chart bar that counts the agents in one state.
 struct Bar {
     label: String,
     count: u32,
@@ -28,7 +28,7 @@ impl Bar {
     }
 }
 
-/// All logged-in agents of the centre, by state.
+/// A bar chart of all logged-in agents, by state.
 pub(super) struct Bars {
     all: Vec<Bar>,
     /// Whether each bar has a line of its own.
@@ -112,9 +112,11 @@ fn state_bars(dashboard: &Dashboard) -> Vec<Bar> {
 /// ```
 fn draw_stacked(canvas: &mut Canvas<'_>, bars: &[Bar]) {
     let all: u32 = bars.iter().map(|bar| bar.count).sum();
-    let x =
-        canvas.spans(KEY_HINT_WIDTH, 0, &[(" ", Tone::Plain), (tr!("column-agents"), Tone::Title)])
-            + GAP;
+    let x = canvas.draw_spans(
+        KEY_HINT_WIDTH,
+        0,
+        &[(" ", Tone::Plain), (tr!("column-agents"), Tone::Title)],
+    ) + GAP;
     let words = bars.iter().map(|bar| bar.label.width() as u16 + 1).max().unwrap_or(0);
     let room = canvas.area.width.saturating_sub(x + words);
     for (y, bar) in (0..).zip(bars) {
@@ -138,7 +140,7 @@ fn draw_line(canvas: &mut Canvas<'_>, bars: &[Bar]) {
     let heading = format!(" {}  ", tr!("column-agents"));
     let fits = KEY_HINT_WIDTH + heading.width() as u16 + taken <= width;
     let heading = if fits { heading.as_str() } else { ": " };
-    let mut x = canvas.spans(KEY_HINT_WIDTH, 0, &[(heading, Tone::Title)]);
+    let mut x = canvas.draw_spans(KEY_HINT_WIDTH, 0, &[(heading, Tone::Title)]);
     // Each bar needs a leading space and at least one cell. If they do not fit, show only the
     // numbers.
     let room = width.checked_sub(x + taken + 2 * bars.len() as u16);
@@ -149,6 +151,6 @@ fn draw_line(canvas: &mut Canvas<'_>, bars: &[Bar]) {
         let gap = if at == 0 { "" } else { gap };
         let parts =
             [(gap, Tone::Dim), (bar.label.as_str(), bar.tone), (drawn.as_str(), bar.bar_tone())];
-        x = canvas.spans(x, 0, &parts);
+        x = canvas.draw_spans(x, 0, &parts);
     }
 }

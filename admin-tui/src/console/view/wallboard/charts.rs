@@ -15,7 +15,8 @@ use crate::console::view::queues;
 
 /// Lines above a chart: the title and the queue.
 const HEADER_LINES: u16 = 2;
-/// A shorter chart would add nothing to the sparkline in the list.
+/// The minimum height of a service level chart. A shorter chart would add nothing to the sparkline
+/// in the queue list.
 const LINES_MIN: u16 = 4;
 const LINES_MAX: u16 = 14;
 /// Left margin of a chart, in cells.
@@ -37,7 +38,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, dashboard: &Dashboard
     let hours = queues::service_level_history(model, dashboard);
     for (at, queue) in (0..across).zip(worst) {
         let x = at * each + GAP;
-        let title = format!("{} {}", queue.id, queues::target(queue));
+        let title = format!("{} {}", queue.id, queues::format_target(queue));
         canvas.text(x, 1, each - GAP, &title, Tone::Plain);
         let levels = hours.levels(queue, dashboard.freshness.now_ms, INTERVAL_COUNT);
         let levels: Vec<_> = levels.into_iter().flat_map(|level| repeat_n(level, cells)).collect();

@@ -11,7 +11,7 @@ use crate::output::duration;
 /// Maximum rows of link status. Links that do not fit are only counted.
 const ROWS_MAX: usize = 3;
 
-/// A link summary with broken links first, such as
+/// A summary of the inter-site network links, broken ones first, such as
 /// `network, 1s ago: dnipro × lviv, kyiv – 9ms – lviv, 2 more`.
 #[derive(Default)]
 pub(super) struct LinkSummary {
@@ -51,28 +51,32 @@ impl LinkSummary {
         rows.len().min(ROWS_MAX)
     }
 
-    /// Returns the summary in at most `most` rows.
-    pub(super) fn rows(&self, most: usize) -> Vec<(String, Tone)> {
-        let most = most.min(ROWS_MAX);
+    /// Returns the link summary in at most `max_rows` rows.
+    pub(super) fn rows(&self, max_rows: usize) -> Vec<(String, Tone)> {
+        let max_rows = max_rows.min(ROWS_MAX);
         let (mut rows, mut fitting) = (Vec::new(), Vec::new());
         for (at, (label, tone)) in self.pairs.iter().enumerate() {
             let mut counted = rows.clone();
             self.append_overflow_count(&mut counted, at);
-            if counted.len() <= most {
+            if counted.len() <= max_rows {
                 fitting = counted;
             }
             self.append_text(&mut rows, label, *tone);
-            if rows.len() > most {
+            if rows.len() > max_rows {
                 return fitting;
             }
         }
         rows
     }
 
-    /// Appends a count of the links from index `at` onwards.
-    fn append_overflow_count(&self, rows: &mut Vec<(String, Tone)>, at: usize) {
-        if let Some((_, tone)) = self.pairs.get(at) {
-            self.append_text(rows, &tr!("list-count-more", count = self.pairs.len() - at), *tone);
+    /// Appends a count of the links from index `first_hidden` onwards.
+    fn append_overflow_count(&self, rows: &mut Vec<(String, Tone)>, first_hidden: usize) {
+        if let Some((_, tone)) = self.pairs.get(first_hidden) {
+            self.append_text(
+                rows,
+                &tr!("list-count-more", count = self.pairs.len() - first_hidden),
+                *tone,
+            );
         }
     }
 

@@ -7,12 +7,13 @@ use crate::console::dashboard::Dashboard;
 
 /// Returns a line per out-of-service site, such as
 /// `contacts via lviv: 9 handled at kyiv, 5 at dnipro, 6 waiting`.
-pub(super) fn of(dashboard: &Dashboard) -> Vec<String> {
+pub(super) fn describe_all(dashboard: &Dashboard) -> Vec<String> {
     let out = dashboard.sites.iter().filter(|site| site.state != "active" || site.silent);
     out.filter_map(describe_site).collect()
 }
 
-/// Returns the line for one site, or `None` if the node is too old to report this.
+/// Describes which sites handle an out-of-service site's contacts, or returns `None` if the node is
+/// too old to report this.
 fn describe_site(site: &SiteRow) -> Option<String> {
     let carriers = site.carried_by.as_ref()?.iter().enumerate();
     let with = carriers.map(|(at, carrier)| match at {

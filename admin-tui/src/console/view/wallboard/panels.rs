@@ -26,11 +26,11 @@ const TWO_COLUMN_WIDTH_MIN: u16 = 150;
 const STACKED_HEIGHT_MIN: u16 = 20;
 /// Minimum list height: the headings, one row and the overflow count.
 const LINES_MIN: u16 = 3;
-/// List height with the headings, two rows and the overflow count.
+/// The default height of a wallboard list: the headings, two rows and the overflow count.
 const LINES_DEFAULT: u16 = 4;
 /// Height up to which a list grows before the lists below it do.
 const LINES_FAIR_SHARE: u16 = 8;
-/// Column at which notes start.
+/// The column at which the notes below a wallboard list start.
 const NOTE_COLUMN: u16 = 2;
 /// Minimum view height for the event list.
 const HEIGHT_WITH_EVENTS: u16 = 17;
@@ -61,7 +61,7 @@ struct Panel<'a> {
     view: View,
     /// The key that opens `view`.
     key: &'static str,
-    /// `None` if only the bars fit.
+    /// The panel's list. `None` if only the agent state bars fit.
     listing: Option<Listing<'a>>,
     /// Agent state bars, shown above the list.
     bars: Option<Bars>,
@@ -73,7 +73,7 @@ struct Panel<'a> {
 
 impl<'a> Panel<'a> {
     /// Creates the agent panel: state bars above an optional list.
-    fn of_agents(dashboard: &Dashboard, listing: Option<Listing<'a>>) -> Self {
+    fn for_agents(dashboard: &Dashboard, listing: Option<Listing<'a>>) -> Self {
         Self {
             view: View::Agents,
             key: "4",
@@ -229,7 +229,7 @@ pub(super) fn visible_rows(area: Rect, model: &Model, dashboard: &Dashboard) -> 
 
 /// Returns why contacts are waiting in the worst queue, dropping the least informative reasons to
 /// fit `width`.
-fn reason(model: &Model, dashboard: &Dashboard, width: usize) -> Option<(String, Tone)> {
+fn wait_reason_note(model: &Model, dashboard: &Dashboard, width: usize) -> Option<(String, Tone)> {
     let WaitReason { queue, stage, excluded } =
         model.wait_reasons.reason().filter(|_| !dashboard.is_historical)?;
     let row = dashboard.queues.iter().find(|row| row.id == *queue && queues::has_waiting(row))?;
@@ -251,14 +251,15 @@ pub(super) fn view_at(
     area: Rect,
     model: &Model,
     dashboard: &Dashboard,
-    at: Position,
+    position: Position,
 ) -> Option<(View, Option<String>)> {
     let mut placed = lay_out(area, model, dashboard).into_iter();
-    let (area, panel) = placed.find(|(area, _)| area.contains(at))?;
+    let (area, panel) = placed.find(|(area, _)| area.contains(position))?;
     let (lines, _) = panel.fit(area.height);
     let (rows, _) = panel.rows(lines);
     // Skip the headings.
-    let row = (at.y - area.y).checked_sub(panel.header_height() + 1).filter(|row| *row < rows);
+    let row =
+        (position.y - area.y).checked_sub(panel.header_height() + 1).filter(|row| *row < rows);
     let id = row.and_then(|row| panel.listing.as_ref()?.ids.get(usize::from(row)).cloned());
     Some((panel.view, id))
 }
@@ -276,11 +277,17 @@ fn lay_out<'a>(area: Rect, model: &'a Model, dashboard: &'a Dashboard) -> Vec<(R
     };
     let mut sites = panel(View::Sites, "2", sites::listing(model, dashboard, &worst_first));
     let width = if is_wide && !is_tall { half.width } else { area.width };
-    sites.notes.extend(loads::of(dashboard).into_iter().map(|label| (label, Tone::Warning)));
+    sites
+        .notes
+        .extend(loads::describe_all(dashboard).into_iter().map(|label| (label, Tone::Warning)));
     sites.links = LinkSummary::of(dashboard, width.saturating_sub(NOTE_COLUMN));
     let mut queues =
         panel(View::Queues, "3", queues::listing(model, dashboard, &worst_first, width));
-    queues.notes.extend(reason(model, dashboard, width.saturating_sub(NOTE_COLUMN).into()));
+    queues.notes.extend(wait_reason_note(
+        model,
+        dashboard,
+        width.saturating_sub(NOTE_COLUMN).into(),
+    ));
     let agents = has_agents(size).then(|| {
         let place = ListState::default();
         // Historical snapshots contain only agent counts by state.
@@ -288,7 +295,7 @@ fn lay_out<'a>(area: Rect, model: &'a Model, dashboard: &'a Dashboard) -> Vec<(R
             true => agents::listing(model, dashboard, &place),
             false => Listing::empty(&place),
         });
-        Panel::of_agents(dashboard, listing)
+        Panel::for_agents(dashboard, listing)
     });
     let events = (has_events(size) && !dashboard.is_historical)
         .then(|| panel(View::Wallboard, "t", recent_events::listing(model, dashboard)));
@@ -321,19 +328,20 @@ fn lay_out<'a>(area: Rect, model: &'a Model, dashboard: &'a Dashboard) -> Vec<(R
     }
     if !placed.iter().any(|(_, panel)| panel.view == View::Agents) {
         let above = Rect { y: area.y.saturating_sub(1), height: 1, ..area };
-        placed.insert(0, (above, Panel::of_agents(dashboard, None)));
+        placed.insert(0, (above, Panel::for_agents(dashboard, None)));
     }
     placed
 }
 
-/// Returns the heights of the panel rows, as computed by [`share`].
-fn allocate_heights(room: u16, gap: u16, rows: &[Vec<Panel<'_>>]) -> Vec<u16> {
+/// Returns the height of each row of panels, sharing `available_height` among rows that are `gap`
+/// lines apart.
+fn allocate_heights(available_height: u16, gap: u16, rows: &[Vec<Panel<'_>>]) -> Vec<u16> {
     let wanted = rows.iter().map(|row| HeightRequirements {
         min: row.iter().map(Panel::min_height).max().unwrap_or(0),
         preferred: row.iter().map(Panel::preferred_height).max().unwrap_or(0),
         full: row.iter().map(Panel::full_height).max().unwrap_or(0),
     });
-    distribute(room, gap, &wanted.collect::<Vec<_>>())
+    distribute(available_height, gap, &wanted.collect::<Vec<_>>())
 }
 
 /// The height requirements of a row of panels.
@@ -354,12 +362,12 @@ impl HeightRequirements {
     }
 }
 
-/// Distributes `room` among panel rows separated by `gap` lines. Earlier rows have priority, but a
-/// long list leaves some lines for those below.
-fn distribute(room: u16, gap: u16, wanted: &[HeightRequirements]) -> Vec<u16> {
+/// Distributes `available_height` among panel rows separated by `gap` lines. Earlier rows have
+/// priority, but a long list leaves some lines for those below.
+fn distribute(available_height: u16, gap: u16, requirements: &[HeightRequirements]) -> Vec<u16> {
     let mut lines: Vec<u16> = Vec::new();
-    let mut left = room;
-    for HeightRequirements { min, .. } in wanted {
+    let mut left = available_height;
+    for HeightRequirements { min, .. } in requirements {
         let between = if lines.is_empty() { 0 } else { gap };
         // Drop the note if space is short.
         let heights = [*min, LINES_MIN.min(*min)];
@@ -369,8 +377,8 @@ fn distribute(room: u16, gap: u16, wanted: &[HeightRequirements]) -> Vec<u16> {
         lines.push(height);
     }
     for step in 0..3 {
-        for (lines, wanted) in lines.iter_mut().zip(wanted) {
-            let more = wanted.steps()[step].saturating_sub(*lines).min(left);
+        for (lines, requirements) in lines.iter_mut().zip(requirements) {
+            let more = requirements.steps()[step].saturating_sub(*lines).min(left);
             *lines += more;
             left -= more;
         }
@@ -383,13 +391,13 @@ mod tests {
     use super::*;
 
     /// Returns the heights for panels with the given minimum and preferred heights.
-    fn distribute_heights(room: u16, wanted: &[(u16, u16)]) -> Vec<u16> {
+    fn distribute_heights(available_height: u16, wanted: &[(u16, u16)]) -> Vec<u16> {
         let wanted = wanted.iter().map(|&(min, preferred)| HeightRequirements {
             min,
             preferred,
             full: preferred,
         });
-        super::distribute(room, 1, &wanted.collect::<Vec<_>>())
+        super::distribute(available_height, 1, &wanted.collect::<Vec<_>>())
     }
 
     #[test]

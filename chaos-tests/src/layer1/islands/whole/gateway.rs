@@ -21,9 +21,9 @@ use super::{IslandRun, SUBMIT_TIMEOUT};
 use crate::history::Outcome;
 use crate::sim::{NodeRuntime, lock};
 
-/// The pause between two rounds of commands.
+/// Pause between two rounds of commands from a simulated gateway.
 const PAUSE: Duration = Duration::from_millis(400);
-/// Timeout for a node's island status. Reachable nodes respond immediately.
+/// Timeout for querying a node's island status. Reachable nodes respond immediately.
 const STATUS_TIMEOUT: Duration = Duration::from_millis(300);
 /// Timeout for starting or ending an island.
 const SWITCH_TIMEOUT: Duration = Duration::from_secs(35);
@@ -38,7 +38,7 @@ pub(super) struct Gateway<'a> {
 
 impl<'a> Gateway<'a> {
     pub(super) fn new(run: &'a IslandRun, seed: u64, site: SiteId) -> Self {
-        let connector = setup::connector(&site);
+        let connector = setup::connector_principal(&site);
         Self { run, site: SimSite::new(seed, site), connector, local_node: None }
     }
 
@@ -50,7 +50,7 @@ impl<'a> Gateway<'a> {
                 looks_at = self.run.now() + POLL_INTERVAL;
                 self.poll_nodes().await;
             }
-            acknowledged += self.serve().await;
+            acknowledged += self.run_round().await;
             NodeRuntime::sleep(PAUSE).await;
         }
         self.site.report_waits(self.run.now(), &mut lock(&self.run.observations).liveness);
@@ -58,15 +58,16 @@ impl<'a> Gateway<'a> {
     }
 
     /// Returns a client for a node's `Islands` service.
-    fn islands(&self, node: u64) -> IslandsClient<Channel<NodeRuntime>> {
+    fn islands_client(&self, node: u64) -> IslandsClient<Channel<NodeRuntime>> {
         let channel = self.run.transport.channel(&self.connector, node);
         IslandsClient::with_origin(channel, Uri::from_static("https://quorumcall"))
     }
 
-    /// Polls the nodes and acts on the decision.
+    /// Polls the nodes' island status and, if necessary, switches the site between the cluster and
+    /// an island.
     async fn poll_nodes(&mut self) {
         let request = (1..=NODES.len() as u64).map(|node| {
-            let mut islands = self.islands(node);
+            let mut islands = self.islands_client(node);
             async move {
                 let says = islands.get_island(api::GetIslandRequest {});
                 let says = NodeRuntime::timeout(STATUS_TIMEOUT, says).await.ok()?.ok()?;
@@ -83,19 +84,19 @@ impl<'a> Gateway<'a> {
         match self.site.decide(self.run.now(), answers) {
             Decision::Stay => {}
             Decision::Begin(address) => {
-                let mut islands = self.islands(number(&address));
+                let mut islands = self.islands_client(number(&address));
                 let response = islands.begin(api::BeginIslandRequest::default());
                 let response = NodeRuntime::timeout(SWITCH_TIMEOUT, response).await;
                 let status = response.ok().and_then(Result::ok);
                 if let Some(island) = status.and_then(|status| status.into_inner().island) {
-                    self.site.switch_side(self.site.island(island.epoch, address));
+                    self.site.switch_side(self.site.island_side(island.epoch, address));
                 }
             }
             Decision::Go(epoch, address) => {
-                self.site.switch_side(self.site.island(epoch, address));
+                self.site.switch_side(self.site.island_side(epoch, address));
             }
             Decision::End(epoch, address) => {
-                let mut islands = self.islands(number(&address));
+                let mut islands = self.islands_client(number(&address));
                 let ended = islands.end(api::EndIslandRequest { epoch, ..Default::default() });
                 let ended = NodeRuntime::timeout(SWITCH_TIMEOUT, ended).await;
                 let status = ended.ok().and_then(Result::ok);
@@ -107,19 +108,22 @@ impl<'a> Gateway<'a> {
         }
     }
 
-    /// Runs the site's users for one round and submits their commands. Returns the number of
-    /// acknowledged commands.
-    async fn serve(&mut self) -> usize {
+    /// Runs the site's callers and agents for one round and submits their commands. Returns the
+    /// number of acknowledged commands.
+    async fn run_round(&mut self) -> usize {
         let run = self.run;
-        let is_busy = run.is_busy.get();
-        self.site.probe(run.now(), is_busy);
+        let is_busy = run.has_load.get();
+        self.site.advance_probe(run.now(), is_busy);
         let (node, island) = match &self.site.side {
-            Side::Cluster => (self.site.remote.as_deref().map(number).or(self.local_node), None),
+            Side::Cluster => {
+                (self.site.remote_node.as_deref().map(number).or(self.local_node), None)
+            }
             Side::Island { epoch, address, .. } => (Some(number(address)), Some(*epoch)),
         };
         let own = run.transport.host(&self.connector);
-        let reaches =
-            |site: &SiteId| !run.network.is_cut(own, run.transport.host(&setup::connector(site)));
+        let reaches = |site: &SiteId| {
+            !run.network.is_cut(own, run.transport.host(&setup::connector_principal(site)))
+        };
         let request = node.and_then(|node| {
             let next_commands =
                 |centre: &Centre| self.site.next_commands(centre, NodeId(node), reaches, is_busy);

@@ -39,16 +39,17 @@ use crate::sim::{Host, Network, NodeRuntime, World, lock, run};
 use crate::transport::SimTransport;
 use crate::workload::SplitMix64;
 
-/// Time limit for bootstrap.
+/// Time limit for bootstrapping the simulated cluster.
 const BOOTSTRAP_TIMEOUT: Duration = Duration::from_secs(20);
 /// Timeout for a submitted command.
 const SUBMIT_TIMEOUT: Duration = Duration::from_secs(2);
 /// Time limit for a partitioned site to enter island mode despite node crashes.
 const ISLAND_START_TIMEOUT: Duration = Duration::from_secs(60);
-/// Time allowed for the last calls and pending merges.
+/// Time limit at the end of a run for the remaining calls and island merges to finish.
 const FINISH_TIMEOUT: Duration = Duration::from_secs(90);
 
-/// Runs a seed with complete nodes, optionally with an injected bug.
+/// Runs the island simulation for `seed` on complete nodes rather than models, optionally with an
+/// injected bug.
 pub fn run_full_nodes(seed: u64, mutation: Option<Mutation>) -> SeedOutcome {
     let seen = Arc::new(Mutex::new(Observations::default()));
     let shared = seen.clone();
@@ -64,7 +65,8 @@ pub fn run_full_nodes(seed: u64, mutation: Option<Mutation>) -> SeedOutcome {
     SeedRun { sides, liveness, final_state, faults, acknowledged, panic }.evaluate(seed)
 }
 
-/// Runs the simulation. Returns the fault counts by name and the number of acknowledged commands.
+/// Runs the island simulation on complete nodes. Returns the fault counts by name and the number of
+/// acknowledged commands.
 async fn simulate(
     world: World,
     seed: u64,
@@ -91,15 +93,15 @@ async fn simulate(
     .await;
 
     let transport = SimTransport::new(&world, &network, &cluster);
-    let (is_busy, is_over) = (Cell::new(true), Cell::new(false));
-    let run = IslandRun { world, network, cluster, transport, observations, is_busy, is_over };
+    let (has_load, is_over) = (Cell::new(true), Cell::new(false));
+    let run = IslandRun { world, network, cluster, transport, observations, has_load, is_over };
     run.configure(Scenario::of(seed), SplitMix64::new(seed, ADMIN)).await;
     let gateways = SITES.map(|site| Gateway::new(&run, seed, setup::site(site)).run());
     let (faults, acknowledged) = futures::join!(run.inject_faults(seed), join_all(gateways));
     (faults, acknowledged.into_iter().sum())
 }
 
-/// State shared by the tasks of a run.
+/// State shared by the tasks of an island simulation run.
 struct IslandRun {
     world: World,
     network: Network,
@@ -107,7 +109,7 @@ struct IslandRun {
     transport: SimTransport,
     observations: Arc<Mutex<Observations>>,
     /// Whether customers are still calling.
-    is_busy: Cell<bool>,
+    has_load: Cell<bool>,
     is_over: Cell<bool>,
 }
 
@@ -144,7 +146,7 @@ impl IslandRun {
                 (1, 0)
             }
         };
-        self.is_busy.set(false);
+        self.has_load.set(false);
         wait_until(&self.world, FINISH_TIMEOUT, || lock(&self.observations).is_quiescent()).await;
         self.is_over.set(true);
         let islands = lock(&self.observations).islands.len() as u64;
@@ -154,25 +156,27 @@ impl IslandRun {
 
     /// Partitions one site from the leader's site for a long time, or from all sites briefly.
     async fn partition_without_island(&self, scenario: Scenario, rng: &mut SplitMix64) {
-        pause(rng, 3_000, 5_000).await;
+        sleep_random(rng, 3_000, 5_000).await;
         let leader = NODES[self.cluster.leader().expect("no fault so far") as usize - 1];
         let others: Vec<_> = SITES.into_iter().filter(|site| *site != leader).collect();
         let site = *rng.pick(&others).expect("there are three sites");
         let inside = self.hosts(|at| at == site);
         if scenario == Scenario::PartialPartition {
             let outside = self.hosts(|at| at == leader);
-            self.partition([&inside, &outside], pause(rng, 18_000, 22_000)).await;
+            self.partition([&inside, &outside], sleep_random(rng, 18_000, 22_000)).await;
         } else {
             let outside = self.hosts(|at| at != site);
-            self.partition([&inside, &outside], pause(rng, 4_000, 9_000)).await;
+            self.partition([&inside, &outside], sleep_random(rng, 4_000, 9_000)).await;
         }
-        pause(rng, 3_000, 6_000).await;
+        sleep_random(rng, 3_000, 6_000).await;
     }
 
-    /// Returns the node and connector hosts of the matching sites.
+    /// Returns the node and connector hosts of the sites for which `is_included` returns `true`.
     fn hosts(&self, is_included: impl Fn(&str) -> bool) -> Vec<Host> {
         let nodes = (1..).map(Host::Node).zip(NODES);
-        let connector = |city| (self.transport.host(&setup::connector(&setup::site(city))), city);
+        let connector = |site_name| {
+            (self.transport.host(&setup::connector_principal(&setup::site(site_name))), site_name)
+        };
         let all = nodes.chain(SITES.map(connector));
         all.filter(|(_, site)| is_included(site)).map(|(host, _)| host).collect()
     }
@@ -200,10 +204,10 @@ impl IslandRun {
         // Most seeds have a single partition, since a second one doubles the run time.
         let (cuts, is_cut) = (1 + u64::from(rng.percent(30)), Cell::new(true));
         let cutting = async {
-            pause(&mut rng, 6_000, 9_000).await;
+            sleep_random(&mut rng, 6_000, 9_000).await;
             for _ in 0..cuts {
                 self.isolate_site(site, &mut rng).await;
-                pause(&mut rng, 300, 9_000).await;
+                sleep_random(&mut rng, 300, 9_000).await;
             }
             is_cut.set(false);
         };
@@ -217,17 +221,18 @@ impl IslandRun {
         let has_served = async {
             wait_until(&self.world, ISLAND_START_TIMEOUT, || lock(&self.observations).has_island())
                 .await;
-            pause(rng, 3_000, 12_000).await;
+            sleep_random(rng, 3_000, 12_000).await;
         };
         self.partition([&inside, &outside], has_served).await;
     }
 
-    /// Crashes and restarts random `nodes` while `is_cut` is set. Returns the number of crashes.
-    async fn crash_nodes(&self, nodes: &[u64], seed: u64, is_cut: &Cell<bool>) -> u64 {
+    /// Crashes and restarts random `nodes` while `is_partitioned` is set. Returns the number of
+    /// crashes.
+    async fn crash_nodes(&self, nodes: &[u64], seed: u64, is_partitioned: &Cell<bool>) -> u64 {
         let (mut rng, mut falls) = (SplitMix64::new(seed, "falls"), 0);
         loop {
-            pause(&mut rng, 4_000, 16_000).await;
-            let Some(node) = rng.pick(nodes).copied().filter(|_| is_cut.get()) else {
+            sleep_random(&mut rng, 4_000, 16_000).await;
+            let Some(node) = rng.pick(nodes).copied().filter(|_| is_partitioned.get()) else {
                 return falls;
             };
             let host = Host::Node(node);
@@ -237,7 +242,7 @@ impl IslandRun {
                 self.world.kill(host);
             }
             self.record_change();
-            pause(&mut rng, 500, 4_000).await;
+            sleep_random(&mut rng, 500, 4_000).await;
             self.cluster.start(node).await;
             self.record_change();
             falls += 1;
@@ -245,7 +250,7 @@ impl IslandRun {
     }
 }
 
-/// Sleeps for a random time between `least` and `most` milliseconds.
-async fn pause(rng: &mut SplitMix64, least: u64, most: u64) {
-    NodeRuntime::sleep(Duration::from_millis(rng.between(least, most))).await;
+/// Sleeps for a random time between `min_ms` and `max_ms` milliseconds.
+async fn sleep_random(rng: &mut SplitMix64, min_ms: u64, max_ms: u64) {
+    NodeRuntime::sleep(Duration::from_millis(rng.between(min_ms, max_ms))).await;
 }

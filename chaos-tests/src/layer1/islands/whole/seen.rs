@@ -19,9 +19,9 @@ pub(super) struct Observations {
     pub(super) liveness: Liveness,
     /// The cluster's state after the latest entry that any node has applied.
     pub(super) cluster: Centre,
-    /// Index of the latest applied entry.
+    /// Index of the latest cluster log entry that any node has applied.
     last_index: u64,
-    /// Island states, by epoch.
+    /// The latest state of each island, by island epoch.
     pub(super) islands: BTreeMap<u64, Centre>,
 }
 
@@ -38,7 +38,7 @@ impl Observations {
             index,
             stamp: entry.timestamp,
             submissions: decoded.collect(),
-            answers: entry.results.0.clone(),
+            results: entry.results.0.clone(),
             events: entry.events.to_vec(),
             hash: None,
         });
@@ -69,7 +69,7 @@ impl Observations {
     }
 }
 
-/// Observes a node and its islands.
+/// Records the log entries that a node applies, both in the cluster and in its islands.
 pub(super) struct IslandObserver {
     observations: Arc<Mutex<Observations>>,
     #[cfg(any(debug_assertions, feature = "mutations"))]

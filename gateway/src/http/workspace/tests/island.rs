@@ -16,11 +16,11 @@ async fn users_follow_island_while_api_clients_stay_on_cluster() {
     let nodes = Nodes::without_discovery(identity, TEST_TIMEOUT, 3).with_side(follows);
     let gateway = Gateway::with_node(node, nodes).await;
     let mut page = gateway.request_as("agent", "GET /seat/events", "").await;
-    let (_, state) = page.event().await.expect("the state");
+    let (_, state) = page.next_event().await.expect("the state");
     assert_eq!(state["island"], Value::Null);
 
     side.send_replace(Side::Island { epoch: 7, site: "kyiv".to_owned(), address });
-    let (_, state) = page.event().await.expect("the operation continues");
+    let (_, state) = page.next_event().await.expect("the operation continues");
     assert_eq!(state["island"], "kyiv");
     let done = gateway.request_as("agent", "POST /seat/acts", r#"{"do":"ready"}"#).await;
     assert_eq!((done.status, done.json().await), (200, json!({ "done": true })));
@@ -36,6 +36,6 @@ async fn users_follow_island_while_api_clients_stay_on_cluster() {
     }
 
     side.send_replace(Side::Cluster);
-    let (_, state) = page.event().await.expect("the operation continues");
-    assert_eq!((&state["island"], gateway.node.opened()), (&Value::Null, 3));
+    let (_, state) = page.next_event().await.expect("the operation continues");
+    assert_eq!((&state["island"], gateway.node.opened_stream_count()), (&Value::Null, 3));
 }

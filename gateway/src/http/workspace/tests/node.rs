@@ -42,7 +42,9 @@ use tokio_rustls::TlsAcceptor;
 use tonic::Code;
 
 use self::sign_in::{password_sign_in, person, query_provider};
-use self::wire::{Messages, committed, framed, grpc, ok_reply, refuse, refused, reply, revised};
+use self::wire::{
+    Messages, committed, framed, grpc, ok_reply, refuse, refused, reply, revised_reply,
+};
 use crate::http::responses::Body;
 use crate::http::views::now_ms;
 
@@ -71,7 +73,7 @@ pub struct MockNode(Arc<Mutex<MockState>>);
 struct MockState {
     /// The methods called, each with its target island, or `None` for the node itself.
     calls: BTreeSet<(Option<u64>, String)>,
-    /// User-only calls that arrived without a session.
+    /// The user-only RPCs that arrived without a session.
     without_session: BTreeSet<String>,
     /// The most recently opened desktop stream.
     desktop: Option<UnboundedSender<api::DesktopEvent>>,
@@ -91,7 +93,7 @@ struct MockState {
     screen_pops: Vec<Card>,
     /// The priorities of contacts enqueued by API clients, including rejected ones.
     priorities: Vec<u32>,
-    /// The browser names that the gateway sent with password sign-ins.
+    /// The browser ids that the gateway sent with password sign-ins.
     browsers: Vec<Option<String>>,
     /// Configuration changes, by request id.
     changes: BTreeMap<Bytes, Change>,
@@ -101,20 +103,21 @@ struct MockState {
     now_ms: Option<u64>,
     /// Whether configuration changes fail for lack of a leader.
     has_no_leader: bool,
-    /// Events for the gateway's own watches, one per entry from the first.
+    /// The events served to watches that the gateway opens with its own identity, one per log
+    /// entry, starting with the first.
     happened: Vec<stored::Event>,
-    /// The number of those watches that have been closed.
+    /// The number of watches opened with the gateway's own identity that have been closed.
     closed_watches: usize,
-    /// Responses for closed contacts.
+    /// The `GetContact` responses for closed contacts, by contact id.
     closed_contacts: BTreeMap<String, api::GetContactResponse>,
     /// A live contact, as originally enqueued.
     enqueued: Option<stored::Enqueue>,
-    /// Milliseconds since the original enqueue if all API contacts count as closed, or `None` if
-    /// they are new.
+    /// If set, every API enqueue is treated as a retry for a closed contact that was first enqueued
+    /// this many milliseconds ago. If `None`, contacts are new.
     replay_age_ms: Option<u64>,
 }
 
-/// Counts the closing of one of the gateway's own watches when dropped.
+/// A guard that increments the mock node's count of closed gateway watches when dropped.
 struct OwnWatch(MockNode);
 
 impl Drop for OwnWatch {
@@ -179,7 +182,7 @@ impl MockNode {
     }
 
     /// Returns the number of desktop streams opened.
-    pub fn opened(&self) -> usize {
+    pub fn opened_stream_count(&self) -> usize {
         self.with_state(|seen| seen.opened)
     }
 
@@ -227,7 +230,7 @@ impl MockNode {
         self.with_state(|seen| seen.priorities.clone())
     }
 
-    /// Returns the browser names that the gateway sent with password sign-ins.
+    /// Returns the browser ids that the gateway sent with password sign-ins.
     pub fn browsers(&self) -> Vec<Option<String>> {
         self.with_state(|seen| seen.browsers.clone())
     }
@@ -249,7 +252,7 @@ impl MockNode {
 
     /// Marks a contact as closed, with sequence number `seq`. If not `is_recorded`, it has no
     /// record, as after an erasure.
-    pub fn close(&self, contact: &str, seq: u64, is_recorded: bool) {
+    pub fn close_contact(&self, contact: &str, seq: u64, is_recorded: bool) {
         let closed = Some(stored::ClosedContact { seq, ..Default::default() });
         let record = stored::ContactRecord { seq, ..Default::default() };
         let records = if is_recorded { vec![record] } else { Vec::new() };
@@ -262,9 +265,10 @@ impl MockNode {
         self.with_state(|seen| seen.enqueued = Some(new));
     }
 
-    /// Makes all API contacts count as closed, and first enqueued `after_ms` ago.
-    pub fn close_all(&self, after_ms: u64) {
-        self.with_state(|seen| seen.replay_age_ms = Some(after_ms));
+    /// Treats every API enqueue as a retry for a closed contact that was first enqueued `age_ms`
+    /// ago.
+    pub fn close_all(&self, age_ms: u64) {
+        self.with_state(|seen| seen.replay_age_ms = Some(age_ms));
     }
 
     /// Returns how many of its own watches the gateway has closed.
@@ -390,7 +394,7 @@ impl MockNode {
             "Reads/GetOutcome" => {
                 let received: api::GetOutcomeRequest = messages.next().await.expect("a request");
                 let is_known = self.with_state(|seen| seen.changes.contains_key(&received.id));
-                let answer = is_known.then(revised);
+                let answer = is_known.then(revised_reply);
                 let freshness = self.with_state(|seen| seen.now_ms).map(|now_ms| api::Freshness {
                     leader: Some(1),
                     age_ms: Some(0),
@@ -399,7 +403,7 @@ impl MockNode {
                 });
                 reply(&api::GetOutcomeResponse { freshness, answer })
             }
-            "Desktop/Session" => self.open(messages),
+            "Desktop/Session" => self.open_session(messages),
             "Watches/Watch" => {
                 let news = Some(News::Started(Started {}));
                 let first = framed(&api::WatchResponse { news, ..api::WatchResponse::default() });
@@ -411,7 +415,7 @@ impl MockNode {
         }
     }
 
-    /// Streams the events after the request's token, then stays idle.
+    /// Streams the events after the watch request's cursor, then stays idle.
     async fn stream_events(&self, mut messages: Messages) -> Response<Body> {
         let received: api::WatchRequest = messages.next().await.expect("a request");
         let after = received.after.expect("a log position");
@@ -453,7 +457,7 @@ impl MockNode {
         }
         let request = received.request.expect("a request").id;
         self.with_state(|seen| seen.changes.insert(request, change));
-        reply(&revised())
+        reply(&revised_reply())
     }
 
     /// Handles contact commands from API clients. Anna is the only agent.
@@ -490,7 +494,7 @@ impl MockNode {
     }
 
     /// Simulates an agent session that starts empty and executes its requests.
-    fn open(&self, mut messages: Messages) -> Response<Body> {
+    fn open_session(&self, mut messages: Messages) -> Response<Body> {
         let (sender, told) = unbounded_channel();
         self.with_state(|seen| {
             seen.desktop = Some(sender.clone());
@@ -535,14 +539,14 @@ impl MockNode {
 }
 
 /// Creates the identity of a gateway that trusts a node with this certificate.
-fn identity(node: &str, ca: &str) -> Identity {
+fn identity(node_address: &str, ca: &str) -> Identity {
     let dir = tempfile::tempdir().expect("a folder");
     let name = format!("spiffe://{CLUSTER}.quorumcall.internal/principal/gateway");
     let mut parameters = CertificateParams::default();
     parameters.subject_alt_names = vec![SanType::URI(name.try_into().expect("ASCII"))];
     let key = KeyPair::generate().expect("a key");
     let certificate = parameters.self_signed(&key).expect("a certificate").pem();
-    let text = format!("endpoint: {node}\n{certificate}{ca}{}", key.serialize_pem());
+    let text = format!("endpoint: {node_address}\n{certificate}{ca}{}", key.serialize_pem());
     let path = dir.path().join("identity");
     fs::write(&path, text).expect("writable");
     fs::set_permissions(&path, Permissions::from_mode(0o600)).expect("ours");

@@ -10,8 +10,8 @@ use crate::http::pages::FILES;
 use crate::http::routes::WEB_APP_ROUTES;
 use crate::http::{ROUTES, openapi};
 
-/// The intended access rules. Any one of the roles is enough. `everybody` needs no sign-in; routes
-/// without a role are for API clients, or need more than a session.
+/// The roles that may access each page and route; any one role is enough. `everybody` needs no
+/// sign-in. Routes without a role are for API clients, or need more than a session.
 const EXPECTED_ACCESS: &str = "
     GET    /                              everybody
     GET    /wall                          everybody
@@ -81,7 +81,7 @@ const EXPECTED_ACCESS: &str = "
     PUT    /v1/webhooks/{webhook}         admin
     DELETE /v1/webhooks/{webhook}         admin
 ";
-/// The users' roles. `nobody` has an expired session.
+/// The test users, each named after its role. `nobody` has an expired session.
 const USERS: [&str; 7] =
     ["viewer", "supervisor", "operator", "admin", "agent", "listener", "nobody"];
 

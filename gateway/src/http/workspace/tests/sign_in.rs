@@ -66,8 +66,9 @@ async fn known_browser_is_reported_to_nodes() {
     assert!(matches!(&browsers[..], [None, Some(_)]), "{browsers:?}");
 }
 
-/// Starts a provider that responds once, without TLS, which only a real node would notice.
-async fn provider(role: &'static str) -> u16 {
+/// Starts a mock OpenID provider that responds once, and returns its port. It uses no TLS, which
+/// only a real node would notice.
+async fn start_provider(role: &'static str) -> u16 {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.expect("a port");
     let port = listener.local_addr().expect("bound").port();
     tokio::spawn(async move {
@@ -95,7 +96,7 @@ async fn oidc_sign_in_is_tunnelled_through_gateway() {
     let provider_page = leaves.header("location").expect("somewhere");
     let (_, state) = provider_page.split_once("?state=").expect("a state");
 
-    let code = provider("supervisor").await;
+    let code = start_provider("supervisor").await;
     let back = |state: &str| format!("GET /seat/oidc/back?iss=x&code={code}&state={state}");
     let headers = format!("Cookie: {oidc_state}\r\n{from_elsewhere}");
     for (state, headers) in [("other", headers.as_str()), (state, ""), ("", "")] {

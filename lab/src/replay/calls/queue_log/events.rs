@@ -13,8 +13,8 @@ const SECONDS_MAX: u32 = 86_400;
 /// Number of data fields read after the event name.
 pub(super) const DATA: usize = 6;
 
-/// The kind of an event. Events within one second sort in this order unless the visit's state
-/// requires another.
+/// The kind of a queue log event. Events within one second sort in this order unless the call's
+/// state in the queue requires another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum EventKind {
     /// The caller entered the queue.
@@ -36,7 +36,7 @@ pub(super) enum ExitReason {
     Empty,
 }
 
-/// An event of a visit. The call, queue and agent are interned names.
+/// A queue log event about one call in one queue. The call, queue and agent are interned names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Event {
     pub call: u32,

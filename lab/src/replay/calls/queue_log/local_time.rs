@@ -16,8 +16,8 @@ const CLOCK_TOLERANCE_S: i64 = 60;
 /// The range of time zone offsets, in seconds.
 const OFFSETS: std::ops::RangeInclusive<i64> = -12 * HOUR..=14 * HOUR;
 
-/// Extracts a call's arrival time from its id, if present.
-pub(super) fn arrival(id: &str) -> Option<i64> {
+/// Extracts a call's arrival time from its Asterisk unique id, if present.
+pub(super) fn parse_arrival_time(id: &str) -> Option<i64> {
     let (_, own) = id.rsplit_once('-').unwrap_or(("", id));
     let (seconds, _) = own.split_once('.')?;
     let is_time = seconds.len() == 10 && seconds.bytes().all(|byte| byte.is_ascii_digit());
@@ -69,10 +69,10 @@ mod tests {
     #[test]
     fn arrival_is_extracted_from_call_id() {
         for id in ["1792566388.1", "pbx2-1792566388.1", "kyiv-2.eu-1792566388.14"] {
-            assert_eq!(arrival(id), Some(1_792_566_388), "{id}");
+            assert_eq!(parse_arrival_time(id), Some(1_792_566_388), "{id}");
         }
         for id in ["", "NONE", "REALTIME", "1792566388", "x.1", "179.1", "1792566388-1"] {
-            assert_eq!(arrival(id), None, "{id}");
+            assert_eq!(parse_arrival_time(id), None, "{id}");
         }
     }
 }

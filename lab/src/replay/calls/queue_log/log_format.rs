@@ -16,9 +16,9 @@ use super::events::DATA;
 
 /// Field separators of an exported table.
 const SEPARATORS: [u8; 4] = [b',', b';', b'\t', b'|'];
-/// The header must appear within this many lines.
+/// The number of lines at the start of an exported queue log that are searched for the header.
 const HEADER_LINES_MAX: u64 = 20;
-/// The table's column names, in the order of [`Columns`].
+/// The column names of Asterisk's `queue_log` database table, in the order of [`Columns`].
 const COLUMN_NAMES: [&str; 5] = ["time", "callid", "queuename", "agent", "event"];
 
 /// The layout of a queue log's lines.
@@ -30,13 +30,13 @@ pub struct LogFormat {
     /// Number of lines up to and including the header.
     pub(super) header_lines: u64,
     /// The first time in the file, used to sort files.
-    first: i64,
+    first_timestamp: i64,
 }
 
-/// Positions of the fields.
+/// The positions of the fields in a queue log's lines.
 #[derive(Debug)]
 struct Columns {
-    /// In the order of [`COLUMN_NAMES`].
+    /// The positions of the columns in [`COLUMN_NAMES`], in that order.
     main: [usize; 5],
     /// Positions of `data1` and so on.
     data: Vec<usize>,
@@ -44,7 +44,7 @@ struct Columns {
     joined: Option<usize>,
 }
 
-/// The fields of a line.
+/// The fields of one line of a queue log.
 #[derive(Debug)]
 pub(super) struct Row<'a> {
     pub time: &'a str,
@@ -65,7 +65,7 @@ pub(super) enum Time {
 
 impl LogFormat {
     /// Detects the format from the start of a file. Returns `None` if it is not a queue log.
-    pub fn of(
+    pub fn detect(
         head: &[u8],
         encoding: Option<&'static Encoding>,
     ) -> Result<Option<Self>, CallLogError> {
@@ -103,13 +103,13 @@ impl LogFormat {
                             splitter: Some(Splitter::new(separator)),
                             columns,
                             header_lines: number,
-                            first: 0,
+                            first_timestamp: 0,
                         };
                         // The first time, if any, is on the next line.
                         if let Some(RawLine::Bytes(next)) = lines.next()? {
                             let next = String::from_utf8_lossy(next);
-                            let time = form.row(&next).and_then(|row| parse_time(row.time));
-                            form.first = time.map_or(0, Time::seconds);
+                            let time = form.parse_row(&next).and_then(|row| parse_time(row.time));
+                            form.first_timestamp = time.map_or(0, Time::seconds);
                         }
                         return Ok(Some(form));
                     }
@@ -123,19 +123,24 @@ impl LogFormat {
         missing.map_or(Ok(None), |(line, names)| Err(CallLogError::ColumnsMissing { line, names }))
     }
 
-    /// Creates a layout with the fields in Asterisk's order, starting at position `from`.
-    fn positional(splitter: Option<Splitter>, from: usize, first: i64) -> Self {
-        let main: [usize; 5] = std::array::from_fn(|at| from + at);
-        let data = (from + main.len()..).take(DATA).collect();
-        Self { splitter, columns: Columns { main, data, joined: None }, header_lines: 0, first }
+    /// Creates a layout with the fields in Asterisk's order, starting at `first_position`.
+    fn positional(splitter: Option<Splitter>, first_position: usize, first_timestamp: i64) -> Self {
+        let main: [usize; 5] = std::array::from_fn(|at| first_position + at);
+        let data = (first_position + main.len()..).take(DATA).collect();
+        Self {
+            splitter,
+            columns: Columns { main, data, joined: None },
+            header_lines: 0,
+            first_timestamp,
+        }
     }
 
     pub fn first_time(&self) -> i64 {
-        self.first
+        self.first_timestamp
     }
 
     /// Splits a line into fields. Returns `None` if it has no event.
-    pub(super) fn row<'a>(&'a mut self, line: &'a str) -> Option<Row<'a>> {
+    pub(super) fn parse_row<'a>(&'a mut self, line: &'a str) -> Option<Row<'a>> {
         let fields: Vec<&str> = match &mut self.splitter {
             Some(splitter) => splitter.split(line).iter().collect(),
             None => line.split('|').collect(),
@@ -188,14 +193,14 @@ impl Time {
     }
 }
 
-/// Returns the line's time if its fields from `at` onwards look like a queue log entry.
-fn first_time(fields: &[&str], at: usize) -> Option<i64> {
-    let event = fields.get(at + 4)?;
+/// Returns the line's time if its fields from `position` onwards look like a queue log entry.
+fn first_time(fields: &[&str], position: usize) -> Option<i64> {
+    let event = fields.get(position + 4)?;
     let is_event = event.len() >= 3 && event.bytes().all(|b| b.is_ascii_uppercase());
     if !is_event {
         return None;
     }
-    parse_time(fields[at]).map(Time::seconds)
+    parse_time(fields[position]).map(Time::seconds)
 }
 
 /// Returns whether `text` is a 10-digit Unix timestamp, which covers 2001 to 2286.
@@ -247,7 +252,7 @@ mod tests {
 
     #[test]
     fn queue_log_is_detected_by_content() {
-        let is_one = |head: &str| LogFormat::of(head.as_bytes(), None).expect("text").is_some();
+        let is_one = |head: &str| LogFormat::detect(head.as_bytes(), None).expect("text").is_some();
         for head in [
             "1797752060|NONE|NONE|NONE|QUEUESTART|\n",
             "\u{feff}1797752060|1797752060.0|support|NONE|ENTERQUEUE||001|1\r\n",
@@ -261,7 +266,7 @@ mod tests {
         for head in ["", "1797752060\n", "time,name\n", test_support::CALL_LOG] {
             assert!(!is_one(head), "{head}");
         }
-        let error = LogFormat::of(b"time,callid,queuename,event,data1\n", None)
+        let error = LogFormat::detect(b"time,callid,queuename,event,data1\n", None)
             .expect_err("a missing agent column is rejected");
         assert_eq!(error.to_string(), "the header on line 1 lacks agent");
     }

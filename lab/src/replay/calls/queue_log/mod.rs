@@ -28,11 +28,11 @@ pub use log_format::LogFormat;
 pub use reading::QueueLog;
 pub use summary::{AgentSummary, QueueSummary, Summary};
 
-/// Maximum lines across all files.
+/// The maximum number of lines across all files of a queue log.
 ///
 /// A centre with 10,000 calls a day writes 2,500,000 a month, because an offline phone may be
-/// retried every second. Worst-case memory use, if every line is an entry, is 10,000,000 × 150 B =
-/// 1.5 GB.
+/// retried every second. Worst-case memory use, if every line is a queue entry, is 10,000,000 × 150
+/// B = 1.5 GB.
 pub const LINES_MAX: u64 = 10_000_000;
 
 #[cfg(test)]

@@ -14,10 +14,11 @@ use super::events::{self, Event};
 use super::log_format::{LogFormat, Row, Time, parse_time};
 use super::names::NameInterner;
 use super::summary::Summary;
-use super::visits::visits;
+use super::visits::build_visits;
 use super::{LINES_MAX, local_time, requests};
 
-/// Bytes reserved after a call id for the suffix that numbers later requests.
+/// The bytes reserved after a call id for the suffix that numbers the same call's later requests
+/// for an agent.
 const SUFFIX_BYTES: usize = 8;
 
 /// Accumulates the files of a queue log.
@@ -79,11 +80,11 @@ impl QueueLog {
     pub fn read(
         &mut self,
         input: impl Read,
-        form: LogFormat,
+        format: LogFormat,
         encoding: Option<&'static Encoding>,
     ) -> Result<(), CallLogError> {
         let mut input = input.take(self.bytes_left);
-        let done = decode(&mut input, encoding).and_then(|lines| self.read_lines(lines, form));
+        let done = decode(&mut input, encoding).and_then(|lines| self.read_lines(lines, format));
         self.bytes_left = input.limit();
         if self.bytes_left == 0 { Err(CallLogError::TooLarge) } else { done }
     }
@@ -145,7 +146,7 @@ impl QueueLog {
         if !text.chars().any(char::is_alphanumeric) {
             return Err(SkipReason::Blank);
         }
-        let row = form.row(&text).ok_or(SkipReason::WrongColumnCount)?;
+        let row = form.parse_row(&text).ok_or(SkipReason::WrongColumnCount)?;
         let mut time = || {
             parse_time(row.time).ok_or_else(|| {
                 let text = row.time.chars().filter(|c| !c.is_control()).take(40).collect();
@@ -180,7 +181,7 @@ impl QueueLog {
         file.has_non_ascii |= !row.queue.is_ascii() || !row.agent.is_ascii();
         let (call, is_new) = self.calls.number(row.call);
         if is_new {
-            self.arrivals.push(local_time::arrival(row.call));
+            self.arrivals.push(local_time::parse_arrival_time(row.call));
         }
         let (queue, _) = self.queues.number(row.queue);
         let agent = is_named(row.agent, LABEL_BYTES_MAX).then(|| self.agents.number(row.agent).0);
@@ -205,7 +206,7 @@ impl QueueLog {
         // Duplicate lines are one event.
         events.dedup();
         starts.sort_unstable();
-        let mut visits = visits(&events);
+        let mut visits = build_visits(&events);
         drop(events);
         let summary = Summary::of(&visits, &queues, &agents);
         visits.retain(|visit| visit.has_entry);
@@ -232,7 +233,7 @@ fn name_decodings(form: &mut LogFormat, line: &[u8]) -> Vec<String> {
         name.chars().filter(|c| !c.is_control()).collect::<String>()
     };
     let readings = candidate_decodings(line).filter_map(|(encoding, text)| {
-        Some(format!("{} ({encoding})", form.row(&text).map(name)?))
+        Some(format!("{} ({encoding})", form.parse_row(&text).map(name)?))
     });
     readings.collect()
 }

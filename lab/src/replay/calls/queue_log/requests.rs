@@ -23,8 +23,8 @@ use super::super::{Call, CallEnding, CallLog, Span};
 use super::events::ExitReason;
 use super::visits::{Outcome, QueueVisit};
 
-/// Builds the log from the visits that have an entry, sorted by call and time. `starts` holds the
-/// sorted Asterisk start times.
+/// Builds a call log from the queue visits whose entry was logged, sorted by call and time. A visit
+/// is one stay of a call in a queue. `starts` holds the sorted times at which Asterisk started.
 pub(super) fn build_log(
     visits: &[QueueVisit],
     starts: &[i64],
@@ -58,7 +58,7 @@ pub(super) fn build_log(
                 Outcome::Answered { agent, talked } => {
                     let end = at_second(end_of(visit, talked));
                     CallEnding::Answered {
-                        server: agent.map(|agent| agents[agent as usize].0.clone()),
+                        agent: agent.map(|agent| agents[agent as usize].0.clone()),
                         service: Some(Span { start: at_second(visit.left()), end }),
                     }
                 }

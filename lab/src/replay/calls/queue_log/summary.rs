@@ -12,44 +12,45 @@ use super::visits::{Outcome, QueueVisit};
 /// The statistics of a queue log. The JSON fields are stable; zeros are omitted.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Summary {
-    /// Calls with at least one visit.
+    /// The number of calls that entered a queue at least once.
     pub calls: u64,
     #[serde(flatten)]
     pub all: QueueSummary,
-    /// Visits by queue name.
+    /// The statistics of each queue, by name.
     pub queues: BTreeMap<String, QueueSummary>,
-    /// Conversations by agent name.
+    /// The conversation statistics of each agent, by name.
     pub agents: BTreeMap<String, AgentSummary>,
 }
 
 /// Visit counts. A visit is one entry of a call into a queue.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct QueueSummary {
-    /// Visits that began in this log.
+    /// The number of times that a call entered the queue within this log.
     #[serde(skip_serializing_if = "is_zero")]
     pub entered: u64,
-    /// Visits that an agent answered.
+    /// The number of queue entries that an agent answered.
     #[serde(skip_serializing_if = "is_zero")]
     pub answered: u64,
-    /// Visits abandoned while waiting.
+    /// The number of queue entries that the caller abandoned while waiting.
     #[serde(skip_serializing_if = "is_zero")]
     pub abandoned: u64,
-    /// Visits that reached the queue's maximum wait.
+    /// The number of queue entries that reached the queue's maximum wait.
     #[serde(skip_serializing_if = "is_zero")]
     pub timed_out: u64,
-    /// Visits that the caller exited by DTMF.
+    /// The number of queue entries that the caller exited by DTMF.
     #[serde(skip_serializing_if = "is_zero")]
     pub left_by_key: u64,
-    /// Visits that ended because the queue had no agents.
+    /// The number of queue entries that ended because the queue had no agents.
     #[serde(skip_serializing_if = "is_zero")]
     pub left_empty: u64,
-    /// Visits with no event after the entry.
+    /// The number of queue entries with no later event in the log.
     #[serde(skip_serializing_if = "is_zero")]
     pub no_end: u64,
-    /// Answered visits with no event after the answer.
+    /// The number of answered queue entries with no event after the answer.
     #[serde(skip_serializing_if = "is_zero")]
     pub answered_without_end: u64,
-    /// Visits that ended in this log but began before it. They are excluded from all other counts.
+    /// The number of calls that left the queue within this log but entered it before the log began.
+    /// They are excluded from all other counts.
     #[serde(skip_serializing_if = "is_zero")]
     pub entered_before: u64,
     /// Total wait time in seconds.
@@ -71,7 +72,8 @@ pub struct AgentSummary {
 }
 
 impl Summary {
-    /// Aggregates visits. `queues` and `agents` map interned numbers to names.
+    /// Aggregates `visits`, each one stay of a call in a queue. `queues` and `agents` map interned
+    /// numbers to names.
     pub(super) fn of(visits: &[QueueVisit], queues: &[Box<str>], agents: &[Box<str>]) -> Self {
         let mut all = QueueSummary::default();
         let mut by_queue = vec![QueueSummary::default(); queues.len()];
@@ -148,7 +150,7 @@ impl fmt::Display for QueueSummary {
     }
 }
 
-/// Takes a reference, as serde requires.
+/// Returns whether `number` is zero. Takes a reference, as serde's `skip_serializing_if` requires.
 fn is_zero(number: &u64) -> bool {
     *number == 0
 }
@@ -169,7 +171,7 @@ mod tests {
             ..QueueSummary::default()
         };
         for language in [Language::Ukrainian, Language::Russian] {
-            let text = language.within(|| visits.to_string());
+            let text = language.scope(|| visits.to_string());
             let counts: Vec<_> = text.split(": ").skip(1).map(|rest| &rest[..1]).collect();
             assert_eq!(counts, ["9", "4", "3", "2"], "{text}");
         }

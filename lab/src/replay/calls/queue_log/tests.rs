@@ -25,7 +25,7 @@ const OLD_TRUTH: &str = include_str!("examples/truth-queue_log.old.json");
 fn read_all(files: &[&[u8]]) -> Result<CallLog, CallLogError> {
     let mut log = QueueLog::default();
     for file in files {
-        log.read(*file, LogFormat::of(file, None)?.expect("a queue log"), None)?;
+        log.read(*file, LogFormat::detect(file, None)?.expect("a queue log"), None)?;
     }
     Ok(log.finish())
 }
@@ -35,7 +35,7 @@ fn read(text: &str) -> CallLog {
 }
 
 /// Returns the log without its line counts.
-fn content(log: CallLog) -> CallLog {
+fn without_line_counts(log: CallLog) -> CallLog {
     CallLog { data_lines: 0, skipped: [].into(), first_skipped: [].into(), ..log }
 }
 
@@ -48,7 +48,7 @@ fn truth(text: &str) -> Value {
 }
 
 /// Returns the log as a database export in Kyiv time.
-fn table(text: &str, separator: &str, header: &str) -> String {
+fn to_database_export(text: &str, separator: &str, header: &str) -> String {
     let zone = TimeZone::get("Europe/Kyiv").expect("a time zone");
     let is_joined = header.split(separator).any(|name| name == "data");
     let rows = text.lines().filter_map(|line| {
@@ -68,7 +68,7 @@ fn table(text: &str, separator: &str, header: &str) -> String {
     format!("{header}\r\n") + &rows.collect::<String>()
 }
 
-/// A caller's request, with times in seconds.
+/// A caller's request for an agent, with times in seconds.
 #[derive(Debug, PartialEq)]
 struct Request {
     queue: String,
@@ -110,7 +110,7 @@ fn expected_requests(call: &Value) -> Vec<Request> {
     requests
 }
 
-/// Returns the requests of the call with this id.
+/// Returns the requests for an agent made by the call `id`.
 fn requests_of(log: &CallLog, id: &str) -> Vec<Request> {
     let ids = (1..).map(|number| if number == 1 { id.into() } else { format!("{id}-{number}") });
     let calls = ids.map_while(|id| log.calls.iter().find(|call| call.id.as_str() == id));
@@ -119,7 +119,7 @@ fn requests_of(log: &CallLog, id: &str) -> Vec<Request> {
         entered: call.arrival().0 / 1_000,
         left: call.wait_end().0 / 1_000,
         agent: match &call.ending {
-            CallEnding::Answered { server: Some(id), .. } => {
+            CallEnding::Answered { agent: Some(id), .. } => {
                 Some(names::number(log.agents[id].as_str()).to_owned())
             }
             _ => None,
@@ -180,11 +180,11 @@ fn visits_across_queues_form_one_request() {
         .iter()
         .map(|call| {
             let (_, id) = call.id.as_str().rsplit_once('.').expect("the id of a call");
-            let server = match &call.ending {
-                CallEnding::Answered { server, .. } => server.as_ref().map_or("", |id| id.as_str()),
+            let agent = match &call.ending {
+                CallEnding::Answered { agent, .. } => agent.as_ref().map_or("", |id| id.as_str()),
                 CallEnding::Abandoned => "-",
             };
-            (id, call.queue.as_str(), seconds(call), server)
+            (id, call.queue.as_str(), seconds(call), agent)
         })
         .collect();
     calls.sort_unstable();
@@ -234,45 +234,55 @@ fn channels_with_same_number_are_one_agent() {
 
 #[test]
 fn database_export_yields_same_calls() {
-    let clean = content(read(LOG));
+    let clean = without_line_counts(read(LOG));
     for separator in [",", ";", "\t"] {
         let separate = "time,callid,queuename,agent,event,data1,data2,data3,data4,data5";
         for header in [separate, "time,callid,queuename,agent,event,data"] {
             let header = header.replace(',', separator);
-            let table = table(LOG, separator, &header);
-            assert_eq!(content(read(&table)), clean, "{header}");
+            let table = to_database_export(LOG, separator, &header);
+            assert_eq!(without_line_counts(read(&table)), clean, "{header}");
         }
-        assert_eq!(content(read(&table(LOG, separator, ""))), clean, "without a header");
+        assert_eq!(
+            without_line_counts(read(&to_database_export(LOG, separator, ""))),
+            clean,
+            "without a header"
+        );
     }
 }
 
 #[test]
 fn encoding_is_detected_or_must_be_specified() {
-    let clean = content(read(LOG));
+    let clean = without_line_counts(read(LOG));
     let utf_16: Vec<u8> = LOG.encode_utf16().flat_map(u16::to_le_bytes).collect();
-    assert_eq!(content(read_all(&[&utf_16]).expect("UTF-16")), clean);
-    assert_eq!(content(read(&format!("\u{feff}{LOG}"))), clean);
+    assert_eq!(without_line_counts(read_all(&[&utf_16]).expect("UTF-16")), clean);
+    assert_eq!(without_line_counts(read(&format!("\u{feff}{LOG}"))), clean);
     let (old, ..) = WINDOWS_1251.encode(LOG);
     let error = read_all(&[&old]).expect_err("ambiguous input is rejected").to_string();
     let expected = "the name on line 16 is not UTF-8; it may be Відділ оплати (windows-1251) or ";
     assert!(error.starts_with(expected), "{error}");
-    let form = LogFormat::of(&old, Some(WINDOWS_1251)).expect("text").expect("a queue log");
+    let form = LogFormat::detect(&old, Some(WINDOWS_1251)).expect("text").expect("a queue log");
     let mut log = QueueLog::default();
     log.read(&*old, form, Some(WINDOWS_1251)).expect("a queue log");
-    assert_eq!(content(log.finish()), clean);
+    assert_eq!(without_line_counts(log.finish()), clean);
 }
 
 #[test]
 fn rotation_does_not_split_calls() {
-    let clean = content(read(LOG));
+    let clean = without_line_counts(read(LOG));
     for (at, _) in LOG.match_indices('\n') {
         let (first, second) = LOG.as_bytes().split_at(at + 1);
         if second.contains(&b'\n') {
-            assert_eq!(content(read_all(&[second, first]).expect("two files")), clean, "{at}");
+            assert_eq!(
+                without_line_counts(read_all(&[second, first]).expect("two files")),
+                clean,
+                "{at}"
+            );
         }
     }
     assert_eq!(
-        content(read_all(&[LOG.as_bytes(); 2]).expect("the same file can be given twice")),
+        without_line_counts(
+            read_all(&[LOG.as_bytes(); 2]).expect("the same file can be given twice")
+        ),
         clean
     );
 }
@@ -309,7 +319,7 @@ proptest! {
     fn line_order_does_not_matter(
         lines in Just(LOG.lines().collect::<Vec<_>>()).prop_shuffle()
     ) {
-        prop_assert_eq!(content(read(&lines.join("\n"))), content(read(LOG)));
+        prop_assert_eq!(without_line_counts(read(&lines.join("\n"))), without_line_counts(read(LOG)));
     }
 }
 
@@ -322,9 +332,9 @@ proptest! {
         is_table in any::<bool>(),
     ) {
         let header = "time,callid,queuename,agent,event,data1,data2,data3,data4,data5";
-        let text = if is_table { table(LOG, ",", header) } else { LOG.to_owned() };
+        let text = if is_table { to_database_export(LOG, ",", header) } else { LOG.to_owned() };
         let mut bytes = text.into_bytes();
-        let form = LogFormat::of(&bytes, None).expect("text").expect("a queue log");
+        let form = LogFormat::detect(&bytes, None).expect("text").expect("a queue log");
         for (at, byte, kind) in wounds {
             let at = at.index(bytes.len());
             match kind {

@@ -11,23 +11,24 @@ use std::collections::HashMap;
 
 use super::events::{Event, EventKind, ExitReason};
 
-/// One entry into one queue. The call, queue and agent are interned names.
+/// One stay of a call in a queue. The call, queue and agent are interned names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct QueueVisit {
     pub call: u32,
-    /// Seconds since the Unix epoch.
+    /// When the call entered the queue, in seconds since the Unix epoch.
     pub entered: i64,
     pub outcome: Outcome,
     /// Wait time in seconds, including ringing. 0 if the outcome is unknown.
     pub waited: u32,
     pub queue: u32,
-    /// Whether the log contains the entry. If not, the visit began before the log.
+    /// Whether the log records the call entering the queue. If not, the call entered before the log
+    /// began.
     pub has_entry: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Outcome {
-    /// Not recorded in the log.
+    /// The log does not record how the call's wait ended.
     Unknown,
     Left(ExitReason),
     Answered {
@@ -44,14 +45,16 @@ impl QueueVisit {
     }
 }
 
-/// Builds visits from sorted events, ordered by call and time.
-pub(super) fn visits(events: &[Event]) -> Vec<QueueVisit> {
+/// Groups sorted queue log events into visits (one stay of a call in a queue), ordered by call and
+/// time.
+pub(super) fn build_visits(events: &[Event]) -> Vec<QueueVisit> {
     let mut visits = Vec::new();
     for events in events.chunk_by(|a, b| (a.call, a.queue) == (b.call, b.queue)) {
         let mut current: Option<QueueVisit> = None;
         for events in events.chunk_by(|a, b| a.time == b.time) {
-            let mut rest = by_kind(events);
-            while let Some(kind) = order(current).into_iter().find(|kind| !rest[*kind].is_empty())
+            let mut rest = partition_by_kind(events);
+            while let Some(kind) =
+                event_kind_order(current).into_iter().find(|kind| !rest[*kind].is_empty())
                 && let Some((event, others)) = rest[kind].split_first()
             {
                 rest[kind] = others;
@@ -66,15 +69,16 @@ pub(super) fn visits(events: &[Event]) -> Vec<QueueVisit> {
 }
 
 /// Partitions events by kind, in the order of [`EventKind`].
-fn by_kind(events: &[Event]) -> [&[Event]; 4] {
+fn partition_by_kind(events: &[Event]) -> [&[Event]; 4] {
     let (entries, rest) = events.split_at(events.partition_point(|e| e.kind < EventKind::Answer));
     let (answers, rest) = rest.split_at(rest.partition_point(|e| e.kind == EventKind::Answer));
     let (leaves, ends) = rest.split_at(rest.partition_point(|e| e.kind < EventKind::End));
     [entries, answers, leaves, ends]
 }
 
-/// Returns the order in which to apply event kinds, given the visit's state.
-fn order(current: Option<QueueVisit>) -> [usize; 4] {
+/// Returns the order in which to apply same-second events by kind, given the call's `current` stay
+/// in the queue.
+fn event_kind_order(current: Option<QueueVisit>) -> [usize; 4] {
     let (entry, answer, leave, end) = (0, 1, 2, 3);
     match current.map(|visit| visit.outcome) {
         Some(Outcome::Unknown) => [answer, leave, end, entry],
@@ -83,8 +87,8 @@ fn order(current: Option<QueueVisit>) -> [usize; 4] {
     }
 }
 
-/// Applies an event and returns the current visit. If the event begins a new visit, the previous
-/// one is pushed to `visits`.
+/// Applies a queue log event to the call's `current` stay in a queue, and returns the stay now in
+/// progress. If the event begins a new stay, the previous one is pushed to `visits`.
 fn apply_event(
     current: Option<QueueVisit>,
     event: &Event,
@@ -145,7 +149,8 @@ fn apply_event(
     })
 }
 
-/// Merges each visit that lacks an entry into the unfinished visit that began when its wait did.
+/// Merges each queue visit whose entry event is missing into the unfinished visit that began at the
+/// same time as its wait.
 fn merge_split_visits(visits: &mut Vec<QueueVisit>) {
     if visits.iter().all(|visit| visit.has_entry) {
         return;

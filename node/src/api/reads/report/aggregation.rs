@@ -22,7 +22,7 @@ use hours::Zone;
 
 use super::DAY;
 use crate::storage::StorageError;
-use crate::storage::records::{By, ErasedCustomers, LoggedRecord, RecordQuery, RecordStore};
+use crate::storage::records::{ErasedCustomers, LoggedRecord, RecordQuery, RecordStore, SearchKey};
 
 /// Number of records read into memory at once. With 2,500 agents, one interval statistics record
 /// takes about 0.5 MB.
@@ -125,7 +125,10 @@ fn aggregate(
     let mut first_stats = LogTime(u64::MAX);
     if pending_stats.since > LogTime(0) {
         let late = recorded.end..LogTime(u64::MAX);
-        let kinds = [(By::Stats { agents }, recorded.clone()), (By::LateStats { agents }, late)];
+        let kinds = [
+            (SearchKey::Stats { agents }, recorded.clone()),
+            (SearchKey::LateStats { agents }, late),
+        ];
         for (by, written) in kinds {
             let is_whole = visit_matching(records, recent, by, written, |logged| {
                 if earlier(logged).is_some() {
@@ -135,7 +138,7 @@ fn aggregate(
             })?;
             lacks_some |= !is_whole;
         }
-        let (by, from, to) = (By::Stats { agents }, LogTime(0), LogTime(u64::MAX));
+        let (by, from, to) = (SearchKey::Stats { agents }, LogTime(0), LogTime(u64::MAX));
         let (first, _) =
             records.find_skipping_corrupt(&RecordQuery { by, from, to, limit: 1, after: None })?;
         let first = first.records.iter().chain(recent.iter().map(Arc::as_ref)).find_map(earlier);
@@ -151,7 +154,7 @@ fn aggregate(
     })?;
     let late = recorded.end..first_stats;
     if !late.is_empty() {
-        let found = visit_matching(records, recent, By::LateContacts, late, |logged| {
+        let found = visit_matching(records, recent, SearchKey::LateContacts, late, |logged| {
             // Amendments include the chunks of long histories.
             if let Record::Contact(_) | Record::Amendment(_) = &logged.record {
                 report.add(&logged.record);
@@ -167,13 +170,13 @@ fn aggregate(
     Ok((report, lacks_some || records.may_be_incomplete(&since)))
 }
 
-/// Calls `see` in log order, until it breaks, on the records written in a period: first on-disk
+/// Calls `visitor` on the records written in a period, in log order, until it breaks: first on-disk
 /// records matching `by`, then in-memory records of any kind. Returns whether the records are
 /// complete.
 fn visit_matching(
     records: &RecordStore,
     recent: &[Arc<LoggedRecord>],
-    by: By,
+    by: SearchKey,
     written: Range<LogTime>,
     mut visitor: impl FnMut(&LoggedRecord) -> ControlFlow<()>,
 ) -> Result<bool, StorageError> {
@@ -203,7 +206,7 @@ fn visit_matching(
     Ok(is_whole)
 }
 
-/// Calls `see` in log order, until it breaks, on all on-disk and in-memory records of a period.
+/// Calls `visitor` on all on-disk and in-memory records of a period, in log order, until it breaks.
 /// Returns whether the records are complete.
 fn visit_all(
     records: &RecordStore,
@@ -250,7 +253,7 @@ fn count_repeats(
             break;
         }
         let mut repeats = Repeats::new(report, *window, *now);
-        let on_disk = records.visits(&queue, around.clone(), |occurrence| {
+        let on_disk = records.for_each_visit(&queue, around.clone(), |occurrence| {
             repeats.add(occurrence);
             match repeats.has_too_many_customers() {
                 true => ControlFlow::Break(()),
@@ -278,7 +281,7 @@ fn count_repeats(
 /// Returns the same local time `days` later, or earlier if negative. Without a time zone, days have
 /// 24 hours.
 pub(super) fn days_later(zone: Option<&Zone>, at: LogTime, days: i32) -> LogTime {
-    let later = zone.and_then(|zone| zone.days_later(at, days));
+    let later = zone.and_then(|zone| zone.add_days(at, days));
     later.unwrap_or_else(|| LogTime(at.0.saturating_add_signed(i64::from(days) * DAY.0 as i64)))
 }
 

@@ -16,7 +16,7 @@ use acd::metrics::{OutgoingCounters, QueueCounters, interval_start};
 use acd::record::Record;
 use acd::report::{AgentTime, RepeatCounters, ReportSpec, Row, Subject};
 use acd::time::{LogTime, Millis};
-use hours::{TimeOutOfRange, Zone, day_starts, part_starts, week_starts};
+use hours::{TimeOutOfRange, Zone, day_starts, daypart_starts, week_starts};
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use tonic::Status;
@@ -98,7 +98,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                 let earlier = earlier_days
                     .map(|days| comparison_period(centre, subject, &time, &scale, days));
                 let earlier = earlier.transpose()?;
-                let scale = with_days(centre, &time, scale)?;
+                let scale = with_reporting_days(centre, &time, scale)?;
                 let inputs = report_inputs(centre, subject, time, scale);
                 let repeats = within.map(|within| {
                     let first = earlier.as_ref().map_or(inputs.time.start, |e| e.asked.time.start);
@@ -187,11 +187,11 @@ pub(super) fn repeat_window(days: u32) -> Result<Millis, Status> {
     Ok(Millis::days(days.into()))
 }
 
-/// Builds the inputs for counting repeat contacts in a report that starts at `first`.
-fn repeats_query(centre: &Centre, window: Millis, first: LogTime) -> Result<RepeatsQuery, Status> {
+/// Builds the inputs for counting repeat contacts in a report that starts at `start`.
+fn repeats_query(centre: &Centre, window: Millis, start: LogTime) -> Result<RepeatsQuery, Status> {
     let now = centre.now();
     if let Some(retention) = centre.retention().contacts
-        && now.since(first).0.saturating_add(window.0) > retention.0
+        && now.since(start).0.saturating_add(window.0) > retention.0
     {
         let days = retention.0 / DAY.0;
         let why = format!(
@@ -208,70 +208,69 @@ fn comparison_period(
     centre: &Centre,
     subject: Subject,
     time: &Range<LogTime>,
-    scale: &ReportSpec,
+    spec: &ReportSpec,
     days: u32,
 ) -> Result<ComparisonPeriod, Status> {
-    let (days, zone) = (days as i32, zone_of(centre)?);
+    let (days, zone) = (days as i32, reporting_zone(centre)?);
     let before = |at| days_later(zone.as_ref(), at, -days);
     let time = expand_to_quarters(&(before(time.start)..before(time.end)));
-    let scale = with_days(centre, &time, scale.clone())?;
-    Ok(ComparisonPeriod { asked: report_inputs(centre, subject, time, scale), days, zone })
+    let spec = with_reporting_days(centre, &time, spec.clone())?;
+    Ok(ComparisonPeriod { asked: report_inputs(centre, subject, time, spec), days, zone })
 }
 
 /// Returns the time zone of the reporting days, or `None` if none is configured.
-fn zone_of(centre: &Centre) -> Result<Option<Zone>, Status> {
+fn reporting_zone(centre: &Centre) -> Result<Option<Zone>, Status> {
     time_zone(centre).map_err(|error| {
         let why = format!("cannot load the reporting time zone: {error}");
         Status::failed_precondition(why)
     })
 }
 
-/// Adds the centre's reporting days to `scale`, and the week or part-day boundaries of its
-/// intervals.
-fn with_days(
+/// Adds the centre's reporting days to `spec`, and the week or daypart boundaries of its intervals.
+fn with_reporting_days(
     centre: &Centre,
     time: &Range<LogTime>,
-    scale: ReportSpec,
+    spec: ReportSpec,
 ) -> Result<ReportSpec, Status> {
-    let scale = ReportSpec { settings: centre.settings().clone(), ..scale };
+    let spec = ReportSpec { settings: centre.settings().clone(), ..spec };
     // 15-minute intervals align in all time zones.
-    let Some(every) = scale.every.filter(|every| *every > INTERVAL) else { return Ok(scale) };
-    let zone = zone_of(centre)?;
+    let Some(every) = spec.every.filter(|every| *every > INTERVAL) else { return Ok(spec) };
+    let zone = reporting_zone(centre)?;
     let dated = match &zone {
-        Some(zone) => with_local_boundaries(zone, time, every, scale),
+        Some(zone) => with_local_boundaries(zone, time, every, spec),
         None if every == WEEK => {
-            explicit_week_starts(&scale.settings, time).map(|weeks| ReportSpec { weeks, ..scale })
+            explicit_week_starts(&spec.settings, time).map(|weeks| ReportSpec { weeks, ..spec })
         }
-        None => Ok(scale),
+        None => Ok(spec),
     };
     dated.map_err(|error| Status::invalid_argument(error.to_string()))
 }
 
-/// Computes the interval boundaries of `scale` in the local time of `zone`.
+/// Computes the interval boundaries of `spec` in the local time of `zone`.
 fn with_local_boundaries(
     zone: &Zone,
     time: &Range<LogTime>,
-    every: Millis,
-    mut scale: ReportSpec,
+    interval: Millis,
+    mut spec: ReportSpec,
 ) -> Result<ReportSpec, TimeOutOfRange> {
     // The settings list day starts only from yesterday onwards.
-    scale.settings.day_starts = day_starts(zone, time.start)?;
-    if every == WEEK {
-        scale.weeks = week_starts(zone, time)?;
-    } else if every > HALF_HOUR && every < DAY {
+    spec.settings.day_starts = day_starts(zone, time.start)?;
+    if interval == WEEK {
+        spec.weeks = week_starts(zone, time)?;
+    } else if interval > HALF_HOUR && interval < DAY {
         // Shorter intervals always align with local time, since clocks change by whole hours, or by
         // half an hour on Lord Howe Island.
-        scale.parts = part_starts(zone, time, every)?;
+        spec.parts = daypart_starts(zone, time, interval)?;
     }
-    Ok(scale)
+    Ok(spec)
 }
 
-/// Builds the inputs of a report. `scale` must already contain its reporting days.
+/// Builds the inputs of a report. `spec` must already contain its reporting days.
 fn report_inputs(
     centre: &Centre,
     subject: Subject,
     time: Range<LogTime>,
-    scale: ReportSpec,
+    spec: ReportSpec,
 ) -> ReportInputs {
     let ended = centre.now();
     let states = centre.tables().agents().filter_map(|agent| current_state_record(agent, ended));
@@ -282,11 +281,11 @@ fn report_inputs(
         (time != AgentTime::default()).then(|| (agent.id().clone(), time))
     };
     let times = centre.tables().agents().filter_map(spent).collect();
-    let scale = ReportSpec { targets: targets(centre), ..scale };
+    let spec = ReportSpec { targets: targets(centre), ..spec };
     ReportInputs {
         subject,
         time,
-        scale,
+        scale: spec,
         states,
         times,
         now: ended,
@@ -385,7 +384,7 @@ mod tests {
     fn invalid_time_zone_fails_reports_that_need_days() {
         let days = |zone, start, every| {
             let (centre, scale) = (centre_in(zone), ReportSpec { every, ..ReportSpec::default() });
-            with_days(&centre, &(LogTime(start)..LogTime(start)), scale)
+            with_reporting_days(&centre, &(LogTime(start)..LogTime(start)), scale)
         };
         for every in [None, Some(INTERVAL)] {
             assert!(days("Europe/Kiyv", 0, every).is_ok(), "{every:?}");
@@ -420,11 +419,11 @@ mod tests {
                 for minutes in [15, 30, 45, 60, 90, 120, 180, 240, 360, 480, 720] {
                     let every = Millis::minutes(minutes);
                     let scale = ReportSpec { every: Some(every), ..ReportSpec::default() };
-                    let scale = with_days(&centre, &time, scale).unwrap();
+                    let scale = with_reporting_days(&centre, &time, scale).unwrap();
                     let mut report = Report::new(Subject::Agent, time.clone(), scale);
                     report.add(&ready);
                     let rows: Vec<_> = report.rows().keys().map(|(from, _)| *from).collect();
-                    let mut starts = part_starts(&zone, &time, every).unwrap();
+                    let mut starts = daypart_starts(&zone, &time, every).unwrap();
                     starts.retain(|start| time.contains(start));
                     assert_eq!(rows, starts, "{minutes} minutes in {name}");
                 }

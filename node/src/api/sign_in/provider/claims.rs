@@ -14,16 +14,16 @@ use serde_json::Value;
 
 use super::GOOGLE_ISSUER;
 
-/// Tolerated clock skew, in seconds.
+/// Tolerated clock skew when validating an ID token's timestamps, in seconds.
 const CLOCK_SKEW_S: f64 = 60.0;
 
-/// A user authenticated by the provider.
+/// The identity and roles of a user, as asserted by the OpenID provider.
 #[derive(Debug, PartialEq)]
 pub(super) struct Claims {
     pub principal: PrincipalId,
     /// The roles granted by the user's groups.
     pub roles: Roles,
-    /// The scopes that restrict some of those roles.
+    /// The scopes that restrict some of the user's roles.
     pub limits: Vec<RoleLimit>,
 }
 
@@ -119,7 +119,8 @@ impl Claims {
     }
 }
 
-/// Returns whether the token refers to the groups instead of listing them, as Entra ID's does above 200 groups.
+/// Returns whether an ID token refers to the user's groups instead of listing them, as Entra ID
+/// does for more than 200 groups.
 fn has_group_overage(claims: &Value, groups_claim: &str) -> bool {
     let is_referenced =
         claims.get("_claim_names").is_some_and(|names| names.get(groups_claim).is_some());
@@ -148,7 +149,7 @@ fn claim_strings(claim: Option<&Value>) -> Vec<&str> {
     }
 }
 
-/// Maps the provider's name for a user to a principal.
+/// Maps the OpenID provider's name for a user to a principal.
 fn principal(name: &str, provider: &Provider) -> Result<PrincipalId, String> {
     let lower = name.trim().to_lowercase();
     let domain =
@@ -200,13 +201,13 @@ pub(super) mod tests {
         Scope { teams: vec![TeamId::new("night").unwrap()], ..Scope::default() }
     }
 
-    /// Parses a token in which `other` overrides the default claims.
-    fn parse_with(other: &Value) -> Result<Claims, String> {
+    /// Parses an ID token in which `overrides` replaces the default claims.
+    fn parse_with(overrides: &Value) -> Result<Claims, String> {
         let mut claims = json!({
             "iss": "https://id.example", "aud": "desk", "exp": NOW_MS / 1_000 + 60, "nonce": "n",
             "preferred_username": "Olena@Example.com", "groups": ["leads", "canteen"],
         });
-        for (name, value) in other.as_object().expect("claims") {
+        for (name, value) in overrides.as_object().expect("claims") {
             claims[name] = value.clone();
         }
         let token = format!("e30.{}.c2ln", BASE64URL_NOPAD.encode(claims.to_string().as_bytes()));

@@ -7,7 +7,7 @@ use serde::Deserialize;
 /// Characters that are percent-encoded in queries and forms.
 const RESERVED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
 
-/// The endpoints of a provider.
+/// The endpoints of an OpenID provider, from its discovery document.
 #[derive(Debug, PartialEq, Deserialize)]
 pub(super) struct Endpoints {
     pub issuer: String,
@@ -67,9 +67,9 @@ pub(super) fn percent_encode(text: &str) -> String {
 }
 
 /// Appends query parameters to a URL, which may already have some.
-pub(super) fn with_query(address: &str, fields: &[(&str, &str)]) -> String {
-    let separator = if address.contains('?') { '&' } else { '?' };
-    format!("{address}{separator}{}", encode_form(fields))
+pub(super) fn with_query(url: &str, fields: &[(&str, &str)]) -> String {
+    let separator = if url.contains('?') { '&' } else { '?' };
+    format!("{url}{separator}{}", encode_form(fields))
 }
 
 #[cfg(test)]

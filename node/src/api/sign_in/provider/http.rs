@@ -20,13 +20,13 @@ use tonic::Status;
 
 use super::tunnel::Tunnel;
 
-/// Maximum response size, in bytes. Typical responses are a few KB.
+/// Maximum size of a response from the OpenID provider, in bytes. Typical responses are a few KB.
 const RESPONSE_BYTES_MAX: usize = 1 << 20;
 const HTTPS_PORT: u16 = 443;
 
-/// A request to the provider.
+/// An HTTP request to the OpenID provider.
 pub(super) struct ProviderRequest<'a> {
-    /// An HTTPS URL.
+    /// The HTTPS URL to which the request is sent.
     pub to: &'a str,
     /// The form to POST, or `None` for a GET request.
     pub form: Option<String>,

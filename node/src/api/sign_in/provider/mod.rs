@@ -64,9 +64,9 @@ use super::parse_address;
 use crate::identity::{external_tls_config, node_principal, sha256};
 use crate::sessions::hash_secret;
 
-/// Timeout for a whole call.
+/// Overall timeout for a gateway's `WithProvider` call (OpenID sign-in).
 const CALL_TIMEOUT: Duration = Duration::from_secs(15);
-/// Timeout for one request to the provider.
+/// Timeout for one HTTP request to the OpenID provider.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long the provider's endpoints and this machine's trusted CAs are cached.
 const METADATA_CACHE_TTL: Duration = Duration::from_secs(3_600);
@@ -74,9 +74,11 @@ const METADATA_CACHE_TTL: Duration = Duration::from_secs(3_600);
 const PROVIDER_BACKOFF: Duration = Duration::from_secs(5);
 
 const GOOGLE_ISSUER: &str = "https://accounts.google.com";
-/// Parameters that Google requires for refresh tokens instead of the `offline_access` scope. It
-/// issues further tokens only on renewed consent (see "Using OAuth 2.0 for Web Server
-/// Applications", offline access).
+/// The request parameters that Google requires for refresh tokens, instead of the `offline_access`
+/// scope.
+///
+/// Google issues further refresh tokens only on renewed consent (see "Using OAuth 2.0 for Web
+/// Server Applications", offline access).
 const REFRESH_TOKEN_PARAMS: [(&str, &str); 2] = [("access_type", "offline"), ("prompt", "consent")];
 
 /// This node's OpenID Connect client.
@@ -95,7 +97,7 @@ struct CachedProvider<I> {
     expires: I,
 }
 
-/// The context of one gateway call.
+/// The context of one `WithProvider` call (OpenID sign-in) from a gateway.
 struct CallContext {
     provider: Provider,
     gateway: PrincipalId,
@@ -216,7 +218,7 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
             true => None,
             false => match self.refresh(context, secret_of_client, &refresh_token).await {
                 Ok(tokens) => Some(tokens),
-                Err(TokenError::No(why)) => {
+                Err(TokenError::Denied(why)) => {
                     return Err(self.end_denied_session(&session, &why).await);
                 }
                 Err(failure) => {
@@ -305,8 +307,8 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
         Claims::parse_id_token(id_token, provider, nonce, self.recorder.sessions.wall().now_ms())
     }
 
-    /// Writes an IdP assertion to the log. Its validity is counted from `asked`, the time the
-    /// provider was queried.
+    /// Writes an IdP assertion to the log. Its validity is counted from `queried_at`, the time at
+    /// which the provider was queried.
     async fn record_assertion(
         &self,
         principal: &PrincipalId,
@@ -350,7 +352,8 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
     /// The probe uses a dummy token, because a disabled user could craft a request that makes the
     /// provider appear to be down.
     async fn probe_provider(&self, context: &mut CallContext, secret: Option<&str>) -> bool {
-        let Err(TokenError::Other(why)) = self.refresh(context, secret, "nobody").await else {
+        let Err(TokenError::Inconclusive(why)) = self.refresh(context, secret, "nobody").await
+        else {
             return true;
         };
         // A cancelled call is no evidence of an outage.
@@ -389,14 +392,14 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
     ) -> Result<(Claims, bool), TokenError> {
         let CachedProvider { tls, endpoints, .. } = self.discover(context).await?;
         let (Some(to), Some(access_token)) = (&endpoints.userinfo_endpoint, access_token) else {
-            return Err(TokenError::Other(
+            return Err(TokenError::Inconclusive(
                 "the provider returned no user identity on refresh".to_owned(),
             ));
         };
         let authorization = Some(format!("Bearer {access_token}"));
         let request = ProviderRequest { to, form: None, authorization };
         let (status, body) = request_with_timeout::<RT>(&mut context.tunnel, tls, request).await?;
-        Claims::parse_user_info(status, &body, &context.provider).map_err(TokenError::Other)
+        Claims::parse_user_info(status, &body, &context.provider).map_err(TokenError::Inconclusive)
     }
 
     /// Returns the provider's endpoints, fetching them if they are not cached.
@@ -410,13 +413,14 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
         }
         let wall = self.recorder.sessions.wall().clone();
         let tls = RT::spawn_blocking(move || external_tls_config(wall)).await;
-        let tls = tls.unwrap_or_else(|error| Err(error.to_string())).map_err(TokenError::Other)?;
+        let tls =
+            tls.unwrap_or_else(|error| Err(error.to_string())).map_err(TokenError::Inconclusive)?;
         let to = Endpoints::address(issuer.as_str());
         let request = ProviderRequest { to: &to, form: None, authorization: None };
         let (status, body) =
             request_with_timeout::<RT>(&mut context.tunnel, tls.clone(), request).await?;
         let endpoints = Endpoints::parse_discovery(issuer.as_str(), status, &body)
-            .map_err(TokenError::Other)?;
+            .map_err(TokenError::Inconclusive)?;
         let expires = RT::Instant::now() + METADATA_CACHE_TTL;
         let cached = CachedProvider { tls, endpoints: Arc::new(endpoints), expires };
         *lock(&self.cache) = Some(cached.clone());
@@ -436,18 +440,18 @@ async fn request_with_timeout<RT: AsyncRuntime>(
     request: ProviderRequest<'_>,
 ) -> Result<(StatusCode, Bytes), TokenError> {
     match RT::timeout(REQUEST_TIMEOUT, http::send_request(tunnel, tls, request)).await {
-        Ok(answer) => answer.map_err(|error| TokenError::Other(error.to_string())),
-        Err(_) => Err(TokenError::Other(format!("no response within {REQUEST_TIMEOUT:?}"))),
+        Ok(answer) => answer.map_err(|error| TokenError::Inconclusive(error.to_string())),
+        Err(_) => Err(TokenError::Inconclusive(format!("no response within {REQUEST_TIMEOUT:?}"))),
     }
 }
 
 impl From<TokenError> for Status {
     fn from(failure: TokenError) -> Self {
         match failure {
-            TokenError::No(why) => {
+            TokenError::Denied(why) => {
                 Self::unauthenticated(format!("the OpenID provider denied access: {why}"))
             }
-            TokenError::Other(why) => {
+            TokenError::Inconclusive(why) => {
                 Self::unavailable(format!("the OpenID provider is unavailable: {why}"))
             }
         }

@@ -7,8 +7,9 @@ use serde::Deserialize;
 use super::endpoints::{Endpoints, encode_form, percent_encode};
 use super::http::ProviderRequest;
 
-/// Error codes that deny the user. Other codes concern the client or the provider's own state.
-const NO: [&str; 6] = [
+/// The OAuth error codes that deny the user access. Other codes concern the client or the
+/// provider's own state.
+const DENIAL_ERROR_CODES: [&str; 6] = [
     "invalid_grant",
     "invalid_request",
     "access_denied",
@@ -17,7 +18,8 @@ const NO: [&str; 6] = [
     "consent_required",
 ];
 
-/// Statuses that indicate a definitive denial. Others, such as 429, are transient.
+/// The HTTP statuses with which a token endpoint definitively denies access. Other statuses, such
+/// as 429, are transient.
 const DENIAL_STATUSES: [StatusCode; 3] =
     [StatusCode::BAD_REQUEST, StatusCode::UNAUTHORIZED, StatusCode::FORBIDDEN];
 
@@ -28,9 +30,9 @@ const ENTRA_THROTTLED: &str = "AADSTS50196";
 #[derive(Debug, PartialEq)]
 pub(super) enum TokenError {
     /// The provider denies the user access.
-    No(String),
-    /// The response was inconclusive.
-    Other(String),
+    Denied(String),
+    /// The provider neither granted nor denied access, for example because it is down.
+    Inconclusive(String),
 }
 
 /// A successful token response.
@@ -82,20 +84,21 @@ impl Tokens {
     pub fn parse_response(status: StatusCode, body: &[u8]) -> Result<Self, TokenError> {
         if status == StatusCode::OK {
             return serde_json::from_slice(body).map_err(|error| {
-                TokenError::Other(format!("cannot parse the token response: {error}"))
+                TokenError::Inconclusive(format!("cannot parse the token response: {error}"))
             });
         }
         let Ok(TokenErrorResponse { error, error_description }) = serde_json::from_slice(body)
         else {
-            return Err(TokenError::Other(format!("the token endpoint returned {status}")));
+            return Err(TokenError::Inconclusive(format!("the token endpoint returned {status}")));
         };
         let is_throttled = error_description.as_deref().is_some_and(|description| {
             description.split(|c: char| !c.is_alphanumeric()).any(|word| word == ENTRA_THROTTLED)
         });
-        let is_no =
-            DENIAL_STATUSES.contains(&status) && NO.contains(&error.as_str()) && !is_throttled;
+        let is_no = DENIAL_STATUSES.contains(&status)
+            && DENIAL_ERROR_CODES.contains(&error.as_str())
+            && !is_throttled;
         let why = error_description.map_or(error.clone(), |more| format!("{error}: {more}"));
-        Err(if is_no { TokenError::No(why) } else { TokenError::Other(why) })
+        Err(if is_no { TokenError::Denied(why) } else { TokenError::Inconclusive(why) })
     }
 }
 
@@ -141,7 +144,7 @@ mod tests {
     fn only_errors_about_user_count_as_denial() {
         let read = |status, body: &str| Tokens::parse_response(status, body.as_bytes()).err();
         let disabled = r#"{"error":"invalid_grant","error_description":"User disabled"}"#;
-        let no = TokenError::No("invalid_grant: User disabled".to_owned());
+        let no = TokenError::Denied("invalid_grant: User disabled".to_owned());
         assert_eq!(read(StatusCode::BAD_REQUEST, disabled), Some(no));
         for (status, body) in [
             (StatusCode::UNAUTHORIZED, r#"{"error":"invalid_client"}"#),
@@ -154,7 +157,10 @@ mod tests {
             ),
             (StatusCode::OK, "<h1>Welcome</h1>"),
         ] {
-            assert!(matches!(read(status, body), Some(TokenError::Other(_))), "{status} {body}");
+            assert!(
+                matches!(read(status, body), Some(TokenError::Inconclusive(_))),
+                "{status} {body}"
+            );
         }
         let tokens = Tokens::parse_response(StatusCode::OK, br#"{"id_token":"x","expires_in":60}"#);
         let tokens = tokens.unwrap_or_else(|failure| panic!("{failure:?}"));

@@ -16,8 +16,8 @@ use tonic::Status;
 /// Sender for messages to the gateway.
 pub(super) type GatewaySender = UnboundedSender<Result<WithProviderResponse, Status>>;
 
-/// A tunnel through a gateway, carrying one connection at a time. `S` is the stream of messages
-/// from the gateway.
+/// A tunnel to the OpenID provider through a gateway, carrying one connection at a time. `S` is the
+/// stream of messages from the gateway.
 pub(super) struct Tunnel<S> {
     incoming: S,
     sender: GatewaySender,
@@ -25,7 +25,7 @@ pub(super) struct Tunnel<S> {
     buffered: Bytes,
     /// Whether the current connection has reached EOF.
     is_eof: bool,
-    /// Whether the gateway has ended the call.
+    /// Whether the gateway has ended the gRPC call that carries the tunnel.
     is_call_ended: bool,
 }
 
@@ -59,7 +59,7 @@ where
         Ok(())
     }
 
-    /// Returns whether the gateway has ended the call.
+    /// Returns whether the gateway has ended the gRPC call that carries the tunnel.
     pub fn is_call_ended(&self) -> bool {
         self.is_call_ended || self.sender.is_closed()
     }
@@ -101,7 +101,7 @@ where
     }
 }
 
-/// Writes have no backpressure, since requests are short.
+/// Sends data through the gateway without backpressure, since requests to the provider are short.
 impl<S> AsyncWrite for Tunnel<S>
 where
     S: Stream<Item = Result<WithProviderRequest, Status>> + Unpin,

@@ -30,7 +30,7 @@ struct Fixture {
 
 impl Fixture {
     /// Creates healthy nodes 1, 2, 3… with the given sites and priorities.
-    fn of(nodes: &[(&str, u8)]) -> Self {
+    fn with_nodes(nodes: &[(&str, u8)]) -> Self {
         let well = VoterHealth { is_responsive: true, is_clock_synced: true, lag: 0 };
         let voters = (2..).zip(&nodes[1..]).map(|(node, _)| (node, well)).collect();
         let mut backoff = TransferBackoff::default();
@@ -103,7 +103,7 @@ impl Fixture {
         PolicyInput { own_id: 1, centre, voters, links: self.links.clone(), is_settled }
     }
 
-    /// Sets all links to working, except those between these pairs of nodes.
+    /// Marks the links between the given pairs of nodes as down, and all other links as working.
     fn cut_links(&mut self, pairs: &[[NodeId; 2]]) {
         let nodes = 1..=self.voters.len() as NodeId + 1;
         let links_of = |from: NodeId| -> NodeLinks {
@@ -122,7 +122,7 @@ impl Fixture {
     }
 
     fn next(&self) -> Option<DueTransfer> {
-        self.policy_input().next(&self.backoff, NOW)
+        self.policy_input().due_transfer(&self.backoff, NOW)
     }
 
     fn transfer_target(&self) -> Option<NodeId> {
@@ -134,9 +134,9 @@ impl Fixture {
     }
 }
 
-/// Creates a scene in which node 1 in Lviv leads although Kyiv has the highest priority.
+/// Creates a fixture in which node 1 in Lviv leads although Kyiv has the highest priority.
 fn misplaced_leader() -> Fixture {
-    Fixture::of(&[("lviv", 50), ("kyiv", 90), ("dnipro", 60)])
+    Fixture::with_nodes(&[("lviv", 50), ("kyiv", 90), ("dnipro", 60)])
 }
 
 #[test]
@@ -149,9 +149,9 @@ fn leadership_moves_to_highest_priority_site() {
 
 #[test]
 fn leadership_stays_among_equal_priorities() {
-    assert_eq!(Fixture::of(&[("lviv", 50), ("kyiv", 50), ("dnipro", 50)]).next(), None);
-    assert_eq!(Fixture::of(&[("kyiv", 90), ("kyiv", 90), ("dnipro", 0)]).next(), None);
-    assert_eq!(Fixture::of(&[("kyiv", 90)]).next(), None);
+    assert_eq!(Fixture::with_nodes(&[("lviv", 50), ("kyiv", 50), ("dnipro", 50)]).next(), None);
+    assert_eq!(Fixture::with_nodes(&[("kyiv", 90), ("kyiv", 90), ("dnipro", 0)]).next(), None);
+    assert_eq!(Fixture::with_nodes(&[("kyiv", 90)]).next(), None);
 }
 
 #[test]
@@ -190,7 +190,7 @@ fn voter_within_one_batch_is_eligible() {
 
 #[test]
 fn most_up_to_date_node_of_site_is_chosen() {
-    let mut scene = Fixture::of(&[("lviv", 50), ("kyiv", 90), ("kyiv", 90), ("kyiv", 90)]);
+    let mut scene = Fixture::with_nodes(&[("lviv", 50), ("kyiv", 90), ("kyiv", 90), ("kyiv", 90)]);
     assert_eq!(scene.transfer_target(), Some(2), "the first of equal candidates is chosen");
     scene.voter(2).lag = 2;
     scene.voter(3).lag = 1;
@@ -221,14 +221,19 @@ fn new_leader_keeps_leadership_for_a_minute() {
     scene.backoff.record_leader(NOW - Duration::from_secs(20), Some(1));
     assert_eq!(scene.next(), None);
     assert_eq!(
-        scene.policy_input().next(&scene.backoff, NOW + Duration::from_secs(40)).unwrap().to,
+        scene
+            .policy_input()
+            .due_transfer(&scene.backoff, NOW + Duration::from_secs(40))
+            .unwrap()
+            .to,
         2
     );
 }
 
 #[test]
 fn leader_leaves_drained_site_immediately() {
-    let mut scene = Fixture::of(&[("kyiv", 90), ("kyiv", 90), ("lviv", 50), ("dnipro", 60)]);
+    let mut scene =
+        Fixture::with_nodes(&[("kyiv", 90), ("kyiv", 90), ("lviv", 50), ("dnipro", 60)]);
     assert_eq!(scene.policy_input().drain_blocker(), None);
     scene.backoff = TransferBackoff::default();
     scene.backoff.record_leader(NOW, Some(1));
@@ -248,12 +253,12 @@ fn leader_leaves_drained_site_immediately() {
 
 #[test]
 fn priority_0_site_leads_as_last_resort() {
-    let mut scene = Fixture::of(&[("kyiv", 90), ("lviv", 50), ("vinnytsia", 0)]);
+    let mut scene = Fixture::with_nodes(&[("kyiv", 90), ("lviv", 50), ("vinnytsia", 0)]);
     scene.drain("kyiv");
     assert_eq!(scene.transfer_target(), Some(2));
     scene.drain("lviv");
     assert_eq!(scene.transfer_target(), Some(3));
-    let scene = Fixture::of(&[("vinnytsia", 0), ("lviv", 1)]);
+    let scene = Fixture::with_nodes(&[("vinnytsia", 0), ("lviv", 1)]);
     assert_eq!(scene.transfer_target(), Some(2));
 }
 
@@ -272,7 +277,7 @@ fn leader_at_out_of_service_site_transfers_after_backoff() {
 
 #[test]
 fn operator_can_choose_lower_priority_site() {
-    let scene = Fixture::of(&[("kyiv", 90), ("lviv", 50), ("dnipro", 60), ("kyiv", 90)]);
+    let scene = Fixture::with_nodes(&[("kyiv", 90), ("lviv", 50), ("dnipro", 60), ("kyiv", 90)]);
     let choose = |choice| scene.policy_input().choose(&choice);
     assert_eq!(choose(node(2)), Ok(Some(2)));
     assert_eq!(choose(LeaderChoice::Site(site("lviv"))), Ok(Some(2)));
@@ -282,7 +287,7 @@ fn operator_can_choose_lower_priority_site() {
 
 #[test]
 fn choice_matching_current_leader_is_a_no_op() {
-    let mut scene = Fixture::of(&[("kyiv", 90), ("lviv", 50)]);
+    let mut scene = Fixture::with_nodes(&[("kyiv", 90), ("lviv", 50)]);
     scene.is_settled = false;
     let choices = [
         node(1),
@@ -333,7 +338,7 @@ fn rejection_reason_fits_audit_label() {
 
 #[test]
 fn forced_step_down_picks_any_healthy_voter() {
-    let mut scene = Fixture::of(&[("kyiv", 90), ("kyiv", 90), ("lviv", 50), ("dnipro", 0)]);
+    let mut scene = Fixture::with_nodes(&[("kyiv", 90), ("kyiv", 90), ("lviv", 50), ("dnipro", 0)]);
     assert_eq!(scene.policy_input().successor(), Some(2), "leadership stays at the site");
     scene.voter(2).lag = 10_000;
     assert_eq!(scene.policy_input().successor(), Some(3), "a slow transfer is not attempted");
@@ -347,12 +352,13 @@ fn forced_step_down_picks_any_healthy_voter() {
     let centre = Centre::new();
     let input = PolicyInput { centre: &centre, ..misplaced_leader().policy_input() };
     assert_eq!(input.successor(), Some(2));
-    assert_eq!(input.next(&misplaced_leader().backoff, NOW), None);
+    assert_eq!(input.due_transfer(&misplaced_leader().backoff, NOW), None);
 }
 
-/// Node 1 in Lviv leads, and has lost Kyiv because of the link between the two.
+/// Creates a fixture in which node 1 in Lviv leads and has declared Kyiv lost because the link
+/// between them is down.
 fn partially_partitioned() -> Fixture {
-    let mut scene = Fixture::of(&[("lviv", 90), ("kyiv", 50), ("dnipro", 0)]);
+    let mut scene = Fixture::with_nodes(&[("lviv", 90), ("kyiv", 50), ("dnipro", 0)]);
     scene.cut_links(&[[1, 2]]);
     scene.execute_authorised(SiteCommand::Lost { site: site("kyiv") });
     scene
@@ -361,28 +367,29 @@ fn partially_partitioned() -> Fixture {
 #[test]
 fn voter_that_reaches_a_lost_site_takes_over_whatever_its_priority_or_site_state() {
     let mut scene = partially_partitioned();
-    assert_eq!(scene.policy_input().better_connected(), Some(3));
+    assert_eq!(scene.policy_input().better_connected_voter(), Some(3));
     scene.drain("dnipro");
-    assert_eq!(scene.policy_input().better_connected(), Some(3));
+    assert_eq!(scene.policy_input().better_connected_voter(), Some(3));
     scene.voter(3).is_clock_synced = false;
-    assert_eq!(scene.policy_input().better_connected(), None);
+    assert_eq!(scene.policy_input().better_connected_voter(), None);
 }
 
 #[test]
 fn leader_stays_without_fresh_evidence_of_a_better_link() {
     let mut scene = partially_partitioned();
     scene.links.peers.get_mut(&3).unwrap().1 = Duration::from_secs(4);
-    assert_eq!(scene.policy_input().better_connected(), None);
+    assert_eq!(scene.policy_input().better_connected_voter(), None);
     scene.cut_links(&[[1, 2], [2, 3]]);
-    assert_eq!(scene.policy_input().better_connected(), None, "no node reaches Kyiv");
+    assert_eq!(scene.policy_input().better_connected_voter(), None, "no node reaches Kyiv");
 }
 
 #[test]
 fn leader_does_not_trade_one_lost_site_for_another() {
-    let mut scene = Fixture::of(&[("lviv", 50), ("kyiv", 50), ("dnipro", 50), ("odesa", 50)]);
+    let mut scene =
+        Fixture::with_nodes(&[("lviv", 50), ("kyiv", 50), ("dnipro", 50), ("odesa", 50)]);
     scene.cut_links(&[[1, 2], [3, 4]]);
     scene.execute_authorised(SiteCommand::Lost { site: site("kyiv") });
-    assert_eq!(scene.policy_input().better_connected(), None);
+    assert_eq!(scene.policy_input().better_connected_voter(), None);
 }
 
 #[test]

@@ -24,7 +24,7 @@ const RECORD_FIELD: u8 = 4;
 pub(super) const RECORD_BYTES_MAX: usize = 16 << 20;
 
 impl SegmentHeader {
-    /// Returns the uncompressed length of a piece.
+    /// Returns the uncompressed length of piece `number` of the segment's compressed body.
     fn piece_length(&self, number: usize) -> usize {
         let before = (number * PIECE_BYTES) as u64;
         self.uncompressed_length.saturating_sub(before).min(PIECE_BYTES as u64) as usize
@@ -55,21 +55,21 @@ impl Segments {
     /// followed by further bytes.
     pub(super) fn decompress_at(
         &self,
-        head: &SegmentHeader,
+        header: &SegmentHeader,
         file: &dyn DiskFile,
         offset: u64,
     ) -> io::Result<Bytes> {
-        let at = offset.saturating_sub(head.body_offset) as usize;
+        let at = offset.saturating_sub(header.body_offset) as usize;
         let mut number = at / PIECE_BYTES;
-        let piece = self.piece(head, file, number)?;
+        let piece = self.piece(header, file, number)?;
         let bytes = piece.slice((at % PIECE_BYTES).min(piece.len())..);
         if bytes.len() >= record_length(&bytes) {
             return Ok(bytes);
         }
         let mut bytes = bytes.to_vec();
-        while bytes.len() < record_length(&bytes) && number + 1 < head.pieces.len() {
+        while bytes.len() < record_length(&bytes) && number + 1 < header.pieces.len() {
             number += 1;
-            bytes.extend_from_slice(&self.piece(head, file, number)?);
+            bytes.extend_from_slice(&self.piece(header, file, number)?);
         }
         Ok(bytes.into())
     }
@@ -92,8 +92,8 @@ impl Segments {
     }
 }
 
-/// Returns whether the record can only come from a cluster at feature level 3 or later, where no
-/// released binary runs.
+/// Returns whether the record can only come from a cluster at feature level 3 or later, which no
+/// earlier release supports.
 pub(super) fn requires_level_3(record: &Record) -> bool {
     match record {
         Record::Contact(contact) => !contact.way.is_empty(),
@@ -126,12 +126,15 @@ pub(super) fn push_record(body: &mut Vec<u8>, logged: &LoggedRecord) {
     body[start + 4..from].copy_from_slice(&checksum.to_be_bytes());
 }
 
-/// Decodes the record at offset `at`, and returns it with the offset of the next record.
-pub(super) fn record_at(body: &Bytes, at: usize) -> Result<(LoggedRecord, usize), String> {
+/// Decodes the record at `offset`, and returns it with the offset of the next record.
+pub(super) fn decode_record_at(
+    body: &Bytes,
+    offset: usize,
+) -> Result<(LoggedRecord, usize), String> {
     const CHECKSUM_MISMATCH: &str = "record checksum mismatch";
-    let head = body.get(at..at + RECORD_HEADER_BYTES).ok_or(CHECKSUM_MISMATCH)?;
+    let head = body.get(offset..offset + RECORD_HEADER_BYTES).ok_or(CHECKSUM_MISMATCH)?;
     let length = u32::from_be_bytes([head[0], head[1], head[2], head[3]]) as usize;
-    let from = at + RECORD_HEADER_BYTES;
+    let from = offset + RECORD_HEADER_BYTES;
     let end = from.saturating_add(length);
     let message = body.get(from..end).ok_or(CHECKSUM_MISMATCH)?;
     if xxh3_64(message).to_be_bytes() != head[4..] {

@@ -116,7 +116,7 @@ impl Segments {
             // Extract the keys while the record is in the CPU cache.
             keys.add(record, offset);
         }
-        let SegmentBody { bytes: body, pieces, uncompressed_length } = body.finish();
+        let SegmentBody { bytes: body, piece_lengths, uncompressed_length } = body.finish();
         let stamps = records.iter().map(|record| record.timestamp);
         let mut header = SegmentHeader {
             oldest: stamps.clone().min().unwrap_or_default(),
@@ -128,7 +128,7 @@ impl Segments {
             to,
             expiry,
             uncompressed_length,
-            pieces,
+            pieces: piece_lengths,
             body_offset: 0,
         };
         let head_bytes = FORMAT.frame(&header.to_stored().encode_to_vec());

@@ -18,7 +18,7 @@ use super::super::keys::{KeyNumbers, encode_key};
 /// Maximum length of a LEB128-encoded `u64`.
 const NUMBER_BYTES_MAX: usize = 10;
 
-/// The location and checksum of a block in a file.
+/// The location and checksum of a block in an index file.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct BlockRef {
     pub offset: u64,
@@ -74,7 +74,7 @@ impl LeafEntry {
         self.write_numbers(bytes, numbers);
     }
 
-    /// Encodes the next key, which has the same name, and advances to it.
+    /// Encodes the next key, which has the same name as the current key, and advances to it.
     pub fn write_same_name(&mut self, bytes: &mut Vec<u8>, numbers: &KeyNumbers) {
         bytes.push(0);
         self.write_numbers(bytes, numbers);
@@ -116,8 +116,8 @@ impl LeafEntry {
     }
 }
 
-/// A child of an inner block. Its keys are at least `separator`, and all keys of the previous child
-/// are less.
+/// A reference from an inner index block to a child block. The child's keys are at least
+/// `separator`, and all keys of the previous child are less.
 #[derive(Clone, Debug)]
 pub(super) struct Child {
     pub separator: Vec<u8>,

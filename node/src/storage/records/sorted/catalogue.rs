@@ -16,7 +16,7 @@ use std::time::{Duration, Instant};
 use crate::panics::contain_panic;
 use crate::storage::StorageError;
 
-/// More than enough for a catalogue of 1,000 files.
+/// The size of the catalogue's `sled` cache, which is more than enough for 1,000 files.
 const CACHE_BYTES: u64 = 1 << 20;
 /// How long to wait for `sled`'s lock. `sled` flushes before releasing it, and the disk may be
 /// slow.
@@ -27,24 +27,28 @@ const LOCK_POLL_INTERVAL: Duration = Duration::from_millis(5);
 /// [`Disk`](crate::seams::Disk).
 #[derive(Default)]
 pub struct Catalogue {
-    /// `None` without a directory, or after a failed write.
+    /// The open database. `None` if the catalogue has no directory, or after a failed write.
     db: Mutex<Option<sled::Db>>,
 }
 
 impl Catalogue {
-    /// Opens or creates the catalogue in `folder`.
+    /// Opens or creates the catalogue in `dir`.
     ///
     /// # Errors
     ///
-    /// Returns [`StorageError::IndexDamaged`] if it cannot be created or another process has it open.
+    /// Returns [`StorageError::IndexDamaged`] if it cannot be created or another process has it
+    /// open.
     pub fn open(dir: &Path) -> Result<Self, StorageError> {
-        Self::open_within(dir, LOCK_TIMEOUT)
+        Self::open_with_timeout(dir, LOCK_TIMEOUT)
     }
 
-    /// Opens the catalogue, waiting at most `locked_max` for its lock.
-    pub(super) fn open_within(dir: &Path, locked_max: Duration) -> Result<Self, StorageError> {
+    /// Opens the catalogue, waiting at most `lock_timeout` for its lock.
+    pub(super) fn open_with_timeout(
+        dir: &Path,
+        lock_timeout: Duration,
+    ) -> Result<Self, StorageError> {
         let failed = |what| StorageError::IndexDamaged { file: dir.display().to_string(), what };
-        wait_for_lock(dir, locked_max).map_err(failed)?;
+        wait_for_lock(dir, lock_timeout).map_err(failed)?;
         let db = open(dir).or_else(|what| {
             tracing::warn!(what, "rebuilding the catalogue of index files");
             match fs::remove_dir_all(dir) {
@@ -129,11 +133,11 @@ fn open(dir: &Path) -> Result<sled::Db, String> {
     clippy::disallowed_methods,
     reason = "waits for an OS file lock, which is never simulated"
 )]
-pub(super) fn wait_for_lock(dir: &Path, locked_max: Duration) -> Result<(), String> {
+pub(super) fn wait_for_lock(dir: &Path, lock_timeout: Duration) -> Result<(), String> {
     let Ok(file) = fs::File::open(dir.join("db")) else { return Ok(()) };
     let started_at = Instant::now();
     while let Err(fs::TryLockError::WouldBlock) = file.try_lock() {
-        if started_at.elapsed() >= locked_max {
+        if started_at.elapsed() >= lock_timeout {
             return Err("already open in this or another process".into());
         }
         thread::sleep(LOCK_POLL_INTERVAL);

@@ -10,8 +10,8 @@ use crate::storage::records::segments::SegmentIdentity;
 /// A cursor in an index file.
 pub(super) struct Cursor {
     pub file: Arc<IndexFile>,
-    /// For each of the file's segments, whether it is live. The others were deleted or are now
-    /// served by another file.
+    /// Whether each of the index file's segments is live. A segment is not live if it was deleted
+    /// or is now served by another file.
     live: Arc<[bool]>,
     /// The unvisited children of each inner block above the leaf, from the root down, with the next
     /// child last.
@@ -21,8 +21,8 @@ pub(super) struct Cursor {
     pub entry: LeafEntry,
     /// The first log index of the current entry's segment.
     pub segment: u64,
-    /// The position of that segment in the file header.
-    segment_at: usize,
+    /// The position of the current entry's segment in the file header's segment list.
+    segment_position: usize,
 }
 
 impl Cursor {
@@ -36,7 +36,7 @@ impl Cursor {
         let mut block = file.header.root;
         let mut ancestors = Vec::new();
         for _ in 0..file.header.inner_levels {
-            let mut children = children(&file, block)?;
+            let mut children = read_children(&file, block)?;
             // Start at the last child whose separator is at most `after`, since it may hold later
             // keys.
             let first = children.partition_point(|child| &child.separator[..] <= after);
@@ -47,9 +47,9 @@ impl Cursor {
         }
         let leaf = file.read(block)?;
         let entry = LeafEntry::default();
-        let (leaf_offset, segment, segment_at) = (0, 0, 0);
+        let (leaf_offset, segment, segment_position) = (0, 0, 0);
         let mut cursor =
-            Self { file, live, ancestors, leaf, leaf_offset, entry, segment, segment_at };
+            Self { file, live, ancestors, leaf, leaf_offset, entry, segment, segment_position };
         while cursor.advance()? {
             if cursor.entry.compare(after).is_gt() {
                 return Ok(Some(cursor));
@@ -68,8 +68,8 @@ impl Cursor {
             let read = self.entry.read_next(&mut rest);
             read.ok_or_else(|| self.file.damaged())?;
             self.leaf_offset = self.leaf.len() - rest.len();
-            let last = &mut self.segment_at;
-            if let Some(segment) = live_segment(&self.file, &self.live, &self.entry, last)? {
+            let last = &mut self.segment_position;
+            if let Some(segment) = live_segment_start(&self.file, &self.live, &self.entry, last)? {
                 self.segment = segment;
                 return Ok(true);
             }
@@ -84,7 +84,7 @@ impl Cursor {
         for level in level..inner {
             let Some(child) = self.ancestors[level].pop() else { return Err(self.file.damaged()) };
             if level + 1 < inner {
-                self.ancestors[level + 1] = children(&self.file, child.block)?;
+                self.ancestors[level + 1] = read_children(&self.file, child.block)?;
                 self.ancestors[level + 1].reverse();
             } else {
                 self.leaf = self.file.read(child.block)?;
@@ -97,56 +97,61 @@ impl Cursor {
 }
 
 /// Reads the children of an inner block.
-pub(super) fn children(file: &IndexFile, block: BlockRef) -> Result<Vec<Child>, StorageError> {
+pub(super) fn read_children(file: &IndexFile, block: BlockRef) -> Result<Vec<Child>, StorageError> {
     Child::read_all(&file.read(block)?).ok_or_else(|| file.damaged())
 }
 
-/// Returns the first log index of a key's segment, or `None` if that segment is not live.
+/// Returns the first log index of `entry`'s segment, or `None` if that segment was deleted or is
+/// served by another file.
 ///
-/// `last` caches the header position of the previous key's segment, which is usually the same.
-pub(super) fn live_segment(
+/// `last_position` caches the header position of the previous key's segment, which is usually the
+/// same.
+pub(super) fn live_segment_start(
     file: &IndexFile,
     live: &[bool],
     entry: &LeafEntry,
-    last: &mut usize,
+    last_position: &mut usize,
 ) -> Result<Option<u64>, StorageError> {
     let segments = &file.header.segments;
     let index = entry.log_index();
     let has_it = |segment: &SegmentIdentity| (segment.from..=segment.to).contains(&index);
-    if !segments.get(*last).is_some_and(has_it) {
+    if !segments.get(*last_position).is_some_and(has_it) {
         let partition = segments.partition_point(|segment| segment.from <= index);
-        *last = partition.checked_sub(1).ok_or_else(|| file.damaged())?;
+        *last_position = partition.checked_sub(1).ok_or_else(|| file.damaged())?;
     }
-    Ok(live[*last].then_some(segments[*last].from))
+    Ok(live[*last_position].then_some(segments[*last_position].from))
 }
 
-/// A merging iterator over several files.
+/// An iterator that merges the keys of several index files in sorted order.
 pub(super) struct MergeCursor {
     cursors: Vec<Cursor>,
     /// The index of the cursor with the smallest key.
-    least: usize,
-    /// The index of the cursor with the second smallest key, if any.
-    second: Option<usize>,
+    smallest_cursor: usize,
+    /// The index of the cursor with the second smallest key, if there are at least two cursors.
+    second_smallest_cursor: Option<usize>,
 }
 
 impl MergeCursor {
     pub fn new(cursors: Vec<Cursor>) -> Self {
-        let mut merged = Self { cursors, least: 0, second: None };
+        let mut merged = Self { cursors, smallest_cursor: 0, second_smallest_cursor: None };
         merged.find_least();
         merged
     }
 
     pub fn get(&self) -> Option<&Cursor> {
-        self.cursors.get(self.least)
+        self.cursors.get(self.smallest_cursor)
     }
 
     /// Moves to the next key. An error carries the number of the failing file.
     pub fn advance(&mut self) -> Result<(), (u64, StorageError)> {
-        let Some(cursor) = self.cursors.get_mut(self.least) else { return Ok(()) };
+        let Some(cursor) = self.cursors.get_mut(self.smallest_cursor) else { return Ok(()) };
         if !cursor.advance().map_err(|error| (cursor.file.number, error))? {
-            self.cursors.swap_remove(self.least);
+            self.cursors.swap_remove(self.smallest_cursor);
             self.find_least();
-        } else if self.second.is_some_and(|second| self.is_before(second, self.least)) {
+        } else if self
+            .second_smallest_cursor
+            .is_some_and(|second| self.is_before(second, self.smallest_cursor))
+        {
             // This is rare: files share names but cover different periods, so the same cursor
             // usually stays smallest.
             self.find_least();
@@ -159,12 +164,13 @@ impl MergeCursor {
     }
 
     fn find_least(&mut self) {
-        (self.least, self.second) = (0, None);
+        (self.smallest_cursor, self.second_smallest_cursor) = (0, None);
         for at in 1..self.cursors.len() {
-            if self.is_before(at, self.least) {
-                (self.least, self.second) = (at, Some(self.least));
-            } else if self.second.is_none_or(|second| self.is_before(at, second)) {
-                self.second = Some(at);
+            if self.is_before(at, self.smallest_cursor) {
+                (self.smallest_cursor, self.second_smallest_cursor) =
+                    (at, Some(self.smallest_cursor));
+            } else if self.second_smallest_cursor.is_none_or(|second| self.is_before(at, second)) {
+                self.second_smallest_cursor = Some(at);
             }
         }
     }

@@ -21,8 +21,8 @@ use crate::storage::records::keys::{KeyNumbers, encode_key};
 use crate::storage::records::segments::SegmentIdentity;
 use crate::storage::{StorageError, yield_cpu};
 
-/// Bytes per write: about 8,000 keys, or one millisecond of work. The thread yields after each
-/// write.
+/// Bytes per write to an index file: about 8,000 keys, or one millisecond of work. The thread
+/// yields after each write.
 const WRITE_BYTES: usize = 64 << 10;
 const HEADER_BYTES: usize = 44;
 const SEGMENT_BYTES: usize = 40;
@@ -76,13 +76,13 @@ impl IndexHeader {
 
     fn decode_v1(bytes: &[u8]) -> Result<Self, String> {
         let (head, segments) = bytes.split_at_checked(HEADER_BYTES).ok_or("invalid header")?;
-        let word = |at: usize| u32::from_be_bytes(array(head, at));
-        let long = |at: usize| u64::from_be_bytes(array(head, at));
+        let word = |at: usize| u32::from_be_bytes(read_array(head, at));
+        let long = |at: usize| u64::from_be_bytes(read_array(head, at));
         let segment = |bytes: &[u8]| SegmentIdentity {
-            from: u64::from_be_bytes(array(bytes, 0)),
-            to: u64::from_be_bytes(array(bytes, 8)),
-            length: u64::from_be_bytes(array(bytes, 16)),
-            checksum: u128::from_be_bytes(array(bytes, 24)),
+            from: u64::from_be_bytes(read_array(bytes, 0)),
+            to: u64::from_be_bytes(read_array(bytes, 8)),
+            length: u64::from_be_bytes(read_array(bytes, 16)),
+            checksum: u128::from_be_bytes(read_array(bytes, 24)),
         };
         Ok(Self {
             level: word(0),
@@ -96,9 +96,9 @@ impl IndexHeader {
 }
 
 /// Reads an `N`-byte field, which must be in bounds.
-fn array<const N: usize>(bytes: &[u8], at: usize) -> [u8; N] {
+fn read_array<const N: usize>(bytes: &[u8], offset: usize) -> [u8; N] {
     let mut field = [0; N];
-    field.copy_from_slice(&bytes[at..at + N]);
+    field.copy_from_slice(&bytes[offset..offset + N]);
     field
 }
 
@@ -176,8 +176,8 @@ pub(super) struct IndexWriter {
     file: Box<dyn DiskFile>,
     header: IndexHeader,
     block_bytes: usize,
-    /// The file offset of `buffer`.
-    at: u64,
+    /// The file offset at which the buffered bytes will be written.
+    buffer_offset: u64,
     buffer: Vec<u8>,
     last: LeafEntry,
     /// The unfinished block of each level, from the leaves up.
@@ -190,29 +190,29 @@ struct OpenBlock {
     separator: Vec<u8>,
     bytes: Vec<u8>,
     /// The separator of the block's last child.
-    last: Vec<u8>,
+    last_separator: Vec<u8>,
 }
 
 impl IndexWriter {
-    /// Starts a file. The remaining fields of `head` are filled in while writing.
+    /// Starts an index file. The remaining fields of `header` are filled in while writing.
     pub fn begin(
         disk: Arc<dyn Disk>,
         number: u64,
-        head: IndexHeader,
+        header: IndexHeader,
         block_bytes: usize,
     ) -> Result<Self, StorageError> {
         let temporary = format!("{}{TEMPORARY_SUFFIX}", name(number));
         let full = path(SORTED_INDEX_DIR, &temporary);
         let file = disk.create(&full).map_err(StorageError::io("create", &full))?;
-        let at = (FRAME_BYTES + head.to_bytes().len()) as u64;
+        let buffer_offset = (FRAME_BYTES + header.to_bytes().len()) as u64;
         Ok(Self {
             disk,
             number,
             temporary,
             file,
-            header: IndexHeader { keys: 0, ..head },
+            header: IndexHeader { keys: 0, ..header },
             block_bytes,
-            at,
+            buffer_offset,
             buffer: Vec::new(),
             last: LeafEntry::default(),
             open: vec![OpenBlock::default()],
@@ -273,13 +273,13 @@ impl IndexWriter {
         if parent.bytes.is_empty() {
             parent.separator.clone_from(&child.separator);
         }
-        child.write(&parent.last, &mut parent.bytes);
-        parent.last = child.separator;
+        child.write(&parent.last_separator, &mut parent.bytes);
+        parent.last_separator = child.separator;
         Ok(())
     }
 
     fn write_block(&mut self, bytes: &[u8]) -> Result<BlockRef, StorageError> {
-        let offset = self.at + self.buffer.len() as u64;
+        let offset = self.buffer_offset + self.buffer.len() as u64;
         self.buffer.extend_from_slice(bytes);
         if self.buffer.len() >= WRITE_BYTES {
             self.flush()?;
@@ -289,11 +289,11 @@ impl IndexWriter {
 
     fn flush(&mut self) -> Result<(), StorageError> {
         let written = match self.header.level {
-            0 => self.file.write_at(self.at, &self.buffer),
-            _ => framed::write_part(&mut *self.file, self.at, &self.buffer),
+            0 => self.file.write_at(self.buffer_offset, &self.buffer),
+            _ => framed::write_part(&mut *self.file, self.buffer_offset, &self.buffer),
         };
         written.map_err(self.map_io_error("write"))?;
-        self.at += self.buffer.len() as u64;
+        self.buffer_offset += self.buffer.len() as u64;
         self.buffer.clear();
         yield_cpu();
         Ok(())

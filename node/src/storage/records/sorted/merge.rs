@@ -15,10 +15,11 @@ use crate::storage::records::segments::SegmentIdentity;
 
 /// Number of input files per merge.
 pub(super) const FAN_IN: usize = 8;
-/// Maximum number of unmerged files under heavy write load. A search reads two blocks of each.
+/// Maximum number of unmerged index files under heavy write load. A search reads two blocks of
+/// each.
 pub(super) const UNMERGED_MAX: usize = 32;
-/// The top level, whose files are not merged further. Each covers 512 segments, or five million
-/// records, and takes a few seconds to produce.
+/// The highest merge level, whose index files are not merged further. Each covers 512 segments, or
+/// five million records, and takes a few seconds to produce.
 const LEVEL_MAX: u32 = 3;
 /// Number of keys merged per step, which takes a few milliseconds.
 const KEYS_PER_STEP: usize = 20_000;
@@ -34,17 +35,17 @@ pub(super) struct IndexMerge {
 pub(super) type MergeStrategy =
     for<'a> fn(&'a BTreeMap<u64, LiveFile>, &IndexParams) -> Option<(Vec<&'a LiveFile>, u32)>;
 
-/// Selects a merge that keeps the number of files small.
+/// Selects the index files and output level of a merge that keeps the number of files small.
 pub(super) fn select_by_level<'a>(
     files: &'a BTreeMap<u64, LiveFile>,
-    shape: &IndexParams,
+    params: &IndexParams,
 ) -> Option<(Vec<&'a LiveFile>, u32)> {
     // Skip files that lack a key kind, as they will soon be rebuilt.
-    let files = files.values().filter(|held| shape.has_all_kinds(&held.file.header));
+    let files = files.values().filter(|held| params.has_all_kinds(&held.file.header));
     for level in 0..LEVEL_MAX {
         let of_level = files.clone().filter(|held| held.file.header.level == level);
-        let of_level: Vec<_> = of_level.take(shape.fan_in).collect();
-        if of_level.len() == shape.fan_in {
+        let of_level: Vec<_> = of_level.take(params.fan_in).collect();
+        if of_level.len() == params.fan_in {
             return Some((of_level, level + 1));
         }
     }
@@ -58,10 +59,10 @@ pub(super) fn select_by_level<'a>(
 /// Selects a file that has keys of replaced or deleted segments.
 pub(super) fn select_outdated<'a>(
     files: &'a BTreeMap<u64, LiveFile>,
-    shape: &IndexParams,
+    params: &IndexParams,
 ) -> Option<(Vec<&'a LiveFile>, u32)> {
     let is_outdated =
-        |held: &&LiveFile| shape.has_all_kinds(&held.file.header) && held.live.contains(&false);
+        |held: &&LiveFile| params.has_all_kinds(&held.file.header) && held.live.contains(&false);
     let outdated = files.values().find(is_outdated)?;
     Some((vec![outdated], outdated.file.header.level))
 }
@@ -73,7 +74,7 @@ impl IndexMerge {
         number: u64,
         files: Vec<LiveFile>,
         level: u32,
-        shape: &IndexParams,
+        params: &IndexParams,
     ) -> Result<Self, (Option<u64>, StorageError)> {
         let segments = files.iter().flat_map(|LiveFile { file, live }| {
             let segments = file.header.segments.iter().zip(live.iter());
@@ -90,7 +91,7 @@ impl IndexMerge {
             cursors.extend(cursor);
         }
         let head = IndexHeader { level, kinds, segments, ..IndexHeader::default() };
-        let writer = IndexWriter::begin(disk, number, head, shape.block_bytes);
+        let writer = IndexWriter::begin(disk, number, head, params.block_bytes);
         let writer = writer.map_err(|error| (None, error))?;
         Ok(Self { inputs, keys: MergeCursor::new(cursors), writer })
     }

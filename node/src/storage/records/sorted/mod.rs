@@ -64,23 +64,23 @@ struct IndexParams {
 
 impl IndexParams {
     /// Returns whether a file has all key kinds.
-    fn has_all_kinds(&self, head: &IndexHeader) -> bool {
-        head.kinds & self.kinds == self.kinds
+    fn has_all_kinds(&self, header: &IndexHeader) -> bool {
+        header.kinds & self.kinds == self.kinds
     }
 }
 
 #[derive(Default)]
 struct IndexState {
     /// The next file number.
-    next: u64,
+    next_file_number: u64,
     files: BTreeMap<u64, LiveFile>,
-    /// Keyed by first log index.
+    /// The segments known to the index, keyed by first log index.
     segments: BTreeMap<u64, SegmentEntry>,
     /// Segments that are not fully indexed, with the key kinds that they do have.
     unindexed: BTreeMap<u64, u32>,
 }
 
-/// An index file, and which of its segments are live.
+/// An index file, and which of its segments are live, meaning that searches use this file for them.
 #[derive(Clone)]
 struct LiveFile {
     file: Arc<IndexFile>,
@@ -89,14 +89,14 @@ struct LiveFile {
 
 struct SegmentEntry {
     identity: SegmentIdentity,
-    /// The file in which this segment is live.
+    /// The number of the index file that serves this segment, if any.
     file: Option<u64>,
 }
 
 impl IndexState {
     fn take_number(&mut self) -> u64 {
-        self.next += 1;
-        self.next - 1
+        self.next_file_number += 1;
+        self.next_file_number - 1
     }
 
     /// Adds a file. Each of its segments that still exists becomes live in it if `replaces`, given
@@ -115,7 +115,7 @@ impl IndexState {
     }
 
     /// Recomputes liveness, then drops and returns the files that have no live segment.
-    fn prune(&mut self, shape: &IndexParams) -> Vec<u64> {
+    fn prune(&mut self, params: &IndexParams) -> Vec<u64> {
         let Self { files, segments, unindexed, .. } = self;
         let counts = |number: u64, segment: &SegmentIdentity| {
             segments.get(&segment.from).is_some_and(|entry| entry.file == Some(number))
@@ -130,7 +130,7 @@ impl IndexState {
         unindexed.clear();
         for (from, entry) in segments.iter() {
             let head = entry.file.and_then(|file| Some(&files.get(&file)?.file.header));
-            if head.is_none_or(|head| !shape.has_all_kinds(head)) {
+            if head.is_none_or(|head| !params.has_all_kinds(head)) {
                 unindexed.insert(*from, head.map_or(0, |head| head.kinds));
             }
         }
@@ -229,10 +229,10 @@ impl SortedIndex {
     fn merge(
         &self,
         merge: &mut Option<IndexMerge>,
-        choice: MergeStrategy,
+        strategy: MergeStrategy,
     ) -> Result<bool, (Option<u64>, StorageError)> {
         if merge.is_none() {
-            *merge = self.next_merge(choice)?;
+            *merge = self.next_merge(strategy)?;
         }
         let Some(running) = merge else { return Ok(false) };
         if !running.step()?
@@ -249,9 +249,9 @@ impl SortedIndex {
     }
 
     /// Merges for a few milliseconds. Returns whether more work may remain.
-    fn merge_step(&self, choice: MergeStrategy) -> Result<bool, StorageError> {
+    fn merge_step(&self, strategy: MergeStrategy) -> Result<bool, StorageError> {
         let mut merge = self.merge.lock().unwrap_or_else(PoisonError::into_inner);
-        self.merge(&mut merge, choice).map_err(|(file, error)| {
+        self.merge(&mut merge, strategy).map_err(|(file, error)| {
             *merge = None;
             if let Some(number) = file {
                 self.discard_file(number);
@@ -292,7 +292,7 @@ impl RecordIndex for SortedIndex {
             }
         }
         let numbers = files.iter().map(|file| file.number).chain(bad.iter().copied());
-        let next = numbers.max().map_or(0, |last| last + 1);
+        let next_file_number = numbers.max().map_or(0, |last| last + 1);
         let valid = files.iter().map(|file| (file.number, file.header.checksum())).collect();
         if listed.is_none_or(|listed| listed != valid) {
             self.catalogue.reset(&valid);
@@ -306,7 +306,7 @@ impl RecordIndex for SortedIndex {
         };
         self.update(|state| {
             *state = IndexState {
-                next,
+                next_file_number,
                 segments: existing.iter().map(entry).collect(),
                 ..IndexState::default()
             };

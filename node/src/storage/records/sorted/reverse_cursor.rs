@@ -6,14 +6,15 @@ use std::sync::Arc;
 
 use super::super::index::{IndexPair, RecordPosition};
 use super::block::{BlockRef, Child, LeafEntry};
-use super::cursor::{children, live_segment};
+use super::cursor::{live_segment_start, read_children};
 use super::file::IndexFile;
 use crate::storage::StorageError;
 
 /// A cursor that moves backwards through an index file.
 pub(super) struct ReverseCursor {
     pub file: Arc<IndexFile>,
-    /// For each of the file's segments, whether it is live.
+    /// Whether each of the index file's segments is live, that is, neither deleted nor served by
+    /// another file.
     live: Arc<[bool]>,
     /// The exclusive upper bound of the search.
     before: Vec<u8>,
@@ -66,7 +67,7 @@ impl ReverseCursor {
     /// Loads the last leaf under `block` that may have keys below the upper bound.
     fn descend(&mut self, mut block: BlockRef) -> Result<(), StorageError> {
         while self.ancestors.len() < self.file.header.inner_levels as usize {
-            let mut children = children(&self.file, block)?;
+            let mut children = read_children(&self.file, block)?;
             children.truncate(children.partition_point(|child| child.separator < self.before));
             let last = children.pop();
             self.ancestors.push(children);
@@ -80,7 +81,7 @@ impl ReverseCursor {
             if entry.compare(&self.before).is_ge() {
                 break;
             }
-            if let Some(segment) = live_segment(&self.file, &self.live, &entry, &mut last)? {
+            if let Some(segment) = live_segment_start(&self.file, &self.live, &entry, &mut last)? {
                 let place = RecordPosition { segment, offset: entry.offset() };
                 self.leaf.push((entry.key(), place));
             }

@@ -16,14 +16,14 @@ use super::*;
 use crate::storage::failing_disk::FailingDisk;
 use crate::storage::records::keys::{KeyNumbers, encode_key};
 use crate::storage::records::tests::contact;
-use crate::storage::records::{By, LoggedRecord, MemoryIndex};
+use crate::storage::records::{LoggedRecord, MemoryIndex, SearchKey};
 
-/// Small blocks and merges, so that a few hundred keys exercise every case.
+/// Index parameters with small blocks and merges, so that a few hundred keys exercise every case.
 const SMALL: IndexParams = IndexParams { kinds: KINDS, block_bytes: 60, fan_in: 3 };
 /// Number of log entries per segment.
 const SEGMENT: u64 = 10;
 
-/// Both indexes and their expected contents.
+/// An on-disk and an in-memory index under comparison, with their expected contents.
 struct IndexComparison {
     disk: FailingDisk,
     files: SortedIndex,
@@ -142,10 +142,10 @@ impl IndexComparison {
     }
 
     /// Reopens the index from disk and adds the unindexed segments. Returns how many there were.
-    fn reopen(&mut self, shape: IndexParams) -> usize {
+    fn reopen(&mut self, params: IndexParams) -> usize {
         self.disk.fail_changes(0..0);
         self.files =
-            SortedIndex::with_params(Arc::new(self.disk.clone()), Catalogue::default(), shape);
+            SortedIndex::with_params(Arc::new(self.disk.clone()), Catalogue::default(), params);
         let existing: Vec<_> = self.expected.values().map(|(identity, _)| *identity).collect();
         self.files.set_segments(&existing).unwrap();
         let unindexed = self.files.unindexed();
@@ -156,24 +156,29 @@ impl IndexComparison {
         unindexed.len()
     }
 
-    /// Checks that both indexes agree, on random names and periods and on a full scan.
+    /// Checks that the on-disk and in-memory indexes agree, on random keys and periods and on a
+    /// full scan.
     fn compare(&mut self, times: usize) {
-        self.compare_some(times);
+        self.compare_random(times);
         self.compare_all();
     }
 
-    /// Checks that both indexes agree on random names and periods.
-    fn compare_some(&mut self, times: usize) {
+    /// Checks that the on-disk and in-memory indexes agree on random keys and periods.
+    fn compare_random(&mut self, times: usize) {
         for _ in 0..times {
             let chance = &mut self.rng;
             let by = match chance.random_range(0..5) {
-                0 => By::Time,
-                1 => By::Queue(QueueId::new(&format!("q{}", chance.random_range(0..13))).unwrap()),
-                2 => By::Agent(AgentId::new(&format!("a{}", chance.random_range(0..41))).unwrap()),
-                3 => By::Contact(
+                0 => SearchKey::Time,
+                1 => SearchKey::Queue(
+                    QueueId::new(&format!("q{}", chance.random_range(0..13))).unwrap(),
+                ),
+                2 => SearchKey::Agent(
+                    AgentId::new(&format!("a{}", chance.random_range(0..41))).unwrap(),
+                ),
+                3 => SearchKey::Contact(
                     ContactId::new(&format!("cc{}", chance.random_range(0..99))).unwrap(),
                 ),
-                _ => By::Audit,
+                _ => SearchKey::Audit,
             };
             let mut at = || chance.random_range(0_u64..60_000).to_be_bytes();
             let prefix = by.prefix();
@@ -225,7 +230,7 @@ fn file_index_matches_memory_index_under_random_operations() {
                     next += 1;
                 }
             }
-            pairs.compare_some(3);
+            pairs.compare_random(3);
             // A full comparison is slow, and a wrong or missing key persists for a while.
             if step % 3 == 0 {
                 pairs.compare_all();
@@ -320,7 +325,7 @@ fn merged_file_survives_transient_read_error() {
 #[test]
 fn new_key_kind_triggers_reindex_without_blocking_others() {
     let mut pairs = IndexComparison::new(3, usize::MAX);
-    let of_agents = 1 << By::Agent(AgentId::new("a").unwrap()).prefix()[0];
+    let of_agents = 1 << SearchKey::Agent(AgentId::new("a").unwrap()).prefix()[0];
     pairs.reopen(IndexParams { kinds: KINDS & !of_agents, ..SMALL });
     for n in 0..10 {
         pairs.add(n).unwrap();
@@ -331,16 +336,16 @@ fn new_key_kind_triggers_reindex_without_blocking_others() {
     let existing: Vec<_> = pairs.expected.values().map(|(identity, _)| *identity).collect();
     pairs.files.set_segments(&existing).unwrap();
     assert_eq!(pairs.files.unindexed().len(), 10);
-    let query = |index: &dyn RecordIndex, by: By| {
+    let query = |index: &dyn RecordIndex, by: SearchKey| {
         let prefix = by.prefix();
         index.scan(&prefix, &[&prefix[..], &[0xff]].concat(), 1_000)
     };
-    let agent = || By::Agent(AgentId::new("a1").unwrap());
-    let queue = || By::Queue(QueueId::new("q1").unwrap());
+    let agent = || SearchKey::Agent(AgentId::new("a1").unwrap());
+    let queue = || SearchKey::Queue(QueueId::new("q1").unwrap());
     assert_eq!(query(&pairs.files, queue()).unwrap(), query(&pairs.memory, queue()).unwrap());
     let refused = query(&pairs.files, agent()).unwrap_err();
     assert!(matches!(refused, StorageError::Unindexed { segments: 10 }), "{refused}");
-    let lacks = |by: By| pairs.files.lacks_kind(&by.prefix());
+    let lacks = |by: SearchKey| pairs.files.lacks_kind(&by.prefix());
     assert!(lacks(agent()) && !lacks(queue()));
 
     assert_eq!(pairs.reopen(SMALL), 10);
@@ -368,7 +373,7 @@ fn only_catalogued_files_are_used() {
     }
     // The catalogue is already open elsewhere.
     let list = dir.path().join(SORTED_INDEX_DIR).join(CATALOGUE_DIR);
-    let refused = Catalogue::open_within(&list, Duration::ZERO).err().unwrap();
+    let refused = Catalogue::open_with_timeout(&list, Duration::ZERO).err().unwrap();
     assert!(matches!(refused, StorageError::IndexDamaged { .. }), "{refused:?}");
     drop(index);
     let index = started();

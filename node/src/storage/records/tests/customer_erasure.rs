@@ -35,7 +35,7 @@ fn erasure_covers_records_that_arrive_later() {
 /// Returns records in which every seventh contact has a customer, whose rating follows in the next
 /// entry.
 fn with_customers(range: RangeInclusive<u64>) -> Vec<LoggedRecord> {
-    let mut records = of(range);
+    let mut records = records_in(range);
     for logged in &mut records {
         let LoggedRecord { index, ordinal, record, .. } = logged;
         let n = 2 * *index + u64::from(*ordinal);
@@ -91,7 +91,7 @@ fn erasure_applies_up_to_its_log_index() {
     assert_eq!(forget(&store, 31), 0, "the earlier records are not all present yet");
     assert!(forget(&store, 15) > 0);
     assert_eq!(store.records(0..=29).unwrap(), retained(15));
-    assert_eq!(find_all(&store, By::Time), retained(15));
+    assert_eq!(find_all(&store, SearchKey::Time), retained(15));
     drop(store);
     let store = in_files(&dir);
     assert_eq!(forget(&store, 15), 0, "the state survives a restart");
@@ -99,7 +99,7 @@ fn erasure_applies_up_to_its_log_index() {
     assert_eq!(store.records(0..=29).unwrap(), retained(30));
 }
 
-/// Wraps a record at the given log position.
+/// Wraps a record in a `LoggedRecord` at the given log position.
 fn logged(index: u64, ordinal: u32, record: Record) -> LoggedRecord {
     LoggedRecord { index, ordinal, timestamp: LogTime(1_000 + index), record }
 }
@@ -127,7 +127,7 @@ fn interleaved_records() -> Vec<LoggedRecord> {
     ]
 }
 
-/// Writes one segment per entry.
+/// Writes one segment per log entry.
 fn write_entries(store: &RecordStore, records: &[LoggedRecord]) {
     let last = records.last().map_or(0, |last| last.index);
     for index in 0..=last {
@@ -174,7 +174,7 @@ fn erasure_waits_only_for_unreadable_segment() {
             _ => false,
         };
         assert!(
-            !find_all(&store, By::Time).iter().any(names_customer),
+            !find_all(&store, SearchKey::Time).iter().any(names_customer),
             "the other records name no customer"
         );
         fs::rename(&aside, file).unwrap();
@@ -198,7 +198,7 @@ fn orphaned_amendments_are_erased_once_backfill_completes() {
     [0, 2, 3].into_iter().for_each(fetch);
     erase();
     assert_eq!(
-        find_all(&store, By::Time).len(),
+        find_all(&store, SearchKey::Time).len(),
         4,
         "the customer's records may be among the missing ones"
     );
@@ -244,7 +244,7 @@ fn index_retains_no_hash_of_erased_number() {
         store.write_segment(index..=index, with_customers(index..=index)).unwrap();
     }
     while store.maintain_index().unwrap() {}
-    let prefix = By::Customer("+380441234567".into()).prefix();
+    let prefix = SearchKey::Customer("+380441234567".into()).prefix();
     let hash = &prefix[1..prefix.len() - 1];
     let has_hash =
         |file: &PathBuf| fs::read(file).unwrap().windows(hash.len()).any(|part| part == hash);

@@ -9,8 +9,8 @@ use crate::storage::failing_disk::FailingDisk;
 /// directory syncs.
 const DISK_OPERATIONS: usize = 7;
 
-/// Opens a store on a disk that can fail any of those operations.
-fn on_failing_disk(dir: &tempfile::TempDir) -> (RecordStore, FailingDisk) {
+/// Opens a record store on a disk that can be made to fail any operation of a segment write.
+fn open_on_failing_disk(dir: &tempfile::TempDir) -> (RecordStore, FailingDisk) {
     let disk = FailingDisk::new(dir.path());
     let index = Box::new(MemoryIndex::default());
     (RecordStore::open(Arc::new(disk.clone()), index).unwrap(), disk)
@@ -32,9 +32,9 @@ fn oldest_records_are_missing_after_their_file_is_removed() {
     let dir = new_dir();
     let store = in_memory(&dir).unwrap();
     // A bootstrap node has the log from the start.
-    store.write_next(0..=9, of(1..=9)).unwrap();
-    store.write_next(0..=19, of(1..=19)).unwrap();
-    assert_eq!(store.records(0..=19).unwrap(), of(1..=19));
+    store.write_next(0..=9, records_in(1..=9)).unwrap();
+    store.write_next(0..=19, records_in(1..=19)).unwrap();
+    assert_eq!(store.records(0..=19).unwrap(), records_in(1..=19));
     drop(store);
     fs::remove_file(dir.path().join(segment_file(1, 9))).unwrap();
     assert_eq!(in_memory(&dir).unwrap().missing(), [1..=9]);
@@ -54,7 +54,7 @@ fn corrupt_byte_affects_only_its_segment() {
         let error = store.records(0..=3).unwrap_err();
         assert_eq!(error.code(), "E-SEGMENT-DAMAGED", "byte {at}");
         assert!(error.to_string().contains("the node fetches it from a peer"), "{error}");
-        assert_eq!(store.records(2..=3).unwrap(), of(2..=3));
+        assert_eq!(store.records(2..=3).unwrap(), records_in(2..=3));
         // No search returns a wrong record.
         for n in 0..4 {
             let LoggedRecord { record: Record::Contact(contact), .. } = record(n) else { continue };
@@ -67,7 +67,7 @@ fn corrupt_byte_affects_only_its_segment() {
         let restarted = in_memory(&dir).unwrap();
         assert_eq!(restarted.covered_to(), Some(3));
         assert_eq!(restarted.records(0..=1).unwrap_err().code(), "E-SEGMENT-DAMAGED");
-        assert_eq!(find_all(&restarted, By::Time), of(2..=3), "byte {at}");
+        assert_eq!(find_all(&restarted, SearchKey::Time), records_in(2..=3), "byte {at}");
         file.write_all_at(&original[at..=at], at as u64).unwrap();
     }
     for length in (0..original.len()).rev() {
@@ -86,7 +86,7 @@ fn search_marks_segment_corrupt_on_bad_record() {
     *bytes.last_mut().unwrap() ^= 0x08;
     fs::write(path, bytes).unwrap();
     assert!(store.unavailable().is_empty());
-    assert_eq!(store.find(&query(By::Time)).unwrap_err().code(), "E-SEGMENT-DAMAGED");
+    assert_eq!(store.find(&query(SearchKey::Time)).unwrap_err().code(), "E-SEGMENT-DAMAGED");
     assert_eq!(store.unavailable(), [0..=9], "the missing range is reported to peers");
 }
 
@@ -95,12 +95,12 @@ fn corrupt_segment_does_not_block_older_backfill() {
     let dir = new_dir();
     let store = in_memory(&dir).unwrap();
     [0, 10, 20].into_iter().for_each(|from| write(&store, from..=from + 9));
-    let latest = |range| store.latest(range).unwrap();
-    assert_eq!(latest(5..=25), Some((20..=25, of(20..=25))));
+    let latest = |range| store.latest_records(range).unwrap();
+    assert_eq!(latest(5..=25), Some((20..=25, records_in(20..=25))));
     let damage = |file: usize| fs::write(&segment_files(&dir)[file], "damaged").unwrap();
     damage(2);
-    assert_eq!(latest(5..=25), Some((10..=19, of(10..=19))));
-    assert_eq!(store.latest(20..=25).unwrap_err().code(), "E-SEGMENT-DAMAGED");
+    assert_eq!(latest(5..=25), Some((10..=19, records_in(10..=19))));
+    assert_eq!(store.latest_records(20..=25).unwrap_err().code(), "E-SEGMENT-DAMAGED");
     assert_eq!(store.unavailable(), [20..=29], "the missing range is reported to peers");
     assert_eq!(latest(30..=40), None);
 }
@@ -122,13 +122,13 @@ fn records_survive_failure_at_any_expiry_step() {
     let expiry = Expiry { contacts: before, audit: before, counters: before };
     for step in 0..DISK_OPERATIONS {
         let dir = new_dir();
-        let (store, disk) = on_failing_disk(&dir);
+        let (store, disk) = open_on_failing_disk(&dir);
         write(&store, 0..=9);
         disk.fail_changes(step..step + 1);
         assert!(store.expire(expiry, UnrecordedContacts::default).is_err(), "step {step}");
-        assert!(matches_scan(&store, &of(5..=9)), "step {step}");
+        assert!(matches_scan(&store, &records_in(5..=9)), "step {step}");
         store.expire(expiry, UnrecordedContacts::default).unwrap();
-        assert_eq!(store.records(0..=9).unwrap(), of(5..=9), "step {step}");
+        assert_eq!(store.records(0..=9).unwrap(), records_in(5..=9), "step {step}");
     }
 }
 
@@ -136,11 +136,11 @@ fn records_survive_failure_at_any_expiry_step() {
 fn failed_segment_write_does_not_block_overlapping_range() {
     for step in 0..DISK_OPERATIONS {
         let dir = new_dir();
-        let (store, disk) = on_failing_disk(&dir);
+        let (store, disk) = open_on_failing_disk(&dir);
         disk.fail_changes(step..step + 1);
-        assert!(store.write_segment(10..=19, of(10..=19)).is_err(), "step {step}");
+        assert!(store.write_segment(10..=19, records_in(10..=19)).is_err(), "step {step}");
         write(&store, 0..=14);
-        assert!(matches_scan(&store, &of(0..=14)), "step {step}");
-        assert!(matches_scan(&in_memory(&dir).unwrap(), &of(0..=14)), "step {step}");
+        assert!(matches_scan(&store, &records_in(0..=14)), "step {step}");
+        assert!(matches_scan(&in_memory(&dir).unwrap(), &records_in(0..=14)), "step {step}");
     }
 }

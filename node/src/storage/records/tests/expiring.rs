@@ -15,7 +15,7 @@ fn expired_records_are_deleted_and_others_remain() {
                 Record::Audit(_) => logged.index >= audit,
                 _ => logged.index >= contacts,
             };
-            of(0..=24).into_iter().filter(is_kept).collect::<Vec<_>>()
+            records_in(0..=24).into_iter().filter(is_kept).collect::<Vec<_>>()
         };
         let contacts_before =
             |index: u64| Expiry { contacts: LogTime(1_000 * index), ..Expiry::default() };
@@ -50,12 +50,12 @@ fn segment_unchanged_by_expiry_is_searchable_after_restart() {
         store.write_segment(6 * index + 5..=6 * index + 5, Vec::new()).unwrap();
     }
     while store.maintain_index().unwrap() {}
-    let all = find_all(&store, By::Time);
+    let all = find_all(&store, SearchKey::Time);
     expire(&store, Expiry { counters: LogTime(u64::MAX), ..Expiry::default() });
     drop(store);
     let store = in_files(&dir);
     while store.maintain_index().unwrap() {}
-    assert_eq!(find_all(&store, By::Time), all);
+    assert_eq!(find_all(&store, SearchKey::Time), all);
 }
 
 #[test]
@@ -69,8 +69,8 @@ fn expired_records_are_hidden_before_deletion() {
         store.expire(expiry, UnrecordedContacts::default).unwrap(),
         "the first file is rewritten, and more remain"
     );
-    assert_eq!(store.records(10..=29).unwrap(), of(10..=29));
-    assert!(matches_scan(&store, &of(25..=29)));
+    assert_eq!(store.records(10..=29).unwrap(), records_in(10..=29));
+    assert!(matches_scan(&store, &records_in(25..=29)));
     let mut visited = Vec::new();
     let all = LogTime(0)..LogTime(u64::MAX);
     let visit = store.visit(all, |logged| {
@@ -78,8 +78,8 @@ fn expired_records_are_hidden_before_deletion() {
         ControlFlow::Continue(())
     });
     assert!(visit.unwrap().is_complete);
-    assert_eq!(visited, of(25..=29));
+    assert_eq!(visited, records_in(25..=29));
     // The retention period is extended again.
     assert!(store.expire(Expiry::default(), UnrecordedContacts::default).is_ok());
-    assert!(matches_scan(&store, &of(10..=29)));
+    assert!(matches_scan(&store, &records_in(10..=29)));
 }

@@ -18,42 +18,49 @@ fn carry_over() -> CarryOver {
     }
 }
 
-/// Returns a history chunk of contact `of`. `earlier` is the number of moments preceding it.
+/// Returns a history chunk of `contact`. `earlier` is the number of history entries that precede
+/// the chunk.
 pub(crate) fn history_chunk(
-    of: &ContactRecord,
+    contact: &ContactRecord,
     earlier: u32,
-    moments: Vec<HistoryEntry>,
+    entries: Vec<HistoryEntry>,
 ) -> Record {
     let chunk = HistoryChunk {
-        arrived: of.arrived,
-        origin: Origin { channel: of.channel, site: of.site.clone() },
-        channel: of.channel,
+        arrived: contact.arrived,
+        origin: Origin { channel: contact.channel, site: contact.site.clone() },
+        channel: contact.channel,
         is_question: false,
         earlier,
         carried: carry_over(),
-        moments,
+        moments: entries,
         targets: Vec::new(),
     };
     let what = Amended::Passage(Box::new(chunk));
-    Record::Amendment(Box::new(Amendment { contact: of.contact.clone(), what }))
+    Record::Amendment(Box::new(Amendment { contact: contact.contact.clone(), what }))
 }
 
-/// Returns a contact record's summary of history chunks totalling `moments` moments.
-pub(crate) fn chunk_summary(moments: u32) -> Option<Box<ChunkSummary>> {
+/// Returns a contact record's summary of history chunks that hold `entry_count` entries in total.
+pub(crate) fn chunk_summary(entry_count: u32) -> Option<Box<ChunkSummary>> {
     let (queues, agents, sites) = (Vec::new(), Vec::new(), Vec::new());
-    Some(Box::new(ChunkSummary { moments, queues, agents, sites, carried: carry_over() }))
+    Some(Box::new(ChunkSummary {
+        moments: entry_count,
+        queues,
+        agents,
+        sites,
+        carried: carry_over(),
+    }))
 }
 
 /// Returns a history in which Anna in Lviv declines the contact `after` its arrival.
-pub(crate) fn declined(after: Millis) -> Vec<HistoryEntry> {
+pub(crate) fn declined_history(after: Millis) -> Vec<HistoryEntry> {
     let (agent, site) = (AgentId::new("anna").unwrap(), SiteId::new("lviv").unwrap());
     let history =
         [HistoryEvent::Offered { agent, site }, HistoryEvent::OfferEnded(OfferEnd::Declined)];
     history.map(|what| HistoryEntry { after, what }).to_vec()
 }
 
-/// Assigns one record per entry, one second apart.
-fn each_second(records: Vec<Record>) -> Vec<LoggedRecord> {
+/// Places each record in its own log entry, one second apart.
+fn log_one_per_second(records: Vec<Record>) -> Vec<LoggedRecord> {
     let logged = (0..).zip(records).map(|(index, record)| {
         let timestamp = LogTime(1_000 * index);
         LoggedRecord { index, ordinal: 0, timestamp, record }
@@ -62,30 +69,30 @@ fn each_second(records: Vec<Record>) -> Vec<LoggedRecord> {
 }
 
 /// Returns closed contact `n`, which has earlier history chunks.
-fn closed(n: u64) -> Record {
+fn closed_contact(n: u64) -> Record {
     Record::Contact(Box::new(ContactRecord { passages: chunk_summary(2), ..contact(n) }))
 }
 
 #[test]
 fn history_chunks_expire_with_their_contact() {
-    let chunk_of = |n: u64| history_chunk(&contact(n), 0, declined(Millis(10)));
-    let all = each_second(vec![
+    let chunk_of = |n: u64| history_chunk(&contact(n), 0, declined_history(Millis(10)));
+    let all = log_one_per_second(vec![
         chunk_of(5),
         chunk_of(6),
-        closed(7),
-        closed(5),
+        closed_contact(7),
+        closed_contact(5),
         // A chunk from an earlier contact with the same id.
         history_chunk(
             &ContactRecord { arrived: LogTime(4), ..contact(5) },
             0,
-            declined(Millis(10)),
+            declined_history(Millis(10)),
         ),
     ]);
     let open = UnrecordedContacts { index: 9, contacts: [contact(6).contact].into() };
     let left = |store: &RecordStore, before: u64, unrecorded: &UnrecordedContacts| {
         let expiry = Expiry { contacts: LogTime(before), ..Expiry::default() };
         while store.expire(expiry, || unrecorded.clone()).unwrap() {}
-        find_all(store, By::Time).iter().map(|logged| logged.index).collect::<Vec<_>>()
+        find_all(store, SearchKey::Time).iter().map(|logged| logged.index).collect::<Vec<_>>()
     };
     for restarts in [false, true] {
         let dir = new_dir();
@@ -109,7 +116,10 @@ fn history_chunks_expire_with_their_contact() {
 
 #[test]
 fn segment_with_only_spared_records_is_not_rewritten() {
-    let all = each_second(vec![history_chunk(&contact(5), 0, declined(Millis(10))), closed(7)]);
+    let all = log_one_per_second(vec![
+        history_chunk(&contact(5), 0, declined_history(Millis(10))),
+        closed_contact(7),
+    ]);
     let dir = new_dir();
     let store = in_files(&dir);
     store.write_segment(0..=1, all.clone()).unwrap();
@@ -131,10 +141,10 @@ fn segment_with_only_spared_records_is_not_rewritten() {
 
 #[test]
 fn corrupt_segment_spares_only_chunks_it_may_own() {
-    let all = each_second(vec![
-        history_chunk(&contact(5), 0, declined(Millis(10))),
-        closed(7),
-        closed(5),
+    let all = log_one_per_second(vec![
+        history_chunk(&contact(5), 0, declined_history(Millis(10))),
+        closed_contact(7),
+        closed_contact(5),
     ]);
     let dir = new_dir();
     let mut store = in_files(&dir);
@@ -153,25 +163,29 @@ fn corrupt_segment_spares_only_chunks_it_may_own() {
 fn history_chunk_is_found_by_report_keys_not_contact_key() {
     let cause = OverflowCause::WaitedTooLong;
     let what = HistoryEvent::Overflowed { to: QueueId::new("sales").unwrap(), cause };
-    let moments = [declined(Millis(10)), vec![HistoryEntry { after: Millis(20), what }]].concat();
+    let moments =
+        [declined_history(Millis(10)), vec![HistoryEntry { after: Millis(20), what }]].concat();
     let of = |n: u64| history_chunk(&contact(n), 0, moments.clone());
-    let all = each_second(vec![of(5), closed(5), of(55)]);
+    let all = log_one_per_second(vec![of(5), closed_contact(5), of(55)]);
     let dir = new_dir();
     let store = in_files(&dir);
     store.write_segment(0..=2, all.clone()).unwrap();
     let id = contact(5).contact;
     assert_eq!(store.contact(&id).unwrap(), all[1..2]);
-    assert_eq!(find_all(&store, By::HistoryChunks(id)), all[..1]);
+    assert_eq!(find_all(&store, SearchKey::HistoryChunks(id)), all[..1]);
     let chunks = [all[0].clone(), all[2].clone()];
     let sales = || QueueId::new("sales").unwrap();
     for by in [
-        By::FailedOffer(AgentId::new("anna").unwrap()),
-        By::Site(SiteId::new("lviv").unwrap()),
-        By::Marked(Mark::Declined, MarkScope::Queue(QueueId::new("billing").unwrap())),
-        By::Marked(Mark::Overflowed, MarkScope::Queue(sales())),
+        SearchKey::FailedOffer(AgentId::new("anna").unwrap()),
+        SearchKey::Site(SiteId::new("lviv").unwrap()),
+        SearchKey::Marked(
+            ContactFlag::Declined,
+            FlagScope::Queue(QueueId::new("billing").unwrap()),
+        ),
+        SearchKey::Marked(ContactFlag::Overflowed, FlagScope::Queue(sales())),
     ] {
         assert_eq!(find_all(&store, by.clone()), chunks, "{by:?}");
     }
     // The closed contact was also in this queue.
-    assert_eq!(find_all(&store, By::Queue(sales())), all);
+    assert_eq!(find_all(&store, SearchKey::Queue(sales())), all);
 }

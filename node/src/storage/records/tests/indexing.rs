@@ -60,7 +60,7 @@ fn search_starts_at_oldest_retained_record() {
     write(&store, 0..=9);
     write(&store, 10..=19);
     write(&store, 20..=24);
-    let begins_at = |by: By, start: u64| {
+    let begins_at = |by: SearchKey, start: u64| {
         searched.lock().unwrap().clear();
         let first = [by.prefix(), start.to_be_bytes().to_vec()].concat();
         assert!(!find_all(&store, by).is_empty());
@@ -68,28 +68,28 @@ fn search_starts_at_oldest_retained_record() {
     };
     let contacts = Expiry { contacts: LogTime(15_000), ..Expiry::default() };
     expire(&store, contacts);
-    begins_at(By::Time, 0);
-    begins_at(By::Audit, 0);
-    begins_at(By::Queue(QueueId::new("sales").unwrap()), 15_000);
+    begins_at(SearchKey::Time, 0);
+    begins_at(SearchKey::Audit, 0);
+    begins_at(SearchKey::Queue(QueueId::new("sales").unwrap()), 15_000);
     // The second file still holds expired audit entries.
     let audit_expiry = Expiry { audit: LogTime(20_000), ..contacts };
     assert!(store.expire(audit_expiry, UnrecordedContacts::default).unwrap());
-    begins_at(By::Audit, 20_000);
+    begins_at(SearchKey::Audit, 20_000);
 }
 
 #[test]
 fn search_falls_back_to_older_keys_until_reindexed() {
     let (sales, lviv) = (QueueId::new("sales").unwrap(), SiteId::new("lviv").unwrap());
-    let declined = |among| By::Marked(Mark::Declined, among);
+    let declined = |among| SearchKey::Marked(ContactFlag::Declined, among);
     let (of_sales, of_lviv) =
-        (declined(MarkScope::Queue(sales.clone())), declined(MarkScope::Site(lviv.clone())));
-    let [marks, sites] = [&of_sales, &By::Site(lviv.clone())].map(|by| by.prefix()[0]);
+        (declined(FlagScope::Queue(sales.clone())), declined(FlagScope::Site(lviv.clone())));
+    let [marks, sites] = [&of_sales, &SearchKey::Site(lviv.clone())].map(|by| by.prefix()[0]);
     for (missing_kinds, by, findable) in [
         (vec![], &of_sales, &of_sales),
-        (vec![marks], &of_sales, &By::Queue(sales)),
-        (vec![marks], &of_lviv, &By::Site(lviv)),
-        (vec![marks, sites], &of_lviv, &By::Time),
-        (vec![marks], &declined(MarkScope::All), &By::Time),
+        (vec![marks], &of_sales, &SearchKey::Queue(sales)),
+        (vec![marks], &of_lviv, &SearchKey::Site(lviv)),
+        (vec![marks, sites], &of_lviv, &SearchKey::Time),
+        (vec![marks], &declined(FlagScope::All), &SearchKey::Time),
     ] {
         let dir = new_dir();
         let index = RecordingIndex { missing_kinds, ..RecordingIndex::default() };
@@ -112,10 +112,10 @@ fn missing_index_file_is_rebuilt() {
     let dir = indexed();
     for file in index_files(&dir) {
         fs::remove_file(&file).unwrap();
-        assert!(matches_scan(&in_files(&dir), &of(0..=19)), "without {}", file.display());
+        assert!(matches_scan(&in_files(&dir), &records_in(0..=19)), "without {}", file.display());
     }
     fs::remove_dir_all(dir.path().join(SORTED_INDEX_DIR)).unwrap();
-    assert!(matches_scan(&in_files(&dir), &of(0..=19)));
+    assert!(matches_scan(&in_files(&dir), &records_in(0..=19)));
 }
 
 #[test]
@@ -132,7 +132,7 @@ fn corrupt_index_is_rebuilt_at_startup_or_on_search() {
             let open = fs::OpenOptions::new().write(true).open(file).unwrap();
             open.write_all_at(&bytes, 0).unwrap();
             let store = running.unwrap_or_else(|| in_files(&dir));
-            assert!(matches_scan(&store, &of(0..=19)), "byte {at}, {before_the_start}");
+            assert!(matches_scan(&store, &records_in(0..=19)), "byte {at}, {before_the_start}");
         }
     }
 }
@@ -151,7 +151,7 @@ fn search_is_complete_after_power_cut_corrupts_new_files() {
         bytes[half..].fill(0);
         fs::write(file, bytes).unwrap();
     }
-    assert!(matches_scan(&in_files(&dir), &of(0..=79)));
+    assert!(matches_scan(&in_files(&dir), &records_in(0..=79)));
 }
 
 #[test]
@@ -159,7 +159,7 @@ fn temporary_index_files_are_removed_on_open() {
     let dir = indexed();
     let half_made = index_files(&dir)[0].with_extension("index.tmp");
     fs::write(&half_made, b"half").unwrap();
-    assert!(matches_scan(&in_files(&dir), &of(0..=19)));
+    assert!(matches_scan(&in_files(&dir), &records_in(0..=19)));
     assert!(!half_made.exists());
 }
 
@@ -167,7 +167,7 @@ fn temporary_index_files_are_removed_on_open() {
 fn index_drops_removed_segments() {
     let dir = indexed();
     fs::remove_file(&segment_files(&dir)[1]).unwrap();
-    assert!(matches_scan(&in_files(&dir), &of(0..=9)));
+    assert!(matches_scan(&in_files(&dir), &records_in(0..=9)));
     assert_eq!(index_files(&dir).len(), 1);
 }
 
@@ -175,13 +175,13 @@ fn index_drops_removed_segments() {
 fn replaced_segment_is_reindexed() {
     let dir = indexed();
     let other = new_dir();
-    let mut records = of(10..=19);
+    let mut records = records_in(10..=19);
     records.remove(3);
     let store = in_memory(&other).unwrap();
     write(&store, 0..=9);
     store.write_segment(10..=19, records.clone()).unwrap();
     fs::copy(&segment_files(&other)[1], &segment_files(&dir)[1]).unwrap();
-    assert!(matches_scan(&in_files(&dir), &[of(0..=9), records].concat()));
+    assert!(matches_scan(&in_files(&dir), &[records_in(0..=9), records].concat()));
 }
 
 #[test]
@@ -193,13 +193,13 @@ fn unindexable_records_are_kept_and_searches_fail() {
     fs::rename(&index, &aside).unwrap();
     fs::write(&index, "in the way").unwrap();
     write(&store, 10..=19);
-    assert_eq!(store.records(0..=19).unwrap(), of(0..=19));
-    assert_eq!(store.find(&query(By::Time)).unwrap_err().code(), "E-UNINDEXED");
+    assert_eq!(store.records(0..=19).unwrap(), records_in(0..=19));
+    assert_eq!(store.find(&query(SearchKey::Time)).unwrap_err().code(), "E-UNINDEXED");
     assert!(store.maintain_index().is_err());
     fs::remove_file(&index).unwrap();
     fs::rename(&aside, &index).unwrap();
     while store.maintain_index().unwrap() {}
-    assert!(matches_scan(&store, &of(0..=19)));
+    assert!(matches_scan(&store, &records_in(0..=19)));
 }
 
 #[test]
@@ -211,19 +211,19 @@ fn searches_are_rejected_during_background_indexing() {
     write(&store, last / 2 + 1..=last);
     drop(store);
     let store = in_files(&dir);
-    let refused = store.find(&query(By::Time)).unwrap_err();
+    let refused = store.find(&query(SearchKey::Time)).unwrap_err();
     assert!(refused.to_string().contains("2 files remaining"), "{refused}");
     assert!(store.maintain_index().unwrap());
-    assert!(store.find(&query(By::Audit)).is_err());
+    assert!(store.find(&query(SearchKey::Audit)).is_err());
     // Writing new segments does not unblock searches.
     write(&store, last + 1..=last + 5);
-    assert!(store.find(&query(By::Audit)).is_err());
+    assert!(store.find(&query(SearchKey::Audit)).is_err());
     while store.maintain_index().unwrap() {}
     let from = LogTime(1_000 * last);
-    let page = store.find(&RecordQuery { from, ..query(By::Time) }).unwrap();
-    assert_eq!(page.records, of(last..=last + 5));
+    let page = store.find(&RecordQuery { from, ..query(SearchKey::Time) }).unwrap();
+    assert_eq!(page.records, records_in(last..=last + 5));
     drop(store);
-    assert!(in_files(&dir).find(&query(By::Time)).is_ok(), "the index survives a restart");
+    assert!(in_files(&dir).find(&query(SearchKey::Time)).is_ok(), "the index survives a restart");
 }
 
 #[test]
@@ -235,10 +235,10 @@ fn file_index_matches_memory_index() {
         write(&in_files, range.clone());
         write(&in_memory, range);
     }
-    let queue = |name| By::Queue(QueueId::new(name).unwrap());
-    let agent = By::Agent(AgentId::new("anna").unwrap());
-    let contact = By::Contact(ContactId::new("call-7").unwrap());
-    for by in [By::Time, queue("billing"), queue("sales"), queue("bill"), agent, contact] {
+    let queue = |name| SearchKey::Queue(QueueId::new(name).unwrap());
+    let agent = SearchKey::Agent(AgentId::new("anna").unwrap());
+    let contact = SearchKey::Contact(ContactId::new("call-7").unwrap());
+    for by in [SearchKey::Time, queue("billing"), queue("sales"), queue("bill"), agent, contact] {
         for (from, to) in [(0, u64::MAX), (64_000, 64_001), (99_999, 300_500), (451_000, 500_000)] {
             for limit in [1, 63, 64, 65, PAGE_MAX] {
                 let (from, to) = (LogTime(from), LogTime(to));
@@ -258,5 +258,8 @@ fn file_index_matches_memory_index() {
     expire(&in_memory, expiry);
     assert_eq!(find_all(&in_files, queue("sales")), find_all(&in_memory, queue("sales")));
     drop(in_files);
-    assert_eq!(find_all(&self::in_files(&files), By::Time), find_all(&in_memory, By::Time));
+    assert_eq!(
+        find_all(&self::in_files(&files), SearchKey::Time),
+        find_all(&in_memory, SearchKey::Time)
+    );
 }

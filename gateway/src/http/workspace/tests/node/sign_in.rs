@@ -31,8 +31,8 @@ pub(super) fn person(role: &str) -> api::Person {
     }
 }
 
-/// Acts as the relying party. The authorisation code is the port of the provider, which supplies
-/// the user's name. The refresh token `disabled` is rejected.
+/// Acts as the OpenID relying party. The authorisation code is the port of the mock provider, which
+/// supplies the user's name. The refresh token `disabled` is rejected.
 pub(super) fn query_provider(mut messages: Messages) -> Response<Body> {
     let (sender, receiver) = unbounded_channel();
     tokio::spawn(async move {
@@ -82,9 +82,9 @@ pub(super) fn query_provider(mut messages: Messages) -> Response<Body> {
 }
 
 /// Handles a password sign-in. A wrong password for the user `hasty` is throttled.
-pub(super) fn password_sign_in(typed: &api::WithPasswordRequest) -> Response<Body> {
-    let name = &typed.principal;
-    match typed.password.as_str() {
+pub(super) fn password_sign_in(request: &api::WithPasswordRequest) -> Response<Body> {
+    let name = &request.principal;
+    match request.password.as_str() {
         PASSWORD => reply(&api::SignedIn { secret: secret(name), person: Some(person(name)) }),
         _ if name == "hasty" => refuse(Code::ResourceExhausted, "wait for a minute"),
         _ => refuse(Code::Unauthenticated, "no"),

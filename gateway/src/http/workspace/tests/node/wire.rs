@@ -81,7 +81,7 @@ pub(super) fn ok_reply() -> api::Answer {
 }
 
 /// Returns a committed reply with revision 1.
-pub(super) fn revised() -> api::Answer {
+pub(super) fn revised_reply() -> api::Answer {
     committed(stored::reply::Reply::Revised(1))
 }
 

@@ -10,7 +10,7 @@ use super::*;
 use crate::api::reads::testing::store_of;
 use crate::environment::RealDisk;
 use crate::storage::records::tests::contact;
-use crate::storage::records::tests::history_chunks::{declined, history_chunk};
+use crate::storage::records::tests::history_chunks::{declined_history, history_chunk};
 use crate::storage::records::{MemoryIndex, segment_file};
 
 /// Returns a record of one minute in which Anna was ready.
@@ -153,7 +153,7 @@ fn email_closed_days_later_counts_on_its_own_day() {
 fn late_history_chunk_counts_after_interval_statistics_expire() {
     let arrived = LogTime(100 * DAY.0);
     let mail = ContactRecord { arrived, ..contact(1) };
-    let record = history_chunk(&mail, 0, declined(Millis(10)));
+    let record = history_chunk(&mail, 0, declined_history(Millis(10)));
     let timestamp = arrived.plus(Millis::days(11));
     let (logged, now) =
         ([LoggedRecord { index: 1, ordinal: 0, timestamp, record }], timestamp.plus(DAY));
