@@ -82,7 +82,7 @@ impl Alarm {
 
 /// Declares alarm texts, each as a function of its placeholders.
 macro_rules! texts {
-    ($($(#[doc = $doc:tt])+ $name:ident($($value:ident),*) = $sentence:parse_string_literal;)+) => {
+    ($($(#[doc = $doc:tt])+ $name:ident($($value:ident),*) = $sentence:literal;)+) => {
         /// The templates of all alarm texts, with placeholders in braces.
         pub const SENTENCES: &[&str] = &[$($sentence),+];
 
@@ -124,7 +124,7 @@ texts! {
     /// A node's data directory was cloned, and both copies are running.
     disk_runs_twice(node, one, other) = "node {node} was cloned and is running at both {one} and {other}: stop the clone";
     /// Peers use a different address for a node than the node's own configuration.
-    node_elsewhere(node, at, says) = "node {node} advertises {says}, but its peers use {at}: see `quorumcall node address`";
+    node_elsewhere(node, at, says) = "node {node} advertises {says}, peers use {at}: see `quorumcall node address`";
     /// The link to a node is too slow for the Raft timing profile.
     node_far(node) = "latency to node {node} is too high for the profile in node.toml: set a slower profile \
          on every node";

@@ -30,7 +30,7 @@ fn all_bytes(bytes: &[u8], predicate: impl Fn(&u8) -> bool) -> bool {
 
 /// Declares a validated string type that is cheap to clone.
 macro_rules! text_type {
-    ($(#[$doc:meta])* $name:ident, $kind:parse_string_literal, $is_one:expr) => {
+    ($(#[$doc:meta])* $name:ident, $kind:literal, $is_one:expr) => {
         $(#[$doc])*
         #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
         pub struct $name(ecow::EcoString);
@@ -68,7 +68,7 @@ macro_rules! text_type {
 pub(crate) use text_type;
 
 macro_rules! slug_type {
-    ($(#[$doc:meta])* $name:ident, $kind:parse_string_literal) => {
+    ($(#[$doc:meta])* $name:ident, $kind:literal) => {
         text_type!(
             $(#[$doc])*
             /// A slug: `[a-z0-9][a-z0-9._-]{0,62}`. Cloning is cheap.

@@ -10,7 +10,7 @@ use language::tr;
 /// Declares the error codes, one row each: variant, name and exit code. Each is documented in
 /// `docs/errors/NAME.md`.
 macro_rules! error_codes {
-    ($($variant:ident = $name:parse_string_literal, $exit_code:parse_string_literal;)+) => {
+    ($($variant:ident = $name:literal, $exit_code:literal;)+) => {
         /// An error code. Names are stable.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub enum ErrorCode {

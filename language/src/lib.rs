@@ -162,8 +162,8 @@ fn find_replacement(english: &str) -> Option<Message> {
 macro_rules! tr {
     (@ $name:ident) => { $name };
     (@ $name:ident = $value:expr) => { $value };
-    ($id:parse_string_literal $(,)?) => { $crate::Message::text(const { $crate::Message::checked($id, &[]) }) };
-    ($id:parse_string_literal, $($name:ident $(= $value:expr)?),+ $(,)?) => {{
+    ($id:literal $(,)?) => { $crate::Message::text(const { $crate::Message::checked($id, &[]) }) };
+    ($id:literal, $($name:ident $(= $value:expr)?),+ $(,)?) => {{
         let message = const { $crate::Message::checked($id, &[$(::core::stringify!($name)),+]) };
         message.format(&[$((
             ::core::stringify!($name),

@@ -5,14 +5,14 @@ use crate::Language;
 /// Embeds the Fluent files of a language in the binary, except `pages.ftl`, which only the web app
 /// uses.
 macro_rules! messages {
-    ($language:parse_string_literal) => {
+    ($language:literal) => {
         messages! { $language:
             "advice" "agents" "alarms" "audit" "backups" "bench" "centre-file" "cluster" "commands"
             "common" "console" "contacts" "daemon" "demo" "drills" "help" "identities" "labels"
             "queues" "received" "rejections" "replay" "reports" "sites" "system"
         }
     };
-    ($language:parse_string_literal: $($file:parse_string_literal)+) => {
+    ($language:literal: $($file:literal)+) => {
         &[$(include_str!(concat!("../texts/", $language, "/", $file, ".ftl"))),+]
     };
 }

@@ -78,7 +78,7 @@ impl Section {
 /// Builds `(code, documentation)` pairs for a list of error codes, embedding each code's Markdown
 /// file.
 macro_rules! entries {
-    ($($code:parse_string_literal;)+) => {
+    ($($code:literal;)+) => {
         &[$(($code, include_str!(concat!("../../docs/errors/", $code, ".md")))),+]
     };
 }

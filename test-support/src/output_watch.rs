@@ -79,7 +79,7 @@ mod tests {
         let refused = || watch_output("two", shell("echo no >&2"), timeout, two);
         let why = catch_unwind(AssertUnwindSafe(refused)).expect_err("the process has exited");
         let why = why.downcast_ref::<String>().expect("a text");
-        assert!(why.ends_with(": two. The last line is: no"), "{why}");
+        assert!(why.ends_with(": two. Last line: no"), "{why}");
         assert!(started.elapsed() < timeout);
     }
 }

@@ -297,7 +297,7 @@ fn refusal(sample: &str, change: impl Fn(&mut event::Event)) -> String {
 
 /// Corrupts a top-level event and returns the error message.
 macro_rules! central {
-    ($sample:parse_string_literal, $choice:ident, $event:ident => $change:expr) => {
+    ($sample:literal, $choice:ident, $event:ident => $change:expr) => {
         refusal($sample, |stored| {
             let event::Event::$choice($event) = stored else {
                 unreachable!("the sample has the expected kind")
@@ -309,7 +309,7 @@ macro_rules! central {
 
 /// Corrupts a contact or agent event and returns the error message.
 macro_rules! within {
-    ($group:ident, $module:ident, $sample:parse_string_literal, $choice:ident, $event:ident => $change:expr) => {
+    ($group:ident, $module:ident, $sample:literal, $choice:ident, $event:ident => $change:expr) => {
         central!($sample, $group, group => {
             let Some($module::Event::$choice($event)) = &mut group.event else {
                 unreachable!("the sample has the expected kind")
@@ -320,13 +320,13 @@ macro_rules! within {
 }
 
 macro_rules! of_contact {
-    ($sample:parse_string_literal, $choice:ident, $event:ident => $change:expr) => {
+    ($sample:literal, $choice:ident, $event:ident => $change:expr) => {
         within!(Contact, contact_event, $sample, $choice, $event => $change)
     };
 }
 
 macro_rules! of_agent {
-    ($sample:parse_string_literal, $choice:ident, $event:ident => $change:expr) => {
+    ($sample:literal, $choice:ident, $event:ident => $change:expr) => {
         within!(Agent, agent_event, $sample, $choice, $event => $change)
     };
 }

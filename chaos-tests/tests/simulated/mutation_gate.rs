@@ -59,7 +59,7 @@ fn assert_caught(mutation: Mutation, shown: Shown, recorded: u64) {
 /// Defines a test for each injected bug, with the simulation and seed that detect it soonest. A bug
 /// without a test is a compile error.
 macro_rules! gate {
-    ($($(#[$attribute:meta])? $test:ident: $mutation:ident in $shown:ident, $seed:parse_string_literal;)*) => {
+    ($($(#[$attribute:meta])? $test:ident: $mutation:ident in $shown:ident, $seed:literal;)*) => {
         $(
             #[test]
             $(#[$attribute])?

@@ -259,7 +259,7 @@ fn phone_only_agent_accepts_by_answering() {
     scenario.ring(7, "anna", true);
     assert_eq!(scenario.take_actions(), ["POST create"]);
     scenario.call.on_channel_started("qc-7");
-    assert_eq!(scenario.take_actions(), ["POST dial", "wake silent"]);
+    assert_eq!(scenario.take_actions(), ["POST dial", "wake noring"]);
     scenario.call.on_channel_state("qc-7", false);
     scenario.call.on_channel_state("qc-7", true);
     assert_eq!(scenario.take_actions(), ["work accept"]);
@@ -306,14 +306,14 @@ fn caller_hang_up_cancels_ringing_phone() {
     scenario.call.on_command_result(hang_up(), Err(unavailable()));
     assert_eq!(scenario.take_actions(), ["tell hang-up"]);
     scenario.call.on_command_result(hang_up(), Ok(committed()));
-    assert_eq!(scenario.take_actions(), ["forget"]);
+    assert_eq!(scenario.take_actions(), ["dropcall"]);
 }
 
 #[test]
 fn agent_hang_up_returns_customer_to_dial_plan() {
     let mut scenario = Scenario::talking();
     scenario.call.on_channel_gone("qc-7", 16);
-    assert_eq!(scenario.take_actions(), ["work end", "wake parted"]);
+    assert_eq!(scenario.take_actions(), ["work end", "wake afterconversation"]);
     scenario.apply_event(Happened::WrapUpStarted("anna".into()));
     let continued = ["DELETE qc-talk-pbx1-1.0-2", "DELETE moh", "POST variable", "POST continue"];
     assert_eq!(scenario.take_actions(), continued);
@@ -495,7 +495,7 @@ fn hang_up_that_overtakes_enqueue_is_resent() {
     scenario.ring(7, "anna", true);
     assert!(scenario.take_actions().is_empty());
     scenario.call.on_command_result(Command::HangUp(gone), Ok(committed()));
-    assert_eq!(scenario.take_actions(), ["forget"]);
+    assert_eq!(scenario.take_actions(), ["dropcall"]);
 }
 
 #[test]

@@ -304,6 +304,8 @@ fn rejections_and_errors_are_translated_on_receipt() {
             };
             let has_words = literal_fragments(text).any(|part| part.contains(char::is_alphabetic));
             if is_read && has_words {
+                // `Debug` puts a value in quotation marks.
+                let text = &text.replace("{text:?}", "\"{text}\"");
                 let text = literal_fragments(text).collect::<Vec<_>>().join("x7");
                 let translated =
                     Language::Ukrainian.scope(|| localise_received(&text).into_owned());

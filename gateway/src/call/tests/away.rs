@@ -109,7 +109,7 @@ fn undialled_phone_is_not_blamed_on_agent() {
     scenario.ring(7, "anna", true);
     scenario.take_actions();
     reconnect(&mut scenario.call, &[(CALLER, "Up"), ("qc-7", "Down")], Vec::new());
-    assert_eq!(scenario.take_actions().last().map(String::as_str), Some("wake silent"));
+    assert_eq!(scenario.take_actions().last().map(String::as_str), Some("wake noring"));
     scenario.call.on_timer(CallTimer::NoRing(7));
     assert_eq!(scenario.take_actions(), ["DELETE qc-7", "tell BRIDGE_FAILURE_NO_LINE"]);
 }

@@ -118,7 +118,7 @@ fn unconfirmed_callback_is_dropped_without_dialling() {
     scenario.call.on_command_result(Command::BridgeFailedBecause(failed), Ok(committed()));
     assert_eq!(scenario.take_actions(), ["claim"]);
     scenario.call.apply_verdict(Verdict::NotYours);
-    assert_eq!(scenario.take_actions(), ["forget"]);
+    assert_eq!(scenario.take_actions(), ["dropcall"]);
 }
 
 #[test]
@@ -140,7 +140,7 @@ fn customer_reached_during_outage_is_not_called_again() {
     assert_eq!(scenario.take_actions().last().map(String::as_str), Some("tell hang-up"));
     let hang_up = stored::contact_command::HangUp { contact: CALLER.into() };
     scenario.call.on_command_result(Command::HangUp(hang_up), Ok(committed()));
-    assert_eq!(scenario.take_actions(), ["forget"]);
+    assert_eq!(scenario.take_actions(), ["dropcall"]);
     // The two hung up before the cluster returned.
     let mut scenario = talking();
     scenario.call.on_channel_gone("qc-7-customer", 16);
@@ -158,7 +158,7 @@ fn customer_reached_during_outage_is_not_called_again() {
 fn missed_callback_offer_does_not_count_as_attempt() {
     let mut scenario = Scenario { call: Call::restore_callback(shared(), CALLER) };
     scenario.call.apply_verdict(Verdict::WithAgent(acd::ids::OfferToken(7)));
-    assert_eq!(scenario.take_actions(), ["wake unheard"]);
+    assert_eq!(scenario.take_actions(), ["wake nophoneevent"]);
     scenario.call.on_timer(CallTimer::NoPhoneEvent(7));
     assert_eq!(scenario.take_actions(), ["tell BRIDGE_FAILURE_NO_LINE"]);
 }

@@ -54,7 +54,7 @@ fn remaining_parties_stay_bridged_when_one_leaves_conference() {
     // The agent's phone hangs up: the colleague keeps the customer, and no music plays.
     let mut scenario = conference();
     scenario.call.on_channel_gone("qc-7", 44);
-    assert_eq!(scenario.take_actions(), ["work end", "wake parted"]);
+    assert_eq!(scenario.take_actions(), ["work end", "wake afterconversation"]);
     scenario.apply_event(Happened::Transferred(Transferred::default()));
     // The response may arrive before the other events.
     let end = work::End { contact: CALLER.into(), token: 7 };
@@ -74,10 +74,10 @@ fn remaining_parties_stay_bridged_when_one_leaves_conference() {
 fn conference_continues_while_agent_exit_is_unconfirmed() {
     let mut scenario = conference();
     scenario.call.on_channel_gone("qc-7", 16);
-    assert_eq!(scenario.take_actions(), ["work end", "wake parted"]);
+    assert_eq!(scenario.take_actions(), ["work end", "wake afterconversation"]);
     for _ in 0..2 {
         scenario.call.on_timer(CallTimer::AfterConversation);
-        assert_eq!(scenario.take_actions(), ["wake parted"]);
+        assert_eq!(scenario.take_actions(), ["wake afterconversation"]);
     }
     // The cluster has given up on the contact.
     scenario.call.apply_verdict(Verdict::Closed);

@@ -9,12 +9,12 @@ fn closed(outcome: stored::Outcome) -> Happened {
 /// Has the agent hang up on a contact that the cluster no longer tracks.
 fn hang_up(scenario: &mut Scenario, verdict: Verdict) {
     scenario.call.on_channel_gone("qc-7", 16);
-    assert_eq!(scenario.take_actions(), ["work end", "wake parted"]);
+    assert_eq!(scenario.take_actions(), ["work end", "wake afterconversation"]);
     let end = work::End { contact: CALLER.into(), token: 7 };
     scenario.call.on_work_result(WorkCommand::End(end), Err(refused()));
     assert_eq!(scenario.take_actions(), ["claim"]);
     scenario.call.apply_verdict(verdict);
-    let continued = ["DELETE moh", "POST variable", "POST continue", "forget"];
+    let continued = ["DELETE moh", "POST variable", "POST continue", "dropcall"];
     assert_eq!(scenario.take_actions()[1..], continued, "no caller is enqueued again");
 }
 
@@ -36,7 +36,7 @@ fn conversation_survives_cluster_giving_up_contact() {
     // Ending the conversation on the desktop does end the call.
     let mut scenario = Scenario::talking();
     scenario.apply_event(closed(stored::Outcome::Handled));
-    assert_eq!(scenario.take_actions().last().map(String::as_str), Some("forget"));
+    assert_eq!(scenario.take_actions().last().map(String::as_str), Some("dropcall"));
 }
 
 #[test]
@@ -71,7 +71,7 @@ fn waiting_callers_are_enqueued_again_after_outage() {
     // A contact removed by a supervisor is not enqueued again.
     let mut scenario = Scenario::waiting();
     scenario.apply_event(closed(stored::Outcome::Removed));
-    assert_eq!(scenario.take_actions().last().map(String::as_str), Some("forget"));
+    assert_eq!(scenario.take_actions().last().map(String::as_str), Some("dropcall"));
 }
 
 #[test]

@@ -58,7 +58,7 @@ fn caller_is_recovered_if_agent_hung_up_during_restart() {
     // Unless it knows of the conversation, the cluster would look for another agent.
     assert_eq!(scenario.take_actions(), ["tell bridged", "lookupagentlesshandling(7)"]);
     scenario.call.on_agentless_customer(7, None);
-    assert_eq!(scenario.take_actions(), ["wake unheard"]);
+    assert_eq!(scenario.take_actions(), ["wake nophoneevent"]);
     scenario.call.on_timer(CallTimer::NoPhoneEvent(7));
     assert_eq!(scenario.take_actions(), ["tell bridge-failed"]);
     let failed = stored::contact_command::BridgeFailed { contact: CALLER.into(), token: 7 };
@@ -102,7 +102,7 @@ fn held_caller_is_requeued_if_agent_left_during_restart() {
 #[test]
 fn conversation_ended_during_restart_is_not_requeued() {
     let (id, customer) = line(CALLER, "Up", "quorumcall,call,support", CALLER);
-    for (talked, last) in [(true, "forget"), (false, "reenqueue")] {
+    for (talked, last) in [(true, "dropcall"), (false, "reenqueue")] {
         let inventory = Inventory {
             channels: BTreeMap::from([(id.clone(), customer.clone())]),
             bridges: talked.then(|| bridge("qc-talk-pbx1-1.0-2", &[CALLER])).into_iter().collect(),
@@ -138,7 +138,7 @@ fn phone_rings_when_offer_event_follows_verdict() {
     scenario.call.apply_verdict(Verdict::WithAgent(acd::ids::OfferToken(7)));
     scenario.take_actions();
     scenario.call.on_agentless_customer(7, None);
-    assert_eq!(scenario.take_actions(), ["wake unheard"]);
+    assert_eq!(scenario.take_actions(), ["wake nophoneevent"]);
     scenario.ring(7, "anna", true);
     assert_eq!(scenario.take_actions(), ["POST create"]);
     scenario.call.on_timer(CallTimer::NoPhoneEvent(7));
@@ -226,7 +226,7 @@ fn conversation_resumes_after_restart() {
             bridges: Vec::new(),
         },
     );
-    assert_eq!(scenario.take_actions(), ["work end", "wake parted"]);
+    assert_eq!(scenario.take_actions(), ["work end", "wake afterconversation"]);
 }
 
 /// Resumes a conversation after a restart, with `recording` as the stored recording state.
@@ -369,7 +369,7 @@ fn conferenced_colleague_keeps_customer_if_agent_leaves_after_restart() {
     scenario.call.apply_consult_verdict("question", with(8));
     scenario.take_actions();
     scenario.call.on_channel_gone("qc-7", 16);
-    assert_eq!(scenario.take_actions(), ["work end", "wake parted"]);
+    assert_eq!(scenario.take_actions(), ["work end", "wake afterconversation"]);
     scenario.apply_event(Happened::Transferred(Transferred::default()));
     let wants = scenario.take_actions();
     assert!(wants.is_empty(), "no hold music is played: {wants:?}");

@@ -8,7 +8,7 @@ fn hung_up() -> Scenario {
     let mut scenario = Scenario::talking();
     scenario.call.on_phone_transfer("qc-7");
     scenario.call.on_channel_gone("qc-7", 16);
-    let music = ["DELETE qc-talk-pbx1-1.0-2", "POST moh", "wake announce", "wake passedon"];
+    let music = ["DELETE qc-talk-pbx1-1.0-2", "POST moh", "wake announce", "wake transferpending"];
     assert_eq!(scenario.take_actions(), music);
     scenario
 }
@@ -47,7 +47,7 @@ fn hang_up_just_after_rejected_transfer_requeues_customer() {
         let mut scenario = Scenario::talking();
         scenario.call.on_phone_transfer("qc-7");
         scenario.call.notify_transfer_outcome(false);
-        assert_eq!(scenario.take_actions(), ["POST transfer_progress", "wake refused"]);
+        assert_eq!(scenario.take_actions(), ["POST transfer_progress", "wake transferrejected"]);
         scenario
     };
     let mut scenario = refused();
@@ -57,7 +57,7 @@ fn hang_up_just_after_rejected_transfer_requeues_customer() {
     let mut scenario = refused();
     scenario.call.on_timer(CallTimer::TransferRejected(7));
     scenario.call.on_channel_gone("qc-7", 16);
-    assert_eq!(scenario.take_actions(), ["work end", "wake parted"]);
+    assert_eq!(scenario.take_actions(), ["work end", "wake afterconversation"]);
 }
 
 #[test]

@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use acd::alarm::{self, Alarm};
 use acd::ids::AlarmId;
-use acd::text::Label;
 use openraft_rt::{AsyncRuntime, Instant as _};
 
 use super::rules::WantedAlarm;
@@ -43,9 +42,8 @@ fn address_alarms(nodes: &[NodeReachability]) -> BTreeMap<AlarmId, WantedAlarm> 
     let mut all = BTreeMap::new();
     let mut want = |critical, kind: &str, node: &NodeId, text: String| {
         // The id and text consist of names and numbers, so they are always valid.
-        if let (Ok(id), Ok(text)) = (AlarmId::new(&format!("{kind}:{node}")), Label::new(&text)) {
-            all.insert(id, WantedAlarm { text, critical });
-        }
+        let id = AlarmId::new(&format!("{kind}:{node}")).ok();
+        all.extend(id.zip(WantedAlarm::new(text, critical)));
     };
     for NodeReachability { node, dial_address, advertised, is_unreachable, is_too_distant } in nodes
     {

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use acd::alarm;
 use acd::ids::AlarmId;
-use acd::text::Label;
 
 use super::rules::{NodeFacts, WantedAlarm};
 use crate::peers::RollbackState;
@@ -29,7 +28,7 @@ pub(super) fn rollback_alarms(
         (format!("disk-runs-twice:{node}"), true, alarm::disk_runs_twice(node, one, other))
     });
     let alarm = |(id, critical, text): (String, bool, String)| {
-        Some((AlarmId::new(&id).ok()?, WantedAlarm { text: Label::new(&text).ok()?, critical }))
+        Some((AlarmId::new(&id).ok()?, WantedAlarm::new(text, critical)?))
     };
     went_back.chain(twice).filter_map(alarm).collect()
 }

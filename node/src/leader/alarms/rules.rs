@@ -8,6 +8,7 @@ use acd::alarm::{self, Alarm, CERTIFICATE_LEFT_MIN, DISK_FREE_PERCENT_MIN, JUDGE
 use acd::config::ServiceTarget;
 use acd::event::SiteState;
 use acd::ids::{AlarmId, CalendarId, PrincipalId, QueueId, SiteId, WebhookId};
+use acd::limits::LABEL_BYTES_MAX;
 use acd::members::survival;
 use acd::text::Label;
 use acd::time::{LogTime, Millis};
@@ -179,6 +180,15 @@ pub(super) struct WantedAlarm {
 }
 
 impl WantedAlarm {
+    /// Creates a wanted alarm. A text that is too long for a label is truncated, so that long names
+    /// cannot suppress the alarm. Returns `None` if `text` is otherwise invalid.
+    pub(super) fn new(mut text: String, critical: bool) -> Option<Self> {
+        while text.len() > LABEL_BYTES_MAX {
+            text.pop();
+        }
+        Some(Self { text: Label::new(&text).ok()?, critical })
+    }
+
     /// Returns a wanted alarm with the same text and severity as the active `alarm`.
     pub(super) fn as_raised(alarm: &Alarm) -> Self {
         Self { text: alarm.text.clone(), critical: alarm.critical }
@@ -189,9 +199,8 @@ pub(super) fn evaluate_rules(facts: &AlarmFacts) -> BTreeMap<AlarmId, WantedAlar
     let mut all = BTreeMap::new();
     let mut want = |critical: bool, kind: &str, object: &dyn Display, text: String| {
         // The id and text consist of names and numbers, so they are always valid.
-        if let (Ok(id), Ok(text)) = (AlarmId::new(&format!("{kind}:{object}")), Label::new(&text)) {
-            all.insert(id, WantedAlarm { text, critical });
-        }
+        let id = AlarmId::new(&format!("{kind}:{object}")).ok();
+        all.extend(id.zip(WantedAlarm::new(text, critical)));
     };
     for site in &facts.sites {
         let SiteFacts { id, state, is_unreachable, drain_expired, off_as_planned, may_be_island } =
