@@ -42,12 +42,12 @@ fn main() {
     let entries: Vec<_> = messages
         .iter()
         .map(|(id, Message { text, singular, .. })| {
-            format!("Entry {{ id: {id:?}, text: {text:?}, singular: {singular:?} }}")
+            format!("CatalogueEntry {{ id: {id:?}, text: {text:?}, singular: {singular:?} }}")
         })
         .collect();
     let messages: Vec<_> = messages.into_values().collect();
     let tables = format!(
-        "static ENTRIES: &[Entry] = &[{}];
+        "static ENTRIES: &[CatalogueEntry] = &[{}];
         static BY_TEXT: &[(&str, usize, bool)] = &{:?};
         static TEMPLATES: &[(&str, usize)] = &{:?};",
         entries.join(",\n"),

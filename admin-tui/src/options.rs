@@ -8,7 +8,7 @@ use clap::builder::{EnumValueParser, PossibleValue, TypedValueParser};
 use clap::{Arg, Args, Command, ValueEnum};
 use client::ssh_login::SshSession;
 use hours::{InvalidZone, Zone};
-use language::{Language, parse_language, received, tr};
+use language::{Language, localise_received, parse_language, tr};
 
 use crate::cli::DrillObservation;
 use crate::output::choose_zone;

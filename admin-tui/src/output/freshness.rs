@@ -3,7 +3,7 @@
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use client::CURRENT_MS_MAX;
-use language::{localise_static, received, tr};
+use language::{localise_received, localise_static, tr};
 use proto::api::v1 as api;
 use serde::Serialize;
 

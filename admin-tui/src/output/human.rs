@@ -3,7 +3,7 @@
 use acd::metrics::Ratio;
 use jiff::Timestamp;
 use jiff::tz::Offset;
-use language::{Language, date, localise_static, tr};
+use language::{Language, format_date, localise_static, tr};
 
 use super::zone;
 

@@ -20,7 +20,7 @@
 //!
 //! ```
 //! use chaos_tests::sim::{Host, Network, NodeRuntime, run};
-//! use node::seams::{Connector, Listener};
+//! use node::environment::{Connector, Listener};
 //! use openraft_rt::AsyncRuntime;
 //! use tokio::io::{AsyncReadExt, AsyncWriteExt};
 //!

@@ -61,7 +61,7 @@ impl IsolatedGateway {
         let request = format!(
             "{request} HTTP/1.1\r\nHost: here\r\nConnection: close\r\nContent-Length: {length}\r\n{headers}\r\n{body}"
         );
-        let mut stream = TcpStream::connect(self.address).await.expect("a listen address");
+        let mut stream = TcpStream::connect(self.address).await.expect("the peer is listening");
         // The gateway may respond before reading the whole request.
         let _ = stream.write_all(request.as_bytes()).await;
         let mut answer = Vec::new();

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 
 use acd::alarm;
-use language::{Language, Message, received, text_key};
+use language::{Language, Message, localise_received, text_key};
 
 use crate::catalogue::{message_files, messages};
 use crate::lexer::{Token, tokenise};

@@ -19,7 +19,7 @@
 //! - Node certificates are renewed before they expire ([`Renewal`](crate::joining::Renewal)). Open
 //!   connections keep the old certificate.
 //! - This module never reads the system clock. Callers supply validity periods, and verification
-//!   uses the node's [`WallClock`](crate::seams::WallClock).
+//!   uses the node's [`WallClock`](crate::environment::WallClock).
 //!
 //! A handshake costs each side one Ed25519 signature, two verifications, two X25519 multiplications
 //! and about 1 KiB of traffic.

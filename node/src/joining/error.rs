@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use crate::config::ConfigError;
 use crate::explain::{Explain, Explanation};
 use crate::identity::{ClusterId, IdentityError};
-use language::{received, refusal, tr};
+use language::{localise_received, refusal, tr};
 
 #[derive(Debug, thiserror::Error)]
 #[error("{}", self.line())]

@@ -4,7 +4,7 @@ use std::process::ExitCode;
 
 use crate::environment::{SystemClock, WallClock};
 use crate::recovery::{DirReport, EntryRange, LogPosition, MemberReport, VoteReport, inspect_dir};
-use language::{Language, date, localise_or_quote, localise_static, received, tr};
+use language::{Language, format_date, localise_or_quote, localise_received, localise_static, tr};
 
 use super::exit_codes::REJECTED;
 use super::failure::Failure;

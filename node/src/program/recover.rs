@@ -6,7 +6,7 @@ use std::process::ExitCode;
 use crate::environment::{SystemClock, WallClock};
 use crate::founding;
 use crate::recovery::{self, DirInspection, DirReport, RecoveryError, RecoveryPlan, inspect_dir};
-use language::{received, tr};
+use language::{localise_received, tr};
 use rand::RngExt;
 
 use super::RecoverArguments;

@@ -209,7 +209,7 @@ async fn node_below_cluster_feature_level_stops_until_upgraded() {
             failed.unwrap()
         }
     };
-    for part in ["at feature level 2, but this binary supports only level 1", "upgrade this node"] {
+    for part in ["at feature level 2, but this binary supports level 1", "upgrade this node"] {
         assert!(why.contains(part), "{why}");
     }
     let others: Vec<u64> = (1..=3).filter(|number| *number != older).collect();

@@ -149,7 +149,7 @@ fn passphrase_on_paper_opens_new_and_released_backups() {
 /// `metrics_address`.
 fn last_backup_s(metrics_address: &str) -> u64 {
     wait_for_listener(metrics_address);
-    let mut stream = TcpStream::connect(metrics_address).expect("a listen address");
+    let mut stream = TcpStream::connect(metrics_address).expect("the peer is listening");
     let request = b"GET /metrics HTTP/1.1\r\nHost: node\r\nConnection: close\r\n\r\n";
     stream.write_all(request).expect("a request");
     let page = std::io::read_to_string(stream).expect("a response");

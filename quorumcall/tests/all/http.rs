@@ -115,7 +115,7 @@ pub struct HttpResponse {
 
 /// Sends an HTTP request to `address` and reads the response's status line and headers.
 pub fn send(address: &str, request: &str, headers: &str, body: &str) -> HttpResponse {
-    let mut stream = TcpStream::connect(address).expect("a listen address");
+    let mut stream = TcpStream::connect(address).expect("the peer is listening");
     stream.set_read_timeout(Some(TEST_TIMEOUT)).expect("a time");
     let length = body.len();
     let head = format!(

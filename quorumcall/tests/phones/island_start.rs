@@ -17,7 +17,7 @@ name = "kyiv"
 island = "10s"
 return_after = "1s"
 "#;
-const ISLAND_STARTED: &str = "it serves its own callers";
+const ISLAND_STARTED: &str = "serving its own callers in island mode";
 /// Allowed difference between a time in a contact record and the one that the phones observed. An
 /// event wrongly dated at the island's start would be 10 s off.
 const TOLERANCE: Duration = Duration::from_secs(4);

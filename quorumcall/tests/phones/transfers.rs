@@ -10,8 +10,7 @@ fn caller_follows_phone_transfers_and_survives_dead_phone() {
     with_asterisk(async || {
         let centre = PhoneFixture::bootstrap_centre("passing-on");
         // Asterisk detects a dead phone by the RTP timeout.
-        let (usual, soon) =
-            ("rtp_timeout = 30                ; a phone", "rtp_timeout = 2 ; a phone");
+        let (usual, soon) = ("rtp_timeout = 30                ; ends", "rtp_timeout = 2 ; ends");
         let kyiv = kyiv_config().substitute("pjsip.conf", usual, soon);
         let kyiv = Asterisk::start(kyiv);
         let mut connector = centre.start_connector("kyiv", &kyiv);

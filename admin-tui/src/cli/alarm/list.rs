@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use language::{received, tr};
+use language::{localise_received, tr};
 use proto::api::v1 as api;
 use serde::Serialize;
 

@@ -16,7 +16,7 @@ use hours::{InvalidZone, TimeOutOfRange, Zone, daypart_starts, week_starts};
 use jiff::Timestamp;
 use jiff::civil::DateTime;
 use jiff::tz::TimeZone;
-use language::{date, received, tr};
+use language::{format_date, localise_received, tr};
 use proto::api::v1::{self as api, ReportSubject};
 
 use self::contacts::ContactsArgs;

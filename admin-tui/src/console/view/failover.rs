@@ -3,7 +3,7 @@
 mod drain;
 
 use client::labels::drilled_site;
-use language::{localise_static, received, tr};
+use language::{localise_received, localise_static, tr};
 use ratatui::layout::Rect;
 
 use super::layout::body_area;

@@ -241,7 +241,7 @@ async fn timed_out_attempt_is_not_mistaken_for_another_connector() {
                 continue;
             }
             let mut upstream =
-                TcpStream::connect(&upstream_address).await.expect("a listen address");
+                TcpStream::connect(&upstream_address).await.expect("the peer is listening");
             tokio::spawn(
                 async move { tokio::io::copy_bidirectional(&mut stream, &mut upstream).await },
             );

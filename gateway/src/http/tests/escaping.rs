@@ -21,7 +21,7 @@ proptest! {
     #![proptest_config(ProptestConfig { failure_persistence: None, ..Default::default() })]
 
     #[test]
-    fn user_text_is_escaped_everywhere(text in arbitrary_text()) {
+    fn user_text_is_escaped_everywhere(text in texts()) {
         let item = stored::Attribute { name: "name".to_owned(), value: text.clone() };
         let encoded = stored::Attributes { items: vec![item] }.encode_to_vec();
         let status = api::ContactStatus { attributes: encoded.clone().into(), ..Default::default() };

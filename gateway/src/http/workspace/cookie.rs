@@ -421,7 +421,7 @@ mod tests {
         #![proptest_config(ProptestConfig { failure_persistence: None, ..Default::default() })]
 
         #[test]
-        fn cookie_value_cannot_inject_attributes(text in arbitrary_text()) {
+        fn cookie_value_cannot_inject_attributes(text in texts()) {
             let pages = sites();
             let cookie = last_cookie(|headers| assert!(set_refresh_token(&pages, &text, headers)));
             let attributes = "; Domain=desk.example; Path=/seat; HttpOnly; SameSite=Strict; Secure";

@@ -294,7 +294,7 @@ mod tests {
         #![proptest_config(ProptestConfig { failure_persistence: None, ..Default::default() })]
 
         #[test]
-        fn any_return_address_maps_to_own_page(text in arbitrary_text()) {
+        fn any_return_address_maps_to_own_page(text in texts()) {
             for wanted in [text.clone(), format!("/{text}"), format!("/floor#{text}")] {
                 let to = sanitise_return_path(&wanted);
                 prop_assert!(SIGN_IN_PAGES.contains(&to.split('#').next().unwrap_or_default()), "{to}");

@@ -113,7 +113,7 @@ impl Gateway {
             "{request} HTTP/1.1\r\nHost: here\r\nConnection: close\r\nContent-Type: application/json\r\n\
              Content-Length: {length}\r\n{headers}\r\n{body}"
         );
-        let mut stream = TcpStream::connect(self.address).await.expect("a listen address");
+        let mut stream = TcpStream::connect(self.address).await.expect("the peer is listening");
         stream.write_all(request.as_bytes()).await.expect("the peer is reading");
         let mut body = BufReader::new(stream);
         let mut lines = Vec::new();

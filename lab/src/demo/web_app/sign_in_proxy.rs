@@ -225,7 +225,7 @@ mod tests {
         tasks.spawn(run_fake_gateway(upstream));
         tasks.spawn(Arc::new(proxy).open(listener));
         let open = async |path: &str, cookie: &str| {
-            let mut stream = TcpStream::connect(own).await.expect("a listen address");
+            let mut stream = TcpStream::connect(own).await.expect("the peer is listening");
             let request = format!("GET {path} HTTP/1.1\r\nCookie: {cookie}\r\n\r\n");
             stream.write_all(request.as_bytes()).await.expect("the peer is reading");
             stream.shutdown().await.expect("open");

@@ -12,7 +12,7 @@
 use acd::time::LogTime;
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
-use language::{date, tr};
+use language::{format_date, tr};
 
 use super::SkipReason;
 

@@ -27,7 +27,7 @@ async fn refusal(desk: &SignInClient<TestChannel>, wanted: Wanted) -> Status {
     let send = |message| {
         sender
             .unbounded_send(api::WithProviderRequest { message: Some(message) })
-            .expect("a listen address");
+            .expect("the peer is listening");
     };
     send(wanted);
     let mut responses = match desk.clone().with_provider(receiver).await {

@@ -9,7 +9,7 @@ use crate::world::{World, json, text};
 
 /// Debian's path for the helper that loads OpenSSH security key drivers.
 const SK_HELPER_PATH: &str = "/usr/lib/openssh/ssh-sk-helper";
-const DRIVER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/all/by_ssh/security_key.rs");
+const DRIVER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/all/ssh_login/security_key.rs");
 const STATUS: [&str; 4] = ["cluster", "status", "-o", "json"];
 
 #[test]

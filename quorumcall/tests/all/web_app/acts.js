@@ -1,4 +1,4 @@
-// What can be pressed on a page, as acts.rs asks for it.
+// What can be pressed on a page, as actions.rs asks for it.
 (() => {
   /** Links in lists are texts, and may break anywhere. */
   const PRESSED = 'button, summary, a[data-t], label.check'

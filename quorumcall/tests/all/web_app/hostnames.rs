@@ -60,6 +60,6 @@ fn assert_trusted(ca: &Certificate, hostname: String, address: &str) {
     let config = config.with_root_certificates(roots).with_no_client_auth();
     let hostname = ServerName::try_from(hostname).expect("a name");
     let mut tls = ClientConnection::new(Arc::new(config), hostname).expect("valid settings");
-    let mut line = TcpStream::connect(address).expect("a listen address");
+    let mut line = TcpStream::connect(address).expect("the peer is listening");
     tls.complete_io(&mut line).expect("the certificate is valid for this name");
 }

@@ -53,7 +53,7 @@ impl Provider {
         fs::write(file(EXTERNAL_CAS_FILE), cert.pem()).expect("writable");
         fs::write(file("provider.key"), signing_key.serialize_pem()).expect("writable");
         let mut process = Command::new("node")
-            .arg(format!("{}/tests/all/pages/provider.mjs", env!("CARGO_MANIFEST_DIR")))
+            .arg(format!("{}/tests/all/web_app/provider.mjs", env!("CARGO_MANIFEST_DIR")))
             .args([&library, &file(EXTERNAL_CAS_FILE), &file("provider.key")])
             .args([&address, &format!("http://{gateway}")])
             .stdin(Stdio::piped())
@@ -92,7 +92,7 @@ impl Provider {
     /// Sends a command to the script that runs the OpenID provider, and waits for it to complete.
     fn send_command(&mut self, command: &str) {
         let mut stdin = self.process.stdin.as_ref().expect("a pipe");
-        writeln!(stdin, "{command}").expect("a listen address");
+        writeln!(stdin, "{command}").expect("the peer is listening");
         self.wait_for_completion();
     }
 

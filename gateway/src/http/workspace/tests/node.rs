@@ -279,7 +279,9 @@ impl MockNode {
     /// Sends an event to the agent's desktop.
     pub fn send_event(&self, event: Event) {
         let desktop = self.with_state(|seen| seen.desktop.clone()).expect("a desktop");
-        desktop.send(api::DesktopEvent { index: 7, event: Some(event) }).expect("a listen address");
+        desktop
+            .send(api::DesktopEvent { index: 7, event: Some(event) })
+            .expect("the peer is listening");
     }
 
     async fn handle(&self, request: Request<Incoming>) -> Response<Body> {

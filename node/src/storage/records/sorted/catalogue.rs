@@ -24,7 +24,7 @@ const LOCK_TIMEOUT: Duration = Duration::from_secs(10);
 const LOCK_POLL_INTERVAL: Duration = Duration::from_millis(5);
 
 /// The catalogue of index files. It is empty if there is no directory, as with a simulated
-/// [`Disk`](crate::seams::Disk).
+/// [`Disk`](crate::environment::Disk).
 #[derive(Default)]
 pub struct Catalogue {
     /// The open database. `None` if the catalogue has no directory, or after a failed write.
