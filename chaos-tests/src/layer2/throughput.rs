@@ -27,7 +27,7 @@ use tokio::time::{Instant, timeout};
 use super::inject::Injector;
 use super::net::{SITES, nodes, site_of};
 use super::transport::{ProcessTransport, admin, origin};
-use super::{Deployment, RunError, SHUTDOWN_TIMEOUT, artefacts, daemon, profile};
+use super::{Deployment, RunError, SHUTDOWN_TIMEOUT, artefacts, daemon_path, profile};
 use crate::history::{Outcome, Recorder};
 use crate::workload::Transport;
 
