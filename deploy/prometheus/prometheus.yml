@@ -1,7 +1,7 @@
-# How Prometheus scrapes the nodes of one cluster. Check: promtool check config prometheus.yml
+# Sample Prometheus configuration for one cluster. Validate with: promtool check config prometheus.yml
 
 global:
-  scrape_interval: 15s          # a scrape costs a node some 10 ms of one core
+  scrape_interval: 15s          # a scrape takes about 10 ms of CPU time on a node
   evaluation_interval: 15s
 
 rule_files:
@@ -13,14 +13,14 @@ alerting:
         - targets: ["alertmanager.example:9093"]
 
 scrape_configs:
-  # One job per cluster, with a name that begins with quorumcall: the rules apply to each such job. Scrape
-  # all nodes, also learners and the witness, because some figures are known only to the node itself.
+  # One job per cluster, with a name that starts with quorumcall: the rules match that prefix. Scrape
+  # all nodes, including learners and witnesses, because some metrics are local to each node.
   - job_name: quorumcall
     scrape_timeout: 10s
     sample_limit: 200000        # 4,096 queues × 45 samples; far fewer in practice
     static_configs:
-      # `city` is for people who read an alert. Do not call it `site` or `cluster`: metrics have labels with
-      # these names.
+      # `city` appears in alert summaries. Do not rename it to `site` or `cluster`: the metrics already
+      # have these labels.
       - targets: ["kyiv-1.example:9464", "kyiv-2.example:9464"]
         labels: { city: kyiv }
       - targets: ["lviv-1.example:9464", "lviv-2.example:9464"]

@@ -1,19 +1,19 @@
-# Alerts about a cluster. Check: promtool check rules FILE, and promtool test rules quorumcall.tests.yml.
+# Alert rules. Validate with: promtool check rules FILE, and promtool test rules quorumcall.tests.yml.
 #
-# severity: page     act now: calls are not answered, or one more failure would have that effect
-#           ticket   act in office hours
+# severity: page     act now: calls are not being answered, or one more failure would stop them
+#           ticket   act during office hours
 # runbook            the section of the operations guide to follow
 #
-# Figures of the centre are the same on all nodes except for a short delay, so the rules take the `max`.
-# A node without a quorum keeps serving its last figures, so the rules exclude it: `quorumcall:node_frozen`.
-# `job` separates clusters: one job per cluster.
-# A city that was drained before it was switched off pages nobody: it is `off_as_planned`.
+# Contact-centre metrics are identical on all nodes apart from replication lag, so the rules use `max`.
+# A node without a quorum keeps serving its last values, so the rules exclude it: `quorumcall:node_frozen`.
+# The `job` label identifies the cluster: use one job per cluster.
+# A site that was drained before shutdown does not page: it is `off_as_planned`.
 
 groups:
   - name: quorumcall-members
     rules:
-      # Nodes whose figures of the centre are out of date: they have confirmed no quorum for 5 s, or
-      # none since their start, or they are still catching up.
+      # Nodes whose contact-centre metrics are stale: they have not confirmed a quorum for 5 s or since
+      # startup, or they are still catching up.
       - record: quorumcall:node_frozen
         expr: >-
           group by (job, instance) (
@@ -22,8 +22,8 @@ groups:
             or quorumcall_raft_lag_entries > 1000
           )
 
-      # Which members vote, as the leader sees them: 1 if the voter answers. A member that is down
-      # counts as a voter unless it was last known as a learner. The leader itself is not among them.
+      # The leader's view of the other voters: 1 if the voter is reachable. A member that is down counts
+      # as a voter unless it was last seen as a learner.
       - record: quorumcall:voter_up
         expr: >-
           max by (job, peer) (
@@ -42,7 +42,7 @@ groups:
   - name: quorumcall-cluster
     rules:
       - alert: QuorumcallNoLeader
-        # If only the monitoring cannot reach the leader, the other nodes still hear it.
+        # Does not fire if the leader is unreachable only from Prometheus: its followers still confirm a quorum.
         expr: >-
           count by (job) (quorumcall_raft_leader)
           unless on (job) (quorumcall_raft_leader == 1 unless on (job, instance) quorumcall:node_frozen)
@@ -50,9 +50,9 @@ groups:
         for: 30s
         labels: { severity: page }
         annotations:
-          summary: "The cluster {{ $labels.job }} has no leader"
+          summary: "Cluster {{ $labels.job }} has no leader"
           description: >-
-            No caller is offered to an agent, and no change is accepted. Conversations continue.
+            No contacts are offered to agents, and no changes are accepted. Conversations continue.
             Either more than half of the voters are down, or they cannot reach each other. Start the
             nodes that are down; do not remove or wipe any.
           runbook: docs/operations.md#no-leader
@@ -64,10 +64,10 @@ groups:
         for: 1m
         labels: { severity: page }
         annotations:
-          summary: "No node of {{ $labels.job }} answers the monitoring"
+          summary: "No node of {{ $labels.job }} can be scraped"
           description: >-
-            All nodes are down, or the monitoring cannot reach them. Ask the cluster from another
-            machine: quorumcall cluster status. If it answers, repair the monitoring.
+            All nodes are down, or Prometheus cannot reach them. Run quorumcall cluster status on
+            another machine. If the cluster responds, repair the monitoring.
           runbook: docs/operations.md#all-nodes-unreachable
 
       - alert: QuorumcallQuorumAtRisk
@@ -82,11 +82,10 @@ groups:
         for: 1m
         labels: { severity: page }
         annotations:
-          summary: "{{ $labels.job }} stops if it loses one more voter"
+          summary: "{{ $labels.job }} loses quorum if one more voter fails"
           description: >-
-            Only {{ $value }} voters are left, just enough for a majority. Everything still works.
-            Start the nodes that are down. Until then restart and drain nothing, and leave the
-            network alone.
+            Only {{ $value }} voters are up, the minimum for a quorum. Service is not affected yet.
+            Start the nodes that are down. Until then, avoid restarts, drains and network changes.
           runbook: docs/operations.md#quorum-at-risk
 
       - alert: QuorumcallLeadDoesNotSettle
@@ -95,8 +94,8 @@ groups:
         annotations:
           summary: "The leader of {{ $labels.job }} changed {{ $value | printf \"%.0f\" }} times in an hour"
           description: >-
-            Each change stops the centre for a moment. The cause is a busy processor, a broken line,
-            round trips longer than the profile allows, or slow disks of most voters.
+            Each leader change briefly pauses routing. Likely causes: CPU saturation, a failing link,
+            round trips longer than the timing profile allows, or slow disks on most voters.
           runbook: docs/operations.md#frequent-leader-changes
 
       - alert: QuorumcallCommandsSlow
@@ -106,10 +105,10 @@ groups:
         for: 5m
         labels: { severity: page }
         annotations:
-          summary: "Commands to {{ $labels.job }} take {{ $value | printf \"%.1f\" }} s"
+          summary: "p99 command latency of {{ $labels.job }} is {{ $value | printf \"%.1f\" }} s"
           description: >-
-            One command in a hundred takes that long or longer, so desktops and front ends hang.
-            Check the leader's disk, the round trips between the cities, and the load.
+            Agent desktops and ingresses are stalling. Check the leader's disk, the round trips between
+            sites, and the load.
           runbook: docs/operations.md#slow-or-rejected-commands
 
       - alert: QuorumcallCommandsTurnedAway
@@ -118,10 +117,10 @@ groups:
         for: 5m
         labels: { severity: page }
         annotations:
-          summary: "{{ $labels.job }} rejects {{ $value | printf \"%.1f\" }} commands a second"
+          summary: "{{ $labels.job }} is rejecting {{ $value | printf \"%.1f\" }} commands per second"
           description: >-
-            New callers are refused, or clients do not learn the outcome of their commands. A node
-            is overloaded, or cannot find the leader.
+            New contacts are rejected, or commands end with an unknown outcome. A node is overloaded or
+            cannot find the leader.
           runbook: docs/operations.md#slow-or-rejected-commands
 
   - name: quorumcall-cities
@@ -134,11 +133,11 @@ groups:
         for: 15s
         labels: { severity: page }
         annotations:
-          summary: "City {{ $labels.site }} is lost"
+          summary: "Site {{ $labels.site }} is lost"
           description: >-
-            No node there answers. The other cities continue: callers of the lost city keep their
-            places and are offered to agents elsewhere, and its agents should log in at another
-            city. Find out whether the city is down or only its line.
+            None of the site's nodes is reachable. The other sites continue: the lost site's callers
+            keep their queue positions and are offered to agents elsewhere, and its agents should log in
+            at another site. Find out whether the site is down or only partitioned.
           runbook: docs/operations.md#site-lost
 
       - alert: QuorumcallSiteSuspect
@@ -148,10 +147,10 @@ groups:
         for: 30s
         labels: { severity: page }
         annotations:
-          summary: "City {{ $labels.site }} has been suspect for half a minute"
+          summary: "Site {{ $labels.site }} has been suspect for 30 s"
           description: >-
-            Its nodes answer too late, and it gets no new offers. A city normally becomes lost or
-            active within seconds. If it does neither, its line keeps failing and returning.
+            The site's nodes respond too slowly, so it gets no new offers. A suspect site normally
+            becomes lost or active within seconds. If it does neither, its link is flapping.
           runbook: docs/operations.md#site-lost
 
       - alert: QuorumcallSiteWaitsToReturn
@@ -161,10 +160,10 @@ groups:
         for: 15m
         labels: { severity: ticket }
         annotations:
-          summary: "City {{ $labels.site }} is back, but not in service"
+          summary: "Site {{ $labels.site }} has recovered but is not in service"
           description: >-
-            It answers and has caught up. Its return_after is very long, or an operator has to
-            return it. Its agents get no contacts until then.
+            The site is reachable and has caught up. Either its return_after is very long, or an
+            operator must return it to service. Until then, its agents get no contacts from other sites.
           runbook: docs/operations.md#site-awaiting-return
 
       - alert: QuorumcallSiteDrained
@@ -174,8 +173,9 @@ groups:
         for: 12h
         labels: { severity: ticket }
         annotations:
-          summary: "City {{ $labels.site }} has been drained for half a day"
-          description: "Return it if the work there is over."
+          summary: "Site {{ $labels.site }} has been drained for 12 hours"
+          description: >-
+            If the maintenance is finished, return the site to service.
           runbook: docs/operations.md#site-awaiting-return
 
   - name: quorumcall-nodes
@@ -190,12 +190,11 @@ groups:
         for: 1m
         labels: { severity: page }
         annotations:
-          summary: "Node {{ $labels.instance }} in {{ $labels.city }} is down or out of reach"
+          summary: "Node {{ $labels.instance }} in {{ $labels.city }} is down or unreachable"
           description: >-
-            On its machine: systemctl status quorumcall-node. After exit code 1 or 2 it does not
-            restart, and you must not force it to: its last lines in the journal say what to do (a
-            state that differs from the majority's, a damaged log, a full or broken disk, a removed
-            node).
+            Run systemctl status quorumcall-node on its machine. After exit code 1 or 2 the node does
+            not restart; do not force it. Its last journal lines give the remedy (for diverged state, a
+            corrupt log, a full or failed disk, or a removed node).
           runbook: docs/operations.md#node-down
 
       - alert: QuorumcallPeerDown
@@ -205,9 +204,9 @@ groups:
         for: 1m
         labels: { severity: page }
         annotations:
-          summary: "Node {{ $labels.peer }} of {{ $labels.job }} answers no other node"
+          summary: "Node {{ $labels.peer }} of {{ $labels.job }} is unreachable from all peers"
           description: >-
-            It is down, or cut off from all other nodes, even if the monitoring can reach it.
+            The node is down, or partitioned from all other nodes even if Prometheus can reach it.
           runbook: docs/operations.md#node-down
 
       - alert: QuorumcallLineBroken
@@ -219,8 +218,8 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot reach node {{ $labels.peer }}, but other nodes can"
           description: >-
-            One way between two nodes is broken: check firewalls, routes and names. It matters when
-            the leader is lost.
+            The link between two nodes is down: check firewalls, routes and DNS. This can affect
+            failover if the leader is lost.
           runbook: docs/operations.md#node-down
 
       - alert: QuorumcallNodeHearsNobody
@@ -228,10 +227,10 @@ groups:
         for: 15s
         labels: { severity: page }
         annotations:
-          summary: "{{ $labels.instance }} has confirmed no quorum for {{ $value | printf \"%.0f\" }} s"
+          summary: "{{ $labels.instance }} has not confirmed a quorum for {{ $value | printf \"%.0f\" }} s"
           description: >-
-            It serves old data, marked as such. There is no leader, its line to the other nodes
-            is cut, or its disk does not answer.
+            The node serves stale data, marked as such. The cluster has no leader, the node is
+            partitioned, or its disk has stalled.
           runbook: docs/operations.md#replication-lag
 
       - alert: QuorumcallNodeBehind
@@ -241,18 +240,18 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is {{ $value }} entries behind"
           description: >-
-            Its disk or its processor is too slow. Its boards are out of date, and as a voter it
-            does not help if the leader is lost.
+            The node's disk or CPU is too slow. Its dashboards are stale, and as a voter it does not
+            help if the leader is lost.
           runbook: docs/operations.md#replication-lag
 
       - alert: QuorumcallNodeStartsAgainAndAgain
         expr: changes(process_start_time_seconds{job=~"quorumcall.*"}[30m]) > 3
         labels: { severity: page }
         annotations:
-          summary: "{{ $labels.instance }} started {{ $value }} times in half an hour"
+          summary: "{{ $labels.instance }} restarted {{ $value }} times in 30 minutes"
           description: >-
-            The program has a fault, the memory is too small, or something that the node needs keeps
-            failing. The journal has the reason before each start.
+            Likely causes: a bug, too little memory, or a dependency that keeps failing. The journal
+            shows the reason before each restart.
           runbook: docs/operations.md#node-down
 
       - alert: QuorumcallClockWrong
@@ -262,29 +261,30 @@ groups:
         annotations:
           summary: "The clock of {{ $labels.instance }} is {{ $value | printf \"%+.2f\" }} s off"
           description: >-
-            Beyond half a second the node does not lead. Look at its time service: chronyc
-            tracking. Never set the clock by hand in one big step on the leader.
+            A node with more than 0.5 s of clock skew cannot be the leader. Check its time service:
+            chronyc tracking. Never step the leader's clock manually by a large amount.
           runbook: docs/operations.md#clock-skew
 
       - alert: QuorumcallCertificateEndsIn7Days
         expr: quorumcall_certificate_expiry_timestamp_seconds - time() < 7 * 86400
         labels: { severity: page }
         annotations:
-          summary: "The certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}"
+          summary: "The certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
           description: >-
-            The other nodes refuse this one then. It should have renewed its certificate long ago:
-            look for errors about renewal in its log, and check that a voter has the authority's
-            key.
+            After that, other nodes reject this node. Automatic renewal is long overdue: check the
+            node's log for renewal errors, and that a voter has the CA key.
           runbook: docs/operations.md#node-certificate-expiring
 
-      # Certificates of 90 days are renewed when 30 days are left. They get one more day.
+      # 90-day certificates are renewed 30 days before expiry. The alert allows one more day.
       - alert: QuorumcallCertificateEndsIn30Days
         expr: quorumcall_certificate_expiry_timestamp_seconds - time() < 30 * 86400
         for: 1d
         labels: { severity: ticket }
         annotations:
           summary: "The certificate of {{ $labels.instance }} was not renewed"
-          description: "It ends in {{ $value | humanizeDuration }}. The other nodes refuse this one then."
+          description: >-
+            The certificate expires in {{ $value | humanizeDuration }}. After that, other nodes reject
+            this node.
           runbook: docs/operations.md#node-certificate-expiring
 
       # Each node reports the backups that it sent. The range keeps the value of a node that is down.
@@ -308,7 +308,7 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "The {{ $labels.kind }} of {{ $labels.principal }} expires within 7 days, or has expired"
-          description: "Its holder cannot connect afterwards. Replace it, and revoke the old one."
+          description: "The principal cannot connect after expiry. Replace the credential, and revoke the old one."
           runbook: docs/operations.md#credential-expiring
 
       - alert: QuorumcallCredentialExpiresIn25Days
@@ -325,10 +325,10 @@ groups:
         for: 1m
         labels: { severity: page }
         annotations:
-          summary: "{{ $labels.instance }} runs out of files"
+          summary: "{{ $labels.instance }} is running out of file descriptors"
           description: >-
-            It refuses connections beyond the limit. Raise LimitNOFILE of the service, and find out
-            who opens so many (quorumcall_rpc_connections).
+            At the limit, the node rejects connections. Raise the service's LimitNOFILE, and find the
+            source of the connections (quorumcall_rpc_connections).
           runbook: docs/operations.md#rejected-connections
 
       - alert: QuorumcallStrangersKnock
@@ -337,10 +337,10 @@ groups:
         for: 5m
         labels: { severity: ticket }
         annotations:
-          summary: "{{ $labels.instance }} refuses connections: {{ $labels.reason }}"
+          summary: "{{ $labels.instance }} is rejecting connections: {{ $labels.reason }}"
           description: >-
-            full: more connections than a node accepts. handshake: an expired certificate, a wrong
-            clock, or a port scan. stranger: an identity of another cluster.
+            full: the connection limit was reached. handshake: an expired certificate, clock skew, or a
+            port scan. stranger: an identity from another cluster.
           runbook: docs/operations.md#rejected-connections
 
       - alert: QuorumcallClientsForbidden
@@ -350,10 +350,10 @@ groups:
         for: 10m
         labels: { severity: ticket }
         annotations:
-          summary: "{{ $labels.job }} refuses calls of {{ $labels.method }}"
+          summary: "{{ $labels.job }} is denying {{ $labels.method }} requests"
           description: >-
-            The caller lacks a role, was revoked, or is an intruder. The audit trail and the logs of
-            the nodes have the name.
+            The client lacks a role, has been revoked, or is an intruder. The audit log and the nodes'
+            logs show its name.
           runbook: docs/operations.md#rejected-connections
 
   - name: quorumcall-disks
@@ -365,11 +365,11 @@ groups:
         for: 2m
         labels: { severity: page }
         annotations:
-          summary: "The disk of {{ $labels.instance }} takes {{ $value | printf \"%.2f\" }} s for a write"
+          summary: "p99 log write latency of {{ $labels.instance }} is {{ $value | printf \"%.2f\" }} s"
           description: >-
-            Commands wait for the disks of a majority. If most other voters need more than 0.25 s with
-            the profile city, the leader loses leadership. Find out what else uses the disk: a backup,
-            another virtual machine, a RAID that rebuilds. If this node leads, move leadership.
+            Commands wait for a quorum of disks. With the city profile, the leader loses leadership if
+            most other voters take more than 0.25 s. Check for competing I/O: a backup, another virtual
+            machine, or a RAID rebuild. If this node is the leader, transfer leadership.
           runbook: docs/operations.md#slow-disk
 
       - alert: QuorumcallDiskFull
@@ -377,10 +377,10 @@ groups:
         for: 1m
         labels: { severity: page }
         annotations:
-          summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B of disk left"
+          summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B of disk space left"
           description: >-
-            A node that cannot write stops, and does not restart. Make room: what else is on that
-            file system? Never delete anything in log or snapshots of the data folder.
+            A node that cannot write stops and does not restart. Free space by removing other data from
+            the file system. Never delete anything under log or snapshots in the data directory.
           runbook: docs/operations.md#disk-full
 
       - alert: QuorumcallDiskFills
@@ -390,13 +390,13 @@ groups:
         for: 1h
         labels: { severity: ticket }
         annotations:
-          summary: "The disk of {{ $labels.instance }} will be full in three days"
+          summary: "The disk of {{ $labels.instance }} will be full within three days"
           description: >-
-            Mostly records of closed contacts grow: set keep in centre.toml, or use a larger disk.
+            Contact records usually cause the growth: set keep in centre.toml, or use a larger disk.
           runbook: docs/operations.md#disk-full
 
-      # After 64 MiB of log a node takes a snapshot and cuts the log. This log has grown by twice as much
-      # without one, in an hour or in a day. If you raise snapshot_after_bytes, raise this, too.
+      # A node takes a snapshot and compacts its log after 64 MiB. This fires if the log grows by twice that in
+      # an hour or a day without a snapshot. If you raise snapshot_after_bytes, raise this threshold too.
       - alert: QuorumcallLogNotCompacted
         expr: >-
           (delta(quorumcall_log_bytes[1h]) > 134217728
@@ -407,14 +407,14 @@ groups:
         for: 5m
         labels: { severity: ticket }
         annotations:
-          summary: "The log of {{ $labels.instance }} grows and is not cut"
+          summary: "The Raft log of {{ $labels.instance }} is not being compacted"
           description: >-
-            The node takes no snapshots. Its disk fills, and its next start takes longer. Its log
-            has the reason.
+            The node is not taking snapshots, so its disk fills and its next startup takes longer. The
+            node's journal shows the reason.
           runbook: docs/operations.md#log-not-compacted
 
       - alert: QuorumcallRecordsDamagedOrMissing
-        # A node that joined or was away may need hours to fetch them.
+        # A node that has just joined or was offline may need hours to fetch the records.
         expr: >-
           quorumcall_records_damaged_segments > 0
           or
@@ -422,10 +422,10 @@ groups:
         for: 15m
         labels: { severity: ticket }
         annotations:
-          summary: "{{ $labels.instance }} lacks records of closed contacts"
+          summary: "{{ $labels.instance }} has missing or corrupt contact records"
           description: >-
-            Reports and the audit trail need them, routing does not. The node gets no missing
-            records from other nodes, or has a damaged file that you must move away first.
+            Reports and the audit log are affected; routing is not. Either the node cannot fetch missing
+            records from its peers, or it has a corrupt file that you must move away first.
           runbook: docs/operations.md#damaged-records
 
   - name: quorumcall-queues
@@ -437,13 +437,13 @@ groups:
         for: 30s
         labels: { severity: page }
         annotations:
-          summary: "{{ $value }} wait in {{ $labels.queue }}, and nobody is there for them"
+          summary: "{{ $value }} contacts are waiting in {{ $labels.queue }} with no agent on duty"
           description: >-
-            No agent who may take them is ready, or will be when a call is over. Get agents ready, or
-            move some to this queue.
+            No eligible agent is ready, or will be after the current call. Set agents to ready, or move
+            agents to this queue.
           runbook: docs/operations.md#unstaffed-queue
 
-      # Mail waits for hours, and overnight: queues named mail or mail-… are left out.
+      # E-mail normally waits for hours or overnight, so queues named mail or mail-… are excluded.
       - alert: QuorumcallOldestWaits
         expr: >-
           max by (job, queue) (
@@ -454,12 +454,12 @@ groups:
         annotations:
           summary: "A contact has waited in {{ $labels.queue }} for {{ $value | humanizeDuration }}"
           description: >-
-            quorumcall contact list --queue {{ $labels.queue }} shows who waits, and quorumcall
-            contact explain why.
+            quorumcall contact list --queue {{ $labels.queue }} lists the waiting contacts, and
+            quorumcall contact explain shows why a contact is waiting.
           runbook: docs/operations.md#long-waits
 
-      # Contacts whose waiting ended in the last half hour. When a reporting day begins, the counts restart
-      # and the differences are negative: the alert is off then.
+      # Covers contacts whose wait ended in the last 30 minutes. At the start of a reporting day the totals
+      # reset and the deltas are negative, so the alert does not fire.
       - alert: QuorumcallQueueMissesTarget
         expr: >-
           max by (job, queue) (
@@ -472,10 +472,10 @@ groups:
         for: 10m
         labels: { severity: ticket }
         annotations:
-          summary: "{{ $labels.queue }} answers {{ $value | humanizePercentage }} in time"
+          summary: "The service level of {{ $labels.queue }} is {{ $value | humanizePercentage }}"
           description: >-
-            In the last half hour, fewer than 60 % were answered within the service target; 80 % is
-            usual. There are too few agents, or they are in the wrong queues.
+            In the last 30 minutes, fewer than 60 % of contacts were answered within the target time; 80
+            % is typical. There are too few agents, or they serve the wrong queues.
           runbook: docs/operations.md#long-waits
 
       - alert: QuorumcallFrontEndGone
@@ -485,11 +485,11 @@ groups:
         for: 2m
         labels: { severity: page }
         annotations:
-          summary: "{{ $value }} contacts of {{ $labels.queue }} have lost their front end"
+          summary: "{{ $value }} contacts in {{ $labels.queue }} have lost their ingress"
           description: >-
-            Their SIP edge, PBX adapter or chat server has no connection to any node. Start it.
-            Calls and chats keep their places only for some minutes (stranded_for), and no customer
-            is called back meanwhile.
+            Their SIP edge, PBX connector or chat server is not connected to any node. Start it. Calls
+            and chats keep their queue positions for only a few minutes (stranded_for), and no callbacks
+            are dialled meanwhile.
           runbook: docs/operations.md#ingress-disconnected
 
       - alert: QuorumcallRingsInVain
@@ -504,7 +504,7 @@ groups:
         for: 10m
         labels: { severity: ticket }
         annotations:
-          summary: "Many agents of {{ $labels.queue }} do not answer offers"
+          summary: "Agents of {{ $labels.queue }} are missing many offers (RONA)"
           description: >-
-            They have left without logging out, or their desktops do not show offers.
+            Agents have left without logging out, or their desktops do not show offers.
           runbook: docs/operations.md#long-waits

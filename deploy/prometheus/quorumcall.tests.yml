@@ -1,7 +1,7 @@
-# The alerts in known situations. Run: promtool test rules quorumcall.tests.yml
+# Unit tests for the alert rules. Run: promtool test rules quorumcall.tests.yml
 #
-# Each test has the values that are scraped every 15 s (40 samples are ten minutes), and the alerts that
-# are on at certain times. All others are off.
+# Each test lists the samples, scraped every 15 s (40 samples are ten minutes), and the alerts that fire
+# at given times. No other alert may fire.
 
 rule_files:
   - quorumcall.rules.yml
@@ -9,9 +9,9 @@ rule_files:
 evaluation_interval: 1m
 
 tests:
-  # Voters 1 in Kyiv (leads), 2 in Lviv, 3 in Dnipro; node 4 in Lviv is a learner.
-  # 10 m: the learner is gone. 20 m: it is back. 30 m: Dnipro is gone. 40 m: Lviv, too, and nobody leads.
-  - name: a learner is lost, then a city, then the quorum
+  # Voters 1 in Kyiv (leader), 2 in Lviv, 3 in Dnipro; node 4 in Lviv is a learner.
+  # 10 m: the learner fails. 20 m: it recovers. 30 m: Dnipro fails. 40 m: Lviv fails, leaving no leader.
+  - name: a learner is lost, then a site, then the quorum
     interval: 15s
     input_series:
       - { series: 'up{job="quorumcall",instance="kyiv-1",city="kyiv"}', values: "1x199" }
@@ -61,9 +61,9 @@ tests:
           - { labels: '{alertname="QuorumcallNodeDown"}', value: 3 }
           - { labels: '{alertname="QuorumcallPeerDown"}', value: 3 }
 
-  # Kyiv leads and is partitioned at 5 m, with its figures frozen. Lviv takes over and clears the queue.
-  # Dnipro has restarted without reaching a leader, and serves an old state.
-  - name: frozen figures of a partitioned node raise no alert
+  # Kyiv leads and is partitioned at 5 m, with its metrics frozen. Lviv takes over and clears the queue.
+  # Dnipro has restarted without reaching a leader, and serves stale state.
+  - name: stale metrics of a partitioned node raise no alert
     interval: 15s
     input_series:
       - { series: 'up{job="quorumcall",instance="kyiv-1"}', values: "1x60" }
@@ -96,8 +96,8 @@ tests:
         eval_time: 5m
         exp_samples: [{ labels: '{}', value: 1 }]
 
-  # The same three voters. Lviv is drained, and off from 10 m on. 20 m: Dnipro is gone, too, which nobody has planned.
-  - name: a city that is switched off as planned pages nobody, and the next loss does
+  # The same three voters. Lviv is drained, and shut down at 10 m. 20 m: Dnipro fails unexpectedly.
+  - name: a planned site shutdown does not page, but the next failure does
     interval: 15s
     input_series:
       - { series: 'up{job="quorumcall",instance="kyiv-1",city="kyiv"}', values: "1x119" }
@@ -125,8 +125,8 @@ tests:
           - { labels: '{alertname="QuorumcallSiteLost"}', value: 1 }
           - { labels: '{alertname="QuorumcallQuorumAtRisk"}', value: 1 }
 
-  # Five voters, 2 + 2 + 1, the leader in Kyiv. 10 m: one of them is gone. 20 m: two.
-  - name: five voters can lose one without being at risk, and two with it
+  # Five voters, 2 + 2 + 1, the leader in Kyiv. 10 m: one voter fails. 20 m: a second one fails.
+  - name: quorum of five voters is at risk after two failures, not one
     interval: 15s
     input_series:
       - { series: 'up{job="quorumcall",instance="kyiv-1"}', values: "1x119" }
@@ -142,8 +142,8 @@ tests:
         eval_time: 29m
         exp_samples: [{ labels: '{}', value: 1 }]
 
-  # The monitoring is cut off from the leader's city, the other nodes are not.
-  - name: a leader that only the monitoring does not reach is no lost leader
+  # Prometheus is partitioned from the leader's site, but the other nodes are not.
+  - name: a leader that cannot be scraped does not count as no leader
     interval: 15s
     input_series:
       - { series: 'up{job="quorumcall",instance="kyiv-1"}', values: "0x39" }
@@ -157,7 +157,7 @@ tests:
         exp_samples:
           - { labels: '{alertname="QuorumcallNodeDown"}', value: 1 }
 
-  - name: one line of several is broken
+  - name: one of several links is down
     interval: 15s
     input_series:
       - { series: 'up{job="quorumcall",instance="kyiv-1"}', values: "1x39" }
@@ -169,7 +169,7 @@ tests:
         exp_samples:
           - { labels: 'ALERTS{alertname="QuorumcallLineBroken",alertstate="firing",job="quorumcall",instance="kyiv-1",peer="3",severity="ticket"}', value: 1 }
 
-  - name: no node answers, or none is known
+  - name: all targets are down or absent
     interval: 15s
     input_series:
       - { series: 'up{job="quorumcall",instance="kyiv-1"}', values: "1x39 0x39 stale" }
@@ -183,7 +183,7 @@ tests:
         exp_samples: [{ labels: '{}', value: 1 }]
 
   # Kyiv writes 2 MB a minute and takes snapshots; Lviv has taken none for an hour.
-  - name: a log that is not cut
+  - name: the log is not compacted
     interval: 1m
     input_series:
       - { series: 'up{job="quorumcall",instance="kyiv-1"}', values: "1x120" }
@@ -197,8 +197,8 @@ tests:
         exp_samples:
           - { labels: 'ALERTS{alertname="QuorumcallLogNotCompacted",alertstate="firing",job="quorumcall",instance="lviv-1",severity="ticket"}', value: 1 }
 
-  # Time begins at 0: the certificate of Lviv ends after 6 days, that of Dnipro after 20, which has a
-  # day of grace to be renewed.
+  # Time starts at 0. Lviv's certificate expires after 6 days. Dnipro's expires after 20, and has a
+  # one-day grace period for renewal.
   - name: certificates that were not renewed
     interval: 15s
     input_series:
@@ -229,9 +229,9 @@ tests:
         exp_samples:
           - { labels: '{alertstate="firing"}', value: 1 }
 
-  # Both queues get 10 contacts a minute; billing answers 4 of them in time, sales 9. At 60 m the
-  # reporting day turns, and both begin at 0.
-  - name: a queue that misses its target, and the turn of the day
+  # Both queues get 10 contacts a minute; billing answers 4 of them within target, sales 9. At 60 m
+  # a new reporting day resets both totals.
+  - name: a queue misses its target until the daily reset
     interval: 1m
     input_series:
       - { series: 'up{job="quorumcall",instance="kyiv-1"}', values: "1x120" }
@@ -246,7 +246,7 @@ tests:
           - { labels: 'ALERTS{alertname="QuorumcallQueueMissesTarget",alertstate="firing",job="quorumcall",queue="billing",severity="ticket"}', value: 1 }
       - { expr: 'ALERTS{alertstate="firing"}', eval_time: 70m }
 
-  - name: those who wait for nobody, and mail, which may
+  - name: an unserved queue pages, but long e-mail waits do not
     interval: 15s
     input_series:
       - { series: 'up{job="quorumcall",instance="kyiv-1"}', values: "1x40" }
@@ -259,7 +259,7 @@ tests:
         exp_samples:
           - { labels: 'ALERTS{alertname="QuorumcallNobodyServesQueue",alertstate="firing",job="quorumcall",queue="sales",severity="page"}', value: 1 }
 
-  # A disk on which one write of a hundred takes between 0.1 and 1 s.
+  # A disk on which one write in a hundred takes between 0.1 and 1 s.
   - name: a slow disk
     interval: 15s
     input_series:
@@ -273,8 +273,8 @@ tests:
         exp_samples:
           - { labels: '{alertname="QuorumcallDiskSlow",instance="kyiv-1"}', value: 1 }
 
-  # Both joined late. One fetches the older records for an hour, the other one gets none.
-  - name: records of others
+  # Both nodes joined late. Kyiv fetches older records for an hour; Lviv makes no progress.
+  - name: missing records alert only if the fetch stalls
     interval: 15s
     input_series:
       - { series: 'up{job="quorumcall",instance="kyiv-1"}', values: "1x240" }
