@@ -295,7 +295,7 @@ mod tests {
     use std::io::{Cursor, Read};
 
     use proptest::prelude::*;
-    use test_support::texts;
+    use test_support::arbitrary_text;
     use zip::ZipArchive;
 
     use super::*;

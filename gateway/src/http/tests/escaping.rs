@@ -10,7 +10,7 @@ use prost::Message;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde_json::{Value, json};
-use test_support::texts;
+use test_support::arbitrary_text;
 
 use crate::http::events::format_entry;
 use crate::http::query::Query;
@@ -21,7 +21,7 @@ proptest! {
     #![proptest_config(ProptestConfig { failure_persistence: None, ..Default::default() })]
 
     #[test]
-    fn user_text_is_escaped_everywhere(text in texts()) {
+    fn user_text_is_escaped_everywhere(text in arbitrary_text()) {
         let item = stored::Attribute { name: "name".to_owned(), value: text.clone() };
         let encoded = stored::Attributes { items: vec![item] }.encode_to_vec();
         let status = api::ContactStatus { attributes: encoded.clone().into(), ..Default::default() };

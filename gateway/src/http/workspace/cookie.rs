@@ -273,7 +273,7 @@ fn set_cookie(
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;
-    use test_support::texts;
+    use test_support::arbitrary_text;
 
     use super::*;
 
@@ -421,7 +421,7 @@ mod tests {
         #![proptest_config(ProptestConfig { failure_persistence: None, ..Default::default() })]
 
         #[test]
-        fn cookie_value_cannot_inject_attributes(text in texts()) {
+        fn cookie_value_cannot_inject_attributes(text in arbitrary_text()) {
             let pages = sites();
             let cookie = last_cookie(|headers| assert!(set_refresh_token(&pages, &text, headers)));
             let attributes = "; Domain=desk.example; Path=/seat; HttpOnly; SameSite=Strict; Secure";

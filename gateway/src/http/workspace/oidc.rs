@@ -260,7 +260,7 @@ fn odd() -> Problem {
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;
-    use test_support::texts;
+    use test_support::arbitrary_text;
 
     use super::*;
 
@@ -294,7 +294,7 @@ mod tests {
         #![proptest_config(ProptestConfig { failure_persistence: None, ..Default::default() })]
 
         #[test]
-        fn any_return_address_maps_to_own_page(text in texts()) {
+        fn any_return_address_maps_to_own_page(text in arbitrary_text()) {
             for wanted in [text.clone(), format!("/{text}"), format!("/floor#{text}")] {
                 let to = sanitise_return_path(&wanted);
                 prop_assert!(SIGN_IN_PAGES.contains(&to.split('#').next().unwrap_or_default()), "{to}");
