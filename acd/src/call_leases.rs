@@ -14,7 +14,7 @@ use crate::time::AttendedTime;
 /// menu or a survey.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct CallLease {
-    /// The hash of the customer's number, as indexed by [`Calls`](crate::leases::Calls).
+    /// The hash of the customer's number, as indexed by [`LiveCalls`](crate::lines::LiveCalls).
     pub(crate) customer: u64,
     /// The contact that the call belonged to.
     pub(crate) contact: ContactId,

@@ -43,7 +43,7 @@
 //!     centre.execute(Submission::new(principal.clone(), command), &mut events)
 //! };
 //!
-//! // The operator founds the cluster, lets a front end in, and configures a queue and an agent.
+//! // The operator bootstraps the cluster, authorises an ingress, and adds a queue and an agent.
 //! let (cluster, site, admin) = (Label::new("example")?, kyiv.clone(), olena.clone());
 //! let init = ClusterCommand::Init { cluster, site, admin, replay: false, rules: None };
 //! execute(&olena, init.into())?;
@@ -56,7 +56,7 @@
 //! let config = AgentConfig { queues, ..AgentConfig::new(anna.clone(), name, kyiv) };
 //! execute(&olena, ConfigCommand::PutAgent { config, expected: None }.into())?;
 //!
-//! // The agent logs in, and gets ready under the number of the session.
+//! // The agent logs in, then becomes ready, using the session's epoch.
 //! let principal = PrincipalId::new("anna")?;
 //! let log_in = AgentCommand::LogIn { agent: anna.clone(), node: NodeId(1) };
 //! let Reply::LoggedIn { epoch, .. } = execute(&principal, log_in.into())? else { unreachable!() };
@@ -81,8 +81,8 @@
 //!   [`time`], [`channel`], [`config`]). [`roles`] defines permissions, [`limits`] the size limits,
 //!   [`level`] the feature levels, and [`rules`] the upgrade check.
 //! - **Output**: [`event`], [`reply`], [`rejection`], and [`record`]s of closed contacts and
-//!   administrative actions. Audit entries form a hash chain ([`audit_log`]), and [`customer_id`] identifies
-//!   a record's customer.
+//!   administrative actions. Audit entries form a hash chain ([`audit_log`]), and
+//!   [`customer_id`] identifies a record's customer.
 //! - **State**: [`contact`], [`agent`], [`queue`], [`site`] and the other entities, in
 //!   copy-on-write pages ([`table`]). `apply` has the command handlers, one file per topic;
 //!   `matching` pairs contacts with agents; `timers` tracks deadlines.

@@ -127,7 +127,7 @@ pub(crate) const UNSCOPED_ROLES: Roles =
     Roles(1 << Role::Admin as u8 | 1 << Role::Gateway as u8 | 1 << Role::Node as u8);
 
 /// Returns the roles that permit `command`; any one suffices. See
-/// [`Terms::roles`](crate::command::Terms::roles).
+/// [`CommandMetadata::roles`](crate::command::CommandMetadata::roles).
 #[doc(alias = "required_roles")]
 pub fn needed(command: &Command) -> Roles {
     command.metadata().roles

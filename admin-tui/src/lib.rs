@@ -19,7 +19,7 @@
 //! | `options`, `values` | global options; argument values |
 //! | `terminal`, [`stop`] | interactive prompts; Ctrl-C handling |
 //! | [`daemon`] | runs this binary as a node |
-//! | `access`, `conversation` | a command's identity and cluster; its requests |
+//! | `access`, `connection` | a command's identity and cluster; its requests |
 //! | `island_route` | sends commands about live work to the local island during a partition |
 //! | `failure`, `client_failure` | errors with a code, a reason and a remedy |
 //! | `usage` | usage errors |

@@ -41,13 +41,14 @@
 //! |---|---|
 //! | `identity`, `new_key`, `token`, `invitation`, `api_key`, `bearer` | certificates, keys and secrets |
 //! | `tls`, `renewal` | mutual TLS to nodes; renewal and reloading of the client certificate |
-//! | `question` | read-only queries |
-//! | `endpoint`, `known_nodes`, `rounds`, `silence`, `slow`, `fresh`, `outcome`, `error`, `refusals` | node selection and classification of responses |
+//! | `query` | read-only queries |
+//! | `endpoint`, `known_nodes`, `retry`, `liveness`, `slow_nodes` | node selection and failover |
+//! | `response_freshness`, `outcome`, `error`, `rejection_cache` | classification of responses |
 //! | `ingress`, `desktop` | ingress and agent streams |
 //! | [`commands`], `outbox`, `timeline` | commands over unreliable streams; scheduled actions |
 //! | [`islands`] | island mode for partitioned sites |
-//! | `boards`, [`watch`], `history`, `replicas` | dashboard snapshots, events, recent history and replica comparison |
-//! | `administration`, `identities`, `duty`, [`webhook`], `backup` | administration |
+//! | `dashboard`, [`watch`], `history`, `replicas` | dashboards, events, history, replica comparison |
+//! | `administration`, `identities`, `write_access`, [`webhook`], `backup` | administration |
 //! | `clock` | the cluster's time, for request timestamps |
 //! | [`ssh_login`] | SSH logins |
 //! | [`live`], [`counters`], [`record`], [`labels`] | JSON types for live state, counters and closed contacts; human-readable labels |

@@ -18,12 +18,13 @@
 //! replica     the replicated state machine                   rpc         gRPC over any byte stream
 //! storage     log, snapshots and records on disk             drill       node isolation for drills
 //! log_time    the clock that timestamps entries              identity    certificates and TLS
-//! config      `node.toml`                                    seams       injectable disk, network and clock
-//! runtime     the production tokio runtime                   raft        Raft types and their stored form
+//! config      `node.toml`                                    environment injectable disk, network,
+//! clock runtime     the production tokio runtime                   raft        Raft types and
+//! their stored form
 //! ```
 //!
-//! Any module may use `explain` (user-facing errors), `folder`, `panics`, `shutdown`, `stopwatch`
-//! and `tally` (counters).
+//! Any module may use `explain` (user-facing errors), `dir`, `panics`, `shutdown`, `stopwatch`
+//! and `metric_types` (counters and histograms).
 
 pub mod api;
 mod assemble;

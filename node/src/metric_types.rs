@@ -44,7 +44,8 @@ impl Gauge {
 /// A histogram with fixed buckets.
 #[derive(Debug)]
 pub struct Histogram<const N: usize> {
-    /// The inclusive upper bound of each bucket, ascending. Larger values are counted in `above`.
+    /// The inclusive upper bound of each bucket, ascending. Larger values are counted in
+    /// `overflow`.
     bounds: [u64; N],
     buckets: [Counter; N],
     overflow: Counter,

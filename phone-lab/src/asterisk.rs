@@ -199,7 +199,7 @@ impl Config {
     }
 
     /// Adds a trunk to another site's Asterisk, whose phones are then reachable as
-    /// `PJSIP/PHONE@CITY`.
+    /// `PJSIP/PHONE@SITE`.
     pub fn trunk_to_site(self, name: &str, subnet: u8) -> Self {
         self.append(
             "pjsip.conf",

@@ -5,13 +5,14 @@
 //! use phone_lab::{Asterisk, Config, with_asterisk};
 //!
 //! #[test]
-//! fn a_caller_hears_music_while_the_agent_holds() {
+//! fn caller_hears_music_on_hold() {
 //!     with_asterisk(async || {
-//!         let kyiv = Asterisk::start(Config::new("kyiv", 1).phone("anna", "101").phone("borys", "102"));
+//!         let config = Config::new("kyiv", 1).phone("anna", "101").phone("borys", "102");
+//!         let kyiv = Asterisk::start(config);
 //!         let (anna, borys) = (kyiv.phone("anna"), kyiv.phone("borys"));
 //!
 //!         anna.call("102");
-//!         let call = borys.until_rings().await;
+//!         let call = borys.next_incoming_call().await;
 //!         call.answer();
 //!         anna.until_hears("borys").await;
 //!         borys.until_hears("anna").await;
@@ -20,7 +21,7 @@
 //!         anna.until_hears("music").await;
 //!
 //!         call.hang_up();
-//!         anna.until_over().await;
+//!         anna.until_ended().await;
 //!     });
 //! }
 //! ```
@@ -29,7 +30,7 @@
 //! of the waiting phone and the log of each Asterisk.
 //!
 //! Load runs launch themselves with [`network::command`]. One phone can carry hundreds of
-//! concurrent calls: [`Dial::voice`] distinguishes them, and [`Call::began`] gives each call's
+//! concurrent calls: [`Dial::voice`] distinguishes them, and [`Call::started_at`] gives each call's
 //! start time regardless of process load.
 //!
 //! - [`asterisk`]: an Asterisk with phones, queues and trunks to other sites, which can be killed

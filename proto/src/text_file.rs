@@ -37,7 +37,8 @@ pub fn read_from(input: impl Read, bytes_max: u64) -> io::Result<String> {
 ///
 /// Returns [`ErrorKind::InvalidData`] for any other encoding.
 pub fn decode(bytes: Vec<u8>) -> io::Result<String> {
-    // Without a mark, UTF-16 shows by the zero byte of its first character: all these formats begin with ASCII.
+    // Without a byte-order mark, UTF-16 is detected by the zero byte in its first character, since
+    // all supported formats start with ASCII.
     let text = match bytes[..] {
         [0xff, 0xfe, ..] | [1..=0x7f, 0, ..] => decode_utf_16(&bytes, u16::from_le_bytes),
         [0xfe, 0xff, ..] | [0, 1..=0x7f, ..] => decode_utf_16(&bytes, u16::from_be_bytes),

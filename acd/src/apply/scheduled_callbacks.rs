@@ -43,7 +43,7 @@ impl Centre {
         }
         let (head_start, wait) = (config.head_start(contact.priority), config.preferred_wait);
         let later = self.checked_callback_time(Some(at))?;
-        // The queue is closed at that time, so the customer would wait in vain.
+        // The queue is closed at that time, so the callback could not be made.
         if self.supports_level(level::CLOSED_QUEUE_ACCOUNTING)
             && later.is_some_and(|at| self.next_opening(contact.queue, at) > at)
         {

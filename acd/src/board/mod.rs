@@ -125,8 +125,8 @@ impl Board {
         self.now
     }
 
-    /// Returns the [canonical](crate::naming::canonical) customer ids under which `customer` may be
-    /// recorded. For a phone number, these include the E.164 form and the forms that trunks
+    /// Returns the [canonical](crate::customer_id::canonical) customer ids under which `customer`
+    /// may be recorded. For a phone number, these include the E.164 form and the forms that trunks
     /// present.
     pub fn names_of(&self, customer: &str) -> Vec<String> {
         let (general, sites) = self.number_plans();

@@ -5,7 +5,7 @@
 //! afresh. Re-evaluating a waiting contact could advance a step, or drop a preferred agent, at a
 //! log position where no other replica does. Whether a contact waits for one specific agent is
 //! therefore read from the contact: a queued contact with a preferred agent is in that agent's line
-//! ([`Centre::wait`] either puts it there or clears the preference).
+//! ([`Centre::start_waiting`] either puts it there or clears the preference).
 
 use alloc::vec::Vec;
 

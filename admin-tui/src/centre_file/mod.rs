@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! text ⇄ CentreFile (as written, with units) → objects (validated, ordered) → commands
-//! object of a running centre → Written (file form, with all fields)
+//! object of a running centre → ObjectEntry (file form, with all fields)
 //! ```
 //!
 //! A [`CentreFile`] preserves exactly what was written. Omitted values stay omitted, and take the

@@ -164,7 +164,7 @@ impl PlanSender<'_> {
             if stale.is_empty() {
                 break;
             }
-            // If the read fails, the rejections stand.
+            // If the read fails, the rejections are reported unchanged.
             let Ok(running) = RunningConfig::read(self.client.clone()).await else { break };
             stale.retain(|at| {
                 let change = steps[*at].change;

@@ -1,5 +1,5 @@
 //! J2 to J4 and J6: a partitioned site serves its own callers and later merges everything back
-//! ([`acd::record_island_entry`]).
+//! ([`acd::island`]).
 //!
 //! The entries of the cluster and of every island are checked together.
 

@@ -5,16 +5,17 @@
 //! [`History::start_time`].
 //!
 //! ```text
-//! Recorder::on(began)            one per run; clones write to the same history
-//!   called, returned             client operations (crate::workload)
-//!   started → run                a replica started, before applying anything
-//!   restored(run, index, hash)   the replica installed a snapshot
-//!   applied(run, entry)          the replica applied a command entry; Raft's own entries are omitted
-//!   written(index, at)           an entry first appeared in any log
-//!   leaderless(from, to)         faults prevented every node from leading
-//!   slow_disks(from, to)         all disks were slow, with no other fault
-//!   members_change               enables recording of membership, dismissed, wiped and settled
-//!   healed, ended(nodes)         the last fault ended; the final state
+//! Recorder::with_clock                one per run; clones write to the same history
+//!   record_invocation, record_return  client operations (crate::workload)
+//!   record_start → run                a replica started, before applying anything
+//!   record_restore(run, index, hash)  the replica installed a snapshot
+//!   record_apply(run, entry)          the replica applied a command entry; Raft's own are omitted
+//!   record_write(index, time)         an entry first appeared in any log
+//!   record_leaderless(from, to)       faults prevented every node from leading
+//!   record_slow_disks(from, to)       all disks were slow, with no other fault
+//!   track_membership                  also record membership, removals, wipes and convergence
+//!   record_healed                     the last fault ended
+//!   record_final_state(nodes)         the final state
 //! ```
 
 mod hash;

@@ -24,7 +24,7 @@
 //! use openraft_rt::AsyncRuntime;
 //! use tokio::io::{AsyncReadExt, AsyncWriteExt};
 //!
-//! let heard = run(7, |world| async move {
+//! let received = run(7, |world| async move {
 //!     let network = Network::new(&world);
 //!     let (server, client) = (Host::Node(1), Host::Client(1));
 //!     let mut listener = network.listen(server, 7101).unwrap();
@@ -36,12 +36,12 @@
 //!     let mut stream = network.connector(client).connect("node-1:7101").await.unwrap();
 //!     NodeRuntime::sleep(std::time::Duration::from_secs(1)).await;
 //!     world.crash(server);
-//!     // What had arrived is there; then the connection is reset.
-//!     let mut heard = Vec::new();
-//!     stream.read_to_end(&mut heard).await.unwrap_err();
-//!     heard
+//!     // Data that has already arrived is delivered; then the connection is reset.
+//!     let mut received = Vec::new();
+//!     stream.read_to_end(&mut received).await.unwrap_err();
+//!     received
 //! });
-//! assert_eq!(heard, b"ready");
+//! assert_eq!(received, b"ready");
 //! ```
 
 pub mod clock;

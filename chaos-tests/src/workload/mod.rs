@@ -5,8 +5,8 @@
 //! all their random choices. Every call and every watch message is recorded.
 //!
 //! ```text
-//! Floor::open → set_up → serve (clients come and go, misbehave and retry)
-//!            → faults heal → finish (clients work until no contact is waiting)
+//! Workload::open → set_up → run_busy_phase (clients come and go, misbehave and retry)
+//!                → faults heal → finish (clients work until no contact is waiting)
 //! ```
 
 mod administrator;

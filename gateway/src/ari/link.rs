@@ -1,9 +1,9 @@
 //! The websocket connection to Asterisk, with automatic reconnection.
 //!
 //! ```text
-//!         ┌ quorumcall          events, lists ───────────┐
-//!  Link ⇄ ┼ quorumcall-1-5f2b   call requests ───────────┼ ⇄ Asterisk: one thread each
-//!         └ quorumcall-2-5f2b   more call requests … ────┘
+//!            ┌ quorumcall          events, lists ───────────┐
+//!  AriLink ⇄ ┼ quorumcall-1-5f2b   call requests ───────────┼ ⇄ Asterisk: one thread each
+//!            └ quorumcall-2-5f2b   more call requests … ────┘
 //! ```
 //!
 //! Each websocket must name an application, and a second websocket with the same name would take

@@ -195,7 +195,7 @@ impl Request {
     /// does not set a variable. Requires `EXPORT_MODULE`.
     ///
     /// A thread that sets a variable for ARI is permanently barred from functions such as `DB` and
-    /// `PIPE_WRAPPER_SCRIPT` (Asterisk 20.20.1, 22.10.1, 23.4.1 and later), and a caller's thread goes on to run
+    /// `SHELL` (Asterisk 20.20.1, 22.10.1, 23.4.1 and later), and a caller's thread goes on to run
     /// the dial plan. `EXPORT` can set any channel's variables, and runs on the websocket's thread
     /// here.
     pub fn via_export(&self) -> Option<Self> {

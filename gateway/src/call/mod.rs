@@ -10,12 +10,12 @@
 //! ```
 //!
 //! A [`Call`] performs no I/O and reads no clock. Its methods take events from Asterisk and the
-//! cluster, and [`Call::acts`] returns the resulting actions in order. Any event may be delivered
-//! twice. After events are lost, [`Call::compare`] checks which channels exist and [`Call::judge`]
-//! applies the cluster's verdict.
+//! cluster, and [`Call::take_actions`] returns the resulting actions in order. Any event may be
+//! delivered twice. After events are lost, [`Call::catch_up`] checks which channels exist and
+//! [`Call::apply_verdict`] applies the cluster's verdict.
 //!
 //! Events change the stages of the customer, the agent legs (`leg`) and the consultations
-//! (`consult`). The `comparison` module derives who hears whom from these stages alone.
+//! (`consult`). The `reconcile` module derives who hears whom from these stages alone.
 //!
 //! Two invariants take priority: a cluster outage never ends a conversation, and a caller always
 //! hears something.

@@ -1,8 +1,8 @@
 //! CRM integration: lookups before a contact is enqueued, and screen pops.
 //!
 //! ```text
-//!  new contact ─▶ [Crm::ask] ─▶ the queue's `lookup_url` ─▶ [answer] ─▶ contact with priority, skills, agent, attributes
-//!                                └ timeout, invalid, unreachable: contact unchanged, warning logged
+//!  new contact ─▶ [Crm::enrich] ─▶ the queue's `lookup_url` ─▶ priority, skills, agent, attributes
+//!                                   └ timeout, invalid, unreachable: unchanged, warning logged
 //! ```
 
 mod response;

@@ -235,7 +235,7 @@ impl Nodes {
         if let Some(lane) = open.filter_map(Weak::upgrade).find(|lane| lane.side == side) {
             return Ok(lane);
         }
-        // Read while holding the lock, since `learn` clears the lanes when the nodes change.
+        // Read while holding the lock, since `update_nodes` clears the lanes when the nodes change.
         let nodes = self.connections.read().unwrap_or_else(PoisonError::into_inner).nodes.clone();
         let (identity, nodes) = connection_params(&side, &self.identity, &nodes);
         let (_, endpoints) = connect(&identity, &self.site, nodes)?;

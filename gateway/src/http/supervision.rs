@@ -1,6 +1,6 @@
 //! Supervisor actions: moving agents between queues, and monitor, whisper and barge.
 //! [`centre`](super::centre) sets agent states, [`waiting`](super::waiting) handles waiting
-//! contacts, and [`forecast`](super::forecast) previews the effects.
+//! contacts, and [`preview`](super::preview) predicts the effects.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,5 @@
-//! Kills and restarts sites, on a schedule or from console keys. Partitions are handled in `cuts`.
+//! Kills and restarts sites, on a schedule or from console keys. Partitions are handled in
+//! `partitions`.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};

@@ -5,7 +5,7 @@
 //! centres (Brown et al. 2005). Time is compressed so that a call takes seconds.
 //!
 //! Demand exceeds agent capacity, so there is a queue from the first seconds. The ingresses
-//! throttle arrivals; see [`MONITOR_CHANNEL`](super::edge::MONITOR_CHANNEL).
+//! throttle arrivals; see [`WAITING_WATERMARKS`](super::ingress::WAITING_WATERMARKS).
 
 use std::time::Duration;
 

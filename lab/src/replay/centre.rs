@@ -7,7 +7,7 @@
 //!   round-robin, which is deterministic.
 //! - An agent serves every queue from which they answered a call. A queue with no named answering
 //!   agent is served by all.
-//! - Each site gets an ingress `edge-CITY`, and all agents share the gateway `desktops`.
+//! - Each site gets an ingress `edge-SITE`, and all agents share the gateway `desktops`.
 
 use std::collections::{BTreeMap, BTreeSet};
 

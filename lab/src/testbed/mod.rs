@@ -2,8 +2,8 @@
 //! one named by the user.
 //!
 //! ```text
-//! on_testbed ─ no --identity ─▶ bootstrap, start, wait ─▶ work ─▶ stop, remove
-//!            └ --identity ────▶ discover               ─▶ work
+//! run_on_testbed ─ no --identity ─▶ bootstrap, start, wait ─▶ work ─▶ stop, remove
+//!                └ --identity ────▶ discover               ─▶ work
 //! ```
 //!
 //! Ctrl-C or SIGTERM cancels the work and stops all started processes. The nodes' logs are kept,

@@ -17,7 +17,7 @@ pub(super) fn clock_hook<RT: AsyncRuntime>(
 ) -> impl Fn(LogTimeEvent) + Send + Sync + 'static {
     move |news| match news {
         LogTimeEvent::Set(to) => clock.set(to),
-        // `leader::Terms` handles this node's own terms.
+        // `leader::TermStarter` handles this node's own terms.
         LogTimeEvent::NewLeader(leader) if leader.node_id == node => {}
         LogTimeEvent::NewLeader(leader) => clock.on_leader_entry(leader),
     }

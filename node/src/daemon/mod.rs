@@ -2,7 +2,7 @@
 //! maintenance tasks.
 //!
 //! ```text
-//! Setup (node.toml, identity, bootstrap) → open the data directory → Node::start → upkeep → stop
+//! NodeSetup (node.toml, identity, bootstrap) → open data directory → Node::start → upkeep → stop
 //! ```
 //!
 //! Simulations assemble a [`Node`] themselves; everything that needs a real machine lives here.

@@ -2,8 +2,8 @@
 //! afterwards.
 //!
 //! ```text
-//! state, peers ─▶ Facts ─▶ wanted alarms ─┬─ same as in the previous check? ─▶ raise or clear
-//!                                         └─ and different from the active alarms?
+//! state, peers ─▶ AlarmFacts ─▶ wanted alarms ─┬─ same as in the previous check? ─▶ raise or clear
+//!                                              └─ and different from the active alarms?
 //! ```
 //!
 //! Commands derive only from the facts and the active alarms, so a new leader continues where the

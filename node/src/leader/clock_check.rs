@@ -62,8 +62,8 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                     ),
                 }
             }
-            // After a long time without a leader, let a node with a wrong clock stand, since it may
-            // be the only one with the complete log. It transfers leadership as soon as another
+            // After a long time without a leader, let a node with a wrong clock campaign, since it
+            // may be the only one with the complete log. It transfers leadership as soon as another
             // node is eligible.
             let nobody_leads =
                 || self.clock.since_attended().is_none_or(|since| since > 4 * self.lease);

@@ -101,7 +101,7 @@ impl<RT: AsyncRuntime> BeginTerm for TermStarter<RT> {
                 let since = *self.progress.failing_since.get_or_insert(now);
                 let may_stand = self.rollback.is_query_done() && self.rollback.can_campaign();
                 if may_stand && now.saturating_duration_since(since) > 2 * self.lease {
-                    // After a restart, a former leader's vote says that it leads although it does
+                    // After a restart, a former leader's vote marks it as leader although it is
                     // not. Trigger an election, since no other node may be eligible to stand. A
                     // real leader that merely cannot write ignores this.
                     self.progress.failing_since = None;

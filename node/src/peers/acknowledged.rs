@@ -1,6 +1,6 @@
 //! Tracks what each peer has acknowledged, and sends it as a reminder with every append stream.
 //!
-//! A node checks for disk rollback only at startup ([`went_back`](super::went_back)). That misses a
+//! A node checks for disk rollback only at startup ([`rollback`](super::rollback)). That misses a
 //! machine restored together with its memory, which does not restart, and a machine that starts
 //! without a network, which gets no responses. In both cases the connections break, so the leader
 //! opens a new stream, whose header names an entry that the node must have.

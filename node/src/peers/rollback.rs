@@ -188,7 +188,7 @@ impl RollbackTracker {
             log_rollback(loss.needed, own.last_log_id, voters == [node]);
         }
         // As long as the cluster waits for a leader with a correct clock. The wait is bounded
-        // because the tail of a log may be lost for good without ever having been committed.
+        // because the tail of a log may be lost permanently without ever having been committed.
         let (_, election_max) = timing.election_ms;
         let perhaps_until = RT::Instant::now() + 4 * Duration::from_millis(election_max);
         loop {

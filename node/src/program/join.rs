@@ -136,7 +136,7 @@ fn check_repeat(
             tr!("join-address-mismatch-remedy", node, address),
         )
     } else if is_listen_new && arguments.no_run {
-        // Without `--no-run`, this process listens where the argument says.
+        // Without `--no-run`, this process listens on the address in the argument.
         (
             tr!("join-listen-mismatch-cause", old = config.listen, address = bound),
             tr!("join-listen-mismatch-remedy").to_owned(),

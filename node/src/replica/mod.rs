@@ -2,9 +2,9 @@
 //! reads it.
 //!
 //! ```text
-//!   Raft ──entries──▶ Machine::apply ──▶ Centre ──▶ events ─┬─▶ watches (ring buffer, backed by files)
-//!                          │                                ├─▶ records (buffered until a segment is written)
-//!                          └─▶ responses to submitters      └─▶ observer (tests only)
+//! Raft ─▶ StateMachine::apply ─▶ Centre ─▶ events ─┬─▶ watches (ring buffer, backed by files)
+//!              │                                   ├─▶ records (buffered until the next segment)
+//!              └─▶ responses to submitters         └─▶ observer (tests only)
 //! ```
 
 mod event_maintenance;

@@ -131,7 +131,7 @@ impl SegmentWriter {
         self.progress.written.load(Ordering::Acquire)
     }
 
-    /// Returns whether a write has failed for good. Later records would accumulate in memory, so
+    /// Returns whether a write has failed permanently. Later records would accumulate in memory, so
     /// the node must stop, which it does by attempting a snapshot that fails.
     pub(super) fn has_failed(&self) -> bool {
         self.progress.has_failed.load(Ordering::Relaxed)

@@ -92,7 +92,7 @@ impl RecentRecords {
         self.find(id.as_str(), |indexed| indexed.contact_hash, &is_wanted)
     }
 
-    /// Returns the contact records of a [customer](acd::record::ContactRecord::customer_hash).
+    /// Returns the contact records of a [customer](acd::record::ContactRecord::customer).
     pub fn for_customer(&self, customer_id: &str) -> Vec<Arc<LoggedRecord>> {
         let is_wanted = |record: &Record| customer(record).as_deref() == Some(customer_id);
         self.find(customer_id, |indexed| indexed.customer_hash, &is_wanted)

@@ -395,7 +395,7 @@ async fn commands_are_counted_at_receiving_node_and_leader() {
     assert!((1.0..=sum).contains(&after.iter().map(timed).sum::<f64>()));
 }
 
-// -- Whoever asks -------------------------------------------------------------------------------------
+// -- Requests -------------------------------------------------------------------------------------
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn bad_requests_are_rejected_harmlessly() {

@@ -1,7 +1,7 @@
 //! End-to-end tests of the binary, using real local processes.
 //!
 //! `cargo test -p quorumcall drill::` runs one module. Tests that need a cluster take a
-//! `test_support::Turn`, since a small machine cannot run many at once.
+//! `test_support::ClusterPermit`, since a small machine cannot run many at once.
 //!
 //! Tests start in name order. The longest are in modules that sort early, so that they do not delay
 //! the end of the run.

@@ -11,7 +11,7 @@ const DEFAULT_DIR: &str = "/etc/asterisk";
 pub(super) fn matching_files(dir: &Path, pattern: &str) -> Option<Vec<PathBuf>> {
     let path = Path::new(pattern);
     let path = match path.is_absolute() {
-        // `folder` may be a copy of the default directory.
+        // `dir` may be a copy of the default directory.
         true => path.strip_prefix(DEFAULT_DIR).or_else(|_| path.strip_prefix(dir)).ok()?,
         false => path,
     };

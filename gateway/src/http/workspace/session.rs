@@ -1,7 +1,7 @@
 //! Agent sessions, each with an event stream to the workspace.
 //!
 //! ```text
-//!  node ⇄ desktop ⇄ [Desk] task ── latest state ──▶ [PageStream] response body ──▶ workspace
+//!  node ⇄ desktop ⇄ [WorkspaceSession] task ── latest state ──▶ [WorkspaceStream] ──▶ workspace
 //!                       ▲ actions
 //! ```
 //!

@@ -202,7 +202,7 @@ pub enum SkipReason {
     NotUtf8,
     /// The field count differs from the header's, as in a broken or truncated line.
     WrongColumnCount,
-    /// The IVR line (`vru_line`) and call id do not form a valid contact id.
+    /// The IVR line (`vru+line`) and call id do not form a valid contact id.
     BadId,
     BadDate,
     /// A time is not in `h:mm:ss` format.

@@ -6,7 +6,7 @@
 //!   between machines. Only the arrival and the agent's busy time matter.
 //! - The IVR exit precedes its entry because the clock was set back, or service ends before the IVR
 //!   exit.
-//! - The caller hung up just as an agent answered, so the log has `ABANDONED` with a few seconds of
+//! - The caller hung up just as an agent answered, so the log has `HANG` with a few seconds of
 //!   service by no agent. The outcome takes precedence.
 //! - An answered call has no service times, so its length is unknown.
 //! - An answered call has no server (`NO_SERVER`), so any agent may take it.

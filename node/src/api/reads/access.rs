@@ -1,7 +1,7 @@
 //! Audit entries for searches, opened records and exports of customer data, from feature level 5.
 //!
-//! The audit chain cannot be erased, so search terms appear only as keyed hashes. The key is that of erasures; the first search
-//! of a cluster that has erased nobody proposes it.
+//! The audit chain cannot be erased, so search terms appear only as keyed hashes. They share the
+//! erasure key. If the cluster has no such key yet, the first search proposes one.
 
 use std::time::Duration;
 

@@ -1,8 +1,10 @@
 //! Decides whether records of a period can still arrive from the other side of a partition.
 //!
-//! Islands merge their records late, under their original times. A client that polls by time would skip those records, so every
-//! read of an affected period is flagged `incomplete`. The replicated state says which sites may run an island. The probe answers
-//! of their nodes say since when, and reveal islands that began while the cluster had no quorum to record the loss of a site.
+//! Islands merge their records late, with the original timestamps. A client that polls by time
+//! would skip those records, so every read of an affected period is flagged `incomplete`. The
+//! replicated state identifies the sites that may be in island mode. Probe responses from their
+//! nodes give each island's start time, and reveal islands that started while the cluster had no
+//! quorum to record the loss of a site.
 
 use acd::Centre;
 use acd::contact::Stage;

@@ -235,7 +235,8 @@ fn next_voter_step(input: &PlanInput) -> Option<MembershipStep> {
         return None;
     }
     let is_ready = |node: &NodeId| input.ready.contains(node) && input.members.contains(node);
-    // A replaced voter keeps its vote until its successor has caught up. Otherwise a spare would take the vote for good.
+    // A replaced voter keeps its vote until its successor has caught up. Otherwise a spare would
+    // take the vote permanently.
     let is_vacating = |node: &NodeId, desired: &DesiredMember| {
         let is_coming = |successor| !is_ready(&successor) && !input.gone.contains(&successor);
         desired.is_retiring

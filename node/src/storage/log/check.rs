@@ -23,7 +23,7 @@
 //! | trailing chunks that are empty or all zeros | torn: removed |
 //! | a last chunk that ends inside its first record, following a complete chunk | torn: removed |
 //! | anything else that is not a sequence of valid records: a bad checksum or header, an unknown type, any of the above in a chunk other than the last, a gap between chunks, entries missing between the purged ones and the last | corrupt |
-//! | a log that is shorter than its durable mark (see [`super::FileLog::mark`]) | corrupt |
+//! | a log shorter than its [durable mark](super::FileLog::save_durable_position) | corrupt |
 //!
 //! Discarding torn data is safe because none of it was acknowledged. Records are acknowledged only
 //! after a sync that covers them, a sync makes all preceding bytes durable, and a durable record is

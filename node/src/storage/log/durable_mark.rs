@@ -4,8 +4,9 @@
 //! one. The mark, stored next to the log directory, exposes both cases. Without it, a node that
 //! lost its log could vote twice in the same term.
 //!
-//! The mark is written when the log is opened and closed, and by [`super::FileLog::mark`]. Writing
-//! it on every sync would double the cost of a sync.
+//! The mark is written when the log is opened and closed, and by
+//! [`super::FileLog::save_durable_position`]. Writing it on every sync would double the cost of a
+//! sync.
 
 use super::super::framed::{self, FileFormat};
 use crate::environment::Disk;

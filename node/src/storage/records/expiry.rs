@@ -122,8 +122,8 @@ impl RecordStore {
     ///
     /// # Errors
     ///
-    /// Returns [`StorageError::Io`], [`StorageError::Index`] or `StorageError::Unindexed`. The
-    /// caller should retry later.
+    /// Returns [`StorageError::Io`], [`StorageError::IndexDamaged`] or `StorageError::Unindexed`.
+    /// The caller should retry later.
     pub fn expire(
         &self,
         expiry: Expiry,

@@ -147,7 +147,7 @@ impl RecordStore {
     ///
     /// # Errors
     ///
-    /// Returns [`StorageError::Io`] or `StorageError::Index`. The caller should retry later.
+    /// Returns [`StorageError::Io`] or `StorageError::IndexDamaged`. The caller should retry later.
     /// Unreadable segments do not delay the others.
     pub fn erase_step(
         &self,

@@ -139,7 +139,7 @@ pub trait RecordIndex: Send + Sync + 'static {
     /// # Errors
     ///
     /// Returns [`StorageError::Unindexed`] if an unindexed segment might have matches, or
-    /// [`StorageError::Index`], after which the affected segments count as unindexed.
+    /// [`StorageError::IndexDamaged`], after which the affected segments count as unindexed.
     fn scan(&self, after: &[u8], to: &[u8], limit: usize) -> Result<Vec<IndexPair>, StorageError>;
 
     /// Returns up to `limit` keys with their record positions, in descending key order, with both

@@ -12,10 +12,10 @@
 //! removed from their segment, but the segment itself remains to show that nothing is missing.
 //!
 //! A segment is indexed as soon as it is written. Many segments may be unindexed at startup, for
-//! example after an upgrade, and are then indexed in the background ([`RecordStore::tend`]). Until
-//! then, searches that need them are [rejected](StorageError::Unindexed), so that a partial result
-//! never looks complete. If only new kinds of keys are missing, contact lists fall back to [older
-//! keys](RecordStore::findable).
+//! example after an upgrade, and are then indexed in the background
+//! ([`RecordStore::maintain_index`]). Until then, searches that need them are
+//! [rejected](StorageError::Unindexed), so that a partial result never looks complete. If only new
+//! kinds of keys are missing, contact lists fall back to [older keys](RecordStore::usable_key).
 //!
 //! All methods block and must run on a blocking thread.
 

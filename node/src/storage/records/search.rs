@@ -98,8 +98,8 @@ impl RecordStore {
     /// # Errors
     ///
     /// Returns [`StorageError::Unindexed`] if the caller should retry later, or
-    /// [`StorageError::BadCursor`], [`StorageError::SegmentDamaged`], [`StorageError::Index`] or
-    /// [`StorageError::Io`].
+    /// [`StorageError::BadCursor`], [`StorageError::SegmentDamaged`],
+    /// [`StorageError::IndexDamaged`] or [`StorageError::Io`].
     pub fn find(&self, query: &RecordQuery) -> Result<RecordPage, StorageError> {
         self.look_up(query, SearchOrder::OldestFirst, Err)
     }

@@ -6,7 +6,7 @@
 //! records, each: length 4 | XXH3-64 of the message 8 | message
 //! ```
 //!
-//! Records are [compressed](super::packing), except at feature level 2, where released binaries
+//! Records are [compressed](super::compression), except at feature level 2, where released binaries
 //! must be able to read them. Offsets refer to the uncompressed data.
 //!
 //! A file is named after its first and last log index, whether or not those entries produced

@@ -263,7 +263,7 @@ impl<'a> Page<'a> {
         probe: impl Fn() -> Option<T>,
     ) -> T {
         let (mut before, texts) = (Value::Null, json!(texts));
-        // CSS can add text. Without `words`, the condition may depend on state outside the page.
+        // CSS can add text. Without `texts`, the condition may depend on state outside the page.
         let longest = if texts == json!([]) { SCRIPT_TIMEOUT } else { TREE_CACHE_TTL };
         self.poll_until_some(description, || {
             let ms = longest.as_millis();

@@ -111,7 +111,7 @@ fn aggregate(
     times.iter().for_each(|(agent, time)| report.add_time(agent, now, *time));
     report.add_tally(&pending_stats);
 
-    // Skip statistics written since the state was read; they are already in `tally`.
+    // Skip statistics written since the state was read; they are already in `pending_stats`.
     let earlier = |logged: &LoggedRecord| match &logged.record {
         Record::Tally(written) if written.since < pending_stats.since => Some(written.since),
         _ => None,

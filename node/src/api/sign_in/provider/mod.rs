@@ -12,12 +12,12 @@
 //! bytes, which it can neither read nor modify. As a result, there are no provider signing keys to
 //! fetch, pin or rotate.
 //!
-//! - `begin` returns the sign-in URL, to which the gateway redirects the browser.
-//! - `finish` exchanges the browser's code for tokens, writes an IdP assertion to the log
+//! - `begin_sign_in` returns the sign-in URL, to which the gateway redirects the browser.
+//! - `finish_sign_in` exchanges the browser's code for tokens, writes an IdP assertion to the log
 //!   ([`acd::assertion`]) and opens a session.
-//! - `renew` revalidates the user with the refresh token, at least once a minute. The session ends
-//!   if the provider denies access or the browser stops renewing. Users stay signed in during a
-//!   provider outage.
+//! - `renew_session` revalidates the user with the refresh token, at least once a minute. The
+//!   session ends if the provider denies access or the browser stops renewing. Users stay signed in
+//!   during a provider outage.
 //! - `leave` returns the provider's sign-out URL, since the computer may be shared.
 
 mod claims;

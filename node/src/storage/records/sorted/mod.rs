@@ -139,11 +139,11 @@ impl IndexState {
 }
 
 impl SortedIndex {
-    /// Opens the index of a data directory. The files are read in [`begin`](RecordIndex::begin).
+    /// Opens the index of a data directory. The files are read in [`RecordIndex::set_segments`].
     ///
     /// # Errors
     ///
-    /// Returns [`StorageError::Index`] if the catalogue can be neither opened nor created.
+    /// Returns [`StorageError::IndexDamaged`] if the catalogue can be neither opened nor created.
     pub fn open(disk: RealDisk) -> Result<Self, StorageError> {
         let catalogue = Catalogue::open(&disk.root().join(SORTED_INDEX_DIR).join(CATALOGUE_DIR))?;
         let shape = IndexParams { kinds: KINDS, block_bytes: BLOCK_BYTES, fan_in: merge::FAN_IN };
