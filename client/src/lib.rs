@@ -47,7 +47,7 @@
 //! | `ingress`, `desktop` | ingress and agent streams |
 //! | [`commands`], `outbox`, `timeline` | commands over unreliable streams; scheduled actions |
 //! | [`islands`] | island mode for partitioned sites |
-//! | `dashboard`, [`watch`], `history`, `replicas` | dashboards, events, history, replica comparison |
+//! | `dashboard`, [`watch`], `history`, `replicas` | dashboards, events, history, replica checks |
 //! | `administration`, `identities`, `write_access`, [`webhook`], `backup` | administration |
 //! | `clock` | the cluster's time, for request timestamps |
 //! | [`ssh_login`] | SSH logins |

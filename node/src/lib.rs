@@ -18,9 +18,8 @@
 //! replica     the replicated state machine                   rpc         gRPC over any byte stream
 //! storage     log, snapshots and records on disk             drill       node isolation for drills
 //! log_time    the clock that timestamps entries              identity    certificates and TLS
-//! config      `node.toml`                                    environment injectable disk, network,
-//! clock runtime     the production tokio runtime                   raft        Raft types and
-//! their stored form
+//! config      `node.toml`                                    environment injectable I/O and clock
+//! runtime     the production tokio runtime                   raft        Raft types and storage
 //! ```
 //!
 //! Any module may use `explain` (user-facing errors), `dir`, `panics`, `shutdown`, `stopwatch`

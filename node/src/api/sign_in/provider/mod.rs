@@ -18,7 +18,7 @@
 //! - `renew_session` revalidates the user with the refresh token, at least once a minute. The
 //!   session ends if the provider denies access or the browser stops renewing. Users stay signed in
 //!   during a provider outage.
-//! - `leave` returns the provider's sign-out URL, since the computer may be shared.
+//! - `sign_out` returns the provider's sign-out URL, since the computer may be shared.
 
 mod claims;
 mod endpoints;
