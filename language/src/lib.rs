@@ -8,7 +8,7 @@
 //!
 //! let agents = |count: u64| tr!("agent-count", count);
 //! assert_eq!(agents(3), "3 agents");
-//! assert_eq!(Language::Ukrainian.within(|| agents(3)), "3 оператори");
+//! assert_eq!(Language::Ukrainian.scope(|| agents(3)), "3 оператори");
 //! ```
 //!
 //! Text that is available only as English is mapped to its id through `texts/en`:
