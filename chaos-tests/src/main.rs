@@ -27,68 +27,70 @@ use chaos_tests::layer2::throughput;
 use chaos_tests::mutation::Mutation;
 use clap::{Parser, ValueEnum};
 
-/// Runs seeds of the fault tests.
+/// Run seeded fault-injection tests.
 #[derive(Parser)]
 struct Arguments {
-    /// Which layer: 1 is the simulation, 2 real processes.
+    /// Test layer: 1 for the simulation, 2 for real processes.
     #[arg(long, value_parser = clap::value_parser!(u8).range(1..=2))]
     layer: u8,
-    /// The seed to run.
+    /// Single seed to run.
     #[arg(long, conflicts_with = "seeds", required_unless_present_any = ["seeds", "throughput"])]
     seed: Option<u64>,
-    /// Seeds to run, from..to.
+    /// Range of seeds to run, as FROM..TO.
     #[arg(long, value_parser = range)]
     seeds: Option<Range<u64>>,
-    /// Layer 1: members come and go meanwhile.
+    /// Layer 1: add and remove cluster members during the run.
     #[arg(long)]
     members: bool,
-    /// Layer 1: cities are cut off, and serve their own callers. State machines alone, without nodes around them.
+    /// Layer 1: partition sites into island mode. Simulates only the state machines, unless --whole
+    /// is given.
     #[arg(long, conflicts_with = "members")]
     islands: bool,
-    /// With islands: whole nodes.
+    /// With --islands: simulate complete nodes.
     #[arg(long, requires = "islands")]
     whole: bool,
-    /// Layer 2: how long faults go on with each seed, in minutes.
+    /// Layer 2: duration of fault injection per seed, in minutes.
     #[arg(long, default_value_t = 5.0, value_parser = minutes)]
     minutes: f64,
-    /// Layer 2: the round trip between cities, in ms; left out, the seed chooses 0, 20 or 80.
+    /// Layer 2: round-trip time between sites, in ms. By default, the seed chooses 0, 20 or 80.
     #[arg(long, value_name = "MS", value_parser = clap::value_parser!(u64).range(0..=80))]
     rtt: Option<u64>,
-    /// Layer 2: keep the history and the nodes' folders and logs here, whatever comes of the run.
+    /// Layer 2: directory in which to keep the history, data directories and logs, even if the run
+    /// passes.
     #[arg(long, value_name = "DIR", conflicts_with = "seeds")]
     keep: Option<PathBuf>,
-    /// Layer 2: measure instead how long it takes until contacts are routed again after the leader's
-    /// city was lost so often.
+    /// Layer 2: instead of injecting random faults, fail the leader's site this many times and
+    /// measure how long routing is interrupted.
     #[arg(long, value_name = "TIMES", conflicts_with_all = ["seeds", "minutes"],
           value_parser = clap::value_parser!(u32).range(1..=1_000))]
     failover: Option<u32>,
-    /// How the leader's city is lost then.
+    /// With --failover: the way in which the leader's site fails.
     #[arg(long, value_enum, default_value_t = LossKind::Kill, requires = "failover")]
     how: LossKind,
-    /// Whose nodes are lost then: a `quorumcall`, or the `quorumcall-node` of an earlier release
-    /// [default: this program].
+    /// With --failover: the node binary, either `quorumcall` or an earlier release's
+    /// `quorumcall-node` [default: this binary].
     #[arg(long, value_name = "PROGRAM", requires = "failover")]
     program: Option<PathBuf>,
-    /// Layer 2: measure instead how many commands a second go through, for so many seconds.
+    /// Layer 2: instead of injecting faults, measure command throughput for this many seconds.
     #[arg(long, value_name = "SECONDS", conflicts_with_all = ["seed", "seeds", "minutes", "failover"],
           value_parser = clap::value_parser!(u64).range(1..=600))]
     throughput: Option<u64>,
-    /// Commands in flight then.
+    /// Number of concurrent commands during the throughput measurement.
     #[arg(long, default_value_t = 1_024, requires = "throughput",
           value_parser = clap::value_parser!(u32).range(1..=65_536))]
     in_flight: u32,
-    /// Layer 1: seeds that run at a time.
+    /// Layer 1: number of seeds to run in parallel.
     #[arg(long, default_value_t = 2, value_parser = clap::value_parser!(u16).range(1..=256))]
     jobs: u16,
-    /// How to print.
+    /// Output format.
     #[arg(short, long, value_enum, default_value_t = Format::Text)]
     output: Format,
-    /// Run a program with this bug, until a seed catches it: fails in the way the bug must show.
-    /// Succeeds if one does.
+    /// Inject this bug, and run seeds until one fails with the expected violation. Succeeds if one
+    /// does.
     #[cfg(any(debug_assertions, feature = "mutations"))]
     #[arg(long, value_enum)]
     mutate: Option<Mutation>,
-    /// With a bug: run all seeds, and count those that fail.
+    /// With --mutate: run all seeds, and count those that fail.
     #[cfg(any(debug_assertions, feature = "mutations"))]
     #[arg(long, requires = "mutate")]
     count: bool,

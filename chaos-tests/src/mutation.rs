@@ -10,44 +10,45 @@ use crate::history::History;
 use crate::report::Report;
 use crate::sim::log::Mutations;
 
-/// A bug for a run. Release builds cannot be given one.
+/// A bug that is injected to check that the tests detect it. Not available in release builds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum Mutation {
-    /// A leader answers before its entries are durable.
+    /// The leader replies before its log entries are durable.
     ReplyBeforeFsync,
-    /// A node that crashes forgets whom it voted for.
+    /// A node's vote is not persisted, so it is lost in a crash.
     VoteNotPersisted,
-    /// Commands are carried out whatever offer token or session epoch they carry.
+    /// Commands are applied without checking their offer token or session epoch.
     FenceNotChecked,
-    /// Whoever comes back to a queue begins at its end.
+    /// A requeued contact loses its queue position.
     ArrivalResetOnRequeue,
-    /// Closed contacts and first answers to requests are not in snapshots.
+    /// Snapshots omit closed contacts and the cached replies used for deduplication.
     MemoryNotInSnapshot,
-    /// A gap without a leader uses up people's time.
+    /// Time without a leader counts towards ring and session timeouts.
     DeadlineInGap,
-    /// A new leader says nothing of the time before it, which uses up people's time.
+    /// A new leader does not announce the preceding leaderless period, which therefore counts
+    /// towards timeouts.
     GapNotAnnounced,
-    /// One replica matches in another order.
+    /// One replica matches contacts and agents in a different order.
     OtherOrder,
-    /// The log is purged of what made records, and those were never written.
+    /// The log is purged although the records derived from it were never written.
     RecordsNotWritten,
-    /// A follower believes a former leader what a later one has committed.
+    /// A follower applies a later leader's commit index to a former leader's entries.
     LaterCommitTaken,
-    /// A learner gets its vote whether or not it has caught up.
+    /// A learner is promoted to voter before it has caught up.
     VoteTooEarly,
-    /// A voter that does not answer loses its vote, although nobody said so.
+    /// An unreachable voter is demoted without an operator's request.
     FewerVoters,
-    /// An island draws the same numbers as its cluster.
+    /// An island allocates the same ids and tokens as its cluster.
     IslandNumbers,
-    /// An island counts on from what its cluster has counted.
+    /// An island's statistics start from its cluster's totals instead of zero.
     IslandTally,
-    /// An island serves the callers of other cities, too.
+    /// An island also serves the callers of other sites.
     OtherCalls,
-    /// What an island hands back is taken as often as it comes.
+    /// Merging an island is not idempotent: a repeated merge is applied again.
     AdoptRepeats,
-    /// A gateway works with the cluster again while its island still has the calls.
+    /// A gateway returns to the cluster while its island still holds the calls.
     TwoSides,
-    /// A gateway keeps its sessions at a local node that is cut off from the leader.
+    /// A gateway keeps its sessions on a local node that is partitioned from the leader.
     PlacementIgnored,
     /// A returning site gets no offers, as at feature level 4.
     ReturningSiteIdle,

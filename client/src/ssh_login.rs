@@ -265,7 +265,7 @@ mod tests {
         let request =
             |channel| async move { reads(channel).get_cluster(GetClusterRequest::default()).await };
         let error =
-            client.expect("a way").read(request).await.expect_err("the elevation has ended");
+            client.expect("a client").read(request).await.expect_err("the session has ended");
         assert!(matches!(error, ClientError::KeyNotGood { .. }), "{error:?}");
         assert_eq!(error.to_string(), "this session has ended");
     }

@@ -395,7 +395,7 @@ fn untrusted_input_is_sanitised() {
     assert_eq!(ids, ["x---2j", "queue", "ia-ia", "iaia"]);
 }
 
-/// The command, as people type it.
+/// The `import` command line.
 #[derive(Parser)]
 struct TestCli {
     #[command(subcommand)]

@@ -178,7 +178,7 @@ fn evaluate_script(cases: &Value) -> Vec<Value> {
     let mut input = script.stdin.take().expect("a pipe");
     input.write_all(cases.to_string().as_bytes()).expect("the script reads its input");
     drop(input);
-    let stdout = script.wait_with_output().expect("the stream ends").stdout;
+    let stdout = script.wait_with_output().expect("the process exits").stdout;
     serde_json::from_slice(&stdout).expect("a list")
 }
 

@@ -343,7 +343,7 @@ fn watch_reports_errors_and_exits_on_ctrl_c() {
     }
     let pid = Pid::from_child(&watching);
     kill_process(pid, Signal::INT).expect("the process is running");
-    assert_eq!(watching.wait().expect("the stream ends").code(), Some(0));
+    assert_eq!(watching.wait().expect("the process exits").code(), Some(0));
 }
 
 #[test]

@@ -128,7 +128,7 @@ fn site_failover_neither_loses_nor_duplicates_offers() {
     }
     kill_process(Pid::from_child(&demo), Signal::INT).expect("the process is running");
     stderr.read_to_string(&mut printed).expect("UTF-8");
-    let output = demo.wait_with_output().expect("the stream ends");
+    let output = demo.wait_with_output().expect("the process exits");
     assert_eq!(output.status.code(), Some(0), "{printed}");
     let pages = ["\nTake calls in a browser", "\nWallboard"];
     let pages = pages.map(|page| format!("{page}: http://127.0.0.1:"));
@@ -193,7 +193,7 @@ fn manually_killed_node_fails_over_and_the_demo_continues() {
     wait_for("restarting node");
     kill_process(Pid::from_child(&demo), Signal::INT).expect("the process is running");
     stderr.read_to_string(&mut log).expect("UTF-8");
-    let output = demo.wait_with_output().expect("the stream ends");
+    let output = demo.wait_with_output().expect("the process exits");
     assert_eq!(output.status.code(), Some(0), "{log}");
     let report: Value = serde_json::from_slice(&output.stdout).expect("JSON");
     assert_eq!(report["contacts"]["lost"], 0);

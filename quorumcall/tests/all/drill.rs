@@ -162,7 +162,7 @@ fn leader_site_drill_ends_after_terminal_is_killed() {
         text(&told.stdout).contains("DRILL 1 IN PROGRESS")
     });
     terminal.kill().expect("the process is running");
-    terminal.wait().expect("the stream ends");
+    terminal.wait().expect("the process exits");
 
     let over =
         operator.watch_until(&["drill", "show", "1"], |json| json["drill"]["phase"] == "over");

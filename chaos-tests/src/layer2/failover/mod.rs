@@ -57,15 +57,15 @@ const REHOME_TIMEOUT: Duration = Duration::from_secs(60);
 /// Minimum time under load before a site is taken down. The maximum is twice as long.
 const WARM_UP_MIN: Duration = Duration::from_secs(2);
 
-/// How the leader's city is lost.
+/// The way in which the leader's site fails.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, clap::ValueEnum)]
 #[serde(rename_all = "kebab-case")]
 pub enum LossKind {
-    /// Its nodes are killed.
+    /// The site's node processes are killed.
     Kill,
-    /// Its nodes stand still: their system takes connections, and they say nothing.
+    /// The site's node processes are stopped: the kernel accepts connections, but nothing responds.
     Freeze,
-    /// It and the others do not reach each other any more.
+    /// All packets between the site and the other sites are dropped.
     BlackHole,
 }
 

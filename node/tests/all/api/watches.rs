@@ -62,7 +62,7 @@ async fn events_up_to(
     let mut received = Vec::new();
     loop {
         let (token, News::Entry(entry)) = next(watch).await else {
-            panic!("the elevation has ended")
+            panic!("the watch has ended")
         };
         assert!(!entry.events.is_empty() && !entry.more && entry.stamp_ms > 0);
         received.push((token, entry.events));
