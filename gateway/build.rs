@@ -15,7 +15,7 @@ const ASSET_EXTENSIONS: [&str; 4] = ["css", "html", "js", "svg"];
 /// The entry scripts of the web pages. Their imports are also served separately, because cached
 /// pages of earlier releases request them.
 const ENTRY_SCRIPTS: [&str; 3] = ["agent.js", "floor.js", "wall.js"];
-/// The declarations that a script may export.
+/// The leading keywords of the JavaScript declarations that a bundled script may export.
 const EXPORTED: [&str; 4] = ["const ", "function ", "async function ", "class "];
 
 /// File contents by name, sorted so that the build is reproducible.

@@ -70,7 +70,7 @@ pub struct Session {
 pub struct TemporaryMove {
     /// The queues served during the move.
     pub queues: Vec<Assignment>,
-    /// The home site during the move.
+    /// The agent's home site during the temporary move.
     pub home_site: SiteId,
     /// Time at which the move ends.
     pub until: LogTime,
@@ -92,7 +92,7 @@ pub struct StatePeriod {
     pub state: AgentState,
     /// The site the agent works at.
     pub site: SiteId,
-    /// Start of the period.
+    /// The time at which the agent's state period began.
     pub began: LogTime,
     /// Start of the state as shown to users. Neither a lost session nor a change of site resets it.
     /// While the session is lost, this is the start of the interrupted state.
@@ -101,7 +101,7 @@ pub struct StatePeriod {
     pub interrupted: Option<AgentState>,
     /// The principal that set the state, or `None` if the agent or the system set it.
     pub set_by: Option<PrincipalId>,
-    /// The principal that requested a state change to take effect once the agent is free.
+    /// The principal that requested a state change that takes effect once the agent is free.
     pub asked_by: Option<PrincipalId>,
 }
 
@@ -126,7 +126,7 @@ pub struct TransferWrapUp {
     pub since: LogTime,
     /// Time at which the wrap-up ends automatically.
     pub deadline: AttendedTime,
-    /// Whether the contact was an outbound call.
+    /// Whether the transferred contact was an outbound call.
     pub outgoing: bool,
 }
 
@@ -166,7 +166,7 @@ pub struct Agent {
     pub last_offer: Seq,
     /// Start of the current activity: handling, available or neither.
     pub activity_since: LogTime,
-    /// Wrap-ups of transferred contacts, in transfer order.
+    /// The agent's wrap-ups of transferred contacts, in transfer order.
     pub passed_on: Vec<TransferWrapUp>,
     /// Counters for the current interval, the previous interval and the day.
     pub metrics: Block<AgentCounters>,
@@ -183,16 +183,17 @@ pub struct Agent {
     pub phone_in_use: bool,
     /// The agent's previous phone, if a call is still in progress on it.
     pub left_phone: Option<Box<Phone>>,
-    /// Teams, sorted by id and without duplicates.
+    /// The agent's teams, sorted by id and without duplicates.
     pub teams: Vec<TeamId>,
-    /// Additional fields of the roster entry.
+    /// The optional settings of the agent's roster entry, such as the agent's own wrap-up time.
     pub options: AgentOptions,
 
-    /// Offers and contacts in arrival order. Derived from the contacts; neither hashed nor stored.
+    /// The agent's offers and contacts, in arrival order. Derived from the contacts; neither hashed
+    /// nor stored.
     pub(crate) work: Vec<Slot<Contact>>,
-    /// Number of contacts in `work` and `passed_on` by medium.
+    /// The number of the agent's offers, contacts and transfer wrap-ups in each medium.
     pub(crate) load: [u8; Medium::COUNT],
-    /// Whether another agent has a call on this agent's phone. Also derived from the contacts.
+    /// Whether another agent has a call on this agent's phone. Derived from the contacts.
     pub(crate) phone_taken: bool,
     /// The row of the interval statistics in which this agent's time was last counted. Local to
     /// this replica; neither hashed nor stored.
@@ -425,7 +426,7 @@ impl Agent {
         self.passed_on.iter().map(|transferred| transferred.deadline).chain(unreachable).min()
     }
 
-    /// Returns the end of the temporary move, if any.
+    /// Returns the time at which the agent's temporary move to other queues ends, if there is one.
     pub(crate) fn next_review(&self) -> Option<LogTime> {
         self.moved.as_ref().map(|m| m.until)
     }

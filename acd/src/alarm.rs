@@ -25,9 +25,9 @@ pub const CERTIFICATE_LEFT_MIN: Millis = Millis::days(25);
 /// An active alarm.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Alarm {
-    /// Kind and subject, such as `site-lost:lviv`.
+    /// The alarm's id, made of its kind and subject, such as `site-lost:lviv`.
     pub id: AlarmId,
-    /// Human-readable description.
+    /// A human-readable description of the fault.
     pub text: Label,
     /// Whether the alarm requires immediate action.
     pub critical: bool,
@@ -35,8 +35,8 @@ pub struct Alarm {
     pub since: LogTime,
     /// The last principal to acknowledge the alarm, who is its owner.
     pub acknowledged_by: Option<PrincipalId>,
-    /// Time of the acknowledgement. `None` if unacknowledged, or acknowledged before feature
-    /// level 4.
+    /// The time at which the alarm was acknowledged. `None` if it is unacknowledged, or was
+    /// acknowledged before feature level 4.
     pub acknowledged_since: Option<LogTime>,
     /// The latest handover note.
     pub note: Option<Label>,
@@ -98,64 +98,65 @@ macro_rules! texts {
 texts! {
     /// Alarm text for a condition that has cleared while its alarm is still shelved.
     over() = "it is over, and is listed until its shelving ends";
-    /// A critical condition has ended, and its alarm is still shelved.
+    /// Alarm text for a critical condition that has ended while its alarm is still shelved.
     critical_over() = "the critical condition has ended, and is listed until its shelving ends";
-    /// A site is lost.
+    /// Alarm text for a site that is down and receives no contacts.
     site_lost(site) = "site {site} is down: no contacts are routed there";
-    /// A drained site was shut down as planned.
+    /// Alarm text for a drained site that was shut down as planned.
     site_off(site) = "site {site} is drained and its nodes are shut down";
     /// Alarm text for a lost site that may only be partitioned and running in island mode.
     may_be_island(site) = "site {site} may be in island mode: its callers keep their queue positions until it \
          reconnects";
     /// Alarm text shown at a site that is partitioned from the cluster and in island mode.
     island(site) = "site {site} is partitioned and in island mode: it serves local callers only";
-    /// A site is unreachable but not yet declared lost.
+    /// Alarm text for a site that is unreachable but not yet declared lost.
     site_silent(site) = "all nodes at {site} are unreachable: no contacts are routed there";
-    /// A site is waiting for an operator to return it to service.
+    /// Alarm text for a recovered site that is waiting for an operator to return it to service.
     site_returning(site) = "site {site} has recovered and is waiting for `quorumcall site return {site}`";
-    /// A site did not return to service when its drain expired.
+    /// Alarm text for a site that did not return to service when its drain expired.
     drain_expired(site) = "site {site} was unhealthy when its drain expired and remains out of service";
-    /// A disk will soon be full.
+    /// Alarm text for a node whose disk is nearly full.
     disk_full(node, site, percent) = "the disk of node {node} at {site} is over {percent} % full";
-    /// A disk was rolled back and lacks entries that its node had acknowledged.
+    /// Alarm text for a node whose disk was rolled back and lacks log entries that the node had
+    /// acknowledged.
     disk_went_back(node, site) = "disk rollback on node {node} at {site}: the node is treated as down until it catches up";
-    /// A node has caught up after a disk rollback.
+    /// Alarm text for a node that has caught up after a disk rollback.
     disk_caught_up(node, site) = "node {node} at {site} has caught up after a disk rollback: investigate the cause";
-    /// A node's data directory was cloned, and both copies are running.
+    /// Alarm text for a node whose data directory was cloned, with both copies running.
     disk_runs_twice(node, one, other) = "node {node} was cloned and is running at both {one} and {other}: stop the clone";
-    /// Peers use a different address for a node than the node's own configuration.
+    /// Alarm text for a node that advertises a different address from the one that its peers use.
     node_elsewhere(node, at, says) = "node {node} advertises {says}, peers use {at}: see `quorumcall node address`";
-    /// The link to a node is too slow for the Raft timing profile.
+    /// Alarm text for a node whose link is too slow for the Raft timing profile.
     node_far(node) = "latency to node {node} is too high for the profile in node.toml: set a slower profile \
          on every node";
-    /// A node can reach its peers, but they cannot reach the node.
+    /// Alarm text for a node that can reach its peers but cannot be reached by them.
     node_unreachable(node, at) = "peers cannot reach node {node} at {at}: check firewalls, NAT and `quorumcall node \
          address`";
-    /// A node cannot renew its certificate.
+    /// Alarm text for a node certificate that expires soon and has not been renewed.
     certificate_ends(node, site) = "the certificate of node {node} at {site} expires soon and has not been renewed";
-    /// A node's certificate has expired.
+    /// Alarm text for an expired node certificate.
     node_certificate_expired(node, site) = "the certificate of node {node} at {site} has expired";
-    /// A client certificate expires soon.
+    /// Alarm text for a client certificate that expires soon.
     certificate_expires(principal, date) = "the certificate of {principal} expires on {date}";
-    /// A client certificate has expired.
+    /// Alarm text for an expired client certificate.
     certificate_expired(principal, date) = "the certificate of {principal} expired on {date}";
-    /// A gateway's HTTPS certificate expires soon.
+    /// Alarm text for a gateway's HTTPS certificate that expires soon.
     https_certificate_expires(principal, date) = "the HTTPS certificate of {principal} expires on {date}";
-    /// A gateway's HTTPS certificate has expired.
+    /// Alarm text for a gateway's expired HTTPS certificate.
     https_certificate_expired(principal, date) = "the HTTPS certificate of {principal} expired on {date}";
-    /// An API key expires soon.
+    /// Alarm text for an API key that expires soon.
     api_key_expires(principal, date) = "the API key of {principal} expires on {date}";
-    /// An API key has expired.
+    /// Alarm text for an expired API key.
     api_key_expired(principal, date) = "the API key of {principal} expired on {date}";
-    /// An SSH key expires soon.
+    /// Alarm text for an SSH key that expires soon.
     ssh_key_expires(principal, date) = "the SSH key of {principal} expires on {date}";
-    /// An SSH key has expired.
+    /// Alarm text for an expired SSH key.
     ssh_key_expired(principal, date) = "the SSH key of {principal} expired on {date}";
-    /// The cluster's CA certificate expires soon.
+    /// Alarm text for a cluster CA certificate that expires soon.
     ca_certificate_expires(date) = "the CA certificate expires on {date}";
-    /// The cluster's CA certificate has expired.
+    /// Alarm text for an expired cluster CA certificate.
     ca_certificate_expired(date) = "the CA certificate expired on {date}";
-    /// More credentials are expiring than can have individual alarms.
+    /// Alarm text for further expiring credentials, when there are too many for individual alarms.
     more_credentials_expire() = "further credentials expire soon but are not listed individually";
     /// The remedy for an expiring certificate while a node holds the CA key.
     issue_online(principal) = "run `quorumcall identity issue {principal} --out FILE`";
@@ -164,31 +165,33 @@ texts! {
     /// The remedy for an expiring certificate while the CA key is offline, if the principal's
     /// offline-issued certificates are rejected.
     install_ca_key() = "copy the CA key to a voter as authority.pem";
-    /// A node is unreachable while other nodes of its site respond.
+    /// Alarm text for a node that is unreachable while other nodes of its site respond.
     node_silent(node, site) = "node {node} at {site} is unreachable";
-    /// A node's clock is skewed.
+    /// Alarm text for a node whose clock is skewed.
     clock_off(node, site, ms) = "clock skew on node {node} at {site} exceeds {ms} ms";
-    /// An Asterisk connector is down, so its site takes no new calls.
+    /// Alarm text for a disconnected Asterisk connector, whose site can take no new calls.
     connector_gone(id, site) = "connector {id} is disconnected: site {site} cannot take new calls";
-    /// The cluster would lose quorum if a site failed.
+    /// Alarm text for a cluster that would lose quorum if `site` failed.
     no_spare_city(site) = "losing site {site} would break quorum: more voters are needed at other sites";
-    /// A calendar's opening hours run out soon.
+    /// Alarm text for a calendar whose opening hours run out soon.
     calendar_ends(calendar) = "calendar {calendar} expires soon; its queues will then be treated as open";
-    /// A calendar is no longer extended automatically and will run out.
+    /// Alarm text for a calendar that is no longer extended automatically and will run out.
     calendar_outdated(calendar) = "calendar {calendar} was changed without its recurrence rules and will expire";
-    /// The list of reporting days runs out soon.
+    /// Alarm text for a list of reporting days that runs out soon.
     days_end() = "the list of reporting days runs out soon; later days may start an hour early or late";
-    /// The list of reporting days is no longer extended automatically and will run out.
+    /// Alarm text for a list of reporting days that is no longer extended automatically and will
+    /// run out.
     days_outdated() = "the list of reporting days was changed without its recurrence rules and will run out";
-    /// A webhook's receiver is not responding.
+    /// Alarm text for a webhook whose deliveries are more than an hour behind.
     webhook_behind(webhook) = "deliveries to webhook {webhook} are more than an hour behind";
-    /// A webhook's receiver was down for so long that it missed events.
+    /// Alarm text for a webhook whose receiver was down for so long that undelivered events
+    /// expired.
     webhook_missed(webhook) = "webhook {webhook} missed events that expired before they could be delivered";
-    /// Contacts are waiting in a queue that has no agent on duty.
+    /// Alarm text for a queue that has waiting contacts but no agent on duty.
     queue_unserved(queue) = "queue {queue} has waiting contacts but no agents on duty: set agents to ready or move \
          agents to it";
-    /// A queue is currently missing its service level target.
+    /// Alarm text for a queue that is currently below its service level target.
     queue_behind(queue, percent, seconds) = "queue {queue} is below its service level target of {percent} % within {seconds} s";
-    /// A contact has been waiting for too long.
+    /// Alarm text for a queue whose longest wait exceeds `seconds`.
     queue_waiting(queue, seconds) = "the longest wait in queue {queue} exceeds {seconds} s";
 }

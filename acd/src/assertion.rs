@@ -26,7 +26,8 @@ use crate::scope::{RoleLimit, Scope};
 use crate::table::Entity;
 use crate::time::LogTime;
 
-/// An IdP assertion for a person.
+/// An IdP assertion: a time-limited confirmation by the OpenID provider that a person's account is
+/// valid, with the roles that it grants.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct IdpAssertion {
     /// The person whose account the OpenID provider confirmed.

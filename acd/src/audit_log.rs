@@ -31,7 +31,8 @@ pub struct AuditTrail {
     /// The last link of the hash chain, or `None` if there has been no audit entry since feature
     /// level 4.
     pub last: Option<AuditLink>,
-    /// The last [`SHORTENED_TRAILS_MAX`] reductions of retention, oldest first.
+    /// The last [`SHORTENED_TRAILS_MAX`] reductions of the audit log's retention period, oldest
+    /// first.
     pub shortened: Vec<ShortenedTrail>,
 }
 
@@ -85,9 +86,9 @@ impl AuditTrail {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[doc(alias = "AuditRetentionCut")]
 pub struct ShortenedTrail {
-    /// Time of the change.
+    /// The time at which the audit log's retention period was reduced.
     pub at: LogTime,
-    /// The principal who made the change.
+    /// The principal who reduced the audit log's retention period.
     pub principal: PrincipalId,
     /// The new retention period.
     pub kept: Millis,
@@ -100,7 +101,7 @@ pub struct ShortenedTrail {
 pub struct AuditLink {
     /// The audit entry's sequence number, starting at 1.
     pub number: u64,
-    /// Hash of this entry and all its predecessors.
+    /// The hash of this audit entry and all its predecessors.
     pub hash: u128,
 }
 
@@ -140,8 +141,8 @@ pub enum AuditViolation {
     Missing(u64, u64),
     /// The audit entry with this sequence number, or an earlier one, was modified.
     Changed(u64),
-    /// An entry reuses an earlier number, because the cluster lost its last entries when it was
-    /// restored from a backup or recovered from one node.
+    /// An audit entry reuses this sequence number, because the cluster lost its last entries when
+    /// it was restored from a backup or recovered from one node.
     Again(u64),
 }
 #[deprecated(since = "0.1.5", note = "renamed to `AuditViolation`")]
@@ -158,7 +159,7 @@ pub struct AuditVerifier {
 pub type Followed = AuditVerifier;
 
 impl AuditVerifier {
-    /// Creates a verifier that resumes after `last`.
+    /// Creates a verifier that resumes after the audit entry whose hash-chain link is `last`.
     pub fn after(last: Option<AuditLink>) -> Self {
         Self { last }
     }
@@ -183,8 +184,8 @@ impl AuditVerifier {
         }
     }
 
-    /// Verifies the end of the chain against `last`, the state's last link, which must have been
-    /// obtained before the final audit entries were read.
+    /// Verifies that the audit entries read so far reach `last`, the hash-chain link held in the
+    /// replicated state. `last` must have been obtained before the final entries were read.
     #[doc(alias = "verify_end")]
     pub fn end(&self, last: AuditLink) -> Option<AuditViolation> {
         let previous = self.last?;
@@ -195,7 +196,7 @@ impl AuditVerifier {
         }
     }
 
-    /// Returns the link of the last entry processed.
+    /// Returns the hash-chain link of the last audit entry processed.
     pub fn last(&self) -> Option<AuditLink> {
         self.last
     }

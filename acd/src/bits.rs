@@ -2,7 +2,8 @@
 
 use alloc::vec::Vec;
 
-/// One sparse bit set per tier, stored as sorted, non-empty `(tier, word, bits)` entries.
+/// One sparse bit set of class numbers per preference tier, stored as sorted, non-empty
+/// `(tier, word, bits)` entries.
 ///
 /// A tier holds few of the many classes, so absent ones take no space. All tiers are contiguous and
 /// often fit in one cache line.

@@ -25,7 +25,7 @@ pub(crate) struct CallLease {
 /// All open call leases.
 #[derive(Clone, Default)]
 pub(crate) struct CallLeases {
-    /// Lease expiry times by customer and contact.
+    /// Lease expiry times, by the hash of the customer's number and then by contact.
     leases: BTreeMap<u64, BTreeMap<ContactId, AttendedTime>>,
     count: usize,
     /// No lease ends before this time.

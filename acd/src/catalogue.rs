@@ -22,7 +22,7 @@ pub struct Skill {
     pub name: Label,
     /// Revision, incremented on each change.
     pub revision: Revision,
-    /// Additional configuration fields.
+    /// The skill's optional settings.
     pub options: SkillOptions,
 }
 
@@ -63,7 +63,7 @@ pub struct CalendarEntry {
     /// Time at which to warn that the calendar is running out, or `None` if the alarm was already
     /// raised.
     pub alarm: Option<LogTime>,
-    /// Additional configuration fields.
+    /// The calendar's optional settings.
     pub options: CalendarOptions,
 }
 
@@ -106,7 +106,8 @@ impl Entity for CalendarEntry {
 }
 
 impl Principal {
-    /// Returns the complete manually assigned configuration.
+    /// Returns the principal's complete configuration, including its manually assigned roles and
+    /// its site.
     pub(crate) fn whole(&self) -> WholePrincipal {
         WholePrincipal {
             id: self.id.clone(),

@@ -89,19 +89,19 @@ pub struct SiteCensus {
 pub struct StageCounts {
     /// Callbacks that are not due yet.
     pub scheduled: u32,
-    /// Waiting in a queue.
+    /// The number of contacts waiting in a queue.
     pub queued: u32,
-    /// Waiting for a lost ingress to return.
+    /// The number of waiting contacts whose ingress is disconnected.
     pub stranded: u32,
-    /// Offered to an agent.
+    /// The number of contacts offered to an agent.
     pub offered: u32,
-    /// Accepted by an agent but not yet connected.
+    /// The number of contacts accepted by an agent but not yet connected.
     pub accepted: u32,
-    /// In conversation with an agent.
+    /// The number of contacts in conversation with an agent.
     pub connected: u32,
-    /// On hold during a conversation.
+    /// The number of contacts on hold during a conversation.
     pub held: u32,
-    /// In wrap-up.
+    /// The number of contacts in wrap-up.
     pub wrap_up: u32,
 }
 
@@ -157,17 +157,17 @@ impl StageCounts {
 /// by presence.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct AgentCounts {
-    /// Available: ready and without contacts.
+    /// The number of available agents: ready and without contacts.
     pub ready: u32,
-    /// Logged in, with at least one contact or offer.
+    /// The number of logged-in agents with at least one contact or offer.
     pub busy: u32,
-    /// Logged in, not ready and without contacts.
+    /// The number of logged-in agents who are not ready and have no contacts.
     pub not_ready: u32,
-    /// Logged in, but the session is lost.
+    /// The number of logged-in agents whose session is lost.
     pub unreachable: u32,
-    /// Not logged in.
+    /// The number of agents who are not logged in.
     pub offline: u32,
-    /// Ready and without contacts, at a site that takes no offers.
+    /// The number of agents who are ready and without contacts, at a site that takes no offers.
     pub out_of_service: u32,
 }
 

@@ -71,9 +71,9 @@ pub struct Centre {
     pub(crate) last_node: u64,
     /// Revision of the membership and node roles.
     pub(crate) members_revision: Revision,
-    /// Open and recently ended join tokens.
+    /// Node join tokens that are still valid, or were recently used, revoked or expired.
     pub(crate) tokens: BTreeMap<Seq, IssuedToken>,
-    /// The last recovery, or `None` in the first epoch.
+    /// The last recovery from quorum loss or from a backup, or `None` if there has been none.
     pub(crate) recovery: Option<Recovery>,
     pub(crate) settings: Settings,
     pub(crate) settings_revision: Revision,
@@ -83,7 +83,7 @@ pub struct Centre {
     pub(crate) provider: Option<Provider>,
     /// Attributes that identify a customer, in addition to `customer` and `from`.
     pub(crate) customer_attributes: Vec<Label>,
-    /// Additional fields of the settings.
+    /// The contact centre's optional settings, which supplement `settings`.
     pub(crate) settings_options: SettingsOptions,
     pub(crate) audit_trail: AuditTrail,
     pub(crate) contacts: Table<Contact>,
@@ -96,17 +96,19 @@ pub struct Centre {
     pub(crate) nodes: BTreeMap<NodeId, Node>,
     /// The nodes to which each ingress has streams. Empty for an ingress that has lost them all.
     pub(crate) ingresses: BTreeMap<PrincipalId, Vec<NodeId>>,
-    /// Principals with listed or revoked certificates.
+    /// The principals that have registered or revoked client certificates.
     pub(crate) subjects: Table<CertificateSubject>,
     pub(crate) closed: ClosedContacts,
     pub(crate) requests: RequestDedupTable,
     /// Recent drills in id order. Only the last can be running.
     pub(crate) drills: Vec<Drill>,
-    /// Elevations by number. May include expired ones.
+    /// Elevations (grants of time-limited write access) by sequence number. May include expired
+    /// ones.
     pub(crate) elevations: BTreeMap<Seq, Elevation>,
     /// Active alarms.
     pub(crate) alarms: BTreeMap<AlarmId, Alarm>,
-    /// Recurrence rules by calendar. The key `None` holds those of reporting days.
+    /// The recurrence rules of each calendar's opening hours. The key `None` holds the rules of the
+    /// reporting days.
     pub(crate) timetables: BTreeMap<Option<CalendarId>, Timetable>,
     /// Reason and disposition codes.
     pub(crate) codes: BTreeMap<(CodeList, ChoiceId), CodeEntry>,
@@ -124,7 +126,8 @@ pub struct Centre {
     pub(crate) webhooks: BTreeMap<WebhookId, Webhook>,
     /// IdP assertions. May include expired ones.
     pub(crate) assertions: Table<IdpAssertion>,
-    /// The island that this state belongs to, or `None` in a cluster.
+    /// The island that this state belongs to while the site is in island mode, or `None` in normal
+    /// operation.
     pub(crate) island: Option<OwnIsland>,
     /// Recent island merges, by epoch.
     pub(crate) merges: BTreeMap<u64, IslandMerge>,
@@ -150,7 +153,8 @@ pub struct Centre {
     pub(crate) events: Vec<Event>,
     /// Interval statistics completed by the current log entry, to be written to the records.
     pub(crate) completed_stats: Option<Box<IntervalStats>>,
-    /// History chunks split off by the current log entry, to be written to the records.
+    /// Chunks split off long contact histories by the current log entry, to be written to the
+    /// records.
     pub(crate) history_chunks: Vec<Amendment>,
     pub(crate) digest: Digest,
     /// The principal that sent the most recent command, if it has manually assigned roles. Cached
@@ -162,13 +166,14 @@ pub struct Centre {
     /// Agents whose availability or rank may have changed, each with a flag that is set if the
     /// supply class may also have changed.
     pub(crate) touched: Vec<(Slot<Agent>, bool)>,
-    /// Agents who gained availability.
+    /// Agents who have become available and still have to be matched with waiting contacts.
     pub(crate) gained: Vec<Slot<Agent>>,
-    /// Contacts that need matching.
+    /// Waiting contacts that still have to be matched with an agent during the current command.
     pub(crate) to_match: Vec<Slot<Contact>>,
     /// Sites that may have finished draining.
     pub(crate) drains_to_check: Vec<Slot<Site>>,
-    /// Whether to drop empty matching classes because an object was deleted.
+    /// Whether the matcher must drop its empty supply and demand classes because a configuration
+    /// object was deleted.
     pub(crate) prune_classes: bool,
 
     /// A deliberately injected bug, for mutation tests.
@@ -182,13 +187,13 @@ pub(crate) struct EntryProgress {
     pub(crate) index: u64,
     /// Log time of the previous entry.
     pub(crate) previous: LogTime,
-    /// Number of commands applied so far.
+    /// The number of the log entry's commands applied so far.
     pub(crate) commands: u32,
-    /// Whether due deadlines have fired.
+    /// Whether the deadlines that are due have already fired in this log entry.
     pub(crate) fired: bool,
     /// The agent whose state the current command sets, and the supervisor who sent the command.
     pub(crate) state_setter: Option<(AgentId, PrincipalId)>,
-    /// Set while a command that reports an earlier event is applied.
+    /// How late the ingress reported the event in the current command, for backdating.
     pub(crate) late: crate::apply::late_events::LateEvent,
     /// The phone numbers that the receiving node expanded to E.164 for the current command.
     pub(crate) numbers: Vec<crate::command::CompletedNumber>,
@@ -286,7 +291,8 @@ impl Centre {
         self.recovery.map_or(FIRST_EPOCH, |recovery| recovery.epoch)
     }
 
-    /// Iterates over open and recently ended join tokens, in order of issue.
+    /// Iterates over the node join tokens that are still valid or were recently used, revoked or
+    /// expired, in order of issue.
     pub fn tokens(&self) -> impl Iterator<Item = &JoinToken> {
         self.tokens.values().map(|issued| &issued.token)
     }
@@ -347,7 +353,7 @@ impl Centre {
         own.chain(self.settings_options.numbers.as_ref().map(|plan| (None, plan)))
     }
 
-    /// Returns whether any numbering plan expands `number` to E.164.
+    /// Returns whether any numbering plan expands the phone number `number` to E.164.
     #[doc(alias = "can_expand")]
     pub fn completes(&self, number: &str) -> bool {
         self.number_plans().any(|(_, plan)| plan.in_full(number).is_some())
@@ -402,7 +408,8 @@ impl Centre {
         all
     }
 
-    /// Iterates over the rule-based timetables: reporting days, then calendars by id.
+    /// Iterates over the timetables (recurrence rules): first that of the reporting days, then
+    /// those of the calendars by id.
     pub fn timetables(&self) -> impl Iterator<Item = &Timetable> {
         self.timetables.values()
     }
@@ -466,7 +473,8 @@ impl Centre {
         (self.contacts.len(), self.agents.len(), self.queues.len(), self.sites.len())
     }
 
-    /// Returns the tables, for reads that span several objects. Their iteration order is arbitrary.
+    /// Returns a view of the contact, agent, queue and site tables, for reads that span several
+    /// objects. Their iteration order is arbitrary.
     pub fn tables(&self) -> Tables<'_> {
         Tables {
             contacts: &self.contacts,
@@ -494,7 +502,7 @@ impl Centre {
     }
 }
 
-/// A view of the tables, for reads that span several objects.
+/// A view of the contact, agent, queue and site tables, for reads that span several objects.
 #[derive(Clone, Copy)]
 pub struct Tables<'a> {
     pub(crate) contacts: &'a Table<Contact>,

@@ -72,7 +72,7 @@ impl Ord for QueuePosition {
 /// Former name of `QueuePosition`.
 pub use self::QueuePosition as Place;
 
-/// The offer under which an agent has a contact.
+/// A contact's assignment to an agent, from the offer until the end of wrap-up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Engagement {
     /// The offer's fencing token. Commands with a different token are rejected.
@@ -120,7 +120,8 @@ pub enum Stage {
     Connected {
         /// The offer and its agent.
         with: Engagement,
-        /// The end of the maximum conversation length, or earlier for an orphan.
+        /// The time at which the conversation reaches its maximum length. Earlier if it has lost
+        /// its agent or ingress.
         deadline: AttendedTime,
     },
     /// The customer is on hold.
@@ -129,7 +130,8 @@ pub enum Stage {
         with: Engagement,
         /// Start of the hold.
         since: LogTime,
-        /// The end of the maximum conversation length, or earlier for an orphan.
+        /// The time at which the conversation reaches its maximum length. Earlier if it has lost
+        /// its agent or ingress.
         deadline: AttendedTime,
     },
     /// The agent is in wrap-up.
@@ -158,7 +160,7 @@ impl Stage {
         }
     }
 
-    /// Returns the offer under which an agent has the contact, if any.
+    /// Returns the contact's assignment to an agent, if it is offered to or handled by one.
     pub fn engagement(&self) -> Option<Engagement> {
         match self {
             Self::Scheduled { .. } | Self::Queued | Self::Stranded { .. } => None,
@@ -170,7 +172,8 @@ impl Stage {
         }
     }
 
-    /// Returns a mutable reference to the offer under which an agent has the contact, if any.
+    /// Returns a mutable reference to the contact's assignment to an agent, if it is offered to or
+    /// handled by one.
     pub(crate) fn engagement_mut(&mut self) -> Option<&mut Engagement> {
         match self {
             Self::Scheduled { .. } | Self::Queued | Self::Stranded { .. } => None,
@@ -275,8 +278,9 @@ pub struct Contact {
     pub step: u8,
     /// In a local-first queue, whether the contact may go to other sites.
     pub spilled: bool,
-    /// Whether the conversation is an orphan. For a stranded contact, whether it is only
-    /// [kept](Self::is_kept) for an island.
+    /// Whether the conversation has lost its agent or ingress. For a stranded contact, whether only
+    /// its queue position is [kept](Self::is_kept) because its site may be serving it in island
+    /// mode.
     pub orphaned: bool,
     /// The preferred agent, if any.
     pub preferred: Option<Box<Preferred>>,
@@ -294,13 +298,13 @@ pub struct Contact {
     pub failed_offers: u32,
     /// Time at which the contact was last answered.
     pub answered: Option<LogTime>,
-    /// Talk time of earlier engagements, excluding hold.
+    /// The talk time with earlier agents, before a transfer, excluding hold.
     pub talk: Millis,
-    /// Hold time of earlier engagements.
+    /// The hold time with earlier agents, before a transfer.
     pub hold: Millis,
-    /// Hold time of this engagement, excluding a hold in progress.
+    /// The hold time with the current agent, excluding a hold in progress.
     pub hold_here: Millis,
-    /// Talk time of this engagement, set when the conversation ends.
+    /// The talk time with the current agent, set when the conversation ends.
     pub talk_here: Millis,
     /// Number of transfers by agents.
     pub transfers: u8,
@@ -350,18 +354,19 @@ impl Contact {
         canonical_identifiers(&self.raw_customer_ids())
     }
 
-    /// Returns the contact's customer ids both in canonical form and as written, which is the form
-    /// that earlier releases used for erasure.
+    /// Returns the contact's customer ids both in canonical form and as written. Earlier releases
+    /// used the written form for erasure.
     pub fn customers_as_written(&self) -> Vec<String> {
         self.erasure_ids(crate::limits::CLUSTER_VERSION_MAX)
     }
 
-    /// Returns the customer ids whose hashes an erasure matches at feature level `level`.
+    /// Returns the contact's customer ids in the form that erasures hash and compare at feature
+    /// level `level`.
     pub(crate) fn erasure_ids(&self, level: u32) -> Vec<String> {
         erasure_identifiers(self.raw_customer_ids(), level)
     }
 
-    /// Returns the contact's customer ids as written.
+    /// Returns the contact's customer ids as the ingress sent them, without normalisation.
     pub(crate) fn raw_customer_ids(&self) -> Vec<String> {
         let about = self.details.as_deref().map(|details| &details.about);
         raw_identifiers(self.channel, &self.attributes, about)
@@ -456,8 +461,8 @@ impl Contact {
         self.details.as_ref().and_then(|details| details.callback).unwrap_or_default()
     }
 
-    /// Returns the channel used for routing. A dialled customer who is on the line waits as a voice
-    /// call.
+    /// Returns the channel as which the contact is routed. An outbound call, or a callback whose
+    /// customer is already connected, is routed as a voice call.
     #[doc(alias = "routing_channel")]
     pub fn waits_as(&self) -> Channel {
         match self.channel {
@@ -495,7 +500,7 @@ impl Contact {
     }
 }
 
-/// The tables whose ids go into a contact's hash.
+/// The tables used to resolve a contact's slot references to ids when hashing the contact.
 #[derive(Clone, Copy)]
 pub struct ContactNames<'a> {
     pub(crate) queues: &'a dyn KeyHashes<Queue>,

@@ -34,7 +34,8 @@ const ANONYMOUS: [&str; 13] = [
 ];
 /// URI schemes that may precede an address, as in `sip:anna@example.com`.
 const SCHEMES: [&str; 5] = ["mailto", "sip", "sips", "tel", "whatsapp"];
-/// Minimum number of digits in a number with a country code. `NATIONAL_MIN` applies without one.
+/// The minimum number of digits in a phone number with a country code. `NATIONAL_MIN` applies to
+/// numbers without one.
 const INTERNATIONAL_MIN: usize = 8;
 const NATIONAL_MIN: usize = 7;
 /// Maximum number of digits in a number (ITU-T E.164, 6.1).
@@ -71,8 +72,8 @@ pub fn plain(written: &str) -> Cow<'_, str> {
 /// equal. For example, `Анна@Приклад.укр` becomes `анна@приклад.укр`. Only addresses are
 /// case-folded.
 ///
-/// Reads always use this form; replicated state does from feature level 5. The result never changes
-/// between releases.
+/// Queries always use this form, and the replicated state uses it from feature level 5. The result
+/// never changes between releases.
 pub fn canonical(written: &str) -> Cow<'_, str> {
     let name = plain(written);
     if name.is_ascii() {
@@ -226,7 +227,7 @@ pub fn is_withheld(written: &str) -> bool {
         || (is_sip || is_address(host) || is_address(server)) && is_anonymous(user)
 }
 
-/// Returns whether a word or digit string means that a number is withheld.
+/// Returns whether a word or digit string in a caller id means that the number is withheld.
 fn is_anonymous(name: &str) -> bool {
     // Without the `+`, the keypad digits of a short word could be a real number or id.
     let is_surely_typed =

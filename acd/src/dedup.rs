@@ -198,7 +198,8 @@ pub struct FirstAnswer {
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct DedupEntry {
     pub(crate) first_answer: FirstAnswer,
-    /// The quota that the request counts against. `None` before feature level 5.
+    /// The quota that the request counts against in the deduplication table. `None` before feature
+    /// level 5.
     pub(crate) charge: Option<RequestCharge>,
 }
 

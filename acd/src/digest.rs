@@ -15,8 +15,8 @@ use xxhash_rust::xxh3::xxh3_128;
 /// never produce the same bytes.
 #[derive(Clone, Default)]
 pub struct Digest {
-    /// The current entity's bytes, followed by leftovers of longer ones. Overwriting is faster than
-    /// appending.
+    /// The encoded bytes of the current entity, followed by stale bytes from longer, earlier ones.
+    /// Overwriting is faster than appending.
     bytes: Vec<u8>,
     length: usize,
 }
@@ -36,7 +36,7 @@ impl Digest {
         self.length = 0;
     }
 
-    /// Returns the hash of the bytes written since the start.
+    /// Returns the hash of the bytes written since the buffer was last cleared.
     pub fn finish(&self) -> u128 {
         xxh3_128(&self.bytes[..self.length])
     }

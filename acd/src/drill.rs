@@ -53,11 +53,11 @@ pub struct DrillPlan {
     pub scenario: Scenario,
     /// The duration of the simulated failure, from [`limits::DRILL_MIN`] to [`limits::DRILL_MAX`].
     pub duration: Millis,
-    /// The drill's objective, for the report.
+    /// The drill's objective, as free text for its report.
     pub objective: Option<Label>,
     /// Conditions that abort the drill.
     pub stop: StopRule,
-    /// Whether to proceed even if the remaining sites would be overloaded.
+    /// Whether to run the drill even if the remaining sites would be overloaded.
     pub overload: bool,
 }
 
@@ -94,7 +94,7 @@ pub struct Aborted {
     pub why: Label,
 }
 
-/// A leader elected during the failure phase.
+/// A leader elected during a drill's failure phase.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NewLeader {
     /// The new leader.
@@ -127,7 +127,7 @@ pub struct DrillMeasurements {
     pub suspect: Option<LogTime>,
     /// Time at which the site was declared lost.
     pub lost: Option<LogTime>,
-    /// Time at which the site began returning.
+    /// The time at which the drilled site became reachable again and began returning to service.
     pub returning: Option<LogTime>,
     /// Time at which the site was back in service after the failure.
     pub active: Option<LogTime>,
@@ -135,20 +135,21 @@ pub struct DrillMeasurements {
     pub leader: Option<NewLeader>,
     /// Time of the first offer at another site during the failure.
     pub offer: Option<LogTime>,
-    /// The first contact taken from the site's agents and offered elsewhere during the failure, and
-    /// the time of that offer.
+    /// The first contact whose offer was withdrawn from the drilled site's agents and that was
+    /// offered at another site during the failure, and the time of the new offer.
     pub moved: Option<(ContactId, LogTime)>,
     /// Offers withdrawn from the site's agents.
     pub taken_back: u32,
     /// Contacts that lost their ingress, at any site.
     pub stranded: u32,
-    /// Stranded contacts that resumed, including those stranded before the drill.
+    /// The number of contacts that resumed waiting after their ingress reconnected, including those
+    /// that lost it before the drill.
     pub resumed: u32,
     /// Conversations that lost their agent or ingress, at any site.
     pub orphaned: u32,
     /// Agents at the site who became unreachable.
     pub agents_unreachable: u32,
-    /// Logins at other sites during the failure.
+    /// The number of agent logins at other sites during the simulated failure.
     pub log_ins_elsewhere: u32,
     /// The longest gap between committed entries that began during the failure. The leader writes
     /// ten entries per second during a drill, so this is accurate to 100 ms regardless of traffic.
@@ -167,11 +168,11 @@ pub type Facts = DrillMeasurements;
 /// The phase of a drill.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Phase {
-    /// The site is isolated.
+    /// The drill's simulated failure is in progress, and the site is isolated.
     Failing,
     /// The failure has ended and the site is returning.
     Recovering,
-    /// The report is final.
+    /// The drill has ended and its report is final.
     Over,
 }
 
@@ -211,9 +212,11 @@ pub struct Drill {
     pub ended: Option<LogTime>,
     /// The measurements taken during the drill.
     pub facts: DrillMeasurements,
-    /// Checks of the site's logs as of the failure, sorted by node.
+    /// Comparisons of the drilled nodes' Raft logs, as of the failure, with the cluster's log.
+    /// Sorted by node.
     pub logs: Vec<LogCheck>,
-    /// Counters of all queues for the current and previous intervals at the start.
+    /// The combined counters of all queues for the current and previous intervals when the drill
+    /// started.
     pub before: QueueCounters,
     /// Counters of all queues during the failure.
     pub during: QueueCounters,
@@ -266,9 +269,9 @@ impl Drill {
         })
     }
 
-    /// Returns the number of the site's nodes that acknowledged an entry that the cluster lacks,
-    /// which Raft guarantees to be zero. Returns `None` if none differs but not all could be
-    /// checked.
+    /// Returns the number of the drilled site's nodes that acknowledged a log entry that the
+    /// cluster lacks, which Raft guarantees to be zero. Returns `None` if no node differs but not
+    /// all could be checked.
     #[doc(alias = "diverged_nodes")]
     pub fn nodes_that_differ(&self) -> Option<u64> {
         let differ = self.logs.iter().filter(|log| log.same == Some(false)).count() as u64;
@@ -277,7 +280,8 @@ impl Drill {
         (differ > 0 || self.nodes.iter().all(same)).then_some(differ)
     }
 
-    /// Returns descriptions of the deviations from a flawless drill.
+    /// Returns a description of each way in which the drill's results fell short of a flawless
+    /// failover, for its report.
     pub fn deviations(&self) -> Vec<String> {
         let site = self.site();
         let is_over = self.ended.is_some();
@@ -351,7 +355,8 @@ impl Drill {
         self.island && island.site == *self.site() && meanwhile.contains(&island.began)
     }
 
-    /// Returns descriptions of the deviations of the drill's islands, given their merge status.
+    /// Returns a description of each problem with island mode during the drill, for its report.
+    /// `islands` gives the merge status of the drilled site's islands.
     pub fn deviations_of_islands(&self, islands: &[IslandMerge]) -> Vec<String> {
         let site = self.site();
         let is_over = self.island && self.ended.is_some();

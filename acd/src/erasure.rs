@@ -32,13 +32,14 @@ pub struct Erasures {
     /// The key for hashing customer ids, or `None` if none has been set yet.
     pub(crate) key: Option<u128>,
     customers: BTreeMap<u128, Erasure>,
-    /// The contacts of all erasures, each with its customer.
+    /// The contacts listed by all erasures, each with the hash of its customer's id.
     contacts: BTreeSet<(ContactId, u128)>,
     /// The log index and customer of each erasure that lists recordings or contacts.
     with_items: BTreeSet<(u64, u128)>,
-    /// Total number of listed recordings and contacts.
+    /// The total number of recordings and contacts listed by all erasures.
     item_count: usize,
-    /// Running sum of the erasures' hashes, since there may be many and few change.
+    /// The running sum of the erasures' hashes, kept to avoid rehashing them all: there may be
+    /// many, and few change.
     sum: u128,
 }
 
@@ -69,8 +70,9 @@ impl Erasures {
         self.customers.get(&customer).map(|erasure| erasure.index)
     }
 
-    /// Adds or repeats an erasure. Previously listed items are kept, because they may not be
-    /// deleted yet and no record refers to them any more.
+    /// Adds a customer's erasure, or updates an existing one. Previously listed recordings and
+    /// contacts are kept, because they may not be deleted yet and no record refers to them any
+    /// more.
     pub(crate) fn add(&mut self, new: Erasure) {
         let before = self.customers.get(&new.customer).cloned().unwrap_or_default();
         self.insert(Erasure {
@@ -168,7 +170,8 @@ impl Erasures {
         self.customers.insert(customer, erasure);
     }
 
-    /// Returns the contribution to the state hash, which is 0 without a key.
+    /// Returns the erasures' contribution to the state hash, which is 0 until a key for hashing
+    /// customer ids is set.
     pub(crate) fn hash(&self, out: &mut Digest) -> u128 {
         // `sum` covers `customers`, from which the other fields are derived.
         let Self { key, customers: _, contacts: _, with_items: _, item_count: _, sum } = self;

@@ -24,10 +24,11 @@ pub struct ExpectedWait {
     /// This is the head-of-line estimator of Ibrahim and Whitt, "Real-Time Delay Estimation Based
     /// on Delay History", 2009.
     pub head_of_line: Option<Millis>,
-    /// (waiting + 1) × today's average handle time ÷ ready agents, or `None` if no agent is ready
-    /// or nothing was handled today.
+    /// The wait estimated as (waiting + 1) × today's average handling time ÷ ready agents, or
+    /// `None` if no agent is ready or nothing was handled today.
     ///
-    /// This is the queue-length estimator of the same paper, using the measured service rate.
+    /// This is the queue-length estimator of Ibrahim and Whitt, "Real-Time Delay Estimation Based
+    /// on Delay History", 2009, using the measured service rate.
     pub queue_length: Option<Millis>,
 }
 

@@ -87,7 +87,8 @@ pub enum AgentEvent {
         /// The contact, which may be closed by now.
         contact: ContactId,
     },
-    /// A state period ended. Contains its record.
+    /// The agent's period in one state, such as ready or on a break, ended. Contains the period's
+    /// record.
     StateEnded(Box<AgentRecord>),
 }
 
@@ -98,7 +99,8 @@ pub enum SiteState {
     Active,
     /// Briefly unreachable. The site gets no new offers.
     Suspect,
-    /// Unreachable for longer, or declared lost by an operator.
+    /// The site has stayed unreachable beyond the suspect period, or was declared lost by an
+    /// operator.
     Lost,
     /// Reachable again but not yet back in service.
     Returning {
@@ -180,9 +182,9 @@ pub enum Alarm {
     },
     /// An alarm was raised or updated.
     Raised {
-        /// Kind and subject, such as `site-lost:lviv`.
+        /// The alarm's id, made of its kind and subject, such as `site-lost:lviv`.
         alarm: AlarmId,
-        /// Human-readable description.
+        /// A human-readable description of the fault.
         text: Label,
         /// Whether the alarm requires immediate action.
         critical: bool,
@@ -274,7 +276,7 @@ pub enum Event {
     },
     /// A join token was used or revoked.
     TokenEnded {
-        /// Number of the token.
+        /// The number of the join token that was used or revoked.
         token: Seq,
     },
     /// A principal's credentials changed.
@@ -326,7 +328,7 @@ pub enum Event {
     TermStarted {
         /// The new leader.
         leader: NodeId,
-        /// The time without a leader.
+        /// The time for which the cluster had no leader before this term.
         gap: Millis,
     },
     /// Log time was corrected.

@@ -74,10 +74,11 @@ pub enum HistoryEvent {
     /// The contact became a callback. Carries the cause, unless the customer requested the
     /// callback.
     BecameCallback(Option<OverflowCause>),
-    /// A placeholder for the given number of events, whose history chunks the node does not have.
+    /// A placeholder for the given number of events, which are in history chunks that this node
+    /// does not have.
     LeftOut(u32),
-    /// Events elided from a history that predates history chunks. Reports need only their hold
-    /// time.
+    /// A summary of events that were dropped from a long history before history chunks were
+    /// introduced. Reports need only their hold time.
     Shortened {
         /// Number of elided events.
         count: u32,
@@ -188,8 +189,8 @@ const TYPICAL_EVENT_COUNT: usize = 6;
 /// The history of a live contact. Empty while the contact has only waited in its first queue.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ContactHistory {
-    /// A summary of the history chunks already recorded, or `None` if `events` is the whole
-    /// history.
+    /// A summary of the older events already moved to the records as history chunks, or `None` if
+    /// `events` is the whole history.
     chunks: Option<Box<ChunkSummary>>,
     events: Vec<HistoryEntry>,
 }
@@ -204,7 +205,8 @@ impl ContactHistory {
         Self { chunks: chunks.map(Box::new), events }
     }
 
-    /// Returns a summary of the history chunks already recorded, if any.
+    /// Returns a summary of the older events already moved to the records as history chunks, if
+    /// any.
     pub fn chunk_summary(&self) -> Option<&ChunkSummary> {
         self.chunks.as_deref()
     }
@@ -215,7 +217,8 @@ impl ContactHistory {
         self.chunk_summary()
     }
 
-    /// Returns the events after the recorded chunks, in order.
+    /// Returns, in order, the events that have not yet been moved to the records as a history
+    /// chunk.
     pub fn entries(&self) -> &[HistoryEntry] {
         &self.events
     }

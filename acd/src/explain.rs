@@ -117,7 +117,8 @@ pub struct Explanation {
     pub past_offers: Vec<PastOffer>,
     /// For a waiting contact, the number of agents by the first rule that excludes them.
     pub excluded: BTreeMap<Rule, u32>,
-    /// The excluding rule of each of the first [`AGENTS_LISTED_MAX`] agents, sorted by id.
+    /// The first rule that excludes each agent from the contact, for the first
+    /// [`AGENTS_LISTED_MAX`] agents by id.
     pub agents: Vec<(AgentId, Rule)>,
 }
 
@@ -218,7 +219,7 @@ impl Centre {
     }
 
     /// Returns the rule that excludes a class of interchangeable agents (`supply`) from the
-    /// contacts with `demand`, if any.
+    /// contacts with routing requirements `demand`, if any.
     fn class_exclusion(&self, demand: &Demand, supply: &SupplyKey) -> Option<Rule> {
         Some(match demand.ineligibility(supply)? {
             Ineligibility::Unreachable(site) => {
@@ -262,7 +263,8 @@ pub struct Exclusions {
     found: Vec<(ExclusionKey, KeyExclusions)>,
 }
 
-/// The key shared by contacts with the same exclusions, apart from cool-downs.
+/// The routing properties shared by waiting contacts from which the same agents are excluded, apart
+/// from cool-downs.
 #[derive(Clone, PartialEq, Eq)]
 struct ExclusionKey {
     demand: DemandKey,
@@ -277,13 +279,13 @@ impl ExclusionKey {
     }
 }
 
-/// The exclusions found for one `ExclusionKey`.
+/// The agents excluded from, or available for, the waiting contacts that share one `ExclusionKey`.
 #[derive(Clone, Default)]
 struct KeyExclusions {
     /// The number of agents by the first rule that excludes them.
     excluded: BTreeMap<Rule, u32>,
-    /// Agents whom only a cool-down can exclude. There are few, since they would otherwise have
-    /// been matched.
+    /// The agents who can be excluded from a contact only by a cool-down. There are few, since they
+    /// would otherwise have been matched.
     available: Vec<AgentId>,
 }
 

@@ -20,43 +20,45 @@ use crate::ids::{PrincipalId, Revision};
 use crate::table::Entity;
 use crate::time::LogTime;
 
-/// A user or machine certificate that is listed in the cluster's state.
+/// A user or machine certificate that is registered in the cluster's state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Certificate {
     /// The certificate's serial number.
     pub serial: u128,
-    /// Time at which the certificate was listed in the cluster's state.
+    /// The time at which the certificate was registered in the cluster's state.
     pub issued: LogTime,
     /// The certificate's expiry time.
     pub expires: LogTime,
 }
 
-/// The value of `CertificateSubject::since` that invalidates unlisted certificates regardless of their signing
-/// time.
+/// The value of `CertificateSubject::since` that invalidates all certificates not registered in the
+/// cluster's state, regardless of their signing time.
 pub(crate) const ANY_SIGNING_TIME: LogTime = LogTime(u64::MAX);
 
-/// The policy for unlisted certificates, which are issued directly with the CA key. They are valid
-/// unless revoked.
+/// The policy for a principal's certificates that were issued directly with the CA key and so are
+/// not registered in the cluster's state. They are valid unless revoked.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Unlisted {
-    /// The revoked serial numbers, in order of revocation.
+    /// The serial numbers of the revoked certificates, in order of revocation.
     pub revoked: Vec<u128>,
-    /// Whether the certificate subject had been revoked when it was removed. If so, its name is
-    /// barred until it is manually assigned a role.
+    /// Whether all the principal's certificates had been revoked when it was removed. If so, its
+    /// name cannot be used until it is manually assigned a role.
     pub barred: bool,
 }
 
-/// A certificate subject with listed or revoked certificates.
+/// A user or machine that has registered or revoked client certificates in the cluster's state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CertificateSubject {
     /// The user or machine that the certificates name.
     pub id: PrincipalId,
-    /// The listed certificates, in order of issue.
+    /// The certificates registered in the cluster's state, in order of issue.
     pub certificates: Vec<Certificate>,
-    /// The policy for unlisted certificates, or `None` if all of them are revoked.
+    /// The policy for certificates issued directly with the CA key, which are not registered in the
+    /// state. `None` if all of them are revoked.
     pub unlisted: Option<Unlisted>,
-    /// Time at which a certificate subject with this name was last removed or fully revoked, or 0
-    /// if never. Unlisted certificates signed earlier are invalid.
+    /// The time at which a principal with this name was last removed or had all its certificates
+    /// revoked, or 0 if never. Certificates signed earlier are invalid unless they are registered
+    /// in the state.
     pub since: LogTime,
     /// Revision, incremented on each change.
     pub revision: Revision,
@@ -83,15 +85,16 @@ impl CertificateSubject {
             || self.unlisted.as_ref().is_some_and(is_good)
     }
 
-    /// Returns whether `signed` precedes the last removal or revocation. Certificates have a
-    /// resolution of one second.
+    /// Returns whether the signing time `signed` precedes the last time that this principal was
+    /// removed or had all its certificates revoked. Certificate times have a resolution of one
+    /// second.
     #[doc(alias = "predates_revocation")]
     pub fn is_past(&self, signed: LogTime) -> bool {
         signed.0 / 1_000 < self.since.0 / 1_000
     }
 
-    /// Returns the signing time from which unlisted certificates are valid, where 0 means any time.
-    /// Returns `None` if none is valid.
+    /// Returns the signing time from which certificates that are not registered in the state are
+    /// valid, where 0 means any time. Returns `None` if no such certificate is valid.
     #[doc(alias = "valid_since")]
     pub fn good_since(&self) -> Option<LogTime> {
         self.unlisted.as_ref().map(|_| self.since).filter(|since| *since < ANY_SIGNING_TIME)
@@ -102,14 +105,15 @@ impl CertificateSubject {
         self.certificates.is_empty() && self.unlisted.is_none()
     }
 
-    /// Returns whether the subject's name is barred until it is manually assigned a role.
+    /// Returns whether this principal was removed while revoked, so that its name cannot be used
+    /// until it is manually assigned a role.
     pub(crate) fn is_barred(&self) -> bool {
         self.certificates.is_empty()
             && self.unlisted.as_ref().is_some_and(|unlisted| unlisted.barred)
     }
 
-    /// Returns when a subject with this name was removed, or `None` unless the removal is all that
-    /// `self` records.
+    /// Returns the time at which a principal with this name was removed, if this entry records
+    /// nothing but that removal. Otherwise returns `None`.
     pub fn removed(&self) -> Option<LogTime> {
         let unlisted = self.unlisted.as_ref().filter(|_| self.certificates.is_empty())?;
         let is_all = unlisted.revoked.is_empty() && !unlisted.barred;

@@ -55,7 +55,7 @@ pub struct SiteImpact<'a> {
     pub cut_off: u32,
     /// Current load of the whole centre.
     pub load_now: Load,
-    /// Load of the whole centre without the site's agents.
+    /// The load of the whole centre if the site's agents were unavailable.
     pub load_then: Load,
     /// Load of the whole centre with the site's agents, as after a return to service.
     pub load_back: Load,
@@ -98,7 +98,8 @@ impl QueueImpact<'_> {
     }
 }
 
-/// Waiting and handled contacts divided by the concurrent capacity of ready agents.
+/// The load on a queue or the whole centre: waiting and handled contacts divided by the concurrent
+/// capacity of ready agents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Load {
     /// The ratio of contacts to agent capacity, in thousandths, rounded half up.

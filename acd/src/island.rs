@@ -42,8 +42,8 @@ pub struct Island {
     pub began: LogTime,
     /// Index of the last entry that the island has from the cluster's log.
     pub index: u64,
-    /// The cluster's last sequence number as of the last log entry that the island has from the
-    /// cluster.
+    /// The last sequence number that the cluster had assigned in the log entries that the island
+    /// received before the partition.
     pub after: Seq,
     /// The ingresses that have joined the island. Only their calls are merged, since other calls
     /// may be on another island of the site.
@@ -92,9 +92,9 @@ impl Island {
         self.front_ends.iter().any(|listed| listed.as_str() == ingress)
     }
 
-    /// Returns whether `ingress` would lose calls by using this island: either the ingress has
-    /// since worked on another merged island that is unknown to this one, or this island was
-    /// abandoned.
+    /// Returns whether `ingress` would lose calls by connecting to this island. That is so if this
+    /// island was abandoned, or if the ingress has since used another, already merged island that
+    /// this one does not know of.
     #[doc(alias = "is_stale")]
     pub fn is_out_of_date<'a>(
         &self,
@@ -162,7 +162,8 @@ impl IslandMerge {
     }
 }
 
-/// Size of each node's range of island sequence numbers. Lasts a month at 100 per second.
+/// The size of the range of sequence numbers that each node may assign in island mode. Lasts a
+/// month at 100 numbers per second.
 const SEQ_RANGE_SIZE: u64 = 1 << 28;
 /// Number of nodes whose islands can have disjoint sequence number ranges at the same time.
 const SEQ_RANGE_COUNT: u64 = 64;
@@ -270,7 +271,8 @@ impl Centre {
         self.merges()
     }
 
-    /// Returns an island's merge progress, or `None` if the merge has not started or has expired.
+    /// Returns the merge progress of the island with this epoch, or `None` if its merge has not
+    /// started or is no longer remembered.
     pub fn merge_of(&self, epoch: u64) -> Option<&IslandMerge> {
         self.merges.get(&epoch)
     }

@@ -79,12 +79,13 @@ pub const NODES_LEFT_OUT: u64 = 1_000;
 pub const NUMBERS_LEFT_OUT: u64 = 100_000_000;
 /// Maximum number of outstanding node join tokens.
 pub const TOKENS_OPEN_MAX: usize = 64;
-/// Number of ended join tokens kept to distinguish them from unknown tokens.
+/// The number of used, revoked or expired join tokens that are kept to distinguish them from
+/// unknown tokens.
 ///
 /// Together with the outstanding tokens, 320 tokens of at most 170 bytes take 54 KB in one snapshot
 /// item ([`SNAPSHOT_ITEM_BYTES_MAX`]).
 pub const TOKENS_ENDED_KEPT: usize = 256;
-/// Maximum time for which an ended join token is kept.
+/// The maximum time for which a used, revoked or expired join token is kept.
 #[doc(alias = "TOKEN_RETENTION")]
 pub const TOKEN_KEPT: Millis = Millis::days(30);
 /// Maximum validity of a join token.
@@ -97,8 +98,8 @@ pub const CALENDARS_MAX: usize = 256;
 pub const CALENDAR_INTERVALS_MAX: usize = 3_200;
 /// Maximum number of telephone numbers that a node expands to their full form for one command.
 pub const COMPLETED_NUMBERS_MAX: usize = 16;
-/// Maximum size in bytes of a timetable's rules. Fits a weekly schedule, 400 holidays and 400
-/// special days.
+/// The maximum size in bytes of a timetable's recurrence rules. Fits a weekly schedule, 400
+/// holidays and 400 special days.
 pub const TIMETABLE_BYTES_MAX: usize = 32_768;
 /// Maximum number of codes in each reason or disposition list; longer lists are unusable. At most 8
 /// KB per code and 2 MB per list.
@@ -112,7 +113,8 @@ pub const QUEUES_PER_CHOICE_MAX: usize = 64;
 /// Maximum number of webhooks, with room for test endpoints. Each takes up to 10 KB of state and 4
 /// MiB of in-flight events in a gateway.
 pub const WEBHOOKS_MAX: usize = 16;
-/// Maximum number of event types in a webhook's filter. Fewer types exist.
+/// The maximum number of event types in a webhook's filter. This is more than the number of types
+/// that exist.
 pub const WEBHOOK_EVENTS_MAX: usize = 64;
 /// Maximum number of queues in a webhook's filter.
 pub const WEBHOOK_QUEUES_MAX: usize = 64;
@@ -131,24 +133,25 @@ pub const SCOPE_NAMES_MAX: usize = 64;
 /// entry takes 1 KB.
 #[doc(alias = "SUBJECTS_MAX")]
 pub const HOLDERS_MAX: usize = AGENTS_MAX + PRINCIPALS_MAX;
-/// Maximum number of listed certificates per principal, one for each of a user's machines.
+/// The maximum number of registered certificates per principal, which allows one for each of a
+/// user's machines.
 #[doc(alias = "CERTIFICATES_PER_SUBJECT_MAX")]
 pub const CERTIFICATES_PER_HOLDER_MAX: usize = 8;
-/// Maximum number of individually revoked unlisted certificates per principal. Beyond this, revoke
-/// all unlisted certificates.
+/// The maximum number of individually revoked certificates per principal among those issued
+/// directly with the CA key. Beyond this, all such certificates must be revoked together.
 #[doc(alias = "REVOKED_PER_SUBJECT_MAX")]
 pub const REVOKED_PER_HOLDER_MAX: usize = 16;
 /// Maximum total number of SSH and API keys, equal to the number of principals: 3 MB at 300 B each.
 pub const SSH_KEYS_MAX: usize = PRINCIPALS_MAX;
 /// Maximum size in bytes of an SSH key. An 8,192-bit RSA key takes 1,400.
 pub const SSH_KEY_BYTES_MAX: usize = 2_048;
-/// Maximum number of sessions per user, enough for several devices and concurrent commands. The
-/// session that expires first is evicted.
+/// The maximum number of sign-in sessions per user, enough for several devices and concurrent
+/// commands. The session that expires first is evicted.
 pub const SESSIONS_PER_PERSON_MAX: usize = 20;
-/// Maximum total number of sessions: 20 MB at 400 B each. Assumes that a third of [`AGENTS_MAX`]
-/// work at once, some with two sessions.
+/// The maximum total number of sign-in sessions: 20 MB at 400 B each. Assumes that a third of
+/// [`AGENTS_MAX`] work at once, some with two sessions.
 pub const SESSIONS_MAX: usize = 50_000;
-/// Maximum session duration, which covers a shift.
+/// The maximum duration of a sign-in session, which covers a shift.
 pub const SESSION_MAX: Millis = Millis::hours(12);
 /// The increment by which a busy agent's expired session is extended, repeatedly for up to
 /// [`SESSION_MAX`].
@@ -177,12 +180,13 @@ pub const PASSWORD_HASH_BYTES_MAX: usize = 200;
 /// Maximum number of open invitations, enough to onboard a large centre in one day: 12 MB at 250 B
 /// each.
 pub const INVITATIONS_MAX: usize = 50_000;
-/// Default validity of an invitation, which covers a weekend.
+/// The default validity of an invitation to choose a password, which covers a weekend.
 #[doc(alias = "INVITATION_TTL")]
 pub const INVITATION_FOR: Millis = Millis::days(3);
-/// Maximum validity of an invitation, which covers a holiday.
+/// The maximum validity of an invitation to choose a password, which covers a holiday.
 pub const INVITATION_MAX: Millis = Millis::days(30);
-/// Minimum time for which an expired certificate stays listed. Exceeds any clock skew.
+/// The minimum time for which an expired certificate stays registered in the state. Exceeds any
+/// clock skew.
 #[doc(alias = "CERTIFICATE_RETENTION")]
 pub const CERTIFICATE_KEPT: Millis = Millis::days(1);
 /// Maximum number of skills per agent.
@@ -204,9 +208,11 @@ pub const CONSULTS_PER_CONTACT_MAX: usize = 4;
 /// Maximum number of transfers per contact; more indicates a loop between queues. A transfer to a
 /// consulted colleague is always allowed.
 pub const TRANSFERS_PER_CONTACT_MAX: u8 = 50;
-/// Maximum number of distinct waiting demands (queue, channel, step, requirements and site scope).
+/// The maximum number of distinct sets of routing requirements (queue, channel, step, skills and
+/// site scope) among waiting contacts.
 ///
-/// With 131,072 distinct agents, the eligibility bits take 64 MB in each direction.
+/// With 131,072 distinct agents, the bit sets that map these to eligible agents and back take 64 MB
+/// each.
 pub const DEMAND_CLASSES_MAX: usize = 4_096;
 /// Number of empty routing classes that the matcher keeps, so that quiet periods do not rebuild a
 /// class for every contact.
@@ -224,7 +230,8 @@ pub const CUSTOMER_ATTRIBUTES_MAX: usize = 8;
 /// Maximum number of past reductions of the audit log's retention period that the state remembers.
 #[doc(alias = "AUDIT_RETENTION_CUTS_MAX")]
 pub const SHORTENED_TRAILS_MAX: usize = 32;
-/// Maximum number of erased customers, 1 % of ten million: 5 MB at 50 B each.
+/// The maximum number of erased customers that the state remembers. Sized for 1 % of a base of ten
+/// million customers: 5 MB at 50 B each.
 pub const ERASURES_MAX: usize = 100_000;
 /// Maximum number of customers erased by one command. A restore may have to erase many.
 #[doc(alias = "ERASURE_BATCH_MAX")]
@@ -234,9 +241,10 @@ pub const ERASED_RECORDINGS_MAX: usize = 500;
 /// Maximum number of contacts listed in one customer erasure. An erasure lists the contacts that
 /// are live or may still get a recording.
 pub const ERASED_CONTACTS_MAX: usize = 100;
-/// Maximum total number of recordings and contacts listed in all erasures: 6 MB.
+/// The maximum total number of recordings and contacts listed in all customer erasures: 6 MB.
 ///
-/// Connectors check every ten minutes. Beyond the limit, the oldest erasures lose their lists.
+/// Connectors check every ten minutes for recordings to delete. Beyond the limit, the oldest
+/// erasures lose their lists.
 pub const ERASED_RECORDINGS_KEPT: usize = 100_000;
 /// Number of accumulated statistics rows and agent states that triggers an early write of the
 /// interval statistics. They take at most 6 MB.
@@ -258,8 +266,8 @@ pub const PASSAGE_MOMENTS: usize = MOMENTS_MAX / 2;
 /// more queues indicate a loop. Takes 20 KB in a snapshot item ([`SNAPSHOT_ITEM_BYTES_MAX`]).
 #[doc(alias = "CHUNK_SUMMARY_IDS_MAX")]
 pub const PASSED_MAX: usize = 100;
-/// Number of consecutive bridge timeouts after which a contact is stranded. With 30 s connect
-/// timeouts, this takes 90 s.
+/// The number of consecutive bridge timeouts after which a contact's ingress is treated as gone and
+/// the contact is no longer offered. With 30 s connect timeouts, this takes 90 s.
 pub const BRIDGE_TIMEOUTS_MAX: usize = 3;
 /// Maximum number of callback attempts that a queue may configure. More would be a nuisance.
 pub const CALLBACK_ATTEMPTS_MAX: u8 = 20;
@@ -352,16 +360,16 @@ pub const ISLAND_PART_BYTES: usize = 8 * 1_024;
 pub const ISLAND_FOR: Millis = Millis::hours(12);
 /// The furthest that an event is backdated when an ingress reports it late.
 pub const EVENT_AGE_MAX: Millis = Millis::hours(1);
-/// Time for which an island's calls are still kept after its site returns to service. The merge
-/// takes less than a minute.
+/// How long the cluster keeps the calls that a site may have served in island mode after that site
+/// returns to service. The merge takes less than a minute.
 #[doc(alias = "ISLAND_MERGE_TIMEOUT")]
 pub const ISLAND_BACK_WITHIN: Millis = Millis::minutes(10);
 /// Interval at which the cluster rechecks each call that it keeps for a site that may be in island
 /// mode.
 #[doc(alias = "KEPT_CALL_RECHECK_INTERVAL")]
 pub const KEPT_CALL_SEEN_AFTER: Millis = Millis::minutes(1);
-/// Time within which a drained site has either learned of the drain or been declared lost.
-/// Detection takes three seconds, or twice that if the leader is lost too.
+/// The time within which a site that is being drained has either learned of the drain or been
+/// declared lost. Failure detection takes three seconds, or twice that if the leader is lost too.
 #[doc(alias = "DRAIN_PROPAGATION_TIMEOUT")]
 pub const DRAIN_HEARD_WITHIN: Millis = Millis::seconds(15);
 /// Time for which an island merge is remembered, because a node that was down in the meantime may
@@ -399,24 +407,25 @@ pub const REMEMBERED_MAX: usize = 100_000;
 /// Maximum time for which a closed contact is remembered for deduplication.
 #[doc(alias = "CLOSED_CONTACT_RETENTION")]
 pub const REMEMBERED_FOR: Millis = Millis::minutes(5);
-/// Maximum number of stored replies to administrative requests.
+/// The maximum number of replies to administrative requests that are stored for deduplication.
 ///
-/// Below feature level 5 this applies to the whole cluster. From that level it applies per
-/// principal, separately to urgent and to evictable replies.
+/// Below feature level 5 the limit applies to the whole cluster. From that level it applies per
+/// principal, separately to replies to urgent requests and to replies that may be evicted.
 pub const REQUESTS_MAX: usize = 10_000;
-/// Maximum number of stored replies to one principal's routine requests. Enough for one command per
-/// agent and principal.
+/// The maximum number of replies to one principal's non-urgent administrative requests that are
+/// stored for deduplication. Enough for one command about every agent and principal.
 pub const ROUTINE_REQUESTS_MAX: usize = HOLDERS_MAX;
 /// Total number of stored replies to administrative requests beyond which each principal's quotas
 /// shrink to [`REQUESTS_RESERVED`].
 pub const REQUESTS_SHARED: usize = 300_000;
-/// Number of stored replies that a principal may still add to each of its quotas once the total
-/// exceeds `REQUESTS_SHARED`.
+/// The number of replies to administrative requests that a principal may still store under each of
+/// its deduplication quotas once the total exceeds `REQUESTS_SHARED`.
 pub const REQUESTS_RESERVED: usize = 64;
-/// Total number of stored replies beyond which only urgent requests are admitted.
+/// The total number of replies stored for deduplication beyond which only urgent administrative
+/// requests are admitted.
 pub const ROUTINE_REQUESTS_TOTAL_MAX: usize = 450_000;
-/// Maximum total number of stored replies: 200 MB at 400 B each. Only thousands of principals
-/// together can reach it.
+/// The maximum total number of replies to administrative requests that are stored for
+/// deduplication: 200 MB at 400 B each. Only thousands of principals together can reach it.
 pub const REQUESTS_TOTAL_MAX: usize = 500_000;
 /// Time in which an administrative request may be retried.
 pub const REQUEST_WINDOW: Millis = Millis::minutes(10);

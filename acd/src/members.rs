@@ -33,7 +33,7 @@ pub struct JoinToken {
     pub issued: LogTime,
     /// The expiry time.
     pub expires: LogTime,
-    /// How the token ended, or `None` if it is open until it expires.
+    /// Whether the token was used or revoked, or `None` if it stays valid until it expires.
     pub end: Option<TokenEnd>,
 }
 
@@ -136,8 +136,8 @@ pub struct Recovery {
     pub epoch: u64,
     /// Time of the recovery.
     pub at: LogTime,
-    /// The last sequence number in the recovered state; the previous epoch may have assigned more.
-    /// 0 below feature level 4.
+    /// The last sequence number in the recovered state. The cluster may have assigned later ones
+    /// before the recovery, in entries that were lost. 0 below feature level 4.
     pub known: Seq,
 }
 
@@ -236,7 +236,7 @@ fn sorted(mut nodes: Vec<NodeId>) -> Vec<NodeId> {
     nodes
 }
 
-/// The site losses that a set of voters tolerates.
+/// Which site failures a cluster's set of voters can tolerate without losing quorum.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[doc(alias = "FaultTolerance")]
 pub struct Survival {

@@ -581,13 +581,17 @@ impl Ratio {
 /// The service level by the four standard formulas, which differ in how they treat abandons.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ServiceLevel {
-    /// Answered in target / (offered − abandoned in target).
+    /// The service level that ignores early abandons: answered in target / (offered − abandoned in
+    /// target). "In target" means within the service level threshold.
     pub ignore: Ratio,
-    /// Answered in target / offered.
+    /// The service level that counts all abandons as failures: contacts answered within the
+    /// threshold / offered.
     pub negative: Ratio,
-    /// (Answered in target + abandoned in target) / offered.
+    /// The service level that counts early abandons as successes: contacts answered or abandoned
+    /// within the threshold / offered.
     pub positive: Ratio,
-    /// Answered in target / answered.
+    /// The service level among answered contacts only: contacts answered within the threshold /
+    /// answered.
     pub answered: Ratio,
 }
 

@@ -37,9 +37,9 @@ pub struct Preview {
     pub answers: Vec<Result<Reply, Rejection>>,
     /// The events that the commands would cause, in order.
     pub events: Vec<Event>,
-    /// A snapshot of the centre before the commands.
+    /// A dashboard snapshot of the centre before the previewed commands.
     pub before: Board,
-    /// The centre after the commands.
+    /// The state of the centre after the previewed commands.
     pub centre: Centre,
     admissions_before: AdmissionOutcomes,
 }
@@ -47,7 +47,7 @@ pub struct Preview {
 /// The predicted outcome for a contact.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ContactPrediction {
-    /// The queue that the contact would be in, or last have been in.
+    /// The queue that the contact would be in or, if it would close, its last queue.
     pub queue: QueueId,
     /// Whether the customer would be called back.
     pub is_callback: bool,
@@ -62,9 +62,9 @@ pub type Fate = ContactPrediction;
 /// The predicted state of a contact.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum PredictedState {
-    /// Live, in the [stage](crate::contact::Stage::word) with this name.
+    /// The contact would still be live, in the [stage](crate::contact::Stage::word) with this name.
     Live(&'static str),
-    /// Closed with the given outcome.
+    /// The contact would be closed with the given outcome.
     Over(Outcome),
 }
 #[deprecated(since = "0.1.5", note = "renamed to `PredictedState`")]
@@ -77,7 +77,7 @@ pub struct AgentPrediction {
     pub agent: AgentId,
     /// The [name](crate::agent::Presence::word) of the agent's presence.
     pub presence: &'static str,
-    /// Whether the agent would become not ready once free.
+    /// Whether the agent would become not ready after finishing their current contacts.
     pub once_free: bool,
     /// Number of conversations that would continue without the agent.
     pub left: u32,

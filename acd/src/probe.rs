@@ -8,20 +8,20 @@ use crate::ids::{AgentId, ContactId};
 use crate::table::Slot;
 
 impl Centre {
-    /// Returns the slot of a contact to probe.
+    /// Looks up a contact's table slot, for use in routing benchmarks.
     #[doc(hidden)]
     pub fn probe_contact(&self, id: &ContactId) -> Option<Slot<Contact>> {
         self.contacts.find(id.as_str())
     }
 
-    /// Returns the slot of an agent to probe.
+    /// Looks up an agent's table slot, for use in routing benchmarks.
     #[doc(hidden)]
     pub fn probe_agent(&self, id: &AgentId) -> Option<Slot<Agent>> {
         self.agents.find(id.as_str())
     }
 
-    /// Returns the agent that a contact with the same demand as `contact` would be matched with
-    /// now.
+    /// Returns the agent that a contact with the same routing requirements as `contact` would be
+    /// matched with now.
     #[doc(hidden)]
     pub fn probe_best_agent(&self, contact: Slot<Contact>) -> Option<Slot<Agent>> {
         let key = self.demand_key(self.contacts.get(contact));

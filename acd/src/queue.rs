@@ -41,7 +41,8 @@ pub struct Queue {
     pub revision: Revision,
     /// The manual closure, if any.
     pub closure: Option<Closure>,
-    /// Credits for `SitePolicy::Shares`, ordered by site id.
+    /// How far each site is behind or ahead of its share under `SitePolicy::Shares`, ordered by
+    /// site id.
     pub credits: Vec<SiteCredit>,
     /// The site currently selected by `SitePolicy::FreeCapacity`.
     pub current_site: Option<SiteId>,

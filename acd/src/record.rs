@@ -104,7 +104,7 @@ pub struct ContactRecord {
     pub arrived: LogTime,
     /// Time at which the contact entered its last queue.
     pub entered_queue: LogTime,
-    /// Time of the last answer.
+    /// Time at which an agent last answered the contact, or `None` if none did.
     pub answered: Option<LogTime>,
     /// Time at which the contact was closed.
     pub closed: LogTime,
@@ -215,8 +215,8 @@ impl ContactRecord {
         customer(self.channel, &self.attributes)
     }
 
-    /// Returns the distinct agents with a failed offer after the [history chunks](Self::history_chunks),
-    /// in order.
+    /// Returns the distinct agents whose offer of the contact failed, in order. Covers only the
+    /// history in this record, not the earlier [history chunks](Self::history_chunks).
     #[doc(alias = "failed_offer_agents")]
     pub fn offered_in_vain(&self) -> Vec<&AgentId> {
         deduplicated(self.last_history_slice().offered_in_vain())
@@ -229,7 +229,7 @@ impl ContactRecord {
     }
 }
 
-/// Returns the sites of the agents to whom the contact was offered in a history.
+/// Returns the sites of the agents to whom a contact was offered, according to its `history`.
 #[doc(alias = "sites_in_history")]
 pub fn sites_on(history: &[HistoryEntry]) -> impl Iterator<Item = &SiteId> {
     history.iter().filter_map(|event| match &event.what {
@@ -238,7 +238,7 @@ pub fn sites_on(history: &[HistoryEntry]) -> impl Iterator<Item = &SiteId> {
     })
 }
 
-/// Returns the queues that the contact entered in a history.
+/// Returns the queues that a contact entered, according to its `history`.
 #[doc(alias = "queues_in_history")]
 pub fn queues_on(history: &[HistoryEntry]) -> impl Iterator<Item = &QueueId> {
     history.iter().filter_map(|event| match &event.what {
@@ -249,8 +249,8 @@ pub fn queues_on(history: &[HistoryEntry]) -> impl Iterator<Item = &QueueId> {
     })
 }
 
-/// Returns the agents who answered the contact in a history. Intended for clients that read
-/// records.
+/// Returns the agents who answered a contact, according to its `history`. Intended for clients that
+/// read records.
 #[doc(alias = "agents_in_history")]
 pub fn agents_on(history: &[HistoryEntry]) -> impl Iterator<Item = &AgentId> {
     HistorySlice::of(None, history).agents()
@@ -421,7 +421,7 @@ impl AuditRecord {
 pub struct Amendment {
     /// Id of the contact.
     pub contact: ContactId,
-    /// The added data.
+    /// The data added to the contact's record.
     pub what: Amended,
 }
 
@@ -459,7 +459,7 @@ pub enum AgentState {
     Ready,
     /// Not available for offers.
     NotReady(NotReadyReason),
-    /// The session was lost.
+    /// The agent's session was lost.
     Unreachable,
 }
 

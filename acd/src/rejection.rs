@@ -18,11 +18,12 @@ use crate::time::LogTime;
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[doc(alias = "CurrentContactState")]
 pub enum ContactNow {
-    /// Waiting, scheduled or stranded.
+    /// The contact is waiting in a queue, scheduled as a callback, or stranded by a disconnected
+    /// ingress.
     Waiting,
-    /// Assigned to an agent under a different token.
+    /// The contact is assigned to an agent under a different offer token.
     WithAgent,
-    /// Closed.
+    /// The contact is closed.
     Closed,
 }
 
@@ -44,7 +45,7 @@ refusals! {
         /// The bytes do not decode to a command of a supported version.
         #[error("malformed: {what}")]
         Malformed {
-            /// Description of the error.
+            /// Why the command could not be decoded.
             what: String,
         } = "malformed",
         /// An id is invalid.
@@ -70,25 +71,25 @@ refusals! {
         /// The attributes are invalid.
         #[error("attributes refused: {what}")]
         InvalidAttributes {
-            /// Description of the error.
+            /// Why the attributes are invalid.
             what: String,
         } = "invalid-attributes",
         /// A value is out of range.
         #[error("{what} is {value}, must be {min} to {max}")]
         OutOfRange {
-            /// Name of the value.
+            /// Name of the value that is out of range.
             what: &'static str,
-            /// The given value.
+            /// The value that is out of range.
             value: u64,
-            /// The minimum allowed.
+            /// The lowest value allowed.
             min: u64,
-            /// The maximum allowed.
+            /// The highest value allowed.
             max: u64,
         } = "out-of-range",
         /// A list contains a duplicate.
         #[error("{kind} {text} is named twice", kind = .what, text = .id)]
         NamedTwice {
-            /// Kind of item.
+            /// Kind of item that is listed twice.
             what: &'static str,
             /// The duplicate id.
             id: String,
@@ -102,7 +103,7 @@ refusals! {
         /// The configuration is inconsistent.
         #[error("configuration refused: {what}")]
         InvalidConfig {
-            /// The violated rule.
+            /// The validation rule that the configuration violates.
             what: &'static str,
         } = "invalid-config",
         /// The command requires a reason for the audit log.
@@ -121,7 +122,7 @@ refusals! {
         NotYours {
             /// The requesting principal.
             principal: String,
-            /// The owner of the object.
+            /// The principal on whose behalf the requester tried to act.
             owner: String,
         } = "not-yours",
         /// The command is outside the principal's scope.
@@ -139,25 +140,25 @@ refusals! {
         /// A referenced object does not exist.
         #[error("there is no {kind} {id}")]
         Unknown {
-            /// Kind of object.
+            /// Kind of the object that does not exist, such as `queue`.
             kind: &'static str,
             /// The unknown id.
             id: String,
         } = "unknown",
-        /// The object is not at the revision the command expects.
+        /// The configured object to be changed is not at the revision that the command expects.
         #[error("{id} is at revision {actual}, not {expected}; look again")]
         StaleRevision {
-            /// Id of the object.
+            /// Id of the object whose revision differs from the expected one.
             id: String,
             /// Revision that the command expects.
             expected: Revision,
             /// The actual revision, or 0 if the object does not exist.
             actual: Revision,
         } = "stale-revision",
-        /// The object is in use.
+        /// A configured object cannot be deleted because another object uses it.
         #[error("{id} is used by {what}", what = .by)]
         InUse {
-            /// Id of the object.
+            /// Id of the object that is still in use.
             id: String,
             /// Kind and id of the object that uses the requested object.
             by: String,
@@ -167,7 +168,7 @@ refusals! {
         LimitReached {
             /// Name of the limited resource.
             what: &'static str,
-            /// The maximum allowed.
+            /// The limit that has been reached.
             max: u64,
         } = "limit-reached",
         /// The contact id belongs to another contact.
@@ -176,7 +177,7 @@ refusals! {
             /// The id already in use.
             contact: ContactId,
         } = "contact-id-reused",
-        /// The queue does not accept this channel.
+        /// The queue does not accept the contact's channel.
         #[error("queue {queue} does not take this channel")]
         ChannelNotTaken {
             /// Id of the queue.
@@ -188,7 +189,7 @@ refusals! {
             /// Id of the queue.
             queue: String,
         } = "queue-closed",
-        /// The site has no connected connector to ring a phone.
+        /// No PBX connector of the site is connected to the cluster, so no phone can be rung there.
         #[error("no connector of {site} is connected with the cluster")]
         NoConnector {
             /// Id of the site.
@@ -210,7 +211,7 @@ refusals! {
         WrongState {
             /// Id of the contact.
             contact: ContactId,
-            /// Name of the current state.
+            /// Name of the contact's current state.
             state: &'static str,
         } = "wrong-state",
         /// The session is not the agent's current session.
@@ -228,7 +229,7 @@ refusals! {
         /// The customer is already on a call.
         #[error("the customer is on the line already, in contact {contact}")]
         CustomerBusy {
-            /// Id of the contact.
+            /// Id of the contact in which the customer is already on a call.
             contact: ContactId,
         } = "customer-busy",
         /// The command is not valid in the site's current state.
@@ -236,7 +237,7 @@ refusals! {
         WrongSiteState {
             /// Id of the site.
             site: String,
-            /// Name of the current state.
+            /// Name of the site's current state.
             state: &'static str,
         } = "wrong-site-state",
         /// The feature level can be raised by only one step at a time.
@@ -263,7 +264,7 @@ refusals! {
         /// The leader declined to transfer leadership.
         #[error("the leader stays: {why}")]
         LeaderStays {
-            /// The leader's reason.
+            /// Why the leader declined to transfer leadership.
             why: Box<str>,
         } = "leader-stays",
         /// The command would move log time backwards.
@@ -297,7 +298,7 @@ refusals! {
         /// A join token with this secret already exists.
         #[error("there is a token with this secret already")]
         TokenKnown = "token-known",
-        /// Another node has this address.
+        /// Another node already uses the requested peer address.
         #[error("node {node} has this address; retire it first, or choose another")]
         AddressTaken {
             /// The node that has the address.
@@ -329,15 +330,17 @@ refusals! {
             /// The number of voters that would remain after the command.
             then: u64,
         } = "fewer-voters",
-        /// The node cannot admit new members.
+        /// The node cannot host agent sessions or ingress streams.
         #[error("node {node} takes nobody in: {why}")]
         WrongNode {
-            /// The specified node.
+            /// The node that cannot host agent sessions or ingress streams.
             node: NodeId,
-            /// Why the node cannot admit members: its role, or that it is being retired.
+            /// Why the node cannot host sessions or streams: it is a witness, or it is being
+            /// retired.
             why: &'static str,
         } = "wrong-node",
-        /// The name belongs to a node, and node certificates are not listed in the state.
+        /// A certificate command names a node. A node's identity is valid for as long as it is a
+        /// member, so it is revoked by removing the node.
         #[error(
             "{name} is a name of nodes: a node is who it is as long as it is a member; to revoke one, \
              remove it with `node remove`"
@@ -374,7 +377,7 @@ refusals! {
         DrillUnsafe {
             /// The site that would be partitioned.
             site: String,
-            /// Description of the risk.
+            /// Why the drill would cause a real outage.
             why: &'static str,
         } = "drill-unsafe",
         /// The drill would overload a queue.
@@ -419,13 +422,13 @@ refusals! {
         /// The command must be sent through another RPC method, or may be written only by nodes.
         #[error("{why}")]
         WrongMethod {
-            /// The correct method or sender.
+            /// Explanation of which RPC method or sender the command requires.
             why: &'static str,
         } = "wrong-method",
         /// A node does not support the next feature level, or its support is unknown.
         #[error("{why}")]
         UpgradeWaits {
-            /// The affected nodes and the status of each.
+            /// The nodes that block the upgrade, and the status of each.
             why: Box<str>,
         } = "upgrade-waits",
         /// The site is partitioned and only serves its own callers.
@@ -451,13 +454,14 @@ refusals! {
         /// No node can sign certificates.
         #[error("no node keeps the key of the cluster's authority")]
         AuthorityElsewhere = "authority-elsewhere",
-        /// The node that was meant to stay is no longer a member.
+        /// The node is no longer a member and is about to be removed. Its machine may rejoin with
+        /// an empty data directory.
         #[error(
             "node {node} is no member any more: it is removed in a moment, and its machine may join \
              anew with an empty folder"
         )]
         NodeDropped {
-            /// The dropped node.
+            /// The node that is no longer a member.
             node: NodeId,
         } = "node-dropped",
         /// A contact that has already ended was enqueued again.
@@ -491,7 +495,7 @@ refusals! {
         /// The snapshot cannot be read.
         #[error("snapshot refused: {what}")]
         BadSnapshot {
-            /// Description of the error.
+            /// Why the snapshot cannot be read.
             what: Box<str>,
         } = "bad-snapshot",
     }

@@ -14,11 +14,11 @@ pub enum WorkState {
     Offered(AttendedTime),
     /// The agent has accepted the contact, which is being connected.
     Accepted,
-    /// In conversation with the agent.
+    /// The customer is in conversation with the agent.
     Connected,
-    /// On hold during a conversation.
+    /// The customer is on hold during a conversation.
     Held,
-    /// Ended for the customer; the agent is in wrap-up.
+    /// The conversation has ended and the agent is in wrap-up.
     WrapUp,
 }
 
@@ -38,7 +38,7 @@ pub struct WorkItem {
 pub enum Verdict {
     /// The contact is queued; keep the customer waiting.
     Waiting,
-    /// The contact is with an agent under this offer.
+    /// The contact is assigned to an agent under the given offer token.
     WithAgent(OfferToken),
     /// The contact is closed; release the customer unless they are talking to an agent.
     Closed,
@@ -98,7 +98,7 @@ pub enum Reply {
     DrillStarted {
         /// Id of the drill.
         drill: DrillId,
-        /// Latest end of the simulated failure.
+        /// Time by which the drill's simulated failure ends.
         until: LogTime,
     },
     /// The console was granted write access.

@@ -54,8 +54,8 @@ pub(crate) struct RequestCharge {
     pub(crate) evictable: bool,
 }
 
-/// Returns whether operators need the command during an incident. Non-urgent commands are those
-/// that bulk operations send once per object.
+/// Returns whether operators need `command` during an incident. Non-urgent commands are those that
+/// bulk operations send once per configured object.
 fn is_urgent(command: &Command) -> bool {
     use IdentityCommand as I;
     match command {
@@ -111,8 +111,8 @@ struct AccountUsage {
     evictable: BTreeSet<(LogTime, RequestId)>,
 }
 
-/// Quota usage by account. Derived from the stored replies, so it is neither hashed nor written to
-/// snapshots.
+/// Each account's usage of its quota of stored replies in the deduplication table. Derived from the
+/// stored replies, so it is neither hashed nor written to snapshots.
 #[derive(Clone, Default)]
 pub(crate) struct RequestQuotas {
     accounts: BTreeMap<RequestAccount, AccountUsage>,

@@ -32,12 +32,12 @@ use crate::roles::Roles;
 /// unrestricted.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Scope {
-    /// Team ids, sorted and unique.
+    /// The teams in scope, sorted by id and unique.
     pub teams: Vec<TeamId>,
-    /// Queue ids, sorted and unique. Deleted queues stay listed, because removing the last entry
-    /// would make the scope unrestricted.
+    /// The queues in scope, sorted by id and unique. Deleted queues stay listed, because removing
+    /// the last entry would make the scope unrestricted.
     pub queues: Vec<QueueId>,
-    /// Site ids, sorted and unique.
+    /// The sites in scope, sorted by id and unique.
     pub sites: Vec<SiteId>,
 }
 
@@ -126,7 +126,8 @@ impl Scope {
         self.manages(agent) || agent.all_queues().any(|served| self.has_queue(&served.queue))
     }
 
-    /// Returns whether a contact in `queue` and assigned to `with` is in scope.
+    /// Returns whether a contact is in scope, given its `queue` and its assigned agent `with`, if
+    /// any.
     pub fn has_contact(&self, queue: &QueueId, with: Option<&Agent>) -> bool {
         self.has_queue(queue) || with.is_some_and(|agent| self.manages(agent))
     }

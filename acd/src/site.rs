@@ -18,13 +18,14 @@ use crate::time::LogTime;
 pub struct Drain {
     /// Time at which the site's open offers are withdrawn.
     pub deadline: LogTime,
-    /// Time at which the site automatically returns to service, if it is healthy.
+    /// Time at which the drained site automatically returns to service, if it is healthy.
     pub expiry: LogTime,
-    /// Whether calls and chats waiting at this site become callbacks at the deadline.
+    /// Whether calls and chats waiting at the drained site become callbacks at the drain's
+    /// deadline.
     pub callback: bool,
     /// Whether conversations are terminated at the deadline.
     pub force: bool,
-    /// Whether the deadline has been processed. For a lost site, this happens when the site
+    /// Whether the drain's deadline has been processed. For a lost site, this happens when the site
     /// returns.
     pub deadline_passed: bool,
     /// Whether the expiry passed while the site was unhealthy, and operators were notified.
@@ -42,7 +43,7 @@ impl Drain {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[doc(alias = "UnreachableSite")]
 pub struct CutOff {
-    /// The site of the phones.
+    /// The site whose phones were unreachable.
     pub site: SiteId,
     /// Time at which calls to the unreachable site's phones are retried.
     pub until: LogTime,
@@ -71,8 +72,8 @@ pub struct Site {
     /// connectors are assumed to have ended, if those connectors are still down.
     pub calls_over: Option<LogTime>,
     /// While the site is lost and may be in island mode, the time until which the cluster keeps its
-    /// callers' queue positions. For a draining site, this is the time of the drain, which the site
-    /// may not have received.
+    /// callers' queue positions. For a draining site, this is the time of the drain command, which
+    /// may not have reached the site.
     pub island_until: Option<LogTime>,
     /// Counters of contacts answered by the site's agents, or ended unanswered with their media at
     /// the site.
@@ -170,8 +171,9 @@ impl Site {
         self.cut_off.iter().map(|link| link.site.clone()).collect()
     }
 
-    /// Returns the site's next deadline: its return, its drain's deadline or expiry, a retry of an
-    /// unreachable site, or `calls_over`.
+    /// Returns the site's next deadline: its return to service, its drain's deadline or expiry, a
+    /// retry of an unreachable site, or the time at which its connectors' calls are assumed to have
+    /// ended.
     pub(crate) fn next_deadline(&self) -> Option<LogTime> {
         let returns = match self.state {
             SiteState::Returning { until } => until,
@@ -305,7 +307,7 @@ pub struct Node {
     pub leaving: bool,
     /// Address and disk incarnation, or `None` for the bootstrap node.
     pub home: Option<NodeHome>,
-    /// The new address, if an operator has changed it.
+    /// The node's new peer address, if an operator has changed it.
     pub moved_to: Option<Address>,
 }
 

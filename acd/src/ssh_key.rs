@@ -173,18 +173,18 @@ impl SshKey {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SshKeys {
     keys: BTreeMap<PublicKey, SshKey>,
-    /// Running sum of the entries' hashes, cached because there may be many keys and they rarely
-    /// change.
+    /// Running sum of the registered keys' hashes, cached because there may be many keys and they
+    /// rarely change.
     sum: u128,
 }
 
 impl SshKeys {
-    /// Returns the entry for `key`.
+    /// Returns the registration of `key`, including its owner, or `None` if it is not registered.
     pub fn find(&self, key: &PublicKey) -> Option<&SshKey> {
         self.keys.get(key)
     }
 
-    /// Returns all entries, ordered by key.
+    /// Returns all registered keys, ordered by public key.
     pub fn iter(&self) -> impl Iterator<Item = &SshKey> {
         self.keys.values()
     }

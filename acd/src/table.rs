@@ -75,14 +75,15 @@ impl<T> fmt::Debug for Slot<T> {
     }
 }
 
-/// Provides the id hashes that entities use in their own hash in place of slots. Implemented by
-/// tables and their forks.
+/// Maps table slots to the hashes of their entities' ids, so that an entity that refers to another
+/// hashes its id rather than its slot number. Implemented by tables and their copy-on-write
+/// snapshots.
 pub trait KeyHashes<T> {
     /// Returns the hash of an entity's id, which is identical on every replica.
     fn key_hash(&self, slot: Slot<T>) -> u64;
 }
 
-/// Looks up entities by id. Implemented by tables and by the index of a fork.
+/// Looks up entities by id. Implemented by tables and by the index of a table snapshot.
 pub(crate) trait Find<T> {
     /// Returns the slot of the entity with id `key`.
     fn slot_of(&self, key: &str) -> Option<Slot<T>>;
@@ -131,7 +132,7 @@ impl SlotMeta {
     }
 }
 
-/// A table of entities.
+/// A table of entities, such as contacts or agents, stored in numbered slots and indexed by id.
 #[derive(Clone)]
 pub struct Table<T: Entity> {
     pages: Vec<Page<T>>,
@@ -241,8 +242,8 @@ impl<T: Entity> Table<T> {
         }
     }
 
-    /// Marks a slot as changed. Checks only recent entries for duplicates, because a command writes
-    /// few entities, mostly repeatedly.
+    /// Marks a slot as changed. Checks only the most recently marked slots for duplicates, because
+    /// a command writes few entities, mostly repeatedly.
     fn mark_changed(&mut self, number: u32) {
         if !self.changed.iter().rev().take(4).any(|recent| *recent == number) {
             self.changed.push(number);
@@ -482,8 +483,8 @@ mod tests {
         }
     }
 
-    /// Each command writes all entities round-robin, so that slots are marked several times. The
-    /// next command reuses the freed slots.
+    /// Tests that the table's hash sum stays correct when each command writes all entities
+    /// round-robin, marking slots several times, and the next command reuses the freed slots.
     #[test]
     fn hash_sum_stays_correct_across_writes_and_removals() {
         let (mut table, mut digest) = (Table::default(), Digest::default());

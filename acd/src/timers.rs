@@ -35,8 +35,9 @@ const ARITY: usize = 4;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Entry {
     due: u64,
-    /// Tie-breaker: the owner in the top byte, which no sequence number uses, followed by the
-    /// entity's sequence number. Unlike the slot, this is identical on every replica.
+    /// Tie-breaker between equal deadlines: the entity's kind in the top byte, which no sequence
+    /// number uses, followed by its sequence number. Unlike the slot, this is identical on every
+    /// replica.
     tie: u64,
     slot: u32,
     owner: DeadlineOwner,
@@ -47,7 +48,8 @@ impl Entry {
         Self { due, tie: (owner as u64) << 56 | seq.0, slot, owner }
     }
 
-    /// Returns the sort key as a single integer, for fast comparison.
+    /// Returns the heap entry's sort key (due time, then tie-breaker) as a single integer, for fast
+    /// comparison.
     fn rank(&self) -> u128 {
         u128::from(self.due) << 64 | u128::from(self.tie)
     }
@@ -109,7 +111,7 @@ impl Heap {
         }
     }
 
-    /// Corrects stale entries until the root holds the earliest deadline.
+    /// Corrects heap entries with an outdated due time until the root holds the earliest deadline.
     fn fix_stale_root(&mut self) {
         while let Some(first) = self.entries.first() {
             let Entry { owner, slot, .. } = *first;
@@ -178,7 +180,7 @@ impl Heap {
 pub(crate) struct Due {
     pub(crate) owner: DeadlineOwner,
     pub(crate) slot: u32,
-    /// Whether the deadline is in attended time.
+    /// Whether the deadline is measured in attended time (log time minus periods without a quorum).
     pub(crate) attended: bool,
 }
 

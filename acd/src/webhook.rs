@@ -98,7 +98,7 @@ pub struct WebhookProgress {
     pub index: u64,
     /// The log time up to which all events have been delivered or dropped.
     pub upto: LogTime,
-    /// Number of events read but not yet delivered.
+    /// Number of events that the gateway has read but not yet delivered to the webhook.
     pub waiting: u32,
     /// The error of the last delivery, if it failed.
     pub failure: Option<Label>,
@@ -136,8 +136,8 @@ pub struct Webhook {
     pub revision: Revision,
     /// Delivery progress, as reported by the gateway.
     pub progress: WebhookProgress,
-    /// The sending gateway, with a number that distinguishes each of its starts. `None` if no
-    /// gateway has started sending.
+    /// The gateway that delivers the webhook's events, with a number that distinguishes its
+    /// restarts. `None` if no gateway has started delivering.
     pub sender: Option<Label>,
     /// Expiry of the sending gateway's lease on the webhook.
     pub reserved: LogTime,

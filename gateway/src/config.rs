@@ -31,7 +31,7 @@ pub struct ConnectorConfig {
     pub has_transfer_fix: bool,
     /// The local numbering plan.
     pub numbers: NumberPlan,
-    /// The routes to phones.
+    /// The dial strings and ring timeouts for calls to agents' and customers' phones.
     pub phones: PhoneRoutes,
     /// Music, announcements and timeouts for waiting callers.
     pub waiting: WaitingConfig,
@@ -59,11 +59,12 @@ pub struct ServicesConfig {
     pub connector: Option<ConnectorConfig>,
     /// The HTTP API's configuration, or `None` if it is disabled.
     pub http: Option<HttpConfig>,
-    /// The sites and queues to check against the cluster.
+    /// The sites and queues named in `gateway.toml`, whose existence is checked against the
+    /// cluster.
     pub references: References,
 }
 
-/// The routes to phones.
+/// The dial strings, caller ID and ring timeouts for calls to agents' and customers' phones.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PhoneRoutes {
     /// Dial string templates by site, such as `PJSIP/{phone}`. Other sites without an entry use a
@@ -102,7 +103,7 @@ pub struct WaitingConfig {
 pub struct RecordingsConfig {
     /// Asterisk's recording directory.
     pub folder: PathBuf,
-    /// The directory for copies, or `None` to make no copies.
+    /// The directory to which recordings are copied, or `None` to make no copies.
     pub copy_to: Option<PathBuf>,
     /// The DTMF sequence that starts recording. Empty if disabled.
     pub record_key: String,

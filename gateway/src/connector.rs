@@ -75,14 +75,16 @@ enum Scheduled {
     HangUp(String),
     /// Close the cluster streams, so that callers who cannot be bridged are not offered.
     CloseStreams,
-    /// Check a phone's call that the connector does not control, once that call has lasted a
-    /// moment.
+    /// Check whether the phone on this channel is still in a call that the connector does not
+    /// control, and so should be reported as in use.
     CheckOtherCall(String),
-    /// Check a customer's channel shortly after its call handed it off.
+    /// Check whether a customer's channel is still up shortly after its call handed it off, for
+    /// example to the dial plan.
     CheckHandOff(String),
     /// Allow a phone to retry a rejected transfer, or discard the state of its ended channel.
     AllowTransferRetry(String),
-    /// Stop waiting for a phone's second call to end.
+    /// Stop waiting for the end of the consultation channel that a phone opened for an attended
+    /// transfer.
     SecondCallTimeout(String),
     /// Deliver the withheld end of an agent's channel to its call, since the end was not caused by
     /// a transfer.
@@ -95,11 +97,11 @@ enum Scheduled {
     CheckOfflineEndpoint(String, Instant),
     /// Release the agents after Asterisk has exited.
     ReleaseAgents,
-    /// Review the recording files.
+    /// Review the recording files for copying and retention.
     ReviewRecordings,
     /// Read which queues use a CRM lookup.
     ReadLookupRules,
-    /// Copy a recording.
+    /// Copy the recording with this name to the configured copy directory.
     CopyRecording(String),
 }
 

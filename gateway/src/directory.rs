@@ -14,10 +14,11 @@ use tokio::time::{Instant, timeout};
 use crate::call::QueueEstimate;
 use crate::recordings::RetentionPeriods;
 
-/// Lifetime of a cached response.
+/// How long a cached response from the cluster stays valid.
 const CACHE_TTL: Duration = Duration::from_secs(10);
-/// Cache lifetime for a queue that has been looked up before. Longer, since the response also holds
-/// every agent's phone.
+/// Maximum age of the cached centre configuration when reading the recording settings of a queue
+/// that has been looked up before. Longer than `CACHE_TTL`, since the response also holds every
+/// agent's phone.
 const KNOWN_QUEUE_TTL: Duration = Duration::from_secs(60);
 /// Cache lifetime of the list of logged-in agents, which includes their phones and may be large.
 const LOGGED_IN_TTL: Duration = Duration::from_secs(1);
@@ -32,7 +33,7 @@ pub type AgentPhones = Vec<(String, stored::Phone)>;
 pub enum LoginKind {
     /// The agent is phone-only; a connector holds the session.
     Phone,
-    /// On a desktop, with the session's epoch.
+    /// The agent is logged in on a desktop. Holds the session's epoch.
     Desktop(u64),
 }
 
@@ -53,7 +54,7 @@ type CachedRules = Arc<api::GetRulesResponse>;
 pub struct Directory {
     client: Client,
     rules: Arc<Mutex<Option<(Instant, CachedRules)>>>,
-    /// Queues that have been looked up before.
+    /// The ids of the queues whose recording settings have been looked up before.
     queues: Arc<Mutex<HashSet<String>>>,
     /// The logged-in agents. Concurrent callers wait for the lookup in progress.
     logged_in: Arc<tokio::sync::Mutex<Option<(Instant, AgentPhones)>>>,
@@ -80,7 +81,7 @@ impl Directory {
         self.rules.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// Returns a queue's recording rules, or `None` if it is not recorded.
+    /// Returns a queue's recording settings, or `None` if its calls are not recorded.
     pub async fn recording_rules(&self, queue: &str) -> Option<stored::RecordingRules> {
         let is_new = {
             let mut queues = self.queues.lock().unwrap_or_else(PoisonError::into_inner);
@@ -121,8 +122,8 @@ impl Directory {
         }
     }
 
-    /// Returns the codes in one of the `centre.toml` lists that have the DTMF code `key`. Two
-    /// queues may use the same key for different dispositions.
+    /// Returns the entries of `list`, such as break reasons or dispositions, whose DTMF code is
+    /// `key`. Two queues may use the same key for different dispositions.
     pub async fn codes_for_key(
         &self,
         list: stored::ChoiceList,
@@ -474,7 +475,7 @@ fn owner(
     (site.is_some() || found.next().is_none()).then(|| first.agent.clone())
 }
 
-/// Returns the site other than `own_site` that has a phone of this name, if there is exactly one.
+/// Returns the site other than `own_site` that has a phone called `name`, if there is exactly one.
 fn other_site<'a>(
     phones: &'a [api::get_rules_response::AgentPhone],
     name: &str,

@@ -24,7 +24,9 @@ struct PhoneChannel {
 }
 
 impl OtherCalls {
-    /// Records a phone's channel. Returns `true` if it is new and should be checked again shortly.
+    /// Starts tracking a phone's channel. Returns `true` if the channel is new, in which case the
+    /// caller should check shortly whether the call has lasted long enough to make the agent
+    /// unavailable.
     pub fn track(&mut self, channel: &str, phone: &str) -> bool {
         if self.channels.contains_key(channel) {
             return false;
@@ -66,7 +68,7 @@ impl OtherCalls {
         self.channels.get(channel).is_some_and(|line| line.is_monitoring)
     }
 
-    /// Returns the agent on this channel, provided that it is their only one.
+    /// Returns the agent on `channel`, provided that the agent has no other tracked channel.
     pub fn sole_agent(&self, channel: &str) -> Option<&str> {
         let agent = self.channels.get(channel)?.agent.as_deref()?;
         let lines = self.channels.values().filter(|line| line.agent.as_deref() == Some(agent));

@@ -11,7 +11,7 @@ pub enum GatewayError {
         /// The underlying error.
         error: IdentityError,
     },
-    /// The certificate has expired.
+    /// The gateway's client certificate has expired.
     #[error("{error}")]
     CertificateExpired {
         /// The certificate's subject and expiry date.

@@ -21,7 +21,8 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// The interval at which nodes are polled for island mode during startup.
 const STARTUP_POLL_INTERVAL: Duration = Duration::from_millis(100);
 
-/// The side (cluster or island) shared by all services of this gateway.
+/// The choice between the cluster and the site's island (island mode), shared by all services of
+/// this gateway.
 #[derive(Clone, Debug)]
 pub(crate) struct SharedSide {
     pub current: watch::Receiver<Side>,

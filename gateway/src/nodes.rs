@@ -13,7 +13,7 @@ use crate::error::GatewayError;
 /// Timeout for node discovery, after which the gateway uses the nodes it already knows. Short
 /// because phone calls may be in progress.
 const DISCOVERY_TIMEOUT: Duration = Duration::from_secs(3);
-/// The timeout of a read, or of a command sent on an agent's behalf.
+/// The timeout of the gateway's RPCs to the cluster: reads, and commands sent on an agent's behalf.
 pub(crate) const CALL_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long a node must be unreachable from its peers to be considered down.
 const DOWN_THRESHOLD_MS: u64 = 60_000;
@@ -41,7 +41,7 @@ pub(crate) type Outages = BTreeMap<String, Outage>;
 #[serde(rename_all = "kebab-case")]
 pub(crate) enum Outage {
     Lost,
-    /// The site is reachable again and will receive work after a delay.
+    /// The site is reachable again, and will be offered contacts after a delay.
     Returning,
 }
 

@@ -11,7 +11,7 @@ use serde::Deserialize;
 /// The minimum number of digits in a callback number. Shorter numbers are extensions, emergency
 /// numbers or premium services, and any caller can spoof one.
 const CALLBACK_DIGITS_MIN: usize = 7;
-/// The maximum number of digits in a number (ITU-T E.164, 6.1).
+/// The maximum number of digits in a telephone number (ITU-T E.164, 6.1).
 const DIGITS_MAX: usize = 15;
 
 /// The local numbering plan.
@@ -112,8 +112,8 @@ impl NumberPlan {
         dialled_to_e164(&self.centre_plan()?, written, source)
     }
 
-    /// Returns the plan of `site`. A site without an entry is assumed to be in the same country,
-    /// with an unknown area code.
+    /// Returns the numbering plan of `site`. A site without an entry is assumed to be in the same
+    /// country, with an unknown area code.
     fn for_site(&self, site: &str) -> Cow<'_, Self> {
         self.sites.get(site).map_or_else(
             || {
@@ -130,8 +130,9 @@ impl NumberPlan {
         self.normalise_caller_id(&without_fillers(number))
     }
 
-    /// Normalises an entered number using the plan of the agent's site: `other_site`, or this site
-    /// if `None`. The number is left unchanged if the required codes are unknown.
+    /// Normalises an entered telephone number using the numbering plan of the agent's site:
+    /// `other_site`, or this site if `None`. The number is left unchanged if the required country
+    /// or area code is unknown.
     pub fn normalise_for_site(&self, number: &str, other_site: Option<&str>) -> String {
         match other_site {
             None => self.normalise_entered(number),
@@ -139,10 +140,11 @@ impl NumberPlan {
         }
     }
 
-    /// Normalises the customer's number of a contact for `site`, whose plan may be unknown.
+    /// Normalises the customer's telephone number of a contact for `site`, whose numbering plan may
+    /// be unknown.
     ///
-    /// Returns `None` if a missing code cannot be determined, or if the text is not a number (an
-    /// address, for example).
+    /// Returns `None` if a missing country or area code cannot be determined, or if the text is not
+    /// a number (an address, for example).
     pub fn customer_number(&self, written: &str, site: &str) -> Option<String> {
         let number = self.for_site(site).normalise(written, NumberSource::Text);
         let number = number.unwrap_or_else(|| without_fillers(written));
@@ -192,7 +194,7 @@ pub fn is_dialable(number: &str) -> bool {
 
 #[cfg(test)]
 impl NumberPlan {
-    /// Returns Kyiv's plan, with an entry for Berlin.
+    /// Returns a test numbering plan for Kyiv, with an entry for a second site in Berlin.
     pub fn kyiv() -> Self {
         let plan = |country: &str, area: &str, local_digits| Self {
             country: Some(country.to_owned()),

@@ -23,11 +23,12 @@ pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 /// A request that a phone-only agent makes from the keypad.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum KeypadRequest {
-    /// Receive calls on this phone.
+    /// Make the agent ready to receive calls on the phone from which the request was made.
     Ready,
     /// Take a break with this reason code.
     Break(String),
-    /// End wrap-up with one of these dispositions.
+    /// End wrap-up with the disposition, among those that match the dialled code, that applies to
+    /// the contact's queue.
     EndWrapUp(Vec<Disposition>),
     LogOut,
     /// Resume the session held by a previous connector.
@@ -225,11 +226,14 @@ struct PhoneSession {
     desktop: Desktop,
     /// The queue of each contact in wrap-up, keyed by contact id and offer token.
     wrap_ups: BTreeMap<(String, u64), String>,
-    /// Whether the cluster has accepted the phone for offers. `None` while the request is pending.
+    /// Whether the cluster has accepted the request to ring this phone for the agent's offers.
+    /// `None` while the request is pending.
     is_phone_registered: Option<bool>,
-    /// The channels of ready requests that are deferred until the cluster accepts the phone.
+    /// The Asterisk channels of ready requests that are deferred until the cluster has registered
+    /// the agent's phone.
     deferred_ready: Vec<Option<String>>,
-    /// Channels awaiting a result, each with the tags of its pending requests.
+    /// The Asterisk channels that await the result of a keypad request, each with the tags of its
+    /// pending cluster requests.
     pending_channels: Vec<(String, BTreeSet<u64>)>,
     /// Whether the session was ever open.
     was_open: bool,

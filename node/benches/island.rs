@@ -53,8 +53,8 @@ use tonic::{Response, Status};
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 const NODES: usize = 3;
-/// The numbers of agents and waiting contacts outside the partitioned site. Half of these agents
-/// are in conversation.
+/// The numbers of agents and waiting contacts at the sites that are not partitioned in the
+/// benchmark. Half of these agents are in conversation.
 const OTHER_SITES: CentreSize = CentreSize { agents: 9_500, waiting: 10_250 };
 /// Number of calls at the partitioned site. `ANSWERED` of them end before the link returns.
 const CALLS: usize = 5_000;
@@ -64,10 +64,10 @@ const AGENTS: usize = 500;
 /// Default number of commands per second at the sites that are not partitioned: three times what
 /// 10,000 agents generate.
 const RATE: u64 = 500;
-/// Baseline period before the partition.
+/// How long the benchmark measures normal operation before partitioning the site.
 const BASELINE_PERIOD: Duration = Duration::from_secs(10);
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
-/// Timeout for each step.
+/// Timeout for each wait or retry loop in the island mode benchmark.
 const STEP_TIMEOUT: Duration = Duration::from_secs(60);
 
 const CONNECTOR: &str = "connector";
@@ -82,11 +82,11 @@ struct PartitionedSite<'a> {
     leader: &'a RunningNode,
 }
 
-/// The timeline of a run.
+/// The timings of one run of the island mode benchmark.
 struct RunTimeline {
     started: Instant,
     partitioned: Instant,
-    /// The time that the node took to start the island.
+    /// The time that the partitioned node took to enter island mode.
     island_start_time: Duration,
     healed: Instant,
     merged: Instant,
@@ -259,7 +259,8 @@ impl PartitionedSite<'_> {
         RunTimeline { started, partitioned, island_start_time, healed, merged }
     }
 
-    /// Attaches the connector to the island with its calls, and has agents answer some of them.
+    /// Attaches the connector and its calls to the site's node in island mode, and has agents
+    /// answer some of the calls.
     async fn serve(&self, epoch: u64) {
         let island = format!("https://{}", proto::island_authority(epoch));
         let island: hyper::Uri = island.parse().expect("a valid address");

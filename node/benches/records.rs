@@ -42,9 +42,9 @@ const RECORDS: u64 = 1_000_000;
 const RECORDS_PER_SEGMENT: u64 = 10_000;
 const AGENTS: u64 = 10_000;
 const QUEUES: u64 = 100;
-/// Interval between contacts, for 500,000 a day.
+/// Interval between contact arrivals in ms, which gives 500,000 contacts a day.
 const ARRIVAL_INTERVAL_MS: u64 = 172;
-/// Rows per page.
+/// Number of records requested per page in the benchmark's lookups.
 const PAGE_ROWS: usize = 50;
 /// Number of times that startup is measured per scenario.
 const STARTS: u64 = 5;
@@ -84,7 +84,8 @@ fn attributes(n: u64) -> Attributes {
     attributes
 }
 
-/// Returns a history in which one agent answers and transfers the contact, and another answers it.
+/// Returns a contact history in which one agent answers and transfers the contact, and a second
+/// agent then answers it.
 fn history(n: u64) -> Vec<HistoryEntry> {
     let site = SiteId::new("kyiv").expect("a valid ID");
     let offered = |n| HistoryEvent::Offered { agent: agent_id(n), site: site.clone() };

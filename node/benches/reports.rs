@@ -44,7 +44,7 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 const CONTACTS: u64 = 1_000_000;
 const DAYS: u64 = 30;
-/// Number of runs per report.
+/// Number of times that the benchmark runs each report.
 const RUNS: usize = 5;
 /// Default number of contacts shown by `quorumcall report contacts`.
 const DEFAULT_CONTACT_LIMIT: usize = 1_000;

@@ -63,7 +63,8 @@ struct RestartTimes {
     replay: Duration,
     replayed: usize,
     election: Duration,
-    /// Time from startup to the first command, excluding the extra check made for this measurement.
+    /// Time from startup to the first committed command, excluding a check that only the benchmark
+    /// performs.
     total: Duration,
 }
 
@@ -133,8 +134,8 @@ fn main() {
     report_restarts(&test_bed, &runtime, &mut maker, "snapshot, and records of all that went");
 }
 
-/// Returns the sizes of the log after the snapshot to test, in bytes, from the arguments or the
-/// default.
+/// Returns the log tail sizes to benchmark, in bytes: how much log follows the last snapshot at
+/// restart. Taken from the command-line arguments, or else the default.
 fn log_tail_sizes() -> Vec<u64> {
     let requested: Vec<u64> = std::env::args().filter_map(|mib| mib.parse().ok()).collect();
     match requested.is_empty() {

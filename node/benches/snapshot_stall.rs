@@ -25,15 +25,15 @@ use node::replica::{ObservedEntry, Observer};
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-/// Default number of commands per second.
+/// Default load during the snapshot benchmark, in commands per second.
 const RATE: u64 = 10_000;
-/// Baseline period without a snapshot.
+/// How long the benchmark measures normal operation before taking the first snapshot.
 const BASELINE_PERIOD: Duration = Duration::from_secs(10);
 /// Number of snapshots taken during the benchmark.
 const SNAPSHOTS: usize = 10;
 const SNAPSHOT_PAUSE: Duration = Duration::from_secs(1);
 
-/// Measures the apply time of each entry.
+/// Measures how long each log entry takes to apply.
 #[derive(Default)]
 struct ApplyTimer(Mutex<(Option<Instant>, Timings)>);
 

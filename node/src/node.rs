@@ -28,17 +28,19 @@ use crate::storage::records::RecordStore;
 use crate::streams::Streams;
 use crate::submit::{Answer, CommandRouter, Inbox, SubmitStats, Submitted};
 
-/// Polling interval during shutdown.
+/// Interval at which a stopping node checks whether a shutdown step has completed.
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
 /// How long a stopping node waits for a leadership transfer, and for pending commands.
 const SHUTDOWN_STEP_TIMEOUT: Duration = Duration::from_secs(1);
-/// How long a stopping node waits for its island's node to shut down gracefully.
+/// How long a stopping node waits for the embedded node that serves island mode to shut down
+/// gracefully.
 const ISLAND_STOP_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Maximum lag of an up-to-date replica: the number of entries that can be in flight.
 pub(crate) const NORMAL_LAG_MAX: u64 = 32;
 
-/// Minimum time without confirmation before a node reports quorum loss. Longer than an election.
+/// Minimum time without a confirmed quorum before a node reports quorum loss. Longer than an
+/// election.
 const QUORUM_LOSS_TIMEOUT_MIN: Duration = Duration::from_secs(3);
 
 /// A node's Raft role.
@@ -72,7 +74,7 @@ pub struct Freshness {
 pub struct CommandBacklog {
     pub commands: usize,
     pub bytes: usize,
-    /// The number of entries proposed but not yet applied.
+    /// The number of log entries, each a batch of commands, proposed but not yet applied.
     pub batches: usize,
 }
 
@@ -241,7 +243,8 @@ impl<RT: AsyncRuntime> Node<RT> {
         &self.inner.streams
     }
 
-    /// Returns the sources of this node's health report, including its credentials.
+    /// Returns the source of this node's health report (disk space, certificate expiry, missing
+    /// records and disk rollback status), which also holds its credentials.
     pub(crate) fn own_vitals(&self) -> &OwnVitals {
         &self.inner.vitals
     }
@@ -259,7 +262,7 @@ impl<RT: AsyncRuntime> Node<RT> {
         &self.inner.records
     }
 
-    /// Returns the store of recent days' events.
+    /// Returns the store that holds the contact centre's events of recent days.
     pub fn events(&self) -> &Arc<EventStore> {
         &self.inner.events
     }

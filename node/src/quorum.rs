@@ -12,7 +12,8 @@ use tokio::sync::Notify;
 
 /// Interval between a follower's read-index requests that check its leader's quorum.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
-/// The timeout of a read-index request: one round trip to the leader, and one from the leader to its quorum.
+/// Timeout of the read-index request with which a follower checks its leader's quorum. Covers one
+/// round trip to the leader, and one from the leader to its quorum.
 const CHECK_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// A follower's check of its leader's quorum.
@@ -25,7 +26,8 @@ pub struct QuorumCheck {
 }
 
 impl QuorumCheck {
-    /// Handles the quorum flag of an append, and returns whether the append confirms a quorum.
+    /// Handles an append request's `has_quorum` flag, and returns whether the request confirms that
+    /// the leader has a quorum.
     pub fn on_append(&self, has_quorum: Option<bool>) -> bool {
         has_quorum.unwrap_or_else(|| {
             self.needed.notify_one();

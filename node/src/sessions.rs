@@ -27,7 +27,7 @@ const PREFIX: &str = "qs_";
 /// The prefix of SSH login secrets. Only these can open a connection without a certificate, because
 /// they never leave the nodes' machines, whereas web sessions live in browsers.
 const SSH_LOGIN_PREFIX: &str = "qv_";
-/// Number of random bytes in a secret. 160 bits cannot be guessed.
+/// Number of random bytes in a session secret. 160 bits cannot be guessed.
 const SECRET_BYTES: usize = 20;
 /// Timeout for the quorum read that checks whether a session was just created on another node.
 const QUORUM_READ_TIMEOUT: Duration = Duration::from_millis(800);
@@ -121,7 +121,7 @@ impl<RT: AsyncRuntime> Sessions<RT> {
     }
 }
 
-/// Returns the status for an RPC whose session has not been confirmed by a quorum.
+/// Returns the status for an RPC whose session cannot be validated because there is no quorum.
 pub fn unconfirmed_session_status() -> Status {
     not_started("cannot validate the session without a quorum; try again")
 }

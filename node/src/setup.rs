@@ -31,7 +31,7 @@ pub enum SetupError {
     Identity(#[from] IdentityError),
     /// The node has already bootstrapped its cluster.
     AlreadyBootstrapped,
-    /// Two files in the directory contradict each other.
+    /// Two files in the data directory contradict each other.
     Mismatch {
         what: String,
     },
@@ -59,7 +59,7 @@ impl Explain for SetupError {
     }
 }
 
-/// Maps a missing file to `None`.
+/// Converts the result of reading a configuration file to `Ok(None)` if the file does not exist.
 fn none_if_missing<T>(read: Result<T, ConfigError>) -> Result<Option<T>, ConfigError> {
     match read {
         Ok(read) => Ok(Some(read)),

@@ -71,7 +71,7 @@ pub struct Load {
     busy: Vec<(ContactId, OfferToken)>,
     /// Commands per log entry.
     pub commands_per_entry: usize,
-    /// Time to decode and apply each entry since this list was last cleared.
+    /// The time taken to decode and apply each log entry since this list was last cleared.
     pub entry_times: Vec<std::time::Duration>,
 }
 

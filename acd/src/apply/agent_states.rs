@@ -99,7 +99,7 @@ fn carry_over(previous: &StatePeriod, state: &AgentState) -> Option<(LogTime, Op
     Some((previous.since, interrupted))
 }
 
-/// Returns whether `state` is one that supervisors request.
+/// Returns whether `state` is a not-ready state set by a supervisor.
 fn is_requested_state(state: &AgentState) -> bool {
     matches!(state, AgentState::NotReady(NotReadyReason::Supervisor(_)))
 }

@@ -249,7 +249,8 @@ impl Centre {
         }
     }
 
-    /// Records that the ingress reported the latest call attempt as failed.
+    /// Clears the reservation of a callback for its ingress, after the ingress has reported that
+    /// the latest call attempt failed.
     pub(crate) fn clear_callback_reservation(&mut self, slot: Slot<Contact>) {
         if self.contacts.get(slot).callback().called_until != AttendedTime::default() {
             self.contacts.get_mut(slot).callback_mut().called_until = AttendedTime::default();
@@ -257,8 +258,8 @@ impl Centre {
         }
     }
 
-    /// Returns whether any connector may take over a stranded callback. Its only remaining deadline
-    /// is then the end of its wait.
+    /// Returns whether any connector may take over a stranded callback (one whose own connector is
+    /// disconnected). The callback's only remaining deadline is then the end of its wait.
     fn is_callback_released(&self, contact: &Contact) -> bool {
         let is_last = |deadline| deadline >= contact.wait_deadline;
         matches!(contact.stage, Stage::Stranded { deadline } if is_last(deadline))
@@ -298,8 +299,8 @@ impl Centre {
             && self.is_foreign_contact(slot, principal)
     }
 
-    /// Returns whether a connector is reporting on a call that another, live connector may be
-    /// placing.
+    /// Returns whether `principal` is a connector reporting on a call that another, live connector
+    /// may be placing.
     ///
     /// The reporter knows only that the leg to a phone at its site ended, so its report counts only
     /// if the other connector is gone.

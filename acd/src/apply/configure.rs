@@ -178,7 +178,7 @@ impl Centre {
         Ok(Reply::Revised { revision })
     }
 
-    /// Emits the deletion of a configured object.
+    /// Emits the event that a configuration object was deleted.
     pub(crate) fn emit_deleted(&mut self, kind: ObjectKind, id: &str) -> Outcome {
         self.events.push(Event::Config { kind, id: id.into(), revision: None });
         // Matching classes may refer to the freed slot, which will be reused.
@@ -494,7 +494,8 @@ impl Centre {
 
     // -- Settings -------------------------------------------------------------------------------------
 
-    /// Applies `change` to the settings and increments their revision.
+    /// Applies `change` to the contact centre's settings and increments their revision. Fails if
+    /// `expected` is not the current revision.
     pub(crate) fn change_settings(
         &mut self,
         expected: Option<Revision>,

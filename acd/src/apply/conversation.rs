@@ -183,8 +183,8 @@ impl Centre {
         }
     }
 
-    /// Returns the original reply if `command` is a retry of one that created a related contact,
-    /// such as a consultation.
+    /// Returns the original reply if `command` is a retry of one that created a consultation or a
+    /// scheduled callback.
     fn second_contact_retry_reply(
         &self,
         command: &WorkCommand,
@@ -434,7 +434,7 @@ impl Centre {
         }
     }
 
-    /// Handles a failed bridge according to its cause.
+    /// Handles a failure to bridge the customer and the agent, according to its cause.
     fn on_bridge_failure(
         &mut self,
         slot: Slot<Contact>,

@@ -19,15 +19,18 @@ use crate::time::Millis;
 impl Centre {
     // -- On the island ------------------------------------------------------------------------------
 
-    /// Returns the engagement of a contact on an island if its agent is remote.
+    /// Returns a contact's engagement with its agent if this node is in island mode and the agent
+    /// works at another site.
     pub(super) fn remote_engagement(&self, contact: &Contact) -> Option<Engagement> {
         let own = self.island.as_ref().filter(|_| self.supports_level(level::CROSS_SITE_CALLS))?;
         contact.stage.engagement().filter(|with| *self.sites.get(with.site).id() != own.island.site)
     }
 
-    /// Requeues a caller whose agent at another site accepted before the partition, unless
-    /// `bridged` is that offer's token, meaning that the connector has bridged the call. The trunk
-    /// may be down, and the caller must not wait for the connect timeout.
+    /// In island mode, requeues a caller whose agent at another site accepted the call before the
+    /// partition. Does nothing if `bridged` is that offer's token, which means that the connector
+    /// has bridged the call.
+    ///
+    /// The trunk may be down, and the caller must not wait for the connect timeout.
     pub(super) fn withdraw_unbridged_remote_offer(
         &mut self,
         slot: Slot<Contact>,
@@ -62,9 +65,11 @@ impl Centre {
 
     // -- In the cluster -----------------------------------------------------------------------------
 
-    /// Returns whether a command frees the agent although their phone may stay in the call, because
-    /// the partitioned connector that would hang it up does not receive the command. An `End` that
-    /// is not from the agent reports that the call has ended.
+    /// Returns whether `command` frees the agent while their phone may stay in the call, because
+    /// the connector that would hang it up is partitioned and does not receive the command.
+    ///
+    /// This does not apply to an `End` from anyone but the agent, which reports that the call has
+    /// already ended.
     pub(super) fn leaves_phone_connected(
         &self,
         slot: Slot<Contact>,
@@ -81,7 +86,9 @@ impl Centre {
 
     // -- The merge ----------------------------------------------------------------------------------
 
-    /// Returns the disposition and notes that a remote agent entered for a conversation that is still open in the cluster.
+    /// Returns the disposition and notes that an agent at another site entered during a partition,
+    /// for a conversation that is still open in the cluster. `copy` is the cluster's version of the
+    /// contact.
     pub(super) fn remote_agent_input(&self, copy: &Contact) -> Option<ContactSegment> {
         let with =
             copy.stage.engagement().filter(|_| self.supports_level(level::CROSS_SITE_CALLS))?;
@@ -104,7 +111,8 @@ impl Centre {
             && copy.past_offers.iter().any(|past| past.token == token)
     }
 
-    /// Ends the wrap-up and the "other call" state that stood in for a conversation that the agent now has again.
+    /// Ends an agent's wrap-up and "other call" state when an island merge gives the agent back the
+    /// conversation that they were separated from.
     pub(super) fn resume_conversation(&mut self, engagement: Engagement) {
         self.end_wrap_up(engagement.agent, engagement.token);
         self.end_other_call(engagement.agent);

@@ -217,7 +217,8 @@ impl Centre {
             && last.into_iter().all(|offer| offer.end == OfferEnd::BridgeTimeout)
     }
 
-    /// Re-evaluates a waiting contact's demand, or enqueues a scheduled contact that is due.
+    /// Re-evaluates a waiting contact's demand (its requirements for an agent), or enqueues a
+    /// scheduled callback that is due.
     pub(crate) fn review_contact(&mut self, slot: Slot<Contact>) {
         match self.contacts.get(slot).stage {
             Stage::Queued => self.refresh_demand(slot),

@@ -89,7 +89,8 @@ impl Centre {
         self.schedule(slot, self.clocks.now.plus(after));
     }
 
-    /// Re-evaluates the callbacks held for a customer who may have hung up.
+    /// Re-evaluates the callbacks that were postponed while their customer was on a call, now that
+    /// the customer may have hung up.
     pub(crate) fn on_customer_disconnected(&mut self, slot: Slot<Contact>) {
         if self.supports_level(level::CUSTOMER_BUSY) {
             let others = self.other_calls(slot, self.contacts.get(slot));
@@ -97,7 +98,8 @@ impl Centre {
         }
     }
 
-    /// Re-evaluates the held callbacks among `other_calls`, the remaining calls of a customer.
+    /// Re-evaluates the callbacks among `other_calls`, a customer's remaining calls, that were
+    /// postponed because the customer was on a call.
     pub(crate) fn review_held_callbacks(&mut self, mut other_calls: Vec<Slot<Contact>>) {
         let is_held = |slot: &Slot<Contact>| {
             let contact = self.contacts.get(*slot);
@@ -117,8 +119,8 @@ impl Centre {
         }
     }
 
-    /// Handles an ingress's report that a customer is on one of its channels without waiting or
-    /// talking to an agent, or has left it.
+    /// Handles an ingress's report that a customer is on a call outside any queue or conversation,
+    /// such as in an IVR menu, or that this call has ended.
     pub(crate) fn on_channel_report(
         &mut self,
         principal: &PrincipalId,

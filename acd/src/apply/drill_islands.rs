@@ -19,11 +19,12 @@ use crate::record::ContactRecord;
 use crate::table::Table;
 use crate::time::LogTime;
 
-/// The history of an open or closed contact that is being merged from an island.
+/// The history of an open or closed contact that is being merged from an island into the cluster.
 struct MergedHistory<'a> {
     arrived: LogTime,
     channel: Channel,
-    /// The contact's last queue, for a history whose beginning is in an earlier chunk.
+    /// The contact's last queue. Used when the history's first events are in an earlier chunk and
+    /// so do not name a queue.
     queue: &'a QueueId,
     events: &'a [HistoryEntry],
     /// Time of the last answer in this history that the cluster has already counted.
@@ -116,12 +117,13 @@ impl MergedHistory<'_> {
     }
 }
 
-/// Returns the open drill that this island belongs to.
+/// Returns the running drill during which `island` started, if any.
 fn drill_of<'a>(drills: &'a mut [Drill], island: &Island) -> Option<&'a mut Drill> {
     drills.last_mut().filter(|drill| drill.ended.is_none() && drill.has_island(island))
 }
 
-/// Counts the end of a wait in the phase of the drill in which it happened.
+/// Applies `count` to the counters of the drill phase that contains `at`, the time at which a
+/// contact's wait ended.
 fn count_in_phase(drill: &mut Drill, at: LogTime, count: impl FnOnce(&mut QueueCounters)) {
     if at >= drill.failed_until() {
         count(&mut drill.after);

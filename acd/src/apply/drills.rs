@@ -173,7 +173,8 @@ impl Centre {
         }
     }
 
-    /// Rejects a drill unless the other sites retain quorum and can host the site's users.
+    /// Rejects a drill unless the other sites would retain quorum and could host the drilled site's
+    /// users.
     fn check_drill_is_safe(&self, slot: Slot<Site>) -> Result<(), Rejection> {
         let is_unsafe = |why| {
             let site = self.sites.get(slot).id().as_str().into();
@@ -205,8 +206,8 @@ impl Centre {
         Ok(())
     }
 
-    /// Rejects a drill that would itself overload a queue. Scans every agent and contact once, as a
-    /// real site loss does.
+    /// Rejects a drill of `site` if losing that site's agents would overload a queue. Scans every
+    /// agent and contact once, as a real site loss does.
     fn check_drill_staffing(&self, site: &SiteId) -> Result<(), Rejection> {
         let board = self.board();
         let impact = board.site_impact(site, &self.attached_only_at(site));
@@ -267,8 +268,8 @@ impl Centre {
         }
     }
 
-    /// Tracks the longest gap between log entries that starts in the failure phase. Called before
-    /// each entry is applied.
+    /// Records, for the drill's report, the longest gap between log entries that starts in the
+    /// drill's failure phase. Called before each entry is applied.
     pub(super) fn measure_log_stall(&mut self) {
         let (now, previous) = (self.clocks.now, self.entry.previous);
         let is_failing = |drill: &&mut Drill| drill.phase(previous) == Phase::Failing;

@@ -173,7 +173,7 @@ impl Centre {
         }
     }
 
-    /// Rejects a new contact if the contact limit is reached.
+    /// Rejects a new contact if the number of live contacts has reached its limit.
     pub(crate) fn check_contact_limit(&self) -> Result<(), Rejection> {
         if self.contacts.len() >= limits::CONTACTS_MAX {
             let max = limits::CONTACTS_MAX as u64;
@@ -182,7 +182,8 @@ impl Centre {
         Ok(())
     }
 
-    /// Rejects a contact that needs a new demand class if the class limit is reached.
+    /// Rejects a contact that needs a new demand class (a group of contacts with the same routing
+    /// requirements) if the limit on such classes is reached.
     fn check_demand_limit(&self, new: &NewContact) -> Result<(), Rejection> {
         if !self.matcher.is_full() {
             return Ok(());
@@ -208,7 +209,8 @@ impl Centre {
         Ok(())
     }
 
-    /// Returns the current time as an effective arrival time.
+    /// Returns the current log time as a contact's effective arrival time, which determines its
+    /// queue position.
     pub(crate) fn arrival_now(&self) -> i64 {
         i64::try_from(self.clocks.now.0).unwrap_or(i64::MAX)
     }
@@ -372,7 +374,8 @@ fn request_fingerprint(principal: &PrincipalId, request_hash: u64, out: &mut Dig
     out.finish() as u64
 }
 
-/// Computes the fingerprint of a consultation's contact.
+/// Computes the fingerprint that distinguishes a retried consultation request from a different
+/// contact with the same id.
 pub(crate) fn consult_fingerprint(parent: &ContactId, to: &TransferTarget) -> u64 {
     let mut out = Digest::default();
     out.str("consult").str(parent.as_str());

@@ -20,7 +20,8 @@ use crate::reply::Reply;
 use crate::text::{Attributes, Label};
 
 impl Centre {
-    /// Erases the customers' data up to the current log entry.
+    /// Records the erasure of the customers' data up to the current log entry. `customers` are
+    /// hashes of customer ids, keyed with `key`.
     pub(super) fn erase(
         &mut self,
         key: u128,
@@ -52,7 +53,8 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Erases the customer of a live contact.
+    /// Marks a live contact as belonging to an erased customer, and withdraws it if it is a pending
+    /// callback.
     pub(super) fn erase_live(&mut self, contact: &ContactId, customer: u128) {
         let Some(slot) = self.find_contact(contact) else { return };
         self.contacts.get_mut(slot).details_mut().erased = Some(customer);

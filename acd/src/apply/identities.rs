@@ -222,8 +222,8 @@ impl Centre {
         }
     }
 
-    /// Invalidates the certificates of all removed principals, which earlier feature levels left
-    /// listed.
+    /// Invalidates the certificates of all removed principals. Earlier feature levels kept such
+    /// certificates in the state's list of valid ones.
     pub(super) fn invalidate_removed_principals(&mut self) {
         let now = self.certificate_time();
         let is_nobody = |id: &&PrincipalId| {
@@ -284,7 +284,8 @@ impl Centre {
         })
     }
 
-    /// Stores a certificate subject and emits an event, if anything changed.
+    /// Stores the certificate subject (a principal's valid and revoked certificates) and emits an
+    /// event, if it has changed.
     fn put_subject(&mut self, subject: CertificateSubject) -> Outcome {
         let before = self.subject_or_new(&subject.id);
         if subject == before {
@@ -342,7 +343,7 @@ impl Centre {
         if self.replay { LogTime::default() } else { self.clocks.now }
     }
 
-    /// Returns an upper bound on the signing time of all existing certificates.
+    /// Returns an upper bound on the time at which any existing client certificate was signed.
     fn signing_time_bound(&self) -> LogTime {
         match self.clocks.now {
             _ if self.replay => ANY_SIGNING_TIME,
@@ -355,7 +356,8 @@ impl Centre {
     }
 }
 
-/// Returns whether the change invalidates a previously valid certificate.
+/// Returns whether changing a certificate subject from `before` to `after` invalidates a previously
+/// valid certificate.
 fn invalidates_certificate(before: &CertificateSubject, after: &CertificateSubject) -> bool {
     let others = match (&before.unlisted, &after.unlisted) {
         (Some(except), Some(now_but)) => {

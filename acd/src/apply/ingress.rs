@@ -300,7 +300,8 @@ impl Centre {
         }
     }
 
-    /// Strands a dequeued contact: it keeps its queue position but is not offered.
+    /// Strands a dequeued contact whose ingress is disconnected: the contact keeps its queue
+    /// position but is not offered.
     ///
     /// A callback survives however long its ingress is away, and another connector may take it
     /// over.
@@ -343,7 +344,7 @@ impl Centre {
         }
     }
 
-    /// Returns whether a live ingress carries the conversation.
+    /// Returns whether the ingress that carries the contact's conversation is connected.
     fn has_live_ingress(&self, slot: Slot<Contact>) -> bool {
         let contact = self.contacts.get(slot);
         self.supports_level(level::AGENT_PHONES)
@@ -351,7 +352,8 @@ impl Centre {
             && !self.is_ingress_detached(&contact.ingress)
     }
 
-    /// Extends the deadline of an orphan whose ingress has returned but whose agent has not.
+    /// Extends the deadline of an orphaned conversation whose ingress has reconnected but whose
+    /// agent has not.
     fn extend_orphan_deadline(&mut self, slot: Slot<Contact>, renewed: AttendedTime) {
         let sooner = self.attended_time_after(self.settings.orphan_after);
         if !self.has_live_ingress(slot) {
@@ -392,8 +394,9 @@ impl Centre {
         self.emit_contact_event(slot, ContactEvent::Adopted);
     }
 
-    /// Returns a verdict for each contact that the ingress still holds. Stranded contacts are
-    /// requeued unless the customer is already talking to an agent.
+    /// Handles a reconnected ingress's list of the contacts that it still holds, and replies with a
+    /// verdict for each. Stranded contacts are requeued unless the customer is already talking to
+    /// an agent.
     fn reattach(&mut self, principal: &PrincipalId, held: &[HeldContact]) -> Outcome {
         if held.len() > limits::REATTACH_CONTACTS_MAX {
             let max = limits::REATTACH_CONTACTS_MAX as u64;

@@ -78,10 +78,11 @@ impl Centre {
         sites.map(|site| format!("calls that {} may be serving alone", site.id()))
     }
 
-    /// Returns whether a disconnected agent's time is counted elsewhere.
+    /// Returns whether a disconnected agent's time is counted in the statistics of another
+    /// partition.
     ///
-    /// In the cluster, this holds if the agent's site may be an island. On an island, it holds if
-    /// the island has none of the agent's calls, which another island at the site may have.
+    /// In the cluster, this holds if the agent's site may be in island mode. On an island, it holds
+    /// if the island has none of the agent's calls, which another island at the site may have.
     pub(super) fn is_counted_elsewhere(&self, slot: Slot<Agent>) -> bool {
         let agent = self.agents.get(slot);
         if agent.live_session().is_some() {
@@ -128,7 +129,8 @@ impl Centre {
             && self.may_be_on_island(slot)
     }
 
-    /// Stops counting a contact without an ingress as waiting, if an island may be serving it.
+    /// Stops counting a contact whose ingress is disconnected as waiting, if its site may be
+    /// serving it in island mode.
     pub(super) fn mark_kept_for_island(&mut self, slot: Slot<Contact>) {
         if !self.contacts.get(slot).is_kept() && self.may_be_on_island(slot) {
             self.set_kept(slot, true);

@@ -196,8 +196,9 @@ impl Centre {
         others.into_iter().for_each(|slot| drop(self.remove_contact_silently(slot)));
     }
 
-    /// Returns whether the site's connector has the contact on a call or is about to. Of the
-    /// contacts with remote agents, the island keeps only customers.
+    /// Returns whether an island at `site` keeps `contact`: a call that the site's connector
+    /// carries or is about to place. A call with an agent at another site is kept only if it is a
+    /// customer's call and not in wrap-up.
     fn is_site_call(&self, site: Slot<Site>, contact: &Contact) -> bool {
         let is_called = matches!(contact.stage, Stage::Accepted { .. });
         let is_on_line = contact.channel.medium() == Medium::Voice
@@ -242,7 +243,7 @@ impl Centre {
         }
     }
 
-    /// Makes `node` the only member. All clients must reconnect.
+    /// Makes `node` the only member when island mode starts. All clients must reconnect.
     fn become_sole_member(&mut self, site_name: Slot<Site>, node: NodeId) {
         let sites: Vec<_> = self.sites.slots().collect();
         for slot in sites {

@@ -26,7 +26,8 @@ pub(super) struct JoiningNode {
 }
 
 impl Centre {
-    /// Returns the member that the node joining with `token` replaces, if it is a replacement token.
+    /// Returns the member that a node joining with `token` replaces, or `None` if the token is not
+    /// a replacement token.
     pub fn replaced_by_token(&self, token: Seq) -> Option<NodeId> {
         self.tokens.get(&token)?.replaces
     }
@@ -86,7 +87,8 @@ impl Centre {
         Ok(Reply::TokenIssued { token: id, expires })
     }
 
-    /// Removes join tokens that ended long ago, then the oldest ended tokens beyond the limit.
+    /// Removes join tokens that were used, revoked or expired long ago, and then the oldest such
+    /// tokens beyond the limit on their number.
     fn prune_join_tokens(&mut self) {
         let now = self.clocks.now;
         self.tokens.retain(|_, IssuedToken { token, .. }| {

@@ -28,7 +28,8 @@ impl Centre {
         }
     }
 
-    /// Clears a site's link failures that are due for a retry. Returns whether there were any.
+    /// Clears those failures of a site's voice links to other sites that are due for a retry.
+    /// Returns whether there were any.
     pub(crate) fn retry_failed_links(&mut self, slot: Slot<Site>) -> bool {
         let now = self.clocks.now;
         let is_due = |link: &CutOff| link.until <= now;

@@ -141,8 +141,8 @@ impl Centre {
         contact
     }
 
-    /// Accounts for the time of an agent whose work is changing, unless the other side of the
-    /// partition counts it.
+    /// Updates the time statistics of an agent whose contact is changed by an island merge, unless
+    /// the other side of the partition counts that time.
     fn accrue_agent_time(&mut self, engagement: Engagement) {
         if self.agents.get(engagement.agent).live_session().is_some() {
             self.account_time(engagement.agent);
@@ -151,7 +151,7 @@ impl Centre {
         }
     }
 
-    /// Removes and returns the cluster's copy of a contact that is being merged.
+    /// Removes and returns the cluster's copy of a contact that is being merged from an island.
     ///
     /// Returns `Ok(None)` if the contact is new, and an error if the cluster has continued or
     /// closed it.
@@ -189,8 +189,8 @@ impl Centre {
         seq <= island.after && !is_lost
     }
 
-    /// Returns whether the island began before the last recovery, judging by the skipped sequence
-    /// numbers.
+    /// Returns whether `island` began before the cluster's last recovery, judging by the sequence
+    /// numbers that the recovery skipped.
     fn is_from_previous_epoch(&self, island: &Island) -> bool {
         self.recovery.is_some_and(|recovery| {
             island.after.0 <= recovery.known.0.saturating_add(limits::NUMBERS_LEFT_OUT)
@@ -280,8 +280,8 @@ impl Centre {
         }
     }
 
-    /// Continues an island's live contact. Returns `false` if the cluster has already continued or
-    /// closed it.
+    /// Merges a live contact from an island into the cluster. Returns `false` if the cluster has
+    /// already continued or closed it.
     fn merge_live_contact(
         &mut self,
         island: &Island,
@@ -360,7 +360,8 @@ impl Centre {
 
     // -- Agents and users -------------------------------------------------------------------------
 
-    /// Records the part of an agent state period that the cluster has not recorded.
+    /// Merges an agent state period from an island, recording only the time that the cluster has
+    /// not already recorded.
     fn merge_agent_record(&mut self, mut state: AgentRecord) {
         if let Some(slot) = self.agents.find(state.agent.as_str()) {
             let agent = self.agents.get(slot);
@@ -441,7 +442,8 @@ impl Centre {
         self.events.push(Event::Audit(entry));
     }
 
-    /// Merges a sign-in session from the island if its principal is still admitted.
+    /// Merges a sign-in session from an island into the cluster, if its principal is still allowed
+    /// to sign in.
     fn merge_session(&mut self, session: SignInSession) {
         let now = self.certificate_time();
         let who = &session.principal;

@@ -215,8 +215,8 @@ impl Centre {
         core::mem::swap(&mut self.events, events);
     }
 
-    /// Expires everything that is past its retention. Called whenever log time advances; removes at
-    /// most 110,000 entries at 0.1 µs each.
+    /// Removes the closed contacts, call leases and remembered requests that have expired. Called
+    /// whenever log time advances; removes at most 110,000 entries at 0.1 µs each.
     pub(crate) fn prune_expired(&mut self) {
         self.closed.expire(self.clocks.now);
         self.call_leases.expire(self.clocks.attended());
@@ -330,8 +330,9 @@ impl Centre {
         outcome
     }
 
-    /// Computes a request's fingerprint. Two gateways may timestamp the same request differently,
-    /// so the first timestamp is used.
+    /// Computes the fingerprint that identifies a retry of an administrative request. Two gateways
+    /// may timestamp the same request differently, so the timestamp of its first submission is
+    /// used.
     fn request_fingerprint(&self, submission: &Submission) -> u64 {
         let Some(request) = submission.request else { return 0 };
         let first =
@@ -396,8 +397,8 @@ impl Centre {
         assertion.map_or(held, |assertion| assertion.roles.iter().fold(held, Roles::with))
     }
 
-    /// Returns the manually assigned roles, plus `agent` for agents on the roster and `node` for
-    /// members.
+    /// Returns a principal's manually assigned roles, plus `agent` for an agent on the roster and
+    /// `node` for a cluster member.
     pub(crate) fn permanent_roles(&self, principal: &PrincipalId) -> Roles {
         let by_hand = self.principals.by_key(principal.as_str());
         let mut held = by_hand.map_or(Roles::NONE, |p| p.roles);

@@ -54,7 +54,7 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Returns a member's site.
+    /// Returns the site of `node`, or a rejection if the node is not a cluster member.
     pub(crate) fn find_node_site(&self, node: NodeId) -> Result<Slot<Site>, Rejection> {
         match self.nodes.get(&node) {
             Some(member) => Ok(member.site),
@@ -62,7 +62,8 @@ impl Centre {
         }
     }
 
-    /// Returns the site of a member that can host sessions and streams.
+    /// Returns the site of `node`, or a rejection if the node cannot host agent sessions and
+    /// ingress streams.
     pub(crate) fn find_host_site(&self, node: NodeId) -> Result<Slot<Site>, Rejection> {
         let site = self.find_node_site(node)?;
         let member = self.nodes.get(&node);
@@ -74,7 +75,7 @@ impl Centre {
         Err(Rejection::WrongNode { node, why })
     }
 
-    /// Handles the loss of a node's sessions and streams.
+    /// Handles the loss of a node by marking its agent sessions and ingress streams as lost.
     pub(crate) fn on_node_lost(&mut self, node: NodeId) {
         self.events.push(Event::NodeLost { node });
         self.mark_sessions_lost(|agent| agent.live_session().is_some_and(|s| s.node == node));

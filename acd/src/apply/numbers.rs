@@ -66,7 +66,8 @@ impl Centre {
         Some((plan, dialled.into_iter().chain(attributes).collect()))
     }
 
-    /// The attribute values that may be a customer's number.
+    /// Returns the values in a contact's `attributes` that may be the customer's phone number, each
+    /// with the kind of its source.
     fn candidate_numbers<'a>(
         &'a self,
         channel: Channel,

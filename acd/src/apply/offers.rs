@@ -18,7 +18,7 @@ use crate::{level, limits};
 #[derive(Clone, Copy)]
 pub(crate) struct MissedOffer {
     medium: Medium,
-    /// Whether the agent stays available for the next call.
+    /// Whether the agent stays available for the next call after missing this offer.
     ring_again: bool,
 }
 
@@ -154,7 +154,8 @@ impl Centre {
         self.touch(slot);
     }
 
-    /// Returns the RONA properties of this contact.
+    /// Returns the properties of this contact that determine how missing its offer (RONA) affects
+    /// the agent.
     pub(crate) fn missed_offer(&self, slot: Slot<Contact>) -> MissedOffer {
         let contact = self.contacts.get(slot);
         let medium = contact.channel.medium();

@@ -153,8 +153,8 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Makes room at the alarm limit. A critical alarm evicts the newest non-critical one;
-    /// otherwise the new alarm is rejected.
+    /// Makes room for a new alarm if the limit on active alarms is reached. A critical alarm evicts
+    /// the newest non-critical one; otherwise the new alarm is rejected.
     fn make_room_for_alarm(&mut self, critical: bool) -> Result<(), Rejection> {
         if self.alarms.len() < limits::ALARMS_MAX {
             return Ok(());

@@ -21,18 +21,19 @@ use crate::table::Slot;
 const RECOVERY_FEATURE_LEVEL: u32 = level::BACKUPS;
 
 impl Centre {
-    /// Returns the id for the first node of a restored cluster. It was not assigned before the
-    /// backup, nor after it provided that enough ids are skipped.
+    /// Returns the node id for the first node of a cluster restored from a backup. Enough ids are
+    /// skipped that it should not match any assigned after the backup was taken.
     #[doc(alias = "first_restored_node")]
     pub fn node_to_begin_with(&self) -> NodeId {
         NodeId(self.last_node.saturating_add(NODES_LEFT_OUT).saturating_add(1))
     }
 
-    /// Skips the sequence numbers that may have been assigned after the last known log entry.
+    /// During a recovery, skips the sequence numbers that may have been assigned after the last
+    /// known log entry.
     ///
-    /// Calls may still be in progress under those offer tokens, and a new offer with the same token
-    /// would be confused with them. This is not a command because it is part of the recovered
-    /// cluster's initial state.
+    /// Calls may still be in progress under offer tokens with those numbers, and a new offer with
+    /// the same token would be confused with them. This is not a command because it is part of the
+    /// recovered cluster's initial state.
     #[doc(alias = "skip_sequence_numbers")]
     pub fn leave_out_numbers(&mut self) {
         self.last_seq.0 = self.last_seq.0.saturating_add(NUMBERS_LEFT_OUT);

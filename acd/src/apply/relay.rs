@@ -24,9 +24,11 @@ impl Centre {
             && self.site(site).is_some_and(|site| site.can_be_relayed(self.feature_level))
     }
 
-    /// Returns whether `node` relays agent sessions for `site`. In addition to the conditions of
-    /// `Self::relays_streams`, this requires an attached connector, which shows that the site is
-    /// partitioned rather than down. The agents of a site that is down work elsewhere.
+    /// Returns whether `node` relays agent sessions for `site`.
+    ///
+    /// The node must be relaying the site's ingress streams (`Self::relays_streams`), and one of
+    /// the site's connectors must be attached, which shows that the site is partitioned rather than
+    /// down. The agents of a site that is down work elsewhere.
     pub fn relays_sessions(&self, node: NodeId, site: &SiteId) -> bool {
         let mut attached = self.ingresses.iter().filter(|(_, nodes)| !nodes.is_empty());
         self.relays_streams(node, site) && attached.any(|(id, _)| self.is_connector_of(id, site))

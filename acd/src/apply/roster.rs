@@ -154,7 +154,7 @@ impl Centre {
         Ok(Reply::Revised { revision: self.agents.get(slot).revision })
     }
 
-    /// Ends a temporary move, returning the agent to the roster's queues.
+    /// Ends an agent's temporary move, returning the agent to the queues in their roster entry.
     pub(crate) fn end_move(&mut self, slot: Slot<Agent>) {
         let agent = self.agents.get_mut(slot);
         if agent.moved.take().is_none() {

@@ -126,8 +126,9 @@ impl Centre {
     }
 }
 
-/// Returns whether `scope` allows this change of an agent's queues and site. Supervisors who lead
-/// the agent may remove the agent from any queue; others may change only their own queues.
+/// Returns whether a supervisor with `scope` may make this change to an agent's queues and home
+/// site. A supervisor who leads the agent may remove the agent from any queue; other supervisors
+/// may change only the queues in their scope.
 fn may_move(
     scope: &Scope,
     agent: &Agent,

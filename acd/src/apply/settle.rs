@@ -79,8 +79,8 @@ impl Centre {
         }
     }
 
-    /// Updates the matcher for the changed agents in sequence order, adding those who gained
-    /// availability to `gained`.
+    /// Updates the matcher for each changed agent, in the order of their sequence numbers, and adds
+    /// those who became available to `gained`.
     fn refresh_touched(&mut self, gained: &mut Vec<Slot<Agent>>) {
         while !self.touched.is_empty() {
             let mut touched = core::mem::take(&mut self.touched);
@@ -132,7 +132,8 @@ impl Centre {
         self.matcher.set_availability(slot, standing)
     }
 
-    /// Returns the supply class of an agent who has a session.
+    /// Returns the supply class (the group of agents that are interchangeable for routing) of an
+    /// agent who has a session.
     pub(crate) fn supply_key(&self, slot: Slot<Agent>) -> SupplyKey {
         let agent = self.agents.get(slot);
         let site = match agent.session {
@@ -183,17 +184,18 @@ impl Centre {
         self.events.push(Event::Site { site, state });
     }
 
-    /// Marks an agent whose availability or rank may have changed.
+    /// Schedules a matcher update for an agent whose availability or rank may have changed.
     pub(crate) fn touch(&mut self, agent: Slot<Agent>) {
         self.touched.push((agent, false));
     }
 
-    /// Marks an agent whose supply class, availability or rank may have changed.
+    /// Schedules a matcher update for an agent whose supply class, availability or rank may have
+    /// changed.
     pub(crate) fn reclassify(&mut self, agent: Slot<Agent>) {
         self.touched.push((agent, true));
     }
 
-    /// Updates the timers of all changed entities.
+    /// Updates the timers of all entities, such as contacts and agents, that have changed.
     pub(crate) fn schedule_changed(&mut self) {
         let timers = &mut self.timers;
         let mut set = |owner, slot: usize, seq, review, deadline| {
@@ -223,7 +225,8 @@ impl Centre {
         });
     }
 
-    /// Hashes the oldest changes in each table that has more than `Entity::UNHASHED_MAX` pending.
+    /// Updates the state hash with the oldest changed entities of each table that has more than
+    /// `Entity::UNHASHED_MAX` unhashed changes.
     pub(crate) fn hash_changed(&mut self) {
         // These tables have no timers. Changes to the others were collected with their timers after
         // each command.

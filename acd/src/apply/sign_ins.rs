@@ -91,8 +91,8 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Removes ended sessions once a minute, so that an agent's session cannot become valid again
-    /// with the next contact.
+    /// Removes expired sign-in sessions once a minute. A session is extended while its agent is
+    /// busy, so an expired one could otherwise become valid again with the agent's next contact.
     pub(super) fn prune_ended_sessions(&mut self) {
         let minute = |at: LogTime| at.0 / Millis::minutes(1).0;
         let now = self.certificate_time();

@@ -148,8 +148,8 @@ impl Centre {
         gone.map(|(id, _)| id.clone()).collect()
     }
 
-    /// Ends the calls of a declared-lost site's detached connectors once the grace period has
-    /// elapsed. Returns whether it had elapsed.
+    /// Ends the calls of the disconnected connectors at a site that was declared lost, once the
+    /// grace period has elapsed. Returns whether it had elapsed.
     fn end_lost_site_calls(&mut self, slot: Slot<Site>) -> bool {
         let site = self.sites.get(slot);
         if site.calls_over.is_none_or(|at| at > self.clocks.now) {
@@ -245,8 +245,8 @@ impl Centre {
         }
     }
 
-    /// Increments the other sites' revisions when a site goes out of service, because plans about
-    /// them assumed its capacity.
+    /// Increments the revisions of all other sites when one goes out of service, because actions
+    /// planned for them assumed that site's capacity.
     fn bump_other_site_revisions(&mut self, out_of_service: Slot<Site>) {
         let mut others: Vec<Slot<Site>> =
             self.sites.slots().filter(|slot| *slot != out_of_service).collect();
@@ -294,7 +294,7 @@ impl Centre {
         }
     }
 
-    /// Handles the return of a lost site.
+    /// Handles a lost site that has reconnected and caught up with the log.
     fn on_site_caught_up(&mut self, id: &SiteId) -> Outcome {
         let slot = self.find_site(id)?;
         let site = self.sites.get(slot);

@@ -126,8 +126,9 @@ impl Centre {
         }
     }
 
-    /// Hands the customer to `colleague` when the agent leaves a conference. With `None`, the
-    /// customer is left to a possible island at their site.
+    /// Hands the customer to `colleague` when the agent leaves a conference. If `colleague` is
+    /// `None`, the customer is left to their own site, which may be serving the call in island
+    /// mode.
     pub(crate) fn leave_conference(
         &mut self,
         slot: Slot<Contact>,
@@ -412,7 +413,8 @@ impl Centre {
         Some(Ok(Reply::Done))
     }
 
-    /// Records an agent's input for a transferred contact whose wrap-up has ended or was skipped.
+    /// Records the disposition and notes that an agent enters for a transferred contact whose
+    /// wrap-up has ended or was skipped.
     pub(crate) fn record_late_input(
         &mut self,
         principal: &PrincipalId,
@@ -431,8 +433,8 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Records the last agent's input for a closed contact. Retries look the same as new input
-    /// here; the records distinguish them.
+    /// Records the disposition and notes that the last agent enters for a closed contact. A retry
+    /// cannot be told from new input here; the records distinguish them.
     pub(crate) fn record_input_after_close(
         &mut self,
         command: &WorkCommand,
@@ -444,8 +446,8 @@ impl Centre {
         }
     }
 
-    /// Records an agent's input for a transferred contact, leaving omitted fields unchanged. Input
-    /// for a closed contact goes only to the records.
+    /// Records an agent's disposition and notes for a transferred contact, leaving omitted fields
+    /// unchanged. Input for a closed contact goes only to the records.
     fn record_agent_input(
         &mut self,
         id: &ContactId,

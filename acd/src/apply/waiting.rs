@@ -20,8 +20,8 @@ use crate::time::{AttendedTime, LogTime, Millis};
 use crate::{level, limits};
 
 impl Centre {
-    /// Enqueues a contact at its position under its current demand. Matching happens at the end of
-    /// the command.
+    /// Enqueues a contact at its queue position, with its current routing requirements. It is
+    /// matched to an agent at the end of the command.
     pub(crate) fn start_waiting(&mut self, slot: Slot<Contact>) {
         if self.hold_if_closed(slot) {
             return;
@@ -88,8 +88,8 @@ impl Centre {
         self.start_waiting(slot);
     }
 
-    /// Enqueues a contact that did not just come from its ingress, or strands it if the ingress is
-    /// gone.
+    /// Enqueues a contact that is not a new arrival, or strands it (keeps its position without
+    /// offering it) if its ingress is disconnected.
     pub(crate) fn wait_or_strand(&mut self, slot: Slot<Contact>) {
         if self.lacks_ingress(slot) { self.strand(slot) } else { self.start_waiting(slot) }
     }
@@ -311,7 +311,8 @@ impl Centre {
         self.emit_contact_event(slot, event);
     }
 
-    /// Updates the counts and fields for an unanswered contact that changes queue.
+    /// Updates the queue counters and the contact's own fields when an unanswered contact moves to
+    /// queue `to`.
     pub(crate) fn change_queue(&mut self, slot: Slot<Contact>, to: Slot<Queue>) {
         let contact = self.contacts.get(slot);
         let (from, channel) = (contact.queue, contact.waits_as());

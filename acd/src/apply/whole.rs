@@ -30,7 +30,8 @@ impl Centre {
         }
     }
 
-    /// Returns the current configuration of the object with the same id, if it exists.
+    /// Returns the current configuration of the object that has the same kind and id as `object`,
+    /// if there is one.
     pub(crate) fn whole(&self, object: &Object) -> Option<Object> {
         match object.deletion(None) {
             Some(deletion) => self.deleted_by(&deletion),

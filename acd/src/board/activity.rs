@@ -6,7 +6,8 @@ use crate::channel::Medium;
 use crate::contact::{Contact, Stage};
 use crate::time::LogTime;
 
-/// An agent's activity. With several contacts, the variant declared first wins.
+/// An agent's current activity, as shown to supervisors. For an agent with several contacts, the
+/// variant declared first applies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum AgentActivity {
     /// Talking to a customer.

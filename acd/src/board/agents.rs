@@ -11,17 +11,17 @@ use crate::metrics::{AgentCounters, Block, OutgoingCounters};
 /// Agent counts by state. Each agent is counted once.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct AgentStateCounts {
-    /// Available: ready and without contacts.
+    /// The number of available agents: ready and without contacts.
     pub free: u32,
-    /// Logged in, with at least one contact or offer.
+    /// The number of logged-in agents with at least one contact or offer.
     pub busy: u32,
-    /// Logged in, not ready and without contacts.
+    /// The number of logged-in agents who are not ready and have no contacts.
     pub not_ready: u32,
-    /// Session lost, with or without contacts.
+    /// The number of agents whose session is lost, with or without contacts.
     pub unreachable: u32,
-    /// Not logged in.
+    /// The number of agents who are not logged in.
     pub offline: u32,
-    /// Ready and without contacts, at a site that takes no offers.
+    /// The number of agents who are ready and without contacts, at a site that takes no offers.
     pub out_of_service: u32,
 }
 
@@ -53,11 +53,11 @@ impl AgentStateCounts {
 /// Counts of busy agents by activity. Each agent is counted once.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct BusyAgentCounts {
-    /// Talking, handling a text contact, or with a customer on hold.
+    /// The number of agents who are talking, handling a text contact, or have a customer on hold.
     pub talking: u32,
-    /// Being offered a contact or being connected.
+    /// The number of agents who are being offered a contact or being connected to one.
     pub ringing: u32,
-    /// In wrap-up.
+    /// The number of agents in wrap-up.
     pub wrapping_up: u32,
 }
 
@@ -97,7 +97,7 @@ pub struct AgentRow<'a> {
     pub agent: &'a Agent,
     /// Offers and contacts, in arrival order.
     pub work: Vec<Work<'a>>,
-    /// Current counters.
+    /// The agent's counters for the current interval, the previous interval and the day.
     pub metrics: Block<AgentCounters>,
     /// Current outbound call counters, or `None` if the agent has never made an outbound call.
     pub outgoing: Option<Block<OutgoingCounters>>,

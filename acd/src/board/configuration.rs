@@ -19,7 +19,7 @@ use crate::site::Site;
 use crate::table::{Entity, Fork, Slot};
 use crate::timetable::Timetable;
 
-/// A configured object.
+/// An object in the contact centre's configuration, such as a site, queue or agent.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[doc(alias = "ConfigObject")]
 pub enum Configured {

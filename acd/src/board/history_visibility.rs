@@ -11,23 +11,24 @@ use crate::ids::QueueId;
 use crate::level;
 use crate::queue::Queue;
 
-/// The queues whose earlier contacts an agent may see.
+/// The queues in which an agent may see a customer's earlier contacts. `None` means all queues.
 pub struct PastVisibility(Option<BTreeSet<QueueId>>);
 
 impl PastVisibility {
-    /// Returns whether earlier contacts of `queue` are visible. Those of a deleted queue are not.
+    /// Returns whether the agent may see a customer's earlier contacts in `queue`. Contacts of a
+    /// deleted queue are not visible.
     pub fn has(&self, queue: &QueueId) -> bool {
         self.0.as_ref().is_none_or(|queues| queues.contains(queue))
     }
 }
 
 impl Board {
-    /// Returns the queues whose earlier contacts `agent` may see.
+    /// Returns the queues in which `agent` may see a customer's earlier contacts.
     ///
     /// `current` is the contact that the agent is handling or consulted about, or `None` after a
-    /// transfer. Its queue counts as served, because agents also get contacts from other queues.
-    /// This does not apply to a preferred agent or an outbound call, where the agent may have
-    /// chosen the queue.
+    /// transfer. Its queue counts as one that the agent serves, because agents also get contacts
+    /// from other queues. This does not apply to a preferred agent or an outbound call, where the
+    /// agent may have chosen the queue.
     #[doc(alias = "past_visibility")]
     pub fn past_seen(&self, agent: &Agent, current: Option<&Contact>) -> PastVisibility {
         if self.rules < level::HISTORY_VISIBILITY {

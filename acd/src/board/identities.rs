@@ -14,7 +14,7 @@ use crate::ssh_key::SshKeys;
 use crate::table::Fork;
 
 /// A snapshot of the principals that have manually assigned roles, SSH keys, passwords,
-/// invitations, sessions, or listed or revoked certificates.
+/// invitations, sessions, or registered or revoked certificates.
 ///
 /// Principals known only as having been removed are excluded.
 pub struct Identities {

@@ -22,13 +22,13 @@ pub struct QueueRow<'a> {
     pub is_open: bool,
     /// Time at which the queue reopens, as far as its calendar extends. `None` if it is open.
     pub opens: Option<LogTime>,
-    /// Waiting contacts.
+    /// The number of contacts waiting in the queue.
     pub waiting: u32,
     /// Number of contacts that are offered to an agent, or accepted but not yet connected.
     pub offered: u32,
-    /// Contacts with an agent, including wrap-up.
+    /// The number of the queue's contacts that are with an agent, including those in wrap-up.
     pub connected: u32,
-    /// Contacts whose ingress is gone.
+    /// The number of waiting contacts whose ingress is disconnected.
     pub stranded: u32,
     /// Waiting customers that no agent on duty can take now or soon.
     pub unserved: u32,
@@ -36,7 +36,7 @@ pub struct QueueRow<'a> {
     pub oldest_wait: Option<Millis>,
     /// The agents who serve the queue.
     pub agents: AgentStateCounts,
-    /// Current counters.
+    /// The queue's counters for the current interval, the previous interval and the day.
     pub metrics: Block<QueueCounters>,
     /// Current counters of outbound calls for this queue, or `None` if there have never been any.
     pub outgoing: Option<Block<OutgoingCounters>>,
@@ -51,7 +51,9 @@ pub struct RecentQueueStats<'a> {
     pub queue: &'a Queue,
     /// Counters for the current and previous intervals.
     pub counted: QueueCounters,
-    /// Counters for the current service level. See [`QueueCounters::lately`].
+    /// The counters from which the current service level is computed: those of the current
+    /// interval, plus those of the previous one until the sample is large enough. See
+    /// [`QueueCounters::lately`].
     pub now: QueueCounters,
     /// Today's counters.
     pub today: QueueCounters,
@@ -61,7 +63,7 @@ pub struct RecentQueueStats<'a> {
     pub unserved: u32,
 }
 
-/// Accumulator for one queue's row.
+/// Running totals from which a queue's row in a dashboard snapshot is built.
 #[derive(Clone, Copy, Default)]
 struct QueueAccumulator {
     waiting: u32,
@@ -72,7 +74,7 @@ struct QueueAccumulator {
     /// The position and wait of the contact at the head of the queue.
     head: Option<(QueuePosition, Millis)>,
     agents: AgentStateCounts,
-    /// Ready agents at sites in service.
+    /// The number of the queue's ready agents at sites that are in service.
     ready: u64,
 }
 
@@ -160,8 +162,8 @@ impl Board {
         lately.collect()
     }
 
-    /// Returns the calendars in use that run out within `within`, sorted by id. Their queues count
-    /// as open after that.
+    /// Returns the calendars in use whose opening hours run out within `within`, sorted by id.
+    /// Their queues count as open after that.
     #[doc(alias = "expiring_calendars")]
     pub fn calendars_that_end(&self, within: Millis) -> Vec<&CalendarId> {
         let is_used = |id: &CalendarId| {

@@ -32,7 +32,7 @@ pub struct SiteRow<'a> {
     /// Number of offered or handled contacts whose media is at this site, grouped by their agent's
     /// site, in descending order.
     pub carried_by: Vec<(&'a SiteId, u32)>,
-    /// Current counters.
+    /// The site's contact counters for the current interval, the previous interval and the day.
     pub metrics: Block<QueueCounters>,
     /// Today's handling time of the site's agents, including current activity.
     pub handling: Millis,

@@ -65,7 +65,7 @@ impl Board {
         Some(since.plus(after))
     }
 
-    /// Returns the queue of the contact behind an agent's activity.
+    /// Returns the queue of the contact that determines an agent's current activity.
     fn queue_of(&self, agent: &Agent, activity: (AgentActivity, LogTime)) -> Option<&Queue> {
         let mut at_hand = agent.work.iter().map(|slot| self.contact(*slot));
         if let Some(contact) =
@@ -79,7 +79,8 @@ impl Board {
     }
 }
 
-/// Returns three quarters of `limit`, or `None` if there is no limit.
+/// Returns the duration after which an activity with time limit `limit` is flagged as long: three
+/// quarters of the limit. Returns `None` if `limit` is 0, meaning no limit.
 fn warning_threshold(limit: Millis) -> Option<Millis> {
     (limit > Millis::ZERO).then_some(Millis(limit.0 / 4 * 3))
 }

@@ -33,7 +33,8 @@ use crate::time::{LogTime, Millis};
 /// Look-ahead for counting unserved contacts: routing steps, cool-down ends and overflows due
 /// within this time are treated as having happened.
 const LOOKAHEAD: Millis = Millis::minutes(1);
-/// Number of candidate agents to find per demand: one more than a contact can exclude.
+/// The number of candidate agents to find for each set of routing requirements: one more than a
+/// contact can exclude because of its past offers.
 const CANDIDATES_MAX: usize = PAST_OFFERS_MAX + 1;
 
 /// A class of equally eligible agents on duty, with the media that each takes.
@@ -42,7 +43,7 @@ type AgentClass = (SupplyKey, Vec<(Slot<Agent>, Media)>);
 /// Missed calls in `ring_again` queues, as the agent and the end time of the offer.
 type MissedCalls<'a> = BTreeSet<(&'a AgentId, LogTime)>;
 
-/// The agents on duty, with a cache of candidates per demand.
+/// The agents on duty, with a cache of the candidate agents for each set of routing requirements.
 struct OnDutyAgents<'a> {
     board: &'a Board,
     queues: Index<'a, Queue>,
@@ -181,7 +182,8 @@ impl<'a> OnDutyAgents<'a> {
             || next.is_some_and(|demand| self.has_candidate(contact, demand))
     }
 
-    /// Returns a contact's demand after waiting for `waited` in its queue.
+    /// Returns the routing requirements that a contact will have after waiting for `waited` in its
+    /// queue.
     fn demand_after(&self, contact: &Contact, waited: Millis) -> DemandKey {
         let queue = self.board.queue(contact.queue);
         let site = self.board.site(contact.site);
@@ -196,7 +198,8 @@ impl<'a> OnDutyAgents<'a> {
         demand
     }
 
-    /// Returns a contact's demand in the overflow queue, if it overflows after `waited`.
+    /// Returns a contact's routing requirements in the overflow queue, if it overflows after
+    /// waiting for `waited`.
     fn overflow_demand(
         &self,
         contact: &Contact,
@@ -234,8 +237,9 @@ impl<'a> OnDutyAgents<'a> {
     }
 }
 
-/// Returns whether an agent has declined the contact since it was last accepted. If all remembered
-/// offers were declined, earlier ones are assumed to have been too.
+/// Returns whether `agent` has declined `contact` since the contact was last accepted. The contact
+/// keeps only its latest offers; if all of those were declined, earlier ones are assumed to have
+/// been too.
 fn has_declined(agent: &Agent, contact: &Contact) -> bool {
     use OfferEnd::{BridgeFailed, BridgeTimeout, Declined, Transferred};
     let is_unanswered =

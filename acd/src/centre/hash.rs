@@ -137,7 +137,7 @@ impl Centre {
         tables.into_iter().fold(self.small_state_hash(), u128::wrapping_add)
     }
 
-    /// Hashes the singletons and small collections.
+    /// Hashes the state that is not in tables: single values and small collections, such as drills.
     fn small_state_hash(&self) -> u128 {
         let drills = self.drills_hash();
         let rest = self.globals_hash().wrapping_add(drills).wrapping_add(self.operations_hash());

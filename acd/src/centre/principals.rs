@@ -34,7 +34,7 @@ impl Centre {
         self.principals.iter()
     }
 
-    /// Returns a principal's certificates, or `None` if none was ever listed or revoked.
+    /// Returns a principal's client certificates, or `None` if none was ever registered or revoked.
     pub fn subject(&self, principal: &PrincipalId) -> Option<&CertificateSubject> {
         self.subjects.by_key(principal.as_str())
     }
@@ -45,7 +45,8 @@ impl Centre {
         self.subject(principal)
     }
 
-    /// Iterates over the principals with listed or revoked certificates, in arbitrary order.
+    /// Iterates over the principals with registered or revoked client certificates, in arbitrary
+    /// order.
     pub fn subjects(&self) -> impl Iterator<Item = &CertificateSubject> {
         self.subjects.iter()
     }
@@ -71,8 +72,8 @@ impl Centre {
             && !self.is_revoked(principal)
     }
 
-    /// Returns whether an OpenSSH certificate valid from `valid_from` is accepted. The state does
-    /// not list such certificates.
+    /// Returns whether an OpenSSH certificate for `principal` that is valid from `valid_from` is
+    /// accepted. Such certificates are not registered in the state.
     #[doc(alias = "accepts_ssh_certificate")]
     pub fn admits_by_ssh(&self, principal: &PrincipalId, valid_from: LogTime) -> bool {
         self.subject(principal).is_none_or(|subject| !subject.is_past(valid_from))
@@ -160,7 +161,8 @@ impl Centre {
         self.assertion(principal, now)
     }
 
-    /// Returns the principal and expiry, if any, of a key or session that is valid at `now`.
+    /// Returns the principal that owns an SSH key, API key or sign-in session valid at `now`,
+    /// together with its expiry, if any.
     pub fn owner_of(
         &self,
         key: &PublicKey,
@@ -181,8 +183,8 @@ impl Centre {
         (now < until && !self.is_revoked(principal)).then_some((principal, Some(until)))
     }
 
-    /// Returns a session's own expiry, which is extended while the agent is busy so that no sign-in
-    /// is needed during a contact.
+    /// Returns the time at which a sign-in session expires. It is extended while the agent is busy,
+    /// so that no sign-in is needed during a contact.
     #[doc(alias = "session_expiry")]
     pub fn end_of(&self, session: &SignInSession, now: LogTime) -> LogTime {
         let SignInSession { principal, expires, .. } = session;

@@ -188,7 +188,8 @@ stored_messages! {
     CheckpointVote { node, hash }
 }
 
-/// Accepts a gap of any length, so that a cluster can start even after years of downtime.
+/// Converts a stored time without a leader to a duration. Any length is accepted, so that a cluster
+/// can start even after years of downtime.
 fn any_gap(time_without_leader: LogTime) -> Result<Millis, Rejection> {
     Ok(Millis(time_without_leader.0))
 }
@@ -399,7 +400,8 @@ macro_rules! stored_objects {
             }
         }
 
-        /// Clears the fields introduced after `rules`.
+        /// Clears the fields of a stored configuration object that were introduced after feature
+        /// level `rules`.
         fn skip_later(stored: &mut put::Object, rules: u32) {
             match stored {
                 $(put::Object::$object(object) => {

@@ -118,8 +118,8 @@ macro_rules! stored_small_number {
 }
 stored_small_number!(SkillLevel, Grade, Priority);
 
-/// Converts `PastFor` to and from its stored form. As for all options, its default is stored as the
-/// protobuf default.
+/// Converts `PastFor`, the visibility of a customer's earlier contacts, to and from its stored
+/// form. As for all options, its default is stored as the protobuf default.
 impl Stored<i32> for PastFor {
     fn to_stored(&self) -> i32 {
         let stored = match self {

@@ -287,7 +287,8 @@ fn audited_rejection_keeps_code_and_message() {
 
 // -- Rejections -----------------------------------------------------------------------------------
 
-/// Returns the error message for a valid sample after `change` is applied to its stored form.
+/// Applies `change` to the stored form of the sample event named `sample`, and returns the
+/// resulting decoding error message.
 fn refusal(sample: &str, change: impl Fn(&mut event::Event)) -> String {
     let event = events().into_iter().find(|event| variant(event) == sample).unwrap();
     let mut stored = event_to_stored(&event);
@@ -295,7 +296,7 @@ fn refusal(sample: &str, change: impl Fn(&mut event::Event)) -> String {
     event_from_stored(stored).unwrap_err().to_string()
 }
 
-/// Corrupts a top-level event and returns the error message.
+/// Corrupts the stored form of a top-level sample event and returns the decoding error message.
 macro_rules! central {
     ($sample:literal, $choice:ident, $event:ident => $change:expr) => {
         refusal($sample, |stored| {
@@ -307,7 +308,8 @@ macro_rules! central {
     };
 }
 
-/// Corrupts a contact or agent event and returns the error message.
+/// Corrupts the stored form of a sample contact or agent event and returns the decoding error
+/// message.
 macro_rules! within {
     ($group:ident, $module:ident, $sample:literal, $choice:ident, $event:ident => $change:expr) => {
         central!($sample, $group, group => {

@@ -16,7 +16,8 @@ use crate::event::{ContactEvent, Event, OfferReason};
 use crate::event_history::{HistoryEntry, HistoryEvent};
 use crate::record::ContactRecord;
 
-/// Buffer size in bytes that fits most records without attributes.
+/// The initial buffer size in bytes for encoding a contact record. It fits most records without
+/// attributes.
 const RECORD_BUFFER_BYTES: usize = 256;
 
 /// Appends an event to a message as `field`. Returns `None`, leaving `bytes` unchanged, if the

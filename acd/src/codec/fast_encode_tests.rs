@@ -143,7 +143,8 @@ impl TestRng {
     }
 }
 
-/// Encodes a stored entry that contains only `events`, using the general encoder.
+/// Encodes a node's stored event entry that contains only `events`, using the general encoder
+/// rather than the fast one.
 fn encode_general_entry(events: &[Event]) -> Vec<u8> {
     let events = events.iter().map(event_to_stored).collect();
     v1::KeptEntry { events, ..v1::KeptEntry::default() }.encode_to_vec()

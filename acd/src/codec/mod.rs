@@ -100,7 +100,8 @@ pub fn decode_submission(bytes: &[u8]) -> Result<Submission, Rejection> {
     }
 }
 
-/// Decodes with the general reader, which handles all commands and fields in any order.
+/// Decodes a submission with the general decoder, which, unlike the fast one, handles all commands
+/// and fields in any order.
 pub(crate) fn decode_submission_general(bytes: &[u8]) -> Result<Submission, Rejection> {
     let stored = v1::Submission::decode(Bytes::copy_from_slice(bytes));
     submission_from_stored(stored.map_err(|_| not_a_submission())?)

@@ -153,7 +153,8 @@ fn hex(bytes: &[u8]) -> String {
 
 // -- Rejections -----------------------------------------------------------------------------------
 
-/// Returns the error message for a valid sample after `change` is applied to its stored form.
+/// Applies `change` to the stored form of the sample command named `sample`, and returns the
+/// resulting decoding error message.
 fn refusal(sample: &str, change: impl Fn(&mut v1::Submission)) -> String {
     let of_variant = |s: &Submission| variant(&s.command) == sample;
     let submission = samples::submissions().into_iter().find(of_variant).unwrap();
@@ -162,7 +163,8 @@ fn refusal(sample: &str, change: impl Fn(&mut v1::Submission)) -> String {
     decode_submission(&stored.encode_to_vec()).unwrap_err().to_string()
 }
 
-/// Corrupts one command of a group and returns the error message.
+/// Corrupts the stored form of a sample command in the given command group and returns the decoding
+/// error message.
 macro_rules! within {
     ($group:ident, $module:ident, $variant:ident, $command:ident => $change:expr) => {
         refusal(concat!(stringify!($group), "Command::", stringify!($variant)), |submission| {

@@ -102,7 +102,7 @@ shown! {
     node_role_to_stored(NodeRole) -> i32;
     /// Converts a join token to its stored form.
     token_to_stored(JoinToken) -> v1::JoinToken;
-    /// Converts a listed certificate to its stored form.
+    /// Converts a registered client certificate to its stored form.
     certificate_to_stored(Certificate) -> v1::Certificate;
     /// Converts a drill to its stored form.
     drill_to_stored(Drill) -> v1::Drill;

@@ -81,13 +81,14 @@ pub enum ClusterCommand {
     TermStarted {
         /// The new leader.
         leader: NodeId,
-        /// The time without a leader. Clamped to the time since the previous entry.
+        /// The time for which the cluster had no leader. Clamped to the time since the previous log
+        /// entry.
         gap: Millis,
     },
     /// Steps log time forward when it is too far behind for slewing. The step is a gap and does not
     /// count as attended time.
     SetTime {
-        /// The correct time.
+        /// The time to which log time is stepped forward.
         to: LogTime,
     },
     /// Advances log time in a cluster whose clients control it.
@@ -114,8 +115,9 @@ pub enum ClusterCommand {
     TransferLeader {
         /// The node or nodes that should lead.
         to: LeaderChoice,
-        /// The reason for rejecting the transfer, used in the error message. If `None`, the leader
-        /// transfers leadership once this is committed, unless it already matches `to`.
+        /// The reason for rejecting the leadership transfer, used in the error message. If `None`,
+        /// the leader transfers leadership once this command is committed, unless it already
+        /// matches `to`.
         stays: Option<Label>,
     },
     /// Starts a new epoch with a single node, after permanent quorum loss or a restore from backup.
@@ -135,8 +137,8 @@ pub enum ClusterCommand {
         address: Address,
         /// Random id of the remaining node's disk, regenerated each time the disk is initialised.
         incarnation: u128,
-        /// Whether the cluster has a new CA. If so, the certificate lists of the old CA are
-        /// discarded and any certificate from the new CA is accepted.
+        /// Whether the recovered cluster has a new CA. If so, the old CA's registered and revoked
+        /// certificates are forgotten and any certificate from the new CA is accepted.
         new_authority: bool,
     },
     /// Records a backup in the audit log. The sending node logs it on behalf of the requester
@@ -157,9 +159,9 @@ pub enum ClusterCommand {
         customers: Vec<u128>,
         /// References to the erased customers' recordings, which connectors delete.
         recordings: Vec<Label>,
-        /// When erasing a single customer, their live contacts, which will be anonymised, and their
-        /// recent ones, whose recordings a partitioned ingress may report later. Omitted from the
-        /// audit log.
+        /// When a single customer is erased: their live contacts, which will be anonymised, and
+        /// their recent contacts, whose recordings a partitioned ingress may report later. Omitted
+        /// from the audit log.
         contacts: Vec<ContactId>,
     },
     /// Extends a calendar with opening hours that the leader computed from its timetable.

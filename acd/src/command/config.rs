@@ -30,7 +30,7 @@ pub enum ConfigCommand {
     PutQueue {
         /// The queue's configuration, including its id.
         config: QueueConfig,
-        /// Expected revision, or `None` to skip the check.
+        /// The queue's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Deletes a queue. With a successor, its contacts move there first. Without one, deleting a
@@ -40,7 +40,7 @@ pub enum ConfigCommand {
         queue: QueueId,
         /// The queue that takes over the deleted queue's contacts.
         successor: Option<QueueId>,
-        /// Expected revision, or `None` to skip the check.
+        /// The queue's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Closes a queue immediately, until a given time.
@@ -49,30 +49,31 @@ pub enum ConfigCommand {
         queue: QueueId,
         /// Time at which the queue reopens automatically.
         until: LogTime,
-        /// Whether to reject the waiting contacts too.
+        /// Whether to reject the contacts that are already waiting in the queue, as well as new
+        /// arrivals.
         flush: bool,
-        /// Expected revision, or `None` to skip the check.
+        /// The queue's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Reopens a closed queue early.
     ReopenQueue {
         /// The queue to open.
         queue: QueueId,
-        /// Expected revision, or `None` to skip the check.
+        /// The queue's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Creates or updates a calendar of opening hours.
     PutCalendar {
         /// The calendar, including its id.
         config: Calendar,
-        /// Expected revision, or `None` to skip the check.
+        /// The calendar's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Deletes a calendar that no queue uses.
     DeleteCalendar {
         /// The calendar to delete.
         calendar: CalendarId,
-        /// Expected revision, or `None` to skip the check.
+        /// The calendar's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Creates or renames a skill.
@@ -81,28 +82,28 @@ pub enum ConfigCommand {
         skill: SkillId,
         /// The display name.
         name: Label,
-        /// Expected revision, or `None` to skip the check.
+        /// The skill's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Deletes an unused skill.
     DeleteSkill {
         /// The skill to delete.
         skill: SkillId,
-        /// Expected revision, or `None` to skip the check.
+        /// The skill's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Creates or updates an agent. Settings that have their own commands are left unchanged.
     PutAgent {
         /// The roster entry, including the agent's id.
         config: AgentConfig,
-        /// Expected revision, or `None` to skip the check.
+        /// The expected revision of the agent's roster entry, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Deletes an agent who is offline and has no contacts.
     DeleteAgent {
         /// The agent to delete.
         agent: AgentId,
-        /// Expected revision, or `None` to skip the check.
+        /// The expected revision of the agent's roster entry, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Moves an agent to other queues and optionally another home site, temporarily or permanently.
@@ -115,14 +116,14 @@ pub enum ConfigCommand {
         home_site: Option<SiteId>,
         /// Duration of the move, or `None` for a permanent move.
         duration: Option<Millis>,
-        /// Expected revision, or `None` to skip the check.
+        /// The expected revision of the agent's roster entry, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Ends a temporary move early.
     EndMove {
         /// The agent who returns to the roster's queues.
         agent: AgentId,
-        /// Expected revision, or `None` to skip the check.
+        /// The expected revision of the agent's roster entry, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Sets a principal's roles.
@@ -133,14 +134,14 @@ pub enum ConfigCommand {
         roles: Roles,
         /// For an ingress, the site of its media.
         site: Option<SiteId>,
-        /// Expected revision, or `None` to skip the check.
+        /// The principal's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Restricts what a principal may view and manage.
     PutScope {
         /// The user or machine whose scope is set.
         principal: PrincipalId,
-        /// The new scope.
+        /// The new scope, which restricts what the principal may view and manage.
         scope: Scope,
         /// Expected revision of the principal, or `None` to skip the check.
         expected: Option<Revision>,
@@ -149,14 +150,14 @@ pub enum ConfigCommand {
     DeletePrincipal {
         /// The user or machine whose roles are removed.
         principal: PrincipalId,
-        /// Expected revision, or `None` to skip the check.
+        /// The principal's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Changes the settings of the centre.
     PutSettings {
         /// The complete new settings.
         settings: Settings,
-        /// Expected revision, or `None` to skip the check.
+        /// The expected revision of the settings, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Sets a queue's callback rules.
@@ -165,7 +166,7 @@ pub enum ConfigCommand {
         queue: QueueId,
         /// The new callback rules.
         rules: CallbackRules,
-        /// Expected revision, or `None` to skip the check.
+        /// The queue's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Stores the recurrence rules from which opening hours or reporting days are computed.
@@ -192,7 +193,7 @@ pub enum ConfigCommand {
     },
     /// Sets the attributes that identify a customer, in addition to `customer` and `from`.
     PutCustomerAttributes {
-        /// The new attribute names.
+        /// The new names of the attributes that identify a customer.
         attributes: Vec<Label>,
         /// Expected revision of the settings, or `None` to skip the check.
         expected: Option<Revision>,
@@ -217,18 +218,18 @@ pub enum ConfigCommand {
     },
     /// Creates or updates a reason or disposition code.
     PutChoice {
-        /// The code, including its list and id.
+        /// The reason or disposition code, including its list and id.
         config: CodeConfig,
-        /// Expected revision, or `None` to skip the check.
+        /// The expected revision of the reason or disposition code, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Deletes a reason or disposition code. Records that use its id are unchanged.
     DeleteChoice {
-        /// The list that contains the code.
+        /// The list that contains the code to delete: reason codes or disposition codes.
         list: CodeList,
-        /// The code to delete.
+        /// The id of the reason or disposition code to delete.
         choice: ChoiceId,
-        /// Expected revision, or `None` to skip the check.
+        /// The expected revision of the reason or disposition code, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Sets which conversations of a queue are recorded.
@@ -237,7 +238,7 @@ pub enum ConfigCommand {
         queue: QueueId,
         /// The new recording rules, or `None` to disable recording.
         rules: Option<RecordingRules>,
-        /// Expected revision, or `None` to skip the check.
+        /// The queue's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Sets a queue's screen pop and CRM lookup.
@@ -246,7 +247,7 @@ pub enum ConfigCommand {
         queue: QueueId,
         /// The new screen pop and CRM lookup rules.
         rules: ScreenPopRules,
-        /// Expected revision, or `None` to skip the check.
+        /// The queue's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Creates or updates a webhook. An updated webhook keeps its cursor and gets a test event.
@@ -255,14 +256,14 @@ pub enum ConfigCommand {
         config: WebhookConfig,
         /// The signing secret, or `None` to keep the current one. Omitted from the audit log.
         secret: Option<WebhookSecret>,
-        /// Expected revision, or `None` to skip the check.
+        /// The webhook's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Deletes a webhook.
     DeleteWebhook {
         /// The webhook to delete.
         webhook: WebhookId,
-        /// Expected revision, or `None` to skip the check.
+        /// The webhook's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Takes or renews a gateway's exclusive lease on a webhook's delivery for

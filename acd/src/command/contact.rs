@@ -81,14 +81,14 @@ pub enum ContactCommand {
     Bridged {
         /// The contact that was accepted.
         contact: ContactId,
-        /// The accepted offer.
+        /// The token of the offer that the agent accepted.
         token: OfferToken,
     },
     /// Reports that bridging failed. The contact is requeued at its position.
     BridgeFailed {
         /// The contact that was accepted.
         contact: ContactId,
-        /// The accepted offer.
+        /// The token of the offer that the agent accepted.
         token: OfferToken,
     },
     /// Converts a waiting contact to a callback, keeping its queue position.
@@ -129,7 +129,8 @@ pub enum ContactCommand {
     /// Reclaims the contacts that an ingress still holds after reattaching. The reply has a verdict
     /// for each.
     Reattach {
-        /// The contacts, at most [`crate::limits::REATTACH_CONTACTS_MAX`].
+        /// The contacts that the ingress still holds, at most
+        /// [`crate::limits::REATTACH_CONTACTS_MAX`].
         contacts: Vec<HeldContact>,
     },
     /// Moves a waiting contact to another queue, keeping its arrival time. Sent by a supervisor.
@@ -148,7 +149,7 @@ pub enum ContactCommand {
     BridgeFailedBecause {
         /// The contact that was accepted.
         contact: ContactId,
-        /// The accepted offer.
+        /// The token of the offer that the agent accepted.
         token: OfferToken,
         /// The reason why bridging failed.
         why: BridgeFailure,
@@ -164,7 +165,7 @@ pub enum ContactCommand {
         contact: ContactId,
         /// The supervisor's phone.
         phone: Phone,
-        /// How the supervisor takes part.
+        /// How the supervisor joins the call: monitor, whisper or barge.
         how: MonitorMode,
     },
     /// Plays a contact's recording on a phone. Requires a reason.

@@ -30,15 +30,15 @@ pub enum DrillCommand {
     Abort {
         /// The drill to abort.
         drill: DrillId,
-        /// The reason, for the drill's report.
+        /// The reason for aborting the drill, for its report.
         why: Label,
     },
     /// Finalises the report of a drill whose failure phase has ended. Sent by the leader.
     End {
         /// The drill to finalise.
         drill: DrillId,
-        /// Checks of the site's logs as of the failure, sorted by node. At most
-        /// [`DRILL_LOGS_MAX`](crate::limits::DRILL_LOGS_MAX).
+        /// Comparisons of the drilled nodes' Raft logs, as of the failure, with the cluster's log.
+        /// Sorted by node; at most [`DRILL_LOGS_MAX`](crate::limits::DRILL_LOGS_MAX).
         logs: Vec<LogCheck>,
     },
 }

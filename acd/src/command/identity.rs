@@ -25,18 +25,18 @@ pub enum IdentityCommand {
         expires: LogTime,
         /// Whether to revoke all of the principal's other certificates.
         instead: bool,
-        /// Expected revision of the principal's certificates, which is 0 if none was ever listed or
-        /// revoked.
+        /// The expected revision of the principal's certificates, which is 0 if none was ever
+        /// registered or revoked.
         expected: Option<Revision>,
     },
-    /// Extends a listed certificate. Sent by a node. A renewal keeps the serial number, so
-    /// revocation covers it.
+    /// Extends the validity of a registered client certificate. Sent by a node. A renewal keeps the
+    /// serial number, so revocation covers it.
     Renew {
         /// The certificate's subject.
         principal: PrincipalId,
         /// The certificate's serial number.
         serial: u128,
-        /// The new expiry. Ignored if it is earlier than the listed one.
+        /// The certificate's new expiry time. Ignored if it is earlier than the registered one.
         expires: LogTime,
     },
     /// Revokes one or all of a principal's certificates.
@@ -45,8 +45,8 @@ pub enum IdentityCommand {
         principal: PrincipalId,
         /// The serial number to revoke, or `None` for all.
         serial: Option<u128>,
-        /// Expected revision of the principal's certificates, which is 0 if none was ever listed or
-        /// revoked.
+        /// The expected revision of the principal's certificates, which is 0 if none was ever
+        /// registered or revoked.
         expected: Option<Revision>,
     },
     /// Registers a user's SSH key or an integration's API key. An existing key gets the new owner,

@@ -30,7 +30,7 @@ pub struct CommandMetadata<'a> {
     pub roles: Roles,
     /// How the command applies to principals with a scope.
     pub limit: ScopeHandling,
-    /// How the command may be submitted.
+    /// Who may submit the command, and through which API.
     pub sent_by: SentBy,
     /// The object that the command targets.
     pub subject: Subject<'a>,
@@ -38,7 +38,8 @@ pub struct CommandMetadata<'a> {
     pub is_arrival: bool,
     /// Whether the command advances log time, in which case it must be the first of its entry.
     pub moves_time: bool,
-    /// Whether an elevation ([`crate::elevation`]) named by the request must be valid.
+    /// Whether the elevation (time-limited write access, see [`crate::elevation`]) that the request
+    /// names must be valid for the command to run.
     pub takes_elevation: bool,
 }
 
@@ -54,7 +55,8 @@ pub enum ScopeHandling {
     Whole,
 }
 
-/// How a command may be submitted. The string is the error message for any other path.
+/// Who may submit a command, and through which API. A variant's string is the error message for a
+/// submission made in any other way.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[doc(alias = "SubmissionPath")]
 pub enum SentBy {
@@ -331,8 +333,8 @@ fn of_agent(command: &AgentCommand) -> CommandMetadata<'_> {
     }
 }
 
-/// Returns the metadata of a site command. These affect all queues, so none is allowed within a
-/// scope.
+/// Returns the metadata of a site command. Site commands affect all queues, so a principal with a
+/// restricted scope may use none of them.
 fn site_metadata(command: &SiteCommand) -> CommandMetadata<'_> {
     use SiteCommand as S;
     match command {
@@ -483,7 +485,8 @@ fn config_metadata(command: &ConfigCommand) -> CommandMetadata<'_> {
     }
 }
 
-/// Returns the lowest feature level that has all of these roles. Older binaries cannot decode them.
+/// Returns the lowest feature level that supports all of `roles`. Older binaries cannot decode
+/// newer roles.
 fn min_level_for_roles(roles: impl IntoIterator<Item = Roles>) -> u32 {
     let since = roles.into_iter().map(|roles| match roles {
         roles if roles.contains(Wallboard) => level::WALLBOARDS,

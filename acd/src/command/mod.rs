@@ -47,23 +47,24 @@ use crate::time::{LogTime, Millis};
 /// A command, grouped by area.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Command {
-    /// Log time, gaps and checkpoints. Sent by the leader.
+    /// A command that acts on the cluster itself, such as its log time or checkpoints. Mostly sent
+    /// by the leader.
     Cluster(ClusterCommand),
-    /// Customer events. Sent by ingresses.
+    /// A report of a customer event, such as an arrival or hang-up. Mostly sent by ingresses.
     Contact(ContactCommand),
-    /// Contact handling. Sent by agents.
+    /// An agent's command for handling a contact, such as accept, hold or transfer.
     Work(WorkCommand),
-    /// Sessions and presence. Sent by agents, their nodes and supervisors.
+    /// A change to an agent's session or presence. Sent by agents, their nodes and supervisors.
     Agent(AgentCommand),
-    /// Sites and nodes. Sent by operators and the leader.
+    /// A change to a site or node. Sent by operators and the leader.
     Site(SiteCommand),
-    /// Configuration. Sent by administrators and supervisors.
+    /// A configuration change. Sent by administrators and supervisors.
     Config(ConfigCommand),
-    /// Credentials of users and machines. Sent by administrators.
+    /// A change to the credentials of a user or machine. Sent by administrators.
     Identity(IdentityCommand),
-    /// Failure drills. Sent by operators and the leader.
+    /// A command that starts, aborts or ends a failure drill. Sent by operators and the leader.
     Drill(DrillCommand),
-    /// Elevations and alarms. Sent by operations staff and the leader.
+    /// A command for elevations, alarms, sign-ins or read auditing. Sent by users and nodes.
     Duty(OperationsCommand),
 }
 
@@ -88,8 +89,9 @@ pub struct Request {
 pub struct Submission {
     /// The sender, as authenticated by the node.
     pub principal: PrincipalId,
-    /// For work commands, the agent's session. A stale session is rejected. If `None`, the client
-    /// acting for the agent must keep sessions apart itself.
+    /// For a work command, the epoch of the agent's session. A stale session is rejected. If
+    /// `None`, the client acting for the agent must itself ensure that commands from an old session
+    /// are not sent.
     pub session: Option<SessionEpoch>,
     /// For an administrative command, the idempotency key.
     pub request: Option<Request>,

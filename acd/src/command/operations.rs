@@ -11,8 +11,8 @@ use crate::time::{LogTime, Millis};
 /// An operational command: elevations, alarms, sign-ins and read auditing.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum OperationsCommand {
-    /// Grants temporary write access to requests that name the elevation, within the principal's
-    /// roles. The reply contains its number.
+    /// Grants an elevation: temporary write access, within the principal's roles, for requests that
+    /// name it. The reply contains the elevation's number.
     Elevate {
         /// The duration of the write access, from [`ELEVATION_MIN`](crate::limits::ELEVATION_MIN)
         /// to [`ELEVATION_MAX`](crate::limits::ELEVATION_MAX).
@@ -20,15 +20,15 @@ pub enum OperationsCommand {
     },
     /// Ends an elevation early. Only an admin may end another principal's elevation.
     StepDown {
-        /// Number of the elevation.
+        /// The number of the elevation (temporary write access) to end.
         elevation: Seq,
     },
     /// Raises or updates an alarm. Sent by the leader. An active alarm keeps its start time,
     /// acknowledgement and shelving.
     RaiseAlarm {
-        /// Kind and subject, such as `site-lost:lviv`.
+        /// The alarm's id, made of its kind and subject, such as `site-lost:lviv`.
         alarm: AlarmId,
-        /// Human-readable description.
+        /// A human-readable description of the fault.
         text: Label,
         /// Whether the alarm requires immediate action.
         critical: bool,
@@ -74,23 +74,24 @@ pub enum OperationsCommand {
         /// The password hash. `None` only in the audit log.
         password: Option<PasswordHash>,
     },
-    /// Audits a read of customer data. The serving node holds the entry until there is a quorum.
+    /// Records a read of customer data in the audit log. The node that served the read holds the
+    /// entry until there is a quorum.
     ///
-    /// It names a contact instead of the customer, so that nothing about an erased customer remains
-    /// in the audit log.
+    /// The entry names a contact instead of the customer, so that nothing about an erased customer
+    /// remains in the audit log.
     Read {
         /// The contact that was read, or one contact of the customer who was looked up. `None` for
         /// lists and bulk reads.
         contact: Option<ContactId>,
         /// Whether the contact's customer was looked up and all their contacts were read.
         customer: bool,
-        /// The time of the read.
+        /// The time at which the customer data was read.
         at: LogTime,
     },
     /// Audits a search, an opened record or an export of customer data. Replaces [`Read`](Self::Read) from feature level 5,
     /// except for event streams and status polls.
     Access {
-        /// How the data was read.
+        /// How the customer data was read: as one record, a customer lookup, a search or an export.
         kind: AccessKind,
         /// The contact that was opened, or the first contact of the customer who was looked up.
         contact: Option<ContactId>,
@@ -102,7 +103,7 @@ pub enum OperationsCommand {
         /// The key used to hash the search terms, if the cluster had none yet. It becomes the key
         /// of [erasures](crate::erasure), and is removed from the audit entry.
         key: Option<u128>,
-        /// The time of the read.
+        /// The time at which the customer data was read.
         at: LogTime,
     },
 }

@@ -12,11 +12,12 @@ use crate::level;
 /// that level.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Put {
-    /// The feature level whose fields the command sets. Newer fields are left unchanged.
+    /// The feature level up to which the command sets the object's fields. Fields introduced at
+    /// later levels are left unchanged.
     pub rules: u32,
     /// The configuration object to create or update.
     pub object: Object,
-    /// Expected revision, or `None` to skip the check.
+    /// The object's expected revision, or `None` to skip the check.
     pub expected: Option<Revision>,
 }
 
@@ -24,8 +25,8 @@ impl Put {
     /// The feature level that introduced this command.
     pub const SINCE: u32 = level::OBJECT_PUT;
 
-    /// The latest feature level that added a field to an object. Naming a later one would make clusters at this level reject
-    /// commands that they can apply.
+    /// The latest feature level that added a field to a configuration object. If a `Put` stated a
+    /// later level, clusters at this level would reject it although they can apply it.
     const NEWEST_FIELDS_LEVEL: u32 = level::OBJECT_PUT;
 
     /// Creates a command that sets all fields known to this binary, without a revision check.

@@ -13,17 +13,18 @@ pub enum SiteCommand {
     Put {
         /// The site's configuration, including its id.
         config: SiteConfig,
-        /// Expected revision: 0 if the site must not exist, or `None` to skip the check.
+        /// The site's expected revision: 0 if the site must not exist yet, or `None` to skip the
+        /// check.
         expected: Option<Revision>,
     },
     /// Deletes an unused site.
     Delete {
         /// The site to delete.
         site: SiteId,
-        /// Expected revision, or `None` to skip the check.
+        /// The site's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Adds a member. The reply contains its node id.
+    /// Adds a node to the cluster. The reply contains its node id.
     AddNode {
         /// The node's site.
         site: SiteId,
@@ -51,7 +52,7 @@ pub enum SiteCommand {
     },
     /// Revokes a join token. Rejected if the token was used.
     RevokeToken {
-        /// Number of the token.
+        /// The number of the join token to revoke.
         token: Seq,
     },
     /// Redeems a join token. A retry with the same key and disk gets the same node id.
@@ -67,7 +68,7 @@ pub enum SiteCommand {
     },
     /// Changes the role of a node.
     SetNodeRole {
-        /// The member to change.
+        /// The node whose role changes.
         node: NodeId,
         /// The new role. The Raft membership follows.
         role: NodeRole,
@@ -87,14 +88,14 @@ pub enum SiteCommand {
     },
     /// Cancels the retirement of a node that is still a member, restoring its role.
     KeepNode {
-        /// The member to keep.
+        /// The node whose retirement is cancelled.
         node: NodeId,
         /// Expected membership revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Changes a node's address. The Raft membership follows once the node responds there.
     MoveNode {
-        /// The member that moves.
+        /// The node whose address changes.
         node: NodeId,
         /// The new `host:port` at which peers and clients reach the node.
         address: Address,
@@ -139,7 +140,7 @@ pub enum SiteCommand {
     DeclareLost {
         /// The site to declare lost.
         site: SiteId,
-        /// Expected revision, or `None` to skip the check.
+        /// The site's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Stops new work at a site and lets current work finish.
@@ -155,21 +156,21 @@ pub enum SiteCommand {
         callback: bool,
         /// Whether conversations are disconnected at the deadline.
         force: bool,
-        /// Expected revision, or `None` to skip the check.
+        /// The site's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Cancels a drain.
     CancelDrain {
         /// The site that is being drained.
         site: SiteId,
-        /// Expected revision, or `None` to skip the check.
+        /// The site's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Puts a drained or returning site back into service.
     Return {
         /// The site to return to service.
         site: SiteId,
-        /// Expected revision, or `None` to skip the check.
+        /// The site's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
 }

@@ -18,9 +18,9 @@ pub enum Subject<'a> {
     Queue(&'a QueueId),
     /// A site.
     Site(&'a SiteId),
-    /// Any other object, by id.
+    /// The id of an object other than a contact, agent, queue or site.
     Other(&'a str),
-    /// No specific object.
+    /// The contact centre as a whole, rather than a specific object.
     Centre,
 }
 

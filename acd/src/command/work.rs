@@ -122,7 +122,7 @@ pub enum WorkCommand {
         contact: ContactId,
         /// The contact's offer token.
         token: OfferToken,
-        /// Whether to record.
+        /// `true` to start recording the call, or `false` to pause the recording.
         on: bool,
     },
     /// Replaces the notes during the conversation or wrap-up. They are shown to the next agent and
@@ -144,7 +144,7 @@ pub enum WorkCommand {
         token: OfferToken,
         /// The id of the callback.
         callback: ContactId,
-        /// The time of the call.
+        /// The time at which the customer is to be called back.
         at: LogTime,
         /// The number to call, or `None` for the contact's number.
         number: Option<PhoneNumber>,

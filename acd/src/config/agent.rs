@@ -24,12 +24,13 @@ impl SkillLevel {
     }
 }
 
-/// The routing preference between an agent and a queue, from 1 (first) to 10.
+/// An agent's routing priority for a queue, from 1 (first) to 10.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Grade(u8);
 
 impl Grade {
-    /// The grade of a preferred agent who does not serve the queue.
+    /// The grade given to a contact's preferred agent who does not serve the contact's queue. It
+    /// ranks after all configurable grades.
     #[doc(alias = "PREFERRED")]
     pub const NAMED: Self = Self(11);
 
@@ -67,7 +68,7 @@ pub(crate) fn in_range(
 pub struct Assignment {
     /// The queue that is served.
     pub queue: QueueId,
-    /// The routing preference.
+    /// The agent's routing priority for the queue, from 1 (first) to 10.
     pub grade: Grade,
 }
 
@@ -117,7 +118,8 @@ pub struct AgentConfig {
     pub id: AgentId,
     /// The display name.
     pub name: Label,
-    /// The agent's site in reports. The agent works at the site of the session's node.
+    /// The site to which the agent belongs in reports. For routing, the agent works at the site of
+    /// the node that hosts their session.
     pub home_site: SiteId,
     /// Skills, sorted by id and without duplicates.
     pub skills: Vec<(SkillId, SkillLevel)>,
@@ -134,7 +136,8 @@ impl AgentConfig {
         Self { id, name, home_site, skills, queues, capacity }
     }
 
-    /// Sorts the lists and checks the limits that do not depend on other objects.
+    /// Sorts the agent's skills and queues, and checks the limits that do not depend on other
+    /// objects.
     pub fn normalise(mut self) -> Result<Self, Rejection> {
         if self.id.as_str().starts_with("node-") {
             return Err(Rejection::ReservedName { name: self.id.as_str().into() });

@@ -28,8 +28,9 @@ pub struct Calendar {
     pub name: Label,
     /// Open intervals, in order, without overlaps.
     pub open: Vec<Interval>,
-    /// The time up to which the list is complete; the proposer compiles 400 days ahead. After this
-    /// time the queue counts as open. An alarm is raised well in advance.
+    /// The time up to which the list of opening hours is complete; intervals are computed 400 days
+    /// ahead. After this time, queues that use the calendar count as open. An alarm is raised well
+    /// in advance.
     pub covers_until: LogTime,
 }
 

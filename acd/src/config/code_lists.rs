@@ -51,7 +51,7 @@ impl CodeList {
 }
 
 text_type!(
-    /// The 1–4 DTMF digits that select a code on a phone. Cloning is cheap.
+    /// The 1–4 DTMF digits that select a reason or disposition code on a phone. Cloning is cheap.
     ChoiceKey,
     "key",
     is_key
@@ -108,7 +108,7 @@ pub struct CodeConfig {
 }
 
 impl CodeConfig {
-    /// Sorts and validates the lists.
+    /// Sorts and validates the code's translated names and queues.
     pub fn normalise(mut self) -> Result<Self, Rejection> {
         let (only_breaks, only_dispositions) = (self.is_work, !self.queues.is_empty());
         match self.list {
@@ -156,12 +156,12 @@ pub struct CodeEntry {
     pub config: CodeConfig,
     /// Revision, incremented on each change.
     pub revision: Revision,
-    /// Additional configuration fields.
+    /// The optional settings of the reason or disposition code.
     pub options: ChoiceOptions,
 }
 
 impl CodeEntry {
-    /// Returns the complete configuration.
+    /// Returns the complete configuration of the reason or disposition code.
     pub(crate) fn whole(&self) -> WholeChoice {
         WholeChoice { config: self.config.clone(), options: self.options.clone() }
     }

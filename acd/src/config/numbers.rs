@@ -18,8 +18,8 @@ const COUNTRY_DIGITS_MAX: usize = 3;
 const CODE_DIGITS_MAX: usize = 5;
 /// Maximum digits in a number (ITU-T E.164, 6.1).
 const NUMBER_DIGITS_MAX: u32 = 15;
-/// Minimum digits for a string without a leading 0 to count as a number with its country code.
-/// Messenger ids have up to 10.
+/// The minimum number of digits for a string without a leading 0 to count as a phone number with
+/// its country code. Messenger user ids have up to 10 digits.
 const INTERNATIONAL_DIGITS_MIN: usize = 11;
 
 /// The origin of a customer id, which determines whether bare digits are treated as a telephone
@@ -101,8 +101,8 @@ impl NumberPlan {
 /// Returns the [canonical] customer ids under which the customer `written` may be recorded.
 ///
 /// Contacts that predate the numbering plan have numbers in national form, or without the `+` as
-/// some trunks present them. `default_plan` is the plan in which users write numbers. The plans in
-/// `site_plans` apply only if they agree.
+/// some trunks present them. `default_plan` is the plan in which users write numbers. If it cannot
+/// expand the number, `site_plans` are used, provided that their results agree.
 pub(crate) fn recorded_ids(
     written: &str,
     default_plan: Option<&NumberPlan>,

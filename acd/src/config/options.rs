@@ -38,21 +38,22 @@ macro_rules! options {
 
         #[allow(unused_variables, reason = "some objects have no latest field yet")]
         impl $name {
-            /// Returns the highest feature level among the non-default fields, or 0 if all are
-            /// default.
+            /// Returns the highest feature level among the options that differ from their defaults,
+            /// or 0 if none does.
             pub fn since(&self) -> u32 {
                 let default = Self::default();
                 let since: &[u32] = &[$(if self.$field == default.$field { 0 } else { $since }),*];
                 since.iter().copied().max().unwrap_or(0)
             }
 
-            /// Returns `self` with the fields newer than `rules` taken from `there`.
+            /// Returns these options with the fields introduced after feature level `rules` taken
+            /// from `there`, the existing options.
             pub(crate) fn with_newer_fields(self, there: Self, rules: u32) -> Self {
                 Self { $($field: if $since > rules { there.$field } else { self.$field },)* }
             }
 
-            /// Clears the fields newer than `rules`. Runs before validation, because an
-            /// older binary skips such fields whatever they contain.
+            /// Clears the stored options introduced after feature level `rules`. Runs before
+            /// validation, because an older binary skips such fields whatever they contain.
             pub(crate) fn skip_later(stored: &mut v1::$message, rules: u32) {
                 $(if $since > rules {
                     stored.$stored = Default::default();
@@ -104,7 +105,7 @@ macro_rules! options {
 }
 
 options! {
-    /// Additional configuration fields of a queue.
+    /// A queue's optional settings, added in feature level 4 or later.
     QueueOptions as QueueOptions {
         /// Whether an agent who misses a call stays ready and is rung for the next one.
         ring_again: bool, since(level::RONA_OPTIONS) as ring_again;
@@ -112,13 +113,13 @@ options! {
         past_for: PastFor, since(level::HISTORY_VISIBILITY) as past_for;
     }
 
-    /// Additional fields of a roster entry.
+    /// The optional settings of an agent's roster entry, added in feature level 4 or later.
     AgentOptions as AgentOptions {
         /// The agent's wrap-up time, where 0 disables wrap-up. `None` uses the queue's setting.
         wrap_up: Option<Millis>, since(level::AGENT_WRAP_UP) as wrap_up_ms;
     }
 
-    /// Additional configuration fields of a site.
+    /// A site's optional settings, added in feature level 4 or later.
     SiteOptions as SiteOptions {
         /// Time without a quorum after which the site enters island mode, or `None` to disable
         /// island mode.
@@ -139,7 +140,7 @@ options! {
     /// Additional configuration fields of a principal. Currently empty.
     PrincipalOptions as PrincipalOptions {}
 
-    /// Additional fields of the settings.
+    /// Optional centre-wide settings, added in feature level 4 or later.
     SettingsOptions as SettingsOptions {
         /// The default numbering plan, which sites may override. If `None`, numbers stay as the
         /// ingress sent them.
@@ -155,11 +156,11 @@ mod tests {
         /// Test options with fields from three feature levels, stored in an unrelated protobuf
         /// message.
         Sample as ServiceTarget {
-            /// A level 4 field.
+            /// A test option introduced at feature level 4.
             share: u8, since(4) as percent;
-            /// A level 5 field.
+            /// A test option introduced at feature level 5.
             within: Millis, since(5) as within_ms;
-            /// A level 6 field.
+            /// A test option introduced at feature level 6.
             short: Millis, since(6) as short_abandon_ms;
         }
     }

@@ -31,14 +31,14 @@ pub struct Provider {
     pub roles: Vec<GroupRoles>,
 }
 
-/// The roles of a group.
+/// The roles granted to the members of a group at the OpenID provider.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GroupRoles {
     /// The group's name at the provider.
     pub group: Label,
-    /// The roles granted to its members.
+    /// The roles granted to the group's members.
     pub roles: Roles,
-    /// The scope of these roles, if restricted.
+    /// The scope that restricts the group's roles, or `None` if they are unrestricted.
     pub scope: Option<Scope>,
 }
 
@@ -51,7 +51,7 @@ impl GroupRoles {
 }
 
 impl Provider {
-    /// Sorts and validates the groups.
+    /// Validates the OpenID provider's configuration and sorts its groups.
     pub fn normalise(mut self) -> Result<Self, Rejection> {
         if !self.issuer.as_str().starts_with("https://") {
             return Err(Rejection::InvalidConfig { what: "a provider is asked over HTTPS only" });

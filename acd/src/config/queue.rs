@@ -148,7 +148,7 @@ pub struct ServiceTarget {
 }
 
 impl ServiceTarget {
-    /// The target of a deleted queue, which no contact meets.
+    /// The service level target used for a deleted queue, which no contact meets.
     pub(crate) const NONE: Self =
         Self { percent: 1, within: Millis::ZERO, short_abandon: Millis::ZERO };
 }
@@ -156,7 +156,8 @@ impl ServiceTarget {
 /// The retry policy for a queue's callbacks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CallbackRules {
-    /// Maximum number of attempts, from 1 to [`limits::CALLBACK_ATTEMPTS_MAX`].
+    /// The maximum number of attempts to call the customer back, from 1 to
+    /// [`limits::CALLBACK_ATTEMPTS_MAX`].
     pub attempts: u8,
     /// The pause between callback attempts.
     pub pause: Millis,
@@ -216,7 +217,7 @@ pub struct QueueConfig {
     /// The head start of each priority, sorted and without duplicates. Unlisted priorities get
     /// none.
     pub head_starts: Vec<(Priority, HeadStart)>,
-    /// How to choose among equal agents.
+    /// How to choose among agents who are otherwise equally suitable for a contact.
     pub strategy: Strategy,
     /// How to choose among sites with eligible agents.
     pub site_policy: SitePolicy,
@@ -234,7 +235,8 @@ pub struct QueueConfig {
     pub preferred_wait: Millis,
     /// Maximum number of waiting contacts.
     pub length_max: u32,
-    /// Maximum wait. 0 means no limit other than the maximum duration.
+    /// The maximum time for which a contact may wait in the queue. 0 means no limit other than the
+    /// largest configurable duration.
     pub wait_max: Millis,
     /// The handling of contacts beyond `length_max` or `wait_max`.
     pub overflow: Overflow,
@@ -281,7 +283,8 @@ impl QueueConfig {
         }
     }
 
-    /// Sorts the lists and checks the limits that do not depend on other objects.
+    /// Sorts the lists in the queue's configuration and checks the limits that do not depend on
+    /// other objects.
     pub fn normalise(mut self) -> Result<Self, Rejection> {
         if self.channels.is_empty() || self.channels.0 >= 1 << 5 {
             return Err(Rejection::InvalidConfig { what: "a queue takes at least one channel" });
@@ -375,7 +378,8 @@ impl QueueConfig {
     }
 }
 
-/// Sorts and validates requirements. An already sorted list, the common case, is not copied.
+/// Sorts and validates a list of required skills. An already sorted list, the common case, is not
+/// copied.
 pub(crate) fn normalise_requirements(list: Requirements) -> Result<Requirements, Rejection> {
     limit("required skills", list.len(), limits::REQUIREMENTS_MAX)?;
     if list.windows(2).all(|pair| pair[0].skill < pair[1].skill) {

@@ -21,21 +21,21 @@ use crate::time::Millis;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[doc(alias = "PastContactVisibility")]
 pub enum PastFor {
-    /// Agents who serve the queue.
+    /// Only agents who serve the queue see its earlier contacts.
     #[default]
     Queue,
-    /// All agents.
+    /// All agents see the queue's earlier contacts.
     Everybody,
-    /// No agents.
+    /// No agent sees the queue's earlier contacts.
     Nobody,
 }
 
 /// A queue's CRM integration: screen pop and customer lookup.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ScreenPopRules {
-    /// The page shown to agents, if any.
+    /// The CRM page shown to agents as a screen pop, if any.
     pub page: Option<CardPage>,
-    /// The lookup performed before a contact is enqueued, if any.
+    /// The CRM lookup performed before a contact is enqueued, if any.
     pub look_up: Option<LookUp>,
 }
 
@@ -55,7 +55,7 @@ pub struct CardPage {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[doc(alias = "CrmLookup")]
 pub struct LookUp {
-    /// The lookup endpoint.
+    /// The URL of the CRM's customer lookup endpoint.
     pub url: WebUrl,
     /// The response timeout, at most [`limits::LOOK_UP_WITHIN_MAX`].
     pub within: Millis,
@@ -117,8 +117,8 @@ impl WebUrl {
         Self(EcoString::from(origin(&self.0)))
     }
 
-    /// Returns the origin with a 16-bit hash of the rest, which shows that the rest changed but is
-    /// too short to recover it by brute force.
+    /// Returns the URL's origin with a 16-bit hash in place of the path and query. The hash shows
+    /// whether they changed, but is too short to recover them by brute force.
     #[doc(alias = "redacted")]
     pub fn veiled(&self) -> Self {
         let server = origin(&self.0);
@@ -248,7 +248,8 @@ fn is_valid_authority(scheme: &str, server: &str) -> bool {
     is_port && is_host && matches!(scheme, "https" | "http")
 }
 
-/// Returns whether the connection is safe from eavesdropping: HTTPS or loopback.
+/// Returns whether a connection with this URL scheme and server is safe from eavesdropping: HTTPS
+/// or loopback.
 fn is_secure_transport(scheme: &str, server: &str) -> bool {
     let host = server.split(':').next().unwrap_or_default();
     let is_loopback = |address: Ipv4Addr| address.is_loopback();

@@ -17,11 +17,11 @@ pub struct Settings {
     /// Time for which a conversation continues without its agent or ingress before it is closed. A
     /// text contact whose agent is gone is requeued instead.
     pub orphan_after: Millis,
-    /// Time for which a stranded call or chat keeps its queue position.
+    /// The time for which a call or chat whose ingress is disconnected keeps its queue position.
     pub stranded_for: Millis,
-    /// Time for which a stranded callback keeps its queue position.
+    /// The time for which a callback whose ingress is disconnected keeps its queue position.
     pub stranded_callback_for: Millis,
-    /// Time before the end of a calendar at which the alarm is raised.
+    /// How long before a calendar's opening hours run out an alarm is raised.
     pub calendar_alarm_before: Millis,
     /// Start times of reporting days in order, compiled by the proposer from the centre's time
     /// zone. Days outside the list are 24 hours long.
@@ -73,8 +73,8 @@ impl Settings {
         self.day_starts.iter().filter(is_included).eq(other.day_starts.iter().filter(is_included))
     }
 
-    /// Returns the end of the listed days if later, 24-hour days would drift because the time zone
-    /// has daylight saving.
+    /// Returns the time at which the list of reporting days ends, if the time zone has daylight
+    /// saving. The 24-hour days assumed after that time would drift from local time.
     pub fn days_end(&self) -> Option<LogTime> {
         let day = Millis::days(1);
         let is_other = |days: &[LogTime]| days[1].since(days[0]) != day;

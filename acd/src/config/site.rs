@@ -37,7 +37,7 @@ impl SiteConfig {
         Self { id, name, return_mode, leader_priority: 50 }
     }
 
-    /// Checks the limits that do not depend on other objects.
+    /// Checks those limits of the site's configuration that do not depend on other objects.
     pub fn normalise(self) -> Result<Self, Rejection> {
         if let ReturnMode::After(duration) = self.return_mode {
             check_duration(duration)?;

@@ -16,7 +16,8 @@ use crate::timetable::Rules;
 
 macro_rules! objects {
     ($($(#[$about:meta])* $name:ident($type:ty),)+) => {
-        /// A configured object.
+        /// An object in the contact centre's configuration, such as a site, queue or agent, with
+        /// all its fields.
         #[derive(Clone, Debug, PartialEq, Eq)]
         pub enum Object {$(
             $(#[$about])*
@@ -24,8 +25,8 @@ macro_rules! objects {
         )+}
 
         impl Object {
-            /// Returns the highest feature level among the options that are set, or 0 if all set
-            /// fields exist at level 3.
+            /// Returns the highest feature level among the object's options that are set, or 0 if
+            /// it uses only fields that exist at level 3.
             pub fn since(&self) -> u32 {
                 match self {
                     $(Self::$name(object) => object.options.since(),)+
@@ -64,9 +65,9 @@ objects! {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[doc(alias = "SiteSpec")]
 pub struct WholeSite {
-    /// The base configuration.
+    /// The site's basic configuration, without its options.
     pub config: SiteConfig,
-    /// Fields added since feature level 4.
+    /// The site's optional settings, added in feature level 4 or later.
     pub options: SiteOptions,
 }
 
@@ -78,7 +79,7 @@ pub struct WholeSkill {
     pub id: SkillId,
     /// The display name.
     pub name: Label,
-    /// Fields added since feature level 4.
+    /// The skill's optional settings, added in feature level 4 or later.
     pub options: SkillOptions,
 }
 
@@ -86,9 +87,9 @@ pub struct WholeSkill {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[doc(alias = "CodeSpec")]
 pub struct WholeChoice {
-    /// The base configuration.
+    /// The basic configuration of the reason or disposition code, without its options.
     pub config: CodeConfig,
-    /// Fields added since feature level 4.
+    /// The optional settings of the reason or disposition code, added in feature level 4 or later.
     pub options: ChoiceOptions,
 }
 
@@ -100,7 +101,7 @@ pub struct WholeCalendar {
     pub config: Calendar,
     /// The recurrence rules from which the cluster extends the opening hours, if any.
     pub rules: Option<Rules>,
-    /// Fields added since feature level 4.
+    /// The calendar's optional settings, added in feature level 4 or later.
     pub options: CalendarOptions,
 }
 
@@ -108,7 +109,8 @@ pub struct WholeCalendar {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[doc(alias = "QueueSpec")]
 pub struct WholeQueue {
-    /// The base configuration.
+    /// The queue's basic configuration, without its callback, recording and screen pop rules or its
+    /// options.
     pub config: QueueConfig,
     /// The callback retry policy.
     pub callbacks: CallbackRules,
@@ -116,7 +118,7 @@ pub struct WholeQueue {
     pub recording: Option<RecordingRules>,
     /// The screen pop and CRM lookup. Only admins may set a different CRM.
     pub card: ScreenPopRules,
-    /// Fields added since feature level 4.
+    /// The queue's optional settings, added in feature level 4 or later.
     pub options: QueueOptions,
 }
 
@@ -124,13 +126,13 @@ pub struct WholeQueue {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[doc(alias = "AgentSpec")]
 pub struct WholeAgent {
-    /// The base configuration.
+    /// The agent's basic roster configuration, without the phone, teams or options.
     pub config: AgentConfig,
     /// The roster phone, if any.
     pub phone: Option<Phone>,
     /// The agent's teams.
     pub teams: Vec<TeamId>,
-    /// Fields added since feature level 4.
+    /// The agent's optional settings, added in feature level 4 or later.
     pub options: AgentOptions,
 }
 
@@ -146,7 +148,7 @@ pub struct WholePrincipal {
     pub site: Option<SiteId>,
     /// The scope that restricts the principal.
     pub scope: Scope,
-    /// Fields added since feature level 4.
+    /// The principal's optional settings, added in feature level 4 or later.
     pub options: PrincipalOptions,
 }
 
@@ -154,7 +156,7 @@ pub struct WholePrincipal {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[doc(alias = "SettingsSpec")]
 pub struct WholeSettings {
-    /// The base settings.
+    /// The contact centre's basic settings, such as its timeouts and reporting days.
     pub config: Settings,
     /// The recurrence rules from which the cluster extends the reporting days, if any.
     pub days: Option<Rules>,
@@ -164,7 +166,7 @@ pub struct WholeSettings {
     pub provider: Option<Provider>,
     /// Attributes that identify a customer, in addition to `customer` and `from`.
     pub customer_attributes: Vec<Label>,
-    /// Fields added since feature level 4.
+    /// Optional centre-wide settings, added in feature level 4 or later.
     pub options: SettingsOptions,
 }
 

@@ -35,7 +35,8 @@ pub struct Details {
     pub passed_out: bool,
     /// The current agent's notes, which the next agent continues.
     pub notes: Option<Notes>,
-    /// The original channel and site, or `None` if they are the current ones.
+    /// The contact's original channel and site if it became a callback, or `None` if they have not
+    /// changed.
     pub origin: Option<Origin>,
     /// Additional customer ids, each as a `customer` attribute.
     ///
@@ -182,7 +183,7 @@ pub struct Callback {
     pub had_called: bool,
     /// Whether the callback is due but held, for example until its queue opens.
     pub held: bool,
-    /// Number of failed attempts.
+    /// The number of failed attempts to call the customer back.
     pub attempts: u8,
     /// Whether the customer was reached and is still on the line.
     pub on_the_line: bool,

@@ -13,7 +13,8 @@ use super::unicode_14::{CASE_FOLDS, COMBINING_CLASSES, COMPOSING, COMPOSITES, EX
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Case {
     Keep,
-    /// Apply simple case folding only, because `straße.de` and `strasse.de` are different domains.
+    /// Ignore case. Only simple case folding is applied, because `straße.de` and `strasse.de` are
+    /// different domains.
     Fold,
 }
 

@@ -19,11 +19,12 @@ pub enum SiteChoice {
     Any = 0,
     /// The agent is at the contact's own site.
     Local = 1,
-    /// Another site, after the wait for the contact's own site expired.
+    /// The offer went to another site, after the wait for an agent at the contact's own site
+    /// expired.
     Spilled = 2,
     /// The chosen site was furthest behind its configured share of contacts.
     Share = 3,
-    /// The site with the most available agents.
+    /// The chosen site had the most available agents.
     FreeCapacity = 4,
 }
 
@@ -238,12 +239,12 @@ pub enum ContactEvent {
         /// Whether the customer's issue was resolved.
         resolved: bool,
     },
-    /// The disposition was set without a resolution.
+    /// The agent set the disposition code without stating whether the issue was resolved.
     SubjectSet {
         /// The disposition code.
         disposition: Label,
     },
-    /// The resolution was set without a disposition.
+    /// The agent stated whether the issue was resolved, without setting a disposition code.
     ResolvedSet {
         /// Whether the customer's issue was resolved.
         resolved: bool,
@@ -292,7 +293,7 @@ pub enum ContactEvent {
     },
     /// The agent requested to start or pause recording.
     RecordingAsked {
-        /// Whether to record.
+        /// `true` to start recording the call, or `false` to pause the recording.
         on: bool,
     },
     /// The agent transferred the customer to an external number.

@@ -27,7 +27,7 @@ pub struct HistoryChunk {
     pub channel: Channel,
     /// Whether the contact is a consultation, which reports exclude.
     pub is_question: bool,
-    /// Number of events in earlier chunks.
+    /// The number of the contact's history events in earlier chunks.
     pub earlier: u32,
     /// The contact's state at the start of this chunk, carried over from earlier chunks.
     pub carried: CarryOver,
@@ -52,7 +52,8 @@ impl HistoryChunk {
         deduplicated(self.history_slice().agents())
     }
 
-    /// Returns the distinct agents with a failed offer, in order.
+    /// Returns, in order and without duplicates, the agents who were offered the contact but did
+    /// not answer it.
     #[doc(alias = "failed_offer_agents")]
     pub fn offered_in_vain(&self) -> Vec<&AgentId> {
         deduplicated(self.history_slice().offered_in_vain())
@@ -118,7 +119,8 @@ impl ChunkSummary {
     }
 }
 
-/// Appends the ids that are not yet in `existing`, until it holds `limits::PASSED_MAX`.
+/// Appends those of `ids` that are not yet in `existing`, until the list holds `limits::PASSED_MAX`
+/// ids.
 fn extend_unique<'a, T: Clone + PartialEq + 'a>(
     existing: &mut Vec<T>,
     ids: impl Iterator<Item = &'a T>,
@@ -130,8 +132,8 @@ fn extend_unique<'a, T: Clone + PartialEq + 'a>(
     }
 }
 
-/// The state of a contact at a chunk boundary, as needed by reports. Times are relative to the
-/// contact's arrival.
+/// The state of a contact at the boundary between two chunks of its history, as needed by reports.
+/// Times are relative to the contact's arrival.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CarryOver {
     /// The queue in which the contact was waiting, or from which it was answered.
@@ -156,11 +158,13 @@ pub struct WithAgent {
     pub site: SiteId,
     /// Time at which the agent answered, relative to the contact's arrival.
     pub answered: Option<Millis>,
-    /// Start of the current hold.
+    /// The start of the current hold, relative to the contact's arrival, or `None` if the customer
+    /// is not on hold.
     pub held: Option<Millis>,
     /// Total hold time, excluding the current hold.
     pub hold: Millis,
-    /// End of the conversation.
+    /// The end of the conversation, relative to the contact's arrival, or `None` if it has not
+    /// ended.
     pub over: Option<Millis>,
 }
 
@@ -173,7 +177,7 @@ pub struct OpenWrapUp {
     pub site: SiteId,
     /// The queue from which the agent had answered.
     pub queue: QueueId,
-    /// Start of the wrap-up.
+    /// The start of the wrap-up, relative to the contact's arrival.
     pub since: Millis,
     /// Whether the conversation was an outbound call.
     pub has_called: bool,
@@ -251,7 +255,8 @@ impl<'a> HistorySlice<'a> {
         first.into_iter().chain(others)
     }
 
-    /// Returns the agents with a failed offer.
+    /// Returns the agents who were offered the contact in this slice of its history but did not
+    /// answer it.
     pub fn offered_in_vain(self) -> impl Iterator<Item = &'a AgentId> {
         let mut offered = self.engagement().map(|with| &with.agent);
         self.events.iter().filter_map(move |event| match &event.what {

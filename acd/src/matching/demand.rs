@@ -17,7 +17,8 @@ use crate::table::Slot;
 pub(super) struct DemandClass {
     pub(super) key: DemandKey,
     pub(super) demand: Demand,
-    /// The lane (medium and agent ordering) in which agents for these contacts are looked up.
+    /// The medium and agent ordering (together, a lane) used to look up available agents for these
+    /// contacts.
     pub(super) lane: Lane,
     /// The waiting contacts, in queue order.
     pub(super) waiting: BTreeMap<QueuePosition, Slot<Contact>>,
@@ -42,7 +43,7 @@ pub(super) struct DemandClasses {
     at: Vec<Option<u32>>,
     heads: Vec<QueuePosition>,
     non_empty: [DenseBits; Medium::COUNT],
-    /// Number of non-empty classes.
+    /// The number of demand classes that have waiting contacts.
     pub(super) occupied: usize,
 }
 
@@ -55,7 +56,8 @@ impl DemandClasses {
         self.classes.get_mut(number)
     }
 
-    /// Adds a demand class and returns its number. The caller must link it to supply classes.
+    /// Adds a demand class (a group of interchangeable waiting contacts) and returns its number.
+    /// The caller must link it to the classes of eligible agents.
     pub(super) fn add(&mut self, key: DemandKey, demand: Demand) -> u32 {
         let lane = Lane::new(key.channel.medium(), demand.strategy);
         let (waiting, tiers) = (BTreeMap::new(), TieredBits::default());

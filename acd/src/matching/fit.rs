@@ -81,7 +81,8 @@ pub(crate) struct DemandKey {
     pub(crate) scope: Option<SiteScope>,
     /// Sites whose phones are unreachable from the contacts' own site.
     pub(crate) unreachable_sites: Vec<SiteId>,
-    /// The contacts' own site, if its agents are restricted to local contacts.
+    /// The contacts' own site, if it is lost or returning to service, so that its agents take only
+    /// local contacts.
     pub(crate) returning: Option<Slot<Site>>,
 }
 
@@ -119,7 +120,8 @@ pub(crate) struct Demand {
     unreachable_sites: Vec<Slot<Site>>,
     returning: Option<Slot<Site>>,
     pub(crate) strategy: Strategy,
-    /// Whether the site is chosen at offer time (shares or free capacity).
+    /// Whether the queue's site policy (shares or free capacity) chooses the agent's site at the
+    /// time of the offer.
     pub(crate) chooses_site: bool,
 }
 
@@ -157,10 +159,10 @@ pub(crate) enum Ineligibility {
 }
 
 impl Demand {
-    /// Resolves a demand's ids to slots.
+    /// Builds the routing requirements for `key`, resolving queue, site and skill ids to slots.
     ///
-    /// A demand with an unknown id matches no agent. Configuration rejects such ids, so this occurs
-    /// only while several objects are being replaced.
+    /// Requirements with an unknown id match no agent. Configuration rejects such ids, so this
+    /// occurs only while several objects are being replaced.
     pub(crate) fn compile(
         key: &DemandKey,
         config: &QueueConfig,
@@ -253,8 +255,9 @@ impl Demand {
         supply.local_only && self.returning != Some(supply.site)
     }
 
-    /// Returns 1 if the agents are remote to a local-first contact, 0 otherwise, or `None` if their
-    /// site is not allowed now.
+    /// Returns 1 if the contacts are in a local-first queue and the agents described by `supply`
+    /// are at another site, and 0 otherwise. Returns `None` if the agents' site is not currently
+    /// allowed.
     fn remoteness(&self, supply: &SupplyKey) -> Option<u8> {
         if self.is_foreign_to(supply) || self.unreachable_sites.contains(&supply.site) {
             return None;

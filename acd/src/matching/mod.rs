@@ -86,8 +86,8 @@ struct EmptyClasses {
 }
 
 impl EmptyClasses {
-    /// Records an empty class. If there are too many, returns the oldest as a candidate for
-    /// retirement.
+    /// Records that class `number` has become empty. If there are too many empty classes, returns
+    /// the oldest as a candidate for removal.
     fn record(&mut self, number: u32) -> Option<u32> {
         let index = number as usize;
         if self.listed.len() <= index {
@@ -118,8 +118,8 @@ pub(crate) struct Matcher {
     supply_numbers: BTreeMap<SupplyKey, u32>,
     empty_supply: EmptyClasses,
     demands: DemandClasses,
-    /// Demand class numbers, indexed by the hash of their key. Most contacts arrive with a demand
-    /// that already has a class.
+    /// The numbers of the demand classes (groups of interchangeable waiting contacts), indexed by
+    /// the hash of their key. Most new contacts belong to an existing class.
     demand_numbers: HashTable<u32>,
     empty_demands: EmptyClasses,
     /// Contacts that wait for a busy preferred agent instead of in a class.
@@ -130,8 +130,8 @@ pub(crate) struct Matcher {
 impl Matcher {
     // -- Agents ---------------------------------------------------------------------------------
 
-    /// Puts an agent into the supply class for `key`. An agent who changes class starts with no
-    /// available media.
+    /// Puts an agent into the class of interchangeable agents for `key`. An agent who changes class
+    /// starts with no available media.
     pub(crate) fn classify(&mut self, agent: Slot<Agent>, key: SupplyKey) {
         if let Some(class) = self.supply.class_of(agent) {
             if self.supply.class(class).key == key {
@@ -203,8 +203,8 @@ impl Matcher {
 
     // -- Contacts -------------------------------------------------------------------------------
 
-    /// Puts a waiting contact into the class for `key`. Returns the class's requirements list for
-    /// the contact to share.
+    /// Puts a waiting contact into the class of interchangeable contacts for `key`. Returns the
+    /// class's list of required skills, so that the contact can share it.
     pub(crate) fn add_contact(
         &mut self,
         contact: Slot<Contact>,
@@ -314,8 +314,8 @@ impl Matcher {
 
     // -- Configuration --------------------------------------------------------------------------
 
-    /// Drops the empty classes, which may be stale after a configuration change or refer to reused
-    /// slots after a deletion.
+    /// Drops the matcher's empty agent and contact classes, which may be stale after a
+    /// configuration change or refer to reused slots after a deletion.
     pub(crate) fn drop_empty_classes(&mut self) {
         while let Some(number) = self.empty_demands.pop() {
             self.retire_demand(number);
@@ -346,12 +346,12 @@ impl Matcher {
         self.supply.availability(agent)
     }
 
-    /// Returns the key of the agent's class, if any.
+    /// Returns the key of the class of interchangeable agents to which `agent` belongs, if any.
     pub(crate) fn supply_key_of(&self, agent: Slot<Agent>) -> Option<&SupplyKey> {
         Some(&self.supply.class(self.supply.class_of(agent)?).key)
     }
 
-    /// Returns the key of the contact's class, if any.
+    /// Returns the key of the class of interchangeable contacts in which `contact` waits, if any.
     pub(crate) fn demand_key_of(&self, contact: Slot<Contact>) -> Option<&DemandKey> {
         Some(&self.demands.class(self.demands.class_of(contact)?).key)
     }

@@ -312,7 +312,7 @@ fn site_choice(class: &DemandClass, fit: Fit) -> SiteChoice {
     }
 }
 
-/// Builds the routing criteria of the selected agent.
+/// Builds the `OfferReason` that records why an agent was selected.
 fn offer_reason(demand: &Demand, fit: Fit, site: SiteChoice, key: LaneKey) -> OfferReason {
     let key = match demand.strategy {
         Strategy::MostSkilled => u64::from(SKILL_SUM_MAX - fit.skill_deficit),
@@ -322,7 +322,7 @@ fn offer_reason(demand: &Demand, fit: Fit, site: SiteChoice, key: LaneKey) -> Of
     OfferReason { preferred: false, step, grade, site, strategy: demand.strategy, key }
 }
 
-/// Builds the routing criteria for an explicitly named agent.
+/// Builds the `OfferReason` for an offer to a contact's preferred agent.
 pub(crate) fn named(
     agent: Slot<Agent>,
     contact: Slot<Contact>,
@@ -339,7 +339,8 @@ pub(crate) fn named(
     }
 }
 
-/// Returns a named agent's grade for `queue`, or the worst grade if the agent does not serve it.
+/// Returns a preferred agent's grade for `queue`, or the worst grade if the agent does not serve
+/// that queue.
 fn named_grade(agent: &Agent, queue: &Queue) -> Grade {
     let serves = agent.queues().iter().find(|a| a.queue == *queue.id());
     serves.map_or(Grade::NAMED, |a| a.grade)

@@ -2,7 +2,8 @@
 
 use alloc::vec::Vec;
 
-/// A slab that fills vacant entries first. Its numbers are local to this replica.
+/// A slab of the matcher's classes, which reuses vacant entries first. Entry numbers are local to
+/// this replica.
 #[derive(Clone)]
 pub(super) struct ClassSlab<T> {
     slots: Vec<Option<T>>,

@@ -111,11 +111,13 @@ pub(super) struct SupplyClass {
     pub(super) key: SupplyKey,
     /// All agents of the class, available or not, in no particular order.
     pub(super) members: Vec<Slot<Agent>>,
-    /// A bit mask of the lanes (medium and agent ordering) that some demand class needs.
+    /// A bit mask of the lanes (combinations of medium and agent ordering) for which waiting
+    /// contacts need this class's available agents to be kept sorted.
     needed_lanes: u16,
     /// Available agents, sorted separately for each lane (medium and ordering).
     free: [Option<Box<FreeAgents>>; LANES],
-    /// Whether `free_count` is maintained, because some demand class needs it.
+    /// Whether `free_count` is maintained for this class, because a queue's site policy needs the
+    /// number of available agents.
     is_counted: bool,
     /// For each medium, the number of available agents by load.
     free_count: [Vec<u32>; Medium::COUNT],
@@ -136,13 +138,14 @@ impl SupplyClass {
         }
     }
 
-    /// Iterates over the available agents of a lane, best first.
+    /// Iterates over the class's available agents for `lane` (a medium and an agent ordering), best
+    /// first.
     pub(super) fn in_order(&self, lane: Lane) -> impl Iterator<Item = (LaneKey, Slot<Agent>)> {
         let tree = self.free[lane.index()].as_ref();
         tree.into_iter().flat_map(|t| t.iter()).map(|(key, agent)| (*key, *agent))
     }
 
-    /// Returns the best available agent of a lane.
+    /// Returns the class's best available agent for `lane` (a medium and an agent ordering).
     pub(super) fn first(&self, lane: Lane) -> Option<Slot<Agent>> {
         self.free[lane.index()].as_ref()?.first_key_value().map(|(_, agent)| *agent)
     }
@@ -165,7 +168,7 @@ impl SupplyClass {
 #[derive(Clone, Copy)]
 struct ClassMembership {
     class: u32,
-    /// Index in the class's `members`.
+    /// The agent's index in the class's `members`.
     position: u32,
     availability: Availability,
 }
@@ -195,7 +198,8 @@ impl SupplyClasses {
         self.classes.get_mut(number)
     }
 
-    /// Adds a supply class and returns its number. The caller must link it to demand classes.
+    /// Adds a supply class (a group of interchangeable agents) and returns its number. The caller
+    /// must link it to the classes of contacts that its agents may take.
     pub(super) fn add(&mut self, key: SupplyKey) -> u32 {
         let (number, is_new) = self.classes.add(SupplyClass::new(key));
         if is_new {
@@ -290,8 +294,9 @@ impl SupplyClasses {
         }
     }
 
-    /// Changes an agent's sort key in one lane of class `number` from `old_key` to `new_key`.
-    /// `None` means that the agent is not in the lane.
+    /// Changes an agent's sort key from `old_key` to `new_key` in the list of available agents that
+    /// class `number` keeps for `lane` (a medium and an agent ordering). `None` means that the
+    /// agent is not in the list.
     fn move_in_lane(
         &mut self,
         number: u32,
@@ -313,7 +318,8 @@ impl SupplyClasses {
         heads.non_empty.set(number, head.is_some());
     }
 
-    /// Ensures that class `number` keeps its available agents sorted for `lane`.
+    /// Ensures that class `number` keeps its available agents sorted for `lane` (a medium and an
+    /// agent ordering).
     pub(super) fn require_lane(&mut self, number: u32, lane: Lane) {
         let class = self.class_mut(number);
         if class.needed_lanes & (1 << lane.0) != 0 {
@@ -328,7 +334,8 @@ impl SupplyClasses {
         }
     }
 
-    /// Ensures that a class counts its available agents, as demands with a site policy require.
+    /// Ensures that class `number` counts its available agents, as required by queues whose site
+    /// policy chooses among sites.
     pub(super) fn ensure_counts(&mut self, number: u32) {
         if core::mem::replace(&mut self.class_mut(number).is_counted, true) {
             return;
@@ -341,8 +348,8 @@ impl SupplyClasses {
         }
     }
 
-    /// Returns the class with the best available agent in the first of `tiers` that has one in
-    /// `lane`.
+    /// Finds the first of `tiers` that has an available agent for `lane` (a medium and an agent
+    /// ordering). Returns that tier's fit, and the class and sort key of its best agent.
     pub(super) fn best(&self, tiers: &TieredBits<Fit>, lane: Lane) -> Option<(Fit, u32, LaneKey)> {
         let heads = &self.heads[lane.index()];
         let (fit, classes) = tiers.first_intersecting(&heads.non_empty)?;
@@ -350,7 +357,8 @@ impl SupplyClasses {
         Some((fit, number, key))
     }
 
-    /// Iterates over the `classes` with an available agent in `lane`, each with its best key.
+    /// Iterates over those of `classes` that have an available agent for `lane` (a medium and an
+    /// agent ordering), each with the sort key of its best agent.
     pub(super) fn heads<'a>(
         &'a self,
         classes: TierMembers<'a, Fit>,
@@ -361,7 +369,8 @@ impl SupplyClasses {
     }
 }
 
-/// Iterates over the lanes in a bit mask.
+/// Iterates over the lanes (combinations of medium and agent ordering) whose bits are set in
+/// `mask`.
 fn lanes(mut mask: u16) -> impl Iterator<Item = Lane> {
     core::iter::from_fn(move || {
         if mask == 0 {

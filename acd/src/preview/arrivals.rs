@@ -22,8 +22,8 @@ pub(super) type AdmissionOutcomes = BTreeMap<QueueId, Vec<(Channel, Overflow)>>;
 pub struct Newcomers {
     /// The queue at which the new contacts would arrive.
     pub queue: QueueId,
-    /// The channels concerned, or empty for all. Callbacks are considered only if the queue takes
-    /// nothing else.
+    /// The channels to which the prediction applies, or empty for all. Callbacks are considered
+    /// only if the queue accepts no other channel.
     pub channels: Vec<Channel>,
     /// How the arrivals are handled. `Overflow::Queue` may name this queue itself.
     pub fate: Overflow,

@@ -111,7 +111,8 @@ pub(crate) trait StatsAccumulator: Sized {
         }
     }
 
-    /// Counts a contact from the record's totals alone, attributing it to the last queue and agent.
+    /// Counts a contact from its record's totals alone, without replaying its history, and
+    /// attributes it to the last queue and agent.
     fn count_brief(&mut self, record: &ContactRecord, last_agent: Option<AgentAtSite<'_>>) {
         let (Some(answered), Some(with)) = (record.answered, last_agent) else {
             return self.count_unanswered(record, record.closed.since(record.entered_queue));

@@ -35,7 +35,7 @@ pub struct IntervalStats {
     pub since: LogTime,
     /// Contact counters.
     pub rows: Counted<StatsKey, Sums>,
-    /// Completed agent states, in order.
+    /// Completed periods that agents spent in one state, in order.
     pub states: Chunks<AgentRecord>,
     /// Agent time by activity, keyed by quarter-hour start and agent.
     pub times: Counted<(LogTime, AgentId), AgentTime>,
@@ -239,7 +239,7 @@ impl IntervalStats {
         }
     }
 
-    /// Adds a completed agent state.
+    /// Adds a completed period that an agent spent in one state.
     pub fn add_state(&mut self, record: &AgentRecord) {
         if self.since <= record.ended {
             self.states.push(record.clone());
@@ -303,7 +303,8 @@ impl IntervalStats {
 
 /// Hash domain tag for interval statistics.
 const STATS_HASH_TAG: u8 = 16;
-/// Hash tag for agent times, in the position where counter rows have their subject.
+/// Tag that distinguishes agent-time rows in the state hash. It takes the place of the subject
+/// (queue, agent or site) that counter rows hash.
 const AGENT_TIME_TAG: u8 = u8::MAX;
 
 fn digest_record(out: &mut Digest, record: &AgentRecord) {

@@ -12,8 +12,8 @@ use crate::metrics::{OutgoingCounters, QueueCounters};
 use crate::record::ContactRecord;
 use crate::time::{LogTime, Millis};
 
-/// The age beyond which an event makes the record that contains it late. Calls and chats end well
-/// within this time.
+/// The age at which an event counts as late: a record written more than this long after one of its
+/// events is a late record. Calls and chats end well within this time.
 #[doc(alias = "LATE_THRESHOLD")]
 pub const LATE_AFTER: Millis = Millis::days(1);
 
@@ -56,7 +56,7 @@ impl ContactRecord {
 }
 
 impl HistoryChunk {
-    /// Returns whether the chunk is late if written at `written_at`.
+    /// Returns whether the history chunk is late if written at `written_at`.
     pub fn is_late(&self, written_at: LogTime) -> bool {
         let mut first = EarliestTime(written_at);
         first.count_passage(self);

@@ -59,11 +59,11 @@ use crate::time::{LogTime, Millis};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[repr(u8)]
 pub enum Subject {
-    /// By queue.
+    /// One report row per queue.
     Queue = 0,
-    /// By agent.
+    /// One report row per agent.
     Agent = 1,
-    /// By site.
+    /// One report row per site.
     Site = 2,
 }
 
@@ -124,9 +124,9 @@ impl ReportSpec {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[doc(alias = "ReportCounters")]
 pub struct Sums {
-    /// Inbound contacts and callbacks.
+    /// Counters of inbound contacts and callbacks.
     pub contacts: QueueCounters,
-    /// Outbound calls.
+    /// Counters of outbound calls.
     pub outgoing: OutgoingCounters,
 }
 
@@ -164,9 +164,9 @@ impl StatsAccumulator for Sums {
 /// An agent's time by activity. As on dashboards, time is counted when the activity ends.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct AgentTime {
-    /// Time with at least one contact.
+    /// Time that the agent spent handling at least one contact.
     pub handling: Millis,
-    /// Time ready and without contacts.
+    /// Time that the agent spent ready and without contacts.
     pub available: Millis,
 }
 
@@ -386,7 +386,8 @@ impl StatsAccumulator for Report {
     }
 }
 
-/// Returns the reason code as given, or the CLI name of a built-in reason.
+/// Returns the name under which reports list a not-ready reason: its reason code, or the CLI name
+/// of a built-in reason.
 fn reason_name(reason: &NotReadyReason) -> &str {
     match reason {
         NotReadyReason::LoggedIn => "logged-in",

@@ -23,7 +23,8 @@ use crate::metrics::{Ratio, interval_start};
 use crate::record::ContactRecord;
 use crate::time::{LogTime, Millis};
 
-/// Number of tracked customers at which expired entries are first pruned.
+/// Number of tracked customers at which those whose repeat-contact window has elapsed are first
+/// pruned.
 const PRUNE_THRESHOLD: usize = 10_000;
 
 /// Repeat-contact and first-contact resolution counters for a queue.
@@ -74,10 +75,10 @@ pub struct QueueVisit {
     bits: u64,
 }
 
-/// Width in bits of the customer hash in a queue visit. With two million customers, one report in
-/// 140 has a collision.
+/// Width in bits of the customer hash used to detect repeat contacts. With two million customers,
+/// one report in 140 has a hash collision.
 const CUSTOMER_BITS: u32 = 48;
-/// Width in bits of the channel in a queue visit.
+/// Width in bits of the channel field in a packed `QueueVisit`.
 const CHANNEL_BITS: u32 = 6;
 
 impl QueueVisit {
@@ -149,7 +150,7 @@ pub struct Repeats {
     answered: BTreeMap<u64, AnsweredCustomer>,
     prune_at: usize,
     is_over_limit: bool,
-    /// Counters by quarter hour.
+    /// Repeat-contact counters, keyed by the start of the quarter hour.
     counters: BTreeMap<LogTime, RepeatCounters>,
 }
 
@@ -174,8 +175,8 @@ impl Repeats {
         self.is_over_limit
     }
 
-    /// Counts a visit. Callers should add visits from one window before the report's period until
-    /// one window after it.
+    /// Counts a customer's visit to the queue. Add all visits from one repeat window before the
+    /// report's period until one repeat window after it.
     pub fn add(&mut self, visit: QueueVisit) {
         if self.is_over_limit || self.channel.is_some_and(|channel| !visit.has_channel(channel)) {
             return;
@@ -234,7 +235,8 @@ impl Repeats {
         self.counters.entry(interval_start(at)).or_default()
     }
 
-    /// Prunes customers whose window has elapsed, once the map has doubled since the last pruning.
+    /// Prunes customers whose repeat window has elapsed, once the number of tracked customers has
+    /// doubled since the last pruning.
     fn prune_expired_customers(&mut self, now: LogTime) {
         if self.answered.len() >= self.prune_at.min(limits::REPEAT_CUSTOMERS_MAX) {
             let within = self.within;

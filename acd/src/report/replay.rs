@@ -81,7 +81,7 @@ pub(super) struct HistoryReplay<'a> {
     targets: TargetSource<'a>,
     /// The contact's last agent.
     last_agent: Option<AgentAtSite<'a>>,
-    /// Whether the history contains every conversation.
+    /// Whether the history contains all of the contact's conversations.
     pub is_complete: bool,
     /// Whether this is an outbound call. It has separate counters and does not count as inbound
     /// until it is transferred.

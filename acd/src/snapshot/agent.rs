@@ -35,8 +35,8 @@ pub(super) struct Tables<'a> {
 }
 
 impl Tables<'_> {
-    /// Replaces the ids in `config` with the tables' copies, so that they share storage as on the
-    /// roster.
+    /// Replaces the ids in `config` with clones of the ids in the restored tables, so that equal
+    /// ids share storage, as they do in a running centre's roster.
     fn intern_ids(self, config: &mut AgentConfig) {
         if let Some(site) = self.sites.by_key(config.home_site.as_str()) {
             config.home_site = site.id().clone();

@@ -328,7 +328,8 @@ stored_words! {
     }
 }
 
-/// Parses a configured grade, or the special grade of explicitly named agents.
+/// Parses an agent's grade (priority for a queue): a configured grade, or the special grade of
+/// explicitly named agents.
 fn parse_grade(grade: u32) -> Result<Grade, Rejection> {
     if grade == u32::from(Grade::NAMED.get()) { Ok(Grade::NAMED) } else { Grade::new(grade) }
 }

@@ -31,7 +31,8 @@ stored_messages! {
 }
 
 impl Centre {
-    /// Returns the items to merge, other than records, for an island that ended at `ended_at`.
+    /// Returns the live contacts, agents and sign-in sessions to merge into the cluster from an
+    /// island that ended at `ended_at`. Records are not included.
     pub(crate) fn items_to_merge(&self, island: &Island, ended_at: LogTime) -> Vec<Item> {
         let end = Clocks { now: ended_at, ..self.clocks }.attended();
         let times = self.stats.times.clone();
@@ -71,8 +72,8 @@ impl Centre {
         times.chain(closed).chain(live).chain(workers).chain(sessions).collect()
     }
 
-    /// Decodes a live contact from an island. The objects that it refers to may have been deleted
-    /// since.
+    /// Decodes a live contact that is being merged from a site in island mode. The agents and other
+    /// objects that it refers to may have been deleted since.
     pub(crate) fn read_island_contact(
         &self,
         mut stored: v1::Contact,

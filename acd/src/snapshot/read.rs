@@ -52,15 +52,15 @@ pub struct Restorer {
 
 struct PartialSnapshot {
     centre: Centre,
-    /// The bytes of an incomplete item.
+    /// The buffered bytes of a snapshot item that has not fully arrived.
     pending: Vec<u8>,
     /// Sort key of the last snapshot item read.
     position: Option<ItemSortKey>,
-    /// Number of items read.
+    /// Number of snapshot items read so far.
     items: u64,
-    /// Checksum of everything before the trailer.
+    /// Running checksum of all snapshot bytes before the trailer.
     checksum: Xxh3,
-    /// The state hash from the trailer.
+    /// The state hash from the snapshot's trailer, once it has been read.
     state_hash: Option<u128>,
 }
 
@@ -130,7 +130,7 @@ impl Restorer {
         Self { partial: Box::new(partial) }
     }
 
-    /// Consumes the next chunk.
+    /// Consumes the next chunk of the snapshot.
     ///
     /// # Errors
     ///
@@ -545,7 +545,8 @@ impl Centre {
         self.island = island;
     }
 
-    /// Checks that `seq` has already been allocated, so that it cannot be allocated again.
+    /// Checks that a sequence number read from a snapshot has already been allocated, so that it
+    /// cannot be allocated again.
     fn check_allocated(&self, seq: Seq) -> Result<Seq, Rejection> {
         if seq > self.last_seq { Err(bad("a number that has not been drawn")) } else { Ok(seq) }
     }

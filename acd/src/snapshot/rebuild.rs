@@ -80,7 +80,8 @@ impl Centre {
         Ok(())
     }
 
-    /// Inserts a waiting contact into its demand class, or into its preferred agent's waiting list.
+    /// Restores a waiting contact's queue position: among the contacts with the same routing
+    /// requirements, or in its preferred agent's waiting list.
     fn restore_queue_position(&mut self, slot: Slot<Contact>) -> Result<(), Rejection> {
         let contact = self.contacts.get(slot);
         let place = contact.place();

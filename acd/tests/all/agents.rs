@@ -12,7 +12,8 @@ use acd::time::{LogTime, Millis};
 
 use crate::scene::*;
 
-/// Creates a queue for all channels, served by Anna in Kyiv, and a loans queue.
+/// Creates a test centre with a queue for all channels, served by the agent Anna in Kyiv, and a
+/// `loans` queue.
 fn scene() -> Scene {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { channels: all_channels(), ..queue_config("billing") });

@@ -12,8 +12,8 @@ use acd::time::{LogTime, Millis};
 use crate::callbacks::{in_office, put_office_hours};
 use crate::scene::*;
 
-/// Creates two queues and four agents: Anna in Kyiv is talking, Boris in Lviv is available for
-/// loans, Vira in Dnipro is not ready, and Taras is offline.
+/// Creates a test centre with two queues and four agents: Anna in Kyiv is talking, Boris in Lviv is
+/// available for the `loans` queue, Vira in Dnipro is not ready, and Taras is offline.
 fn busy_centre() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));

@@ -12,8 +12,8 @@ use acd::time::Millis;
 use crate::callbacks::{fail, in_office, put_office_hours, request_callback};
 use crate::scene::*;
 
-/// Creates a scene in which a called-back customer is talking to Anna and the queue has since
-/// closed.
+/// Creates a test centre in which a customer who was called back is talking to the agent Anna, and
+/// the queue has since closed.
 fn scene_with_connected_callback(when_closed: Overflow) -> Scene {
     let mut s = Scene::new();
     put_office_hours(&mut s);

@@ -5,7 +5,8 @@ use acd::config::{AgentConfig, Capacity, QueueConfig};
 
 use crate::scene::*;
 
-/// Creates a queue for all channels, served by Anna.
+/// Creates a test centre with a queue for all channels, served by the agent Anna with the given
+/// `capacity`.
 fn scene_with_capacity(capacity: Capacity) -> Scene {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { channels: all_channels(), ..queue_config("billing") });
@@ -16,7 +17,8 @@ fn scene_with_capacity(capacity: Capacity) -> Scene {
     s
 }
 
-/// Enqueues contacts and returns how many of them are with Anna.
+/// Enqueues a contact for each of `ids` and returns how many of them are assigned to the agent
+/// Anna.
 fn count_offered(s: &mut Scene, channel: Channel, ids: &[&str]) -> usize {
     for id in ids {
         s.enqueue(on_channel(channel, id, "billing"), "kyiv");

@@ -12,7 +12,8 @@ use acd::time::Millis;
 use crate::histories::restore;
 use crate::scene::*;
 
-/// Creates a scene in which Anna is talking to a customer and consults Petro.
+/// Creates a test centre in which the agent Anna is talking to a customer and consults the agent
+/// Petro.
 fn consulting() -> Scene {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { wrap_up: seconds(45), ..queue_config("support") });
@@ -115,8 +116,8 @@ fn conferenced_colleague_takes_over_text_contact_of_lost_agent() {
     assert_eq!(connected.after, transferred.after);
 }
 
-/// Creates a scene whose customer has been transferred once more than the limit allows, each time
-/// by an agent leaving a conference. The first agent has set a disposition.
+/// Creates a test centre with a contact that has been transferred once more than the limit allows,
+/// each time by an agent leaving a conference. The first agent has set a disposition.
 fn over_transfer_limit(channel: Channel) -> Scene {
     let mut s = Scene::new();
     let (channels, wrap_up) = (all_channels(), seconds(45));

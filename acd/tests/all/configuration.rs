@@ -29,8 +29,8 @@ fn calendar(hours: u64) -> Calendar {
     }
 }
 
-/// Creates the queues `billing` (with every kind of reference) and `loans`, a skill, a calendar and
-/// Anna.
+/// Creates a test centre with the queues `billing` and `loans`, a skill, a calendar and the agent
+/// Anna. `billing` refers to every kind of object that a queue can.
 fn scene() -> Scene {
     let mut s = Scene::new();
     s.put_skill("french");
@@ -59,7 +59,8 @@ fn delete_queue(id: &str, successor: Option<&str>) -> ConfigCommand {
 
 // -- Revisions ------------------------------------------------------------------------------------
 
-/// Returns the object's last revision reported in an event, if any.
+/// Returns the last revision that a configuration event reported for the object with this `kind`
+/// and `id`, if any.
 fn emitted_revision(s: &Scene, kind: ObjectKind, id: &str) -> Option<Revision> {
     let of = |event: &Event| match event {
         Event::Config { kind: k, id: i, revision } if *k == kind && i == id => *revision,

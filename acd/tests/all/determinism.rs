@@ -62,15 +62,15 @@ fn staffed_scene() -> Scene {
     s
 }
 
-/// A recorded run: the log, the resulting events and the final hash.
+/// A recorded run of the state machine: the log, the resulting events and the final state hash.
 struct RecordedRun {
     log: Vec<(LogTime, Vec<Submission>)>,
     events: Vec<Event>,
     hash: u128,
 }
 
-/// A condensed day: customers arrive and leave, agents answer or miss offers, and a site is lost
-/// and returns.
+/// A recorded run that simulates a condensed working day: customers arrive and leave, agents answer
+/// or miss offers, and a site is lost and returns.
 static DAY: LazyLock<RecordedRun> = LazyLock::new(|| {
     let mut s = staffed_scene();
     let mut dice = TestRng(8);
@@ -242,7 +242,7 @@ fn every_change_alters_hash() {
 
 // -- Checkpoints ----------------------------------------------------------------------------------
 
-/// Takes a checkpoint and returns its index and hash.
+/// Applies a checkpoint command with the nodes' `votes`, and returns its log index and state hash.
 fn checkpoint(s: &mut Scene, about: u64, votes: &[(u64, u128)]) -> (u64, u128) {
     let vote = |(node, hash): &(u64, u128)| CheckpointVote { node: NodeId(*node), hash: *hash };
     let votes = votes.iter().map(vote).collect();
@@ -253,8 +253,8 @@ fn checkpoint(s: &mut Scene, about: u64, votes: &[(u64, u128)]) -> (u64, u128) {
     }
 }
 
-/// Takes a checkpoint, submits the votes that `hashes` derives from its hash, and returns the
-/// divergence that this replica reports, if any.
+/// Takes a state-hash checkpoint, reports the values that `hashes` derives from the state hash as
+/// the nodes' votes, and returns the divergence that this replica detects, if any.
 fn reported_divergence(hashes: impl Fn(u128) -> Vec<u128>) -> Option<u128> {
     let mut s = staffed_scene();
     let (index, own) = checkpoint(&mut s, 0, &[]);

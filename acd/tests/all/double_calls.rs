@@ -113,8 +113,8 @@ fn two_callbacks_to_one_customer_are_made_sequentially() {
     assert_eq!(s.state("one"), "offered");
 }
 
-/// Creates a scene in which Anna is talking to the customer Ann, for whom Petro has a pending
-/// callback.
+/// Creates a test centre in which the agent Anna is talking to a customer for whom the agent Petro
+/// has a pending callback.
 fn pending_callback() -> Scene {
     let mut s = scene();
     s.add_ready_agent("anna", "kyiv", &[("sales", 1)]);
@@ -143,7 +143,8 @@ fn callback_is_delayed_after_survey_or_external_transfer() {
     }
 }
 
-/// Reports from Kyiv's connector whether Ann is still on the line after her contact has closed.
+/// Makes Kyiv's connector report whether the customer at `number` is still on the call after the
+/// contact has closed.
 fn report_on_call(s: &mut Scene, number: &str, connected: bool) {
     let number = PhoneNumber::new(number).unwrap();
     s.apply_ok(
@@ -401,8 +402,8 @@ fn previous_phone_stays_busy_while_its_call_continues() {
     }
 }
 
-/// Requests monitoring of the conversation `talk`, then playback of a recording, at `phone`.
-/// Returns both results.
+/// Requests monitoring of the contact with the id `talk`, then playback of a recording, both on
+/// `phone`. Returns both results.
 fn monitor_at(s: &mut Scene, phone: Phone) -> [Result<(), Rejection>; 2] {
     let (talk, how) = (contact("talk"), MonitorMode::Listen);
     let hear = ContactCommand::Overhear { contact: talk.clone(), phone: phone.clone(), how };
@@ -415,8 +416,8 @@ fn monitor_at(s: &mut Scene, phone: Phone) -> [Result<(), Rejection>; 2] {
     })
 }
 
-/// Creates a scene in which Anna and Lena share phone 201, Petro has 202, and Anna is talking to a
-/// customer.
+/// Creates a test centre in which the agents Anna and Lena share extension 201, Petro has 202, and
+/// Anna is talking to a customer.
 fn shared_phone(level: u32) -> Scene {
     let mut s = scene_at_level(level);
     s.grant("archive", &[Role::Listener], None);

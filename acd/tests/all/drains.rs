@@ -8,7 +8,7 @@ use acd::time::Millis;
 
 use crate::scene::*;
 
-/// Creates one queue, with Anna in Lviv and Boris in Kyiv.
+/// Creates a test centre with one queue and two agents: Anna in Lviv and Boris in Kyiv.
 fn two_sites() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
@@ -17,7 +17,7 @@ fn two_sites() -> Scene {
     s
 }
 
-/// Returns a drain of Lviv with a one-minute deadline and a ten-minute expiry.
+/// Returns a command that drains the Lviv site with a one-minute deadline and a ten-minute expiry.
 fn drain_lviv(callback: bool, force: bool) -> SiteCommand {
     let (deadline, expiry) = (seconds(60), seconds(600));
     SiteCommand::Drain { site: site("lviv"), deadline, expiry, callback, force, expected: None }

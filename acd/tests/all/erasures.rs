@@ -13,7 +13,7 @@ use crate::scene::*;
 
 const CALLER: &str = "+380441234567";
 
-/// Returns a call from `CALLER`.
+/// Returns a command that enqueues a call from the phone number `CALLER`.
 fn from_caller(id: &str) -> Enqueue {
     let attributes = Attributes::default().with_prepended("from", CALLER).unwrap();
     Enqueue { attributes, ..call(id, "billing") }
@@ -131,7 +131,8 @@ fn new_contact_reusing_erased_id_keeps_its_data() {
     assert!(matches!(s.records.last(), Some(Record::Amendment(_))), "{:?}", s.records.last());
 }
 
-/// Erases the customer `CALLER`, whose contacts in `live` are still open.
+/// Erases the data of the customer with the number `CALLER`. `live` lists that customer's open
+/// contacts.
 fn erase_caller(s: &mut Scene, live: &[&str]) {
     let (customers, recordings) = (vec![1], vec![]);
     let contacts = live.iter().map(|id| contact(id)).collect();

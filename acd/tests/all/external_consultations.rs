@@ -14,7 +14,8 @@ fn bank() -> TransferTarget {
     TransferTarget::Number(PhoneNumber::new(BANK).unwrap())
 }
 
-/// Creates a scene in which Anna is talking to a customer and dials the bank for a consultation.
+/// Creates a test centre in which the agent Anna is talking to a customer and dials an external
+/// party (a bank) for a consultation.
 fn calls() -> Scene {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { wrap_up: seconds(45), ..queue_config("support") });

@@ -20,8 +20,8 @@ use crate::outbound;
 use crate::reports::{by_id, report, stats_records};
 use crate::scene::*;
 
-/// Creates a scene with Anna in Kyiv on billing and Borys in Lviv on sales. Both queues have
-/// wrap-up.
+/// Creates a test centre with two agents: Anna in Kyiv for the `billing` queue and Borys in Lviv
+/// for `sales`. Both queues have wrap-up.
 fn two_queues() -> Scene {
     let mut s = Scene::new();
     for id in ["billing", "sales"] {
@@ -35,7 +35,7 @@ fn two_queues() -> Scene {
     s
 }
 
-/// Replaces the state with a copy restored from a snapshot.
+/// Replaces the test centre's state with a copy restored from a snapshot.
 pub fn restore(s: &mut Scene) {
     let mut bytes = Vec::new();
     s.centre.snapshot().write(&mut |chunk| bytes.extend_from_slice(chunk));

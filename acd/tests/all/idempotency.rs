@@ -9,7 +9,7 @@ use acd::time::Millis;
 
 use crate::scene::*;
 
-/// Creates a scene in which Anna and Boris serve the billing queue.
+/// Creates a test centre in which the agents Anna and Boris serve the `billing` queue.
 fn scene() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));

@@ -9,8 +9,9 @@ use acd::time::Millis;
 
 use crate::scene::*;
 
-/// Creates a busy centre. In Lviv, Anna is talking, Anton has an offer and Olha is at lunch. In
-/// Kyiv, Boris is available for loans and also billing. One call waits at each site.
+/// Creates a busy test centre. In Lviv, the agent Anna is talking, Anton has an offer and Olha is
+/// at lunch. In Kyiv, Boris is available for the `loans` and `billing` queues. One call waits at
+/// each site.
 fn busy_centre() -> Scene {
     let mut s = Scene::new();
     for id in ["billing", "loans", "sales"] {

@@ -45,7 +45,7 @@ fn enable_island_mode(s: &mut Scene) {
     }
 }
 
-/// Copies a scene, to serve as the other side of a network partition.
+/// Copies a test centre, to serve as the other side of a network partition.
 fn fork_scene(s: &Scene) -> Scene {
     let (events, log, records) = (Vec::new(), Vec::new(), Vec::new());
     Scene { centre: s.centre.clone(), now: s.now, index: s.index, events, log, records }
@@ -59,8 +59,8 @@ fn end_island() -> ClusterCommand {
     ClusterCommand::EndIsland { site: site("kyiv") }
 }
 
-/// Partitions Kyiv. The cluster declares it lost after three seconds, and it enters island mode
-/// after ten.
+/// Partitions the Kyiv site and returns its side of the partition. The cluster declares the site
+/// lost after three seconds, and the site enters island mode after ten.
 fn partition(s: &mut Scene) -> Scene {
     let mut island = fork_scene(s);
     s.now += 3_000;
@@ -89,7 +89,7 @@ fn connect_site(
     }
 }
 
-/// Returns all of an island's merge commands.
+/// Returns the commands that merge the state of a site in island mode back into the cluster.
 fn merge_commands(island: &Scene) -> Vec<ClusterCommand> {
     let mut back = MergeBuilder::new(&island.centre).expect("the state is in island mode");
     let mut parts: Vec<_> = island.records.iter().filter_map(|record| back.add(record)).collect();
@@ -113,7 +113,7 @@ fn merge(s: &mut Scene, island: &mut Scene) {
     }
 }
 
-/// Returns the closed contacts, in order.
+/// Returns the ids of the closed contacts, in the order in which they closed.
 fn closed_contacts(s: &Scene) -> Vec<String> {
     let ids = s.events.iter().filter_map(|event| match event {
         Event::Contact { contact, what: ContactEvent::Closed(_) } => Some(contact.to_string()),

@@ -429,8 +429,8 @@ fn connected_consultation_outlives_parent() {
     assert_eq!(s.state("ask"), "connected");
 }
 
-/// Creates a scene in which Anna is talking to a customer in Lviv and has started a consultation
-/// that is not answered yet.
+/// Creates a test centre in which the agent Anna is talking to a customer in Lviv and has started a
+/// consultation that is not answered yet.
 fn consulting_in_lviv() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));

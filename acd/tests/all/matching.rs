@@ -27,7 +27,7 @@ fn scene_with_strategy(strategy: Strategy) -> Scene {
     scene_with(QueueConfig { strategy, wrap_up: Millis::ZERO, ..queue_config("billing") })
 }
 
-/// Adds an agent in Kyiv with French at level `n`.
+/// Adds a ready agent in Kyiv with the skill `french` at level `n`.
 fn add_french_speaker(s: &mut Scene, id: &str, n: u32) {
     let skills = vec![(skill("french"), level(n))];
     s.add_ready_agent_with(AgentConfig { skills, ..roster_entry(id, "kyiv", &[("billing", 1)]) });

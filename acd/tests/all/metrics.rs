@@ -10,7 +10,8 @@ use acd::time::{LogTime, Millis};
 
 use crate::scene::*;
 
-/// Creates a queue with a 20 s target and a 5 s short-abandon threshold, served by Anna in Kyiv.
+/// Creates a test centre with one queue, served by the agent Anna in Kyiv, with a 20 s service
+/// level target and a 5 s short-abandon threshold.
 fn scene() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));

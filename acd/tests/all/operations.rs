@@ -17,7 +17,7 @@ use acd::time::{LogTime, Millis};
 
 use crate::scene::*;
 
-/// Creates three sites, two operators, a supervisor and a viewer.
+/// Creates a test centre with three sites, two operators, a supervisor and a viewer.
 fn centre() -> Scene {
     let mut s = Scene::new();
     let users = [
@@ -39,7 +39,7 @@ fn elevate(s: &mut Scene, who: &str, duration: Millis) -> Elevation {
     }
 }
 
-/// Drains Lviv from a console, with request id `id`.
+/// Submits a drain of the Lviv site as the console user `who`, with request id `id`.
 fn submit_drain(
     s: &mut Scene,
     id: u128,

@@ -17,7 +17,8 @@ use acd::time::{LogTime, Millis};
 use crate::callbacks::{fail, request_callback};
 use crate::scene::*;
 
-/// Creates Anna and Petro in Kyiv, with phones and a connector.
+/// Creates a test centre with a connector in Kyiv and two agents there, Anna and Petro, who have
+/// phones.
 pub(crate) fn scene() -> Scene {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { wrap_up: seconds(45), ..queue_config("support") });
@@ -53,8 +54,8 @@ fn external(text: &str) -> TransferTarget {
     TransferTarget::Number(number(text))
 }
 
-/// Returns whether Anna, handling contact `id`, sees earlier contacts from the support and clinic
-/// queues.
+/// Returns whether the agent Anna, while handling contact `id`, may see the customer's earlier
+/// contacts in the `support` and `clinic` queues, respectively.
 fn visible_history(s: &Scene, id: &str) -> [bool; 2] {
     let (centre, board) = (&s.centre, s.centre.board());
     let (anna, id) = (centre.agent_slot(&agent("anna")), centre.contact_slot(&contact(id)));

@@ -27,7 +27,7 @@ fn in_use(id: &str, in_use: bool) -> AgentCommand {
     AgentCommand::PhoneInUse { agent: agent(id), in_use }
 }
 
-/// Creates one queue and Anna, with a phone in Kyiv.
+/// Creates a test centre with one queue and the agent Anna, who has a phone in Kyiv.
 fn scene() -> Scene {
     let mut s = Scene::new();
     let (cool_down, wrap_up) = (seconds(0), seconds(0));
@@ -37,7 +37,8 @@ fn scene() -> Scene {
     s
 }
 
-/// Creates one queue and Anna, who works phone-only in Kyiv.
+/// Creates a test centre with one queue and the agent Anna, who works in Kyiv with only a phone and
+/// no desktop.
 fn phone_only_scene() -> Scene {
     let mut s = scene();
     let phone_only = use_phone(&s, "anna", None, true);
@@ -135,7 +136,8 @@ fn answer_mode_cannot_change_during_offer() {
     assert_eq!(phones_rung(&s, "c1"), ["7@lviv accepted"]);
 }
 
-/// Creates a scene in which Anna works in Lviv and has accepted a call, so her phone is ringing.
+/// Creates a test centre in which the agent Anna works in Lviv and has accepted a call, so her
+/// phone is ringing.
 fn scene_with_accepted_call() -> Scene {
     let mut s = scene();
     s.log_in("anna", "lviv");
@@ -397,8 +399,8 @@ fn transfer_waits_for_colleague_on_other_call() {
     assert_eq!(s.with("c1").as_deref(), Some("borys"));
 }
 
-/// Creates a scene in which Anna's phone is in another call, whose end the local connector will
-/// report.
+/// Creates a test centre in which the phone of the agent Anna is busy with another call, whose end
+/// the local connector will report.
 fn on_another_call() -> Scene {
     let mut s = scene();
     s.grant("edge-kyiv", &[Role::Ingress, Role::Gateway], Some("kyiv"));

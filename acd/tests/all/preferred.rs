@@ -7,7 +7,7 @@ use acd::time::Millis;
 
 use crate::scene::*;
 
-/// Creates a scene in which Anna has been idle for longer than Boris.
+/// Creates a test centre with two agents, of whom Anna has been idle for longer than Boris.
 fn anna_and_boris() -> Scene {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { wrap_up: Millis::ZERO, ..queue_config("billing") });
@@ -16,7 +16,7 @@ fn anna_and_boris() -> Scene {
     s
 }
 
-/// Creates a scene in which Boris is talking and Anna is available.
+/// Creates a test centre in which the agent Boris is talking and the agent Anna is available.
 fn boris_talking() -> Scene {
     let mut s = anna_and_boris();
     s.enqueue(preferring("boris", "his", None), "kyiv");

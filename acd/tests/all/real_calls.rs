@@ -18,10 +18,12 @@ use crate::scene::*;
 
 const TARGET_S: u64 = 20;
 const HALF_HOUR_S: u64 = 1_800;
-/// A skill that no agent has, required by calls that were abandoned in the data.
+/// A skill that no agent has. Calls that were abandoned in the recorded data set require it, so
+/// that they also go unanswered in the replay.
 const UNSTAFFED_SKILL: &str = "nobody";
 
-/// A call that reached a queue. All times are in seconds, relative to the start of its day.
+/// A call from the recorded data set that reached a queue. All times are in seconds, relative to
+/// the start of its day.
 struct Call {
     queue: String,
     arrived: u64,
@@ -76,11 +78,11 @@ fn parse_calls(file: &str) -> BTreeMap<String, Vec<Call>> {
     days
 }
 
-/// Returns the agent for each call, in order.
+/// Returns the agent who is to answer each recorded call in the replay, in order.
 ///
-/// Each real agent is split into enough virtual agents that no two calls need one at the same time.
-/// In the data, some agents answer a call before their previous one ends, and the centre would
-/// route differently.
+/// In the recorded data, some agents answer a call before their previous call ends, which the
+/// centre would route differently. Each real agent is therefore split into enough virtual agents
+/// that no calls overlap.
 fn assign_agents(calls: &[Call]) -> Vec<Option<String>> {
     let mut order: Vec<usize> = (0..calls.len()).collect();
     order.sort_by_key(|at| calls[*at].arrived);
@@ -100,7 +102,8 @@ fn assign_agents(calls: &[Call]) -> Vec<Option<String>> {
     agents
 }
 
-/// Replays one day and returns its interval statistics and start time.
+/// Replays one day of recorded calls and returns the resulting interval statistics and the day's
+/// start time.
 fn replay(calls: &[Call]) -> (Vec<Record>, LogTime) {
     enum ReplayStep {
         Arrival,

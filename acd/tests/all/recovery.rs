@@ -40,7 +40,8 @@ fn redeem(hash: u128) -> SiteCommand {
     SiteCommand::RedeemToken { hash, key: 5, incarnation: 77, address }
 }
 
-/// Creates one queue, with Anna available in Lviv and Kyiv's ingress attached.
+/// Creates a test centre with one queue, the agent Anna available in Lviv, and Kyiv's ingress
+/// attached.
 fn busy_scene() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));

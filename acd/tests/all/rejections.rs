@@ -18,7 +18,8 @@ use acd::time::{LogTime, Millis};
 
 use crate::scene::*;
 
-/// Creates the queues `billing` for calls and `mail` for e-mail, both served by Anna in Kyiv.
+/// Creates a test centre with the queues `billing` for calls and `mail` for e-mail, both served by
+/// the agent Anna in Kyiv.
 fn scene() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));

@@ -7,7 +7,7 @@ use acd::site::NodeRole;
 
 use crate::scene::*;
 
-/// Creates a scene with one queue, a connector in Kyiv, and Anna, who works in Kyiv.
+/// Adds to the test centre one queue, a connector in Kyiv, and the agent Anna, who works in Kyiv.
 fn anna_in_kyiv(mut s: Scene) -> Scene {
     s.put_queue(queue_config("billing"));
     s.grant("edge-kyiv", &[Role::Ingress, Role::Gateway], Some("kyiv"));

@@ -20,7 +20,7 @@ fn put_skill(id: &str, name: &str) -> Command {
     ConfigCommand::PutSkill { skill: skill(id), name: label(name), expected: None }.into()
 }
 
-/// Submits a command as Olena with the given request id and issue time.
+/// Submits a command as the operator Olena, with the given request id and issue time.
 fn submit_request(
     s: &mut Scene,
     id: u128,
@@ -114,8 +114,8 @@ fn request_from_future_is_rejected() {
     assert_eq!(answer, Err(Rejection::RequestFromFuture));
 }
 
-/// Sends as many requests from Olena as the deduplication table held at feature level 4, with ids
-/// from 0.
+/// Submits enough administrative requests to fill the deduplication table at its feature level 4
+/// size. The operator Olena sends them, with request ids from 0.
 fn flood(s: &mut Scene, command: impl Fn(u64) -> Command) -> Vec<Result<Reply, Rejection>> {
     let issued_at = LogTime(s.now);
     let many = (0..limits::REQUESTS_MAX as u64).map(|number| {
@@ -127,7 +127,7 @@ fn flood(s: &mut Scene, command: impl Fn(u64) -> Command) -> Vec<Result<Reply, R
     s.apply_entry(many.collect())
 }
 
-/// Returns a command that renames a skill at revision `revision`.
+/// Returns a command that renames a skill, expecting the skill to be at `revision`.
 fn rename(revision: u64) -> Command {
     let (name, expected) = (label(&format!("French {revision}")), Some(Revision(revision)));
     ConfigCommand::PutSkill { skill: skill("french"), name, expected }.into()
@@ -305,7 +305,8 @@ fn leader_choice_matches_nodes_and_sites() {
 
 // -- Hash chain -----------------------------------------------------------------------------------
 
-/// Submits an administrative command with `origin` as its authentication origin.
+/// Submits an administrative command with `origin` as the sender's authentication method and source
+/// address.
 fn submit_with_origin(
     s: &mut Scene,
     origin: &str,

@@ -37,7 +37,7 @@ fn set_ready(id: &str) -> AgentCommand {
     AgentCommand::SetReady { agent: agent(id) }
 }
 
-/// Submits an IdP assertion for Vira, with a role and a scope for each of her groups.
+/// Submits an IdP assertion for the user Vira, with a role and a scope for each of her groups.
 fn submit_assertion(s: &mut Scene, groups: &[(Role, Scope)]) {
     let roles = groups.iter().fold(Roles::NONE, |roles, (role, _)| roles.with(*role));
     let limit = |(role, scope): &(Role, Scope)| RoleLimit {
@@ -52,8 +52,8 @@ fn submit_assertion(s: &mut Scene, groups: &[(Role, Scope)]) {
     );
 }
 
-/// Creates a scene: Anna serves billing in Kyiv, Borys serves loans in Lviv on the night team, and
-/// Vera supervises.
+/// Creates a test centre in which the agent Anna serves `billing` in Kyiv, the agent Borys serves
+/// `loans` in Lviv on the night team, and Vera is a supervisor.
 fn scene() -> Scene {
     let mut s = Scene::new();
     for id in ["billing", "loans"] {

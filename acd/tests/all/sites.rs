@@ -13,7 +13,7 @@ use acd::time::Millis;
 
 use crate::scene::*;
 
-/// Creates a scene with one queue, served by Anna in Lviv.
+/// Creates a test centre with one queue, served by the agent Anna in Lviv.
 fn anna_in_lviv() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
@@ -163,8 +163,8 @@ fn returning_site_gets_remote_offers_only_after_hold_down() {
     assert_eq!((s.site_state("lviv"), s.with("c1").as_deref()), ("active", Some("anna")));
 }
 
-/// Creates a scene in which Lviv stays in the returning state until an operator acts, and Anna has
-/// logged in there again.
+/// Creates a test centre in which the Lviv site has reconnected after a loss but awaits an
+/// operator's return to service. The agent Anna has logged in there again.
 fn lviv_returning(level: u32) -> Scene {
     let mut s = Scene::at_level(level);
     s.put_queue(queue_config("billing"));

@@ -13,7 +13,7 @@ fn scene_with(steps: Vec<Step>) -> Scene {
     s
 }
 
-/// Returns steps that allow only Lviv for ten seconds, then all sites.
+/// Returns routing steps that allow only agents in Lviv for ten seconds, then agents at all sites.
 fn lviv_first() -> Vec<Step> {
     vec![Step { sites: vec![site("lviv")], ..step_at(0) }, step_at(10)]
 }
@@ -104,8 +104,8 @@ fn head_start_is_applied_once() {
     assert_eq!(s.contact("c1").effective, from - 60_000);
 }
 
-/// With routing steps of 10 s, a contact offered at 3 s rings until 8 s and returns to the first
-/// step with 2 s left. This is the test vector from the design.
+/// Tests that time spent ringing counts towards a routing step: with steps of 10 s, a contact that
+/// is offered at 3 s and rings until 8 s returns to the first step with 2 s left.
 #[test]
 fn time_spent_in_an_offer_counts_towards_the_step() {
     let offer_timeout = seconds(5);

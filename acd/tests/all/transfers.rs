@@ -12,8 +12,8 @@ use acd::time::{LogTime, Millis};
 
 use crate::scene::*;
 
-/// Creates a scene in which Anna is talking to a customer and has consulted Petro. Olha is not
-/// involved.
+/// Creates a test centre in which the agent Anna is talking to a customer and has consulted the
+/// agent Petro. A third agent, Olha, is not involved.
 fn scene_with_consultation() -> Scene {
     let mut s = Scene::new();
     s.put_queue(QueueConfig { wrap_up: seconds(45), ..queue_config("support") });
@@ -369,7 +369,7 @@ fn last_disposition_wins_and_first_is_also_kept() {
     assert_eq!(record.wrap_up, seconds(25 + 10), "wrap-up time covers both agents");
 }
 
-/// Sets an agent's notes on the contact.
+/// Sets the notes of the agent `who` on the test's contact, `cust`.
 fn write_notes(s: &mut Scene, who: &str, token: OfferToken, text: &str) {
     s.apply_ok(who, WorkCommand::SetNotes { contact: contact("cust"), token, notes: notes(text) });
 }

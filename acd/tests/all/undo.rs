@@ -38,7 +38,7 @@ fn scene() -> Scene {
     s
 }
 
-/// Returns the configuration without revisions.
+/// Formats the centre's configuration without revision numbers, for comparison.
 fn configuration(s: &Scene) -> String {
     let tables = s.centre.tables();
     let mut all: Vec<String> = Vec::new();

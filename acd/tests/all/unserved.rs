@@ -14,7 +14,8 @@ use acd::time::LogTime;
 use crate::generator::CommandGenerator;
 use crate::scene::*;
 
-/// Creates a scene in which Anna in Kyiv and Boris in Lviv serve `billing`. Both take only calls.
+/// Creates a test centre in which the agents Anna in Kyiv and Boris in Lviv serve the `billing`
+/// queue. Both take only calls.
 fn two_agents() -> Scene {
     let mut s = Scene::new();
     let mut billing = queue_config("billing");
@@ -42,7 +43,7 @@ fn unserved(s: &Scene) -> u32 {
     unserved_in(&s.centre.board(), "billing")
 }
 
-/// Returns the queues that need the given not-ready agent.
+/// Returns the queues with unserved contacts that the agent `id` could take if ready.
 fn queues_needing(s: &Scene, id: &str) -> Vec<String> {
     let board = s.centre.board();
     let missed = board.missed_by(board.agent(s.centre.agent_slot(&agent(id)).unwrap()));

@@ -51,7 +51,7 @@ fn billing_rules(s: &Scene) -> (CallbackRules, Option<RecordingRules>, ScreenPop
     (queue.callbacks, queue.recording, queue.card.clone())
 }
 
-/// Returns one object of each kind, in dependency order.
+/// Returns one configured object of each kind, in dependency order.
 fn one_of_each() -> Vec<Object> {
     let office = CalendarId::new("office").unwrap();
     let covers_until = LogTime(MORNING_MS).plus(Millis::days(400));

@@ -16,11 +16,11 @@ pub enum Event {
         /// The channel being replaced, when Asterisk itself performs a phone's transfer.
         replace_channel: Option<Box<Channel>>,
     },
-    /// A channel left the application. It may continue in the dial plan.
+    /// A channel left the Stasis application. It may continue in the dial plan.
     StasisEnd {
         channel: Channel,
     },
-    /// A phone's channel was created outside the application.
+    /// A phone's channel was created outside the Stasis application.
     ChannelCreated {
         channel: Channel,
     },
@@ -29,7 +29,7 @@ pub enum Event {
         /// The channel, with its new state.
         channel: Channel,
     },
-    /// One side hung up.
+    /// The party on a channel hung up.
     ChannelHangupRequest {
         channel: Channel,
     },
@@ -41,12 +41,12 @@ pub enum Event {
     },
     /// A phone put the other side on hold.
     ChannelHold {
-        /// The phone's channel.
+        /// The channel of the phone that started the hold.
         channel: Channel,
     },
     /// A phone took the other side off hold.
     ChannelUnhold {
-        /// The phone's channel.
+        /// The channel of the phone that ended the hold.
         channel: Channel,
     },
     /// A DTMF digit was received.
@@ -107,17 +107,17 @@ pub enum Event {
     },
     /// A user event. The connector sends these to itself to check that events are delivered.
     ChannelUserevent {},
-    /// Another connector took over the application. This connector receives no more events.
+    /// Another connector took over the Stasis application. This connector receives no more events.
     ApplicationReplaced {},
     /// Asterisk's response to a REST request sent over the websocket.
     #[serde(rename = "RESTResponse")]
     Answer {
-        /// The id of the request.
+        /// The id of the REST request to which this is the response.
         #[serde(default)]
         request_id: String,
         /// The HTTP status code.
         status_code: u16,
-        /// The JSON body.
+        /// The JSON body of the response.
         #[serde(default)]
         message_body: String,
     },
@@ -189,7 +189,7 @@ pub fn is_monitor_channel(channel: &Channel) -> bool {
 
 #[derive(Clone, Debug, Default, Deserialize, PartialEq)]
 pub struct Caller {
-    /// The display name.
+    /// The party's display name from the caller ID.
     #[serde(default)]
     pub name: String,
     #[serde(default)]
@@ -199,16 +199,16 @@ pub struct Caller {
 /// The position of a channel in the dial plan.
 #[derive(Clone, Debug, Default, Deserialize, PartialEq)]
 pub struct Dialplan {
-    /// The context. For a called phone, this is the context of its outgoing calls.
+    /// The dial plan context. For a called phone, this is the context of its outgoing calls.
     #[serde(default)]
     pub context: String,
     /// The extension that was called.
     #[serde(default)]
     pub exten: String,
-    /// The application that the channel is in.
+    /// The dial plan application that the channel is running, such as `Stasis`.
     #[serde(default)]
     pub app_name: String,
-    /// The arguments of the application.
+    /// The arguments of the dial plan application that the channel is running.
     #[serde(default)]
     pub app_data: String,
 }
@@ -286,7 +286,7 @@ pub struct Destination {
 /// The phone that transfers a call.
 #[derive(Clone, Debug, Deserialize, PartialEq)]
 pub struct ReferredBy {
-    /// The phone's channel.
+    /// The channel of the phone that requested the transfer.
     pub source_channel: Channel,
 }
 

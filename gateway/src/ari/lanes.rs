@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-/// Tracks the in-flight requests of each websocket.
+/// Assigns ARI requests to a pool of websockets, and tracks the requests in flight on each.
 pub(super) struct Lanes {
-    /// Number of in-flight requests per websocket.
+    /// Number of in-flight ARI requests per websocket.
     load: Vec<usize>,
     /// The websocket and subject (channel or bridge) of each in-flight request, by request number.
     in_flight: BTreeMap<u64, (usize, String)>,

@@ -34,8 +34,9 @@ use super::sockets::{
     AriTimeouts, ConnectionHistory, QueuedRequest, Socket, Sockets, parse_message,
 };
 
-/// Number of websockets for call requests. Most requests take Asterisk a millisecond, but some
-/// block on a channel. Asterisk's HTTP server allows 100 sessions (`sessionlimit`).
+/// Number of websockets that carry ARI call-control requests in parallel. Most requests take
+/// Asterisk a millisecond, but some block on a channel. Asterisk's HTTP server allows 100 sessions
+/// (`sessionlimit`).
 const LANES: usize = 8;
 /// Timeouts that detect a hung Asterisk within 15 s.
 const TIMEOUTS: AriTimeouts = AriTimeouts {
@@ -61,7 +62,7 @@ pub struct AriLogin {
     pub address: String,
     /// The path before `/events`: `/ari`, preceded by any prefix from `http.conf`.
     pub path: String,
-    /// The user in `ari.conf`.
+    /// The ARI user name, as defined in `ari.conf`.
     pub user: String,
     /// The user's password in `ari.conf`.
     pub password: String,
@@ -90,7 +91,7 @@ pub enum AriMessage {
     Event(Box<Event>),
     /// The response to a request.
     Response {
-        /// The number that [`AriLink::request`] returned.
+        /// The sequence number that [`AriLink::request`] returned for the request.
         number: u64,
         /// The HTTP status code.
         status: u16,
@@ -214,7 +215,8 @@ enum ConnectError {
     /// Asterisk rejected the credentials, or the address is wrong.
     Rejected(String),
     Failed(SocketError),
-    /// Asterisk dropped the application while closing its previous websocket.
+    /// Asterisk unregistered the Stasis application while closing the application's previous
+    /// websocket.
     ApplicationDropped,
     TimedOut,
 }
@@ -222,7 +224,7 @@ enum ConnectError {
 /// The websockets and capabilities of a newly opened connection to Asterisk.
 struct NewConnection {
     events: Socket,
-    /// The websockets for call requests.
+    /// The pool of websockets that carries ARI call-control requests.
     lanes: Vec<Socket>,
     /// Whether Asterisk has the dial plan function `EXPORT`.
     has_export: bool,
@@ -268,8 +270,8 @@ fn is_refused(error: &SocketError) -> bool {
     matches!(error, SocketError::Io(error) if error.kind() == ErrorKind::ConnectionRefused)
 }
 
-/// Opens the websockets for call requests. If none opens, the event websocket carries these
-/// requests too.
+/// Opens the pool of websockets for ARI call-control requests. If none opens, the event websocket
+/// carries these requests too.
 async fn connect_lanes(login: &AriLogin, step_timeout: Duration) -> Vec<Socket> {
     let new: u16 = rand::random();
     let lanes = (1..=LANES).map(|lane| async move {

@@ -136,7 +136,7 @@ impl Request {
             .with_channel(channel)
     }
 
-    /// Hangs up an unanswered channel.
+    /// Builds a request that hangs up an unanswered channel with the Q.850 `cause`.
     pub fn cancel(channel: &str, cause: u32) -> Self {
         Self::hang_up(channel, cause).with_channel(channel)
     }
@@ -145,13 +145,14 @@ impl Request {
         Self { line: Some(channel.to_owned()), ..self }
     }
 
-    /// Returns the channel that this request rings. Until the phone is answered, its requests are
-    /// ordered separately, so that a blocked caller channel does not delay them.
+    /// Returns the channel that this request creates or rings. Until the phone answers, that
+    /// channel's requests are ordered separately, so that a blocked caller channel does not delay
+    /// them.
     pub fn ringing_channel(&self) -> Option<&str> {
         self.line.as_deref()
     }
 
-    /// Returns the channel, bridge or lamp that this request applies to.
+    /// Returns the channel, bridge or device state (BLF lamp) that this request applies to.
     pub fn subject(&self) -> &str {
         self.ringing_channel().or_else(|| self.path.split('/').nth(1)).unwrap_or(&self.path)
     }
@@ -183,7 +184,7 @@ impl Request {
             .with("states", state)
     }
 
-    /// Sets a channel variable or dial plan function.
+    /// Sets a channel variable or dial plan function on `channel`.
     pub fn set_variable(channel: &str, variable: &'static str, value: &str) -> Self {
         let request = Self::new("POST", format!("channels/{}/variable", encode_segment(channel)))
             .with("variable", variable)
@@ -345,17 +346,18 @@ impl Request {
             .with("deviceState", if is_lit { "INUSE" } else { "NOT_INUSE" })
     }
 
-    /// Reads the subscriptions of an application.
+    /// Reads the event subscriptions of a Stasis application.
     pub fn application(application: &str) -> Self {
         Self::new("GET", format!("applications/{}", encode_segment(application)))
     }
 
-    /// Requests a user event, to check that the application receives events.
+    /// Requests a user event, to check that the Stasis application receives events.
     pub fn echo(application: &str) -> Self {
         Self::new("POST", "events/user/quorumcall-echo".to_owned()).with("application", application)
     }
 
-    /// Suppresses events that the connector does not use.
+    /// Restricts the events sent to a Stasis application to the given `kinds`, suppressing those
+    /// that the connector does not use.
     pub fn filter(application: &str, kinds: &[&str]) -> Self {
         let kinds: Vec<Value> = kinds.iter().map(|kind| json!({ "type": kind })).collect();
         let request =
@@ -363,7 +365,8 @@ impl Request {
         Self { body: Some(json!({ "disallowed": kinds })), ..request }
     }
 
-    /// Subscribes to the events of phones whose calls are not in the application.
+    /// Subscribes a Stasis application to the event `source`, so that it also receives the events
+    /// of phones whose calls are outside the application.
     pub fn subscribe(application: &str, source: &str) -> Self {
         Self::new("POST", format!("applications/{}/subscription", encode_segment(application)))
             .with("eventSource", source)

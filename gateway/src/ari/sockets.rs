@@ -26,7 +26,8 @@ use super::request::Request;
 const EVENT_SOCKET: usize = 0;
 /// The HTTP status for an unknown user or password.
 const UNAUTHORIZED: u16 = 401;
-/// The request number of echo requests. The connector's numbers start at 1.
+/// The request id reserved for echo requests, the user events that check event delivery from
+/// Asterisk. All other request ids start at 1.
 const ECHO_REQUEST_ID: u64 = 0;
 /// Time within which an Asterisk that resumes from a hang processes all pending connection
 /// attempts, any of which may take over the Stasis application.
@@ -43,12 +44,12 @@ pub(super) struct AriTimeouts {
     pub ping: Duration,
     /// Maximum silence on the event websocket, and timeout for sending on any websocket.
     pub silence: Duration,
-    /// Timeout for the response to a list or echo request, both of which queue behind all earlier
-    /// events.
+    /// Timeout for Asterisk's response to a request that lists objects or checks event delivery (an
+    /// echo). Both responses queue behind all earlier events.
     pub response: Duration,
 }
 
-/// State carried over from earlier connections.
+/// State carried over from earlier connections to the same Asterisk.
 #[derive(Debug, Default)]
 pub(super) struct ConnectionHistory {
     /// Whether a connection attempt timed out. A hung Asterisk processes that attempt when it
@@ -58,7 +59,7 @@ pub(super) struct ConnectionHistory {
     pub has_echoed: bool,
 }
 
-/// A request to be sent.
+/// An ARI request that is waiting to be sent to Asterisk.
 pub(super) struct QueuedRequest {
     pub number: u64,
     pub request: Request,
@@ -115,7 +116,7 @@ impl Sockets {
         }
     }
 
-    /// Sets whether variables are set through `EXPORT`.
+    /// Sets whether channel variables are set through Asterisk's `EXPORT` function.
     pub fn with_export(self, has_export: bool) -> Self {
         Self { has_export, ..self }
     }
@@ -268,7 +269,8 @@ impl Sockets {
     }
 }
 
-/// Parses a message. Returns `None` if it is malformed or of no use to the connector.
+/// Parses an ARI websocket message. Returns `None` if it is malformed or of no use to the
+/// connector.
 pub(super) fn parse_message(text: &str) -> Option<AriMessage> {
     match serde_json::from_str(text) {
         Ok(Event::Other) => None,

@@ -24,7 +24,7 @@ pub enum CallAction {
     SetTimer(Duration, CallTimer),
     /// Notify the phone on this channel that its transfer succeeded. The phone then hangs up.
     NotifyTransferred(String),
-    /// Route this channel's events to the call.
+    /// Route the Asterisk events of the channel with this id to the call.
     OwnChannel(String),
     /// Route the events of this consultation contact to the call.
     RouteContactEvents(String),
@@ -48,21 +48,22 @@ pub enum CallAction {
         /// The customer's and the external party's channels.
         channels: [String; 2],
     },
-    /// Look up whether to record this part of the conversation. The result goes to
+    /// Look up whether to record this segment of the conversation. The result goes to
     /// `Call::on_recording_decision`.
     LookUpRecording(NewPart),
     /// The recording with this name has ended.
     RecordingEnded(String),
-    /// Request the cluster's verdict on the contact, which may differ from the call's state.
+    /// Ask the cluster for the contact's authoritative state (its verdict), which may differ from
+    /// the call's state.
     Claim,
     /// Drop the call and enqueue its caller as a new contact.
     Reenqueue {
         /// The caller's channel.
         line: String,
-        /// The call's original arrival data.
+        /// The details of the inbound call, as captured when it first arrived.
         arrival: Arrival,
     },
-    /// Report the agent's phone as in use: the cluster has given up on this conversation, but it
+    /// Report the agent's phone as in use: the cluster no longer tracks this conversation, but it
     /// continues.
     ReportPhoneInUse,
     /// Drop the call, which has ended.
@@ -95,7 +96,7 @@ pub enum CallTimer {
     Announce(u32),
     /// The phone for this offer should have started ringing.
     NoRing(u64),
-    /// The event that names the phone for this offer should have arrived.
+    /// Timeout for the cluster event that says which phone to ring for the offer with this token.
     NoPhoneEvent(u64),
     /// The cluster should by now have completed the transfer requested by the phone that had this
     /// offer.
@@ -106,7 +107,8 @@ pub enum CallTimer {
     /// The cluster should by now have reported the contact's next step after its conversation
     /// ended.
     AfterConversation,
-    /// Music should have stopped for a party in a conversation.
+    /// Repeat the request to stop hold music for the parties to a conversation, since Asterisk may
+    /// have ignored the first one.
     MusicStopped,
     /// The agent's DTMF tone should have ended, so confirmation beeps can play. Holds the agent's
     /// digit count, which identifies stale timers.

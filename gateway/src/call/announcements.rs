@@ -100,8 +100,8 @@ fn estimate_prompts(estimate: QueueEstimate) -> Vec<String> {
     media
 }
 
-/// Returns the media for a number, as a single prompt where one exists. Asterisk cannot interrupt a
-/// composed number, so an answering agent and all other calls would wait for it to end.
+/// Returns the media URI that speaks a number, as a single prompt where one exists. Asterisk cannot
+/// interrupt a composed number, so an answering agent and all other calls would wait for it to end.
 fn number(number: u64) -> String {
     match number {
         0..=20 => format!("sound:digits/{number}"),

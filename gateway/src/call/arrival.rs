@@ -51,7 +51,7 @@ pub struct Arrival {
     pub dialled: String,
     /// The caller's display name.
     pub name: String,
-    /// The priority, from 0 to 9.
+    /// The contact's routing priority, from 0 to 9.
     pub priority: u32,
     /// Additional attributes from the IVR menu or the channel.
     pub attributes: Vec<(String, String)>,
@@ -405,7 +405,8 @@ impl Call {
         }
     }
 
-    /// Handles the cluster's confirmation that the agent who answered has the contact.
+    /// Handles the cluster's confirmation that the agent who answered the phone has accepted the
+    /// offer `token`.
     fn on_accept_confirmed(&mut self, contact: &str, token: u64) {
         let leg = match contact == self.contact {
             true => self.leg.as_mut(),

@@ -51,7 +51,8 @@ impl Call {
         is_callback_number(number) && self.context.config.phones.external_endpoint(number).is_some()
     }
 
-    /// Converts the call into a callback, which keeps its queue position, and releases the caller.
+    /// Converts the call into a callback, which keeps its queue position, and releases the caller's
+    /// channel.
     pub(super) fn convert_to_callback(&mut self) {
         if self.kind == CallKind::Inbound {
             self.kind = CallKind::Callback;

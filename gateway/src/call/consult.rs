@@ -31,7 +31,7 @@ pub(super) struct Consult {
 pub(super) enum ConsultedParty {
     /// A colleague at the site named by the latest offer.
     Colleague { site: String },
-    /// An external party, dialled under this offer.
+    /// An external party. `offer` is the token of the offer for which the party is dialled.
     External { offer: Option<u64> },
 }
 
@@ -54,7 +54,8 @@ impl Call {
         self.consults.insert(contact.to_owned(), consult);
     }
 
-    /// Applies the cluster's verdict on a consultation, after events may have been missed.
+    /// Reconciles a consultation with its authoritative state in the cluster (`verdict`), after
+    /// events may have been missed.
     pub fn apply_consult_verdict(&mut self, contact: &str, verdict: Verdict) {
         let leg = self.consult_leg(contact).map(|leg| (leg.token, leg.stage));
         let contact = contact.to_owned();
@@ -80,7 +81,7 @@ impl Call {
         }
     }
 
-    /// Hangs up the colleague's leg for this offer.
+    /// Hangs up the consulted colleague's leg for the offer `token`, with the Q.850 `cause`.
     pub(super) fn drop_colleague(&mut self, token: u64, cause: u32) {
         if let Some((_, leg)) = self.take_consult_leg(token) {
             self.hang_up_leg(leg, cause);
@@ -166,7 +167,8 @@ impl Call {
         })
     }
 
-    /// Returns whether the colleague for this offer has been connected to the agent.
+    /// Returns whether the colleague consulted under the offer `token` has been connected to the
+    /// agent.
     pub(super) fn asks(&self, token: u64) -> bool {
         self.consult_for_offer(token).is_some_and(|(_, leg)| leg.was_connected())
     }

@@ -25,12 +25,12 @@ pub(super) enum Customer {
     OnLine { channel: String, by: CustomerOrigin },
 }
 
-/// How the customer came to be on the line.
+/// Who originated the customer's channel.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum CustomerOrigin {
     /// The customer called in, and returns to the originating dial plan afterwards.
     Inbound,
-    /// A third party called on the customer's behalf and then connected them.
+    /// A third party called on the customer's behalf and then connected the customer to the call.
     ThirdParty,
     /// The connector dialled the customer.
     Outbound,
@@ -82,8 +82,8 @@ impl Call {
         self.request(Request::set_variable(new_channel, "QC_CONTACT", &contact));
     }
 
-    /// Returns whether the call may be answered to play music: it is queued, or has waited long
-    /// enough for the cluster.
+    /// Returns whether the call may be answered to play music: it is queued, or the ringback period
+    /// has passed without a response from the cluster.
     pub(super) fn can_play_music(&self) -> bool {
         let rings =
             || self.line().is_some_and(|line| self.pbx.audio(&line) == ChannelAudio::Ringback);
@@ -150,7 +150,7 @@ impl Call {
         self.report_hang_up();
     }
 
-    /// Reports the customer's hang-up. The command is retried until the cluster has it.
+    /// Reports the customer's hang-up to the cluster. The command is retried until it is delivered.
     pub(super) fn report_hang_up(&mut self) {
         self.submit(Command::HangUp(HangUp { contact: self.contact.clone() }));
     }

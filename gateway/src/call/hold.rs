@@ -26,13 +26,13 @@ const MUSIC_STOP_RETRY_DELAY: Duration = Duration::from_millis(250);
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Hold {
     No,
-    /// Held by the phone; not yet confirmed by the cluster.
+    /// The agent's phone has put the customer on hold, and the cluster has not confirmed this yet.
     Requested,
-    /// Held by the phone, and confirmed by the cluster.
+    /// The agent's phone has put the customer on hold, and the cluster has confirmed this.
     ByPhone,
-    /// Held from the desktop.
+    /// The agent has put the customer on hold from the desktop.
     ByDesktop,
-    /// Retrieved on the desktop, but now held by the phone.
+    /// The desktop hold has ended, but the agent's phone now has the customer on hold.
     LeftToPhone,
 }
 

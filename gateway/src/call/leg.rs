@@ -26,13 +26,14 @@ pub(super) enum LegStage {
 /// How far the acceptance of an offer has progressed, in order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum AcceptStage {
-    /// Not accepted; answering the phone accepts the offer.
+    /// The offer has not been accepted yet; answering the phone accepts it.
     NotAccepted,
-    /// Accepted on the desktop; not yet confirmed by the cluster.
+    /// The agent has accepted the offer on the desktop, and the cluster has not confirmed this yet.
     Unconfirmed,
-    /// Confirmed by the cluster.
+    /// The cluster has confirmed that the offer is accepted.
     Confirmed,
-    /// The cluster has also confirmed that the customer may be dialled for this offer.
+    /// The cluster has confirmed both the acceptance and that the customer may be dialled for this
+    /// offer.
     DialAllowed,
 }
 
@@ -51,7 +52,7 @@ pub(super) enum PhoneLocation {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum PhoneTransfer {
     No,
-    /// The phone is waiting for the outcome.
+    /// The phone has requested a transfer and is waiting for the outcome.
     Requested,
     /// The cluster has just rejected the transfer.
     Rejected,
@@ -66,7 +67,8 @@ pub(super) struct Leg {
     pub token: u64,
     pub agent: String,
     pub channel: String,
-    /// The phone in `pjsip.conf`, or the trunk to it. Empty if unknown.
+    /// The `pjsip.conf` endpoint of the agent's phone, or of the trunk that leads to it. Empty if
+    /// unknown.
     pub endpoint: String,
     pub acceptance: AcceptStage,
     pub location: PhoneLocation,
@@ -115,12 +117,13 @@ impl Leg {
         self.stage >= LegStage::HungUp
     }
 
-    /// Returns whether the cluster has confirmed the acceptance.
+    /// Returns whether the cluster has confirmed that the agent accepted the offer.
     pub fn has_accepted(&self) -> bool {
         self.acceptance >= AcceptStage::Confirmed
     }
 
-    /// Records the cluster's confirmation. Returns `true` if it is new.
+    /// Records that the cluster has confirmed the offer's acceptance. Returns `true` on the first
+    /// confirmation.
     pub fn accept(&mut self) -> bool {
         let is_new = !self.has_accepted();
         self.acceptance = self.acceptance.max(AcceptStage::Confirmed);

@@ -23,8 +23,8 @@ const EARLY_HANG_UP_WINDOW: Duration = Duration::from_secs(2);
 impl Call {
     // -- Transfers --------------------------------------------------------------------------------------
 
-    /// Records that the agent's phone has requested a transfer, which the cluster has yet to
-    /// answer.
+    /// Records that the agent's phone has requested a transfer, to which the cluster has yet to
+    /// respond.
     pub fn on_phone_transfer(&mut self, channel: &str) {
         if let Some(leg) = self.leg.as_mut().filter(|leg| leg.channel == channel) {
             leg.transfer = PhoneTransfer::Requested;

@@ -76,7 +76,8 @@ pub use recording::NewPart;
 pub use requester::ListenRequester;
 pub use resume::Inventory;
 
-/// Pseudo-cause for a channel that ended, or was never created, while Asterisk was unreachable.
+/// Placeholder hang-up cause for a channel that ended, or was never created, while Asterisk was
+/// unreachable.
 const CAUSE_UNOBSERVED: u32 = 0;
 
 /// The state of the call's contact in the cluster.
@@ -86,11 +87,12 @@ enum ContactState {
     NotEnqueued,
     /// The enqueue was just submitted. The caller hears ringback.
     Submitted,
-    /// The enqueue is still unanswered. The caller hears music.
+    /// The cluster has not responded to the enqueue command yet. The caller hears music.
     Enqueuing,
-    /// The enqueue is still unanswered, but events for the contact have arrived.
+    /// The cluster has not responded to the enqueue command yet, but events for the contact have
+    /// arrived.
     EventsSeen,
-    /// The cluster has the contact.
+    /// The cluster has accepted the contact and is tracking it.
     In,
     /// The cluster no longer tracks the contact, but the conversation continues.
     Untracked,
@@ -142,10 +144,11 @@ impl CallKind {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum PendingConfirmation {
     Nothing,
-    /// The cluster's verdict on the contact: the cluster was unreachable and may have closed the
-    /// contact meanwhile.
+    /// The call awaits the contact's authoritative state, because the cluster was unreachable and
+    /// may have closed the contact meanwhile.
     Verdict,
-    /// The cluster's verdict on a contact whose agent hung up while no connector was running.
+    /// The call awaits the contact's authoritative state from the cluster, because the agent hung
+    /// up while no connector was running.
     VerdictAgentGone,
 }
 
@@ -173,15 +176,15 @@ pub struct Call {
     leg: Option<Leg>,
     /// The token, agent and site of the latest offer, for agents without a phone on the roster.
     last_offer: Option<(u64, String, String)>,
-    /// The contact ids of offers that a cluster verdict named but whose events have not arrived
-    /// yet, by offer token.
+    /// Offers that the cluster reported during reconciliation but whose events have not arrived
+    /// yet: the contact id, by offer token.
     expected_offers: BTreeMap<u64, String>,
     /// Consultations, by contact id.
     consults: BTreeMap<String, Consult>,
     /// The leg of a consulted colleague who may get the customer. After a conference, that
     /// colleague is already talking to the customer.
     standby_leg: Option<Leg>,
-    /// Monitoring supervisors.
+    /// The legs of the supervisors who are monitoring the call.
     monitors: Vec<Monitor>,
     recording: Recording,
     /// The call's known state in Asterisk.
@@ -224,7 +227,8 @@ impl Call {
         &self.contact
     }
 
-    /// Takes the pending actions.
+    /// Reconciles the call's audio state, then removes and returns the actions queued for the
+    /// connector.
     pub fn take_actions(&mut self) -> Vec<CallAction> {
         self.reconcile();
         std::mem::take(&mut self.actions)
@@ -386,8 +390,8 @@ impl Call {
         self.drop_monitors();
     }
 
-    /// Transfers the customer to an external number. The dial plan dials it, unless that number is
-    /// already being consulted.
+    /// Transfers the customer to an external number. The dial plan dials it, unless the agent is
+    /// already consulting that number.
     pub fn transfer_external(&mut self, number: &str) {
         self.notify_transfer_outcome(true);
         if self.complete_external_transfer(number) {
@@ -450,5 +454,6 @@ impl Call {
     }
 }
 
-/// A dialled phone that does not ring within this time is off, or its site is unreachable.
+/// Timeout for a dialled phone to start ringing. After it, the phone is assumed to be off or its
+/// site unreachable.
 const NO_RING_TIMEOUT: Duration = Duration::from_secs(3);

@@ -94,8 +94,8 @@ impl Call {
         self.monitors.iter().filter_map(|listener| listener.bridge.as_deref())
     }
 
-    /// Handles a supervisor's channel entering the application. Returns `false` for any other
-    /// channel.
+    /// Handles a supervisor's channel entering the Stasis application. Returns `false` for any
+    /// other channel.
     pub(super) fn on_monitor_started(&mut self, channel: &str) -> bool {
         let is_this = |l: &&Monitor| l.channel == channel || l.snoop.as_deref() == Some(channel);
         let Some(listener) = self.monitors.iter().find(is_this).cloned() else { return false };

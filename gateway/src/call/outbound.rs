@@ -14,9 +14,9 @@ use crate::numbers::{is_callback_number, is_dialable};
 /// How an agent started an outbound call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum OutboundOrigin {
-    /// From the desktop: the agent's phone rings first.
+    /// The agent started the call from the desktop, so the agent's phone rings first.
     Desktop,
-    /// By dialling the number on the phone.
+    /// The agent dialled the number on the phone.
     Phone,
 }
 
@@ -56,8 +56,8 @@ impl Call {
         call
     }
 
-    /// Ends an outbound call that the cluster rejected or did not respond to. In the latter case
-    /// the cluster may still have the contact.
+    /// Ends an outbound call that the cluster rejected or did not respond to. If there was no
+    /// response, the cluster may still have created the contact.
     pub fn on_outbound_rejected(&mut self) {
         if let Some(phone) = self.standby_leg.take() {
             self.hang_up_leg(phone, BUSY);

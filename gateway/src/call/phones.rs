@@ -6,8 +6,8 @@ use super::{Call, ContactState, PendingConfirmation};
 use crate::numbers::is_callback_number;
 
 impl Call {
-    /// Returns the channel, phone and agent of each leg, if the cluster has given up on this
-    /// conversation.
+    /// Returns the channel, phone and agent of each leg if the cluster no longer tracks this
+    /// conversation, and otherwise an empty list.
     pub fn orphaned_legs(&self) -> Vec<[String; 3]> {
         let legs = self.legs().filter(|_| self.contact_state == ContactState::Untracked);
         legs.map(|leg| [&leg.channel, &leg.endpoint, &leg.agent].map(String::clone)).collect()
@@ -25,13 +25,13 @@ impl Call {
                 && !is_callback_number(&self.arrival.number)
     }
 
-    /// Returns whether the cluster knows, through this contact, that the customer is on
-    /// `channel_id` or being dialled on it.
+    /// Returns whether `channel_id` is the customer's channel, connected or ringing, and the
+    /// cluster still tracks the contact.
     pub fn is_customer_channel(&self, channel_id: &str) -> bool {
         self.contact_state != ContactState::Untracked && self.customer.channel() == Some(channel_id)
     }
 
-    /// Returns whether the caller is still on the channel that arrived.
+    /// Returns whether the caller is still on the original inbound channel.
     fn has_original_channel(&self) -> bool {
         matches!(self.customer, Customer::OnLine { by: CustomerOrigin::Inbound, .. })
     }
@@ -45,7 +45,8 @@ impl Call {
         offers.map(|(contact, leg)| (leg.channel.as_str(), contact, leg.token))
     }
 
-    /// Returns whether `phone` is in a conversation that the cluster has, or may have, given up on.
+    /// Returns whether `phone` is in a conversation that the cluster no longer tracks or may have
+    /// dropped.
     pub fn is_untracked_at_phone(&self, phone: &str) -> bool {
         self.has_untracked_conversation(|leg| leg.endpoint == phone)
     }
@@ -95,8 +96,8 @@ impl Call {
         self.is_from_endpoint(phone) && self.has_original_channel()
     }
 
-    /// Records that the cluster is unreachable, and may have given up on the contact by the time it
-    /// returns.
+    /// Records that the cluster is unreachable, and may have closed the contact by the time the
+    /// connection is restored.
     pub fn on_cluster_lost(&mut self) {
         if self.pending_confirmation == PendingConfirmation::Nothing {
             self.pending_confirmation = PendingConfirmation::Verdict;

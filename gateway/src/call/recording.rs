@@ -26,7 +26,8 @@ const BEEP: &str = "sound:beep";
 /// tone indefinitely.
 const DTMF_DURATION_MIN: Duration = Duration::from_millis(80);
 const DTMF_DURATION_MAX: Duration = Duration::from_secs(2);
-/// Extra delay before beeps, to allow for a loaded Asterisk.
+/// Extra delay before the beeps that confirm an agent's record or pause request, to allow for a
+/// loaded Asterisk.
 const BEEP_DELAY: Duration = Duration::from_millis(70);
 /// The flag, in the saved recording state's channel variable, that shows that the agent requested
 /// recording.
@@ -36,8 +37,8 @@ const PAUSED: &str = "paused";
 /// The recording state of a call.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Recording {
-    /// The part of the conversation that is being recorded. Each bridge is recorded as a separate
-    /// part.
+    /// The segment of the conversation that is being recorded. Each bridge is recorded to a
+    /// separate file.
     current_part: Option<ActivePart>,
     /// The name of the latest recording file, or `None` if nothing has been recorded yet.
     last_part: Option<String>,
@@ -51,9 +52,9 @@ pub(super) struct Recording {
     digits: String,
     /// The total number of digits that the agent has pressed.
     digit_count: u32,
-    /// The duration of the last digit.
+    /// The duration of the agent's last DTMF digit.
     digit_duration: Duration,
-    /// The number of beeps to play once the last digit ends.
+    /// The number of recording confirmation beeps to play once the agent's last DTMF digit ends.
     pending_beeps: usize,
 }
 
@@ -71,7 +72,8 @@ fn split_part_name(name: &str) -> Option<(&str, &str)> {
     name.rsplit_once('-')
 }
 
-/// The part of a conversation, in one bridge, that is being recorded.
+/// The segment of a conversation that is being recorded. Each bridge is recorded as a separate
+/// segment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct ActivePart {
     bridge: String,
@@ -79,14 +81,14 @@ struct ActivePart {
     recorder: RecorderState,
 }
 
-/// Whether Asterisk has started recording the current part of a conversation.
+/// Whether Asterisk has started recording the current segment of a conversation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum RecorderState {
     Requested,
     Running,
 }
 
-/// A new part of a conversation, which may have to be recorded.
+/// A new segment of a conversation, in its own bridge, which may have to be recorded.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NewPart {
     /// The queue whose recording settings apply.
@@ -121,8 +123,8 @@ impl Call {
         self.active_part().is_some_and(|part| part.recorder == RecorderState::Running)
     }
 
-    /// Requests recording of the current part of the conversation, at its start or on the agent's
-    /// request.
+    /// Requests recording of the current segment of the conversation, at its start or on the
+    /// agent's request.
     pub(super) fn request_recording(&mut self) {
         let Some(bridge) = self.talk_bridge().map(str::to_owned) else { return };
         if !self.recording.is_paused {
@@ -148,8 +150,8 @@ impl Call {
         }
     }
 
-    /// Applies the decision whether to record a part of the conversation. `name_prefix` is `None`
-    /// if the part is not to be recorded.
+    /// Applies the decision whether to record a segment of the conversation. `name_prefix` is
+    /// `None` if the segment is not to be recorded.
     pub fn on_recording_decision(&mut self, part: NewPart, name_prefix: Option<String>) {
         let NewPart { queue, bridge, is_wanted, .. } = part;
         // The part may have ended in the meantime.
@@ -268,7 +270,7 @@ impl Call {
         }
     }
 
-    /// Clears the agent's record and pause requests, for the next agent.
+    /// Clears the agent's record and pause requests, so that they do not apply to the next agent.
     pub(super) fn reset_recording_choices(&mut self) {
         self.report_part_end();
         let last_part = self.recording.last_part.take();

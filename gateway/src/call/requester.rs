@@ -12,7 +12,7 @@ use crate::ari::cause::BUSY;
 pub struct ListenRequester {
     contact: String,
     phone: stored::Phone,
-    /// Whether the phone is on another site's PBX.
+    /// Whether the listener's phone is on another site's PBX.
     is_remote: bool,
     awaited_report: PhoneReport,
 }
@@ -20,9 +20,10 @@ pub struct ListenRequester {
 /// Which outcomes of ringing a listener's phone may still need reporting to the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum PhoneReport {
-    /// Any outcome: the phone has not rung yet.
+    /// Every outcome must be reported, because the listener's phone has not rung yet.
     Any,
-    /// Only busy: the phone rings at another site, whose connector may still find it in use.
+    /// Only a busy outcome must be reported: the listener's phone rings at another site, whose
+    /// connector may still find it in use.
     Busy,
     Nothing,
 }

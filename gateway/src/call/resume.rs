@@ -297,7 +297,7 @@ impl RecoveredLeg {
     }
 }
 
-/// Returns the arguments with which a channel entered the application.
+/// Returns the arguments with which a channel entered the Stasis application.
 fn stasis_arguments(channel: &Channel) -> Vec<String> {
     let data = channel.dialplan.app_data.split(',').map(|arg| arg.trim_matches('"').to_owned());
     data.skip(1).collect()

@@ -126,8 +126,8 @@ impl Scenario {
         digits.chars().for_each(|key| self.call.on_dtmf("qc-7", &key.to_string(), Duration::ZERO));
     }
 
-    /// Returns the new part of the conversation for which the call requests a recording decision,
-    /// if any.
+    /// Returns the new segment of the conversation for which the call requests a recording
+    /// decision, if any.
     fn take_new_part(&mut self) -> Option<NewPart> {
         self.call.take_actions().into_iter().find_map(|action| match action {
             CallAction::LookUpRecording(part) => Some(part),

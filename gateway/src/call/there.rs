@@ -23,7 +23,7 @@ pub(super) enum ChannelAudio {
     Announcement(String),
     /// Music for a phone hold in a recorded conversation.
     HoldMusic,
-    /// Possibly music; Asterisk's inventory does not show it.
+    /// The channel may be playing music; Asterisk's channel list does not show this.
     Unknown,
 }
 

@@ -17,11 +17,13 @@ use super::{Arrival, Call, CallAction, CallKind, CallTimer, ContactState, Pendin
 use crate::ari::Request;
 use crate::ari::cause::ANSWERED_ELSEWHERE;
 
-/// How long after a verdict the events that led to it may still arrive.
+/// How long after the cluster reports a contact's authoritative state the events that led to that
+/// state may still arrive.
 const LATE_EVENT_TIMEOUT: Duration = Duration::from_secs(1);
 
 impl Call {
-    /// Applies the cluster's verdict on the contact.
+    /// Reconciles the call with its contact's authoritative state in the cluster (`verdict`), after
+    /// events may have been missed.
     pub fn apply_verdict(&mut self, verdict: Verdict) {
         self.contact_state = self.contact_state.after_response();
         let awaited =
@@ -84,8 +86,8 @@ impl Call {
         }
     }
 
-    /// Enqueues the caller as a new contact, since the cluster does not reopen one that it has
-    /// given up on. Returns `false` if no inbound caller is on the line.
+    /// Enqueues the caller as a new contact, since the cluster does not reopen a closed contact.
+    /// Returns `false` if no inbound caller is on the line.
     pub(super) fn re_enqueue(&mut self) -> bool {
         let Some(line) = self.line().filter(|_| !self.customer.was_dialled()) else { return false };
         self.drop_agents();
@@ -106,7 +108,7 @@ impl Call {
     }
 
     /// Returns whether customer and agent are still talking although the contact is closed. If so,
-    /// marks the call as given up; it continues until one of them hangs up.
+    /// marks the call as untracked; it continues until one of them hangs up.
     pub(super) fn detach_if_talking(&mut self) -> bool {
         let (has_customer, is_conference) = (self.line().is_some(), self.is_conference());
         // In a conference, the colleague keeps talking after the agent hangs up.
@@ -158,8 +160,8 @@ impl Call {
         }
     }
 
-    /// Waits for the event of an offer named in a verdict. The event may follow shortly, or may
-    /// have gone to a connector that did not handle it.
+    /// Waits for the event of an offer that the cluster reported during reconciliation. The event
+    /// may follow shortly, or may have gone to a connector that did not handle it.
     pub(super) fn await_offer_event(&mut self, token: u64, contact: String) {
         self.expected_offers.insert(token, contact);
         self.set_timer(LATE_EVENT_TIMEOUT, CallTimer::NoPhoneEvent(token));

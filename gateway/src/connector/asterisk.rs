@@ -18,7 +18,8 @@ const UNREACHABLE_TIMEOUT: Duration = Duration::from_secs(1);
 /// Once connections have been refused for this long, Asterisk is considered to have exited. If only
 /// its HTTP server restarts, it returns sooner and its calls survive.
 pub(super) const EXITED_TIMEOUT: Duration = Duration::from_secs(10);
-/// Event types that are filtered out as unused. They make up most of Asterisk's events.
+/// The ARI event types that are filtered out because the connector does not use them. They make up
+/// most of Asterisk's events.
 const FILTERED_EVENTS: [&str; 9] = [
     "ChannelVarset",
     "ChannelDialplan",

@@ -21,7 +21,8 @@ use super::remote::Conversation;
 use crate::ari::cause::BUSY;
 use crate::ari::{Channel, Request, is_monitor_channel};
 
-/// Timeout for each request to the cluster, during which the agent's phone keeps ringing.
+/// Timeout for each request to the cluster about a phone that is ringing while in another call. The
+/// phone keeps ringing meanwhile.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(1);
 
 impl Connector {

@@ -16,7 +16,8 @@ use super::{Connector, Scheduled};
 use crate::ari::cause::NORMAL;
 use crate::ari::{Channel, is_customer_channel};
 
-/// Maximum time from the end of a hold to the transfer report. Asterisk itself needs 0.5 s.
+/// Maximum time from the end of a hold until Asterisk reports an attended transfer. Asterisk itself
+/// needs 0.5 s.
 const TRANSFER_REPORT_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// A channel recently taken off hold.

@@ -82,8 +82,8 @@ impl Connector {
         }
     }
 
-    /// Returns whether this is an enqueue that the cluster did not answer. Callers who have since
-    /// hung up are included, since they belong in the reports.
+    /// Returns whether `command` is an enqueue to which the cluster did not respond. Callers who
+    /// have since hung up are included, since they belong in the reports.
     fn is_unanswered_enqueue(
         &self,
         command: &Command,

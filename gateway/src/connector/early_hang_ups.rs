@@ -34,7 +34,7 @@ struct RequestedTransfer {
 
 #[derive(Debug)]
 enum HangUpStage {
-    /// The transfer is pending, and the phone is still connected.
+    /// The transfer is pending, and the transferring phone is still connected.
     Connected,
     /// The transfer is pending, and the phone has hung up. Holds the channel to the other site.
     HungUp(String),
@@ -44,9 +44,9 @@ enum HangUpStage {
 /// What to do with an inter-site channel whose local phone has hung up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum ChannelAction {
-    /// The conversation is over.
+    /// End the conversation, since the phone's hang-up was not part of a pending transfer.
     EndConversation,
-    /// A transfer is pending in the cluster.
+    /// Keep the channel, since the phone's transfer is pending in the cluster.
     Wait,
     /// The transfer was rejected, and the customer needs another agent.
     NeedsAgent,

@@ -39,19 +39,20 @@ pub(super) enum BackgroundResult {
     DialAllowed { contact: String, token: u64, number: Option<String> },
     /// The customer must not be dialled for this offer.
     DialDenied { contact: String, token: u64 },
-    /// What to do with a customer whose agent has no channel here.
+    /// What to do with a customer whose agent has no channel on this Asterisk.
     Orphan { contact: String, token: u64, action: OrphanAction },
     /// The transfer target for a customer whose agent has no channel on this Asterisk, if the agent
     /// was transferring them.
     TransferTarget { contact: String, token: u64, to: Option<Target> },
-    /// The second call of an agent's phone, as stored on the customer's channel.
+    /// The value of the variable, on the customer's channel, that describes another call (such as a
+    /// consultation) on the agent's phone.
     SecondCall { line: String, customer: String, saved: String },
     /// Whether the phone on this channel has the other party on hold.
     PhoneHold { contact: String, phone: String, is_holding: bool },
     /// The number of a consulted external party.
     ExternalNumber { contact: String, consultation: String, number: Option<String> },
-    /// The recording name prefix for a part of a conversation, or `None` if that part is not to be
-    /// recorded.
+    /// The recording name prefix for a segment of a conversation, or `None` if that segment is not
+    /// to be recorded.
     RecordingDecision { contact: String, part: NewPart, prefix: Option<String> },
     /// The recording files to play on this channel.
     PlaybackParts { line: String, parts: Vec<String> },
@@ -61,7 +62,7 @@ pub(super) enum BackgroundResult {
     OutboundVerdict { contact: String, is_allowed: bool },
     /// The cluster's current nodes.
     Nodes(Vec<NodeAddress>),
-    /// Recordings of erased customers.
+    /// The names of recordings to delete because their customers' data has been erased.
     ErasedRecordings(Vec<String>),
     /// The retention periods of recordings.
     Retention(RetentionPeriods),
@@ -82,7 +83,8 @@ pub(super) enum BackgroundResult {
     /// The phone that another site rings on this channel is in another call. `is_reported` is whether
     /// the cluster was notified in time.
     PhoneBusy { line: String, phone: String, contact: String, is_reported: bool },
-    /// The cluster, in this epoch, knows of a conversation hosted by another site.
+    /// The cluster has confirmed that, in `epoch`, it tracks this conversation hosted by another
+    /// site.
     RemoteCallKnown { conversation: super::remote::Conversation, epoch: Option<u64> },
     /// The cluster does not know yet that this conversation has ended.
     RemoteCallStillOpen(super::remote::EndedConversation),

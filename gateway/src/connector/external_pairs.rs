@@ -59,8 +59,9 @@ impl Connector {
         }
     }
 
-    /// Adopts the existing pairs, and ends those that lost a channel unobserved. `known` holds the
-    /// bridges at the time of the request; pairs created since then are kept.
+    /// Adopts the existing bridges that pair a customer with an external party, and ends those that
+    /// lost a channel without an event. `known` holds the paired bridges at the time of the
+    /// inventory request; pairs created since then are kept.
     pub(super) fn reconcile_pairs(&mut self, known: &[String], existing: &[Bridge]) {
         self.unowned.pairs.remove_bridges(known);
         for Bridge { id, channels, .. } in

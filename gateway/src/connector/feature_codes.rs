@@ -15,9 +15,9 @@ use crate::ari::{Channel, Request};
 use crate::directory::{Directory, LoginKind};
 use crate::phone_agents::{Disposition, KeypadRequest, REQUEST_TIMEOUT};
 
-/// How long the channel stays up for the confirmation tone.
+/// How long a channel stays up to play the tone that confirms a feature code.
 const TONE_DURATION: Duration = Duration::from_millis(700);
-/// The confirmation tone.
+/// The media URI of the tone that confirms a feature code.
 const CONFIRMATION_TONE: &str = "tone:440/400";
 
 /// The request behind an agent's feature code.
@@ -30,7 +30,8 @@ enum FeatureCode {
 }
 
 impl FeatureCode {
-    /// Resolves the code. Returns `None` if it is not defined.
+    /// Resolves the feature code to an agent request, looking up break reasons and dispositions in
+    /// `directory`. Returns `None` if the code is not defined.
     async fn resolve(self, directory: &Directory) -> Option<KeypadRequest> {
         let choices = |list, key: String| async move {
             let found = directory.codes_for_key(list, &key).await;

@@ -31,14 +31,15 @@ pub(super) struct ClusterAccess {
     /// The nodes of the cluster.
     nodes: Vec<NodeAddress>,
     side: Side,
-    /// The nodes of the current side (cluster or island).
+    /// The endpoints of the nodes in use: the cluster's, or the island's in island mode.
     pub endpoints: Vec<Endpoint>,
     pub client: Client,
     pub directory: Directory,
 }
 
 impl ClusterAccess {
-    /// Discovers the cluster's nodes at start-up, then switches to `side`.
+    /// Discovers the cluster's nodes at start-up, then connects to the cluster or the site's
+    /// island, as `side` selects.
     pub async fn discover(
         identity: Arc<Identity>,
         site: &str,

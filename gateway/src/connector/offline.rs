@@ -32,7 +32,7 @@ const DEFAULT_PROBE_INTERVAL: Duration = Duration::from_secs(60);
 /// The timeout assumed for Asterisk's probes of a phone or trunk, if it reports none. This is
 /// Asterisk's own default.
 const DEFAULT_PROBE_TIMEOUT: Duration = Duration::from_secs(3);
-/// Upper bound for the probe interval and timeout, in seconds.
+/// Upper bound, in seconds, for the interval and timeout of Asterisk's probes of a phone or trunk.
 const PROBE_S_MAX: f64 = 86_400.0;
 /// The Q.850 cause that Asterisk uses for a media timeout.
 const MEDIA_TIMEOUT_CAUSE: u32 = 44;
@@ -54,9 +54,10 @@ struct OfflineEndpoint {
 #[derive(Debug, Default)]
 pub(super) struct OfflineEndpoints {
     endpoints: HashMap<String, OfflineEndpoint>,
-    /// The number of the request for all endpoint states.
+    /// The id of the pending ARI request for the states of all phones and trunks.
     states_request: Option<u64>,
-    /// Pending requests for probe settings, by number, with the endpoint and when it went offline.
+    /// Pending ARI requests for an endpoint's probe settings, by request id, with the endpoint and
+    /// when it went offline.
     requests: HashMap<u64, (String, Instant)>,
 }
 
@@ -96,7 +97,8 @@ impl OfflineEndpoints {
         true
     }
 
-    /// Resets the state, since endpoints may have come back while Asterisk was unreachable.
+    /// Clears the set of offline endpoints, since they may have come back while Asterisk was
+    /// unreachable.
     pub fn on_asterisk_lost(&mut self) {
         *self = Self::default();
     }

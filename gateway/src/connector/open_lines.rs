@@ -40,7 +40,8 @@ struct OpenChannel {
 }
 
 impl CustomerChannels {
-    /// Returns the known channels. Called when Asterisk's channel list is requested.
+    /// Returns the ids of the tracked customer channels, and clears the set of ended ones. Called
+    /// when Asterisk's channel list is requested.
     pub fn on_inventory_requested(&mut self) -> Vec<String> {
         self.ended.clear();
         self.channels.keys().cloned().collect()
@@ -110,8 +111,8 @@ impl Connector {
         }
     }
 
-    /// Reports that a customer who had a contact is still on this channel, unless the contact
-    /// already shows that.
+    /// Reports to the cluster that a customer who had a contact is still connected on `channel`,
+    /// unless an active contact already covers that channel.
     pub(super) fn renew_open_channel(&mut self, channel: &str) {
         let line = self.customer_channels.channels.get(channel);
         if line.is_some_and(|line| line.contact.is_some() || line.report.is_some()) {
@@ -128,7 +129,8 @@ impl Connector {
         lines.iter().any(|channel| self.report_open_channel(channel))
     }
 
-    /// Reports the channel to the cluster if it has no contact, and returns whether it did.
+    /// Reports to the cluster that a customer is connected on `channel`, if the channel has no
+    /// active contact. Returns whether a report was sent.
     fn report_open_channel(&mut self, channel: &str) -> bool {
         if self.call_for_channel(channel).is_some_and(|call| call.is_customer_channel(channel)) {
             return false;
@@ -141,7 +143,8 @@ impl Connector {
         true
     }
 
-    /// Handles the end of a channel.
+    /// Stops tracking a customer's channel that has ended, and notifies the cluster if the channel
+    /// had been reported as connected.
     pub(super) fn on_customer_channel_gone(&mut self, channel: &str) {
         if let Some(end) = self.customer_channels.remove(channel) {
             self.submit(Command::OnTheLine(end));

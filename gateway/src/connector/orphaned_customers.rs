@@ -20,9 +20,9 @@ use super::errands::BackgroundResult;
 use crate::ari::{Channel, Request, is_customer_channel, phone_of};
 use crate::call::{Call, Inventory};
 
-/// The variable on the customer's channel that stores the agent's second call. `7,202,borys` means
-/// that the agent of offer 7 dialled 202 and the phone `borys` answered. The last two fields are
-/// empty if the second call was inbound.
+/// The variable on the customer's channel that stores another call on the agent's phone, such as a
+/// consultation. `7,202,borys` means that the agent of offer 7 dialled 202 and the phone `borys`
+/// answered. The last two fields are empty if the other call was inbound.
 const SECOND_CALL_VARIABLE: &str = "QC_ASKED";
 /// The Asterisk variable that holds the peer of a dialled call.
 const DIALLED_PEER_VARIABLE: &str = "DIALEDPEERNAME";
@@ -39,8 +39,8 @@ pub(super) struct SecondCall {
 }
 
 impl SecondCall {
-    /// Parses the channel variable that stores an agent's second call. Returns `None` if the agent
-    /// of this offer had no second call.
+    /// Parses the channel variable that stores another call on the agent's phone, such as a
+    /// consultation. Returns `None` if the agent of the offer `token` had no such call.
     fn parse(saved: &str, token: u64) -> Option<Self> {
         let (of, call) = saved.split_once(',')?;
         let (to, answered_by) = call.split_once(',').filter(|_| of == token.to_string())?;
@@ -50,14 +50,16 @@ impl SecondCall {
     }
 }
 
-/// What to do with a customer whose agent's channel ended unobserved.
+/// What to do with a customer whose agent's channel ended without the connector receiving the
+/// event.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum OrphanAction {
     /// The conversation is over, or the phone has yet to ring.
     End,
-    /// The customer was on hold, and returns to this queue.
+    /// The customer was on hold, and returns to the queue with this id.
     Requeue(String),
-    /// The agent was transferring the customer. The queue is the fallback.
+    /// The agent was transferring the customer to the party on the phone's other call. The string
+    /// is the id of the fallback queue.
     Transfer(SecondCall, String),
 }
 
@@ -77,7 +79,8 @@ impl OrphanAction {
 }
 
 impl Connector {
-    /// Returns the customer's call if `phone_channel` is a second call on its agent's phone.
+    /// Returns the customer's call if `phone_channel` is an additional call, such as a
+    /// consultation, on the phone of that customer's agent.
     fn primary_call_for(&self, phone_channel: &Channel) -> Option<&Call> {
         let phone = phone_channel.phone().filter(|_| !is_customer_channel(phone_channel))?;
         let is_at = |call: &&Call| {
@@ -86,7 +89,8 @@ impl Connector {
         self.calls.values().find(is_at)
     }
 
-    /// Records a phone's answered second call, if its agent has a customer.
+    /// Stores an additional answered call on an agent's phone, such as a consultation, in a
+    /// variable on the channel of the agent's customer, if there is one.
     pub(super) fn record_second_call(&mut self, phone_channel: &Channel) {
         let Some(call) = self.primary_call_for(phone_channel) else { return };
         let (Some(customer), Some((agent, token))) = (call.line(), call.agent()) else { return };
@@ -110,7 +114,8 @@ impl Connector {
         });
     }
 
-    /// Stores the second call's target once it is known, unless that call has already ended.
+    /// Stores the target of an additional call on an agent's phone in a variable on the `customer`
+    /// channel, unless that call has already ended.
     pub(super) fn store_second_call_target(
         &mut self,
         channel_id: &str,
@@ -123,15 +128,16 @@ impl Connector {
         }
     }
 
-    /// Clears the stored second call when its channel ends, since the agent may return to the
-    /// customer.
+    /// Clears the variable on the customer's channel that describes an additional call on the
+    /// agent's phone, once that call ends, since the agent may return to the customer.
     pub(super) fn clear_second_call(&mut self, phone_channel: &Channel) {
         if let Some(customer) = self.primary_call_for(phone_channel).and_then(Call::line) {
             self.request(Request::set_variable(&customer, SECOND_CALL_VARIABLE, ""));
         }
     }
 
-    /// Clears the stored second calls that ended unobserved.
+    /// Clears the variables on customers' channels that describe an additional call on the agent's
+    /// phone, such as a consultation, if `inventory` shows that the call has ended.
     pub(super) fn clear_ended_second_calls(&mut self, inventory: &Inventory) {
         let others = inventory.channels.values().filter(|line| !is_customer_channel(line));
         let phones: HashSet<&str> = others.filter_map(Channel::phone).collect();

@@ -24,14 +24,14 @@ impl ChannelOwners {
         self.contacts.remove(id);
     }
 
-    /// Removes the leftovers of ended calls. Asterisk does not report the end of every channel, and
-    /// reports none while unreachable.
+    /// Removes the entries whose call has ended and whose channel no longer exists. Asterisk does
+    /// not report the end of every channel, and reports none while unreachable.
     pub fn prune(&mut self, is_call: impl Fn(&str) -> bool, exists: impl Fn(&str) -> bool) {
         self.contacts.retain(|id, contact| is_call(contact) || exists(id));
     }
 }
 
-/// Channels in the application that belong to no call.
+/// Channels in the Stasis application that belong to no call.
 #[derive(Default)]
 pub(super) struct UnownedChannels {
     /// Channels on which an agent has dialled a feature code or a number, until the request is

@@ -34,7 +34,7 @@ const BUSY_CALL_MIN: Duration = Duration::from_secs(1);
 pub(super) struct SitePhones {
     pub other_calls: OtherCalls,
     pub remote: RemoteCalls,
-    /// Offers whose phone is not, or no longer, rung because it is in another call.
+    /// The tokens of offers whose phone is not, or no longer, rung because it is in another call.
     pub busy_offers: HashSet<u64>,
     pub offline: OfflineEndpoints,
     pub agents: PhoneAgents,
@@ -42,7 +42,8 @@ pub(super) struct SitePhones {
 }
 
 impl SitePhones {
-    /// Creates the state. Phone-only agents connect to `endpoints`.
+    /// Creates the state of the site's phones. The sessions of phone-only agents connect to the
+    /// nodes at `endpoints`.
     pub fn new(endpoints: Vec<Endpoint>, sides: &SharedSide) -> Self {
         let (tells, agent_events) = mpsc::unbounded_channel();
         Self {
@@ -92,7 +93,8 @@ impl Connector {
         self.check_ringing_channels(&channel.id);
     }
 
-    /// Handles another call on a phone that has lasted long enough to count.
+    /// Reports a phone as in use once a call on it outside the contact centre has lasted long
+    /// enough to make its agent unavailable.
     pub(super) fn on_other_call_confirmed(&mut self, channel_id: &str) {
         if let Some(phone) = self.phones.other_calls.confirm(channel_id) {
             self.spawn_phone_report(phone, true);
@@ -117,8 +119,8 @@ impl Connector {
         )
     }
 
-    /// Handles a conversation that the cluster has given up on. The cluster must learn that the
-    /// phone is in use before it makes the agent another offer.
+    /// Handles a conversation that continues although the cluster no longer tracks it. The cluster
+    /// must learn that the phone is in use before it makes the agent another offer.
     pub(super) fn on_untracked_conversation(&mut self, contact: &str) {
         for [line, phone, agent] in
             self.calls.get(contact).map(Call::orphaned_legs).unwrap_or_default()
@@ -133,7 +135,8 @@ impl Connector {
         }
     }
 
-    /// Handles a channel that has ended, or turns out to be the connector's own.
+    /// Stops counting a channel as another call on an agent's phone, because it has ended or turns
+    /// out to be the connector's own.
     pub(super) fn untrack_phone_channel(&mut self, channel: &str) {
         if let Some(agent) = self.phones.other_calls.sole_agent(channel) {
             self.release_external_agent(agent.to_owned());

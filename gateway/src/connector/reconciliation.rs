@@ -22,7 +22,7 @@ const OWN_CHANNEL_KINDS: [&str; 6] = ["agent", "customer", "dial", "listener", "
 #[derive(Default)]
 pub(super) struct Reconciliation {
     request: Option<InventoryRequest>,
-    /// When the inventory was last requested.
+    /// When Asterisk's lists of channels and bridges were last requested.
     requested_at: Option<Instant>,
     /// When the cluster last responded with a quorum.
     quorum_seen_at: Option<Instant>,
@@ -31,7 +31,8 @@ pub(super) struct Reconciliation {
     completed: u32,
 }
 
-/// A pending inventory request: its request numbers, and the connector's state when it was sent.
+/// A pending request for Asterisk's channels and bridges: its request ids, and the connector's
+/// state when it was sent.
 struct InventoryRequest {
     bridges: u64,
     channels: u64,
@@ -68,7 +69,8 @@ enum ReconcileReason {
 }
 
 impl Reconciliation {
-    /// Returns whether the existing calls have been recovered.
+    /// Returns whether the first reconciliation has completed, which recovers the calls that
+    /// already existed in Asterisk.
     pub fn has_recovered(&self) -> bool {
         self.completed > 0
     }
@@ -97,8 +99,8 @@ impl Reconciliation {
         self.quorum_seen_at = Some(Instant::now());
     }
 
-    /// Records an inventory request. Returns `true` if the cluster has responded since the previous
-    /// one.
+    /// Records a request for Asterisk's channels and bridges. Returns `true` if the cluster has
+    /// responded with a quorum since the previous request.
     fn note_request(&mut self, now: Instant) -> bool {
         let before = self.requested_at.replace(now);
         self.quorum_seen_at.is_some_and(|answered| before.is_none_or(|before| answered >= before))

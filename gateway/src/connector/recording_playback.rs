@@ -12,7 +12,7 @@ use crate::ari::cause::NORMAL;
 use crate::ari::{Channel, Request};
 use crate::call::ListenRequester;
 
-/// The channels used for playback.
+/// The channels that play recordings to listeners' phones.
 #[derive(Default)]
 pub(super) struct PlaybackChannels {
     requests: HashMap<String, PlaybackRequest>,

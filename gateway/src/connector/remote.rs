@@ -32,7 +32,8 @@ const REMOTE_REPORT_TIMEOUT: Duration = Duration::from_secs(2);
 /// power failure of its machine after 20 s.
 const LOSS_DETECTION_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// A contact, and the offer under which a local agent has it.
+/// Identifies a conversation by its contact id and the token of the offer that assigned it to a
+/// local agent.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Conversation {
     pub contact: String,
@@ -59,13 +60,14 @@ pub(super) struct EndedConversation {
 /// The cluster's view of a conversation whose last local channel has ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum RemoteCallState {
-    /// The agent no longer has the contact.
+    /// The contact is no longer assigned to the agent.
     Ended,
     /// The caller's site is partitioned. The cluster has taken the contact from the agent, and may count the phone as in use.
     Stranded,
     /// The hosting connector will end the conversation.
     Hosted,
-    /// This agent still has the contact, but the hosting connector or the agent's session is gone.
+    /// The contact is still assigned to the agent with this id, but the hosting connector or the
+    /// agent's session is gone.
     Orphaned(String),
     /// The agent was to call the customer back, and no connector has reported the outcome.
     Unreported,
@@ -127,11 +129,12 @@ impl Default for ClusterConnection {
     }
 }
 
-/// A channel to a local phone, or to the site that hosts its customer.
+/// One of the two channels of a conversation hosted by another site: the channel to the local
+/// agent's phone, or the trunk channel to the hosting site.
 #[derive(Debug)]
 struct RemoteCallChannel {
     conversation: Conversation,
-    /// The phone or trunk.
+    /// The name of the channel's PJSIP endpoint, which is a phone or a trunk.
     endpoint: String,
     is_up: bool,
     /// The epoch in which the channel was first seen. In a later epoch the cluster may not know of
@@ -140,7 +143,8 @@ struct RemoteCallChannel {
 }
 
 impl RemoteCalls {
-    /// Records a channel. Returns `true` if its conversation is not subscribed to yet.
+    /// Tracks a channel of a conversation hosted by another site. Returns `true` if the connector
+    /// has not yet subscribed to that conversation's Asterisk events.
     pub fn track(&mut self, channel: &Channel) -> bool {
         let Some(conversation) = Conversation::of(channel) else { return false };
         let endpoint = channel.phone().unwrap_or_default().to_owned();
@@ -232,7 +236,8 @@ impl RemoteCalls {
         })
     }
 
-    /// Clears the subscriptions, which Asterisk may have dropped while unreachable.
+    /// Clears the record of ARI event subscriptions, which Asterisk may have dropped while
+    /// unreachable.
     pub fn on_asterisk_lost(&mut self) {
         self.subscribed.clear();
     }
@@ -398,8 +403,9 @@ impl ClusterAccess {
     }
 }
 
-/// Returns whether the report on a callback needs no retry. A `wrong-state` rejection means that
-/// the cluster has not yet detected the loss of the connector that placed the call.
+/// Returns whether the report that a callback has lost its channel needs no retry. A `wrong-state`
+/// rejection means that the cluster has not yet detected the loss of the connector that placed the
+/// call.
 fn is_settled<T>(result: &Result<T, ClientError>) -> bool {
     match result {
         Err(ClientError::Refused { code, .. }) => code != "wrong-state",

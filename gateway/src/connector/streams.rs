@@ -48,8 +48,8 @@ impl Streams {
         }
     }
 
-    /// Marks a command as answered. If it is resent before [`end_retry`](Self::end_retry), it keeps
-    /// its original event time.
+    /// Records that the cluster has responded to the command with `tag`. If the command is resent
+    /// before [`end_retry`](Self::end_retry), it keeps its original event time.
     pub fn mark_answered(&mut self, tag: u64) {
         self.retry = self.in_flight.remove(&tag).into();
     }

@@ -26,23 +26,29 @@ use crate::ari::{
     Channel, Request, Transfer, has_transfer_fix, is_customer_channel, is_unsupported, system_info,
 };
 
-/// The global dial plan variable that selects the transfer handling.
+/// The global dial plan variable that selects whether Asterisk or the connector performs transfers
+/// initiated from phones.
 const TRANSFER_HANDLING_VARIABLE: &str = "QC_TRANSFERS";
 
-/// Whether the connected Asterisk has the transfer bug.
+/// Whether the connected Asterisk has bug asterisk/asterisk#2021, which crashes it on certain phone
+/// transfers.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) enum TransferFault {
-    /// It is unknown whether Asterisk has the transfer bug, so it is assumed to.
+    /// It is unknown whether Asterisk has the bug that crashes it on phone transfers
+    /// (asterisk/asterisk#2021), so the bug is assumed present.
     #[default]
     Unknown,
-    /// The transfer bug is assumed present until the version request with this number is answered.
+    /// Asterisk's version has been requested with this request id. Until the response arrives, the
+    /// transfer crash bug (asterisk/asterisk#2021) is assumed present.
     Checking(u64),
-    /// The transfer bug is absent, so Asterisk can leave transfers to the connector.
+    /// Asterisk does not have the transfer crash bug (asterisk/asterisk#2021), so it can leave
+    /// transfers to the connector.
     Absent,
-    /// The transfer bug is present, and existing channels may still use the unsafe transfer
-    /// handling.
+    /// Asterisk has the transfer crash bug (asterisk/asterisk#2021), and existing channels may
+    /// still use the transfer handling that triggers it.
     Present,
-    /// The transfer bug is present, but no channel uses the unsafe transfer handling any more.
+    /// Asterisk has the transfer crash bug (asterisk/asterisk#2021), but no channel uses the
+    /// transfer handling that triggers it any more.
     Mitigated,
 }
 
@@ -58,7 +64,7 @@ struct AsteriskSystemInfo {
 
 impl Connector {
     /// Requests the version of a newly connected Asterisk, which is assumed to have the transfer
-    /// bug until it responds.
+    /// crash bug (asterisk/asterisk#2021) until it responds.
     pub(super) fn request_version(&mut self) {
         self.asterisk.transfer_fault =
             TransferFault::Checking(self.asterisk.link.request("version", system_info()));
@@ -105,8 +111,8 @@ impl Connector {
         }
     }
 
-    /// Applies the workaround for Asterisk's transfer bug to an existing phone channel: one rung by
-    /// another site, or created by a previous connector.
+    /// Applies the workaround for Asterisk's transfer crash bug (asterisk/asterisk#2021) to an
+    /// existing phone channel: one rung by another site, or created by a previous connector.
     pub(super) fn protect_channel(&mut self, phone_channel: &Channel) {
         let may_fail = self.asterisk.transfer_fault != TransferFault::Absent;
         if may_fail && is_customer_channel(phone_channel) && phone_channel.phone().is_some() {
@@ -116,8 +122,8 @@ impl Connector {
         }
     }
 
-    /// Applies the workaround for Asterisk's transfer bug to all existing channels, once per
-    /// connection to Asterisk.
+    /// Applies the workaround for Asterisk's transfer crash bug (asterisk/asterisk#2021) to all
+    /// existing channels, once per connection to Asterisk.
     pub(super) fn protect_channels<'a>(&mut self, channels: impl Iterator<Item = &'a Channel>) {
         if self.asterisk.transfer_fault == TransferFault::Present {
             self.asterisk.transfer_fault = TransferFault::Mitigated;
@@ -130,7 +136,8 @@ impl Connector {
         format!("stasis-{}", self.context.config.asterisk.application)
     }
 
-    /// Returns whether Asterisk sent this channel here because of a phone's transfer.
+    /// Returns whether Asterisk sent `channel` to the Stasis application because of a phone's
+    /// transfer.
     pub(super) fn is_transferred_here(&self, channel: &Channel) -> bool {
         channel.dialplan.context == self.app_context()
     }

@@ -35,7 +35,7 @@ use crate::ari::cause::NORMAL;
 use crate::ari::{Channel, Request, Transfer, is_customer_channel, phone};
 use crate::numbers::{is_dialable, is_keypad_number};
 
-/// Asterisk reports each transfer twice within this time.
+/// The window for deduplicating transfer events, since Asterisk reports each transfer twice.
 const DUPLICATE_EVENT_WINDOW: Duration = Duration::from_millis(500);
 /// Time allowed for a phone to hang up and for Asterisk to end a call.
 const CALL_END_TIMEOUT: Duration = Duration::from_secs(2);
@@ -76,7 +76,7 @@ struct PendingTransfer {
 enum TransferStage {
     /// The transfer has not been rejected, or was rejected only a moment ago.
     Requested,
-    /// Rejected; the phone may request the same transfer again.
+    /// The transfer was rejected; the phone may request it again.
     Rejected,
     /// The channel has ended. Asterisk then reports again any transfer whose phone was not
     /// notified.
@@ -93,7 +93,8 @@ pub(super) struct Transfers {
     /// Maps each consultation channel to the phone channel that is notified of its transfer once
     /// the consultation channel has ended.
     to_notify: HashMap<String, String>,
-    /// Channels of phones that were notified and have not hung up yet.
+    /// The channels of phones that were notified of their transfer's outcome and have not hung up
+    /// yet.
     notified: HashSet<String>,
     /// Consultation channels whose end a transfer is waiting for.
     end_waiters: HashMap<String, oneshot::Sender<()>>,
@@ -134,8 +135,8 @@ impl Transfers {
         true
     }
 
-    /// Returns the phone's consultation channel, if any, and defers notifying the phone until it
-    /// ends.
+    /// Returns the phone's consultation channel, if any, and defers notifying the phone of its
+    /// transfer's outcome until that channel ends.
     fn defer_until_consultation_ends(&mut self, phone_channel: &str) -> Option<String> {
         let second = self.consult_channels.remove(phone_channel)?;
         self.to_notify.insert(second.clone(), phone_channel.to_owned());
@@ -150,7 +151,7 @@ impl Transfers {
     }
 
     /// Returns whether the channel will end by itself, because its phone has been or is about to be
-    /// notified.
+    /// notified of a transfer's outcome.
     pub fn is_ending(&self, channel_id: &str) -> bool {
         self.notified.contains(channel_id) || self.to_notify.values().any(|by| by == channel_id)
     }
@@ -173,7 +174,8 @@ impl Transfers {
         }
     }
 
-    /// Resets the state after Asterisk was unreachable, since notified phones may never hang up.
+    /// Clears the pending transfers after Asterisk was unreachable, since phones notified of a
+    /// transfer's outcome may never hang up.
     pub fn on_asterisk_lost(&mut self) {
         self.pending.clear();
         self.notified.clear();

@@ -41,7 +41,8 @@ const LOOKUPS_MAX: usize = 256;
 const RESPONSE_BYTES_MAX: usize = 32 << 10;
 /// How long a contact waits for its queue's CRM settings just after the gateway has started.
 const RULES_TIMEOUT: Duration = Duration::from_millis(300);
-/// Minimum interval between warnings, since an unreachable CRM fails for every contact.
+/// Minimum interval between log warnings about failed CRM lookups, since an unreachable CRM fails
+/// for every contact.
 const WARNING_INTERVAL: Duration = Duration::from_secs(10);
 /// Interval at which the queues' CRM settings are refreshed.
 const REFRESH_INTERVAL: Duration = Duration::from_secs(30);
@@ -64,7 +65,7 @@ pub(crate) struct Crm {
     /// The queues' CRM settings, or `None` until they are first loaded.
     rules: watch::Sender<Option<Arc<CrmRules>>>,
     lookup_permits: Semaphore,
-    /// When the last warning was logged.
+    /// When a failed CRM lookup was last logged as a warning.
     last_warning: Mutex<Option<Instant>>,
 }
 
@@ -188,7 +189,7 @@ impl Crm {
         if self.rules.borrow().is_some() { REFRESH_INTERVAL } else { RETRY_INTERVAL }
     }
 
-    /// Returns whether contacts in `queue` may need a lookup.
+    /// Returns whether contacts in `queue` may need a CRM lookup.
     pub fn may_need_lookup(&self, queue: &str) -> bool {
         let has_lookup =
             |rules: &Arc<CrmRules>| rules.get(queue).is_some_and(|of| of.look_up.is_some());
@@ -307,7 +308,7 @@ impl Crm {
         })
     }
 
-    /// Logs a rate-limited warning about a failed lookup or invalid response.
+    /// Logs a rate-limited warning about a failed CRM lookup or an invalid CRM response.
     pub fn warn_rate_limited(&self, queue: &str, why: &str) {
         // Poisoning is harmless, since the value is replaced as a whole.
         let mut last = self.last_warning.lock().unwrap_or_else(PoisonError::into_inner);

@@ -13,7 +13,7 @@ use serde_json::{Map, Value};
 use crate::contact::CALLBACK_ATTRIBUTE;
 use crate::numbers::NumberPlan;
 
-/// The level of a skill that is listed without one.
+/// The skill level required when a CRM response lists a skill without a level.
 const DEFAULT_SKILL_LEVEL: u64 = 1;
 /// Attributes that come from the trunk, which a CRM may not override.
 const TRUNK_ATTRIBUTES: [&str; 2] = ["from", "to"];
@@ -93,7 +93,7 @@ fn add_skills(
     }
 }
 
-/// Adds attributes. The CRM's value replaces an existing one.
+/// Adds the attributes from a CRM response to `contact`. The CRM's value replaces an existing one.
 fn add_attributes(
     fields: Map<String, Value>,
     contact: &mut stored::Enqueue,

@@ -5,7 +5,7 @@ use acd::codec::number_plan_to_stored;
 use super::*;
 use crate::outbound::tests::{MockBehaviour, MockServer};
 
-/// A timeout long enough for a loaded machine.
+/// A CRM lookup timeout, in milliseconds, that is long enough for a loaded test machine.
 const LONG_TIMEOUT_MS: u64 = 5_000;
 const SECRET: &str = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw";
 

@@ -18,9 +18,9 @@ use super::request_context::RequestContext;
 
 /// The rejection code for a request id that the cluster has already seen.
 const REQUEST_REUSED: &str = "request-reused";
-/// Introduces a deadline, in log time, in an `Idempotency-Key`: `"8e03978e";until=1797877800000`.
-/// Keys may have parameters (RFC 9651). Older gateways treat them as part of the key, so retries
-/// are still recognised there.
+/// The separator that introduces a deadline, in log time, in an `Idempotency-Key`:
+/// `"8e03978e";until=1797877800000`. Keys may have parameters (RFC 9651). Older gateways treat them
+/// as part of the key, so retries are still recognised there.
 const DEADLINE_PARAMETER: &str = "\";until=";
 
 /// The idempotency key and deadline that an HTTP request shares with its retries. The default value
@@ -52,10 +52,10 @@ impl Idempotency {
     }
 }
 
-/// A committed change.
+/// The outcome of an administrative command that the cluster has committed.
 pub(super) struct CommittedChange {
     pub reply: Reply,
-    /// Whether an earlier request made the change.
+    /// Whether the request was a retry, and an earlier attempt had already committed the change.
     pub is_repeat: bool,
 }
 

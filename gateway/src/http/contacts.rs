@@ -33,13 +33,13 @@ use crate::crm::{Crm, EnrichedContact, fingerprint};
 use crate::nodes::CALL_TIMEOUT;
 use crate::numbers::NumberPlan;
 
-/// The level of a skill that is listed without one.
+/// The skill level required when a new contact lists a skill without a level.
 const DEFAULT_SKILL_LEVEL: u32 = 1;
 /// Attributes that hold a customer's phone number. `customer` is excluded, since it may be an id.
 const NUMBER_ATTRIBUTES: [&str; 2] = ["from", CALLBACK_ATTRIBUTE];
-/// A `PUT` of a contact repeated within this time is a retry after a lost response. A later repeat
-/// means that the customer has written again. Longer than any request to the cluster, so that a
-/// first attempt is never mistaken for a new message.
+/// The window within which a repeated `PUT` of a contact counts as a retry after a lost response. A
+/// later repeat means that the customer has written again. Longer than any request to the cluster,
+/// so that a first attempt is never mistaken for a new message.
 const RETRY_WINDOW: Duration = Duration::from_secs(60);
 const _: () = assert!(CALL_TIMEOUT.as_secs() < RETRY_WINDOW.as_secs());
 
@@ -117,7 +117,8 @@ enum Became {
 }
 
 impl PutIn {
-    /// Builds the response from the cluster's reply.
+    /// Builds the HTTP response body for the new contact `id` from the cluster's reply to the
+    /// enqueue.
     fn of(id: &str, enqueued: &EnqueueReply) -> Self {
         let over = enqueued.replay_age.is_some();
         let put_in = Self { contact: id.to_owned(), over, ..Self::default() };
@@ -267,8 +268,8 @@ impl RequestContext {
         Ok(EnqueueReply { reply, replay_age: over_after.into_inner() })
     }
 
-    /// Checks that the key's owner may create contacts, so that unauthorised clients cannot trigger
-    /// CRM lookups.
+    /// Checks that the API key's owner may create contacts, so that unauthorised clients cannot
+    /// trigger CRM lookups.
     async fn check_enqueue_permission(&self) -> Result<(), Problem> {
         let sent = self.client.command(|channel| {
             // No contact has this id, so the node checks the key and then rejects the command.

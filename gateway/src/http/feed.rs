@@ -28,17 +28,18 @@ use super::problem::Problem;
 use super::responses::{Body, event_stream};
 use super::watch_source::{WatchAttempt, WatchSource};
 
-/// The keep-alive interval, which lets a client detect a failed gateway within two seconds.
+/// The interval between keep-alives on a server-sent event stream, which lets a client detect a
+/// failed gateway within two seconds.
 const KEEP_ALIVE_INTERVAL: Duration = Duration::from_secs(1);
 /// The keep-alive: an SSE comment, which clients ignore.
 const KEEP_ALIVE: &str = ":\n\n";
 /// Timeout for starting a watch on any node. Long enough for the loss of a site and an election.
 const WATCH_START_TIMEOUT: Duration = Duration::from_secs(15);
-/// Delay before all nodes are tried again.
+/// Delay before retrying to open an event watch, after every node has failed.
 const RETRY_DELAY: Duration = Duration::from_millis(200);
-/// Maximum number of messages queued for the client.
+/// Maximum number of server-sent event messages queued for one client.
 const QUEUED_MAX: usize = 16;
-/// Timeout for the client to make room for another message.
+/// Timeout for queueing a server-sent event while the client's queue is full.
 const SEND_TIMEOUT: Duration = Duration::from_secs(10);
 /// The lifetime of an event stream. Clients reconnect automatically, which revalidates their API
 /// key.
@@ -137,7 +138,8 @@ impl EventFeed {
         None
     }
 
-    /// Resumes on another node, sending keep-alives in the meantime. Returns `None` if no node can.
+    /// Resumes the event watch on another node, sending keep-alives in the meantime. Returns `None`
+    /// if no node can serve it.
     async fn fail_over(&mut self) -> Option<()> {
         let watch = {
             let mut starting = pin!(start_watch(&self.source, Some(self.watch.token())));

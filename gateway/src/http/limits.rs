@@ -11,12 +11,13 @@ use tokio::time::Instant;
 
 use super::problem::Problem;
 
-/// Maximum concurrent connections: 2,500 agent workspaces with two or three each.
+/// Maximum number of concurrent HTTP connections, sized for 2,500 agent workspaces with two or
+/// three connections each.
 pub(super) const CONNECTIONS_MAX: usize = 8_192;
 /// Maximum concurrent unauthenticated connections.
 pub(super) const UNAUTHENTICATED_MAX: usize = 4_096;
-/// Maximum unauthenticated connections per address, which may be a whole office. Four addresses
-/// that fill their share with idle connections lock out all new clients.
+/// Maximum number of unauthenticated connections per source address, which a whole office may
+/// share. Four addresses that each hold this many idle connections lock out all new clients.
 pub(super) const UNAUTHENTICATED_PER_ADDRESS_MAX: usize = 1_024;
 /// Maximum size of a request head, and of a single write.
 pub(super) const HEAD_BYTES_MAX: usize = 16 << 10;
@@ -24,10 +25,10 @@ pub(super) const HEAD_BYTES_MAX: usize = 16 << 10;
 pub(super) const HEADERS_MAX: usize = 64;
 /// Timeout for receiving a request head, which is also the idle timeout.
 pub(super) const HEAD_TIMEOUT: Duration = Duration::from_secs(30);
-/// Maximum body size: 4,096 bytes of attributes, each possibly escaped as `\u0000`, plus some
-/// margin.
+/// Maximum size of a request body, sized for 4,096 bytes of contact attributes, each byte possibly
+/// escaped as `\u0000`, plus a margin.
 pub(super) const BODY_BYTES_MAX: usize = 32 << 10;
-/// Timeout for receiving a body.
+/// Timeout for receiving an HTTP request body.
 pub(super) const BODY_TIMEOUT: Duration = Duration::from_secs(10);
 /// Timeout for the client to accept any written bytes.
 pub(super) const WRITE_TIMEOUT: Duration = Duration::from_secs(30);
@@ -37,18 +38,19 @@ pub(super) const TCP_ACK_TIMEOUT: Duration = Duration::from_secs(10);
 /// Maximum lifetime of an HTTP connection. A request in progress gets the same time again to
 /// finish.
 pub(super) const CONNECTION_TIMEOUT: Duration = Duration::from_secs(2 * 3_600);
-/// Maximum concurrent event streams per key.
+/// Maximum number of concurrent event streams per API key.
 pub(super) const STREAMS_PER_KEY_MAX: usize = 8;
 /// Maximum concurrent event streams in total. A node accepts 256 concurrent gRPC calls per
 /// connection.
 pub(super) const STREAMS_MAX: usize = 200;
-/// Maximum concurrent agent workspace streams: 2,500, plus headroom for failover from a lost site
-/// and for streams about to end.
+/// Maximum number of concurrent agent workspace streams: one for each of 2,500 agents, plus
+/// headroom for failover from a lost site and for streams about to end.
 pub(super) const WORKSPACES_MAX: usize = 4_000;
 /// Maximum workspace streams per session. A new stream ends the earlier ones.
 pub(super) const WORKSPACES_PER_SESSION_MAX: usize = 4;
 
-/// Maximum concurrent reads, which leaves CPU time for contacts and agents.
+/// Maximum number of concurrent HTTP read requests, which leaves CPU time for contact and agent
+/// commands.
 pub(super) const READS_MAX: usize = 32;
 /// How long a read request waits for a concurrency permit.
 pub(super) const READ_PERMIT_TIMEOUT: Duration = Duration::from_secs(10);
@@ -56,8 +58,8 @@ pub(super) const READ_PERMIT_TIMEOUT: Duration = Duration::from_secs(10);
 pub(super) const SIGN_INS_MAX: usize = 32;
 /// How long a sign-in waits for a concurrency permit.
 pub(super) const SIGN_IN_PERMIT_TIMEOUT: Duration = Duration::from_secs(30);
-/// Maximum concurrent revalidations with the OpenID provider. 2,500 agents cause 60 per second,
-/// each as slow as the provider.
+/// Maximum number of concurrent session revalidations with the OpenID provider. 2,500 agents
+/// generate 60 revalidations per second, and each holds its permit until the provider responds.
 pub(super) const RENEWALS_MAX: usize = 64;
 /// How long a session's revalidation with the OpenID provider waits for a concurrency permit.
 pub(super) const RENEWAL_PERMIT_TIMEOUT: Duration = Duration::from_secs(5);
@@ -66,8 +68,8 @@ pub(super) const RENEWAL_PERMIT_TIMEOUT: Duration = Duration::from_secs(5);
 pub(super) const SESSION_LOOKUPS_MAX: usize = 64;
 /// How long a session lookup waits for a concurrency permit.
 pub(super) const SESSION_LOOKUP_WAIT: Duration = Duration::from_secs(5);
-/// Maximum concurrent reports; large ones count until nearly sent. A report can have 100,000 rows,
-/// which take 100 MB, or twice that with a comparison period.
+/// Maximum number of concurrent report requests. A large report holds its permit until it is nearly
+/// sent. A report can have 100,000 rows, which take 100 MB, or twice that with a comparison period.
 pub(super) const REPORTS_MAX: usize = 2;
 /// Timeout for downloading a report: enough for 100 MB at 3 Mbit/s, or 200 MB at 6 Mbit/s.
 pub(super) const REPORT_DOWNLOAD_TIMEOUT: Duration = Duration::from_secs(300);
@@ -84,10 +86,11 @@ const UNKNOWN_KEY_COST: Duration = Duration::from_millis(50);
 /// second. Beyond that, requests are rejected without querying the leader. An office whose sessions
 /// expired overnight sends one or two per open page.
 const REJECTION_COST: Duration = Duration::from_millis(20);
-/// The token buckets' burst allowance: 200 requests per key, 40 for unknown keys, and 100
-/// rejections.
+/// The rate limiter's burst allowance, as time. It equals 200 requests per API key, 40 requests for
+/// all unvalidated keys together, and 100 authentication failures per address.
 const BURST: Duration = Duration::from_secs(2);
-/// Maximum number of tracked valid keys, and of tracked addresses with rejections.
+/// Maximum number of validated API keys, and of addresses with authentication failures, that the
+/// rate limiter tracks.
 const KEYS_MAX: usize = 16_384;
 
 /// The capacity class of a request. Each class has its own per-key bucket and node connections, so

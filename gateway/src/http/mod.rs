@@ -141,8 +141,9 @@ impl RemotePeer {
 }
 
 impl HttpServer {
-    /// Binds the listener and discovers the cluster's nodes, preferring those at `site`. Web app
-    /// users follow the site's phones to `side` (cluster or island).
+    /// Binds the listener and discovers the cluster's nodes, preferring those at `site`. Like the
+    /// site's phones, web app users are routed to the cluster or the site's island according to
+    /// `side`.
     ///
     /// # Errors
     ///

@@ -182,7 +182,8 @@ mod tests {
 
     use super::*;
 
-    /// The OpenAPI document of release 5d74c742, without its descriptions.
+    /// The OpenAPI document as of commit 5d74c742, without its descriptions: the baseline for
+    /// backward compatibility checks.
     const RELEASED: &str = include_str!("openapi/released.json");
 
     /// Returns the elements of an array, or a single value on its own.

@@ -69,7 +69,8 @@ struct ClosedContact {
 }
 
 impl ClosedContact {
-    /// Converts a recorded contact. Returns `None` if the record is missing.
+    /// Converts a closed contact's stored record into its JSON view. Returns `None` if the record
+    /// is missing.
     fn of(recorded: &api::RecordedContact) -> Option<Self> {
         let record = recorded.record.as_ref()?;
         // Empty if the record's history already contains the amendment.

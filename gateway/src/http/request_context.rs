@@ -2,7 +2,8 @@
 
 use client::{Bearer, Client, ClientError, Question};
 
-/// A request context, which calls nodes on behalf of the key's or session's owner.
+/// The credentials and node connection with which an HTTP request calls the cluster, on behalf of
+/// the API key's or session's owner.
 pub(super) struct RequestContext {
     pub client: Client,
     pub key: Bearer,

@@ -143,8 +143,8 @@ impl Server {
         Ok(bearer)
     }
 
-    /// Applies the rate limits. A session that is new to this gateway also waits for a lookup
-    /// permit, which is returned.
+    /// Applies the rate limits to a request. For a session that is new to this gateway, also waits
+    /// for a session lookup permit and returns it to the caller.
     pub(super) async fn admit(
         &self,
         key: &PublicKey,

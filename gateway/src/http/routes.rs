@@ -134,7 +134,7 @@ pub(super) enum WebAppOperation {
     RenewSession,
     /// Redirects the browser to the OpenID provider's sign-out page.
     OidcSignOut,
-    /// Identifies the wallboard's viewer.
+    /// Returns the identity of the user or API key that is viewing the wallboard.
     GetViewer,
     /// An operation that requires a signed-in user.
     SignedIn(UserOperation),

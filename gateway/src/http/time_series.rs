@@ -70,7 +70,7 @@ impl RequestContext {
         Ok(ok(&series))
     }
 
-    /// Returns the dashboard snapshot for a time, or `None` if none is stored.
+    /// Returns the stored dashboard snapshot for the time `at_ms`, or `None` if there is none.
     async fn snapshot_at(&self, at_ms: u64) -> Result<Option<api::Screen>, Problem> {
         Ok(self.query(api::GetScreenRequest { at_ms }).await?.screen)
     }

@@ -58,7 +58,7 @@ pub(super) fn outcome(outcome: stored::Outcome) -> String {
 #[schemars(inline, extend("maxProperties" = ATTRIBUTES_MAX))]
 pub(super) struct Attributes(pub BTreeMap<String, String>);
 
-/// A response with the time up to which it is current.
+/// An API response with an `as_of` timestamp, which shows how fresh its data is.
 #[derive(Debug, Serialize)]
 pub(super) struct AsOf<T> {
     #[serde(flatten)]
@@ -86,7 +86,7 @@ impl<T: JsonSchema> JsonSchema for AsOf<T> {
     }
 }
 
-/// Adds the time up to which a response is current.
+/// Wraps `response` with an `as_of` timestamp, which shows how fresh its data is.
 pub(super) fn as_of<T>(response: T, freshness: Option<&api::Freshness>) -> AsOf<T> {
     AsOf { answer: response, as_of: freshness.and_then(|freshness| format_time(freshness.now_ms)) }
 }

@@ -13,7 +13,7 @@ use tonic::transport::Channel;
 
 use super::nodes::Nodes;
 
-/// Timeout for one node to start a watch.
+/// Timeout for one node to start an event watch.
 const NODE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The parameters of a watch: the nodes, the caller and the event kinds.

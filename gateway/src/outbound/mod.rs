@@ -41,8 +41,8 @@ const CONNECTION_LIFETIME: Duration = Duration::from_secs(600);
 /// The maximum number of concurrent connection attempts per server. Each occupies one of the
 /// runtime's 512 blocking threads while DNS is unresponsive.
 const CONNECTING_MAX: usize = 64;
-/// The timeout for connecting to an external server. It may exceed a request's own timeout, since a
-/// distant server can take longer to connect to.
+/// The timeout for connecting to an external server. It may exceed a request's own timeout, so that
+/// a slow connection to a distant server can still complete and enter the pool.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// A `POST` request with a JSON body.

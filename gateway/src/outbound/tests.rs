@@ -37,7 +37,7 @@ struct Traffic {
 /// How the mock server handles a request.
 #[derive(Clone)]
 pub(crate) enum MockBehaviour {
-    /// Responds with this status and body.
+    /// Responds with the given HTTP status and body.
     Respond(u16, String),
     /// Responds, then closes the connection without notice.
     RespondAndClose,

@@ -42,8 +42,8 @@ fn assignments(id: &str) -> Vec<Assignment> {
     vec![Assignment { queue: queue(id), grade: Grade::new(1).expect("a grade") }]
 }
 
-/// Builds a centre in which Anna serves billing in Kyiv in the evening and is lent to sales in
-/// Lviv, Borys serves loans in Lviv, and Vera supervises.
+/// Builds a centre in which Anna serves billing in Kyiv in the evening and is temporarily
+/// reassigned to sales in Lviv, Borys serves loans in Lviv, and Vera supervises.
 fn centre() -> Centre {
     let init = ClusterCommand::Init {
         cluster: label("test"),
@@ -167,7 +167,7 @@ fn permitted_moves(centre: &mut Centre, id: &str, duration: Option<Millis>) -> V
     moves
 }
 
-/// Evaluates `cases` with the web app's script.
+/// Evaluates `cases` with the web app's JavaScript copy of the supervisor scope checks.
 fn evaluate_script(cases: &Value) -> Vec<Value> {
     let mut script = Command::new("node")
         .arg(super::scripts_dir().join("supervisors.js"))

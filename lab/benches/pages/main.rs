@@ -46,9 +46,10 @@ const SECONDS_MAX: u64 = 600;
 const CONCURRENCY: usize = 32;
 /// Duration of the idle phase, which measures the cost of waiting agents.
 const IDLE_DURATION: Duration = Duration::from_secs(10);
-/// Timeout for the last offers to reach a workspace.
+/// Timeout for the remaining offers to reach a workspace after the last contact has been enqueued.
 const SETTLE_TIMEOUT: Duration = Duration::from_secs(10);
-/// Time limit of a run, excluding the offer phase.
+/// The time limit of a benchmark run, excluding the phase in which contacts are enqueued and
+/// offered.
 const RUN_TIMEOUT: Duration = Duration::from_secs(900);
 
 fn main() {

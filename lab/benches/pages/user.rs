@@ -107,7 +107,8 @@ pub struct Agent {
 }
 
 impl Agent {
-    /// Goes ready and completes every contact immediately, until the stream ends.
+    /// Sets the agent to ready and completes every offered contact immediately, until the event
+    /// stream ends.
     pub async fn work(self, latencies: Arc<OfferLatencies>) -> io::Result<()> {
         let (state_sender, states) = unbounded_channel();
         tokio::try_join!(
@@ -156,7 +157,7 @@ async fn serve(mut browser: Browser, mut states: UnboundedReceiver<Value>) -> io
     }
 }
 
-/// Returns the next action for each contact.
+/// Returns the simulated agent's next action for each contact in the workspace `state`.
 fn next_actions(state: &Value) -> Vec<Value> {
     let contacts = state["contacts"].as_array().into_iter().flatten();
     let actions = contacts.filter_map(|contact| {

@@ -14,7 +14,7 @@ use crate::testbed::{TestbedArgs, parse_profile};
 
 /// Maximum contacts or commands in flight.
 const IN_FLIGHT_MAX: i64 = 65_536;
-/// Maximum number of agents.
+/// The maximum number of simulated agents in a benchmark.
 const AGENTS_MAX: i64 = 100_000;
 /// Maximum backlog of waiting contacts.
 const WAITING_MAX: i64 = 150_000;

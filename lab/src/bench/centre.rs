@@ -37,7 +37,7 @@ const LANGUAGES: u64 = 5;
 const CLASSES_MAX: u64 = 500;
 /// The minimum number of agents in each class of identically configured agents.
 const AGENTS_PER_CLASS: u64 = 20;
-/// Time allowed for a leader change.
+/// How long the benchmark setup waits for a new Raft leader.
 const LEADER_TIMEOUT: Duration = Duration::from_secs(30);
 const RETRY_DELAY: Duration = Duration::from_millis(200);
 /// The maximum number of commands in flight while the benchmark configures the centre.
@@ -49,7 +49,7 @@ pub(super) struct CentreSize {
     pub(super) waiting: u64,
 }
 
-/// Sends commands in bulk as one principal.
+/// Submits commands to the cluster in bulk, on behalf of one principal.
 pub(super) struct BulkSender {
     stream: CommandStream,
     principal: PrincipalId,
@@ -270,7 +270,7 @@ impl ContactGenerator {
         self.enqueue(queue_id(number), vec![requirement])
     }
 
-    /// Returns a new contact for an unstaffed queue.
+    /// Generates a contact for an unstaffed queue, where it adds to the waiting backlog.
     pub(super) fn backlog_contact(&mut self) -> stored::Enqueue {
         self.enqueue(backlog_id(self.generated), Vec::new())
     }

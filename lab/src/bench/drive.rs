@@ -13,7 +13,7 @@ use tokio::time::timeout;
 
 use super::histogram::Latencies;
 
-/// Time without a response after which the system counts as stalled.
+/// Time without a response after which the system under test counts as stalled.
 const STALL_TIMEOUT: Duration = Duration::from_secs(30);
 /// The maximum number of commands or contacts in flight in an open-loop run. Further ones start
 /// late, which shows in their latency.
@@ -65,7 +65,7 @@ impl LoadStats {
     }
 }
 
-/// The intensity of a load.
+/// The intensity of a benchmark load: a fixed concurrency or a fixed rate.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Pace {
     /// A fixed number of commands or contacts in flight (closed loop).
@@ -74,7 +74,7 @@ pub(super) enum Pace {
     PerSecond(f64),
 }
 
-/// When a load stops.
+/// The limits at which a benchmark load stops.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct LoadLimit {
     pub(super) time: Duration,

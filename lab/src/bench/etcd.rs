@@ -26,7 +26,7 @@ const CALLS_PER_CONNECTION: u64 = 128;
 const CALL_TIMEOUT: Duration = Duration::from_secs(15);
 const PUT: &str = "/etcdserverpb.KV/Put";
 
-/// The used subset of `etcdserverpb.PutRequest`.
+/// The fields of etcd's `etcdserverpb.PutRequest` that the benchmark uses.
 #[derive(Clone, PartialEq, prost::Message)]
 struct PutRequest {
     #[prost(bytes = "bytes", tag = "1")]

@@ -8,7 +8,7 @@ use language::{localise_received, tr};
 
 use crate::testbed::cluster_failure;
 
-/// Returns the failure for a failed RPC to the cluster.
+/// Converts a failed RPC to the cluster into a benchmark error.
 pub(super) fn call_failed(error: &ClientError) -> Failure {
     match error {
         ClientError::Unknown { last } => no_result(localise_received(last).into_owned()),
@@ -16,7 +16,7 @@ pub(super) fn call_failed(error: &ClientError) -> Failure {
     }
 }
 
-/// Returns the failure for a watch that ended.
+/// Converts the end of an event watch into a benchmark error.
 pub(super) fn watch_failure(error: &WatchError) -> Failure {
     no_result(match error {
         WatchError::Compacted => tr!("bench-offers-overrun").to_owned(),
@@ -24,17 +24,17 @@ pub(super) fn watch_failure(error: &WatchError) -> Failure {
     })
 }
 
-/// Returns the failure for an unexpected rejection.
+/// Converts an unexpected rejection by the cluster into a benchmark error.
 pub(super) fn refused(rejection: Rejection) -> Failure {
     no_result(localise_received(&rejection.to_string()).into_owned())
 }
 
-/// Returns the failure for a benchmark that produced no result.
+/// Returns the error for a benchmark that produced no result, with `why` as its cause.
 pub(super) fn no_result(why: String) -> Failure {
     Failure::new(ErrorCode::NoResult, tr!("bench-failed"), why, tr!("bench-failed-remedy"))
 }
 
-/// Returns the failure for a comparison system that could not be measured.
+/// Returns the error for a comparison system, such as etcd or NATS, that could not be measured.
 pub(super) fn comparison_failed(system: &str, why: String) -> Failure {
     Failure::new(
         ErrorCode::NoResult,

@@ -9,7 +9,7 @@ use super::histogram::{Latencies, Percentiles};
 
 /// The number of disk syncs timed to measure sync latency.
 const SYNCS: usize = 200;
-/// Time limit for measuring a slow disk.
+/// The time limit for measuring disk sync latency, which shortens the measurement on a slow disk.
 const SYNCS_TIMEOUT: Duration = Duration::from_secs(10);
 /// The kernel's CPU time unit, which is the same on every Linux.
 const TICKS_PER_SECOND: f64 = 100.0;

@@ -47,7 +47,7 @@ use routed::RoutedLoad;
 use sessions::SessionLoad;
 use transport::Transport;
 
-/// Sites of the local cluster.
+/// The site ids of the local cluster that the benchmark starts.
 const SITES: [&str; 5] = ["kyiv", "lviv", "dnipro", "odesa", "kharkiv"];
 /// Default measurement duration.
 const DEFAULT_DURATION: Duration = Duration::from_secs(10);

@@ -19,9 +19,10 @@ use super::failures::comparison_failed;
 
 const VALUE_BYTES: usize = 200;
 const REPLICAS: u32 = 3;
-/// Stream size limit in bytes, beyond which NATS drops the oldest messages.
+/// The size limit of the benchmark's JetStream stream in bytes, beyond which NATS drops the oldest
+/// messages.
 const STREAM_BYTES_MAX: u64 = 1 << 30;
-/// Timeout for connecting and for creating a stream.
+/// Timeout for connecting to NATS and for creating the JetStream stream.
 const SETUP_TIMEOUT: Duration = Duration::from_secs(10);
 
 pub(super) struct Nats {
@@ -36,7 +37,7 @@ pub(super) struct Nats {
     counts: LoadStats,
 }
 
-/// The used subset of a JetStream response.
+/// The fields of a JetStream response that the benchmark uses.
 #[derive(Deserialize)]
 struct JetStreamResponse {
     error: Option<ApiError>,

@@ -60,7 +60,7 @@ pub(super) struct BenchReport {
     pub(super) machine: Option<Machine>,
 }
 
-/// The open-loop measurement at half the achieved rate.
+/// The results of an open-loop run at half the throughput that the main benchmark achieved.
 #[derive(Debug, Serialize)]
 pub(super) struct HalfLoad {
     /// Commands or contacts started per second.
@@ -83,7 +83,7 @@ pub(super) struct SessionsReport {
     pub(super) broken: u64,
 }
 
-/// Results for the comparison system.
+/// The results for the system, such as etcd or NATS, with which Quorumcall is compared.
 #[derive(Debug, Serialize)]
 pub(super) struct ComparisonReport {
     #[serde(flatten)]

@@ -23,7 +23,8 @@ use tonic::{Response, Status};
 use super::failures::call_failed;
 use crate::testbed::{Testbed, cluster_failure};
 
-/// The maximum number of RPCs in flight per connection. A node accepts 256.
+/// The maximum number of RPCs that the benchmark keeps in flight per connection. A node
+/// accepts 256.
 const CALLS_PER_CONNECTION: u64 = 128;
 /// The timeout of a unary RPC, longer than the node's own command timeout.
 const CALL_TIMEOUT: Duration = Duration::from_secs(15);

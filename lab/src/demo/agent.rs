@@ -26,7 +26,7 @@ use super::shared_state::{Phase, SharedState};
 
 /// The timeout of a simulated agent's requests, long enough to span elections and node failures.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
-/// Range of the time to answer, in milliseconds.
+/// The minimum and maximum time that a simulated agent takes to answer an offer, in milliseconds.
 const ANSWER_MS: (u64, u64) = (400, 1_200);
 /// The fraction of offers that simulated agents decline.
 const DECLINE_RATE: f64 = 0.02;
@@ -34,19 +34,20 @@ const MISS_RATE: f64 = 0.015;
 /// The fraction of contacts after which a simulated agent takes a break.
 const BREAK_RATE: f64 = 0.03;
 const BREAK_MS: (u64, u64) = (3_000, 6_000);
-/// Delay before going ready after login and after a missed offer, in milliseconds.
+/// The minimum and maximum delay before a simulated agent becomes ready after login or a missed
+/// offer, in milliseconds.
 const READY_MS: (u64, u64) = (50, 400);
 const READY_AFTER_MISS_MS: (u64, u64) = (1_000, 2_500);
-/// How long an agent waits past the planned end for the customer to hang up.
+/// How long a simulated agent waits past a conversation's planned end for the customer to hang up.
 const HANG_UP_GRACE: Duration = Duration::from_secs(3);
-/// Retry delay for a failed action.
+/// The delay before a simulated agent retries a failed action.
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 /// How often an agent logged in elsewhere checks whether the home site is back.
 const HOME_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// The default talk time, for contacts that do not specify one.
 const DEFAULT_TALK: Duration = Duration::from_secs(3);
 const DEFAULT_WRAP_UP: Duration = Duration::from_secs(1);
-/// Timeout for finishing all work and logging out.
+/// Timeout for a simulated agent to finish all contacts and log out.
 const LOG_OUT_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The configuration of a simulated agent.
@@ -128,7 +129,7 @@ impl SimulatedAgent {
         }
     }
 
-    /// Runs until the agent logs out at closing time.
+    /// Runs the simulated agent until it logs out at the end of the demo.
     pub async fn run(mut self, mut phase: watch::Receiver<Phase>) {
         let mut leave_by = None;
         while !self.is_gone {
@@ -257,7 +258,8 @@ impl SimulatedAgent {
         }
     }
 
-    /// Completes what work it can at closing time. The rest is requeued on logout.
+    /// Completes the contacts that the agent can finish as the demo ends. The rest are requeued on
+    /// logout.
     fn leave(&mut self) {
         self.is_leaving = true;
         self.timeline.clear();
@@ -341,8 +343,8 @@ impl SimulatedAgent {
         }
     }
 
-    /// Records in the demo's ledger that the agent still holds its contacts at log index `index`. A
-    /// session reports removed contacts first, so those that remain are still held.
+    /// Records in the demo's ledger of offers that the agent still holds its contacts at log index
+    /// `index`. A session reports removed contacts first, so those that remain are still held.
     fn record_held_contacts(&self, index: u64) {
         self.shared.failovers.record_index(index);
         for (contact, work) in &self.work {

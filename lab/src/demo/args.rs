@@ -64,7 +64,8 @@ pub struct DemoArgs {
     pub quiet: bool,
 }
 
-/// Parses a specific IP address for phones to call.
+/// Parses the IP address that phones call to reach the demo. Rejects an unspecified address such as
+/// `0.0.0.0`.
 fn parse_call_address(text: &str) -> Result<IpAddr, String> {
     match text.parse::<IpAddr>() {
         Ok(address) if address.is_unspecified() => Err(tr!("demo-listen-wildcard").into()),
@@ -73,19 +74,20 @@ fn parse_call_address(text: &str) -> Result<IpAddr, String> {
     }
 }
 
-/// A site and a time since the start of the run.
+/// The site and the time, relative to the start of the run, of a scheduled kill, restart or
+/// partition.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SiteAtTime {
     pub site: SiteTarget,
     pub at: Duration,
 }
 
-/// Selects a site.
+/// The site that a scheduled demo action applies to.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum SiteTarget {
     /// The named site.
     Site(String),
-    /// The site that hosts the leader at that time.
+    /// The site that hosts the Raft leader when the action runs.
     Leader,
 }
 

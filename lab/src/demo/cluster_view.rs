@@ -17,7 +17,7 @@ use super::shared_state::{Phase, wait_for_phase};
 
 /// The interval at which the demo polls the nodes for cluster status.
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
-/// Timeout for a node's response.
+/// Timeout for a node's response to a cluster status poll.
 const TIMEOUT: Duration = Duration::from_millis(500);
 
 /// One node's response to a cluster status poll.
@@ -73,7 +73,7 @@ impl ClusterView {
         self.freshest()?.cluster.sites.iter().find(|status| status.id == site).map(state_label)
     }
 
-    /// Returns whether a site receives offers.
+    /// Returns whether `site` is active, so that its agents receive offers.
     pub fn is_in_service(&self, site: &str) -> bool {
         self.state(site) == Some("active")
     }

@@ -11,7 +11,7 @@ use language::tr;
 use super::telephony;
 use crate::local::LocalCluster;
 
-/// Number of names tried for a new directory.
+/// The maximum number of names tried when creating the demo's temporary directory.
 const ATTEMPTS_MAX: u32 = 100;
 
 /// The directory that holds a demo's files.

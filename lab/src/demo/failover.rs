@@ -16,8 +16,9 @@ use tokio::time::Instant;
 use super::args::{DemoArgs, SiteAtTime, SiteTarget};
 use super::plan::SITES;
 
-/// The number of offers retained per failover until the first log index of the next leader's term
-/// is known. This suffices, because the offer that ends the failover is among that leader's first.
+/// The maximum number of offers buffered per failover while the first log index of the new leader's
+/// term is unknown. The limit suffices because the offer that marks the end of the failover is
+/// among the first that the new leader makes.
 const OFFERS_KEPT: usize = 1_024;
 
 /// A site fault or recovery that the demo performs on a schedule.

@@ -8,7 +8,7 @@ use super::dir::DemoDir;
 use super::floor::FloorError;
 use crate::local::LocalError;
 
-/// Returns the failure for a process, file or port error.
+/// Converts a process, file or port error of the local cluster into a demo error.
 pub(super) fn local_failure(error: &LocalError) -> Failure {
     Failure::new(
         ErrorCode::LocalCluster,
@@ -38,12 +38,13 @@ pub(super) fn floor_failure(error: &FloorError) -> Failure {
     }
 }
 
-/// Returns the failure for a final query that the cluster did not answer.
+/// Returns the error reported when the cluster does not respond to the demo's final verification
+/// query.
 pub(super) fn no_response(error: ClientError) -> Failure {
     floor_failure(&FloorError::Client { what: tr!("demo-final-query-failed"), error })
 }
 
-/// Returns the failure for a run interrupted by the user.
+/// Returns the error reported when the user interrupts the demo.
 pub(super) fn interrupted() -> Failure {
     Failure::new(
         ErrorCode::Interrupted,

@@ -38,7 +38,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 const MERGE_TIMEOUT: Duration = Duration::from_secs(60);
 /// Timeout for agents to finish and log out, and for all clients to stop.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(15);
-/// Number of desktop server connections to each node.
+/// The number of simulated gateway connections to each node, which the agents' desktops share.
 const GATEWAYS: usize = 2;
 /// Number of agents configured concurrently.
 const SETUP_CONCURRENCY: usize = 16;
@@ -56,10 +56,10 @@ pub(super) enum FloorError {
         what: &'static str,
         error: ClientError,
     },
-    /// The centre file failed local validation.
+    /// The demo's `centre.toml` failed local validation.
     #[error("{}", tr!("demo-centre-invalid", why = .0))]
     Centre(String),
-    /// A step timed out.
+    /// A step of the demo's setup timed out.
     #[error("{}", tr!(
         "demo-step-timeout",
         what,
@@ -313,7 +313,8 @@ impl Floor {
         self.partition.borrow().is_some()
     }
 
-    /// Heals any partition. Returns `false` on timeout.
+    /// Signals any ongoing partition to end, and waits until its site has rejoined the cluster.
+    /// Returns `false` on timeout.
     pub async fn heal_partition(&self) -> bool {
         self.phase.send_replace(Phase::Healing);
         let mut partition = self.partition.subscribe();

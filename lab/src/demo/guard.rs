@@ -7,10 +7,10 @@ use std::os::unix::process::CommandExt;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
-/// Shell wrapper that runs a program until it exits or standard input closes.
+/// A shell script that runs a child process until it exits or standard input closes.
 ///
-/// We hold the other end of that pipe, which the kernel closes even after `kill -9`. A program that
-/// ignores SIGTERM is killed.
+/// This process holds the other end of that pipe, which the kernel closes even after `kill -9`. A
+/// child that ignores SIGTERM is killed.
 const SCRIPT: &str = r#"
 exec 3<&0
 "$@" 3<&- </dev/null &
@@ -27,7 +27,7 @@ exit "$ended"
 pub struct GuardedChild(Child);
 
 impl GuardedChild {
-    /// Starts a program with its output redirected to `log`.
+    /// Starts `binary` as a child process, with its output redirected to `log`.
     pub fn start(
         binary: &Path,
         args: impl IntoIterator<Item = impl AsRef<OsStr>>,

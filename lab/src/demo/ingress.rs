@@ -33,17 +33,18 @@ const CONNECTED_SITES: usize = 2;
 const BRIDGE_MS: (u64, u64) = (60, 240);
 /// Fraction of bridge attempts that fail.
 const BRIDGE_FAILURE_RATE: f64 = 0.01;
-/// How long a customer waits for a callback.
+/// How long a simulated customer waits for a callback.
 const CALLBACK_PATIENCE: Duration = Duration::from_secs(60);
-/// Range of the talk time with the user in the browser, in milliseconds. Long enough to explore the
-/// workspace.
+/// The minimum and maximum talk time of contacts answered by the demo's human user, in
+/// milliseconds. Long enough to explore the agent workspace.
 const USER_TALK_MS: (u64, u64) = (30_000, 60_000);
 /// Number of distinct customers per site, who call repeatedly.
 const CUSTOMERS: u64 = 200;
 /// Hysteresis for the number of waiting customers: arrivals pause at the end of the range and
 /// resume below its start. A partitioned site is counted separately from the others.
 pub(super) const WAITING_WATERMARKS: Range<usize> = 11..15;
-/// Retry delay for an arrival while arrivals are paused.
+/// The delay before a simulated customer's arrival is retried while arrivals are paused because too
+/// many are waiting.
 const PAUSED_RETRY_DELAY: Duration = Duration::from_millis(50);
 /// Timeout for draining in-flight commands at shutdown, equal to the node's command timeout.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(10);
@@ -107,7 +108,7 @@ pub struct SimulatedIngress<A: Iterator> {
     is_full: bool,
     is_present: bool,
     customers: BTreeMap<String, TrackedCustomer>,
-    /// Customers set aside during island mode, whom only the cluster can serve.
+    /// The customers that only the cluster can serve, which are suspended during island mode.
     parked: BTreeMap<String, TrackedCustomer>,
     timeline: Timeline<IngressTimer>,
     rng: Rng,
@@ -218,7 +219,8 @@ impl<A: Iterator<Item = Customer> + Send> SimulatedIngress<A> {
         self.parked.keys().for_each(|contact| self.ingress.forget(contact));
     }
 
-    /// Resumes tracking the customers that were set aside. The cluster reports their current state.
+    /// Resumes tracking the customers that were suspended during island mode. The cluster reports
+    /// their current state.
     fn resume_cluster_contacts(&mut self) {
         for (contact, tracked) in mem::take(&mut self.parked) {
             self.ingress.hold(&contact, None);

@@ -30,7 +30,7 @@ pub(super) const LEADER_TIMEOUT: Duration = Duration::from_secs(10);
 const LIST_CALLERS_TIMEOUT: Duration = Duration::from_secs(10);
 /// How often the console's summary of a site loss's impact on callers is updated.
 const NARRATION_INTERVAL: Duration = Duration::from_millis(500);
-/// Delay before restarting a site killed by a key press.
+/// The delay before the demo restarts a site that the user killed from the console.
 pub(super) const RESTART_DELAY: Duration = Duration::from_secs(20);
 /// The maximum extra delay before a killed site is restarted, if no call has been routed without
 /// the site yet.
@@ -160,7 +160,7 @@ pub(super) fn publish_narration(sender: &watch::Sender<Option<Narration>>, updat
 }
 
 impl FaultInjector {
-    /// Performs the scheduled site faults and recoveries in `actions` until the demo closes.
+    /// Performs the scheduled site faults and recoveries in `actions` until the demo ends.
     pub async fn kill_on_schedule(
         mut self,
         actions: Vec<(Duration, ScheduledAction, SiteTarget)>,
@@ -242,7 +242,7 @@ impl FaultInjector {
         Ok(())
     }
 
-    /// Restarts a site after a delay, once calls have been routed without it.
+    /// Restarts a killed site after a delay, once calls have been routed without it.
     async fn restart_after_delay(&self, site: String) -> Result<(), LocalError> {
         let mut phase = self.phase.clone();
         let due = async {
@@ -348,8 +348,8 @@ struct SiteLoss {
 }
 
 impl SiteLoss {
-    /// Publishes summaries of the loss's impact on callers until the site is back or the demo
-    /// closes.
+    /// Publishes summaries of the site loss's impact on callers until the site is back or the demo
+    /// ends.
     async fn report_impact(self, injector: FaultInjector) {
         let number = injector.next_narration_id();
         let FaultInjector { processes, client, cluster_view, shared, narration, mut phase, .. } =

@@ -18,12 +18,13 @@ use std::time::Duration;
 use proto::stored::v1::Outcome;
 use tokio::time::Instant;
 
-/// Retention of closed contacts, longer than any message about them can be in flight. At 10
-/// contacts a second, this is 1,200 contacts of about 300 bytes.
+/// How long the demo's ledger keeps closed contacts, which is longer than any message about them
+/// can be in flight. At 10 contacts a second, it holds 1,200 contacts of about 300 bytes each.
 const CLOSED_RETENTION: Duration = Duration::from_secs(120);
-/// Interval at which expired contacts are removed.
+/// The interval at which closed contacts past their retention are removed from the demo's ledger.
 const PRUNE_INTERVAL: Duration = Duration::from_secs(5);
-/// Maximum offers kept per contact. The oldest are dropped first.
+/// The maximum number of offers that the demo's ledger keeps per contact. The oldest are dropped
+/// first.
 const OFFERS_KEPT: usize = 32;
 
 /// An offer held by an agent over an inclusive range of log indices.
@@ -35,8 +36,8 @@ struct HeldOffer {
 }
 
 impl HeldOffer {
-    /// Returns whether two offers were held simultaneously. Sharing only an endpoint does not
-    /// count, since one offer may end before the other begins within a log entry.
+    /// Returns whether two offers were held simultaneously. Ranges that only touch at one log index
+    /// do not count, since one offer may end before the other begins within a log entry.
     fn overlaps(&self, other: &Self) -> bool {
         let (from, to) = (self.first.max(other.first), self.last.min(other.last));
         let is_within = |held: &Self| held.first < from && from < held.last;
@@ -48,7 +49,7 @@ impl HeldOffer {
 #[derive(Clone, Copy, Debug)]
 struct Closed {
     at: Instant,
-    /// The contact's outcome, or `None` if the ingress missed it.
+    /// The contact's outcome, or `None` if the ingress did not receive the event that reported it.
     outcome: Option<Outcome>,
 }
 
@@ -131,7 +132,8 @@ impl Ledger {
         self.state().update(contact, |entry| entry.acknowledged = true);
     }
 
-    /// Records that the enqueue was rejected or its outcome is unknown, so no guarantee applies.
+    /// Records that a contact's enqueue was rejected or has an unknown outcome, so the cluster is
+    /// not expected to know the contact.
     pub fn mark_unacknowledged(&self, contact: &str) {
         let mut book = self.state();
         if book.contacts.get(contact).is_some_and(|entry| !entry.acknowledged) {
@@ -149,7 +151,8 @@ impl Ledger {
         self.state().update(contact, |entry| entry.answered = true);
     }
 
-    /// Records that the ingress saw the contact close. `outcome` is `None` if it was missed.
+    /// Records that the ingress saw the contact close. `outcome` is `None` if the ingress did not
+    /// receive the event that reported it.
     pub fn record_close(&self, contact: &str, outcome: Option<Outcome>) {
         self.state().update(contact, |entry| {
             // Closing implies that the contact was enqueued, even if the acknowledgement is late or
@@ -160,8 +163,8 @@ impl Ledger {
         });
     }
 
-    /// Records that an agent holds the contact under `token` at `index`. Index 0 denotes a
-    /// different log and is ignored.
+    /// Records that an agent holds the contact under the offer `token` at log index `index`. Index
+    /// 0 stands for an island's log and is ignored.
     pub fn record_offer(&self, contact: &str, token: u64, index: u64) {
         if index == 0 {
             return;
@@ -241,7 +244,8 @@ impl LedgerState {
 }
 
 impl LedgerEntry {
-    /// Records an offer. Returns `true` if this is the contact's first double offer.
+    /// Records that an agent holds the offer `token` at log index `index`. Returns `true` if this
+    /// is the first time that two agents have held the contact at once.
     fn record_offer(&mut self, token: u64, index: u64) -> bool {
         let at =
             self.held_offers.iter().position(|held| held.token == token).unwrap_or_else(|| {

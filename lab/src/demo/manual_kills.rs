@@ -15,7 +15,7 @@ use crate::local::LocalError;
 const REROUTING_TIMEOUT: Duration = Duration::from_secs(60);
 
 impl FaultInjector {
-    /// Watches for manually stopped nodes until the demo closes.
+    /// Watches for manually stopped nodes until the demo ends.
     pub async fn watch_manual_kills(mut self) -> Result<(), LocalError> {
         let mut outages = JoinSet::new();
         loop {

@@ -27,7 +27,8 @@ const CONTACTS_MAX: u32 = 1_000;
 /// A contact's state, reduced to what the summary of a site loss needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum CallerState {
-    /// Not yet answered. `queued` is set if it is not ringing either.
+    /// The contact has not been answered yet. `queued` is set if it is not ringing at an agent
+    /// either.
     Waiting {
         position: (i64, u64),
         queued: bool,
@@ -38,7 +39,7 @@ enum CallerState {
     },
     /// Ended normally by the customer or agent.
     Ended,
-    /// Dropped because either party's machines were lost.
+    /// The conversation was dropped because the site of the customer or the agent was lost.
     Dropped,
     /// Unknown to the cluster.
     Unknown,
@@ -78,10 +79,10 @@ impl CallerState {
 pub(super) struct LossSummary {
     /// The number of contacts that were waiting and not ringing when the site was lost.
     pub waiting: usize,
-    /// Waiting or ringing contacts that lost their queue position.
+    /// The number of waiting or ringing contacts that lost their queue position.
     pub misplaced: usize,
     pub talking: usize,
-    /// Conversations that were dropped.
+    /// The number of conversations that the site loss dropped.
     pub dropped: usize,
     /// The number of contacts that the cluster acknowledged but no longer knows.
     pub lost: usize,

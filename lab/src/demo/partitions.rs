@@ -37,7 +37,7 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// The maximum time since a node last reached a leader for it to count as rejoined, in
 /// milliseconds.
 const LEADER_CONTACT_MS_MAX: u64 = 3_000;
-/// The reason recorded in the audit log.
+/// The reason recorded in the audit log for the demo's partition commands.
 const REASON: Option<&str> = Some("demonstration");
 
 /// The report of a site partition.
@@ -48,9 +48,9 @@ pub struct PartitionReport {
     pub partitioned_at: Duration,
     /// Time until island mode began. `None` if it never did.
     pub island_after: Option<Duration>,
-    /// Contacts that had closed by the merge.
+    /// The number of the island's contacts that had closed by the time of the merge.
     pub closed: u32,
-    /// Contacts still live at the merge.
+    /// The number of the island's contacts that were still live at the merge.
     pub live: u32,
 }
 

@@ -15,7 +15,8 @@ use admin_tui::centre_file::{
 
 /// The sites, in the order used by the traffic generator.
 pub const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
-/// Number of nodes per site. Each site has fewer than half.
+/// The number of nodes at each demo site. Each site has fewer than half, so losing one site keeps
+/// the quorum.
 pub const NODES: [usize; 3] = [2, 2, 1];
 /// The name of the gateway principal that acts for all simulated desktops.
 pub const DESKTOPS: &str = "desktops";
@@ -101,7 +102,8 @@ const QUEUES: [&[(&str, u32)]; 4] = [
     &[("billing", 1), ("support", 2)],
     &[("web", 1), ("support", 2), ("sales", 3)],
 ];
-/// Technical skill levels, repeating every four agents. 0 means none.
+/// The simulated agents' levels in the `tech` skill, repeating every four agents. 0 means that the
+/// agent lacks the skill.
 const TECH_LEVELS: [u32; 4] = [0, 8, 3, 6];
 /// English skill level of every third agent.
 const ENGLISH_LEVEL: u32 = 7;

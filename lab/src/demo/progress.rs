@@ -10,7 +10,7 @@ use tokio::sync::mpsc;
 pub(super) struct Progress<'a> {
     pub err: &'a mut dyn Write,
     pub quiet: bool,
-    /// The console, while it owns the terminal.
+    /// The channel that sends progress messages to the console while the console owns the terminal.
     pub console: Option<mpsc::UnboundedSender<String>>,
 }
 

@@ -23,7 +23,7 @@ pub struct DemoReport {
     pub seed: u64,
     /// How long customers kept arriving.
     pub duration_s: f64,
-    /// Contacts, counted by the clients.
+    /// The numbers of contacts by outcome, as counted by the simulated clients.
     pub contacts: Contacts,
     /// Service levels across all queues, null where there is no data.
     pub service_level: ServiceLevel,
@@ -31,7 +31,7 @@ pub struct DemoReport {
     pub asa_s: Option<f64>,
     /// Average handling time.
     pub aht_s: Option<f64>,
-    /// Handling / (handling + available) of all agents.
+    /// The occupancy of all agents: handling time / (handling time + available time).
     pub occupancy: Option<f64>,
     pub sites: Vec<Site>,
     pub raft: Raft,
@@ -43,10 +43,10 @@ pub struct DemoReport {
     pub state_hash_equal: bool,
     /// The state hash that all running nodes shared. Null if they had none in common.
     pub state_hash: Option<String>,
-    /// The ids of lost contacts, at most 20.
+    /// The ids of at most 20 contacts that the cluster acknowledged but no longer knows.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub lost_contacts: Vec<String>,
-    /// The ids of double-offered contacts, at most 20.
+    /// The ids of at most 20 contacts that two agents held at once.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub double_offered_contacts: Vec<String>,
     /// Whether site losses were already reported live, in which case the table omits them.
@@ -54,7 +54,7 @@ pub struct DemoReport {
     is_told: bool,
 }
 
-/// Contacts, counted by the clients.
+/// The numbers of contacts in a demo run by outcome, as counted by the simulated clients.
 #[derive(Clone, Debug, Serialize)]
 pub struct Contacts {
     /// The number of contacts that the cluster acknowledged.
@@ -111,7 +111,7 @@ pub struct Raft {
     /// The leader, or null if there is none.
     pub leader: Option<u64>,
     pub term: u64,
-    /// Number of terms that began while customers were arriving.
+    /// The number of Raft terms that began while customers were arriving.
     pub leader_changes: u64,
     /// The last applied log index.
     pub last_applied: u64,

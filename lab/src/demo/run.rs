@@ -30,14 +30,16 @@ use super::web_app::WebApp;
 use crate::decimal::localise_decimal;
 use crate::local::LocalError;
 
-/// Interval of health checks, and of status lines without a console.
+/// The interval at which the demo checks that no node has crashed and, if there is no console,
+/// prints a status line.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// The maximum number of times the demo's final status poll is retried if its response lacks the
 /// queues.
 const POLL_RETRIES_MAX: usize = 10;
 /// Timeout for restarted sites to return to service, when `--duration` is not given.
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(60);
-/// Timeout for the nodes to converge at the end, since a restarted node must first catch up.
+/// Timeout for the nodes to reach the same state at the end of the demo. A restarted node must
+/// first catch up.
 const CONVERGENCE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// A console attached to the demo cluster.
@@ -235,8 +237,8 @@ impl DemoRun<'_> {
         self.is_headless && self.args.output != Output::Json
     }
 
-    /// Reports real calls and, in headless mode, all other events. Returns `false` if the output
-    /// was closed.
+    /// Prints messages about real phone calls and, in headless mode, about all other demo events.
+    /// Returns `false` if the output was closed.
     fn print_events(
         &self,
         floor: &Floor,

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 /// How long the probe that measures CPU contention runs.
 const PROBE_DURATION: Duration = Duration::from_millis(200);
 /// The longest run-queue wait during the CPU probe at which the machine counts as lightly loaded.
-/// Alongside a build, the wait is half the probe's duration.
+/// For comparison, a concurrent build makes the probe wait for half of its duration.
 const RUN_QUEUE_WAIT_MAX: Duration = Duration::from_millis(50);
 
 /// Returns the timing profile with the fastest failover that still keeps a stable leader on this

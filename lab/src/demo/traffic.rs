@@ -11,7 +11,8 @@ use std::time::Duration;
 
 use super::rng::Rng;
 
-/// Arrivals per second across all sites. Sixty agents can serve about 6.
+/// The number of simulated customers who arrive per second across all sites. Sixty agents can serve
+/// about 6 per second.
 pub(super) const ARRIVALS_PER_S: f64 = 20.0;
 const SHARES: [f64; 3] = [0.42, 0.34, 0.24];
 

@@ -15,7 +15,7 @@ use super::cluster_view::Readers;
 const QUERIES_IN_FLIGHT: usize = 8;
 /// The interval at which the nodes' state hashes are compared.
 const COMPARE_INTERVAL: Duration = Duration::from_millis(50);
-/// Number of log indices whose hashes are retained.
+/// The number of log indices for which the nodes' state hashes are kept for comparison.
 const INDEXES_KEPT: usize = 1_024;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -45,7 +45,7 @@ pub enum LocalError {
     /// A daemon subcommand failed.
     #[error("{what}: {said}")]
     CommandFailed {
-        /// The failed operation.
+        /// A description of the operation that failed.
         what: String,
         said: String,
     },
@@ -68,11 +68,11 @@ pub enum LocalError {
 pub struct LocalPlan {
     /// The display name.
     pub name: String,
-    /// The site of each node; at most five.
+    /// The site of each node. There are at most five nodes.
     pub nodes: Vec<SiteId>,
     /// The timing profile: `city`, `metro` or `wan`.
     pub profile: &'static str,
-    /// Whether clients control log time.
+    /// Whether clients control the cluster's clock (log time), as a replay requires.
     pub replay: bool,
     /// Lines appended to each node.toml.
     pub settings: String,

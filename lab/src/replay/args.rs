@@ -65,9 +65,9 @@ impl ReplayArgs {
 /// The replay speed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Speed {
-    /// As fast as possible.
+    /// Replay the call log as fast as possible.
     Max,
-    /// A multiple of real time.
+    /// Replay the call log at this multiple of real time.
     Times(NonZeroU32),
 }
 

@@ -30,13 +30,15 @@ use super::outcome::SERVICE_LEVEL_THRESHOLD;
 /// The name of the gateway principal that acts for all replayed desktops.
 pub const DESKTOPS: &str = "desktops";
 
-/// Service level target, in percent.
+/// The service level target of the replayed centre's queues, in percent.
 const TARGET_PERCENT: u8 = 80;
-/// The priority of high-priority customers in the reference bank data set.
+/// The priority value that marks high-priority customers in a call log, as in the Technion
+/// "Anonymous Bank" data set.
 const HIGH_PRIORITY: u32 = 2;
 /// The head start given to [`HIGH_PRIORITY`] calls.
 const HIGH_PRIORITY_HEAD_START: Millis = Millis::seconds(90);
-/// The grade of every agent in every queue, since the log shows no preference.
+/// The grade (routing preference) of every agent in every queue. It is uniform because the call log
+/// records no preference.
 const GRADE: u32 = 1;
 
 /// An error deriving a centre from a log.

@@ -30,12 +30,12 @@ struct LogFile<'a> {
     format: Option<LogFormat>,
 }
 
-/// Lists file names for messages.
+/// Joins file paths into a list for use in messages.
 pub(super) fn list_names(paths: &[PathBuf]) -> String {
     paths.iter().map(|path| path.display().to_string()).collect::<Vec<_>>().join(", ")
 }
 
-/// Reads a log, failing if it contains no calls.
+/// Reads the files at `paths` as one call log, failing if it contains no calls.
 pub(super) fn read_log(
     paths: &[PathBuf],
     encoding: Option<&'static Encoding>,

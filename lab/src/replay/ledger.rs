@@ -35,7 +35,7 @@ pub struct Ledger {
     longest: Vec<(Millis, ContactId)>,
 }
 
-/// Number of longest waits to keep.
+/// The number of answered calls with the longest waits that the replay report lists.
 const LONGEST_KEPT: usize = 5;
 
 impl Ledger {

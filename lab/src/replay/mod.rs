@@ -43,7 +43,7 @@ pub use args::{ReplayArgs, Speed};
 
 use crate::testbed::Verifiable;
 
-/// Time allowed for configuring the centre before the first call.
+/// The log time reserved for configuring the centre before the first replayed call.
 const SETUP_LEAD_TIME: Millis = Millis::seconds(1);
 
 /// The input to a replay: the calls, and the centre and shifts derived from them.
@@ -63,7 +63,8 @@ struct ReplayResults {
     playback: Playback,
     /// The final state hash, in hexadecimal.
     state_hash: String,
-    /// Whether all nodes had this hash. `None` without a cluster.
+    /// Whether all nodes ended with the same state hash. `None` if the replay ran without a
+    /// cluster.
     state_hash_equal: Option<bool>,
 }
 
@@ -124,7 +125,7 @@ pub fn run(args: &ReplayArgs, err: &mut dyn Write) -> Result<CommandOutput, Fail
     Ok(CommandOutput { text, failure })
 }
 
-/// Returns the failure for an unexpected rejection.
+/// Converts an unexpected rejection by the centre into a replay error.
 fn rejection_failure(why: &Rejection) -> Failure {
     Failure::new(
         ErrorCode::CentreRefused,
@@ -146,7 +147,8 @@ impl<'a> Script<'a> {
     }
 }
 
-/// Returns the arrival time of the first call, at which the centre is compiled.
+/// Returns the arrival time of the first call in `calls`, which is the reference time for compiling
+/// the centre's configuration.
 fn log_start(calls: &[Call]) -> LogTime {
     calls.iter().map(Call::arrival).min().unwrap_or_default()
 }

@@ -25,7 +25,7 @@ pub struct CentreStats {
     pub wait_max_s: Option<f64>,
 }
 
-/// The service level threshold.
+/// The longest wait at which an answered call counts as within the service level.
 pub const SERVICE_LEVEL_THRESHOLD: Millis = Millis::seconds(20);
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -40,10 +40,12 @@ pub(super) trait ReplayTarget {
     /// The error that aborts a replay.
     type Error;
 
-    /// Returns the next deadline.
+    /// Returns the log time at which the centre's next timer fires, such as an offer timeout, or
+    /// `None` if no timer is set.
     async fn next_deadline(&mut self) -> Result<Option<LogTime>, Self::Error>;
 
-    /// Advances time to `now` and fires the deadlines due by then.
+    /// Advances log time to `now`, fires the centre's timers that are due by then, and returns the
+    /// resulting events.
     async fn advance_to(&mut self, now: LogTime) -> Result<Vec<Event>, Self::Error>;
 
     /// Advances time to `now` and applies a command.
@@ -53,7 +55,8 @@ pub(super) trait ReplayTarget {
         submission: Submission,
     ) -> Result<CommandResponse, Self::Error>;
 
-    /// Returns why a contact is waiting, as agent counts by the first rule that excludes them.
+    /// Returns why a contact is waiting: the number of agents excluded by each routing rule. Each
+    /// agent counts under the first rule that excludes them.
     async fn wait_reasons(
         &mut self,
         contact: &ContactId,
@@ -94,8 +97,8 @@ impl Pacer {
     }
 }
 
-/// Runs all actions and deadlines in time order. `progress` receives the time and the number of
-/// calls so far.
+/// Runs the simulated callers' and agents' actions and the centre's timers in time order.
+/// `progress` receives the log time and the number of calls so far.
 pub(super) async fn play<V: ReplayTarget>(
     target: &mut V,
     world: &mut World<'_>,

@@ -35,10 +35,10 @@ pub(super) struct ReplayReport {
     skipped: BTreeMap<SkipReason, u64>,
     /// One-based number of the first line skipped for each reason.
     first_skipped: BTreeMap<SkipReason, u64>,
-    /// Per-visit statistics of an Asterisk queue log. Absent for other logs.
+    /// The queue and agent statistics of an Asterisk queue log. Absent for other logs.
     #[serde(skip_serializing_if = "Option::is_none")]
     log: Option<Summary>,
-    /// The outcome recorded in the log.
+    /// The statistics of the calls as they happened in the original log.
     real: RealOutcome,
     replayed: ReplayedOutcome,
     /// Whether all nodes ended in the same state. Absent with `--local`.
@@ -190,7 +190,8 @@ fn long_wait((waited, contact): &(Millis, ContactId)) -> LongWait {
     LongWait { contact: contact.as_str().into(), waited_s: waited.0 as f64 / 1_000.0 }
 }
 
-/// Minimum width of the label column. Other languages may need more.
+/// The minimum width of the label column in the replay report's table. Translated labels may need
+/// more.
 const NAME_WIDTH: usize = 24;
 
 /// Writes each set of labelled statistics as one column of a table.

@@ -32,7 +32,8 @@ struct TimelineEntry {
     /// The routing criteria by which the agent was selected, if the event is an offer.
     #[serde(skip_serializing_if = "Option::is_none")]
     why_this_agent: Option<String>,
-    /// Why no agent was selected, as agent counts by the first rule that excludes them.
+    /// Why no agent was selected: the number of agents excluded by each routing rule. Each agent
+    /// counts under the first rule that excludes them.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     why_it_waits: BTreeMap<String, u32>,
 }
@@ -48,8 +49,8 @@ impl Timeline {
         self.chapters.is_empty()
     }
 
-    /// Returns the contact if this event starts a wait, in which case the caller must query the
-    /// reason.
+    /// Returns the timeline's contact if `event` starts a wait for it, in which case the caller of
+    /// this method must query why the contact is waiting.
     pub fn starts_wait<'a>(&self, event: &'a Event) -> Option<&'a ContactId> {
         match event {
             Event::Contact {
@@ -100,7 +101,8 @@ impl Timeline {
     }
 }
 
-/// Returns agent counts by the first rule that excludes them.
+/// Returns the number of agents that each routing rule excludes from taking a contact. Each agent
+/// counts under the first rule that excludes them.
 pub(super) fn count_exclusions_by_rule(explanation: &Explanation) -> BTreeMap<String, u32> {
     let mut rules = BTreeMap::new();
     for (rule, count) in &explanation.excluded {

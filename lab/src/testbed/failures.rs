@@ -11,7 +11,8 @@ use language::{localise_received, tr};
 
 use crate::local::LocalError;
 
-/// Returns the failure for an unreachable cluster or a rejected request.
+/// Converts a client error, such as an unreachable cluster or a rejected request, into a
+/// user-facing error.
 pub fn cluster_failure(error: &ClientError) -> Failure {
     let why = localise_received(&error.to_string()).into_owned();
     let (code, what, remedy) = match error {
@@ -51,7 +52,7 @@ pub fn cluster_failure(error: &ClientError) -> Failure {
     Failure::new(code, what, why, remedy)
 }
 
-/// Returns the failure for an unusable identity file.
+/// Returns the user-facing error for an unusable identity file.
 pub fn identity_failure(path: &Path, error: &IdentityError) -> Failure {
     let remedy = match error {
         IdentityError::File { error } if error.kind() == io::ErrorKind::NotFound => {

@@ -53,7 +53,8 @@ pub struct TestbedPlan {
     pub local: LocalPlan,
 }
 
-/// A result that can be checked against the cluster's guarantees.
+/// The result of a replay or benchmark, which can be checked for violations of the cluster's
+/// guarantees.
 pub trait Verifiable {
     /// Describes the violated guarantees, or returns `None` if there are none.
     fn violations(&self) -> Option<String>;

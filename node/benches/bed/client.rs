@@ -44,7 +44,7 @@ struct Slot {
     since: Instant,
 }
 
-/// Returns the origin URI used for all calls.
+/// Returns the origin URI used for all gRPC calls.
 pub fn origin() -> hyper::Uri {
     hyper::Uri::from_static("https://quorumcall")
 }
@@ -162,7 +162,8 @@ impl Slot {
     }
 }
 
-/// Encodes a command for the wire. The node derives its class and whether it must start an entry.
+/// Encodes a command for the command stream. The command's class, and whether it must be the first
+/// in a log entry, are left for the node to derive.
 fn to_wire(tag: u64, submission: &Submission) -> Command {
     let submission = encode_submission(submission).into();
     Command { tag, submission, arrival: false, leads: false }

@@ -36,7 +36,8 @@ const LANGUAGES: usize = 5;
 const CLASSES: usize = 500;
 /// Maximum commands in flight while populating a centre.
 const WINDOW: usize = 8_192;
-/// Retry delay for commands. `RETRY_TIMEOUT` limits the total retry time.
+/// Delay before the load generator retries commands that were temporarily unavailable.
+/// `RETRY_TIMEOUT` limits the total retry time.
 const RETRY_DELAY: Duration = Duration::from_millis(200);
 const RETRY_TIMEOUT: Duration = Duration::from_secs(60);
 /// The interval at which a steady load sends commands.
@@ -96,8 +97,8 @@ pub fn attributes() -> Attributes {
 }
 
 impl CommandFactory {
-    /// Builds the command that enqueues a new contact for either the busy or the available half of
-    /// the agents.
+    /// Builds the command that enqueues a new contact. `half` selects whether it is routed to the
+    /// benchmark's busy agents or to its available agents.
     pub fn enqueue(&mut self, half: Half) -> (ContactId, Submission) {
         self.calls += 1;
         let n = self.calls as usize;

@@ -39,7 +39,7 @@ use tokio::runtime::Runtime;
 const WORKERS: usize = 2;
 /// The principal id of the cluster's first administrator.
 pub const ADMIN: &str = "admin";
-/// The nodes' sites.
+/// The site of each benchmark node.
 pub const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 const CHECKPOINT_INTERVAL: Duration = Duration::from_secs(10);
 const DAY_MS: u64 = 86_400_000;
@@ -63,13 +63,13 @@ pub struct RunningNode {
 pub struct StartupTimes {
     /// Time spent checking and opening the log, and finding its last timestamp.
     pub log: Duration,
-    /// Time spent opening the records and their index.
+    /// Time spent opening the record store and its index.
     pub records: Duration,
     /// Time spent in `Node::start`, which includes loading the snapshot and replaying the log.
     pub node: Duration,
 }
 
-/// Builds a runtime like the daemon's.
+/// Builds a tokio runtime configured as in the daemon.
 pub fn runtime(name: &str) -> Runtime {
     tokio::runtime::Builder::new_multi_thread()
         .worker_threads(WORKERS)

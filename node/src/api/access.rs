@@ -50,8 +50,8 @@ pub struct Access<RT: AsyncRuntime> {
 }
 
 impl<RT: AsyncRuntime> Access<RT> {
-    /// Returns the rejection reason if `who` is a gateway at another site that an island
-    /// drill has isolated so that it serves its own callers.
+    /// Returns why `who` is rejected if it is a gateway at another site that a drill has isolated
+    /// to rehearse island mode. Returns `None` otherwise.
     fn drill_isolation_reason(&self, centre: &Centre, who: &PrincipalId) -> Option<String> {
         let drill = centre.failing_drill().filter(|drill| drill.island)?;
         let gateway =

@@ -39,7 +39,8 @@ use crate::storage::StorageError;
 use crate::storage::records::{ErasedCustomers, RecordStore};
 use crate::submit::{Answer as SubmitAnswer, answer_to_wire};
 
-/// Message prefix for a call that this node did not start to execute.
+/// Prefix of error messages which tell the client that this node did not start to execute its
+/// request.
 pub(super) const NOT_EXECUTED_PREFIX: &str = "nothing was done: ";
 /// Maximum time that a drain waits for leadership to leave the site.
 const LEADER_TRANSFER_TIMEOUT: Duration = Duration::from_secs(5);
@@ -132,7 +133,7 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
     /// Checks that the caller is still admitted, after catching up so that recent revocations are
     /// visible.
     ///
-    /// Returns `None` if the caller may proceed, or an "unavailable" answer if the node cannot
+    /// Returns `None` if the caller may proceed, or an "unavailable" response if the node cannot
     /// catch up.
     pub(super) async fn check_still_admitted(
         &self,
@@ -153,8 +154,9 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         }
     }
 
-    /// Rejects a `KeepNode` command for a node that Raft has already dropped. A dropped bootstrap
-    /// node cannot be re-added, because the replicated state does not record its disk incarnation.
+    /// Rejects a `KeepNode` command, which cancels a node's retirement, if the node has already
+    /// been removed from the Raft membership. A removed bootstrap node cannot be re-added, because
+    /// the replicated state does not record its disk incarnation.
     fn reject_if_dropped(&self, submission: &Submission) -> Option<Response<Answer>> {
         let Command::Site(SiteCommand::KeepNode { node, .. }) = &submission.command else {
             return None;
@@ -224,8 +226,8 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         Ok(found.map(|(recording, incomplete)| (recording, incomplete && !is_live)))
     }
 
-    /// Builds the answer for a recording that was not found. `incomplete` means that this node may
-    /// lack records.
+    /// Builds the response for a recording that was not found. `incomplete` means that this node
+    /// may lack records.
     fn recording_not_found(&self, contact: String, incomplete: bool) -> Response<Answer> {
         let why = Rejection::Unknown { kind: "recording of", id: contact };
         let nothing = why.to_string();

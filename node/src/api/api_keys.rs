@@ -31,9 +31,9 @@ use crate::submit::Answer;
 /// Timeout for a quorum to confirm that an API key is valid, or to record its use. A client of five
 /// nodes fails over after 2 s, by which time this node has responded from its local state.
 const QUORUM_TIMEOUT: Duration = Duration::from_millis(800);
-/// Minimum interval between audit entries for an API key in use: once per shift.
+/// Minimum interval between audit entries for the use of one API key, about one work shift.
 const KEY_AUDIT_INTERVAL: Duration = Duration::from_secs(12 * 3_600);
-/// Retry interval after a failed audit write.
+/// Delay before retrying to record an API key's use in the audit log.
 const AUDIT_RETRY_DELAY: Duration = Duration::from_secs(60);
 /// Read-only services, which remain available without a quorum.
 const READ_ONLY_SERVICES: [&str; 2] = ["/quorumcall.api.v1.Reads/", "/quorumcall.api.v1.History/"];

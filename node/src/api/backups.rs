@@ -43,8 +43,8 @@ const CHUNK_READ_TIMEOUT: Duration = Duration::from_secs(60);
 /// Rejection code for a caller that no longer has the required role.
 const NOT_PERMITTED: &str = "not-permitted";
 const SAVE_PATH: &str = "/quorumcall.api.v1.Backups/Save";
-/// Error message for a node whose events exist only in its log, which the backup's snapshot would
-/// truncate.
+/// Error message for a backup that is rejected because this node's events exist only in its log,
+/// which the backup's snapshot would truncate.
 const EVENT_LOSS_MESSAGE: &str = "this node cannot write events and is the cluster's only node, so taking a backup could lose \
      them; check its events directory and try again";
 

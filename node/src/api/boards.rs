@@ -50,22 +50,24 @@ use crate::streams::{caller, first_message};
 const FOLLOW_PATH: &str = "/quorumcall.api.v1.Boards/Follow";
 /// Maximum number of concurrent dashboard streams.
 const STREAMS_MAX: usize = 64;
-/// Minimum interval between responses triggered by state changes.
+/// Minimum interval between dashboard updates triggered by state changes.
 const UPDATE_INTERVAL_MIN: Duration = Duration::from_millis(250);
-/// Minimum interval between responses triggered by new requests.
+/// Minimum interval between dashboard updates triggered by new client requests.
 const RESPONSE_INTERVAL_MIN: Duration = Duration::from_millis(100);
-/// Maximum interval between responses, since displayed ages change even when the state does not.
+/// Maximum interval between dashboard updates, since displayed ages change even when the state does
+/// not.
 const UPDATE_INTERVAL_MAX: Duration = Duration::from_secs(1);
 /// Maximum number of queued client requests read before each dashboard response. Only the latest
 /// takes effect.
 const REQUESTS_MAX: usize = 64;
-/// How long an explanation of waiting contacts is cached.
+/// How long a dashboard stream caches its explanation of why contacts are waiting.
 const EXPLANATION_TTL: Duration = Duration::from_secs(1);
-/// Maximum number of distinct routing demands for which waits are explained, per state lock and per
-/// page of dashboard rows.
+/// Maximum number of distinct sets of routing requirements for which a dashboard explains why
+/// contacts are waiting. Applies to each page of rows, and to each acquisition of the state lock.
 const DEMANDS_MAX: usize = 8;
-/// Maximum number of distinct routing demands in a queue for which a text filter can match the
-/// reasons that agents are excluded. Each demand locks the state for 0.1 ms with 10,000 agents.
+/// Maximum number of distinct sets of routing requirements in a queue whose reasons for waiting a
+/// dashboard's text filter can search. Explaining each set locks the state for 0.1 ms with 10,000
+/// agents.
 const FILTERED_DEMANDS_MAX: usize = 64;
 
 pub(super) struct BoardsService<RT: AsyncRuntime> {
@@ -74,7 +76,7 @@ pub(super) struct BoardsService<RT: AsyncRuntime> {
 }
 
 impl<RT: AsyncRuntime> BoardsService<RT> {
-    /// Creates the service, sharing the scan concurrency limit of `reads`.
+    /// Creates the dashboard service, which shares the limit on concurrent scans with `reads`.
     pub(super) fn new(reads: ReadsService<RT>) -> Self {
         Self { reads, permits: Arc::new(Semaphore::new(STREAMS_MAX)) }
     }
@@ -122,7 +124,7 @@ struct BoardSubscription<RT: AsyncRuntime> {
     reads: ReadsService<RT>,
     principal: PrincipalId,
     requests: Streaming<api::FollowRequest>,
-    /// The tag of the latest request.
+    /// The tag by which the client identifies its latest request.
     tag: u64,
     requests_closed: bool,
     /// Whether the client wants only one update per second, except for urgent changes.
@@ -130,7 +132,7 @@ struct BoardSubscription<RT: AsyncRuntime> {
     window: Arc<RowWindow>,
     /// The time and data version of the last response.
     last_sent: Option<(RT::Instant, DashboardVersion)>,
-    /// The cached explanation of waiting contacts and when it was computed.
+    /// The cached explanation of why contacts are waiting, and when it was computed.
     exclusions: Option<(RT::Instant, Arc<Exclusions>)>,
     _permit: OwnedSemaphorePermit,
 }
@@ -153,7 +155,7 @@ impl<RT: AsyncRuntime> BoardSubscription<RT> {
         Ok(())
     }
 
-    /// Reads requests until the next response is due.
+    /// Reads the client's requests until the next dashboard update is due.
     async fn until_due(
         &mut self,
         last_sent: RT::Instant,

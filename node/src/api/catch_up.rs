@@ -11,7 +11,7 @@ use crate::node::{NORMAL_LAG_MAX, Node};
 /// Maximum time that a read waits for the node to catch up. Clients fail over to another node after
 /// one second.
 const CATCH_UP_TIMEOUT: Duration = Duration::from_millis(800);
-/// Retry delay while there is no leader.
+/// Delay between attempts to catch up while there is no leader.
 const RETRY_DELAY: Duration = Duration::from_millis(50);
 
 /// Ensures that this node knows of all erasures: it has caught up with the leader since it started

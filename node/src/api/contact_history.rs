@@ -16,8 +16,8 @@ use acd::time::LogTime;
 use crate::storage::StorageError;
 use crate::storage::records::{LoggedRecord, RecordQuery, RecordStore, SearchKey};
 
-/// Maximum number of events from history chunks per response, about 300 KB. Any excess is replaced
-/// by a count.
+/// Maximum number of contact history events that one response takes from history chunks, about 300
+/// KB. Any excess is replaced by a count.
 pub(super) const CHUNK_EVENTS_MAX: usize = 10_000;
 /// Number of history chunks read per page.
 const CHUNKS_PER_PAGE: usize = 100;
@@ -142,7 +142,8 @@ pub(super) fn append_late_wrap_up(record: &mut ContactRecord, agent: &AgentId, a
     record.way.push(HistoryEntry { after, what: HistoryEvent::WrappedUp(agent.clone()) });
 }
 
-/// Returns a placeholder for `count` omitted events, timed at the first event of `next`.
+/// Returns a history entry that stands for `count` omitted events, timed at the first event of
+/// `next`.
 fn omitted_placeholder(count: u32, next: &[HistoryEntry]) -> Option<HistoryEntry> {
     let after = next.first()?.after;
     (count > 0).then_some(HistoryEntry { after, what: HistoryEvent::LeftOut(count) })

@@ -44,8 +44,8 @@ use crate::storage::StorageError;
 use crate::storage::records::{LoggedRecord, RecordStore, SearchKey};
 use crate::submit::answer_to_wire;
 
-/// Response metadata key, set when a customer was erased although some records are missing on every
-/// node.
+/// Response metadata key that is set when a customer's erasure succeeded, but some records are
+/// missing on every node and so could not be searched.
 pub const RECORDS_MISSING: &str = "quorumcall-records-missing";
 /// How long after a contact closes a reconnecting connector may still report that contact's
 /// recording.
@@ -236,8 +236,8 @@ fn nth_chunk<T>(items: &[T], n: usize, chunk_size: usize) -> &[T] {
     items.chunks(chunk_size).nth(n).unwrap_or_default()
 }
 
-/// Returns the hash for a chunk of a customer's recordings and contacts. It matches no customer and
-/// is stable across retries.
+/// Returns the pseudo customer hash under which one chunk of an erased customer's recordings and
+/// contacts is submitted. It matches no real customer and is stable across retries.
 fn erasure_chunk_hash(
     key: u128,
     customer: &str,
@@ -274,8 +274,8 @@ impl CustomerReferences {
         self.contacts.insert(contact.contact.clone(), contact.closed);
     }
 
-    /// Returns the live contacts, followed by recently closed ones for which a connector may still
-    /// report recordings.
+    /// Returns the contacts to list in the customer's erasure: the live contacts, followed by
+    /// recently closed ones for which a connector may still report recordings.
     fn contacts_to_list(&self, now: LogTime) -> Vec<String> {
         let mut latest: Vec<_> = self.contacts.iter().collect();
         latest.retain(|(_, closed)| now.since(**closed) <= RECORDING_REPORT_WINDOW);

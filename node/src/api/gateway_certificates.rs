@@ -27,7 +27,7 @@ use crate::submit::{Answer, describe_auth_origin};
 /// The remaining validity at which a gateway's certificate is renewed. Renewal can then fail for
 /// two months before an alarm is raised.
 const RENEWAL_WINDOW: Millis = Millis::days(90);
-/// The validity of a renewed certificate.
+/// The validity period of a renewed gateway certificate.
 const RENEWED_VALIDITY: Millis = Millis::days(365);
 
 pub(super) struct GatewayCertificatesService<RT: AsyncRuntime> {

@@ -39,7 +39,8 @@ const TIME_SERIES_MS_MAX: u64 = RETENTION_HOURS * 3_600_000;
 /// The total size of events, in bytes, at which a history response is considered full. Clients
 /// accept 4 MiB by default.
 const BYTES_MAX: usize = 1 << 20;
-/// Maximum number of entries scanned per response, since a filter may match none of millions.
+/// Maximum number of log entries whose events are scanned for one history response, since a filter
+/// may match none of millions.
 const SCANNED_ENTRIES_MAX: usize = 500_000;
 /// Maximum number of contact record lookups per response to a scoped caller.
 const RECORD_LOOKUPS_MAX: usize = 5_000;
@@ -207,7 +208,7 @@ fn decode_snapshot(
     Some(screen)
 }
 
-/// Aggregates all queues and sites of a dashboard snapshot into one point.
+/// Aggregates all queues and sites of a dashboard snapshot into one point of a time series.
 fn aggregate_point(snapshot: &api::Screen) -> Point {
     let mut point = Point {
         at_ms: snapshot.freshness.as_ref().map_or(0, |freshness| freshness.now_ms),

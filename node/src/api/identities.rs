@@ -49,7 +49,8 @@ const DAY_MS: u64 = 86_400_000;
 const DEFAULT_VALIDITY_DAYS: u32 = 365;
 /// Maximum validity of an issued certificate, in days.
 const VALIDITY_DAYS_MAX: u32 = 3_650;
-/// Maximum number of node addresses in a redirect.
+/// Maximum number of voter addresses returned to a client whose certificate request this node
+/// cannot sign.
 const ADDRESSES_MAX: usize = 5;
 
 pub(super) struct IdentitiesService<RT: AsyncRuntime> {

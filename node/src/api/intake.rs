@@ -61,8 +61,8 @@ impl<RT: AsyncRuntime> Intake<RT> {
     /// Submits a decoded command and waits for its outcome.
     ///
     /// A repeated enqueue gets the original response. If the contact has already ended, the
-    /// response says so and [metadata](CONTACT_OVER) gives its age, because anything that the
-    /// customer has written since will reach no agent.
+    /// response says so and its [metadata](CONTACT_OVER) gives the contact's age, because anything
+    /// that the customer has written since will reach no agent.
     pub(super) async fn submit_decoded(&self, submission: &Submission) -> Response<api::Answer> {
         let ended = self.router.closed_seq(submission);
         let answer = self.router.call(submission).await;

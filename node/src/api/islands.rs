@@ -26,7 +26,8 @@ use crate::island::{IslandError, Islands, has_rejoined};
 use crate::node::Node;
 use crate::rpc::Caller;
 
-/// Maximum number of merged islands in a response. Bounded because gateways poll every second.
+/// Maximum number of past island mode periods, already merged, that a status response lists.
+/// Bounded because gateways poll every second.
 const MERGED_ISLANDS_MAX: usize = 50;
 
 /// Starts, ends and reports on this node's islands.
@@ -45,8 +46,8 @@ impl<RT: AsyncRuntime> IslandsService<RT> {
         }
     }
 
-    /// Builds the submission for a caller's command. Ingresses only trigger the command; the node
-    /// submits it as its own principal.
+    /// Builds the submission for a caller's command to start or end island mode. If the caller is
+    /// an ingress, the node submits the command under its own principal.
     fn submission(
         &self,
         caller: &Caller,

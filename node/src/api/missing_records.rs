@@ -12,7 +12,8 @@ use crate::node::Node;
 use crate::storage::StorageError;
 use crate::submit::{Answer, answer_to_wire};
 
-/// Error message that makes clients fail over to a node that may have the records.
+/// Error message of a node that lacks some records, which makes clients fail over to a node that
+/// may have them.
 pub(super) const TRY_ANOTHER_NODE: &str =
     "this node is still receiving historical records; try another node";
 

@@ -18,12 +18,12 @@ use crate::replica::ReplicaState;
 /// The callers that may use a method.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AccessRule {
-    /// Callers without a certificate, who may call no other method.
+    /// The method is for callers without a certificate, who may call no other method.
     Unauthenticated,
     /// Any caller with a cluster certificate.
     Authenticated,
-    /// Only cluster nodes. The service itself verifies membership and disk incarnation on each
-    /// call, because an uninitialised cluster already has members.
+    /// Only cluster nodes may call the method. The service itself verifies membership and disk
+    /// incarnation on each call, because an uninitialised cluster already has members.
     Nodes,
     /// Any caller with one of these roles.
     AnyOf(&'static [Role]),
@@ -260,7 +260,7 @@ fn method_policy(path: &str) -> Option<(AccessRule, ScopePolicy)> {
     ACCESS_RULES.iter().find(|(method, ..)| *method == path).map(|(_, rule, limit)| (*rule, *limit))
 }
 
-/// Returns the rule for a method path, or `None` if the method does not exist.
+/// Returns the access rule for a gRPC method path, or `None` if the method does not exist.
 pub fn access_rule(path: &str) -> Option<AccessRule> {
     method_policy(path).map(|(rule, _)| rule)
 }

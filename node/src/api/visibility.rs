@@ -22,7 +22,8 @@ use super::permissions::{AUDITOR_ROLES, scope_of};
 use crate::replica::ReplicaState;
 use crate::storage::records::RecordStore;
 
-/// Maximum number of cached scope decisions for contacts.
+/// Maximum number of contacts for which an event filter caches whether they are in the caller's
+/// scope.
 const CACHED_DECISIONS_MAX: usize = 10_000;
 
 /// Returns whether the queue with this id is in scope.

@@ -155,7 +155,7 @@ enum WatchStopReason {
     Unauthorised(String),
 }
 
-/// An open watch.
+/// An open event subscription (watch).
 struct OpenWatch<RT> {
     principal: PrincipalId,
     state: ReplicaState,
@@ -164,14 +164,16 @@ struct OpenWatch<RT> {
     watch: Watch,
     events: Arc<EventStore>,
     records: Arc<RecordStore>,
-    /// Entries read from files and not yet sent.
+    /// The events of log entries that were read from event files and not yet sent.
     backlog: VecDeque<Arc<EntryEvents>>,
     kinds: EventKindSet,
-    /// The last entry that was sent completely or is entirely out of the watcher's scope.
+    /// The cursor of the last log entry whose events were all sent or were all outside the
+    /// watcher's scope.
     last_sent: WatchToken,
     /// Log time of the last message.
     last_message_at: LogTime,
-    /// The partially sent entry and the number of its events already processed.
+    /// The log entry whose events are partially sent, and the number of its events already
+    /// processed.
     entry: Option<(Arc<EntryEvents>, usize)>,
     runtime: PhantomData<fn() -> RT>,
 }
@@ -321,7 +323,7 @@ fn ended_response(token: WatchToken, why: WatchEnd) -> api::WatchResponse {
 pub(super) struct EventKindSet(u32);
 
 impl EventKindSet {
-    /// Parses a filter. An empty list selects all kinds.
+    /// Parses a watch request's list of event kinds. An empty list selects all kinds.
     pub(super) fn parse(kinds: &[i32]) -> Result<Self, Status> {
         if kinds.is_empty() {
             return Ok(Self(u32::MAX));

@@ -57,7 +57,8 @@ pub trait IslandDirs<L>: Send + Sync + 'static {
     /// Creates an empty staging directory, deleting any leftover one.
     fn create_staging(&self) -> Result<IslandDir<L>, StorageError>;
 
-    /// Durably renames the staging directory after its island. All files in it must be closed.
+    /// Durably renames the staging directory to the directory of the island with this `epoch`. All
+    /// files in it must be closed.
     fn commit_staging(&self, epoch: u64) -> Result<(), StorageError>;
 
     /// Opens an island's directory.

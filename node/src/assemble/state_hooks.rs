@@ -23,8 +23,8 @@ pub(super) fn clock_hook<RT: AsyncRuntime>(
     }
 }
 
-/// Returns a callback that isolates this node when a drill of its site is applied. `own_site` is
-/// `None` for an island, which takes no part in drills.
+/// Returns a callback that isolates this node when a log entry starts a drill of its site.
+/// `own_site` is `None` for an island node, which takes no part in drills.
 pub(super) fn drill_hook<RT: AsyncRuntime>(
     fence: Fence,
     clock: LogClock<RT>,

@@ -19,7 +19,7 @@ pub(crate) struct BackupInputs {
     pub cluster: ClusterId,
     pub name: String,
     pub node: NodeId,
-    /// Wall-clock time in milliseconds since the Unix epoch.
+    /// Wall-clock time at which the backup is taken, in milliseconds since the Unix epoch.
     pub taken_ms: u64,
     pub snapshot: Snapshot,
     pub disk: Arc<dyn Disk>,

@@ -37,10 +37,10 @@ use crate::storage::records::{
 use crate::storage::snapshots::SNAPSHOT_DIR;
 use crate::storage::{DiskIdentity, SnapshotStore, StorageError};
 
-/// The name of the file that marks a directory as being restored. If it exists without the disk
-/// identity marker, the restore may be restarted.
+/// The name of the file whose presence shows that a directory is being restored. If it exists
+/// without the disk identity file, the restore may be restarted.
 const RESTORE_MARKER: &str = "restoring";
-/// The files that a restore writes before the disk marker, which is written last.
+/// The files that a restore writes before the disk identity file, which is written last.
 const RESTORED_FILES: [&str; 5] =
     [DURABLE_POSITION_FILE, CONFIG_FILE, IDENTITY_FILE, CA_FILE, OPERATOR_FILE];
 const RESTORED_DIRS: [&str; 4] = [LOG_DIR, SNAPSHOT_DIR, RECORD_DIR, SORTED_INDEX_DIR];
@@ -316,8 +316,8 @@ fn select_admin(
     }
 }
 
-/// Finishes an interrupted restore of the same backup that had already written the disk marker, its
-/// last file. Returns `None` if there is no such restore.
+/// Finishes an interrupted restore of the same backup that had already written its last file, the
+/// disk identity. Returns `None` if there is no such restore.
 fn finish_interrupted_restore(
     request: &Request,
     BackupContents { head, at, centre, .. }: &BackupContents,

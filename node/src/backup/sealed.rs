@@ -40,7 +40,8 @@ impl Passphrase {
         Ok(Self(text.to_owned()))
     }
 
-    /// Returns the spellings to try when opening a backup.
+    /// Returns the variants of the passphrase to try when decrypting a backup, because clients
+    /// normalise a passphrase before encrypting with it.
     pub(super) fn candidates(&self) -> Vec<String> {
         passphrase::candidates(&self.0)
     }

@@ -33,7 +33,7 @@ use crate::storage::records::{LoggedRecord, MemoryIndex, RecordStore};
 const NOW_MS: u64 = 1_790_000_000_000;
 const CLUSTER: ClusterId = ClusterId(0xc1);
 const CALLER: &str = "+380441234567";
-/// The key for hashing erased customers.
+/// The key with which the tests hash the ids of erased customers.
 const ERASURE_KEY: u128 = 7;
 const SECRET: &str = "correct horse battery staple";
 
@@ -49,7 +49,7 @@ fn at() -> LogId {
     LogId::new(LeaderId { term: 5, node_id: 2 }, 40)
 }
 
-/// Returns the id of the caller's pending callback.
+/// Returns the contact id of the pending callback in the test fixture.
 fn callback_id() -> ContactId {
     ContactId::new("c-2").unwrap()
 }

@@ -15,7 +15,8 @@ pub(super) struct SettingRange {
 }
 
 /// The range and default of the maximum number of commands waiting to be batched. The default is
-/// twice the 16,384 in flight at 175,000 commands per second between sites 80 ms apart.
+/// twice the 16,384 commands that are in flight at 175,000 commands per second between sites 80 ms
+/// apart.
 pub(super) const INBOUND_COMMANDS: SettingRange =
     SettingRange { key: "inbound_commands", min: 64, max: 1_000_000, default: 32_768 };
 
@@ -73,9 +74,9 @@ pub(super) const SNAPSHOT_AFTER_BYTES: SettingRange = SettingRange {
     default: 64 * MIB,
 };
 
-/// The range and default of the number of log entries retained behind a snapshot for briefly
-/// disconnected followers. The default covers 8 s at 1,000 batches per second, and takes 2 GiB if
-/// all entries have the maximum size.
+/// The range and default of the number of log entries that compaction retains before the latest
+/// snapshot, for briefly disconnected followers. The default covers 8 s at 1,000 batches per
+/// second, and takes 2 GiB if all entries have the maximum size.
 pub(super) const KEPT_ENTRIES: SettingRange =
     SettingRange { key: "kept_entries", min: 0, max: 1_000_000, default: 8_192 };
 
@@ -100,7 +101,7 @@ pub struct Limits {
     pub batch_commands: usize,
     /// Maximum size of a log entry, in bytes. A single command always fits. Default: 256 KiB.
     pub batch_bytes: usize,
-    /// Maximum number of entries proposed but not yet applied. Default: 32.
+    /// Maximum number of log entries proposed but not yet applied. Default: 32.
     pub batches_in_flight: usize,
     /// Number of events kept for reconnecting watches. Default: 131,072.
     pub watch_events: usize,
@@ -124,7 +125,7 @@ impl Default for Limits {
 pub struct LogSettings {
     /// Number of log bytes written between snapshots. Default: 64 MiB.
     pub snapshot_after_bytes: u64,
-    /// Number of entries retained behind a snapshot. Default: 8,192.
+    /// Number of log entries that compaction retains before the latest snapshot. Default: 8,192.
     pub kept_entries: u64,
 }
 

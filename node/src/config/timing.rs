@@ -13,20 +13,21 @@ use std::time::Duration;
 use language::tr;
 use serde::{Deserialize, Serialize};
 
-/// Minimum heartbeat interval, in round trips.
+/// Minimum heartbeat interval, as a multiple of the round-trip time between nodes.
 const HEARTBEAT_PER_RTT_MIN: u64 = 2;
 /// Minimum election timeout, in heartbeat intervals.
 const ELECTION_PER_HEARTBEAT_MIN: u64 = 3;
-/// Maximum election timeout: one minute without a leader.
+/// Upper limit on the configurable election timeout, in milliseconds.
 const ELECTION_MS_MAX: u64 = 60_000;
 
-/// Minimum time for which a site must be unreachable to become suspect. An offer to a lost agent
-/// delays the caller by this much, while a briefly paused process recovers sooner.
+/// Minimum time for which a site must be unreachable before it becomes suspect and gets no new
+/// offers. It is long enough for a briefly paused process to recover, at the cost of delaying by
+/// this much any caller who is offered to an agent at a failed site.
 const SUSPECT_DELAY_MIN: Duration = Duration::from_millis(500);
 /// Minimum number of missed heartbeats before a site becomes suspect.
 ///
-/// These take less than half a second in the `city` (5 × 40 ms) and `metro` (5 × 60 ms) timing
-/// profiles, and 5 × 250 ms in `wan`. A new leader allows only one heartbeat for a site that has
+/// This amounts to less than half a second in the `city` (5 × 40 ms) and `metro` (5 × 60 ms) timing
+/// profiles, and to 5 × 250 ms in `wan`. A new leader allows only one heartbeat for a site that has
 /// never responded to it.
 const SUSPECT_DELAY_HEARTBEATS: u32 = 5;
 /// Minimum time for which a site must be unreachable to be declared lost. Most interruptions and
@@ -35,11 +36,11 @@ const LOST_DELAY_MIN: Duration = Duration::from_secs(3);
 /// Minimum number of round trips before an unreachable site is declared lost. At 10 × 80 ms or
 /// less, this is below [`LOST_DELAY_MIN`] in every profile.
 const LOST_DELAY_ROUND_TRIPS: u32 = 10;
-/// Minimum ratio between the delays after which an unreachable site is declared lost and suspect.
-/// In the `wan` profile this gives 2 × 1.25 s.
+/// Minimum ratio of the delay before an unreachable site is declared lost to the delay before it
+/// becomes suspect. In the `wan` profile this gives 2 × 1.25 s.
 const LOST_PER_SUSPECT_MIN: u32 = 2;
 
-/// How long a site must be unreachable before the leader acts.
+/// How long a site must be unreachable before the leader declares it suspect, and then lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SiteDelays {
     /// Delay until the site becomes suspect and gets no new offers.
@@ -95,13 +96,13 @@ impl Profile {
 /// Why a set of Raft timing settings cannot sustain a stable leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum TimingError {
-    /// The heartbeat is too short for the round trip.
+    /// The heartbeat interval is too short for the round-trip time.
     #[error("{}", tr!(
         "timing-heartbeat-too-short",
         heartbeat = heartbeat_ms, times = HEARTBEAT_PER_RTT_MIN, rtt = rtt_ms
     ))]
     Heartbeat { heartbeat_ms: u64, rtt_ms: u64 },
-    /// The election timeout is too short for the heartbeat.
+    /// The election timeout is too short for the heartbeat interval.
     #[error("{}", tr!(
         "timing-election-too-short",
         shortest = shortest_ms, times = ELECTION_PER_HEARTBEAT_MIN, heartbeat = heartbeat_ms
@@ -113,7 +114,7 @@ pub enum TimingError {
         shortest = shortest_ms, longest = longest_ms
     ))]
     Range { shortest_ms: u64, longest_ms: u64 },
-    /// A value is zero or too large.
+    /// A timing setting is zero or too large.
     #[error("{}", tr!("timing-out-of-bounds", max = ELECTION_MS_MAX))]
     Bounds,
 }
@@ -170,7 +171,8 @@ impl Timing {
         Ok(self)
     }
 
-    /// Returns how long a site must be unreachable before the leader acts.
+    /// Returns how long a site must be unreachable before the leader declares it suspect, and then
+    /// lost.
     pub fn site_delays(self) -> SiteDelays {
         let heartbeat = Duration::from_millis(self.heartbeat_ms);
         let round_trip = Duration::from_millis(self.rtt_ms);

@@ -55,7 +55,7 @@ pub struct FinalState {
     /// The last applied log index.
     pub applied: u64,
     pub state_hash: u128,
-    /// The leader, which may be this node.
+    /// The id of the leader when the node stopped, which may be the node itself.
     pub leader: Option<u64>,
 }
 

@@ -12,8 +12,8 @@ use acd::level;
 use crate::storage::records::OLD_INDEX_DIR;
 use crate::{Node, TokioRuntime};
 
-/// The feature level from which the old record index is obsolete, because no release that uses it
-/// supports this level.
+/// The feature level from which the legacy on-disk record index can be deleted, because no release
+/// that uses that index supports this level.
 const OBSOLETE_SINCE_LEVEL: u32 = level::RECORD_INDEX;
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 

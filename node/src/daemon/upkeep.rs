@@ -18,7 +18,8 @@ const STALL_TICK_INTERVAL: Duration = Duration::from_millis(250);
 /// Interval between checks that peers can reach this node. A problem is logged when two consecutive
 /// checks find it.
 const REACHABILITY_CHECK_INTERVAL: Duration = Duration::from_secs(10);
-/// Delay above which the process counts as stalled. A site can become suspect after the same time.
+/// Scheduling delay above which the process counts as stalled. A stall of this length can make the
+/// node's site suspect.
 const STALL_THRESHOLD: Duration = Duration::from_millis(500);
 
 /// Logs and counts leader changes.
@@ -94,7 +95,8 @@ pub(super) async fn warn_if_unreachable(node: Node<TokioRuntime>) {
     }
 }
 
-/// Saves the log's durable position after each snapshot.
+/// After each snapshot, records how far the Raft log is durable, so that later loss of log data can
+/// be detected.
 pub(super) async fn save_durable_position(node: Node<TokioRuntime>, log: FileLog<TokioRuntime>) {
     let metrics = node.raft().data_metrics();
     // An existing snapshot was covered when the log was opened.
@@ -110,10 +112,10 @@ pub(super) async fn save_durable_position(node: Node<TokioRuntime>, log: FileLog
     }
 }
 
-/// Saves the log's durable position.
+/// Records how far the Raft log is durable, so that later loss of log data can be detected.
 ///
-/// A failure only weakens the detection of later data loss; errors that affect the log itself are
-/// reported through Raft.
+/// A failure only weakens that detection; errors that affect the log itself are reported through
+/// Raft.
 pub(super) async fn store_durable_position(log: &FileLog<TokioRuntime>) {
     let log = log.clone();
     match tokio::task::spawn_blocking(move || log.save_durable_position()).await {

@@ -34,7 +34,8 @@ impl fmt::Display for ActiveFence {
     }
 }
 
-/// Tracks whether a drill has isolated this node. Clones share the same state.
+/// Tracks whether a drill has isolated this node from the network, in which case the fence is said
+/// to be raised. Clones share the same state.
 #[derive(Clone)]
 pub struct Fence {
     shared: Arc<FenceShared>,
@@ -50,7 +51,7 @@ struct FenceShared {
     /// A lock-free hint for per-call checks: if `false`, no drill is isolating this node.
     maybe_raised: AtomicBool,
     state: Mutex<FenceState>,
-    /// Notified when the fence is raised, to close open connections.
+    /// Notified when a drill isolates this node, so that open connections are closed.
     raised: Arc<Notify>,
     changed: Notify,
 }
@@ -59,7 +60,7 @@ struct FenceShared {
 struct FenceState {
     /// The drill that is isolating this node and the time at which the isolation expires, if any.
     raised: Option<(DrillId, Duration)>,
-    /// All drills up to this id have ended.
+    /// The highest drill id known to have ended. All earlier drills have ended too.
     ended_up_to: u64,
     /// The last drill that isolated this node, and the last entry applied before that isolation
     /// ended.
@@ -80,8 +81,8 @@ impl Fence {
         Self { shared: Arc::new(shared) }
     }
 
-    /// Sets the callback that reads the last applied entry when the fence expires. Only the first
-    /// call has an effect.
+    /// Sets the callback that reads the last applied log entry when a drill's isolation expires.
+    /// Only the first call has an effect.
     pub fn set_last_applied(&self, applied: impl Fn() -> Option<LogId> + Send + Sync + 'static) {
         // A later callback would read the same state.
         let _ = self.shared.applied.set(Box::new(applied));
@@ -119,8 +120,8 @@ impl Fence {
         self.shared.changed.notify_waiters();
     }
 
-    /// Lifts the fence of this drill or any earlier one. `applied` is the last applied entry. Safe
-    /// to call while an entry is being applied.
+    /// Ends this node's isolation by `drill` or any earlier drill. `applied` is the last applied
+    /// log entry. Safe to call while an entry is being applied.
     pub fn lift(&self, drill: DrillId, applied: Option<LogId>) {
         let mut state = self.lock_state();
         state.ended_up_to = state.ended_up_to.max(drill.0);
@@ -129,7 +130,8 @@ impl Fence {
         }
     }
 
-    /// Lifts the fence because it has expired. `raised` holds its drill and expiry time.
+    /// Ends this node's isolation by a drill because it has expired. `raised` holds the drill and
+    /// the expiry time.
     fn expire(&self, raised: (DrillId, Duration)) {
         // Read this while the fence is still up, so that nothing can have arrived from peers, and
         // before locking `known`, because the state machine reports drills while it holds the
@@ -150,8 +152,8 @@ impl Fence {
         }
     }
 
-    /// Returns the active fence, or `None` if the node is not isolated. Must not be called while an
-    /// entry is being applied.
+    /// Returns the drill isolation that is in force, or `None` if the node is not isolated. Must
+    /// not be called while a log entry is being applied.
     pub fn active(&self) -> Option<ActiveFence> {
         if !self.shared.maybe_raised.load(Ordering::Acquire) {
             return None;
@@ -167,26 +169,27 @@ impl Fence {
         Some(ActiveFence { drill, remaining })
     }
 
-    /// Returns the last entry applied before a drill's fence was lifted.
+    /// Returns the last log entry applied before `drill` stopped isolating this node.
     ///
-    /// Nothing arrives from peers while the fence is up, so this entry covers every operation that
+    /// Nothing arrives from peers during the isolation, so this entry covers every operation that
     /// the node can have acknowledged. Returns `None` if the node was not isolated, still is, or
     /// has restarted since.
     pub fn last_applied_at_lift(&self, drill: DrillId) -> Option<LogId> {
         self.lock_state().last_fenced.filter(|(last, _)| *last == drill)?.1
     }
 
-    /// Returns a future that completes the next time the fence is raised.
+    /// Returns a future that completes the next time a drill isolates this node.
     pub fn raised(&self) -> BoxFuture<'static, ()> {
         Box::pin(self.shared.raised.clone().notified_owned())
     }
 
-    /// Returns a future that completes when the fence is raised or lifted.
+    /// Returns a future that completes when a drill's isolation of this node starts or ends.
     pub fn changed(&self) -> tokio::sync::futures::Notified<'_> {
         self.shared.changed.notified()
     }
 
-    /// Lifts the fence on expiry, even if no caller checks it.
+    /// Runs the task that ends a drill's isolation of this node on expiry, even if no caller checks
+    /// for it.
     pub async fn run_expiry<RT: AsyncRuntime>(self) {
         loop {
             let mut changed = pin!(self.shared.changed.notified());

@@ -83,7 +83,8 @@ async fn connect_from(source: IpAddr, to: SocketAddr) -> io::Result<TcpStream> {
     socket.connect(to).await
 }
 
-/// The connection attempt delay (RFC 8305, section 8).
+/// Delay between staggered connection attempts to a host's addresses (Happy Eyeballs, RFC 8305,
+/// section 8).
 const CONNECTION_ATTEMPT_DELAY: Duration = Duration::from_millis(250);
 
 /// Connects using Happy Eyeballs (RFC 8305, section 5): starts staggered attempts without

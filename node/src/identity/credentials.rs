@@ -24,7 +24,8 @@ pub struct ActiveIdentities {
     pub p256: Option<Identity>,
     pub client: Arc<ClientConfig>,
     pub server: Arc<ServerConfig>,
-    /// The server configuration for callers that have no identity yet.
+    /// The TLS server configuration for callers that have no certificate yet, such as joining
+    /// nodes.
     pub joining: Arc<ServerConfig>,
 }
 

@@ -38,7 +38,8 @@ pub enum IdentityError {
     /// A certificate has expired or is not yet valid.
     OutOfDate {
         principal: PrincipalId,
-        /// The violated validity bound, in RFC 3339 format.
+        /// The start or end of the certificate's validity, whichever is violated, in RFC 3339
+        /// format.
         limit: String,
         /// This machine's time, in RFC 3339 format.
         now: String,

@@ -16,7 +16,8 @@ use time::OffsetDateTime;
 
 use super::{Credentials, Validity};
 
-/// How long an expired credential is still reported, unless its expiry interrupts calls.
+/// How long after its expiry a credential is still reported in alarms and metrics. Does not apply
+/// to credentials whose expiry interrupts calls.
 const EXPIRED_REPORTED_FOR: Millis = Millis::days(30);
 /// The age at which a gateway's report of its HTTPS certificate expiry is superseded by reports
 /// from other gateways with the same principal. Gateways report once a minute.
@@ -59,8 +60,9 @@ pub struct Expiry {
     pub is_essential: bool,
 }
 
-/// Returns the credentials that expire before `until`, essential ones first and otherwise the earliest first.
-/// `now` is wall time. Scans all listed certificates and keys.
+/// Returns the credentials that expire before `until`: first those whose expiry would interrupt
+/// service, and otherwise the earliest first. `now` is wall time. Scans all certificates and keys
+/// in the replicated state.
 pub fn expiring_credentials(
     centre: &Centre,
     own: &Credentials,

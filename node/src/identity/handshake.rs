@@ -26,7 +26,8 @@ pub enum HandshakeError {
     },
     /// The peer's certificate has expired or is not yet valid.
     OutOfDate {
-        /// The violated validity bound in RFC 3339 format, if known.
+        /// The start or end of the certificate's validity, whichever is violated, in RFC 3339
+        /// format, if known.
         limit: String,
         /// This node's time in RFC 3339 format, if known.
         now: String,

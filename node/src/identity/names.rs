@@ -108,8 +108,8 @@ fn join_dns_name(cluster: ClusterId) -> String {
     format!("{JOIN_PREFIX}{cluster}.{DOMAIN}")
 }
 
-/// Returns whether `name` is the join name of any cluster. A joiner with a wrong address may name
-/// another cluster.
+/// Returns whether `name` is a TLS server name that joining nodes dial, for this or any other
+/// cluster. A joining node with a wrong address may name another cluster.
 pub(crate) fn is_join_name(name: &str) -> bool {
     name.starts_with(JOIN_PREFIX) && name.ends_with(DOMAIN)
 }

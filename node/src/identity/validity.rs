@@ -17,8 +17,9 @@ const NODE_BACKDATE: Duration = Duration::from_secs(30 * 86_400);
 /// Lifetime of a node certificate: 90 days. Renewal starts 30 days before expiry, giving the
 /// operator time to fix failures.
 const NODE_LIFETIME: Duration = Duration::from_secs(90 * 86_400);
-/// Lifetime of every certificate other than a node's: ten years. Every certificate depends on the
-/// CA's, and those of users and ingresses are renewed only by their owners.
+/// Lifetime of every certificate other than a node's: ten years. It is long because every
+/// certificate depends on the CA certificate, and because users and ingresses must renew theirs
+/// manually.
 const LONG_LIFETIME: Duration = Duration::from_secs(3_650 * 86_400);
 
 /// A certificate's validity period, in milliseconds since the Unix epoch. Certificates truncate it

@@ -39,7 +39,8 @@ pub trait IslandHost<RT: AsyncRuntime>: Send + Sync + 'static {
     fn delete(self: Arc<Self>, epoch: u64) -> BoxFuture<'static, Result<(), IslandHostError>>;
 }
 
-/// The resources that an island node gets from its host node.
+/// The resources that an island node, which serves a partitioned site, gets from the cluster node
+/// that hosts it.
 #[derive(Clone)]
 pub struct HostResources {
     pub epoch: u64,
@@ -64,8 +65,8 @@ pub struct NewIsland {
 }
 
 impl NewIsland {
-    /// Captures `base` for a new island and validates the command on a copy. Blocks for about 10
-    /// ms.
+    /// Copies the state `base` as the initial state of a new island, and validates `first_command`
+    /// against a copy of it. Blocks for about 10 ms.
     ///
     /// # Errors
     ///

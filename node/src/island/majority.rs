@@ -20,9 +20,10 @@ use crate::raft::{Member, NodeId};
 
 /// Interval between quorum probes.
 const PROBE_INTERVAL: Duration = Duration::from_secs(1);
-/// Probe timeout, covering the follower's request to the leader and the leader's round to a quorum.
+/// Timeout for a quorum probe, covering the follower's request to the leader and the leader's round
+/// trip to a quorum.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(2);
-/// Timeout for querying the islands of the other nodes at this site.
+/// Timeout for asking the other nodes at this site whether they are running an island.
 const SITE_PEERS_TIMEOUT: Duration = Duration::from_secs(1);
 /// The quorum counts as lost if it has not been confirmed for this long.
 pub(super) const QUORUM_LOSS_TIMEOUT: Duration = Duration::from_secs(3);

@@ -36,9 +36,10 @@ const ACCUMULATE_INTERVAL: Duration = Duration::from_secs(10);
 /// Retry delay after the cluster rejects a merge chunk, which only an operator or a different
 /// binary can resolve.
 const REJECTED_RETRY_DELAY: Duration = Duration::from_secs(60);
-/// Maximum time for all nodes to report their closed streams to the new leader.
+/// Maximum time that an island merge waits for all nodes to report their closed ingress streams to
+/// the new leader.
 const SETTLE_TIMEOUT: Duration = Duration::from_secs(10);
-/// Maximum time to wait for this node to apply a committed merge chunk.
+/// Maximum time to wait for this node to apply a committed chunk of an island merge.
 const APPLY_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// A cursor to the first record of an island merge chunk: the record's log index and its ordinal
@@ -63,7 +64,8 @@ impl PartCursors {
 
 impl<RT: AsyncRuntime> UnmergedIsland<RT> {
     /// Returns whether the cluster still lists streams of the island's ingresses from before the
-    /// partition. The cluster itself continues the calls of ingresses that it considers connected.
+    /// partition. This matters for the merge, because the cluster keeps its own version of the
+    /// calls of any ingress that it considers connected.
     fn has_stale_ingress_streams(&self, node: &Node<RT>) -> bool {
         let existing = {
             let view = self.node.state().view();

@@ -53,12 +53,12 @@ use crate::replica::HaltReason;
 use crate::rpc::IslandRouter;
 use crate::submit::Answer;
 
-/// Minimum delay between a site being declared lost and the start of its island. By then the
+/// Minimum delay between a site being declared lost and the site entering island mode. By then the
 /// cluster has withdrawn the offers to the site's agents.
 const START_DELAY_MIN: Duration = Duration::from_secs(5);
 /// Timeout for an island node to become leader, which normally takes about 0.2 s.
 const ELECTION_TIMEOUT: Duration = Duration::from_secs(10);
-/// Timeout for confirming a quorum before an island ends.
+/// Timeout for confirming a quorum before a site leaves island mode.
 const QUORUM_TIMEOUT: Duration = Duration::from_secs(2);
 /// Maximum time that a gateway's request waits for an island's merge to complete. The gateway then
 /// retries.
@@ -90,7 +90,7 @@ struct IslandsInner<RT: AsyncRuntime> {
     lost_delay: Duration,
     /// The unmerged islands, oldest first. Only the last can be active.
     unmerged: Mutex<Vec<Arc<UnmergedIsland<RT>>>>,
-    /// Whether the islands from the previous run have been loaded.
+    /// Whether the islands left on disk by this node's previous run have been loaded.
     is_loaded: AtomicBool,
     /// Serialises starting and ending islands.
     transition_lock: Turn<()>,
@@ -123,13 +123,14 @@ impl<RT: AsyncRuntime> UnmergedIsland<RT> {
         is_over.then(|| *self.ended_at.get_or_init(RT::Instant::now))
     }
 
-    /// Returns whether the island has calls that the cluster lacks and that the next island must
-    /// continue.
+    /// Returns whether this island has calls that are not yet merged into the cluster, which the
+    /// site's next island must therefore take over.
     fn has_calls_to_continue(&self, node: &Node<RT>) -> bool {
         !is_fully_merged(node, self.epoch) && !self.is_superseded(node)
     }
 
-    /// Returns whether, according to the host node, the site has operated without this island.
+    /// Returns whether this island's view of its calls is stale: no ingress is attached to it, and
+    /// the cluster state on `node` has fully merged the later islands to which its ingresses moved.
     fn is_superseded(&self, node: &Node<RT>) -> bool {
         self.node.state().view().centre().is_passed_over(node.state().view().centre())
     }
@@ -208,7 +209,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
         Some(self.lock_unmerged().last()?.node.clone())
     }
 
-    /// Returns whether the islands from the previous run have been loaded.
+    /// Returns whether the islands left on disk by this node's previous run have been loaded.
     pub fn is_loaded(&self) -> bool {
         self.shared.is_loaded.load(Ordering::Acquire)
     }
@@ -512,7 +513,8 @@ impl<RT: AsyncRuntime> Islands<RT> {
         Ok(())
     }
 
-    /// Ends an island that is overdue because its gateways are gone or never connected.
+    /// Ends an island that is still active long after its site rejoined the cluster, because the
+    /// gateways that should end it are gone or never connected.
     async fn end_abandoned(&self, node: &Node<RT>, unmerged: &UnmergedIsland<RT>) {
         let is_left = {
             let (view, site) = (node.state().view(), site_of(node));

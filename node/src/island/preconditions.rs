@@ -17,7 +17,8 @@ const STALENESS_MAX: Duration = Duration::from_secs(10);
 /// Maximum staleness of the state from which an island starts, if the node has not confirmed a
 /// quorum since startup. Log entries can be half a minute apart.
 const STARTUP_STALENESS_MAX_MS: u64 = 10 * 60_000;
-/// Time allowed for gateways to end an island, which normally takes a second or two.
+/// Time allowed for gateways to end island mode once the quorum is back, which normally takes a
+/// second or two.
 ///
 /// Must be less than the 5 minutes (`stranded_for`) for which a cluster that was leaderless keeps
 /// callers' queue positions.

@@ -28,8 +28,8 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 const RETRY_DELAY: Duration = Duration::from_millis(500);
 /// Overall timeout for joining. A cluster that has lost a site elects a new leader within seconds.
 const JOIN_TIMEOUT: Duration = Duration::from_secs(60);
-/// Number of consecutive rounds in which all nodes report the joiner unreachable before it gives
-/// up.
+/// Number of consecutive rounds of join requests in which all nodes report the joining node
+/// unreachable before it gives up.
 const UNREACHABLE_ROUNDS: u32 = 2;
 /// Maximum number of node addresses to try while joining, including redirects.
 const ADDRESSES_MAX: usize = 16;

@@ -19,13 +19,13 @@ pub enum JoinError {
     },
     /// The responding node is not in the token's cluster.
     OtherCluster {
-        /// The node's address, as `host:port`.
+        /// The `host:port` address of the responding node that is in another cluster.
         address: String,
         theirs: ClusterId,
     },
     /// The responding node's CA does not match the token.
     OtherCa {
-        /// The node's address, as `host:port`.
+        /// The `host:port` address of the responding node whose CA does not match the join token.
         address: String,
     },
     Rejected {

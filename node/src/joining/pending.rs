@@ -27,8 +27,8 @@ pub struct PendingJoin {
     dir: PathBuf,
     /// Whether this join attempt created the node's directory.
     created_dir: bool,
-    /// Whether this join attempt was newly started rather than resumed, so that no earlier request
-    /// can have used its values.
+    /// Whether this join attempt was newly started rather than resumed, in which case no earlier
+    /// request can have used its key and disk incarnation.
     is_new: bool,
     /// Locks the directory against attempts with other tokens. `None` if another command holds the
     /// lock or the file system does not support locks.
@@ -176,7 +176,7 @@ impl PendingJoin {
         }
     }
 
-    /// Removes the files of a failed attempt.
+    /// Removes the files of a failed join attempt.
     ///
     /// # Errors
     ///

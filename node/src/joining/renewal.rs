@@ -43,8 +43,8 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 /// Remaining certificate lifetime, in seconds, below which a failed renewal is logged as an error.
 const ALARM_THRESHOLD_S: u64 = 7 * 86_400;
 
-/// While the certificate renewal's retry delay is below this, a node that knows no voters is
-/// assumed to be starting up.
+/// Threshold for the growing retry delay of certificate renewal. Until the delay reaches it, a node
+/// that knows no voters is assumed to be still starting up.
 const STARTUP_GRACE: Duration = Duration::from_secs(60);
 
 #[derive(Debug, thiserror::Error)]

@@ -57,7 +57,8 @@ fn refusal(code: &str, message: impl Into<String>) -> api::JoinRefused {
     api::JoinRefused { code: code.to_owned(), message: message.into() }
 }
 
-/// Builds a "retry shortly" response that reveals nothing about the cluster.
+/// Builds a response that tells a joining node to retry shortly, without revealing anything about
+/// the cluster.
 fn nowhere(reason: &str) -> Outcome {
     Outcome::Elsewhere(api::JoinElsewhere { why: reason.to_owned(), ..Default::default() })
 }
@@ -67,7 +68,7 @@ fn refused(joiner: &Joiner, rejection: &Rejection) -> Outcome {
     Outcome::Refused(refusal(rejection.code(), rejection.to_string()))
 }
 
-/// Validates a token as `RedeemToken` would, without changing the state.
+/// Validates a join token as the `RedeemToken` command would, without changing the state.
 fn validate_token(centre: &Centre, joiner: &Joiner, now: LogTime) -> Result<(), Rejection> {
     let token = centre.tokens().find(|token| token.hash == joiner.token_hash);
     let token = token.ok_or(Rejection::TokenUnknown)?;

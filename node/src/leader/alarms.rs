@@ -86,7 +86,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
     }
 
     /// Collects the inputs to the alarm rules, and the active alarms. Returns `None` if alarms are
-    /// disabled, as in a replay cluster, which has no on-call staff.
+    /// disabled, as in a cluster that replays recorded traffic, which has no on-call staff.
     async fn collect_facts(
         &self,
         tracked: &mut BTreeMap<NodeId, RT::Instant>,

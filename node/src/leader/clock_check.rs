@@ -14,8 +14,8 @@ use crate::raft::NodeId;
 use crate::replica::HaltReason;
 
 const PROBE_INTERVAL: Duration = Duration::from_secs(1);
-/// Interval between probes of the peers' clocks while the log is empty, since the first timestamp
-/// waits for those readings.
+/// Interval between probes of the peers' clocks while the log is empty. It is short because the
+/// first log entry cannot be timestamped until those clocks have been read.
 const INITIAL_PROBE_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Delay after a failed leadership transfer. Writes are blocked during each attempt.

@@ -52,8 +52,8 @@ const LEADERLESS_MIN: Duration = Duration::from_secs(5);
 /// Number of leader leases without a leader before a node tells the drilled site to rejoin, unless
 /// `LEADERLESS_MIN` is longer. An election after losing the leader's site takes three leases.
 const LEADERLESS_LEASES: u32 = 8;
-/// A drilled site that rejoins at least this many milliseconds early must have been told to, since
-/// clock skew is smaller.
+/// How many milliseconds before its scheduled end a drill's site must rejoin to show that it was
+/// told to rejoin early. Clock skew is smaller than this.
 const EARLY_RETURN_MS: u64 = 2_000;
 /// How long a drill's report keeps counting contacts after the rehearsed failure, in milliseconds.
 /// Further capped by the drill's planned duration.

@@ -28,9 +28,9 @@ use acd::ids::SiteId;
 use crate::config::SiteDelays;
 use crate::raft::{LeaderId, NodeId};
 
-/// The suspect delay divided by this caps how much of a quorum outage counts against unresponsive
-/// nodes, leaving them the rest of the delay to respond. A quorum response older than the same
-/// fraction is stale.
+/// Divisor of the suspect delay that gives the failure detector's tolerance for gaps between quorum
+/// responses. At most that much of a gap counts against unresponsive nodes, leaving them the rest
+/// of the delay to respond. No verdict is issued while the last quorum response is older than that.
 const SUSPECT_DELAY_DIVISOR: u32 = 2;
 
 /// Maximum lag, in entries, at which a node counts as caught up. Under load, this many are in
@@ -59,7 +59,7 @@ pub enum Finding {
 }
 
 impl Finding {
-    /// Returns the command that records the finding.
+    /// Returns the command that records this failure detector verdict in the log.
     pub fn command(&self) -> SiteCommand {
         match self.clone() {
             Self::Lost(site) => SiteCommand::Lost { site },
@@ -98,7 +98,8 @@ struct TermState {
 
 #[derive(Clone, Copy)]
 struct NodeLiveness {
-    /// The time of the last acknowledged message, or `None` if there was none in this term.
+    /// The time of the last message that the node acknowledged, or `None` if there was none in this
+    /// term.
     last_ack: Option<Duration>,
     /// The leader's accumulated time with a quorum at the node's last acknowledgement, or when
     /// tracking began.
@@ -285,7 +286,8 @@ impl TermState {
         node == own_id || (has_answered && self.unreachable_for(node, own_id) < suspect_delay)
     }
 
-    /// Returns whether a finding may be written now and, if so, starts its backoff.
+    /// Returns whether a failure detector verdict may be written to the log now and, if so, starts
+    /// its retry backoff.
     fn try_start_write(&mut self, finding: &Finding) -> bool {
         let backoff = match self.retries.get(finding) {
             None => RETRY_DELAY,
@@ -299,10 +301,11 @@ impl TermState {
         true
     }
 
-    /// Returns whether a lost node has sessions or streams, checking at most once per `interval`.
+    /// Returns whether a lost node has agent sessions or ingress streams, checking at most once per
+    /// `interval`.
     ///
-    /// They can appear after the loss, through the node's last forwarded commands or a client that
-    /// names it by mistake.
+    /// Sessions and streams can appear after the loss, through the node's last forwarded commands
+    /// or a client that names the node by mistake.
     fn check_connections(&mut self, node: NodeId, centre: &Centre, interval: Duration) -> bool {
         let quorum_time = self.quorum_time;
         let Some(answers) = self.nodes.get_mut(&node) else { return false };

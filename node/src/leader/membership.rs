@@ -29,13 +29,14 @@ use crate::raft::{LeaderId, LogId, Member, NodeId};
 use crate::submit::Answer;
 
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
-/// Maximum lag, in entries, over two consecutive checks for a member to count as caught up.
+/// Maximum replication lag, in log entries, that a member may have at two consecutive checks to
+/// count as caught up.
 const CAUGHT_UP_LAG_MAX: u64 = 64;
 /// Time without a response, counted only while there is a quorum, after which a voter is considered
 /// permanently gone and is replaced by a learner.
 const VOTER_GONE_TIMEOUT: Duration = Duration::from_secs(15 * 60);
 const STEP_TIMEOUT: Duration = Duration::from_secs(10);
-/// Timeout for querying whether a node has an island.
+/// Timeout for asking a node whether it holds unmerged state from island mode.
 const ISLAND_QUERY_TIMEOUT: Duration = Duration::from_millis(500);
 /// Timeout for a leadership transfer.
 const TRANSFER_TIMEOUT: Duration = Duration::from_secs(1);
@@ -43,8 +44,8 @@ const TRANSFER_TIMEOUT: Duration = Duration::from_secs(1);
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 /// Maximum retry delay after a failed membership change.
 const RETRY_DELAY_MAX: Duration = Duration::from_secs(60);
-/// Maximum retry delay for an address change. The machine may be in transit, and once it starts it
-/// is unreachable until the change succeeds.
+/// Maximum retry delay after a failed change of a member's address. The machine may be in transit,
+/// and once it starts it is unreachable until the change succeeds.
 const MOVE_RETRY_DELAY_MAX: Duration = Duration::from_secs(5);
 
 /// Leader-local state kept between membership reconciliation checks.
@@ -52,7 +53,8 @@ struct ReconcilerState {
     leader: LeaderId,
     /// Members that were nearly caught up at the last check.
     nearly_caught_up: BTreeSet<NodeId>,
-    /// Members that this leader added and that have never responded. They have no copy of the state, and so no island.
+    /// Members that this leader added and that have never responded. They have no copy of the
+    /// state, so they cannot have run in island mode.
     never_started: BTreeSet<NodeId>,
     /// The last failed membership step, its retry time and the current backoff.
     failed: Option<(MembershipStep, Duration, Duration)>,

@@ -64,7 +64,7 @@ pub struct LeaderTasks<RT: AsyncRuntime> {
 }
 
 impl<RT: AsyncRuntime> LeaderTasks<RT> {
-    /// Starts all tasks, which run until shutdown.
+    /// Spawns the leader's periodic tasks, which run until shutdown.
     pub fn start(
         self,
         leadership: Arc<Notify>,
@@ -144,7 +144,8 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         }
     }
 
-    /// Writes ticks so that deadlines fire even without other commands.
+    /// Writes tick entries to the log while this node leads, so that deadlines fire even without
+    /// other commands.
     async fn write_ticks(self: Arc<Self>) {
         loop {
             if !self.is_leader() {

@@ -38,7 +38,7 @@ pub struct TermStarter<RT: AsyncRuntime> {
     pub state: ReplicaState,
     pub clock: LogClock<RT>,
     pub peer_probes: PeerProbes,
-    /// The node's disk rollback status.
+    /// Tracks whether this node's disk was rolled back to an earlier state.
     pub rollback: RollbackTracker,
     /// The leader's lease. Any longer period without a quorum is recorded in the log as an outage.
     pub lease: Duration,

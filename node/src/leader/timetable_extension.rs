@@ -19,8 +19,8 @@ use openraft_rt::AsyncRuntime;
 use super::tasks::LeaderTasks;
 
 const CHECK_INTERVAL: Duration = Duration::from_secs(60);
-/// Remaining coverage below which a timetable is extended: half of the computed period, long before
-/// an alarm would be raised.
+/// A timetable (precomputed opening hours or reporting days) is extended once it covers less than
+/// this much of the future: half of the computed period, long before an alarm would be raised.
 const COVERAGE_MIN: Millis = Millis::days(200);
 
 /// A timetable that is due for extension, with its opening-hours or reporting-day rules.

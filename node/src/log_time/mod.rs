@@ -20,7 +20,8 @@ use openraft_rt::{AsyncRuntime, Instant};
 use crate::environment::WallClock;
 use crate::raft::LeaderId;
 
-/// Slewing adjusts a timestamp by at most the elapsed time divided by this.
+/// Limits how fast log time is slewed towards the wall clock: a timestamp is adjusted by at most
+/// the elapsed time divided by this value.
 const SLEW_DIVISOR: i128 = 100;
 /// If the wall clock is further ahead than this, log time is stepped with an audited entry rather
 /// than slewed.
@@ -43,15 +44,15 @@ struct ClockState<I> {
     stamp: i128,
     /// The latest timestamp known to be in the log. A leader's own entries may fail to be written.
     logged: i128,
-    /// The local instant that corresponds to the latest known timestamp, or `None` if that entry
-    /// predates this process.
+    /// The local instant that corresponds to the latest known timestamp, or `None` if the log entry
+    /// with that timestamp predates this process.
     stamped_at: Option<I>,
     /// The latest leader whose first entry this node has.
     ///
     /// A newer leader's first entry may never be written. Until it is, the leaderless period before
     /// its term is unrecorded and that leader does not count as present.
     started_term: Option<LeaderId>,
-    /// The in-flight first entry of a term, or the first entry after a quorum outage.
+    /// The in-flight log entry that starts a term or ends a quorum outage.
     pending_start: Option<PendingTermStart<I>>,
     /// When a leader was last available to clients: this follower received its entries, or a quorum
     /// responded to this leader.
@@ -110,7 +111,8 @@ impl<RT: AsyncRuntime> LogClock<RT> {
         self.shared.wall_clock.now_ms()
     }
 
-    /// Records that the log has held an entry with this timestamp since `since`.
+    /// Records that the log has held an entry with timestamp `stamp` since the local instant
+    /// `since`.
     pub fn observe(&self, stamp: LogTime, since: RT::Instant) {
         let stamp = i128::from(stamp.0) * NANOS_PER_MS;
         let mut base = self.lock_state();
@@ -308,7 +310,8 @@ impl<RT: AsyncRuntime> LogClock<RT> {
         }
     }
 
-    /// Returns the time to step to if log time is too far behind `wall_ms` for slewing.
+    /// Returns the time to which log time must be stepped, or `None` if it is not too far behind
+    /// `wall_ms` to be slewed.
     pub fn correction(&self, wall_ms: u64) -> Option<LogTime> {
         let base = self.lock_state();
         let passed = base.stamped_at.map(|at| RT::Instant::now().saturating_duration_since(at));

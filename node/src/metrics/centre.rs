@@ -14,9 +14,10 @@ use crate::{Node, TokioRuntime};
 /// Label values for site states.
 const SITE_STATES: [&str; 6] = ["active", "suspect", "lost", "returning", "draining", "drained"];
 
-/// A daily counter: name, help text and accessor.
+/// A per-queue daily count exported as a metric: its name, help text and accessor.
 type DailyCounter = (&'static str, &'static str, fn(&QueueCounters) -> u32);
-/// A daily duration: name, help text and accessor for the value in milliseconds.
+/// A per-queue daily duration exported as a metric: its name, help text and an accessor for the
+/// value in milliseconds.
 type DailyDuration = (&'static str, &'static str, fn(&QueueCounters) -> u64);
 
 const DAILY_COUNTERS: [DailyCounter; 14] = [

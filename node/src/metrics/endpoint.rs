@@ -28,17 +28,18 @@ const PATH: &str = "/metrics";
 /// servers and manual requests. Each can buffer a response of about 100 KB with 50 queues, or 15 MB
 /// at the centre's limits.
 const CONNECTIONS_MAX: usize = 16;
-/// Maximum size of a request head, in bytes. Also the size of one write.
+/// Maximum size in bytes of an HTTP request head at the metrics endpoint. Also the size of one
+/// write.
 const HEAD_BYTES_MAX: usize = 16 << 10;
-/// Maximum number of request headers.
+/// Maximum number of HTTP headers in a request to the metrics endpoint.
 const HEADERS_MAX: usize = 64;
-/// Timeout for reading a request head.
+/// Timeout for reading an HTTP request head at the metrics endpoint.
 const HEAD_TIMEOUT: Duration = Duration::from_secs(5);
 /// Total time allowed for one connection to the metrics endpoint. Prometheus's own default timeout
 /// is 10 s.
 const CONNECTION_TIMEOUT: Duration = Duration::from_secs(20);
-/// Minimum interval between scrapes, which limits a busy-looping client to a tenth of a core with
-/// 100,000 contacts.
+/// Minimum interval between metrics scrapes. With 100,000 contacts, it limits the cost of a
+/// busy-looping client to a tenth of a CPU core.
 const SCRAPE_INTERVAL_MIN: Duration = Duration::from_millis(100);
 /// Delay after a failed `accept`, for example when file descriptors are exhausted.
 const ACCEPT_BACK_OFF: Duration = Duration::from_millis(100);

@@ -78,7 +78,7 @@ impl MetricsWriter<'_> {
         encoder.encode_histogram::<NoLabelSet>(sum, count, &buckets, None)
     }
 
-    /// Writes an `write_info` metric. `_info` is appended to the name.
+    /// Writes an OpenMetrics info metric with the given labels. `_info` is appended to the name.
     pub fn write_info<const N: usize>(
         &mut self,
         name: &str,

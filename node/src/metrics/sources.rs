@@ -21,7 +21,8 @@ pub struct DaemonInfo {
     pub node: String,
     pub site: String,
     pub data: PathBuf,
-    /// Provides the certificate expiry, which changes on renewal.
+    /// The node's TLS credentials, from which the certificate's expiry is read because it changes
+    /// on renewal.
     pub credentials: Credentials,
     /// The daemon's start time, in milliseconds since the Unix epoch.
     pub started_ms: u64,

@@ -23,7 +23,8 @@ pub struct SnapshotInbox {
 
 #[derive(Default)]
 struct IncomingSnapshot {
-    /// The sequence number of the only RPC allowed to append to the snapshot.
+    /// The sequence number of the latest snapshot transfer RPC, the only one allowed to append to
+    /// the snapshot.
     call: u64,
     /// The snapshot's checksum, or `None` if the leader runs an older release.
     checksum: Option<u128>,
@@ -134,8 +135,8 @@ impl SnapshotInbox {
         Ok((vote, snapshot))
     }
 
-    /// Finishes the transfer by the RPC with sequence number `call` and returns the complete
-    /// snapshot.
+    /// Finishes the snapshot transfer made by the RPC with sequence number `call`, and returns the
+    /// complete snapshot.
     fn finish(&self, call: u64, length: u64) -> Result<Snapshot, Status> {
         let receiver = {
             let mut last = self.lock_current();

@@ -126,8 +126,8 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         }
     }
 
-    /// Tries each peer in turn to fill an event gap. Returns whether any events arrived, and
-    /// whether all queried peers responded.
+    /// Asks each peer in turn for the events missing from the local store in `gap`. Returns whether
+    /// any events arrived, and whether all queried peers responded.
     async fn backfill_gap(&self, gap: &EventGap, since: LogTime) -> (bool, bool) {
         let (mut has_come, mut have_answered) = (false, true);
         for (node, member) in self.directory.other_members() {
@@ -304,8 +304,9 @@ struct Backoff {
 }
 
 impl Backoff {
-    /// Counts one interval and returns whether to request `hours` now. Hours not covered by the
-    /// last attempt bypass the backoff, since the reachable peers may have them.
+    /// Counts one backfill interval and returns whether to request the dashboard snapshots of
+    /// `hours` now. Hours not covered by the last attempt bypass the backoff, since the reachable
+    /// peers may have them.
     fn tick(&mut self, hours: &[u64]) -> bool {
         self.intervals_elapsed += 1;
         let doubled = self.failures.saturating_sub(1).min(BACKOFF_DOUBLINGS_MAX);

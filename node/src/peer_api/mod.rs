@@ -53,20 +53,20 @@ use self::thrifty::{Append, batch_appends};
 pub struct PeerService<RT: AsyncRuntime> {
     pub raft: Raft<RT>,
     pub directory: MemberDirectory,
-    /// Used to fetch records from other nodes.
+    /// Connections to the other nodes, used to backfill missing records.
     pub peers: Peers<RT>,
     pub peer_probes: PeerProbes,
     pub state: ReplicaState,
     /// The log clock, which observes the timestamps of replicated entries.
     pub clock: LogClock<RT>,
     pub quorum: Arc<QuorumCheck>,
-    /// This node's island manager, or `None` if it does not host islands.
+    /// Manages island mode (local survivability) on this node, or `None` if the node never runs it.
     pub islands: Option<Islands<RT>>,
     pub snapshot_inbox: Arc<SnapshotInbox>,
     pub records: Arc<RecordStore>,
     pub events: Arc<EventStore>,
     pub dashboard_snapshots: Arc<ScreenStore>,
-    /// Isolates this node during a drill.
+    /// The fence that isolates this node during a drill.
     pub fence: Fence,
     pub secret_store: Arc<dyn SecretStore>,
     pub ca_key_presence: CaKeyPresence,
@@ -74,8 +74,8 @@ pub struct PeerService<RT: AsyncRuntime> {
     pub vitals: OwnVitals,
     /// Disk rollback detection. Raft requests wait until the check has completed.
     pub rollback: RollbackTracker,
-    /// Injected bug for mutation tests: accept from a former leader a commit index that a later
-    /// leader set.
+    /// Injected bug for mutation tests: makes this node accept a commit index that is newer than
+    /// the term of the leader sending it.
     #[cfg(any(debug_assertions, feature = "mutations"))]
     pub takes_later_commits: bool,
 }

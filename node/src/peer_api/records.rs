@@ -25,12 +25,12 @@ use crate::raft::NodeId;
 use crate::rpc::Channel;
 use crate::storage::records::{LoggedRecord, Period, SegmentInfo};
 
-/// Interval between backfill attempts when no other node has any of the missing records.
+/// Interval between attempts to fetch missing records from peers while no peer has any of them.
 const BACKFILL_INTERVAL: Duration = Duration::from_secs(2);
 /// Delay before retrying the backfill of an unavailable log range while other ranges are still
 /// arriving. It is long because a node that is down delays every request.
 const RANGE_RETRY_DELAY: Duration = Duration::from_secs(60);
-/// Interval between log messages about missing records.
+/// Interval between warnings that this node still lacks records, which it must backfill from peers.
 const LOG_INTERVAL: Duration = Duration::from_secs(60);
 
 /// A peer's response to a request for the records of a log range.
@@ -42,10 +42,10 @@ enum RangeResponse {
     Deleted,
 }
 
-/// Received records that have not yet been written to a segment.
+/// Records fetched from a peer that have not yet been written to a segment file.
 struct ReceivedRecords {
     wanted: RangeInclusive<u64>,
-    /// The first log index of the segment.
+    /// The first log index covered by the segment file that these records will form.
     from: u64,
     records: Vec<LoggedRecord>,
 }
@@ -205,8 +205,8 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         }
     }
 
-    /// Returns whether the disk has space for backfill. The node can run without this data, but not
-    /// with a full disk.
+    /// Returns whether the disk has enough free space to backfill missing history from peers. The
+    /// node can run without that history, but not with a full disk.
     pub(super) async fn has_disk_space(&self) -> bool {
         let is_enough = |DiskSpace { free, size }| free >= size / 100 * DISK_FREE_PERCENT_MIN;
         self.vitals.disk_space.measure_now::<RT>().await.is_none_or(is_enough)

@@ -36,11 +36,14 @@ use crate::raft::{NodeId, Types};
 /// Maximum time that a follower holds back a log entry for batching. Timer granularity adds up to 1
 /// ms.
 const WAIT_MAX: Duration = Duration::from_millis(3);
-/// Number of consecutive single-entry requests required before batching starts.
+/// Number of consecutive append requests with a single log entry that a follower must receive
+/// before it starts batching them.
 const STREAK_MIN: u32 = 4;
-/// Number of entries processed unbatched to measure the baseline interval between commands.
+/// Number of log entries that a follower processes without batching, to measure the baseline
+/// interval between commands.
 const BASELINE_ENTRIES: u32 = 128;
-/// Number of log entries between measurements of the baseline interval between commands.
+/// Number of log entries after which a follower that batches appends measures the unbatched
+/// interval between commands again.
 const BASELINE_PERIOD_ENTRIES: u32 = 8_192;
 
 /// An append request from the leader, or several consecutive requests merged together.
@@ -80,18 +83,20 @@ impl<RT: AsyncRuntime> Append<RT> {
     }
 }
 
-/// Tracks the arrival rate of single-entry requests.
+/// Tracks the arrival rate of single-entry append requests, to decide whether a follower should
+/// batch them.
 struct ArrivalTracker<RT: AsyncRuntime> {
     /// Arrival time of the latest request.
     last_arrival: RT::Instant,
     /// Number of consecutive single-entry requests. When idle, the leader sends an empty request,
     /// which resets the count.
     streak: u32,
-    /// Number of entries received since the latest baseline measurement started.
+    /// Number of log entries received since the follower last began measuring the unbatched
+    /// interval between commands.
     counted: u32,
     /// Moving average of the interval between entries.
     interval: Duration,
-    /// Largest average interval at which batching is allowed.
+    /// The largest average interval between log entries at which the follower may batch them.
     interval_max: Duration,
 }
 

@@ -14,8 +14,9 @@ use tonic::metadata::{MetadataMap, MetadataValue};
 use crate::raft::stored::{log_id_from_stored, log_id_to_stored, vote_from_stored, vote_to_stored};
 use crate::raft::{LeaderId, LogId, Vote};
 
-/// Header carrying a [`Remembered`](v1::Remembered) message. Older releases neither send nor read
-/// it.
+/// Header in which a leader reminds a follower of a log entry that the follower acknowledged, for
+/// disk rollback detection. Holds a [`Remembered`](v1::Remembered) message. Older releases neither
+/// send nor read it.
 const ACKNOWLEDGED_HEADER: &str = "quorumcall-had-bin";
 
 /// A leader's statement of a log entry that a node has acknowledged, used to detect disk rollback.

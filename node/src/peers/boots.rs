@@ -19,7 +19,8 @@ use tonic::metadata::{MetadataMap, MetadataValue};
 /// Response header carrying the responder's boot number, which identifies one run of its process.
 /// Older releases do not send it.
 const BOOT_NUMBER_HEADER: &str = "quorumcall-start";
-/// Number of boot numbers remembered per peer. Connections do not outlive their process for long.
+/// Number of boot numbers (one per run of a peer's process) remembered for each peer. A few
+/// suffice, because connections do not outlive their process for long.
 const BOOT_NUMBERS_MAX: usize = 16;
 
 /// Number of consecutive probes that an earlier process of a peer must answer, with no response
@@ -45,9 +46,10 @@ pub(super) struct BootTracker(Arc<Mutex<BootHistory>>);
 
 #[derive(Debug, Default)]
 struct BootHistory {
-    /// Boot numbers, with the current one last.
+    /// The boot numbers seen from the peer, one per run of its process, with the current one last.
     boots: VecDeque<u64>,
-    /// Probes answered by earlier boots since the current boot last responded.
+    /// Number of probes answered by earlier runs of the peer's process since the current run last
+    /// responded.
     probes: u32,
 }
 
@@ -56,7 +58,7 @@ struct BootHistory {
 pub(super) struct ResponderBoot(Option<u64>);
 
 impl BootTracker {
-    /// Records the boot number of a response.
+    /// Records the peer's boot number from the metadata of a response, and returns it.
     pub(super) async fn record<RT: AsyncRuntime>(&self, metadata: &MetadataMap) -> ResponderBoot {
         let start = boot_number_in(metadata);
         if start.is_some_and(|start| self.observe_boot(start)) {
@@ -94,7 +96,8 @@ impl BootTracker {
         is_last
     }
 
-    /// Records which boot answered a probe.
+    /// Records the boot number in a probe response, which identifies the run of the peer's process
+    /// that sent it.
     pub(super) fn on_probe_response(&self, boot_number: Option<u64>) {
         if self.is_current(ResponderBoot(boot_number)) {
             return;

@@ -16,12 +16,14 @@ const REAPPEARANCES_MIN: u32 = 3;
 /// Number of consecutive RPCs with the same boot number after which the other process on a cloned
 /// disk is considered stopped.
 const CLONE_GONE_CALLS: u32 = 10;
-/// Number of boot numbers remembered per node.
+/// Number of boot numbers (one per run of a node's process) remembered for each node, for
+/// cloned-disk detection.
 const BOOT_HISTORY_MAX: usize = 4;
-/// Maximum stored address length in bytes. An alarm must fit two addresses.
+/// Maximum length in bytes of a node address stored for cloned-disk detection. The alarm must fit
+/// two addresses.
 pub const ADDRESS_BYTES_MAX: usize = 60;
 
-/// One process of a node.
+/// One run of a node's process, as seen in its RPCs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Boot {
     number: u64,

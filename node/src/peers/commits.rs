@@ -14,11 +14,11 @@ use openraft_rt::{AsyncRuntime, Instant as _};
 
 use crate::raft::Types;
 
-/// How long a commit-only request waits for new entries to carry its commit index. Timer
-/// granularity adds up to 1 ms.
+/// How long an append request that only advances the commit index waits for new entries to carry
+/// that index instead. Timer granularity adds up to 1 ms.
 const PIGGYBACK_WAIT: Duration = Duration::from_millis(1);
-/// Number of consecutive times that entries must arrive within `PIGGYBACK_WAIT` before commit-only requests
-/// are dropped.
+/// Number of consecutive times that new entries must follow within `PIGGYBACK_WAIT` before the
+/// leader drops append requests that only advance the commit index.
 const STREAK_MIN: u32 = 3;
 
 /// The recent pattern of append requests to one follower, which decides whether commit-only
@@ -31,7 +31,8 @@ struct RequestPattern<RT: AsyncRuntime> {
     streak: u32,
 }
 
-/// Drops commit-only requests that are immediately followed by entries.
+/// Drops append requests that only advance the commit index when new entries, which also carry that
+/// index, follow immediately.
 pub(super) fn piggyback_commits<RT: AsyncRuntime>(
     requests: impl Stream<Item = AppendEntriesRequest<Types<RT>>> + Send + Unpin,
 ) -> impl Stream<Item = AppendEntriesRequest<Types<RT>>> + Send {

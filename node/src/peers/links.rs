@@ -43,7 +43,8 @@ pub(super) struct LinkTracker(Arc<Mutex<Inner>>);
 struct Inner {
     /// Number of probe rounds so far.
     rounds: u64,
-    /// The last round for which a watcher wants link states.
+    /// The last probe round in which peers' link states are requested on behalf of a watching
+    /// client.
     watched_until: u64,
     peers: BTreeMap<NodeId, PeerLink>,
 }
@@ -95,7 +96,8 @@ impl LinkTracker {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Requests link states in each of the next few rounds, on behalf of a watcher.
+    /// Requests the peers' link states in each of the next few probe rounds, on behalf of a
+    /// watching client.
     pub(super) fn watch(&self) {
         let mut inner = self.inner();
         inner.watched_until = inner.rounds + ROUNDS_PER_REPORT;

@@ -235,7 +235,8 @@ mod tests {
         assert_eq!(search.infer_response(&search_up_to(NEXT, id(4, 90))), None);
     }
 
-    /// The voter has more entries from leader 3 than the local log, and none from leader 4.
+    /// Checks that only the common prefix matches when the voter's log has diverged: it has more
+    /// entries from leader 3 than the local log, and none from leader 4.
     #[test]
     fn diverged_voter_matches_common_prefix() {
         let search = matcher(id(3, 95), true);

@@ -26,10 +26,12 @@ const TO_INCARNATION: HeaderName = HeaderName::from_static("quorumcall-to-incarn
 const FROM_BOOT_NUMBER: HeaderName = HeaderName::from_static("quorumcall-from-start");
 const FROM_ADDRESS: HeaderName = HeaderName::from_static("quorumcall-from-address");
 
-/// Response header sent to a caller whose certificate is no longer accepted.
+/// Response header that tells the calling node that it was removed from the cluster, so its
+/// certificate is no longer accepted.
 ///
-/// The value is the responder's incarnation. After a recovery the same node belongs to a different
-/// cluster, and its statements about membership must be ignored.
+/// The value is the responder's disk incarnation. The caller ignores the notice if that is not the
+/// incarnation it knows, because a responder that has been through a recovery belongs to a
+/// different cluster.
 pub const REMOVED_HEADER: &str = "quorumcall-dismissed";
 
 /// Response header added to a removal notice if the responder holds the CA key, so that the removed
@@ -80,11 +82,11 @@ pub struct MemberDirectory {
 struct ProcessIdentity {
     /// The boot number, which identifies this run of the process.
     boot_number: u64,
-    /// The configured address.
+    /// The `host:port` address in this node's own configuration.
     address: String,
 }
 
-/// The known members, by source.
+/// The cluster members that this node knows of, from the Raft membership or from peers.
 #[derive(Debug)]
 struct KnownMembers {
     /// Members in the Raft membership.

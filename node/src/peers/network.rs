@@ -248,7 +248,7 @@ impl<RT: AsyncRuntime> Peers<RT> {
         CommandsClient::with_origin(channel, origin()).max_decoding_message_size(MESSAGE_BYTES_MAX)
     }
 
-    /// Returns a client for queries about a peer's island.
+    /// Returns a client for querying a peer about its island mode (local survivability) state.
     pub fn islands_client(&self, node: NodeId, member: &Member) -> IslandsClient<Channel<RT>> {
         IslandsClient::with_origin(self.channels(node, member).urgent, origin())
     }
@@ -584,8 +584,8 @@ impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
     }
 }
 
-/// Splits requests into pieces paced to the link. Each piece is acknowledged, which shows that the
-/// connection is alive.
+/// Splits append requests into chunks paced to the link's throughput. Each chunk is acknowledged,
+/// which shows that the connection is alive.
 fn split_paced<RT: AsyncRuntime>(
     requests: impl Stream<Item = AppendEntriesRequest<Types<RT>>> + Unpin,
     in_flight: InFlightAppends<RT>,

@@ -37,12 +37,12 @@ pub struct Pacer<RT: AsyncRuntime> {
 
 struct Inner<RT: AsyncRuntime> {
     window: usize,
-    /// The slow-start threshold.
+    /// The slow-start threshold of the congestion window, in bytes.
     threshold: usize,
-    /// Whether a sender has been throttled since the last heartbeat. An underused window says
-    /// nothing about the link's capacity.
+    /// Whether a sender has filled the congestion window since the last heartbeat. An underused
+    /// window says nothing about the link's capacity.
     is_full: bool,
-    /// When the window was last reduced.
+    /// When the congestion window was last reduced.
     reduced_at: Option<RT::Instant>,
 }
 
@@ -96,8 +96,8 @@ impl<RT: AsyncRuntime> Pacer<RT> {
         (self.inner().window / 2).min(CHUNK_BYTES_MAX)
     }
 
-    /// Delays a message that has no acknowledgement of its own, so that one window is sent per
-    /// heartbeat interval.
+    /// Delays a background transfer message that has no acknowledgement of its own, so that one
+    /// congestion window is sent per heartbeat interval.
     pub async fn throttle(&self, bytes: usize) {
         let window = {
             let mut inner = self.inner();
@@ -108,7 +108,7 @@ impl<RT: AsyncRuntime> Pacer<RT> {
     }
 }
 
-/// A timed request that is awaiting its response.
+/// A small request to a peer whose round trip is being timed to adjust the congestion window.
 pub struct TimedRequest<RT: AsyncRuntime> {
     pacer: Pacer<RT>,
     at: RT::Instant,
@@ -156,8 +156,9 @@ impl<RT: AsyncRuntime> InFlightAppends<RT> {
         self.pacer.changed.notify_waiters();
     }
 
-    /// Waits until the first piece of `request` may be sent, and returns it with the remainder.
-    /// Uncommitted entries are never delayed, because clients are waiting for them.
+    /// Waits until the congestion window admits the first chunk of `request`, and returns that
+    /// chunk and the remainder. Uncommitted entries are never delayed, because clients are waiting
+    /// for them.
     pub async fn next_piece(
         &self,
         mut request: AppendEntriesRequest<Types<RT>>,

@@ -42,16 +42,16 @@ pub struct ProbeReading {
     pub vitals: Vitals,
 }
 
-/// A node's progress in merging its islands into the cluster.
+/// A node's progress in merging the work that it did in island mode back into the cluster.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct MergeStatus {
     /// The log time before which the node has no records left to merge, or `None` if unknown.
     pub merged_until: Option<LogTime>,
-    /// Whether the node holds an island that is not completely merged.
+    /// Whether the node holds island-mode state that is not yet completely merged into the cluster.
     pub has_island: bool,
 }
 
-/// Maximum stored length of a version string, in bytes.
+/// Maximum stored length of the software version that a peer reports, in bytes.
 const VERSION_BYTES_MAX: usize = 64;
 
 /// The software that a node runs.
@@ -124,7 +124,8 @@ pub struct PeerProbes {
     is_ca_key_held: Arc<AtomicBool>,
 }
 
-/// Returns whether `status` is a removal notice from a member with this incarnation.
+/// Returns whether `status` says that this node was removed from the cluster, and comes from the
+/// member whose disk incarnation is `incarnation`.
 fn is_removal_notice(status: &tonic::Status, incarnation: u128) -> bool {
     let whose = status.metadata().get(REMOVED_HEADER).and_then(|whose| whose.to_str().ok());
     whose.and_then(|whose| u128::from_str_radix(whose, 16).ok()) == Some(incarnation)

@@ -52,7 +52,7 @@ const NETWORK_TIMEOUT: Duration = Duration::from_secs(5);
 /// Delay before repeating the disk rollback query to an unresponsive peer, which may also be
 /// starting.
 const RETRY_DELAY: Duration = Duration::from_millis(50);
-/// Interval for checking whether the log has caught up.
+/// Interval at which a node checks whether it has regained the log entries lost in a disk rollback.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// How long a disk rollback is still reported after the node has caught up. Catching up takes under
 /// a second, and an operator must learn of the rollback.
@@ -61,7 +61,8 @@ const REPORT_RETENTION: Duration = Duration::from_secs(600);
 /// The state of a node whose disk was rolled back.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RollbackState {
-    /// The node lacks entries that it had acknowledged, and counts as lost.
+    /// The node lacks log entries that it had acknowledged, and counts as a lost node until it
+    /// regains them.
     MissingEntries,
     /// The node has regained the log entries that it lost in the rollback.
     CaughtUp,
@@ -76,8 +77,8 @@ struct Inner {
     /// Set once the peers have been queried for the disk rollback check.
     asked: SetOnce<()>,
     loss: Mutex<LostEntries>,
-    /// The last entry that a leader reported as acknowledged but that this node lacked, until it is
-    /// merged into the tracked lost entries.
+    /// The last log entry that this node acknowledged, according to a leader, but no longer has.
+    /// Held here until it is added to the tracked `LostEntries`.
     pending_loss: Mutex<Option<LogId>>,
     reminded: Notify,
 }
@@ -85,10 +86,11 @@ struct Inner {
 /// The log entries that this node lacks after a possible disk rollback.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct LostEntries {
-    /// The last entry that is committed or that this node once held. A node without it must not
-    /// lead.
+    /// The last log entry that is known to be committed or that this node once held. A node without
+    /// it must not lead.
     needed: Option<LogId>,
-    /// The last entry that may be committed. A node without it must not lead for now.
+    /// The last log entry that may have been committed. While this node lacks it, no node without
+    /// it may lead.
     maybe_committed: Option<LogId>,
     rollback: Option<RollbackState>,
 }
@@ -128,12 +130,14 @@ impl RollbackTracker {
         self.0.asked.get().is_some()
     }
 
-    /// Returns whether the peers' reports allow a vote for a candidate whose log ends at `last`.
+    /// Returns whether this node may vote for a candidate whose log ends at `last`: the candidate
+    /// must have every entry that this node may have lost in a disk rollback.
     pub fn can_vote_for(&self, last: Option<LogId>) -> bool {
         last >= self.loss().required_of_leader()
     }
 
-    /// Returns whether the peers' reports allow this node to stand for election.
+    /// Returns whether this node may stand for election, that is, whether the disk rollback check
+    /// leaves no entries that it may be missing.
     pub fn can_campaign(&self) -> bool {
         self.loss().required_of_leader().is_none()
     }
@@ -158,8 +162,8 @@ impl RollbackTracker {
         }
     }
 
-    /// Queries the peers, then keeps tracking this node's progress in catching up with what they
-    /// reported.
+    /// Runs the disk rollback check: queries the peers, then tracks this node's progress in
+    /// regaining any log entries that it lost.
     pub(crate) async fn run<RT: AsyncRuntime>(
         self,
         raft: Raft<RT>,
@@ -319,7 +323,8 @@ async fn query_members<RT: AsyncRuntime>(
     reports
 }
 
-/// Determines what this node may have lost, given that its log ends at `end`.
+/// Determines from the peers' `reports` which entries this node may have lost in a disk rollback,
+/// given that its log ends at `end`.
 fn assess_loss(reports: &[PeerReport], end: Option<LogId>) -> LostEntries {
     let held = reports.iter().filter_map(|reports| reports.held).max();
     let committed = reports.iter().filter_map(|reports| reports.committed).max();
@@ -331,7 +336,8 @@ fn assess_loss(reports: &[PeerReport], end: Option<LogId>) -> LostEntries {
     loss.still_missing(end)
 }
 
-/// Returns the vote that this node may have cast and lost: the latest that any peer follows.
+/// Returns the Raft vote that this node may have cast and then lost in a disk rollback: a vote for
+/// the latest leader that any peer follows.
 fn lost_vote<RT: AsyncRuntime>(
     reports: &[PeerReport],
     own: &VoteResponse<Types<RT>>,

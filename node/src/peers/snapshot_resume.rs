@@ -13,7 +13,7 @@ const OFFSET_HEADER: &str = "quorumcall-snapshot-from";
 pub struct SnapshotOffset {
     /// Identifies the snapshot file.
     pub checksum: u128,
-    /// The byte offset.
+    /// The byte offset in the snapshot file at which the transfer resumes.
     pub from: u64,
 }
 

@@ -18,8 +18,8 @@ pub struct Vitals {
     pub disk: Option<DiskSpace>,
     /// Certificate expiry in ms since the Unix epoch, or `None` if unknown.
     pub certificate_expiry_ms: Option<u64>,
-    /// The period of records still to be backfilled. `None` if the node has them all or does not
-    /// report this.
+    /// The time span whose records this node has yet to backfill from peers. `None` if it has them
+    /// all or does not report this.
     pub records_missing: Option<Period>,
     /// The state of a recent disk rollback, if any.
     pub rollback: Option<RollbackState>,

@@ -59,7 +59,7 @@ fn format_ranges(ranges: &[EntryRange]) -> String {
     texts.join(", ")
 }
 
-/// Returns the report as rows of name and value.
+/// Returns a data directory report as `(label, value)` rows for display.
 fn report_rows(report: &DirReport) -> Vec<(&'static str, String)> {
     let mut facts = Vec::new();
     let mut fact = |name: &'static str, value: String| facts.push((localise_static(name), value));
@@ -151,7 +151,7 @@ mod tests {
 
     use super::*;
 
-    /// Returns a detailed sample report.
+    /// Returns a detailed sample report on a data directory.
     fn report() -> DirReport {
         let at = |index| Some(LogPosition { term: 2, node: 1, index });
         let log = LogReport { first: Some(3), last: at(9), committed: at(7), torn: true };

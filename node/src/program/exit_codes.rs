@@ -6,7 +6,7 @@ use crate::panics;
 pub const REJECTED: u8 = 1;
 /// Exit code: invalid usage or configuration.
 pub const USAGE_ERROR: u8 = 2;
-/// Exit code: a required resource is unavailable.
+/// Exit code: a resource that the command needs, such as a file, is unavailable.
 pub const UNAVAILABLE: u8 = 3;
 
 pub(super) const EXIT_CODES: [(u8, &[&str]); 4] = [

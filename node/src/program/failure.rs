@@ -71,7 +71,7 @@ impl Failure {
         ExitCode::from(self.code)
     }
 
-    /// Returns the failure for a panic whose message is already on standard error.
+    /// Returns the failure to report after a panic whose message is already on standard error.
     pub(super) fn panicked() -> Self {
         Explanation::new(
             "E-FAULT",
@@ -127,7 +127,7 @@ impl Failure {
     }
 }
 
-/// Returns the exit code for an error in an identity supplied to a command.
+/// Returns the process exit code for a failure to load the identity supplied to a command.
 fn identity_exit_code(error: &IdentityError) -> u8 {
     match error {
         IdentityError::File { .. } => UNAVAILABLE,

@@ -32,7 +32,7 @@ pub(super) fn parse_log_filter(text: &str) -> Result<Targets, LevelParseError> {
     Ok(filter)
 }
 
-/// Splits a filter at commas, except those inside a span directive.
+/// Splits a log filter into directives at commas, except commas inside a span directive.
 fn split_directives(text: &str) -> Vec<&str> {
     let brackets = ['[', ']'];
     let is_in_brackets = |at: usize| {

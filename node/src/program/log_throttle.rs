@@ -62,7 +62,8 @@ mod tests {
 
     use super::*;
 
-    /// Logs three rounds of warnings, and counts the lines of each statement.
+    /// Logs three rounds of warnings under `filter`, and returns how many lines each of the three
+    /// log statements produced.
     fn count_lines(filter: &str) -> [usize; 3] {
         let filter: Targets = filter.parse().unwrap();
         let (mut reader, writer) = std::io::pipe().unwrap();

@@ -29,7 +29,7 @@ use super::{LogFormat, RunOptions};
 
 /// Capacity of the log buffer, in lines. An incident produces a few hundred lines per second.
 const BUFFER_LINES_MAX: usize = 8_192;
-/// The message that reports dropped lines.
+/// The warning logged when log lines were dropped because the buffer was full.
 const DROPPED_LINES_MESSAGE: &str = "log lines dropped: the log reader was too slow";
 /// Maximum time to wait for the final flush of log output. On a busy disk, writing a line can take
 /// seconds.
@@ -39,9 +39,9 @@ const FLUSH_TIMEOUT: Duration = Duration::from_secs(5);
 static WRITER_THREAD: Mutex<Option<LogWriterThread>> = Mutex::new(None);
 
 struct LogWriterThread {
-    /// Stops the thread when dropped.
+    /// Stops the log writer thread when dropped.
     guard: WorkerGuard,
-    /// Disconnects once the thread has written all lines.
+    /// A channel that disconnects once the log writer thread has written all lines.
     written: Receiver<()>,
 }
 
@@ -112,9 +112,9 @@ fn spawn_log_writer(
 struct LogOutput<W> {
     to: W,
     format: LogFormat,
-    /// Total number of dropped lines.
+    /// Total number of log lines dropped because the buffer was full.
     dropped: Arc<OnceLock<ErrorCounter>>,
-    /// Number of dropped lines already reported.
+    /// Number of dropped log lines for which a warning has already been written.
     reported: usize,
     /// Dropped when the log writer thread exits, which signals that all lines have been written.
     _running: Sender<()>,

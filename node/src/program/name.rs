@@ -5,7 +5,8 @@ use std::path::Path;
 
 /// The name of the standalone daemon binary.
 pub const STANDALONE_NAME: &str = "quorumcall-node";
-/// The subcommands that messages may mention.
+/// The daemon's subcommands, used to find the command lines in a message and adapt them to how the
+/// binary was invoked.
 const SUBCOMMANDS: [&str; 8] =
     ["run", "init", "join", "bootstrap", "issue", "check", "recover", "restore"];
 

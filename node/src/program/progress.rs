@@ -14,7 +14,7 @@ use super::say::say;
 /// Interval between checks of a joining node's progress.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Prints the node's progress to standard output until it has its intended role.
+/// Prints a joining node's progress to standard output until it has its intended role.
 pub async fn print_progress(node: Node<TokioRuntime>) {
     let mut last = String::new();
     loop {
@@ -48,7 +48,8 @@ fn learner_reason(node: &Node<TokioRuntime>) -> &'static str {
     }
 }
 
-/// Returns a progress message, and whether the join is complete.
+/// Returns a message describing a node's progress in joining the cluster, and whether the join is
+/// complete.
 fn join_progress(node: &Node<TokioRuntime>) -> (String, bool) {
     let number = node.number();
     let (is_member, voters, is_voter) = {

@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use super::json_output::{self, json_progress};
 use super::name::adapt_to_invocation;
 
-/// Prints a line to standard output, ignoring write errors.
+/// Prints a line of command output to standard output, ignoring write errors.
 pub fn say(line: &str) {
     let line = adapt_to_invocation(line);
     let line = if json_output::is_selected() { json_progress(&line) } else { line };
@@ -13,7 +13,7 @@ pub fn say(line: &str) {
     let _ = writeln!(out, "{line}").and_then(|()| out.flush());
 }
 
-/// Prints an indented detail of the previous line.
+/// Prints an indented line that adds detail to the previous line of output.
 pub fn detail(line: &str) {
     say(&format!("  {line}"));
 }

@@ -40,7 +40,7 @@ use crate::replica::HaltReason;
 use crate::setup::NodeSetup;
 use crate::storage::StorageError;
 
-/// Errors whose cause is a library's own message.
+/// The error codes whose stated cause is a library's own, untranslated message.
 const LIBRARY_ERRORS: [&str; 4] = ["E-CONFIG-SYNTAX", "E-CRYPTO", "E-LOG-FILTER", "E-RAFT-START"];
 
 const NODE: &str = "node = 1\nsite = \"kyiv\"\nlisten = \"0.0.0.0:7400\"\n\
@@ -333,7 +333,7 @@ fn foreign_dir(own: &Path) -> &Path {
     }
 }
 
-/// Returns the errors that occur before a node exists.
+/// Returns sample errors that the daemon's commands report before a node has started.
 fn command_errors() -> Vec<Explanation> {
     let own = tempfile::tempdir().unwrap();
     let options = RunOptions {
@@ -367,7 +367,8 @@ fn command_errors() -> Vec<Explanation> {
     failures.into_iter().map(|failure| failure.explanation).collect()
 }
 
-/// Finds two consecutive English words, ignoring commands and settings in backticks.
+/// Finds two consecutive English words in a supposedly translated message, ignoring commands and
+/// settings in backticks.
 fn find_english(text: &str) -> Option<String> {
     let is_english = |word: &&str| word.len() > 1 && word.bytes().all(|b| b.is_ascii_lowercase());
     text.split('`').step_by(2).find_map(|part| {

@@ -10,12 +10,13 @@ use openraft_rt::AsyncRuntime;
 use super::stored::timestamp;
 use super::{Member, NodeId, Payload, Types};
 
-/// Batch size for reading the log backwards. At most 16 MiB if every entry has the maximum size.
+/// Number of entries read at a time when scanning the Raft log backwards. A batch is at most 16 MiB
+/// if every entry has the maximum size.
 const SCAN_BATCH_ENTRIES: u64 = 64;
 
 #[derive(Default)]
 pub(crate) struct LogEnd {
-    /// The last timestamp, or 0 if there is none.
+    /// The timestamp of the last timestamped log entry, or 0 if there is none.
     pub timestamp: LogTime,
     /// The last membership, committed or not, if any.
     pub members: Option<BTreeMap<NodeId, Member>>,

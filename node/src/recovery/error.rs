@@ -33,7 +33,7 @@ pub enum RecoveryError {
     MissingData {
         what: String,
     },
-    /// An argument or the data found is inconsistent with the cluster.
+    /// A command-line argument, or the data on disk, does not match the cluster being recovered.
     Inconsistent {
         what: String,
     },
@@ -48,7 +48,7 @@ pub enum RecoveryError {
         nodes: Vec<u64>,
         voters: usize,
     },
-    /// Another survivor's report is malformed.
+    /// The data directory report from another surviving node is malformed.
     MalformedReport {
         path: PathBuf,
         what: String,

@@ -29,7 +29,7 @@ pub struct DirInspection {
     pub config: Option<NodeConfig>,
     /// The identity in the data directory's marker file, if readable.
     pub identity: Option<DiskIdentity>,
-    /// The state at the end of the log, if the whole log is readable.
+    /// The state obtained by replaying the log to its end, if the whole log is readable.
     pub(crate) replay: Option<Replay>,
     /// The log lock. Declared last so that it is dropped last.
     _log_lock: Option<LogLock<TokioRuntime>>,
@@ -97,7 +97,7 @@ pub fn inspect_dir(dir: &Path, now_ms: u64) -> Result<DirInspection, StorageErro
     Ok(DirInspection { report, data, config, identity, replay, _log_lock: held })
 }
 
-/// Returns the hexadecimal epochs of the islands in a data directory.
+/// Returns the epochs, in hexadecimal, of the island-mode states stored in a data directory.
 fn island_epochs(data_dir: &Path) -> Vec<String> {
     // Ignore errors: most nodes have no island directory, and an unreadable one is reported at
     // startup.

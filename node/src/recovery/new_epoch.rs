@@ -28,9 +28,9 @@ use crate::storage::{DiskIdentity, FileLog, LogSettings, SnapshotStore, StorageE
 
 /// A single-node log that continues from an existing state.
 pub(crate) struct InitialLog<'a> {
-    /// The last entry applied to the state.
+    /// The last log entry applied to the state from which the new log continues.
     pub last_applied: LogId,
-    /// A term greater than all known terms.
+    /// The Raft term of the new log, greater than all known terms.
     pub term: u64,
     pub identity: &'a DiskIdentity,
     pub address: &'a str,
@@ -74,9 +74,9 @@ impl InitialLog<'_> {
 /// The inputs for starting a new cluster epoch with a single node.
 pub(crate) struct NewEpoch<'a> {
     pub centre: &'a mut Centre,
-    /// The last entry applied to the state.
+    /// The last log entry applied to the state from which the new epoch starts.
     pub last_applied: LogId,
-    /// A term greater than all known terms.
+    /// The Raft term in which the new epoch starts, greater than all known terms.
     pub term: u64,
     /// The node's identity, with a new disk incarnation.
     pub identity: DiskIdentity,

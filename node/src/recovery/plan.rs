@@ -35,9 +35,9 @@ pub struct RecoveryPlan {
     pub unknown_voters: usize,
     /// Whether this node holds the CA key, without which no node can join.
     pub has_ca_key: bool,
-    /// A term greater than all known terms.
+    /// The Raft term in which the recovered cluster starts, greater than all known terms.
     pub term: u64,
-    /// Findings that do not affect the state.
+    /// Problems found in the data directory that do not affect the recovered state.
     pub remarks: Vec<String>,
 }
 
@@ -124,7 +124,8 @@ impl RecoveryPlan {
     }
 }
 
-/// Checks that a survivor belongs to the same epoch of the same cluster.
+/// Checks that the surviving node described by `other` belongs to the same cluster and epoch as
+/// this node, described by `own`.
 fn check_survivor(
     own: &DirReport,
     node: u64,

@@ -28,7 +28,7 @@ pub struct DirReport {
     pub log: Option<LogReport>,
     /// The last entry of the latest snapshot.
     pub snapshot: Option<LogPosition>,
-    /// The last entry that can be applied.
+    /// The index of the last log entry that can be applied to the state.
     pub applied: Option<u64>,
     pub state_hash: Option<String>,
     /// Log time at the last entry that can be applied, in milliseconds since the Unix epoch.
@@ -38,10 +38,10 @@ pub struct DirReport {
     pub records: Option<RecordReport>,
     /// Expiry of the node's certificate, in seconds since the Unix epoch.
     pub certificate_expires_s: Option<u64>,
-    /// Whether this node holds the CA key.
+    /// Whether the node holds the key of the cluster's certificate authority (CA).
     pub authority: bool,
-    /// The epochs of the islands in the directory. Their calls may not have been merged into the
-    /// cluster yet.
+    /// The epochs of the island-mode states stored in the directory. Their calls may not have been
+    /// merged into the cluster yet.
     #[serde(default)]
     pub islands: Vec<String>,
     /// The problems found, most serious first.
@@ -97,7 +97,7 @@ pub struct RecordReport {
     pub covers: Option<EntryRange>,
     /// Log ranges without records, either within `covers` or between its end and the snapshot.
     pub missing: Vec<EntryRange>,
-    /// Whether the records have an index. The node rebuilds an index that is out of date.
+    /// Whether the record store has an index. The node rebuilds an index that is out of date.
     pub indexed: bool,
 }
 
@@ -110,8 +110,8 @@ pub struct EntryRange {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Finding {
-    /// The affected component: marker, log, snapshots, state, records, identity, authority, config
-    /// or recovery.
+    /// The component of the data directory that has the problem: `marker`, `log`, `snapshots`,
+    /// `state`, `records`, `identity`, `authority`, `config` or `recovery`.
     pub part: String,
     /// An error code listed in `docs/errors.md`.
     pub code: String,
@@ -142,7 +142,7 @@ impl From<Vote> for VoteReport {
     }
 }
 
-/// Formats the position in the user's language.
+/// Formats a log position in the user's language.
 impl fmt::Display for LogPosition {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { index, term, node: _ } = self;

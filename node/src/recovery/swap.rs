@@ -33,7 +33,8 @@ const READY_FILE: &str = "ready";
 /// The entries of a data directory that a recovery replaces between removing the old disk identity
 /// file and installing the new one.
 const SWAPPED_ENTRIES: [&str; 3] = [LOG_DIR, DURABLE_POSITION_FILE, SNAPSHOT_DIR];
-/// Maximum length of a directory name, in bytes.
+/// Maximum length in bytes of the name of the directory that receives the files replaced by a
+/// recovery.
 const NAME_BYTES_MAX: usize = 255;
 
 /// Returns whether a recovery was interrupted while swapping the files of the data directory.
@@ -132,7 +133,8 @@ impl Swap {
         self.data.join(RECOVERY_DIR).join(STAGING_DIR).join(part)
     }
 
-    /// Durably performs the next step. Returns `false` if no step is left.
+    /// Durably performs the next step of swapping the staged files into the data directory. Returns
+    /// `false` if no step is left.
     pub(super) fn step(&mut self) -> Result<bool, RecoveryError> {
         if !self.replaced_dir.is_dir() {
             fs::create_dir(&self.replaced_dir).map_err(map_io_error(&self.replaced_dir))?;

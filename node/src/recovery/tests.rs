@@ -81,8 +81,8 @@ impl ClusterDirs {
         self.cluster.bootstrap.raft_members()
     }
 
-    /// Returns the entry at `index`. The log has the membership, then the bootstrap, then time
-    /// ticks.
+    /// Returns the test log's entry at `index`. The log holds a membership entry, then the
+    /// bootstrap command, then time ticks.
     fn entry(&self, term: u64, index: u64) -> Entry {
         let log_id = LogId::new(LeaderId { term, node_id: 1 }, index);
         let payload = match index {
@@ -386,7 +386,7 @@ async fn foreign_and_empty_disks_are_rejected() {
     assert!(matches!(refused, RecoveryError::UnreliableData { .. }), "{refused}");
 }
 
-/// Returns whether the recovered disk marker is in place.
+/// Returns whether node 1's directory holds the disk identity written by the recovery.
 fn is_recovered(dirs: &ClusterDirs) -> bool {
     dirs.inspect(1).report.incarnation.as_deref() == Some("0000000000000000000000000000feed")
 }

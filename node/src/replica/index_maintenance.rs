@@ -10,8 +10,8 @@ use crate::storage::records::RecordStore;
 
 /// Retry delay after record index maintenance fails, for example on a full disk.
 const RETRY_DELAY: Duration = Duration::from_secs(10);
-/// Time without a new segment after which index files are merged. On a busy day, a segment is
-/// written every few minutes.
+/// Time without a new record segment after which the record index files are merged. On a busy day,
+/// a segment is written every few minutes.
 const QUIET_PERIOD: Duration = Duration::from_secs(5);
 
 /// Maintains the record index until the runtime shuts down, using at most half a core in slices of
@@ -40,8 +40,8 @@ pub(crate) async fn maintain_index<RT: AsyncRuntime>(records: Arc<RecordStore>) 
     }
 }
 
-/// Waits until maintenance is urgent or no segment has been written for [`QUIET_PERIOD`]. Until
-/// then, commands take priority for CPU.
+/// Waits until record index maintenance is urgent or no segment has been written for
+/// [`QUIET_PERIOD`]. Until then, commands take priority for CPU.
 async fn wait_for_quiet<RT: AsyncRuntime>(records: &RecordStore) {
     while !records.is_maintenance_urgent() {
         if RT::timeout(QUIET_PERIOD, pin!(records.wait_for_work())).await.is_err() {

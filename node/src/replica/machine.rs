@@ -36,7 +36,7 @@ const YIELD_BYTES: u64 = 32 << 10;
 pub struct StateMachineParts {
     pub snapshots: Arc<SnapshotStore>,
     pub segments: SegmentWriter,
-    /// Receives every event, without blocking on disk I/O.
+    /// The event store, which receives every event without blocking on disk I/O.
     pub events: Arc<EventStore>,
     /// Number of events buffered for watches.
     pub watch_events_max: usize,
@@ -70,9 +70,9 @@ pub struct StateMachine {
     state: ReplicaState,
     parts: StateMachineParts,
     pending: PendingRecords,
-    /// Bytes applied since the last snapshot started.
+    /// Bytes of log entries applied since the last snapshot started.
     log_bytes: u64,
-    /// Bytes applied since the last yield.
+    /// Bytes of log entries applied since the state machine last yielded to other tasks.
     bytes_since_yield: u64,
     /// The leader that wrote the last command entry applied since startup.
     leader: Option<LeaderId>,
@@ -476,7 +476,8 @@ mod tests {
         .unwrap()
     }
 
-    /// A single-threaded node must answer heartbeats during a long apply.
+    /// Checks that sockets are polled while a long log is applied, so that a single-threaded node
+    /// keeps answering heartbeats.
     #[tokio::test]
     async fn sockets_are_polled_while_applying_long_log() {
         const ENTRIES_MAX: u64 = 1_000;

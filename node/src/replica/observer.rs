@@ -28,8 +28,8 @@ pub trait Observer: Send + Sync + 'static {
     fn hides_gaps(&self) -> bool {
         false
     }
-    /// Returns whether to inject this bug: accept from a former leader a commit index that a later
-    /// leader set.
+    /// Returns whether to inject this bug: accept a commit index that is newer than the term of the
+    /// leader sending it.
     #[cfg(any(debug_assertions, feature = "mutations"))]
     fn takes_later_commits(&self) -> bool {
         false
@@ -47,7 +47,7 @@ pub trait Observer: Send + Sync + 'static {
 pub enum VoterMutation {
     /// Learners are promoted before they have caught up.
     PromoteEarly,
-    /// An unresponsive voter is demoted without a command.
+    /// An unresponsive voter is demoted to learner although no command requested it.
     DemoteUnresponsive,
 }
 

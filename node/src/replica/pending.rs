@@ -20,17 +20,18 @@ use tokio::sync::{mpsc, oneshot};
 use crate::storage::records::{LoggedRecord, RecordStore};
 use crate::storage::{StorageError, without_yielding};
 
-/// Number of records that triggers a segment write, about 5 MB.
+/// Number of buffered records (about 5 MB) that triggers the writing of a segment file.
 pub(super) const RECORDS_PER_SEGMENT: usize = 10_000;
-/// Delay between an erasure and the segment write that it triggers. Further erasures within this
-/// time share the segment.
+/// Delay between a customer erasure and the record segment write that it triggers. Further erasures
+/// within this time share the segment.
 const ERASURE_FLUSH_DELAY: Millis = Millis::minutes(1);
 /// Retry delays for a failed segment write, since a disk may be only briefly full. Meanwhile,
 /// readers get the records from memory.
 const RETRY_DELAYS: [Duration; 3] =
     [Duration::from_secs(1), Duration::from_secs(2), Duration::from_secs(4)];
 
-/// The records of entries after the last written or queued segment.
+/// A buffer of the records produced by log entries since the last segment file was written or
+/// queued.
 #[derive(Debug, Default)]
 pub(super) struct PendingRecords {
     /// The first log index covered by this buffer.
@@ -81,14 +82,14 @@ impl PendingRecords {
     }
 }
 
-/// Returns whether the record is the audit entry of a successful erasure.
+/// Returns whether the record is the audit entry of a successful customer erasure.
 fn is_erasure(logged: &LoggedRecord) -> bool {
     let Record::Audit(audit) = &logged.record else { return false };
     audit.refused.is_none()
         && matches!(audit.command, Command::Cluster(ClusterCommand::Erase { .. }))
 }
 
-/// All records of a log range.
+/// All records produced by a range of log entries, to be written as one segment file.
 #[derive(Clone, Debug)]
 pub(super) struct RecordBatch {
     pub(super) from: u64,
@@ -96,7 +97,7 @@ pub(super) struct RecordBatch {
     pub(super) records: Vec<Arc<LoggedRecord>>,
 }
 
-/// A handle to the task that writes segments sequentially. Clones share the task.
+/// A handle to the task that writes record segment files sequentially. Clones share the task.
 #[derive(Clone)]
 pub struct SegmentWriter {
     jobs: mpsc::UnboundedSender<WriteJob>,

@@ -86,7 +86,8 @@ impl RecentRecords {
         lock(&self.records).iter().cloned().collect()
     }
 
-    /// Returns a contact's record and its associated records.
+    /// Returns the cached records that refer to contact `id`: its contact record and any associated
+    /// records.
     pub fn for_contact(&self, id: &ContactId) -> Vec<Arc<LoggedRecord>> {
         let is_wanted = |record: &Record| record.contact() == Some(id);
         self.find(id.as_str(), |indexed| indexed.contact_hash, &is_wanted)

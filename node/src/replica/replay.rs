@@ -11,7 +11,8 @@ use crate::raft::{Entry, LogId, Payload, StoredMembership};
 use crate::storage::records::{RecordCheck, RecordStore};
 use crate::storage::{Snapshot, StorageError};
 
-/// A replayed state and the records not yet in a segment.
+/// The state rebuilt by replaying a log from disk, with the records not yet written to a segment
+/// file.
 pub(crate) struct Replay {
     inner: Inner,
     pending: PendingRecords,

@@ -12,8 +12,8 @@ use crate::storage::records::{ErasedCustomers, Expiry, RecordStore};
 
 /// Interval between checks for expired records and changed retention rules.
 const CHECK_INTERVAL: Duration = Duration::from_secs(60);
-/// Time without backfill progress after which erasure proceeds despite missing records. Records
-/// that arrive later are scanned once backfill is complete.
+/// How long the erasure of customers' records waits for a stalled backfill before proceeding
+/// despite missing records. Records that arrive later are scanned once backfill is complete.
 const BACKFILL_STALL_TIMEOUT: Duration = Duration::from_secs(60 * 60);
 
 /// Removes expired records and those of erased customers until the runtime shuts down, using at

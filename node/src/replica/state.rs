@@ -17,7 +17,7 @@ use crate::raft::{LeaderId, LogId, StoredMembership};
 use crate::storage::events::EntryEvents;
 use crate::storage::records::{Expiry, LoggedRecord, UnrecordedContacts};
 
-/// Number of recent leaders, identified from applied entries, to remember.
+/// Number of recent leaders that a replica remembers as having entries in its log.
 const RECENT_LEADERS_MAX: usize = 32;
 
 /// The reason why this replica must stop.
@@ -239,7 +239,8 @@ impl ReplicaState {
         self.shared.ring.applied.notified()
     }
 
-    /// Runs `list` on the state and returns its result with a watch starting at the same index.
+    /// Runs `list` on the current state, and returns its result together with a watch on all later
+    /// events.
     pub fn watch<T>(&self, list: impl FnOnce(&Centre) -> T) -> (T, Watch) {
         let view = self.view();
         let listed = list(view.centre());
@@ -338,7 +339,7 @@ impl ReplicaState {
         (next, outcome)
     }
 
-    /// Drops all events, as installing a snapshot does.
+    /// Drops all events buffered for watches, as installing a snapshot does.
     pub(crate) fn clear_events(&self) {
         let inner = self.write();
         self.ring().reset(index(inner.applied));

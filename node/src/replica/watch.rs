@@ -25,20 +25,21 @@ pub struct WatchToken {
     pub index: u64,
 }
 
-/// The reason why a watch ended. The watcher should relist or try another node.
+/// The reason why a watch ended. The watcher should read the full state again or try another node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum WatchEnd {
-    /// The events after the token are no longer retained here, or the token is from another epoch.
+    /// The events after the watch token are no longer retained on this node, or the token is from
+    /// another epoch.
     #[error("compacted: the events after this token are no longer available; list again")]
     Compacted,
-    /// The token is ahead of this replica, which did not catch up in time.
+    /// The watch token is ahead of this replica, which did not catch up in time.
     #[error("this replica has not reached the token yet; try another node")]
     Behind,
     #[error("the node is shutting down; try another node")]
     Closed,
 }
 
-/// How long to wait for this replica to catch up with a token that is ahead of it.
+/// How long to wait for this replica to catch up with a watch token that is ahead of it.
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Number of newest entries in the event ring buffer to check linearly before using a binary
@@ -59,7 +60,7 @@ struct RingEntries {
     /// The total number of events in the retained entries.
     events: usize,
     events_max: usize,
-    /// The ring buffer retains every entry with events after this log index.
+    /// The ring buffer retains every event-producing log entry whose index is greater than this.
     floor: u64,
     applied: u64,
     closed: bool,

@@ -19,14 +19,14 @@ use crate::identity::CertificateInfo;
 pub struct Caller {
     pub principal: PrincipalId,
     pub credential: CallerCredential,
-    /// The origin of the caller's requests, for the audit log: `from 10.0.0.7`,
-    /// `by web-kyiv from 10.0.0.8` or `from 10.1.0.9 by web-kyiv from 10.0.0.8`. Empty for local
-    /// callers.
+    /// The origin of the caller's requests, for the audit log: a source address (`from 10.0.0.7`),
+    /// a relaying principal and its address (`by web-kyiv from 10.0.0.8`), or both
+    /// (`from 10.1.0.9 by web-kyiv from 10.0.0.8`). Empty for local callers.
     pub from: Arc<str>,
 }
 
 impl Caller {
-    /// Creates a local caller.
+    /// Creates a caller on this machine, which has no network origin.
     pub fn new(principal: PrincipalId, credential: CallerCredential) -> Self {
         Self { principal, credential, from: Arc::default() }
     }

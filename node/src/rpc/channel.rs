@@ -40,7 +40,7 @@ pub struct DialConfig {
     pub connector: Arc<dyn Connector>,
     /// The address, as `host:port`.
     pub address: String,
-    /// The name that the server's certificate must have.
+    /// The name that the server's TLS certificate must have.
     pub server_name: ServerName<'static>,
     pub tls: ClientTls,
     /// Headers added to every RPC.
@@ -54,9 +54,9 @@ pub struct DialConfig {
 
 #[derive(Clone)]
 pub enum ClientTls {
-    /// A fixed configuration.
+    /// A fixed TLS client configuration.
     Fixed(Arc<rustls::ClientConfig>),
-    /// The node's credentials at the time of connecting.
+    /// A TLS client configuration built from the node's current credentials on each connection.
     Current(Credentials),
 }
 
@@ -230,7 +230,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
     }
 }
 
-/// Connects with a timeout and stores the outcome.
+/// Connects to the channel's target with a timeout, and stores the outcome in the channel.
 async fn dial<RT: AsyncRuntime>(shared: Arc<Shared<RT>>) -> DialResult {
     let timeout = shared.dial.connect_timeout;
     let outcome = match RT::timeout(timeout, shared.connect()).await {
@@ -249,8 +249,8 @@ async fn dial<RT: AsyncRuntime>(shared: Arc<Shared<RT>>) -> DialResult {
     outcome
 }
 
-/// Flow-control window per stream and per connection: eight times the 1 MB bandwidth-delay product
-/// of 100 Mbit/s at 80 ms.
+/// HTTP/2 flow-control window per stream and per connection, in bytes: eight times the 1 MB
+/// bandwidth-delay product of 100 Mbit/s at 80 ms.
 pub(super) const WINDOW_BYTES: u32 = 8 << 20;
 /// Maximum size of an RPC's headers, in bytes. Peer RPCs use about 300.
 pub(super) const HEADERS_BYTES_MAX: u32 = 16 << 10;

@@ -20,8 +20,8 @@ pub struct GatedRoutes {
     pub routes: Routes,
 }
 
-/// Routes RPCs to islands by epoch, both the active island and those that are only being merged.
-/// Clones share state.
+/// Routes RPCs by epoch to this node's island-mode instances: the active one and any that remain
+/// only to be merged. Clones share state.
 #[derive(Clone, Default)]
 pub struct IslandRouter(Arc<RwLock<BTreeMap<u64, GatedRoutes>>>);
 
@@ -99,7 +99,8 @@ mod tests {
 
     use super::*;
 
-    /// Returns the status code for an RPC to `authority`, if it addresses an island.
+    /// Returns the status code with which `router` rejects an RPC to `authority`, or `None` if the
+    /// RPC does not address an island.
     fn refused(router: &IslandRouter, authority: &str) -> Option<Code> {
         let uri =
             format!("https://{authority}/quorumcall.api.v1.Reads/GetCluster").parse().unwrap();

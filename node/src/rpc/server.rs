@@ -36,9 +36,10 @@ use crate::environment::{BoxByteStream, IncomingConnection, Listener};
 use crate::identity::{self, ClusterId, Credentials};
 use crate::shutdown::Shutdown;
 
-/// Flow-control window for clients. 1 MiB sustains 100 Mbit/s at 80 ms.
+/// HTTP/2 flow-control window for client connections, in bytes. 1 MiB sustains 100 Mbit/s at 80 ms.
 const CLIENT_WINDOW_BYTES: u32 = 1 << 20;
-/// Maximum concurrent connections, sized for 10,000 agents plus ingresses and peers.
+/// Maximum number of concurrent connections to the gRPC server, sized for 10,000 agents plus
+/// ingresses and peers.
 const CONNECTIONS_MAX: u64 = 16_384;
 /// Maximum concurrent RPCs per connection. A gateway with 10,000 sessions opens 40 connections, so
 /// one lost packet stalls at most 2.5 % of the sessions.
@@ -47,8 +48,8 @@ const STREAMS_PER_CONNECTION_MAX: u32 = 256;
 const BRIEF_STREAMS_MAX: u32 = 2;
 /// Flow-control window for a short-lived connection from a caller without a valid certificate.
 const BRIEF_WINDOW_BYTES: u32 = 64 << 10;
-/// Maximum lifetime of a connection from a caller without a valid certificate: enough to find and
-/// call the leader. Otherwise the caller retries.
+/// Maximum lifetime of a connection from a caller without a valid certificate. It suffices to find
+/// and call the leader; a caller that takes longer must retry.
 const BRIEF_LIFETIME_MAX: Duration = Duration::from_secs(30);
 /// Timeout for the TLS handshake.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
@@ -62,11 +63,12 @@ const ACCEPT_BACK_OFF: Duration = Duration::from_millis(100);
 
 pub struct Server<RT: AsyncRuntime> {
     pub credentials: Credentials,
-    /// The cluster that certificates must name.
+    /// The id of this cluster, which client certificates must carry.
     pub cluster: ClusterId,
     pub gate: Arc<dyn Gate>,
     pub routes: Routes,
-    /// Routes RPCs to this node's islands, which have their own authorisation and services.
+    /// Routes RPCs to this node's island-mode instances, which have their own authorisation and
+    /// services.
     pub islands: IslandRouter,
     pub timer: Timer<RT>,
     pub stats: Arc<RpcStats>,
@@ -184,8 +186,8 @@ impl<RT: AsyncRuntime> Server<RT> {
         self.serve_authenticated(Box::new(stream), caller, window, from).await;
     }
 
-    /// Serves an SSH login relayed from another machine. It occupies an unauthenticated slot until
-    /// its secret is verified.
+    /// Serves an SSH login relayed from another machine. The connection counts against the limit on
+    /// unauthenticated callers until its secret is verified.
     async fn serve_relayed_login(
         &self,
         mut stream: BoxByteStream,
@@ -351,7 +353,7 @@ impl<RT: AsyncRuntime> Server<RT> {
     }
 }
 
-/// Returns an address without its port, which is of no use to a reader.
+/// Returns the host of a remote address, dropping the port, which is of no use to a human reader.
 fn host_of(remote_address: &str) -> String {
     let address = remote_address
         .parse::<SocketAddr>()

@@ -27,8 +27,8 @@ pub(crate) async fn read_line(stream: &mut BoxByteStream) -> io::Result<String> 
     String::from_utf8(line).map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
 }
 
-/// Responds to a `session SECRET` line with the lookup result. On failure, closes the connection
-/// and returns `None`.
+/// Responds to the `session SECRET` line of an SSH login preamble with the result of looking up the
+/// session. On failure, closes the connection and returns `None`.
 pub(crate) async fn respond_to_session<T>(
     stream: &mut BoxByteStream,
     lookup: Result<T, Status>,

@@ -10,10 +10,10 @@ use hyper::http::HeaderMap;
 
 use crate::metric_types::{Counter, Gauge};
 
-/// The metrics label for all RPC methods outside the API contract.
+/// The metrics label for all RPC methods that are not in the API schema.
 pub const OTHER: &str = "other";
 
-/// The older name of the reflection method, which some tools still use.
+/// The older (`v1alpha`) path of the gRPC reflection method, which some tools still use.
 const REFLECTION: &str = "grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo";
 
 /// gRPC status names, indexed by code.
@@ -49,7 +49,7 @@ pub enum ConnectionRejection {
     /// The caller did not complete a TLS 1.3 handshake in time with a certificate from this
     /// cluster's CA.
     Handshake,
-    /// The certificate names no principal of this cluster.
+    /// The client certificate names no principal of this cluster.
     UnknownPrincipal,
     /// The certificate was revoked or belongs to a removed node.
     Revoked,

@@ -15,7 +15,8 @@ use hyper::body::{Body, Frame, SizeHint};
 use openraft_rt::{AsyncRuntime, Instant as _, Select2};
 use tokio::sync::Notify;
 
-/// Maximum number of concurrent unauthenticated callers. Sites join one at a time.
+/// Maximum number of concurrent unauthenticated callers. A few suffice, because sites join the
+/// cluster one at a time.
 pub const UNAUTHENTICATED_MAX: usize = 16;
 /// Idle timeout for an unauthenticated connection. A complete request normally arrives within the
 /// first few round trips.

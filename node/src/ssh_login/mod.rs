@@ -56,17 +56,18 @@ use crate::submit::Answer;
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 /// Maximum concurrent connections to the SSH login socket that have not yet sent a request.
 const WAITING_MAX: usize = 256;
-/// How long to wait for a quorum, measured from when one was last confirmed. A login during an
-/// outage therefore waits at most this long in total, however often `sshd` queries, and later
-/// logins do not wait.
+/// How long an SSH login waits for a quorum, measured from when one was last confirmed. A login
+/// during an outage therefore waits at most this long in total, however often `sshd` queries, and
+/// later logins do not wait.
 const QUORUM_TIMEOUT: Duration = Duration::from_secs(2);
-/// Minimum time allowed for committing a login, since the quorum may have just returned.
+/// Minimum time allowed for committing an SSH login to the log, since the quorum may have just
+/// returned.
 const COMMIT_TIMEOUT_MIN: Duration = Duration::from_millis(500);
-/// Retry interval for committing a login that was accepted without a quorum.
+/// Retry interval for committing an SSH login that was accepted without a quorum.
 const COMMIT_RETRY_INTERVAL: Duration = Duration::from_millis(500);
-/// Delay after `accept` fails.
+/// Delay before accepting connections on the SSH login socket again after `accept` fails.
 const ACCEPT_BACK_OFF: Duration = Duration::from_millis(100);
-/// Maximum session length: one shift.
+/// Maximum duration of an SSH login session: one work shift.
 const SESSION_DURATION_MAX: Duration = Duration::from_millis(SESSION_MAX.0);
 const UNKNOWN_REQUEST: &str = "unrecognised SSH login request";
 
@@ -99,7 +100,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
         }
     }
 
-    /// Serves logins until shutdown.
+    /// Serves SSH logins on the local socket until shutdown.
     pub async fn run(self, mut acceptor: Box<dyn LocalAcceptor>) {
         let login = Arc::new(self);
         loop {
@@ -180,7 +181,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
         stream.shutdown().await
     }
 
-    /// Returns how much longer to wait for a quorum.
+    /// Returns how much longer an SSH login may wait for a quorum.
     fn quorum_timeout(&self) -> Duration {
         let silence = self.node.freshness().age.unwrap_or(QUORUM_TIMEOUT);
         QUORUM_TIMEOUT.saturating_sub(silence)
@@ -241,7 +242,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
         format!("ticket {ticket:032x}")
     }
 
-    /// Redeems the login ticket presented by the OpenSSH forced command for a session.
+    /// Exchanges the login ticket that the OpenSSH forced command presents for a session.
     async fn redeem_ticket(
         self: &Arc<Self>,
         uid: u32,
@@ -297,8 +298,8 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
         Ok(format!("session {secret} {principal} {cluster} {}", BASE64.encode(ca)))
     }
 
-    /// Sends the session to the forced command and ends it when that process exits, even if killed.
-    /// Node shutdown does not end sessions, as they survive a restart.
+    /// Sends the session to the OpenSSH forced command, and ends the session when that process
+    /// exits, even if it is killed. Node shutdown does not end sessions, as they survive a restart.
     async fn hold_session(&self, mut stream: BoxByteStream, session: &str) -> io::Result<()> {
         let written = stream.write_all(format!("{session}\n").as_bytes()).await;
         let shutdown = pin!(self.shutdown.wait());
@@ -314,9 +315,9 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
         written
     }
 
-    /// Commits a login accepted without a quorum once the quorum returns, unless the user has left.
-    /// An attempt with an unknown outcome may take effect after the user has left, in which case it
-    /// is undone.
+    /// Commits an SSH login that was accepted without a quorum once the quorum returns, unless the
+    /// user has logged out. An attempt with an unknown outcome may take effect after the logout, in
+    /// which case it is undone.
     async fn commit_login(&self, uid: u32, key: &PublicKey, sign_in: &Submission) {
         while self.local_session(uid, key).is_some() {
             // An earlier attempt with an unknown outcome may have succeeded.
@@ -365,7 +366,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
         Some((Caller::new(principal, credential), expires_at.saturating_duration_since(now)))
     }
 
-    /// Ends the session of a user who has left.
+    /// Ends the SSH login session with this secret, after its user has logged out.
     async fn end_session(&self, secret: &str) -> Result<String, String> {
         let key = hash_secret(secret.as_bytes());
         self.logins().end_session(&key);

@@ -8,20 +8,21 @@ use acd::ssh_key::PublicKey;
 
 use crate::rpc::Caller;
 
-/// Time allowed between key validation and the start of the forced command, for the handshake and
-/// possibly a second factor.
+/// Lifetime of an unused SSH login ticket: the time allowed between key validation and the start of
+/// the forced command, for the handshake and possibly a second factor.
 const TICKET_LIFETIME: Duration = Duration::from_secs(120);
-/// Maximum number of concurrent SSH login tickets, and of local sessions. At the limit, the next to
-/// expire is evicted.
+/// Maximum number of concurrent SSH login tickets, and separately of sessions opened without a
+/// quorum. At the limit, the next to expire is evicted.
 const LOGINS_MAX: usize = 1_024;
 
-/// A user with a ticket or a session.
+/// A user who holds an SSH login ticket or session.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct SshUser<I> {
     /// The user's UID on this machine.
     pub uid: u32,
     pub caller: Caller,
-    /// When access ends: at the expiry of the key or certificate, or after one shift.
+    /// When the user's access ends: when the key or certificate expires, or after the maximum
+    /// session duration.
     pub expires_at: I,
 }
 
@@ -44,7 +45,7 @@ impl<I> Default for LocalLogins<I> {
 }
 
 impl<I: Copy + Ord + Add<Duration, Output = I>> LocalLogins<I> {
-    /// Issues a short-lived ticket.
+    /// Issues a short-lived SSH login ticket to `user`.
     pub fn issue_ticket(&mut self, ticket: u128, user: SshUser<I>, now: I) {
         evict_entries(&mut self.tickets, |ticket| ticket.expires_at, now);
         let expires_at = user.expires_at.min(now + TICKET_LIFETIME);

@@ -163,7 +163,8 @@ mod tests {
         assert_eq!(DiskIdentity::open(&disk).unwrap_err().code(), "E-MARKER-DAMAGED");
     }
 
-    /// The marker file's encoding must not change, because existing disks depend on it.
+    /// Checks that the encoding of the disk identity (marker) file is unchanged, because existing
+    /// disks depend on it.
     #[test]
     fn marker_encoding_is_stable() {
         let (dir, _disk) = marked_disk();

@@ -36,8 +36,8 @@ impl<W> ErasureProgress<W> {
         Self { dir, done_up_to: read_progress(disk, dir), scan: None }
     }
 
-    /// Resets the progress, because new data is arriving from a peer that may not have finished
-    /// erasing.
+    /// Resets the customer erasure progress, because new data is arriving from a peer that may not
+    /// have finished erasing.
     pub(super) fn reset(&mut self, disk: &dyn Disk) -> Result<(), StorageError> {
         self.scan = None;
         if self.done_up_to > 0 {

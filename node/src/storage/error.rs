@@ -29,7 +29,7 @@ pub enum StorageError {
         version: u32,
         known: String,
     },
-    /// The directory for a new node already belongs to a node.
+    /// The directory chosen for a new node already belongs to another node.
     MarkerExists {
         file: String,
     },
@@ -57,7 +57,7 @@ pub enum StorageError {
     LogInUse {
         file: String,
     },
-    /// The log rejected a request that is inconsistent with its contents.
+    /// The Raft log store rejected an operation that is inconsistent with its contents.
     LogRejected {
         file: String,
         action: &'static str,
@@ -89,7 +89,7 @@ pub enum StorageError {
         from: u64,
         to: u64,
     },
-    /// A new segment does not follow the last one.
+    /// A new record segment's log range does not follow that of the last segment.
     SegmentOutOfOrder {
         folder: String,
         from: u64,
@@ -103,7 +103,7 @@ pub enum StorageError {
     },
     /// Records cannot be searched until the index has been built.
     Unindexed {
-        /// The number of unindexed segments.
+        /// The number of record segments that have not been indexed yet.
         segments: usize,
     },
     /// A pagination cursor for records is invalid.

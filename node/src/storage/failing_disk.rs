@@ -28,12 +28,14 @@ impl FailingDisk {
         Self { disk: RealDisk::new(dir), changes: Arc::default(), reads: Arc::default() }
     }
 
-    /// Selects the changes that fail, counting the next one as 0.
+    /// Selects which upcoming modifying operations (writes, syncs, creations, renames and removals)
+    /// fail, counting the next one as 0.
     pub fn fail_changes(&self, failing: Range<usize>) {
         *self.changes.lock().unwrap() = CallFaults { count: 0, failing };
     }
 
-    /// Returns the number of changes attempted since `fail_changes`, including failed ones.
+    /// Returns the number of modifying disk operations attempted since `fail_changes`, including
+    /// failed ones.
     pub fn changes(&self) -> usize {
         self.changes.lock().unwrap().count
     }

@@ -34,7 +34,7 @@ pub(crate) const TEMPORARY_SUFFIX: &str = ".tmp";
 /// commands, by about 80 ms per 40 MB (`node/benches/snapshot_stall.rs`).
 const BYTES_PER_SYNC: u64 = 4 << 20;
 
-/// Decodes one version of a message, or describes why it cannot.
+/// A function that decodes one version of a storage file's message, or describes why it cannot.
 pub(crate) type Reader<T> = fn(&[u8]) -> Result<T, String>;
 
 pub(crate) struct FileFormat<T: 'static> {
@@ -173,7 +173,8 @@ fn write_parts<'a>(
     Ok(file)
 }
 
-/// Writes the next part of a file that will finally be synced, syncing periodically if it is large.
+/// Writes the next chunk of a file that the caller syncs at the end. Large files are also synced
+/// periodically.
 ///
 /// After an error the file must be discarded, because a later sync may succeed despite lost bytes.
 pub(crate) fn write_part(file: &mut dyn DiskFile, offset: u64, part: &[u8]) -> io::Result<()> {
@@ -200,7 +201,7 @@ pub(crate) fn rename(disk: &dyn Disk, temporary: &str, name: &str) -> Result<(),
     disk.rename(temporary, name).map_err(StorageError::io("name", name))
 }
 
-/// Writes the parts of a file and syncs them.
+/// Writes `parts` consecutively to the file `temporary` and syncs it.
 pub(crate) fn write_synced<'a>(
     disk: &dyn Disk,
     temporary: &str,
@@ -292,7 +293,7 @@ mod tests {
     use super::*;
     use crate::environment::RealDisk;
 
-    /// A format that has only version 1, like all current formats.
+    /// A test file format that has only version 1, like all current production formats.
     const FORMAT_V1: FileFormat<u64> =
         FileFormat { magic: *b"QC-TEST\n", readers: &[(1, seconds)], damaged };
     /// Version 2 of the test file format, which stores milliseconds.

@@ -7,7 +7,8 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use crate::environment::{Disk, DiskFile, DiskSpace, RealDisk};
 
-/// A disk that stores a limited number of bytes and fails every change after that.
+/// A test disk that simulates a power cut: it stores a limited number of bytes and fails every
+/// modification after that.
 pub struct PowerCutDisk {
     disk: RealDisk,
     /// Bytes that can still be written. 0 means that the power has failed.

@@ -28,7 +28,7 @@ pub const READ_DIR: &str = "reads";
 /// Client views poll every few seconds.
 const DEDUP_WINDOW_MS: u64 = 3_600_000;
 
-/// The customer data reads audited in one clock hour, by principal.
+/// The reads of customer data that have been audited in one clock hour, by principal.
 #[derive(Default)]
 struct AuditedReads {
     hour: u64,
@@ -38,10 +38,10 @@ struct AuditedReads {
 pub struct ReadAuditOutbox {
     disk: Arc<dyn Disk>,
     audited: Mutex<AuditedReads>,
-    /// Held while files are written or read, so a partial file can only be left by a crash.
+    /// Held while outbox files are written or read, so that only a crash can leave a partial file.
     files: Mutex<()>,
     proposed_key: OnceLock<u128>,
-    /// Notified when an entry is ready to be committed.
+    /// Notified when an audit entry is ready to be committed to the log.
     pub added: Notify,
 }
 
@@ -51,13 +51,13 @@ impl ReadAuditOutbox {
         Self { disk, audited, files, proposed_key: OnceLock::new(), added: Notify::new() }
     }
 
-    /// Returns the key for hashing search terms while the cluster has none. It is generated once,
-    /// so that all of this node's searches use the key that the first one proposes.
+    /// Returns the key that this node proposes for hashing search terms while the cluster has no
+    /// such key. It is generated once, so that all of this node's searches propose the same key.
     pub fn proposed_key(&self, generate: impl FnOnce() -> u128) -> u128 {
         *self.proposed_key.get_or_init(generate)
     }
 
-    /// Returns the reads audited in the hour of `now_ms`.
+    /// Locks and returns the reads of customer data audited in the clock hour of `now_ms`.
     fn audited(&self, now_ms: u64) -> MutexGuard<'_, AuditedReads> {
         // Poisoning is harmless: each change is a single insertion or a reset.
         let mut audited = self.audited.lock().unwrap_or_else(PoisonError::into_inner);
@@ -130,7 +130,8 @@ impl ReadAuditOutbox {
         super::framed::sync_dir_entries(&*self.disk, READ_DIR)
     }
 
-    /// Returns the oldest pending entry with its file path, or `None` if all are committed. Blocks.
+    /// Returns the oldest uncommitted audit entry with its file path, or `None` if all are
+    /// committed. Blocks.
     ///
     /// # Errors
     ///
@@ -154,7 +155,7 @@ impl ReadAuditOutbox {
         Ok(None)
     }
 
-    /// Removes an entry that has been committed. Blocks.
+    /// Removes the file of an audit entry that has been committed to the log. Blocks.
     ///
     /// # Errors
     ///

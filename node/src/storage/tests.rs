@@ -214,8 +214,9 @@ fn events_are_durable_before_a_snapshot() {
     assert_eq!(*above, DiskCall::SyncDir(String::new()));
 }
 
-/// Returns the timeline's entries, newest first, after a power cut has lost one unsynced file.
-/// There are four files of three entries each, of which the first `expired` were deleted.
+/// Returns the log indexes of the stored events, newest first, after a power cut has lost one
+/// unsynced event file. There are four files of three entries each, of which the first `expired`
+/// were deleted.
 fn timeline_after_a_power_cut(snapshot: Option<u64>, expired: u64, lost: usize) -> Vec<u64> {
     let note = |store: &EventStore, range: RangeInclusive<u64>| {
         for index in range {

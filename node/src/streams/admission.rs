@@ -11,8 +11,8 @@ use openraft_rt::{AsyncRuntime, Instant as _};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tonic::Status;
 
-/// Maximum time that a new stream waits for admission: three times the 10 s that 10,000 logins take
-/// on one node.
+/// Maximum time that a new desktop or ingress stream waits for the rate limiter to admit it: three
+/// times the 10 s that 10,000 agent logins take on one node.
 const WAIT_MAX: Duration = Duration::from_secs(30);
 
 /// The rate limit for one kind of stream.
@@ -26,13 +26,13 @@ pub(super) struct AdmissionRate {
     pub(super) waiting_max: usize,
 }
 
-/// The admission rate limit for agent logins: 10,000 in 10 s, a third of the maximum wait. Per
-/// node, that is 1 % of a cluster's 100,000 commands per second. The wait queue is as long as the
-/// connection limit.
+/// The rate limit for admitting agent logins: 10,000 in 10 s, a third of the maximum wait. That
+/// rate is 1 % of the 100,000 commands per second that a cluster can handle. As many logins may
+/// wait as the server allows connections.
 pub(super) const LOGIN_RATE: AdmissionRate =
     AdmissionRate { per_second: 1_000, concurrent_max: 64, waiting_max: 16_384 };
-/// The admission rate limit for ingress streams. Ingresses are few, and each disconnect costs a
-/// scan of all contacts.
+/// The rate limit for admitting ingress streams. It is low because ingresses are few, and each
+/// disconnect costs a scan of all contacts.
 pub(super) const ATTACH_RATE: AdmissionRate =
     AdmissionRate { per_second: 100, concurrent_max: 16, waiting_max: 1_024 };
 
@@ -105,7 +105,7 @@ impl<RT: AsyncRuntime> Admission<RT> {
     }
 }
 
-/// A slot in the queue of streams that are waiting for admission.
+/// A guard for a slot in the queue of streams that are waiting for the rate limiter to admit them.
 struct WaitSlot<'a>(&'a AtomicUsize);
 
 impl<'a> WaitSlot<'a> {

@@ -44,14 +44,16 @@ mod tests;
 
 pub(super) use guards::{SessionGuard, StreamGuard};
 
-/// Capacity of a desktop's outbox: three messages for each of an agent's at most 80 contacts.
+/// Capacity of an agent desktop's outgoing message queue: three messages for each of the 80
+/// contacts that an agent can have at most.
 pub(super) const DESKTOP_OUTBOX_MAX: usize = 256;
 /// Capacity of an ingress's outbox: 0.4 s at 10,000 events per second.
 pub(super) const INGRESS_OUTBOX_MAX: usize = 4_096;
 /// Maximum streams from one ingress to one node. Two are normal while its process is being
 /// replaced, and more indicate a leak.
 pub(super) const STREAMS_PER_INGRESS_MAX: usize = 16;
-/// Number of sessions resynchronised per acquisition of the state lock. Each takes about 2 µs.
+/// Number of agent sessions that are sent their full state per acquisition of the state lock, after
+/// a gap in the events. Each takes about 2 µs.
 const RESYNC_BATCH: usize = 256;
 
 pub(super) struct Connections {
@@ -205,8 +207,8 @@ impl Connections {
         }
     }
 
-    /// Resynchronises after a gap in the events: sessions get their full state, and ingresses must
-    /// reattach.
+    /// Resynchronises all connections after a gap in the events: agent sessions get their full
+    /// state, and ingresses must reattach. Returns a new watch.
     fn resync_all(&self) -> Watch {
         let mut routes = self.table();
         let routes = &mut *routes;
@@ -272,8 +274,8 @@ impl Connections {
     }
 }
 
-/// Returns the agent whose desktop `event` affects. `live` is the event's contact, or `None` if it
-/// is closed.
+/// Returns the agent whose desktop `event` affects. `live` is the event's contact, or `None` if
+/// that contact has closed.
 fn agent_of<'a>(
     centre: &'a Centre,
     live: Option<&'a Contact>,
@@ -411,8 +413,8 @@ impl ConnectionTable {
         }
     }
 
-    /// Records an in-doubt login that may still commit without a stream. Only agents on the roster
-    /// can log in.
+    /// Records that a login of `agent` has an unknown outcome, so it may still commit and open a
+    /// session without a stream. Only agents on the roster can log in.
     fn record_in_doubt_login(&mut self, centre: &Centre, agent: &AgentId) {
         if centre.agent(agent).is_some() {
             self.in_doubt_agents.insert(agent.clone());

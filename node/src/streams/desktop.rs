@@ -23,8 +23,8 @@ use super::stream_loop::{StreamEvent, StreamLoop, index_of, submission};
 use super::{Shared, caller, first_message, open_error};
 use crate::submit::{Answer, encode_response};
 
-/// Maximum in-flight requests per session. Further requests are not read, which applies
-/// backpressure.
+/// Maximum number of in-flight requests per agent session. Further requests are not read, which
+/// applies backpressure.
 const IN_FLIGHT_MAX: usize = 64;
 
 pub struct DesktopService<RT: AsyncRuntime> {
@@ -147,7 +147,7 @@ struct Session<RT: AsyncRuntime> {
     guard: SessionGuard,
     /// The sequence number of the pending logout request, if any.
     pending_logout: Option<u64>,
-    /// The final message, sent after the logout's response.
+    /// The session's final message, held back until the response to the logout has been sent.
     final_message: Option<DesktopEvent>,
     has_ended: bool,
 }

@@ -134,7 +134,7 @@ impl DesktopView {
         Self { state, items }
     }
 
-    /// Sends the changes since the last message.
+    /// Emits the changes to the agent's desktop view since the last message.
     pub(super) fn send_changes<E>(
         &mut self,
         centre: &Centre,
@@ -201,7 +201,8 @@ impl AgentStateView {
     }
 }
 
-/// Returns a contact's desktop stage, or `None` if no agent has the contact.
+/// Returns a contact's stage as shown on the agent's desktop, or `None` if the contact is not
+/// assigned to an agent.
 fn stage_of(contact: &Contact) -> Option<wire::Stage> {
     Some(match contact.stage {
         Stage::Offered { .. } => wire::Stage::Offered,
@@ -214,7 +215,8 @@ fn stage_of(contact: &Contact) -> Option<wire::Stage> {
 }
 
 impl ItemView {
-    /// Builds a contact's desktop view, or returns `None` if no agent has the contact.
+    /// Builds a contact's desktop view, or returns `None` if the contact is not assigned to an
+    /// agent.
     fn of(centre: &Centre, contact: &Contact) -> Option<Self> {
         let consults = contact.consults().iter().filter_map(|id| ConsultView::of(centre, id));
         Some(Self {

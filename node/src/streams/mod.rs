@@ -56,17 +56,18 @@ use crate::submit::{Answer, ArrivalChecks, COMMAND_DEADLINE, Submitted, submit_w
 
 type Submit = Arc<dyn Fn(Submitted) + Send + Sync>;
 
-/// Maximum size of a desktop message in bytes. The largest, a transfer with its ids, takes
-/// about 300.
+/// Maximum size in bytes of a message from an agent's desktop. The largest, a transfer request,
+/// takes about 300 bytes.
 const DESKTOP_MESSAGE_BYTES_MAX: usize = 16 << 10;
-/// Maximum size of an ingress message in bytes. The largest is an attach with 1,000 contacts of 140
-/// bytes each.
+/// Maximum size in bytes of a message from an ingress. The largest is an attach request that lists
+/// 1,000 contacts of 140 bytes each.
 const INGRESS_MESSAGE_BYTES_MAX: usize = 512 << 10;
-/// Timeout for a client's first message.
+/// Timeout for a client's first message on a new desktop or ingress stream.
 const FIRST_MESSAGE_TIMEOUT: Duration = Duration::from_secs(10);
-/// Retry delay for a command that opens a stream while there is no leader.
+/// Delay before retrying a stream-opening command (agent login or ingress attach) while there is no
+/// leader.
 const RETRY_DELAY: Duration = Duration::from_millis(100);
-/// Retry delay for ending the node's old sessions at startup.
+/// Retry delay for ending, at startup, the agent sessions left over from the node's previous run.
 const CLEANUP_RETRY_DELAY: Duration = Duration::from_millis(200);
 /// Grace period at shutdown for clients to read their final messages.
 const SHUTDOWN_GRACE: Duration = Duration::from_secs(1);
@@ -86,7 +87,8 @@ struct Shared<RT: AsyncRuntime> {
     connections: Arc<Connections>,
     logins: Admission<RT>,
     attachments: Admission<RT>,
-    /// Whether the node's old sessions have been ended, so that streams are admitted.
+    /// Whether new streams are admitted, which they are once the sessions from the node's previous
+    /// run have been ended.
     is_admitting: watch::Sender<bool>,
 }
 
@@ -165,7 +167,7 @@ impl<RT: AsyncRuntime> Streams<RT> {
         *self.shared.is_admitting.borrow()
     }
 
-    /// Waits until streams are admitted.
+    /// Waits until this node admits new desktop and ingress streams.
     pub async fn wait_admitting(&self) {
         // The sender lives in `shared`, so waiting cannot fail.
         let _ = self.shared.is_admitting.subscribe().wait_for(|is_admitting| *is_admitting).await;

@@ -16,7 +16,7 @@ use crate::submit::{Answer, AnswerSink};
 #[derive(Debug)]
 pub(super) enum OutboxItem<M> {
     Message(M),
-    /// The response to a command, with the command's number.
+    /// The response to a command, with the command's sequence number on the stream.
     Response(u64, Answer),
     /// The stream's final message.
     Last(M),

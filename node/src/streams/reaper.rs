@@ -27,9 +27,9 @@ use super::connected::Connections;
 use crate::shutdown::Shutdown;
 use crate::submit::{Answer, COMMAND_DEADLINE, ReplyTo, Submitted};
 
-/// Maximum number of concurrent reports of lost sessions and streams. 10,000 simultaneous
-/// disconnects take 40 rounds of one commit each, and leave the inbox (32,768) free for other
-/// commands.
+/// Maximum number of concurrent reports to the cluster of lost sessions and streams. At this limit,
+/// 10,000 simultaneous disconnects take 40 rounds of one commit each, and leave most of the command
+/// inbox's 32,768 slots free for other commands.
 const CONCURRENT_REPORTS_MAX: usize = 256;
 /// Initial delay before retrying failed reports of lost sessions and streams. It doubles on each
 /// failure.

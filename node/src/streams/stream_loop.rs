@@ -73,7 +73,7 @@ impl<RT: AsyncRuntime, Q, M: Send + 'static> StreamLoop<RT, Q, M> {
         }
     }
 
-    /// Submits a command and returns its number.
+    /// Submits a command and returns its sequence number on this stream.
     ///
     /// # Errors
     ///

@@ -27,7 +27,8 @@ use super::phone_numbers::with_completed_numbers;
 use super::service::answer_to_wire;
 use crate::replica::ReplicaState;
 
-/// Maximum number of clients for which a warning about a missing country code is remembered.
+/// Maximum number of clients remembered as already warned about telephone numbers without a country
+/// code.
 const WARNED_CLIENTS_MAX: usize = 256;
 
 /// Inspects the contacts that clients enqueue. Clones share state.
@@ -42,8 +43,8 @@ impl ArrivalChecks {
         Self { state, named: Arc::default() }
     }
 
-    /// Returns a replacement submission with completed telephone numbers, or `None` if `submission`
-    /// needs no change.
+    /// Returns a copy of `submission` annotated with the E.164 form of its telephone numbers, or
+    /// `None` if it needs no change.
     pub fn complete_numbers(&self, submission: &Submission) -> Option<Submission> {
         with_completed_numbers(&self.state, submission)
     }
@@ -73,8 +74,8 @@ impl ArrivalChecks {
         self.state.view().centre().closed_contact(contact).map(|closed| closed.seq)
     }
 
-    /// Returns whether this is the first number without a country code from `principal` since
-    /// startup.
+    /// Returns whether to warn that `attributes` has a caller's telephone number without a country
+    /// code: only for the first such number from `principal` since startup.
     fn should_warn_no_country(&self, principal: &PrincipalId, attributes: &Attributes) -> bool {
         let mut numbers = attributes.items(|name| name == "from");
         let Some((_, number)) = numbers.next().filter(|(_, number)| lacks_country(number)) else {

@@ -41,7 +41,7 @@ pub struct Batcher<RT: AsyncRuntime, T: BeginTerm> {
     pub raft: Raft<RT>,
     pub inbox: Arc<Inbox>,
     pub clock: LogClock<RT>,
-    /// Starts this node's leadership terms.
+    /// Writes the initial log entries of each term in which this node leads.
     pub terms: T,
     pub limits: BatchLimits,
     /// Limits the number of entries in flight.
@@ -77,7 +77,8 @@ pub enum TermStart {
         /// The term's initial commands, possibly none. Their responses are discarded.
         first: Vec<Bytes>,
     },
-    /// The term cannot start yet. The caller may retry immediately, as `begin` has already waited.
+    /// The leader's term cannot start yet. The caller may retry immediately, as `begin` has already
+    /// waited.
     NotReady,
     /// Raft has stopped or the node is shutting down.
     Stopped,
@@ -154,7 +155,7 @@ impl<RT: AsyncRuntime, T: BeginTerm> Batcher<RT, T> {
         self.shutdown.wait().await;
     }
 
-    /// Waits for a free in-flight slot. Returns `None` at shutdown.
+    /// Waits for a permit to have another log entry in flight. Returns `None` at shutdown.
     async fn acquire_permit(&self) -> Option<OwnedSemaphorePermit> {
         let shutdown = pin!(self.shutdown.wait());
         let place = pin!(self.permits.clone().acquire_owned());
@@ -164,7 +165,7 @@ impl<RT: AsyncRuntime, T: BeginTerm> Batcher<RT, T> {
         }
     }
 
-    /// Proposes one entry. Returns `false` if Raft has stopped.
+    /// Proposes `commands` to Raft as one log entry. Returns `false` if Raft has stopped.
     async fn propose(
         &self,
         leader: LeaderId,
@@ -198,7 +199,7 @@ fn reject_not_leader(waiting: Vec<Submitted>, leader: Option<NodeId>) {
     }
 }
 
-/// Sends responses in log order.
+/// Sends each command's response as its log entry completes, in log order.
 async fn send_responses<RT: AsyncRuntime>(
     mut in_flight: UnboundedReceiver<InFlight<RT>>,
     stats: Arc<SubmitStats>,

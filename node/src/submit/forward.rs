@@ -19,7 +19,7 @@ use crate::raft::NodeId;
 use crate::rpc::RpcError;
 use crate::shutdown::Shutdown;
 
-/// Maximum number of commands waiting to be forwarded.
+/// Maximum number of commands waiting to be forwarded to the leader.
 const QUEUE_MAX: usize = 8_192;
 pub(super) const COMMANDS_PER_MESSAGE_MAX: usize = 1_024;
 
@@ -160,7 +160,7 @@ impl LeaderLink {
     }
 }
 
-/// Batches waiting commands into messages.
+/// Batches the commands waiting to be forwarded into requests to the leader.
 fn batch_messages(queue: mpsc::Receiver<Command>) -> impl futures::Stream<Item = SubmitRequest> {
     stream::unfold(queue, |mut queue| async move {
         let mut commands = Vec::new();

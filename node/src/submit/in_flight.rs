@@ -11,7 +11,7 @@ pub struct InFlightWindow<RT: AsyncRuntime> {
     /// Each request's tag and deadline, oldest first. The tag is `None` once the request has
     /// completed.
     requests: VecDeque<(Option<u64>, RT::Instant)>,
-    /// The number of the first request in `requests`.
+    /// The sequence number of the oldest request in `requests`.
     first: u64,
 }
 

@@ -16,8 +16,8 @@ use crate::stopwatch::Stopwatch;
 /// commands keep their order, because a hang-up must not overtake its call's arrival.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ShedClass {
-    /// A command that finishes or controls work: accept, complete, presence, administration and the
-    /// leader's own commands.
+    /// A command that finishes or controls existing work, and is shed last: accepting or completing
+    /// a contact, an agent's presence change, administration and the leader's own commands.
     Work,
     /// A command that adds new work: an enqueue or an agent's outbound call.
     Arrival,
@@ -28,7 +28,7 @@ pub enum ShedClass {
 pub struct Submitted {
     pub submission: Bytes,
     pub class: ShedClass,
-    /// Whether the command must be the first in its entry.
+    /// Whether the command must be the first in its log entry, because it changes log time.
     pub must_be_first: bool,
     pub reply_to: ReplyTo,
 }
@@ -56,7 +56,7 @@ struct InboxQueue {
     /// Commands with their arrival times.
     waiting: VecDeque<(Submitted, Duration)>,
     bytes: usize,
-    /// Set at shutdown, when the queue no longer has a consumer.
+    /// Whether the queue is closed, which happens at shutdown when it no longer has a consumer.
     closed: bool,
 }
 

@@ -9,8 +9,8 @@ use language::numbers::to_e164;
 
 use crate::replica::ReplicaState;
 
-/// Returns a copy of `submission` with the telephone numbers that libphonenumber completes
-/// differently from the state machine's own rule.
+/// Returns a copy of `submission` annotated with libphonenumber's E.164 form of each telephone
+/// number for which the state machine's own rule would give a different result.
 ///
 /// Returns `None` if the submission can be proposed as it is, which is the usual case.
 pub(super) fn with_completed_numbers(

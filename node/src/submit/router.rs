@@ -151,8 +151,8 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
         self.arrivals.closed_seq(&submission.principal, &submission.command)
     }
 
-    /// Returns a replacement submission with completed telephone numbers, if it needs one. See
-    /// [`ArrivalChecks::complete_numbers`].
+    /// Returns a copy of `submission` annotated with the E.164 form of its telephone numbers, or
+    /// `None` if it needs no change. See [`ArrivalChecks::complete_numbers`].
     pub(super) fn complete_numbers(&self, submission: &Submission) -> Option<Submission> {
         self.arrivals.complete_numbers(submission)
     }

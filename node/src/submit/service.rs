@@ -28,7 +28,7 @@ use crate::peers::MemberDirectory;
 use crate::rpc::Caller;
 use crate::shutdown::Shutdown;
 
-/// Maximum size of a client message in bytes.
+/// Maximum size of a message on a command stream, in bytes.
 pub const MESSAGE_BYTES_MAX: usize = 8 << 20;
 /// Maximum in-flight commands per stream. Further commands are not read, which applies
 /// backpressure.
@@ -296,7 +296,7 @@ pub fn response_from_wire(answer: Option<api::Answer>) -> Answer {
     }
 }
 
-/// Decodes a stream response and its tag.
+/// Decodes one response on a command stream, and returns it with its command's tag.
 pub fn outcome_from_wire(outcome: Outcome) -> (u64, Answer) {
     (outcome.tag, response_from_wire(outcome.answer))
 }

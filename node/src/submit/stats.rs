@@ -11,7 +11,8 @@ use crate::stopwatch::Stopwatch;
 /// larger bucket.
 const BATCH_SIZES: [u64; 12] = [1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1_024, 4_096];
 
-/// Latency buckets in µs, from half a millisecond on loopback to the command deadline.
+/// Histogram buckets for command latency in µs, from half a millisecond on loopback to the command
+/// deadline.
 const LATENCIES_US: [u64; 14] = [
     500, 1_000, 2_000, 5_000, 10_000, 20_000, 50_000, 100_000, 200_000, 500_000, 1_000_000,
     2_000_000, 5_000_000, 10_000_000,
@@ -19,11 +20,11 @@ const LATENCIES_US: [u64; 14] = [
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Origin {
-    /// Sent by a client of this node, or by the node's own API.
+    /// The command was sent by a client of this node, or by the node's own API.
     Client,
-    /// Forwarded by another node, whose own metrics count the command as `Client`.
+    /// The command was forwarded by another node, whose own metrics count it as `Client`.
     Peer,
-    /// Issued by the leader itself.
+    /// The command was issued by the leader itself.
     Node,
 }
 

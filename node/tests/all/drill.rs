@@ -22,9 +22,9 @@ use proto::peer::v1::{EndDrillRequest, VoteRequest};
 use proto::stored::v1::any_command::Command as Group;
 use tonic::{Code, Request};
 
-/// The duration of the shortest valid drill.
+/// The duration of the shortest valid site-loss drill.
 const SHORT: Millis = acd::limits::DRILL_MIN;
-/// Duration of a drill that the test aborts.
+/// The duration of a site-loss drill that the test aborts before it ends.
 const LONG: Millis = Millis::minutes(30);
 
 fn city(node: u64) -> SiteId {

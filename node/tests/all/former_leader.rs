@@ -40,6 +40,8 @@ async fn committed(node: &node::Node<TokioRuntime>) -> Option<LogId> {
     node.raft().with_raft_state(|state| state.local_committed().copied()).await.unwrap()
 }
 
+/// Checks that a former leader cannot make a follower commit an overwritten entry.
+///
 /// As leader, node 2 replicates an entry to node 1 only and is deposed. The next leader overwrites
 /// the entry. Node 2 is then re-elected and commits entries while its first replication stream to
 /// node 1 is still active.

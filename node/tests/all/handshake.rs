@@ -334,8 +334,8 @@ async fn certificate_from_signing_request_authenticates() {
     assert!(ca.sign(&node_by_trick, &request, to_serial_number(6), VALID).is_err());
 }
 
-/// The relevant algorithms of a BoringSSL client, which verifies Ed25519 in certificates but not in
-/// handshakes.
+/// The signature algorithms of a BoringSSL client, which verifies Ed25519 in certificates but not
+/// in handshakes.
 static WITHOUT_ED25519: WebPkiSupportedAlgorithms = WebPkiSupportedAlgorithms {
     all: &[ECDSA_P256_SHA256, ED25519],
     mapping: &[(SignatureScheme::ECDSA_NISTP256_SHA256, &[ECDSA_P256_SHA256])],

@@ -38,7 +38,7 @@ async fn bootstrap_with_ca() -> Cluster {
     cluster
 }
 
-/// Grants roles to `vera` and waits until all nodes have applied them.
+/// Grants roles to the test user `vera` and waits until all nodes have applied them.
 async fn grant(cluster: &Cluster, roles: &[Role]) {
     cluster.grant(VERA, roles, None).await;
     let has_applied = |node: u64| {
@@ -124,7 +124,7 @@ async fn try_read(cluster: &Cluster, node: u64, who: &Identity) -> Result<(), St
     reads.get_cluster(api::GetClusterRequest::default()).await.map(drop)
 }
 
-/// Waits until all nodes reject `who`.
+/// Waits until all nodes reject requests authenticated as `who`.
 async fn wait_rejected_everywhere(cluster: &Cluster, who: &Identity) {
     for node in 1..=3 {
         let status = wait_for("refused", async || {

@@ -66,7 +66,7 @@ impl Cluster {
         }
     }
 
-    /// Returns the cluster's alarm for a site.
+    /// Returns the cluster's alarm with the given id, if it is raised.
     async fn alarm(&self, id: &str) -> Option<stored::Alarm> {
         let mut client =
             ReadsClient::with_origin(self.channel(OPERATOR_NODE, &self.identity("vira")), origin());

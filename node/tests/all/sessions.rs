@@ -90,8 +90,8 @@ fn stage_of(cluster: &Cluster, number: u64, contact: &str) -> Option<&'static st
     read(cluster, number, |centre| centre.contact(&contact).map(|contact| contact.stage.word()))
 }
 
-/// Returns `Some` if the command was committed, or `None` if there is no leader yet. Retrying is
-/// idempotent.
+/// Returns `Some` if the command was committed, or `None` if there is no leader yet and the caller
+/// should retry.
 fn committed_or_retry(answer: &Answer) -> Option<()> {
     match answer {
         Answer::Committed { .. } => Some(()),
@@ -302,7 +302,8 @@ async fn attach_error(channel: Channel<TokioRuntime>, first_request: Report) -> 
 }
 
 impl TestIngress {
-    /// Waits for the attach response and returns the verdicts on the claimed contacts.
+    /// Waits for the response to the attach request, and returns the cluster's verdict on each
+    /// contact that the ingress claimed to hold.
     async fn wait_attached(&mut self) -> Vec<acd::reply::Verdict> {
         let first = self.next().await.unwrap().unwrap();
         let Some(Heard::Attached(attached)) = first.event else { panic!("{first:?}") };

@@ -21,8 +21,8 @@ use tonic::{Code, Request, Status};
 const VERA: &str = "vera";
 const SECRET: &str = "qs_aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa";
 
-/// Wraps `message` in a request that carries the session's secret, for the initial operator's
-/// connection.
+/// Wraps `message` in a request that carries the test session's secret as a bearer token, to be
+/// sent over the initial operator's connection.
 fn with_secret<T>(message: T) -> Request<T> {
     let mut request = Request::new(message);
     let bearer = format!("Bearer {SECRET}").parse().unwrap();
@@ -36,7 +36,7 @@ async fn try_read(cluster: &Cluster, node: u64) -> Result<(), Status> {
     reads.get_cluster(with_secret(api::GetClusterRequest::default())).await.map(drop)
 }
 
-/// Follows a dashboard as the session's user.
+/// Opens a dashboard stream as the user of the test session.
 async fn follow(cluster: &Cluster, node: u64) -> tonic::Streaming<api::FollowResponse> {
     let channel = cluster.channel(node, &cluster.bootstrapped.operator);
     let mut boards = BoardsClient::with_origin(channel, origin());

@@ -10,7 +10,8 @@ use crate::common::*;
 /// How long the node is left idle: several times its timing profile's quorum timeout.
 const IDLE_PERIOD: Duration = Duration::from_secs(1);
 
-/// Commits a command and returns the total of all gaps in attended time so far.
+/// Commits a command and returns the total time so far that the log records as having had no
+/// quorum.
 async fn gaps_after_a_command(cluster: &Cluster) -> Millis {
     cluster.reply(1, ADMIN, put_skill("any")).await;
     cluster.node(1).state().view().centre().clocks().gaps

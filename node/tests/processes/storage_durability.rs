@@ -21,7 +21,8 @@ const DIR: &str = "QUORUMCALL_TEST_FOLDER";
 const ACK_FILE: &str = "told";
 const ROUNDS: u64 = 20;
 
-/// The traced process: appends, votes, truncates and purges, and records each acknowledgement.
+/// The child process that runs under `strace`: it appends, votes, truncates and purges on a Raft
+/// log, and records each acknowledgement.
 #[tokio::test]
 #[ignore = "run under strace by the tests beside it"]
 async fn traced() {
@@ -61,8 +62,8 @@ async fn traced() {
     }
 }
 
-/// Runs the traced process. Returns the `strace` output and the recorded acknowledgements, or
-/// `None` if tracing is unavailable.
+/// Runs the storage test's child process under `strace`. Returns the `strace` output and the
+/// acknowledgements that the child recorded, or `None` if tracing is unavailable.
 fn trace(dir: &Path, extra_args: &[&str]) -> Option<(String, Vec<String>)> {
     let output = dir.join("strace.out");
     let status = Command::new("strace")

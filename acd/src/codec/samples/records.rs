@@ -150,7 +150,7 @@ pub(crate) fn history_chunks() -> Vec<HistoryChunk> {
     vec![first, next]
 }
 
-/// Returns a summary of a long history's earlier chunks.
+/// Returns a sample summary of the earlier chunks of a long contact history.
 fn chunk_summary() -> ChunkSummary {
     let with = WithAgent {
         agent: agent(),

@@ -24,7 +24,8 @@ use super::initial_state::{OPERATOR, by, grant, ingress_name, principal};
 use super::rng::TestRng;
 use crate::scene::provider;
 
-/// Returns an expected revision: usually `None`, otherwise the current or a random one.
+/// Returns a random expected revision for a configuration command: usually `None`, otherwise the
+/// `current` revision or an arbitrary one.
 fn random_expected_revision(rng: &mut TestRng, current: Option<u64>) -> Option<Revision> {
     match rng.below(10) {
         0 => Some(Revision(rng.below(5))),

@@ -78,8 +78,8 @@ pub fn enqueue(world: &mut Driver, rng: &mut TestRng) -> Submission {
     by(&who, ContactCommand::Enqueue(command))
 }
 
-/// Generates more simultaneous callbacks than one log entry can fire, plus a later deadline on
-/// every queue, agent and site.
+/// Generates commands that schedule more simultaneous callbacks than one log entry can fire, plus a
+/// later deadline on every queue, agent and site.
 pub fn deadline_burst(world: &mut Driver, not_before: LogTime) -> Vec<Submission> {
     let mut queues = world.model.queues.values().map(|q| &q.config);
     let queue = queues.find(|q| q.channels.contains(Channel::Callback)).map(|q| q.id.clone());

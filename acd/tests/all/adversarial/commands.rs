@@ -55,7 +55,7 @@ pub fn submit_after_gap(
     world.apply_entry(entry).map(|_| ())
 }
 
-/// Picks the next entry's timestamp and returns the delay in ms.
+/// Picks the next log entry's timestamp and returns the delay until then, in ms.
 fn advance_time(world: &mut Driver, rng: &mut TestRng) -> u64 {
     let now = world.model.now.0;
     let due = world.model.next_deadline().map_or(0, |due| due.0.saturating_sub(now));

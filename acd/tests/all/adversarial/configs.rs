@@ -18,7 +18,7 @@ pub const QUEUES: [&str; 4] = ["billing", "cards", "loans", "vip"];
 pub const SKILLS: [&str; 3] = ["english", "fraud", "mortgage"];
 pub const AGENTS: [&str; 8] = ["anna", "boris", "clara", "denys", "emma", "fedir", "hanna", "ihor"];
 pub const CALENDAR: &str = "office";
-/// The attribute by which some ingresses identify customers.
+/// Name of the contact attribute by which some test ingresses identify customers.
 pub const ACCOUNT: &str = "account";
 
 pub fn queue(id: &str) -> QueueId {
@@ -43,7 +43,8 @@ fn level(rng: &mut TestRng) -> SkillLevel {
     SkillLevel::new(1 + rng.below(10) as u32).expect("a level")
 }
 
-/// Generates a break reason or disposition with an id that agents' commands also use.
+/// Generates a break reason or disposition code, with one of the ids that the generated agent
+/// commands refer to.
 pub fn code(rng: &mut TestRng) -> CodeConfig {
     let is_break = rng.percent(50);
     let id = if is_break { rng.name(&["lunch", "training"]) } else { "sold" };
@@ -143,7 +144,7 @@ fn site_policy(rng: &mut TestRng) -> SitePolicy {
     }
 }
 
-/// Generates a queue configuration that refers only to existing queues.
+/// Generates a random queue configuration that refers only to queues for which `exists` is true.
 pub fn queue_config(rng: &mut TestRng, id: &str, exists: impl Fn(&str) -> bool) -> QueueConfig {
     let mut config = QueueConfig::new(queue(id), label(id));
     config.channels = match rng.below(4) {

@@ -16,8 +16,8 @@ pub struct Coverage {
     pub seen: BTreeMap<(&'static str, String), u64>,
 }
 
-/// A writer that keeps the first word and then fails, because formatting a whole command or event
-/// is slow.
+/// A `fmt::Write` sink that keeps the first word and then fails. It extracts a variant's name
+/// without the cost of formatting a whole command or event.
 #[derive(Default)]
 struct FirstWord(String);
 
@@ -120,7 +120,8 @@ impl Coverage {
         }
     }
 
-    /// Returns the items in `expected` that never occurred.
+    /// Returns the commands, events, outcomes and rejections in `expected` that never occurred in
+    /// the test.
     pub fn missing(&self, expected: &[(&'static str, &str)]) -> Vec<String> {
         let mut missing = Vec::new();
         for (kind, names) in expected {

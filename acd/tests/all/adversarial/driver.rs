@@ -22,15 +22,15 @@ const TRACE_ENTRIES_SHOWN: usize = 40;
 
 pub struct Driver {
     pub centre: Centre,
-    /// A second centre fed the same entries, to detect non-determinism.
+    /// A second centre that applies the same log entries, to detect non-determinism.
     replica: Centre,
     pub model: Model,
     pub index: u64,
-    /// The timestamp of the next entry.
+    /// The timestamp of the next log entry.
     pub timestamp: LogTime,
-    /// Approximate time between entries, in ms.
+    /// Approximate time between log entries, in ms.
     pub pace: u64,
-    /// All past submissions, kept for retries.
+    /// All commands submitted so far, kept so that the test can retry them.
     pub past_submissions: Vec<Submission>,
     /// Tokens of all past offers.
     pub tokens: Vec<(ContactId, OfferToken)>,
@@ -72,7 +72,7 @@ impl Driver {
         result.map_err(|what| format!("{what}\nafter:\n{}", self.format_trace()))
     }
 
-    /// Formats the most recent entries.
+    /// Formats the most recent log entries for a failure report.
     fn format_trace(&self) -> String {
         let mut text = String::new();
         let from = self.trace.len().saturating_sub(TRACE_ENTRIES_SHOWN);

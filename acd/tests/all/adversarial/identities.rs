@@ -33,7 +33,8 @@ fn password_command(
     IdentityCommand::Invite { principal, invitation, expires: LogTime(expires) }
 }
 
-/// Generates commands that issue and revoke credentials, mostly leaving principals able to work.
+/// Generates a command that issues or revokes credentials. Most leave the principal with a valid
+/// credential.
 pub fn credential_command(world: &Driver, rng: &mut TestRng) -> Submission {
     let name = match rng.below(12) {
         0 => "node-1".to_owned(),

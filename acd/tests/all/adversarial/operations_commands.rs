@@ -12,7 +12,7 @@ use super::driver::Driver;
 use super::initial_state::{OPERATOR, by, principal};
 use super::rng::TestRng;
 
-/// Returns the number of a valid, expired or unknown elevation.
+/// Returns the sequence number of a valid, expired or unknown elevation (a console's write access).
 pub fn random_elevation(world: &Driver, rng: &mut TestRng) -> Seq {
     let active: Vec<Seq> =
         world.model.active_elevations().iter().map(|existing| existing.number).collect();

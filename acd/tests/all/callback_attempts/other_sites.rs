@@ -205,9 +205,10 @@ fn late_no_line_report_triggers_prompt_retry() {
     assert_eq!(s.state("now"), "offered");
 }
 
-/// Test cases for a callback whose connector is lost after an agent accepts it: seconds since
-/// acceptance, and the expected stage. They fall within the connect timeout, within the retry
-/// pause, and after both, when the callback waits only because a conversation may be in progress.
+/// Test cases for a callback whose connector is lost after an agent accepts it, as (seconds since
+/// acceptance, expected stage). The three times fall within the connect timeout, within the retry
+/// pause, and after both, when the callback is held back only because the call may still be in
+/// progress.
 const LOST_SINCE: [(u64, &str); 3] = [(10, "accepted"), (60, "scheduled"), (31 * 60, "stranded")];
 
 #[test]

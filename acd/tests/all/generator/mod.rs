@@ -201,7 +201,7 @@ impl CommandGenerator {
         Submission::new(principal(&edge), ContactCommand::Enqueue(enqueue).into())
     }
 
-    /// Returns a random contact that is with an agent, and its offer token.
+    /// Returns a random contact that is assigned to an agent, and its offer token.
     fn random_engaged_contact(&mut self, centre: &Centre) -> Option<(Contact, OfferToken)> {
         let with = |c: &&Contact| c.stage.engagement().is_some();
         let mut engaged: Vec<&Contact> = centre.tables().contacts().filter(with).collect();

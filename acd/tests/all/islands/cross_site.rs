@@ -16,8 +16,8 @@ use super::{
 use crate::histories::restore;
 use crate::scene::*;
 
-/// Sets up a scene in which Lesia in Lviv has accepted the call `c1` from Kyiv, and Anna in Kyiv is
-/// logged out.
+/// Sets up a test centre in which the agent Lesia in Lviv has accepted the call `c1` from Kyiv, and
+/// the agent Anna in Kyiv is logged out.
 fn accept_cross_site_call(mut s: Scene) -> (Scene, OfferToken) {
     s.add_ready_agent("lesia", "lviv", &[("billing", 1)]);
     s.put_agent(roster_entry("anna", "kyiv", &[("billing", 1)]));

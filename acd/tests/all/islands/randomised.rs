@@ -20,7 +20,7 @@ use crate::scene::*;
 /// Number of randomised partition scenarios to run.
 const RUNS: u64 = 30;
 
-/// One side of the partition: its site, agents, queue and call counter.
+/// One side of a simulated network partition: its site, agents, queue and call counter.
 struct Side {
     site: &'static str,
     agents: &'static [&'static str],
@@ -107,7 +107,7 @@ fn allocated_numbers(events: &[Event]) -> BTreeSet<u64> {
     numbers.collect()
 }
 
-/// Returns how often each contact occurs, live or closed.
+/// Returns how often each contact id occurs among the live and closed contacts.
 fn occurrences(s: &Scene) -> BTreeMap<String, u32> {
     let live = s.centre.tables().contacts().map(|contact| contact.id.to_string());
     let mut places = BTreeMap::new();
@@ -115,7 +115,8 @@ fn occurrences(s: &Scene) -> BTreeMap<String, u32> {
     places
 }
 
-/// Checks that the agent time in the statistics does not exceed the elapsed time.
+/// Checks that the agent time in the interval statistics does not exceed the time elapsed in the
+/// test.
 pub(super) fn check_time(s: &Scene) -> Result<(), String> {
     let recorded = s.records.iter().filter_map(|record| match record {
         Record::Tally(stats) => Some(&**stats),

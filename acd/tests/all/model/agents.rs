@@ -196,7 +196,8 @@ impl Model {
         }
     }
 
-    /// Sets the agent not ready: immediately if idle, otherwise once free.
+    /// Sets the agent not ready: immediately if idle, otherwise when the agent's current contacts
+    /// end.
     pub fn request_not_ready(&mut self, id: &AgentId, reason: NotReadyReason) {
         if !self.is_busy(id) {
             return self.set_not_ready(id, reason);
@@ -219,7 +220,8 @@ impl Model {
         }
     }
 
-    /// Handles a lost session: offers are requeued immediately, and conversations continue.
+    /// Handles the loss of an agent's session: offered contacts are requeued immediately, and
+    /// conversations continue.
     pub fn lose_session(&mut self, id: &AgentId) {
         self.account_time(id);
         let deadline = self.attended_in(self.settings.unreachable_for);
@@ -234,8 +236,8 @@ impl Model {
         self.lose_work(id, self.has_phone_left(id));
     }
 
-    /// Releases the calls that stayed with the phones of already unreachable agents, once their
-    /// site is lost too.
+    /// Handles the loss of `site` for its agents who were already unreachable: releases the calls
+    /// that had stayed connected to their phones.
     pub fn lose_phones(&mut self, site: &SiteId) {
         for id in self.agents_by_seq() {
             let agent = &self.agents[&id];

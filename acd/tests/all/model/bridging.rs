@@ -62,8 +62,8 @@ impl Model {
         Ok(Reply::Done)
     }
 
-    /// Adjusts the reason for a bridge failure, because a failure of a phone at another site says
-    /// nothing about the site where its agent works.
+    /// Adjusts the reported reason for a bridge failure if the agent's phone is not at `works_at`,
+    /// the agent's own site, because the failure then says nothing about that site.
     fn adjust_failure(
         &self,
         agent: &AgentId,

@@ -39,7 +39,7 @@ impl Model {
         })
     }
 
-    /// Returns the first known instant at or after `from` at which the queue is open.
+    /// Returns the first instant at or after `from` at which the queue is known to be open.
     fn next_opening(&self, queue: &QueueId, from: LogTime) -> LogTime {
         let closed_until = self.queues[queue].closed_until;
         let mut instants = vec![from];
@@ -57,7 +57,8 @@ impl Model {
         instants.into_iter().filter(is_open).min().expect("every queue opens")
     }
 
-    /// For a pending callback, returns the end of the current opening hours.
+    /// Returns the end of the current opening hours of a callback's queue, or `None` if the contact
+    /// is not a pending callback or the queue is outside its hours.
     pub fn closing_time(&self, contact: &Contact) -> Option<LogTime> {
         let queue = &contact.queue;
         if self.feature_level < 3
@@ -246,7 +247,7 @@ impl Model {
         }
     }
 
-    /// Brings forward the callbacks that the connector was dialling when it was lost.
+    /// Reschedules to an earlier time the callbacks that `connector` was dialling when it was lost.
     fn expedite_callbacks(&mut self, connector: &PrincipalId) {
         let soon = self.now.plus(limits::NO_LINE_FOR);
         let waits = |c: &Contact| {
@@ -259,15 +260,16 @@ impl Model {
         }
     }
 
-    /// Returns whether any connector may take over the callbacks of `ingress`, because it is itself
-    /// a connector or cannot return.
+    /// Returns whether any PBX connector may take over the callbacks of `ingress`, because
+    /// `ingress` is itself a connector or can no longer reconnect.
     pub fn is_replaceable(&self, ingress: &PrincipalId) -> bool {
         let held = self.roles_of(ingress);
         let may_come_back = held.contains(Role::Ingress) || held.contains(Role::Gateway);
         self.connector_site(ingress).is_some() || !may_come_back
     }
 
-    /// Returns whether another connector may now take over a stranded callback.
+    /// Returns whether another PBX connector may now take over a callback whose own ingress is
+    /// disconnected.
     pub fn can_change_connector(&self, id: &ContactId) -> bool {
         let contact = self.c(id);
         let is_callback =
@@ -440,7 +442,8 @@ impl Model {
         }
     }
 
-    /// Limits the wait of a contact that entered a closed queue for one specific agent.
+    /// Limits the waiting time of a contact that was admitted to a closed queue because it is
+    /// addressed to one specific agent.
     pub fn limit_wait(&mut self, id: &ContactId) {
         let queue = self.c(id).queue.clone();
         let is_written = matches!(self.c(id).channel, Channel::Email | Channel::Message);

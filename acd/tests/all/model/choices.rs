@@ -69,7 +69,8 @@ impl Model {
         Ok(())
     }
 
-    /// Returns whether the agent is on a break that is listed as work.
+    /// Returns whether the agent is not ready with a reason code that is configured to count as
+    /// working time.
     pub fn is_on_work_break(&self, agent: &AgentId) -> bool {
         match &self.agents[agent].presence {
             Presence::NotReady(NotReadyReason::Said(why) | NotReadyReason::Supervisor(why)) => {

@@ -154,7 +154,7 @@ impl Model {
         self.close_unanswered(id, outcome);
     }
 
-    /// Counts the agent's handling of a contact.
+    /// Adds a contact's handling, including `wrap_up` time, to the statistics.
     pub fn count_handled(&mut self, id: &ContactId, wrap_up: Millis) {
         if self.c(id).is_outbound() && !self.c(id).is_external_consultation() {
             let contact = self.c(id).clone();
@@ -187,7 +187,8 @@ impl Model {
         });
     }
 
-    /// Checks that `who` owns or owned the contact, and returns whether it is live.
+    /// Checks that `who` is the ingress that owns or owned the contact, and returns whether the
+    /// contact is live.
     pub fn check_contact_owner(
         &mut self,
         who: &PrincipalId,

@@ -107,8 +107,8 @@ impl Model {
         }
     }
 
-    /// Returns the consultation of the first colleague in the conference who could take over the
-    /// customer.
+    /// Returns the id of the consultation with the first colleague in a conference who could take
+    /// over the customer.
     pub fn successor_leg(&self, id: &ContactId) -> Option<ContactId> {
         self.conference_legs(id).into_iter().find(|consult| {
             let with = self.c(consult).with.as_ref().expect("an agent");

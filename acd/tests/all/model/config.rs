@@ -20,7 +20,8 @@ use acd::time::Millis;
 use super::entities::{Agent, CalendarEntry, Presence, Principal, TemporaryMove};
 use super::{Model, Outcome, unknown_object};
 
-/// Checks the expected revision. A missing object has revision 0.
+/// Checks that a configured object is at the `expected` revision, if one is given. A missing object
+/// has revision 0.
 pub fn check_revision(
     id: &str,
     expected: Option<Revision>,
@@ -39,7 +40,7 @@ pub fn check_unused(id: &str, used: bool) -> Result<(), Rejection> {
     if used { Err(Rejection::InUse { id: id.into(), by: String::new() }) } else { Ok(()) }
 }
 
-/// Checks that `duration` is between `min` and the configurable maximum.
+/// Checks that `duration` is between `min` ms and the longest duration that can be configured.
 pub fn within(duration: Millis, min: u64) -> Result<(), Rejection> {
     let max = limits::DURATION_MAX.0;
     if (min..=max).contains(&duration.0) {
@@ -48,8 +49,8 @@ pub fn within(duration: Millis, min: u64) -> Result<(), Rejection> {
     Err(Rejection::OutOfRange { what: "duration", value: duration.0, min, max })
 }
 
-/// Returns the assignments with `from` replaced by `to`, keeping the better grade if both are
-/// present.
+/// Returns an agent's queue assignments with the queue `from` replaced by `to`, keeping the better
+/// grade if both are present.
 pub fn merge_assignments(queues: &[Assignment], from: &QueueId, to: &QueueId) -> Vec<Assignment> {
     let mut merged: Vec<Assignment> = Vec::new();
     for assignment in queues {
@@ -295,8 +296,8 @@ impl Model {
         Ok(provider)
     }
 
-    /// Applies a put of an object with all its fields, which is equivalent to the separate commands
-    /// for those fields but atomic.
+    /// Applies a `Put` command, which atomically sets all fields of a configured object. It is
+    /// otherwise equivalent to the separate commands for those fields.
     fn put_object(&mut self, Put { rules: _, object, expected }: Put) -> Outcome {
         use ConfigCommand as C;
         match object {

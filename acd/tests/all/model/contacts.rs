@@ -378,8 +378,8 @@ impl Model {
         is_connector && contact.channel == Channel::Callback && contact.ingress != *who
     }
 
-    /// Returns whether `who` is reporting on the latest attempt of a callback whose own connector
-    /// is a different one and is still attached to report it.
+    /// Returns whether `who` is reporting on the latest attempt of a callback that belongs to
+    /// another connector, which is still attached and can report the attempt itself.
     pub fn is_foreign_report(&self, who: &PrincipalId, id: &ContactId, token: OfferToken) -> bool {
         let contact = self.c(id);
         let latest = match contact.stage {

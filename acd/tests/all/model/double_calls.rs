@@ -11,7 +11,8 @@ use acd::time::Millis;
 use super::Model;
 use super::entities::{Contact, Stage};
 
-/// Returns the identity of a phone. An external number is the same phone from every site.
+/// Returns the key by which phones are compared. It omits the site for an external number, which is
+/// the same phone from every site.
 pub fn phone_key(phone: Phone) -> (PhoneName, Option<SiteId>) {
     match phone.name.as_str().starts_with('+') {
         true => (phone.name, None),
@@ -81,7 +82,8 @@ impl Model {
         self.schedule(id, self.now.plus(after));
     }
 
-    /// Releases held callbacks whenever their customer may have hung up.
+    /// Releases the callbacks that were held back while the customer was on a call. Called whenever
+    /// the customer may have hung up.
     pub fn release_callbacks(&mut self, customer: &Contact) {
         if self.feature_level < 4 {
             return;
@@ -108,7 +110,7 @@ impl Model {
         self.release_callbacks(&customer);
     }
 
-    /// Holds back the callbacks of a customer who has just come on the line.
+    /// Holds back the callbacks of a customer who has just been connected on another call.
     pub fn on_customer_connected(&mut self, id: &ContactId) {
         if self.feature_level < 4 || !is_on_call(self.c(id)) {
             return;
@@ -145,7 +147,8 @@ impl Model {
         }
     }
 
-    /// Delays a customer's callbacks when the hang-up will not be reported.
+    /// Delays a customer's callbacks by `after`, for use when the end of the customer's current
+    /// call will not be reported.
     pub fn delay_callbacks(&mut self, id: &ContactId, after: Millis) {
         if self.feature_level < 4 {
             return;
@@ -207,7 +210,8 @@ impl Model {
         self.own_phone(id).into_iter().chain(left).map(phone_key).collect()
     }
 
-    /// Releases the previous phones of agents who no longer have a call.
+    /// For each agent who changed phones during a call and no longer has a call, forgets the
+    /// previous phone.
     pub fn release_previous_phones(&mut self) {
         for id in self.agents_by_seq() {
             if !self.has_call(&id) {
@@ -224,7 +228,7 @@ impl Model {
         })
     }
 
-    /// Rejects monitoring at a phone on which an agent has a call.
+    /// Rejects a request to monitor a call on `phone` if an agent has a call on that phone.
     pub fn check_free(&self, phone: &Phone) -> Result<(), Rejection> {
         let matching = |id: &&AgentId| self.phones_of(id).contains(&phone_key(phone.clone()));
         let busy = self.agents.keys().filter(matching).filter(|id| self.has_call(id));

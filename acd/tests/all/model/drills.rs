@@ -73,7 +73,7 @@ impl Model {
         }
     }
 
-    /// Ends a drill from a previous cluster epoch.
+    /// Ends a drill that was still running when the cluster was recovered into a new epoch.
     pub fn void_drill(&mut self, node: NodeId) {
         let now = self.now;
         let Some(drill) = self.drills.iter_mut().find(|d| d.ended.is_none()) else { return };
@@ -232,7 +232,8 @@ impl Model {
         Ok(Reply::DrillStarted { drill: id, until })
     }
 
-    /// Counts the end of a wait in the current phase of the drill.
+    /// Applies `add` to the running drill's counters for its current phase: during or after the
+    /// simulated failure. Called when a contact's wait ends.
     pub fn count_drill(&mut self, add: impl Fn(&mut QueueCounters)) {
         let now = self.now;
         if let Some(drill) = self.drills.iter_mut().find(|d| d.ended.is_none()) {

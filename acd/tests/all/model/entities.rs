@@ -101,7 +101,7 @@ pub struct Contact {
     pub notes: Option<Notes>,
     pub origin: Option<Origin>,
     pub about: Attributes,
-    /// The customer's hash, if the customer was erased after the contact arrived.
+    /// The hash of the customer's id, if the customer was erased after the contact arrived.
     pub erased: Option<u128>,
     /// The contact's complete event history.
     pub history: Vec<HistoryEntry>,
@@ -152,8 +152,8 @@ impl Contact {
         self.channel == Channel::Outgoing && self.consult_of.is_some()
     }
 
-    /// Returns the channel used for queueing. A called customer who is on the line waits as a voice
-    /// caller.
+    /// Returns the channel on which the contact queues. A customer who is already connected through
+    /// an outbound call or a callback waits as a voice caller.
     pub fn queueing_channel(&self) -> Channel {
         if self.channel == Channel::Outgoing {
             return Channel::Voice;
@@ -301,7 +301,8 @@ impl Agent {
         self.moved.as_ref().map_or(&self.config.home_site, |m| &m.home_site)
     }
 
-    /// Returns the session's site if the session is connected.
+    /// Returns the site at which the agent is logged in, or `None` if the agent has no connected
+    /// session.
     pub fn works_at(&self) -> Option<&SiteId> {
         match self.presence {
             Presence::Ready | Presence::NotReady(_) => self.session.as_ref().map(|s| &s.site),

@@ -159,7 +159,8 @@ impl Contact {
         })
     }
 
-    /// Returns whether the contact was still an outbound call at the end of `history`.
+    /// Returns whether the contact was still an untransferred outbound call at the end of
+    /// `history`.
     fn was_outbound(&self, history: &[HistoryEntry]) -> bool {
         let came_as = self.origin.as_ref().map_or(self.channel, |origin| origin.channel);
         let is_transfer = |event: &HistoryEntry| matches!(event.what, HistoryEvent::Transferred(_));

@@ -254,8 +254,9 @@ impl Model {
         invalidates_any(&before, &after)
     }
 
-    /// Returns the cut-off for certificates signed so far. In a replay cluster signing times are
-    /// not comparable, so it is unbounded.
+    /// Returns the signing time up to which certificates count as already issued, for revoking all
+    /// of them. It is unbounded in a replay cluster, whose log time is not comparable with signing
+    /// times.
     fn signed_until_now(&self) -> LogTime {
         match (self.replay, self.feature_level) {
             (true, _) => LogTime(u64::MAX),
@@ -349,7 +350,8 @@ impl Model {
     }
 }
 
-/// Returns whether any certificate, listed or not, was valid in `before` and is invalid in `after`.
+/// Returns whether a change to a certificate subject from `before` to `after` invalidates any
+/// certificate, whether or not its serial number is recorded in the state.
 fn invalidates_any(before: &CertificateSubject, after: &CertificateSubject) -> bool {
     let is_lost = |serial: u128| {
         let mut times = [LogTime(0), before.since, LogTime(u64::MAX)].into_iter();

@@ -28,13 +28,15 @@ struct Fit {
 #[derive(Clone)]
 struct Candidate {
     fit: Fit,
-    /// Sort key, smaller is better: current load, the strategy's value and idle-since time.
+    /// The agent's routing rank, smaller is better: current load, then the routing strategy's
+    /// value, then the time since which the agent has been idle.
     key: (u8, u64, u64),
     agent: AgentId,
     site: SiteId,
 }
 
-/// The state of a queue's site policy.
+/// The state that a queue's site policy keeps between offers in order to distribute contacts across
+/// sites.
 enum SitePolicyState {
     Nothing,
     Credits(Vec<(SiteId, i64)>),

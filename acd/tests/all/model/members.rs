@@ -51,7 +51,7 @@ impl Model {
         Ok(Reply::Done)
     }
 
-    /// Returns the node if it may host sessions and streams.
+    /// Returns the node, or a rejection if it may not host agent sessions and ingress streams.
     pub fn find_host(&self, node: NodeId) -> Result<&Node, Rejection> {
         let found = self.find_node(node)?;
         let why = match (found.leaving, found.role) {
@@ -210,7 +210,7 @@ impl Model {
         self.emit_revised(ObjectKind::Site, site.as_str(), 1).map(drop)
     }
 
-    /// Applies a single-node recovery.
+    /// Applies a disaster recovery that starts a new cluster epoch with `node` as the only member.
     pub fn recover(
         &mut self,
         epoch: u64,
@@ -385,8 +385,9 @@ impl Model {
     }
 }
 
-/// Returns the intended number of voters: five or three if no site would then hold a quorum alone,
-/// otherwise the largest of five, three or one for which a single site can hold a quorum.
+/// Returns the intended number of voters. This is five or three if that many can be placed without
+/// any site holding a quorum alone. Otherwise it is the largest of five, three and one for which a
+/// single site can hold a quorum.
 fn intended_voter_count(nodes: &BTreeMap<NodeId, Node>) -> u64 {
     let mut sites: BTreeMap<&SiteId, u64> = BTreeMap::new();
     for node in nodes.values() {

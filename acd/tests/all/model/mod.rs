@@ -112,7 +112,8 @@ pub struct Model {
     pub drills: Vec<Drill>,
     /// Total number of drills so far.
     pub drill_count: u64,
-    /// All elevations, including expired ones, except those that were dropped early.
+    /// All elevations (grants of write access to consoles), including expired ones but not those
+    /// that were dropped early.
     pub elevations: Vec<Elevation>,
     /// Alarms, in the order raised.
     pub alarms: Vec<Alarm>,
@@ -129,7 +130,8 @@ pub struct Model {
     pub invitations: BTreeMap<PublicKey, Invitation>,
     pub webhooks: BTreeMap<WebhookId, Webhook>,
     pub assertions: BTreeMap<PrincipalId, IdpAssertion>,
-    /// The time until which each customer counts as on the line, by customer and contact.
+    /// The time until which each customer is assumed to be on a call, keyed by customer and
+    /// contact.
     pub call_leases: BTreeMap<(String, ContactId), acd::time::AttendedTime>,
     /// The nodes to which each ingress has streams. Includes every ingress that has ever had a
     /// stream; an empty set means that it is disconnected.
@@ -137,8 +139,8 @@ pub struct Model {
     pub closed: Vec<ClosedEntry>,
     pub requests: Vec<AnsweredRequest>,
     pub subjects: Vec<CertificateSubject>,
-    /// Index and hash of the last checkpoint. The model computes no hash, so the driver supplies
-    /// it.
+    /// Log index and state hash of the last checkpoint. The model computes no hash, so the test
+    /// driver supplies it.
     pub checkpoint: Option<(u64, u128)>,
 
     index: u64,

@@ -102,8 +102,8 @@ impl Model {
         }
     }
 
-    /// Applies RONA. A missed call sets the agent not ready, unless the queue has `ring_again`. For
-    /// other media, only that medium is closed.
+    /// Handles a missed offer (RONA). A missed call sets the agent not ready, unless the queue has
+    /// `ring_again`. For other media, the agent stops receiving offers of that medium only.
     pub fn on_missed_offer(&mut self, agent: &AgentId, medium: Medium, queue: &QueueId) {
         if medium == Medium::Voice {
             if self.queues[queue].options.ring_again {
@@ -133,7 +133,7 @@ impl Model {
         (agent.idle, agent.idle_since, agent.occupancy_ppm) = (idle, now, occupancy);
     }
 
-    /// Adds the time since the agent's time was last accounted for to the agent's counters.
+    /// Adds the time elapsed since the last update to the agent's time counters.
     pub fn account_time(&mut self, agent: &AgentId) {
         let now = self.now;
         let busy = self.is_busy(agent);

@@ -15,12 +15,13 @@ use acd::time::{LogTime, Millis};
 use super::{Model, Outcome, unknown_object};
 
 impl Model {
-    /// Returns the unexpired elevations, in creation order.
+    /// Returns the unexpired elevations (grants of write access to consoles), in creation order.
     pub fn active_elevations(&self) -> Vec<&Elevation> {
         self.elevations.iter().filter(|elevation| elevation.until > self.now).collect()
     }
 
-    /// Checks whether a request that specifies an elevation may be applied.
+    /// Checks that the elevation (a console's write access) that a request cites, if any, permits
+    /// the command.
     pub fn check_elevation(
         &self,
         principal: &PrincipalId,

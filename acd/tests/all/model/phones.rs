@@ -71,7 +71,8 @@ impl Model {
         self.phone_of(id).or_else(by_name)
     }
 
-    /// Returns whether an agent with a lost session still has a phone and a site that is not lost.
+    /// Returns whether an agent whose session was lost can still be on a call: the agent has a
+    /// phone, and the agent's site is not lost.
     pub fn has_phone_left(&self, id: &AgentId) -> bool {
         let agent = &self.agents[id];
         let session = agent.session.as_ref();
@@ -106,7 +107,8 @@ impl Model {
         })
     }
 
-    /// Returns whether the phone is in another call whose end a connector will report.
+    /// Returns whether the agent's phone is busy with another call whose end a connector will
+    /// report.
     pub fn is_on_other_call(&self, id: &AgentId) -> bool {
         let phone = self.phone_of(id);
         if self.feature_level >= 4
@@ -124,7 +126,8 @@ impl Model {
         self.agents[id].phone_in_use && site.is_some_and(has_connector)
     }
 
-    /// Returns whether another call is the agent's current or pending not-ready reason.
+    /// Returns whether the agent is, or is about to become, not ready because the agent's phone is
+    /// busy with another call.
     pub fn is_away_for_call(&self, id: &AgentId) -> bool {
         self.not_ready_reasons(id).contains(&NotReadyReason::OtherCall)
     }
@@ -144,8 +147,8 @@ impl Model {
         self.agents[id].session_phone.as_ref().is_some_and(|session_phone| session_phone.alone)
     }
 
-    /// Rings the agent's phone if due. Called on both offer and acceptance; the phone rings on only
-    /// one of them.
+    /// Rings the agent's phone for a contact. Called both when the contact is offered and when it
+    /// is accepted, but rings at only one of those two points.
     pub fn ring(&mut self, id: &ContactId, is_accepted: bool) {
         let contact = self.c(id);
         let with = contact.with.clone().expect("an offer");

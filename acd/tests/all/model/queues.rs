@@ -289,7 +289,8 @@ fn refers_to(config: &QueueConfig, id: &QueueId) -> bool {
         || config.steps.iter().any(|s| s.extra_queues.contains(id))
 }
 
-/// Returns the configuration with `from` replaced by `to`, dropping self-references.
+/// Returns a queue's configuration with references to the queue `from` replaced by `to`, dropping
+/// self-references.
 fn redirected(config: &QueueConfig, from: &QueueId, to: &QueueId) -> QueueConfig {
     let mut config = config.clone();
     for step in &mut config.steps {

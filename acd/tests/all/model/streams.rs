@@ -167,8 +167,9 @@ impl Model {
         }
     }
 
-    /// Returns whether the customer is with an agent under an offer that ended only because the
-    /// bridge could not be reported.
+    /// Returns whether the offer `token` ended only for lack of a bridge report (agent lost,
+    /// ingress lost or bridge timeout), with no transfer since, so that the customer may still be
+    /// talking to that agent.
     fn is_bridged_unreported(&self, id: &ContactId, token: Option<OfferToken>) -> bool {
         let past = &self.c(id).past_offers;
         let Some(at) = past.iter().position(|o| Some(o.token) == token) else { return false };

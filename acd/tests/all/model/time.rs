@@ -136,8 +136,9 @@ impl Model {
         }
     }
 
-    /// Fires the overdue deadlines whose owner satisfies `predicate`. Such deadlines remain when a
-    /// log entry exceeds its deadline limit, and must fire before any command on that owner.
+    /// Fires the overdue deadlines of the entities that satisfy `predicate`. Deadlines stay overdue
+    /// when more are due than one log entry may fire, and must fire before any command on their
+    /// entity.
     fn fire_overdue(&mut self, predicate: impl Fn(&DeadlineOwner) -> bool) {
         while let Some(first) = self.first_due(&predicate) {
             self.fire(first);

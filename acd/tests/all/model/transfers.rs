@@ -167,7 +167,8 @@ impl Model {
         true
     }
 
-    /// Returns the contact's segment for the earlier agent who handled it under offer `token`.
+    /// Returns the segment of a transferred contact that an earlier agent handled under offer
+    /// `token`.
     fn transferred_segment(
         &mut self,
         id: &ContactId,

@@ -173,8 +173,8 @@ impl Model {
         );
     }
 
-    /// Returns the original reply to a retry of a command that closed the contact or led to its
-    /// closing.
+    /// Returns the original reply to a retried agent command whose first attempt closed the contact
+    /// or led to its closing.
     fn retry_of_closed(
         &mut self,
         who: &PrincipalId,
@@ -228,7 +228,7 @@ impl Model {
         }
     }
 
-    /// Returns the original reply to a retry of the command that ended a past offer.
+    /// Returns the original reply to a retried agent command whose first attempt ended an offer.
     fn retry_of_past_offer(
         &mut self,
         who: &PrincipalId,

@@ -50,7 +50,7 @@ pub fn contact(id: &str) -> ContactId {
 pub fn phone(name: &str, site_name: &str) -> Phone {
     Phone { name: PhoneName::new(name).unwrap(), site: site(site_name) }
 }
-/// Returns a break reason that does not count as work.
+/// Returns a not-ready reason code whose time does not count as working time.
 pub fn break_reason(id: &str) -> CodeConfig {
     CodeConfig {
         list: CodeList::Breaks,
@@ -76,7 +76,7 @@ pub fn webhook(id: &str) -> WebhookConfig {
 pub fn webhook_secret() -> WebhookSecret {
     WebhookSecret::new("whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw").unwrap()
 }
-/// Returns an OpenID provider with a group of supervisors.
+/// Returns a test OpenID provider configuration that maps one group to the supervisor role.
 pub fn provider() -> Provider {
     let roles = Roles::of(&[Role::Supervisor]);
     Provider {
@@ -124,7 +124,7 @@ pub fn call(id: &str, queue_id: &str) -> Enqueue {
     Enqueue::new(contact(id), queue(queue_id), Channel::Voice)
 }
 
-/// Returns an enqueue request for another channel, such as e-mail or chat.
+/// Returns a default enqueue request for a contact on `channel`, such as e-mail or chat.
 pub fn on_channel(channel: Channel, id: &str, queue_id: &str) -> Enqueue {
     Enqueue { channel, ..call(id, queue_id) }
 }
@@ -248,7 +248,7 @@ impl Scene {
         self.apply_entry(vec![submission]).remove(0)
     }
 
-    /// Applies several commands in one entry.
+    /// Applies several commands in one log entry and returns their results.
     pub fn apply_entry(&mut self, submissions: Vec<Submission>) -> Vec<Result<Reply, Rejection>> {
         self.index += 1;
         let stamp = LogTime(self.now);
@@ -431,7 +431,7 @@ impl Scene {
 
     // -- Contacts -----------------------------------------------------------------------------------
 
-    /// Enqueues a call at a site.
+    /// Enqueues a voice call through the ingress of `site`.
     pub fn call(&mut self, id: &str, queue_id: &str, site: &str) {
         self.enqueue(call(id, queue_id), site);
     }
@@ -452,7 +452,7 @@ impl Scene {
         self.centre.contact(&contact(id)).map_or("closed", |c| c.stage.word())
     }
 
-    /// Returns the agent engaged with a contact.
+    /// Returns the agent to whom a contact is offered or connected, if any.
     pub fn with(&self, id: &str) -> Option<String> {
         let with = self.centre.contact(&contact(id))?.stage.engagement()?;
         Some(self.centre.tables().agent(with.agent).id().to_string())

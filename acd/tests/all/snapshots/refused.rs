@@ -87,8 +87,8 @@ fn items(bytes: &[u8]) -> Vec<v1::SnapshotItem> {
     items
 }
 
-/// Returns the error for a snapshot whose items were modified by `change` but whose trailer is
-/// valid.
+/// Modifies a snapshot's items with `change`, keeping its trailer valid, and returns the error from
+/// restoring it.
 fn refusal(change: impl FnOnce(&mut Vec<v1::SnapshotItem>)) -> String {
     use v1::snapshot_item::Item;
     let mut items = items(&FULL_SNAPSHOT);

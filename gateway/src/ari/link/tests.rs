@@ -11,7 +11,7 @@ use tokio_tungstenite::accept_async;
 use super::*;
 use crate::ari::list_channels;
 
-/// A timeout that should never expire.
+/// A timeout long enough never to expire during a test.
 const LONG_TIMEOUT: Duration = Duration::from_secs(60);
 /// A short duration for the timeouts that a test lets expire.
 const SHORT_TIMEOUT: Duration = Duration::from_millis(100);
@@ -84,7 +84,7 @@ async fn respond_with(mut socket: Socket, body: impl Fn(&str) -> Option<String>)
     }
 }
 
-/// Simulates another websocket taking over the application.
+/// Simulates another websocket taking over the Stasis application.
 async fn take_over(socket: &mut Socket) {
     let replaced = json!({ "type": "ApplicationReplaced" }).to_string();
     socket.send(Message::text(replaced)).await.expect("the link listens");

@@ -72,7 +72,7 @@ impl Scenario {
         assert!(!self.call.is_awaiting_callback());
     }
 
-    /// Has the called-back customer answer and talk to the agent.
+    /// Simulates the called-back customer answering and being bridged with the agent.
     pub(super) fn connect_customer(&mut self) {
         self.call.on_channel_state("qc-7-customer", true);
         self.call.on_response(RequestPurpose::Bridging(7), 204);

@@ -38,7 +38,7 @@ fn consulted_colleague_takes_transfer_on_same_channel() {
     assert!(!wants.contains(&"POST create".to_owned()), "{wants:?}");
 }
 
-/// Starts a consultation and has the colleague answer.
+/// Starts a consultation and simulates the colleague answering.
 pub(super) fn asks(scenario: &mut Scenario, consultation: &str, token: u64, agent: &str) {
     scenario.apply_event(Happened::ConsultStarted(consultation.into()));
     let phone = Some(stored::Phone { name: agent.into(), site: "lviv".into() });

@@ -6,7 +6,7 @@ fn closed(outcome: stored::Outcome) -> Happened {
     Happened::Closed(stored::ContactRecord { outcome: outcome.into(), ..Default::default() })
 }
 
-/// Has the agent hang up on a contact that the cluster no longer tracks.
+/// Simulates the agent hanging up on a contact that the cluster no longer tracks.
 fn hang_up(scenario: &mut Scenario, verdict: Verdict) {
     scenario.call.on_channel_gone("qc-7", 16);
     assert_eq!(scenario.take_actions(), ["work end", "wake afterconversation"]);

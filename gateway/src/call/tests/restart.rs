@@ -289,7 +289,7 @@ fn recorded_hold_ended_during_restart_stops_music() {
     assert!(scenario.take_actions().is_empty());
 }
 
-/// Holds and retrieves the customer, and returns the new part of the conversation if it may be
+/// Holds and retrieves the customer, and returns the new segment of the conversation if it may be
 /// recorded.
 fn next_part(scenario: &mut Scenario) -> Option<NewPart> {
     scenario.apply_event(Happened::Held(nothing()));

@@ -151,7 +151,7 @@ fn calling_phone_is_tracked_until_hang_up() {
     assert!(!call.is_from_endpoint("vira"));
 }
 
-/// The channel of the person on whose behalf the caller called.
+/// The channel id of Oleh, the test customer on whose behalf a third party calls a queue.
 const OLEH: &str = "pbx1-9.0";
 
 #[test]

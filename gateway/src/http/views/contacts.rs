@@ -290,7 +290,8 @@ pub(in crate::http) fn full_record(record: &stored::ContactRecord) -> Record {
     Record { written, ..self::record_view(record) }
 }
 
-/// Returns the view of an amendment, which is empty if the record's history already contains it.
+/// Returns the JSON view of an amendment to a contact record. The view is empty if the record's
+/// history already contains the amendment.
 pub(in crate::http) fn amendment_view(amendment: &stored::Amendment) -> Later {
     let mut known = Amendment::of(amendment).unwrap_or_default();
     Later { passed_out_to: known.passed_out.take(), known }

@@ -34,22 +34,25 @@ use crate::http::nodes::Nodes;
 use crate::http::views::now_ms;
 
 const DAY_MS: u64 = 86_400_000;
-/// How long delivery of an event is attempted. Nodes retain events for the same time.
+/// How long delivery of a webhook event is retried, in milliseconds. Nodes retain events for the
+/// same time.
 const DELIVERY_TIMEOUT_MS: u64 = 3 * DAY_MS;
-/// How long the cluster remembers missed events after the receiver has been notified.
+/// How long the cluster keeps the record of a webhook's undelivered events after the receiver has
+/// been notified of the gap, in milliseconds.
 const MISSED_RETENTION_MS: u64 = DAY_MS;
 /// Maximum age at which a webhook event is sent without first checking whether its customer's data
 /// has been erased.
 const FRESH_AGE_MS_MAX: u64 = 1_000;
-/// Interval at which expired events are dropped, and an undelivered missed-events notice is
-/// retried.
+/// Interval at which expired webhook events are dropped, and at which the notice that tells the
+/// receiver about dropped events is retried.
 const EXPIRY_INTERVAL: Duration = Duration::from_secs(60);
 
 /// A webhook message that has been sent and awaits the receiver's response.
 enum InFlightMessage {
-    /// The next event of this contact or agent.
+    /// The oldest undelivered event of the contact or agent with this id.
     Event(String),
-    /// The notice that the receiver has missed these events.
+    /// A notice to the receiver that the events in this time range were dropped without being
+    /// delivered.
     Missed(stored::MissedEvents),
     /// A test event, sent once for each revision of the webhook.
     Test,
@@ -168,7 +171,7 @@ impl Delivery {
         self.meta_event(&id, "webhook.events-missed", Data::Missed(missed.into()))
     }
 
-    /// Drops expired events, and notifies the receiver of those that it missed.
+    /// Drops expired events, and notifies the webhook receiver that they will not be delivered.
     fn expire_events(&mut self) {
         let now = now_ms();
         if let Some((from_ms, to_ms)) =
@@ -191,7 +194,8 @@ impl Delivery {
         self.next_check = Instant::now() + EXPIRY_INTERVAL;
     }
 
-    /// Records that the receiver misses the events between these log times.
+    /// Records that the events between the log times `from_ms` and `to_ms` will not be delivered to
+    /// the webhook receiver.
     fn record_missed_range(&mut self, from_ms: u64, to_ms: u64) {
         let untold = self.progress.missed.filter(|missed| missed.told_ms.is_none());
         let (from_ms, to_ms) = untold.map_or((from_ms, to_ms), |missed| {
@@ -200,7 +204,8 @@ impl Delivery {
         self.progress.missed = Some(stored::MissedEvents { from_ms, to_ms, told_ms: None });
     }
 
-    /// Records one missed event by its log time, and schedules the notice immediately.
+    /// Records that the event at log time `at_ms` was dropped, and schedules an immediate notice to
+    /// the webhook receiver.
     fn record_missed_event(&mut self, at_ms: Option<u64>) {
         let Some(at_ms) = at_ms else { return };
         self.record_missed_range(at_ms, at_ms);

@@ -26,7 +26,7 @@ const IN_FLIGHT_MAX: usize = 16;
 /// Maximum total size of a webhook's undelivered events. The event reader pauses until there is
 /// room.
 const BYTES_MAX: usize = 4 << 20;
-/// Memory per event besides its body, in bytes.
+/// The memory overhead of a pending webhook event in addition to its body, in bytes.
 const EVENT_OVERHEAD_BYTES: usize = 300;
 /// Number of distinct contacts or agents whose events are rejected in a row before the webhook
 /// receiver is considered down.
@@ -84,10 +84,11 @@ pub(super) struct PendingEvent {
 
 #[derive(Default)]
 struct SubjectLane {
-    /// The events with their sequence numbers. The first may be in flight.
+    /// The undelivered events of one contact or agent, with their sequence numbers. The first may
+    /// be in flight.
     events: VecDeque<(u64, PendingEvent)>,
     is_in_flight: bool,
-    /// Failed attempts for the first event.
+    /// The number of failed attempts to deliver the oldest queued event.
     attempts: u32,
     /// The time of the last failed attempt.
     rejected_at: Option<Instant>,
@@ -98,7 +99,8 @@ struct SubjectLane {
     isolated_failures: u32,
     /// The total backoff that preceded the attempts counted in `isolated_failures`.
     isolated_backoff: Duration,
-    /// The receiver's count of accepted events at the last rejection.
+    /// The total number of events that the webhook receiver had accepted when it last rejected this
+    /// subject's event.
     accepted_at_rejection: u64,
 }
 
@@ -116,7 +118,7 @@ pub(super) struct Lanes {
     /// The contacts and agents whose events were rejected since the receiver last accepted one, up
     /// to `DOWN_THRESHOLD`.
     rejected: Vec<String>,
-    /// The time of the last rejection.
+    /// When the webhook receiver last rejected an event.
     rejected_at: Option<Instant>,
 }
 
@@ -156,7 +158,7 @@ impl Lanes {
         self.lanes.values().map(|lane| lane.events.len()).sum()
     }
 
-    /// Returns whether a rejected event is still waiting.
+    /// Returns whether an event that the webhook receiver rejected is still awaiting a retry.
     pub fn has_rejected(&self) -> bool {
         self.lanes.values().any(|lane| lane.attempts > 0)
     }
@@ -205,7 +207,8 @@ impl Lanes {
         self.in_flight < if self.is_down() { 1 } else { IN_FLIGHT_MAX }
     }
 
-    /// Returns the time before which a down receiver is not probed.
+    /// Returns the earliest time of the next delivery attempt if the receiver is considered down,
+    /// and otherwise `None`.
     fn next_probe(&self) -> Option<Instant> {
         self.rejected_at.filter(|_| self.is_down()).map(|at| at + self.backoff.initial)
     }
@@ -270,7 +273,8 @@ impl Lanes {
         given_up
     }
 
-    /// Removes the first event of a lane, and the lane itself once it is empty.
+    /// Removes the oldest queued event of `subject` (a contact or agent), and the subject's queue
+    /// once it is empty.
     fn drop_first(&mut self, subject: &str) {
         let Some(lane) = self.lanes.get_mut(subject) else { return };
         if let Some((number, letter)) = lane.events.pop_front() {
@@ -294,8 +298,8 @@ mod tests {
     const BACKOFF: Backoff =
         Backoff { initial: Duration::from_secs(5), max: Duration::from_secs(600) };
 
-    /// Creates delivery lanes that hold the given events, each named by contact and number, such as
-    /// `a1` and `a2`.
+    /// Creates per-contact delivery queues that hold the given events, each named by contact and
+    /// number, such as `a1` and `a2`.
     fn lanes(event_ids: &[&str]) -> Lanes {
         let mut lanes = Lanes::new(BACKOFF);
         (1..).zip(event_ids).for_each(|(index, id)| lanes.push(pending_event(index, id)));

@@ -58,7 +58,8 @@ const READ_CHANNEL_CAPACITY: usize = 64;
 /// Sends the events of this gateway's webhooks.
 struct WebhookSender {
     nodes: Arc<Nodes>,
-    /// The sender's name in the cluster, which changes on each start.
+    /// The name under which this sender holds webhook leases in the cluster. It changes on each
+    /// start.
     name: String,
     outbound: Arc<OutboundClient>,
 }
@@ -69,7 +70,7 @@ struct LeasedWebhook {
     task: AbortHandle,
 }
 
-/// Sends the events of every webhook that no other gateway holds. Never returns.
+/// Sends the events of every webhook whose lease no other gateway holds. Never returns.
 pub(super) async fn run_webhooks(nodes: Arc<Nodes>) {
     let name = format!("{} {:08x}", nodes.principal(), rand::random::<u32>());
     let outbound = Arc::new(OutboundClient::new());

@@ -184,7 +184,8 @@ fn pending_event(index: u64, id: &str) -> PendingEvent {
     }
 }
 
-/// Returns nodes that are never queried, since no event contains customer data.
+/// Returns placeholder node connections. The tests never query them, since no event contains
+/// customer data.
 fn unused_nodes(address: SocketAddr) -> Arc<Nodes> {
     let dir = tempfile::tempdir().expect("a folder");
     Arc::new(Nodes::without_discovery(identity(dir.path(), address), Duration::from_secs(10), 3))

@@ -34,8 +34,8 @@ impl TimedAction {
         serde_json::from_slice(body).map_err(|error| Problem::bad_request(error.to_string()))
     }
 
-    /// Returns the deadline, or an error if it has passed. Browsers, networks and suspended
-    /// computers can delay requests.
+    /// Returns the action's deadline, or an error if it has passed. Browsers, networks and
+    /// suspended computers can delay requests.
     pub fn deadline(&self) -> Result<Option<Instant>, Problem> {
         let Some(until) = &self.until else { return Ok(None) };
         let left = parse_time(until)?.saturating_sub(now_ms());

@@ -52,8 +52,9 @@ pub(super) async fn sign_in_with_invitation(
     sent.await.map_err(|status| refused(&status, "invitation-over", message))
 }
 
-/// Tries the nodes in turn until one gives a definitive response. Throttling is definitive, so that
-/// another node cannot bypass it, and so is a call that no node implements.
+/// Tries the nodes in turn until one gives a definitive response. A rate-limit error is definitive,
+/// so that trying another node cannot bypass the limit. The call also fails if no node implements
+/// it.
 async fn call_until_definitive<T, F>(
     client: &Client,
     request: impl Fn(Channel) -> F,

@@ -4,7 +4,8 @@
 //! The cookie holds a random browser id, followed by one proof per user that only this gateway can
 //! compute: `MARK.PROOF.PROOF`.
 
-/// Maximum users remembered per browser. On a shared desk, the most recent are kept.
+/// Maximum number of users listed in a browser's device cookie. On a shared computer, the most
+/// recent are kept.
 const USERS_MAX: usize = 16;
 
 /// Returns the id by which nodes recognise the browser with the device cookie `cookie`, or `None`

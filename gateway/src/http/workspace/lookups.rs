@@ -218,8 +218,8 @@ mod tests {
         assert_eq!(screen_pop_json(&pages, &api::Card::default())["why"], "next");
     }
 
-    /// Checks that responses stay compatible with the web app of release 5d74c742, which fails over
-    /// to this gateway when its own site is down.
+    /// Checks that responses stay compatible with the older web app of commit 5d74c742, which fails
+    /// over to this gateway when its own site is down.
     #[test]
     fn pages_of_5d74c742_find_all_that_they_know() {
         let pages = WebAppConfig::of("https://kyiv.desk.example", &[]).expect("good");

@@ -175,8 +175,8 @@ impl Server {
         self.nodes.client_for_users(RequestClass::Writes)
     }
 
-    /// Signs a user in once a permit is free, sets the session cookie, and marks the browser as
-    /// known.
+    /// Signs a user in once a concurrency permit is free, sets the session cookie, and adds the
+    /// user to the browser's device cookie.
     async fn sign_in(
         &self,
         web_app: &WebAppConfig,

@@ -50,8 +50,8 @@ const LINGER: Duration = Duration::from_secs(10);
 /// The interval between keep-alives on a workspace's event stream. A workspace fails over after
 /// three missed keep-alives.
 const KEEP_ALIVE_INTERVAL: Duration = Duration::from_millis(500);
-/// How long the gateway may open agent sessions after a workspace connects, or after checking that
-/// the agent has no newer session elsewhere.
+/// The period during which the gateway may open an agent session. It starts when a workspace
+/// connects, or when a check finds that the agent has no newer session elsewhere.
 const SESSION_OPEN_WINDOW: Duration = Duration::from_secs(5);
 /// Timeout for checking whether an agent has a newer session elsewhere.
 const SESSION_CHECK_TIMEOUT: Duration = Duration::from_secs(2);
@@ -79,7 +79,7 @@ enum WorkspaceRequest {
     SignOut(oneshot::Sender<Outcome>),
 }
 
-/// The agent sessions on this gateway, by the user's sign-in session.
+/// The agent sessions on this gateway, keyed by the user's sign-in session.
 #[derive(Default)]
 pub(in crate::http) struct WorkspaceSessions(
     Mutex<HashMap<PublicKey, mpsc::Sender<WorkspaceRequest>>>,
@@ -215,7 +215,7 @@ struct WorkspaceSession {
     side: watch::Receiver<Side>,
     /// The epoch of the latest session.
     epoch: u64,
-    /// Whether there is no session and none may be opened yet.
+    /// Whether no agent session is open and the gateway is not yet allowed to open a new one.
     is_broken: bool,
     /// The pending check for a newer session elsewhere. Yields `true` if the agent has none, or
     /// `None` if no node responds.
@@ -226,7 +226,7 @@ struct WorkspaceSession {
     is_signing_out: bool,
     pages: u64,
     published: watch::Sender<PublishedState>,
-    /// The time until which sessions may be opened.
+    /// The end of the period during which the gateway may open a new agent session.
     open_deadline: Instant,
     /// When the session ends unless a workspace connects, or `None` while one is connected.
     linger_deadline: Option<Instant>,
@@ -466,7 +466,8 @@ impl WorkspaceSession {
         }
     }
 
-    /// Starts checking whether the agent has a newer session than the last one here.
+    /// Starts checking whether the agent has opened a newer session elsewhere since the last one on
+    /// this gateway.
     fn start_session_check(&mut self) {
         let within =
             if self.nodes.is_island() { ISLAND_CHECK_TIMEOUT } else { SESSION_CHECK_TIMEOUT };

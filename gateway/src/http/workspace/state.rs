@@ -179,8 +179,8 @@ mod tests {
         assert_eq!(state.json()["contacts"][0]["ends_in_ms"], 0);
     }
 
-    /// Checks that the agent state stays compatible with the web app of release 5d74c742, which
-    /// fails over to this gateway when its own site is down.
+    /// Checks that the agent state stays compatible with the older web app of commit 5d74c742,
+    /// which fails over to this gateway when its own site is down.
     #[test]
     fn pages_of_5d74c742_find_all_that_they_know() {
         let consulting =

@@ -30,9 +30,10 @@ use files::AsteriskAccess;
 
 /// The connector's principal, as in centre.toml.
 pub(super) const PRINCIPAL: &str = "pbx";
-/// Subdirectory for the Asterisk and connector files. Their logs are stored next to it.
+/// The subdirectory of the demo's directory that holds the Asterisk and connector files. Their logs
+/// are stored next to it.
 pub(super) const DIR: &str = "asterisk";
-/// The number to call, as in extensions.conf.
+/// The extension that the user dials to reach the demo, as defined in `extensions.conf`.
 const NUMBER: &str = "600";
 /// Preferred SIP port, so that redialling works across runs.
 const SIP_PORT: u16 = 15_060;
@@ -42,11 +43,11 @@ const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Whether telephony is available.
 pub(super) enum Telephony {
-    /// Not requested.
+    /// The user did not request telephony.
     Disabled,
-    /// Unavailable on this machine, for the given reason.
+    /// Asterisk is unavailable on this machine, for the given reason.
     Missing(String),
-    /// Ready for calls.
+    /// Asterisk is running and ready for calls.
     Ready(Pbx),
 }
 

@@ -25,7 +25,7 @@ pub(super) struct SignInProxy {
     /// The proxy's origin, as sent by browsers.
     address: String,
     gateway: SocketAddr,
-    /// The sign-in path, which other users of this machine cannot guess.
+    /// The secret URL path that signs a browser in. Other users of this machine cannot guess it.
     ticket: String,
     /// The reusable `/seat/welcome` request body: the invitation and a password.
     welcome_body: String,
@@ -60,7 +60,7 @@ impl SignInProxy {
         self.request_gateway("GET /seat/me", "", "").await.is_ok()
     }
 
-    /// Accepts browser connections forever.
+    /// Accepts and proxies browser connections. Never returns.
     pub async fn open(self: Arc<Self>, listener: TcpListener) {
         // Dropping the set aborts all connections.
         let mut connections = JoinSet::new();

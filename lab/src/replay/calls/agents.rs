@@ -8,11 +8,12 @@ use acd::rejection::Rejection;
 use acd::text::Label;
 use admin_tui::names;
 
-/// An index into a [`NameTable`], used until all names are known.
+/// An index into a [`NameTable`], which stands for an agent or call type until the whole call log
+/// has been read and ids can be assigned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct NameKey(pub(super) usize);
 
-/// The distinct names in one column.
+/// The distinct names, such as those of agents, in one column of a call log.
 #[derive(Debug, Default)]
 pub(super) struct NameTable {
     keys: HashMap<String, NameKey>,

@@ -7,8 +7,8 @@ use std::io::{self, BufRead, Read};
 
 use super::CallLogError;
 
-/// The maximum length of a call log's line, in bytes. The longest line in the reference bank data
-/// set has 140.
+/// The maximum length of a line in a call log, in bytes. The longest line in the Technion
+/// "Anonymous Bank" call-centre data set has 140.
 pub(super) const LINE_BYTES_MAX: usize = 4_096;
 
 /// A line without its terminator.

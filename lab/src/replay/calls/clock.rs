@@ -25,7 +25,7 @@ pub(super) fn midnight(date: Date) -> Result<LogTime, SkipReason> {
     u64::try_from(ms).map(LogTime).map_err(|_| SkipReason::BadDate)
 }
 
-/// Formats an instant as a date and time of day. In English, this matches the log's format.
+/// Formats an instant as a date and time of day. In English, this matches the call log's format.
 pub fn format_clock_time(at: LogTime) -> String {
     let timestamp =
         i64::try_from(at.0).ok().and_then(|ms| jiff::Timestamp::from_millisecond(ms).ok());

@@ -10,7 +10,7 @@ use super::bounded_lines::{BoundedLines, LINE_BYTES_MAX, RawLine};
 use super::fields::{Fields, Splitter};
 use super::{CallLogError, SkipReason};
 
-/// Field separators, most common first.
+/// The field separators recognised in call logs, most common first.
 const SEPARATORS: [u8; 5] = [b'\t', b';', b',', b'|', b' '];
 /// The number of lines at the start of a call log that are searched for the header.
 pub(super) const HEADER_LINES_MAX: u64 = 20;

@@ -16,7 +16,7 @@ use jiff::civil::Date;
 use super::clock::parse_time_of_day;
 use super::{CallLogError, SkipReason};
 
-/// The range of two-digit years, as in POSIX `%y`.
+/// The range of years to which two-digit years map, as in POSIX `%y`.
 const YEARS: std::ops::RangeInclusive<i16> = 1969..=2068;
 const MONTHS: [&str; 12] = [
     "january",
@@ -33,8 +33,8 @@ const MONTHS: [&str; 12] = [
     "december",
 ];
 
-/// A date parsed in each order: day first, month first and year first. All are equal if the format
-/// is unambiguous.
+/// The results of parsing a date as day first, month first and year first. All are equal if the
+/// format is unambiguous.
 type DateCandidates = [Option<Date>; 3];
 
 /// The day, month and year order of a file's dates, as inferred so far.
@@ -55,7 +55,7 @@ impl Default for DateOrder {
 
 impl DateOrder {
     /// Rules out the day, month and year orders in which `text` is not a valid date. Returns
-    /// whether anything was learnt.
+    /// whether `text` gave new information about the order.
     pub(super) fn narrow(&mut self, line: u64, text: &str) -> Result<bool, CallLogError> {
         if self.seen_six_digit {
             return Ok(false);

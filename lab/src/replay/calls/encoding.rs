@@ -27,8 +27,8 @@ const BINARY_SIGNATURES: [(&[u8], &str); 6] = [
 /// The description of unrecognised non-text data.
 const BINARY: &str = "binary data";
 
-/// Encodings in which an error shows a non-UTF-8 name, so that the user can recognise the right
-/// one.
+/// The encodings in which an error message displays a non-UTF-8 name, so that the user can
+/// recognise the file's encoding.
 const COMMON_ENCODINGS: [&Encoding; 2] = [WINDOWS_1251, WINDOWS_1252];
 
 /// Decodes a file into lines of UTF-8. `fallback` is used if no encoding is detected; without it,

@@ -42,21 +42,23 @@ use serde::Serialize;
 
 pub use clock::format_clock_time;
 
-/// The maximum number of lines in a call log: ten years at the reference bank data set's 450,000 a
-/// year. This bounds memory use for a file that is not a call log (5,000,000 × 300 B = 1.5 GB).
+/// The maximum number of lines in a call log, enough for ten years at 450,000 calls a year. This
+/// bounds memory use for a file that is not a call log (5,000,000 × 300 B = 1.5 GB).
 pub const DATA_LINES_MAX: u64 = 5_000_000;
-/// Maximum log size in bytes. The maximum number of 140 B lines takes 1.4 GB in UTF-16; the rest
-/// allows for extra columns.
+/// The maximum size of a call log file in bytes. At 140 bytes a line, the maximum number of lines
+/// takes 1.4 GB in UTF-16; the rest allows for extra columns.
 pub const BYTES_MAX: u64 = 4 << 30;
 
-/// The start of a working day in the reference bank data set, in UTC like all its times.
+/// The time of day at which a working day starts in a replayed call log, whose times are all
+/// treated as UTC.
 ///
-/// The bank is open from 7:00 to midnight, and the last calls are answered after midnight. If days
-/// began at midnight, such a call would keep its agent logged in for the whole next day.
+/// The call centre in the Technion "Anonymous Bank" data set is open from 7:00 to midnight, and the
+/// last calls are answered after midnight. If days began at midnight, such a call would keep its
+/// agent logged in for the whole next day.
 pub const WORKING_DAY_START: Millis = Millis::hours(4);
 
-/// The call types of the reference bank data set, whose queues get readable names. Other types are
-/// used as queue names directly.
+/// The call types of the Technion "Anonymous Bank" call-centre data set, whose queues get readable
+/// names. Other types are used as queue names directly.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum CallType {
     /// `PS`: regular business.
@@ -74,7 +76,7 @@ enum CallType {
 }
 
 impl CallType {
-    /// All types, in order.
+    /// All call types, in declaration order.
     const ALL: [Self; 6] =
         [Self::Regular, Self::English, Self::Internet, Self::Trading, Self::New, Self::Callback];
 
@@ -111,9 +113,9 @@ impl CallType {
 /// A time span from the log, with `start` never after `end`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Span {
-    /// First instant.
+    /// The start of the time span.
     pub start: LogTime,
-    /// Last instant.
+    /// The end of the time span.
     pub end: LogTime,
 }
 
@@ -186,7 +188,8 @@ impl Call {
     }
 }
 
-/// The reason why a line is not a [`Call`]. The names are stable keys in the JSON output.
+/// The reason why a line of a call log was skipped instead of parsed as a [`Call`]. The variant
+/// names are stable keys in the JSON output.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum SkipReason {
@@ -207,7 +210,7 @@ pub enum SkipReason {
     BadDate,
     /// A time is not in `h:mm:ss` format.
     BadTime,
-    /// A number is not an integer.
+    /// A numeric field of the line is not an integer.
     BadNumber,
     /// The priority is above 9.
     BadPriority,
@@ -222,7 +225,7 @@ pub enum SkipReason {
 }
 
 impl SkipReason {
-    /// Returns the stable name.
+    /// Returns the skip reason's stable key, as used in the JSON output.
     pub fn slug(self) -> &'static str {
         match self {
             Self::Phantom => "phantom",
@@ -244,7 +247,8 @@ impl SkipReason {
         }
     }
 
-    /// Returns whether the line is well-formed but marked by the log as not a relevant call.
+    /// Returns whether the line was skipped although it is well-formed, because it records a
+    /// phantom call or a hang-up in the IVR.
     fn is_marked_by_log(self) -> bool {
         matches!(self, Self::Phantom | Self::HangBeforeQueue)
     }
@@ -264,7 +268,7 @@ pub enum CallLogError {
     /// The file is empty.
     #[error("{}", tr!("replay-file-empty"))]
     Empty,
-    /// The file appears to be of another type.
+    /// The file appears to be a binary format rather than a text log.
     #[error("{}", tr!("replay-file-not-text", what = language::text(what)))]
     NotText {
         /// The detected file type.
@@ -413,7 +417,7 @@ pub struct CallLog {
     pub queues: Vec<(QueueId, Label)>,
     /// The time of day (UTC) that separates working days.
     pub day_start: Millis,
-    /// Whether the calls have priorities, as in the reference bank data set.
+    /// Whether the calls have priorities, as in the Technion "Anonymous Bank" data set.
     pub has_priorities: bool,
     /// The queue and agent statistics of an Asterisk queue log. `None` for other logs.
     pub queue_log: Option<queue_log::Summary>,

@@ -21,7 +21,7 @@ use super::{
     WORKING_DAY_START, row,
 };
 
-/// Reads a log smaller than `bytes_max`.
+/// Reads a call log, failing if it is not smaller than `bytes_max`.
 pub(super) fn read(
     input: impl Read,
     encoding: Option<&'static Encoding>,
@@ -126,7 +126,8 @@ impl TableFormat {
         Ok(true)
     }
 
-    /// Uses a line's date only to infer the date order. Returns whether anything was learnt.
+    /// Uses a line's date only to infer the order of day, month and year. Returns whether the line
+    /// gave new information about that order.
     fn infer_date_order(&mut self, line_number: u64, line: &[u8]) -> Result<bool, CallLogError> {
         let text = String::from_utf8_lossy(line);
         match self.columns.parse_row(self.splitter.split(&text)) {
@@ -167,7 +168,7 @@ struct LogBuilder {
     call_kinds: Vec<NameKey>,
     /// The agent of each call in the log.
     call_agents: Vec<Option<NameKey>>,
-    /// The first call whose name is not UTF-8.
+    /// The number and bytes of the first line that contains a non-UTF-8 name.
     unreadable_name: Option<(u64, Vec<u8>)>,
 }
 
@@ -191,7 +192,7 @@ impl LogBuilder {
         *first = line.min(*first);
     }
 
-    /// Resolves the names and returns the log.
+    /// Assigns ids to the agent and call type names, and returns the finished call log.
     fn finish(self, table: &mut TableFormat) -> Result<CallLog, CallLogError> {
         let Self { mut log, agents, kinds, call_kinds, call_agents, unreadable_name, .. } = self;
         // If other names are valid UTF-8, this one is merely damaged.
@@ -228,8 +229,8 @@ impl LogBuilder {
     }
 }
 
-/// Returns the queues that `calls` use: those of the reference bank data set in their order, then
-/// the rest by id.
+/// Returns the queues that `calls` use, with their labels. Queues of the predefined call types come
+/// first, in the order of `CallType::ALL`, and the rest are sorted by id.
 fn used_queues(calls: &[Call], mut labels: BTreeMap<QueueId, Label>) -> Vec<(QueueId, Label)> {
     let used: HashSet<_> = calls.iter().map(|call| &call.queue).collect();
     let named = |kind: CallType| Some((kind.queue().ok()?, Label::new(kind.name()).ok()?));

@@ -26,8 +26,8 @@ use super::columns::Row;
 use super::dates::DateOrder;
 use super::{Call, CallEnding, CallType, SkipReason, Span};
 
-/// The call log's placeholder for an unknown agent. In copies of the reference bank data set it can
-/// be surrounded by remnants of a longer name, as in `NO_SERVERAMA`.
+/// The call log's placeholder for an unknown agent. In copies of the Technion "Anonymous Bank" data
+/// set it can be surrounded by remnants of a longer name, as in `NO_SERVERAMA`.
 const NO_SERVER: &str = "NO_SERVER";
 
 /// Parses a call and returns it with the answering agent's name, if any. Its queue and agent id are
@@ -70,7 +70,7 @@ pub(super) fn parse<'a>(
     Ok((call, server.filter(|name| !name.to_ascii_uppercase().contains(NO_SERVER))))
 }
 
-/// The outcome of a line that is a call.
+/// The value of a call log's `outcome` column, for a line that records a real call.
 enum Outcome {
     Answered,
     Abandoned,
@@ -100,8 +100,8 @@ fn whole(text: &str) -> &str {
     text.strip_suffix(".0").unwrap_or(text)
 }
 
-/// Builds the contact id from the IVR line, call id and date. The last two are digits, so distinct
-/// calls cannot collide.
+/// Builds the contact id from the IVR port (`vru_line`), call id and date. The last two are digits,
+/// so distinct calls cannot collide.
 fn parse_id(fields: &Row<'_>, date: Date) -> Result<ContactId, SkipReason> {
     let call_id = whole(fields.call_id);
     if fields.vru_line.is_empty()

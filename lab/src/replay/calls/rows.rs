@@ -15,7 +15,7 @@ use super::fields::Splitter;
 /// The bytes of a line or row, or `None` if it exceeds [`LINE_BYTES_MAX`].
 type BoundedBytes = Option<Vec<u8>>;
 
-/// Maximum number of lines in a column name.
+/// The maximum number of lines that a quoted column name in the header may span.
 const NAME_LINES_MAX: usize = 20;
 
 pub(super) struct Rows<R> {

@@ -26,7 +26,8 @@ use tonic::transport::Channel;
 use crate::replay::rejection_failure;
 use crate::testbed::{Testbed, cluster_failure};
 
-/// Timeout for a response and its events, longer than the node's own command timeout.
+/// Timeout for the cluster's response to a replayed command and for its events. Longer than the
+/// node's own command timeout.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(15);
 /// Time without progress after which the replay is aborted.
 const STALL_TIMEOUT: Duration = Duration::from_secs(60);
@@ -72,11 +73,12 @@ pub(super) struct Connections {
     watch: Option<Watch>,
     /// The watch's resume token: the position of the last log entry whose events were received.
     token: api::Token,
-    /// The log time as last set.
+    /// The log time to which the replay last advanced the cluster's clock.
     pub(super) now: LogTime,
-    /// The index of the last log entry that may have set or moved a deadline.
+    /// The index of the last log entry that may have set or moved one of the centre's timers.
     pub(super) last_changed_index: u64,
-    /// A log index and the next deadline as of that index.
+    /// The cached time at which the centre's next timer fires (`None` if no timer is set), with the
+    /// log index at which it was read.
     pub(super) due: Option<(u64, Option<LogTime>)>,
 }
 
@@ -124,7 +126,8 @@ impl Connections {
         Submission::new(self.operator.clone(), command.into())
     }
 
-    /// Returns a command that advances log time. Its reply includes the next deadline.
+    /// Returns a command that advances log time to `to`. Its reply includes the time at which the
+    /// centre's next timer fires.
     pub(super) fn advance(&self, to: LogTime) -> Submission {
         Submission::new(self.desktops.clone(), ClusterCommand::AdvanceTo { to }.into())
     }
@@ -158,8 +161,8 @@ impl Connections {
         self.channel(&self.operator)
     }
 
-    /// Runs commands. Each principal's commands apply in order; the order between principals is
-    /// undefined.
+    /// Submits a batch of commands and returns their outcomes. Each principal's commands apply in
+    /// order; the order between principals is undefined.
     pub(super) async fn exchange(
         &mut self,
         submissions: &[Submission],

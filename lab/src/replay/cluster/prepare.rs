@@ -62,7 +62,8 @@ fn unsuitable_cluster(why: String) -> Failure {
     )
 }
 
-/// Configures the centre at the log's start time.
+/// Configures the replayed centre in the cluster, after advancing log time to the start of the
+/// replay.
 pub(super) async fn configure(
     script: &Script<'_>,
     feature_level: u32,

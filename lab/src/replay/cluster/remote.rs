@@ -21,8 +21,8 @@ use crate::testbed::cluster_failure;
 impl ReplayTarget for Connections {
     type Error = Failure;
 
-    /// Returns the centre's next deadline. The value is usually cached, since every command also
-    /// queries it.
+    /// Returns the time at which the centre's next timer fires, if any. The value is usually
+    /// cached, since every command also queries it.
     async fn next_deadline(&mut self) -> Result<Option<LogTime>, Failure> {
         if let Some((index, due)) = self.due
             && index > self.last_changed_index
@@ -115,7 +115,8 @@ impl ReplayTarget for Connections {
 }
 
 impl Connections {
-    /// Records the next deadline from the replies to time advances.
+    /// Caches the time of the centre's next timer, taken from the replies to commands that advance
+    /// log time.
     fn record_next_deadline(&mut self, outcomes: &[CommandOutcome]) -> Result<(), Failure> {
         for outcome in outcomes {
             match outcome {

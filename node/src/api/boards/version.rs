@@ -25,9 +25,10 @@ pub(super) struct DashboardVersion {
 /// A version of the replicated state.
 #[derive(Clone, PartialEq, Eq)]
 enum StateVersion {
-    /// The index of the last applied entry.
+    /// The whole state, identified by the index of the last applied log entry.
     Full(u64),
-    /// Only the urgent data, which even throttled clients receive immediately.
+    /// Only the urgent data, such as alarms and site states, whose changes even throttled clients
+    /// receive immediately.
     Urgent(UrgentData),
 }
 

@@ -118,8 +118,8 @@ impl RowWindow {
         }
     }
 
-    /// Returns the contacts whose exclusion reasons the filter may match, or `None` if there is no
-    /// word filter.
+    /// Returns the waiting contacts whose reasons for waiting must be computed because the text
+    /// filter may match them, or `None` if there is no text filter.
     pub(super) fn contacts_to_explain<'a>(
         &'a self,
         board: &'a Board,

@@ -25,8 +25,8 @@ use crate::submit::describe_auth_origin;
 /// The window within which repeated reads of the same contact produce one audit entry, in ms.
 /// Needed because clients poll the contact that they display.
 const POLLING_WINDOW_MS: u64 = 60_000;
-/// How long the first audited search waits for the key that hashes search terms to be committed.
-/// Clients try another node after 2 s.
+/// How long the first audited search waits for the cluster to commit the key with which search
+/// terms are hashed. Clients try another node after 2 s.
 const KEY_COMMIT_TIMEOUT: Duration = Duration::from_secs(1);
 const KEY_POLL_INTERVAL: Duration = Duration::from_millis(10);
 

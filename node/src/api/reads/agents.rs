@@ -35,7 +35,7 @@ pub(in crate::api) struct AgentFilter {
     skill: Option<SkillId>,
     text: SearchTerm,
     text_filter: TextFilter,
-    /// Whether to include only agents with a temporary queue assignment.
+    /// Whether the agent filter matches only agents with a temporary queue assignment.
     reassigned_only: bool,
 }
 

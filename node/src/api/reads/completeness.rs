@@ -19,7 +19,7 @@ use super::ReadsService;
 use crate::island::earliest_record_time;
 use crate::peers::{MergeStatus, UNREACHABLE_TIMEOUT};
 
-/// The last known merge status of a node.
+/// A node's last reported progress in merging its island mode data into the cluster.
 #[derive(Clone, Copy)]
 struct NodeMerge {
     status: MergeStatus,
@@ -57,8 +57,9 @@ impl IslandRisk {
     }
 }
 
-/// Returns the time from which a site may hold unmerged records. `nodes` has `None` for each node
-/// that has never responded.
+/// Returns the time from which a site may hold island mode records that are not yet merged into the
+/// cluster. `nodes` holds the merge status of each of its nodes, or `None` for a node that has
+/// never responded.
 fn unmerged_since(risk: IslandRisk, nodes: &[Option<NodeMerge>]) -> Option<LogTime> {
     // The leader may not have declared the site lost yet.
     let is_unreachable = nodes.iter().all(|node| node.is_some_and(|node| !node.is_reachable));

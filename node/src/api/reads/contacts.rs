@@ -247,10 +247,11 @@ pub(in crate::api) struct ContactRecords {
 }
 
 impl ContactRecords {
-    /// Adds the next record in log order unless it is hidden.
+    /// Adds the contact's next record or amendment in log order, unless it is hidden from the
+    /// caller.
     ///
-    /// Amendments can precede or follow the contact record, which names the customer and queues,
-    /// and share its visibility.
+    /// Only the contact record names the customer and queues, so amendments share its visibility.
+    /// They can precede or follow it.
     fn add(&mut self, logged: &LoggedRecord, is_hidden: impl Fn(&ContactRecord) -> bool) {
         match &logged.record {
             Record::Contact(record) => {

@@ -23,7 +23,8 @@ pub(super) struct CustomerLookup<'a> {
 }
 
 impl<'a> CustomerLookup<'a> {
-    /// Indexes `recent`, the latest records, which must be fetched before the disk is read.
+    /// Creates a customer lookup and indexes `recent`, the latest records, which must be fetched
+    /// before the disk is read.
     pub fn new(records: &'a RecordStore, recent: &'a [Arc<LoggedRecord>]) -> Self {
         let mut by_name: BTreeMap<String, Vec<&LoggedRecord>> = BTreeMap::new();
         for logged in recent {

@@ -7,7 +7,8 @@ use proto::api::v1 as api;
 use crate::node::{Freshness, Node, Role};
 use crate::replica::StateView;
 
-/// Maximum age of a view that counts as current, in milliseconds.
+/// Maximum age, in milliseconds, of a node's last quorum confirmation for its data to count as
+/// current.
 const CURRENT_AGE_MS_MAX: u64 = 2_000;
 
 /// Returns whether the node has recently confirmed that the leader has a quorum.

@@ -21,7 +21,8 @@ use crate::api::contact_history::HistoryReader;
 use crate::storage::StorageError;
 use crate::storage::records::{LoggedRecord, RecordStore, SearchKey};
 
-/// Decides at which of its records each contact appears in a list of closed contacts.
+/// Decides where each contact appears in a list of closed contacts: at the log position of its
+/// contact record, or at that of one of its history chunks.
 pub(super) struct ListPositions<'a> {
     records: &'a RecordStore,
     recent: &'a [Arc<LoggedRecord>],
@@ -38,7 +39,8 @@ pub(super) struct ListPositions<'a> {
 }
 
 impl<'a> ListPositions<'a> {
-    /// Creates the resolver for a list that is looked up by the index key `by`.
+    /// Creates the position resolver for a list of closed contacts that is looked up by the index
+    /// key `by`.
     pub fn new(
         records: &'a RecordStore,
         recent: &'a [Arc<LoggedRecord>],
@@ -57,8 +59,8 @@ impl<'a> ListPositions<'a> {
         Self { records, recent, histories, filter, is_drill_down, finds_chunks, first_offsets }
     }
 
-    /// Returns the record of the contact listed at the position of `logged`, or `None` if there is
-    /// none.
+    /// Returns the record of the contact that the list shows at the log position of `logged`, or
+    /// `None` if it shows no contact there.
     ///
     /// # Errors
     ///
@@ -89,7 +91,8 @@ impl<'a> ListPositions<'a> {
         Ok(self.filter.matches_record(record) || self.check_listed_by_chunk(record)?)
     }
 
-    /// Returns whether a contact is listed at the position of its own record.
+    /// Returns whether a contact appears in the list at the position of its contact record, rather
+    /// than at one of its history chunks or not at all.
     fn check_listed_at_record(&mut self, record: &ContactRecord) -> Result<bool, StorageError> {
         if self.finds_chunks {
             return Ok(self.filter.matches_record(record) && !self.check_listed_by_chunk(record)?);
@@ -174,7 +177,8 @@ mod tests {
         chunk_summary, declined_history, history_chunk,
     };
 
-    /// Pages through the contacts that Anna declined in the given period.
+    /// Pages through the contacts that the agent Anna declined in the given period, and returns
+    /// their ids.
     fn list_declined_contacts(
         records: &RecordStore,
         recent: &[Arc<LoggedRecord>],

@@ -143,7 +143,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         Self { node, records, islands: None, scan_permits, report_permits, preview_permits }
     }
 
-    /// Makes reads report unmerged records of this node's own islands as missing.
+    /// Sets this node's islands, so that reads report their not yet merged records as missing.
     pub fn with_islands(self, islands: Option<Islands<RT>>) -> Self {
         Self { islands, ..self }
     }

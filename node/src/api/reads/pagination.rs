@@ -12,7 +12,7 @@ use crate::storage::records::{
     LoggedRecord, RecordQuery, RecordStore, SearchKey, cursor_at, cursor_of,
 };
 
-/// Maximum number of disk pages scanned per response, since few records may match.
+/// Maximum number of pages of on-disk records scanned per response, since few records may match.
 const PAGES_MAX: usize = 10;
 
 /// Specifies which records to scan for one page of results.
@@ -25,7 +25,7 @@ pub(in crate::api) struct PageRequest {
     pub newest_first: bool,
 }
 
-/// The matches, and the cursor of the next page if there may be more.
+/// One page of matching records, and the cursor of the next page if there may be more.
 pub(in crate::api) type Page<T> = (Vec<T>, Option<String>);
 
 /// Returns a page of the records for which `pick` returns `Some`.
@@ -134,8 +134,8 @@ fn record_position(logged: &LoggedRecord) -> (u64, u32) {
     (logged.index, logged.ordinal)
 }
 
-/// Returns a page of the contacts behind a report figure: first those recorded soon after the
-/// figure's period, then those recorded later.
+/// Returns a page of the contacts that count towards a report figure: first those recorded soon
+/// after the figure's period, then those recorded later.
 pub(super) fn drill_down_page<T>(
     records: &RecordStore,
     recent: &[Arc<LoggedRecord>],

@@ -20,9 +20,10 @@ use crate::storage::StorageError;
 use crate::storage::records::{LoggedRecord, RecordStore, SearchKey};
 use crate::submit::{Answer, describe_auth_origin};
 
-/// Retry delay after an audit entry could not be submitted.
+/// Delay before retrying to submit the audit entry for a read of customer data.
 const RETRY_DELAY: Duration = Duration::from_secs(5);
-/// Maximum number of individually audited contacts and customers per principal per hour.
+/// Maximum number of contacts and customers per principal per hour whose reads get individual audit
+/// entries.
 ///
 /// Further reads, such as those of an integration that uses a certificate, are audited as a single
 /// list read.

@@ -18,7 +18,8 @@ use crate::storage::records::LoggedRecord;
 /// How a contact counts in a queue's repeat-contact statistics.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum RepeatKind {
-    /// An agent had already answered this customer in the queue.
+    /// A repeat contact: the same customer was already answered in this queue within the repeat
+    /// window.
     Repeat,
     /// The customer's first answered contact, whose repeat window has elapsed.
     FirstContact,
@@ -44,7 +45,7 @@ pub(super) struct RepeatFilter<'a> {
 }
 
 impl RepeatFilter<'_> {
-    /// Returns whether a contact is of the wanted kind in any of its queues.
+    /// Returns whether a contact has the wanted repeat-contact classification in any of its queues.
     pub fn matches(
         &self,
         logged: &LoggedRecord,

@@ -63,8 +63,8 @@ impl DrillDownFigure {
     }
 }
 
-/// Returns the index tag under which the contacts behind a report figure can be looked up. Only
-/// figures that count rare contacts have one.
+/// Returns the index tag under which the contacts that count towards a report figure can be looked
+/// up. Only figures that count rare contacts have a tag.
 fn index_tag_for(counted_as: api::CountedAs) -> Option<ContactFlag> {
     use api::CountedAs as As;
     Some(match counted_as {
@@ -86,8 +86,8 @@ fn index_tag_for(counted_as: api::CountedAs) -> Option<ContactFlag> {
 pub(super) struct RecordFilter {
     pub queue: Option<QueueId>,
     agent: Option<AgentId>,
-    /// The media site that a contact must have. Contacts that count towards `figure` are returned
-    /// too.
+    /// The site that must have hosted a contact's media. Contacts that count towards `figure` match
+    /// regardless.
     site: Option<SiteId>,
     /// The report figure that contacts must count towards.
     pub figure: Option<ReportFigure>,
@@ -129,10 +129,11 @@ pub(in crate::api) fn has_any(customers: &[String], wanted_ids: &[String]) -> bo
     customers.iter().any(|customer| wanted_ids.contains(customer))
 }
 
-/// The query plan for a request.
+/// The query plan for a search of closed contacts.
 pub(super) struct SearchPlan {
     pub filter: RecordFilter,
-    /// The most selective index. `filter` also checks everything that the index guarantees.
+    /// The most selective index key for the search. `filter` also checks everything that this key
+    /// guarantees.
     pub by: SearchKey,
     /// The period in which the contacts closed.
     pub time: Range<LogTime>,
@@ -240,8 +241,8 @@ mod tests {
     use super::*;
     use crate::storage::records::tests::contact;
 
-    /// Returns whether a request matches a caller in Kyiv whom Anna in Dnipro answered in the first
-    /// 15-minute interval and who hung up in the third.
+    /// Returns whether `request` finds a sample contact: a call in Kyiv that an agent in Dnipro
+    /// (Anna) answered in the first 15-minute interval and that ended in the third.
     fn is_found(request: &api::ListRecordsRequest) -> bool {
         let record = ContactRecord {
             queue: QueueId::new("billing").unwrap(),

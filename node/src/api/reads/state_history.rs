@@ -111,7 +111,7 @@ mod tests {
     use super::*;
     use crate::api::reads::testing::store_of;
 
-    /// Returns a one-hour state, recorded at its end.
+    /// Returns an agent state record that spans one hour and is logged at its end.
     fn hour_state(index: u64, agent_id: &str) -> LoggedRecord {
         let (started, ended) = (LogTime(3_600_000 * (index - 1)), LogTime(3_600_000 * index));
         let (agent, site) = (AgentId::new(agent_id).unwrap(), SiteId::new("kyiv").unwrap());

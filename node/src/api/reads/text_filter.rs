@@ -5,11 +5,11 @@ use language::{SearchTerm, fold};
 use proto::api::v1::follow_request::Word;
 use tonic::Status;
 
-/// Maximum number of words in a filter, and of states and kinds per word.
+/// Maximum number of words in a text filter, and of the states and kinds that each word can denote.
 const WORDS_MAX: usize = 32;
 
-/// The words of a filter, each with the states and kinds that it can denote. A row must match every
-/// word.
+/// A free-text filter for list rows: its words, each with the names of the states and kinds that it
+/// can denote. A row must match every word.
 #[derive(Default)]
 pub(in crate::api) struct TextFilter(Vec<(SearchTerm, Vec<String>)>);
 

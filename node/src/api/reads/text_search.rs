@@ -17,7 +17,8 @@ use crate::storage::records::{LoggedRecord, RecordStore};
 
 /// Maximum length of a search text, in bytes.
 const TEXT_BYTES_MAX: usize = 200;
-/// Minimum length of a complete phone number. Fewer digits may be a suffix or no number at all.
+/// Minimum number of digits in a complete phone number. A search term with fewer may be the end of
+/// a number, or not a phone number at all.
 const FULL_NUMBER_DIGITS_MIN: usize = 7;
 
 /// The search terms that a contact must match.

@@ -16,8 +16,9 @@ use super::customers::CustomerLookup;
 use crate::storage::StorageError;
 use crate::storage::records::{LoggedRecord, cursor_of};
 
-/// Maximum number of later contacts from other customers that are examined per phone number. A
-/// number with more is assumed to be shared by a company.
+/// Maximum number of other customers' later contacts that are examined per phone number when
+/// checking whether a customer who abandoned has since reached an agent. A number with more is
+/// assumed to be shared by a company.
 const OTHER_CONTACTS_MAX: usize = 100;
 
 pub(super) struct UnreachedFilter<'a> {
@@ -45,10 +46,10 @@ impl<'a> UnreachedFilter<'a> {
         Self { customers, board, live_customers }
     }
 
-    /// Returns whether `contact` is its customer's last listed contact and no agent has answered
-    /// the customer since.
+    /// Returns whether `contact` is its customer's last contact in the search results and no agent
+    /// has answered the customer since.
     ///
-    /// `is_listed` decides whether another contact is in the list.
+    /// `is_listed` decides whether another contact is in the results.
     ///
     /// # Errors
     ///

@@ -95,7 +95,7 @@ impl CsatScores {
         Ok(())
     }
 
-    /// Returns each attributed score with its agent.
+    /// Returns each CSAT score whose agent is known, with that agent.
     pub fn iter(&self) -> impl Iterator<Item = (&AgentId, u8)> {
         self.scores.values().filter_map(|(score, agent)| Some((agent.as_ref()?, *score)))
     }
@@ -113,7 +113,8 @@ mod tests {
 
     const DAY: LogTime = LogTime(1_000);
 
-    /// Returns the record of a contact handled by Anna or, if `score` is set, its CSAT amendment.
+    /// Returns the record of a contact handled by the agent Anna or, if `score` is set, the
+    /// amendment with that contact's CSAT score.
     fn contact_or_score_record(index: u64, id: &str, score: Option<u8>) -> LoggedRecord {
         let id = ContactId::new(id).unwrap();
         let record = match score {

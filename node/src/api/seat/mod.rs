@@ -25,7 +25,8 @@ use crate::storage::records::RecordStore;
 pub(super) struct WorkspaceService<RT: AsyncRuntime> {
     reads: ReadsService<RT>,
     records: Arc<RecordStore>,
-    /// On an island, provides the records from before the island began.
+    /// If this node serves a site in island mode, its host node's resources, which provide the
+    /// records from before the partition.
     island_host: Option<HostResources>,
     stats_cache: DailyStatsCache<RT::Instant>,
 }

@@ -117,7 +117,8 @@ struct PastContacts {
 }
 
 impl PastContacts {
-    /// Appends contacts from before the island began, which the island's own records lack.
+    /// Appends the customer's contacts from before the site entered island mode, which the island's
+    /// own records lack.
     fn append_older(mut self, older: Self) -> Self {
         let room = PAST_CONTACTS_MAX - self.contacts.len();
         self.more_count += older.more_count + older.contacts.len().saturating_sub(room);

@@ -4,8 +4,8 @@
 use acd::password::PasswordHash;
 use argon2::{Argon2, PasswordHasher, PasswordVerifier};
 
-/// A dummy hash that matches no password, so that verification takes equally long for users without
-/// one.
+/// A dummy password hash that matches no password, so that verification takes equally long for
+/// users who have no password.
 const DUMMY_HASH: &str = "$argon2id$v=19$m=19456,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
 
 /// Hashes a new password.

@@ -42,7 +42,7 @@ use crate::submit::answer_to_wire;
 
 /// Maximum number of concurrent password hashes. Each takes 19 MiB and about 20 ms of CPU time.
 const CONCURRENT_HASHES_MAX: usize = 2;
-/// Maximum time to wait for a hashing permit.
+/// Maximum time that a sign-in waits for a permit to hash a password.
 const HASH_PERMIT_TIMEOUT: Duration = Duration::from_secs(5);
 /// Maximum length of a gateway's browser identifier, in bytes.
 const BROWSER_ID_BYTES_MAX: usize = 64;

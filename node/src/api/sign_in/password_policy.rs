@@ -3,7 +3,7 @@
 use proto::api::v1 as api;
 use std::collections::BTreeSet;
 
-/// Minimum number of characters in a password, not counting the user's own names.
+/// Minimum number of characters in a password, not counting any occurrences of the user's name.
 const CHARACTERS_MIN: usize = 12;
 /// Minimum number of distinct characters in a password, which rules out passwords such as
 /// `111111111111`.

@@ -39,12 +39,14 @@ pub(super) struct SignInAttempt {
 }
 
 impl SignInAttempt {
-    /// Returns the key for the per-name limit.
+    /// Returns the key under which this attempt counts towards the rate limit per user name, or
+    /// `None` if it has no user name.
     fn name_key(&self) -> Option<(PrincipalId, Option<String>)> {
         Some((self.name.clone()?, self.browser.clone()))
     }
 
-    /// Returns the key for the per-address limit, or `None` for a known browser, which is exempt.
+    /// Returns the key under which this attempt counts towards the rate limit per IP address, or
+    /// `None` for a known browser, which is exempt.
     fn address_key(&self) -> Option<IpAddr> {
         self.browser.is_none().then(|| subscriber_prefix(self.address))
     }
@@ -60,7 +62,7 @@ pub(super) struct SignInLimiter<I> {
     /// Failed sign-ins by user name. Browsers from which the user has signed in before have
     /// separate entries.
     names: BTreeMap<(PrincipalId, Option<String>), NameFailures<I>>,
-    /// The time at which each address's failures will all have expired.
+    /// For each IP address, the time at which all of its failed sign-ins will have expired.
     addresses: BTreeMap<IpAddr, I>,
 }
 

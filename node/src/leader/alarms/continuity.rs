@@ -27,7 +27,8 @@ pub(super) struct Visibility {
     pub(super) responsive_for: BTreeMap<NodeId, Duration>,
     /// The leader's own id, if too few peers respond for it to estimate its clock error.
     pub(super) unjudged_clock: Option<NodeId>,
-    /// Queues with stranded callers, who do not count as waiting until their ingress reconnects.
+    /// Queues with callers whose ingress is disconnected. Those callers do not count as waiting
+    /// until it reconnects.
     pub(super) stranded: BTreeSet<QueueId>,
 }
 
@@ -90,8 +91,8 @@ mod tests {
     use crate::leader::alarms::rules::{ConnectorFacts, NodeFacts, SiteFacts};
     use crate::peers::Vitals;
 
-    /// Returns whether an acknowledged alarm stays critical or a warning, or `None` if it clears,
-    /// given the severity that the alarm rules report.
+    /// Returns whether an acknowledged alarm stays critical (`Some(true)`), stays a warning
+    /// (`Some(false)`) or clears (`None`), given the severity that the alarm rules report.
     fn retained_severity(
         id: &str,
         was_critical: bool,

@@ -13,12 +13,14 @@ use super::rules::WantedAlarm;
 use crate::identity::{CredentialKind, Expiry, expiring_credentials, utc_date};
 use crate::leader::tasks::LeaderTasks;
 
-/// The remaining validity at which an essential credential's alarm becomes critical.
+/// The remaining validity at which the expiry alarm becomes critical for a credential of the CA, a
+/// gateway or an ingress.
 pub(super) const CRITICAL_THRESHOLD: Millis = Millis::days(7);
-/// The warning period for the CA certificate, whose replacement affects every node and client.
+/// How long before the CA certificate expires an alarm is raised. Replacing that certificate
+/// affects every node and client.
 const CA_WARNING: Millis = Millis::days(180);
-/// Maximum number of expiry alarms for non-essential credentials, so that many credentials issued
-/// on the same day cannot displace all other alarms.
+/// Maximum number of expiry alarms for credentials whose expiry would not interrupt service, so
+/// that many credentials issued on the same day cannot displace all other alarms.
 const ALARMS_MAX: usize = 20;
 
 /// How a replacement certificate is issued.
@@ -26,7 +28,8 @@ const ALARMS_MAX: usize = 20;
 enum Remedy {
     Online,
     Offline,
-    /// The CA key is offline, and the principal accepts only listed certificates.
+    /// The CA key must first be installed on a node: it is offline, and the principal may use only
+    /// certificates that are recorded in the replicated state.
     InstallCaKey,
 }
 

@@ -22,7 +22,8 @@ use crate::raft::NodeId;
 
 /// Time after which a node counts as unreachable: three missed polls.
 const NODE_UNREACHABLE_TIMEOUT: Duration = Duration::from_secs(3);
-/// Time without any stream after which a connector raises an alarm. A restart takes only seconds.
+/// How long a PBX connector must be without any stream before an alarm is raised. A restart takes
+/// only seconds.
 const CONNECTOR_DOWN_TIMEOUT: Duration = Duration::from_secs(60);
 /// Alarm kind for a disconnected connector.
 const CONNECTOR_ALARM: &str = "connector-gone";
@@ -33,7 +34,8 @@ pub(super) const CALENDAR_EXPIRY_WARNING: Millis = Millis::days(14);
 /// Multiple of the queue's target answer time at which a wait raises an alarm, subject to
 /// [`ALARM_WAIT_MIN`].
 const WAIT_TARGET_MULTIPLE: u64 = 10;
-/// Minimum wait that raises an alarm, however short the target.
+/// Minimum time that a contact must wait before an alarm is raised, however short the queue's
+/// target answer time.
 const ALARM_WAIT_MIN: Millis = Millis::minutes(2);
 /// Minimum number of recent contacts needed to conclude that a queue's service level has recovered.
 const RECOVERY_CONTACTS_MIN: u32 = 10;
@@ -180,8 +182,8 @@ pub(super) struct WantedAlarm {
 }
 
 impl WantedAlarm {
-    /// Creates a wanted alarm. A text that is too long for a label is truncated, so that long names
-    /// cannot suppress the alarm. Returns `None` if `text` is otherwise invalid.
+    /// Creates an alarm that should be active. A text that is too long for a label is truncated, so
+    /// that long names cannot suppress the alarm. Returns `None` if `text` is otherwise invalid.
     pub(super) fn new(mut text: String, critical: bool) -> Option<Self> {
         while text.len() > LABEL_BYTES_MAX {
             text.pop();
@@ -189,7 +191,8 @@ impl WantedAlarm {
         Some(Self { text: Label::new(&text).ok()?, critical })
     }
 
-    /// Returns a wanted alarm with the same text and severity as the active `alarm`.
+    /// Returns the desired state that leaves the active `alarm` unchanged, with the same text and
+    /// severity.
     pub(super) fn as_raised(alarm: &Alarm) -> Self {
         Self { text: alarm.text.clone(), critical: alarm.critical }
     }

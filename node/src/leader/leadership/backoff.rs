@@ -28,7 +28,7 @@ pub struct TransferBackoff {
     current: Option<(NodeId, Duration)>,
     /// Former leaders, and nodes to which a transfer failed.
     history: BTreeMap<NodeId, LeaderHistory>,
-    /// The time of the last transfer attempt.
+    /// The time of the last attempt to transfer leadership.
     last_attempt: Option<Duration>,
 }
 
@@ -53,7 +53,7 @@ impl TransferBackoff {
         self.current = Some((leader, now));
     }
 
-    /// Records a transfer attempt and whether it succeeded.
+    /// Records an attempt to transfer leadership to `to`, and whether it succeeded.
     pub fn record_attempt(&mut self, now: Duration, to: NodeId, succeeded: bool) {
         self.last_attempt = Some(now);
         if !succeeded {
@@ -67,8 +67,8 @@ impl TransferBackoff {
         self.history.insert(node, LeaderHistory { ended: now, quick_losses });
     }
 
-    /// Returns whether the leader may transfer now in order to reach a lost site. Only a recent
-    /// attempt delays this, because callers are waiting.
+    /// Returns whether the leader may transfer leadership now to a voter that reaches a lost site.
+    /// Only a recent attempt delays this, because callers are waiting.
     pub fn allows_urgent(&self, now: Duration) -> bool {
         self.last_attempt
             .is_none_or(|attempted_at| now.saturating_sub(attempted_at) >= URGENT_RETRY_DELAY)
@@ -104,8 +104,8 @@ mod tests {
         Duration::from_secs(seconds)
     }
 
-    /// Returns a history in which node 1 leads first, followed by `leaders` as `(second, node)`
-    /// pairs.
+    /// Returns a transfer backoff that has seen node 1 lead first, followed by `leaders` as
+    /// `(second, node)` pairs.
     fn with_history(leaders: &[(u64, NodeId)]) -> TransferBackoff {
         let mut backoff = TransferBackoff::default();
         backoff.record_leader(at(0), Some(1));
@@ -115,7 +115,8 @@ mod tests {
         backoff
     }
 
-    /// Returns the first second, starting at `from`, at which node 1 may transfer to node 2.
+    /// Returns the first second, starting at `from`, at which node 1 may transfer leadership to
+    /// node 2.
     fn first_allowed(backoff: &TransferBackoff, from: u64, is_draining: bool) -> u64 {
         (from..100_000).find(|second| backoff.allows(at(*second), 1, 2, is_draining)).expect("ever")
     }

@@ -91,9 +91,9 @@ impl LeadershipObstacle {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum TransferBlocker {
     MembershipChanging,
-    /// A transfer is in progress.
+    /// Another leadership transfer is already running.
     TransferInProgress,
-    /// The only requested node is not eligible.
+    /// A single node was requested as the new leader, and it is ineligible for the given reason.
     Ineligible(NodeId, LeadershipObstacle),
     /// None of the requested nodes is eligible, for the listed reasons. Empty if no node matches.
     NoCandidate(Vec<(NodeId, LeadershipObstacle)>),

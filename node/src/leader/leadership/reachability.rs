@@ -63,14 +63,16 @@ fn unreachable_from<'a>(links: &NodeLinks, centre: &'a Centre) -> BTreeSet<&'a S
     suspects.map(|(_, site)| site).filter(is_unreachable).collect()
 }
 
-/// Delays a transfer until a better-connected voter has existed for [`STABLE_PERIOD`] without interruption.
+/// Delays a leadership transfer until some voter has reached more sites than the leader for
+/// [`STABLE_PERIOD`] without interruption.
 #[derive(Debug, Default)]
 pub struct Debounce {
     since: Option<Duration>,
 }
 
 impl Debounce {
-    /// Records whether a better-connected voter exists at `now`. Returns whether the transfer is due.
+    /// Records whether a voter reaches more sites than the leader at `now`. Returns whether a
+    /// leadership transfer is due.
     pub fn observe(&mut self, now: Duration, has_candidate: bool) -> bool {
         self.since = has_candidate.then(|| self.since.unwrap_or(now));
         self.since.is_some_and(|since| now.saturating_sub(since) >= STABLE_PERIOD)

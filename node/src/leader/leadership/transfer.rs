@@ -76,7 +76,7 @@ pub struct Leadership<RT: AsyncRuntime> {
     pub lease: Duration,
     /// The highest feature level that this binary supports.
     pub max_feature_level: u32,
-    /// Held during a transfer, so that only one runs at a time.
+    /// Held during a leadership transfer, so that only one runs at a time.
     pub transfer_lock: Arc<Mutex<()>>,
 }
 
@@ -162,8 +162,8 @@ impl<RT: AsyncRuntime> Leadership<RT> {
         transfer_leadership(&self.raft, to, timeout).await
     }
 
-    /// Handles a transfer request, forwarding it to the leader if necessary. Takes about as long as
-    /// an election, and at most [`COMMAND_DEADLINE`].
+    /// Handles a leadership transfer request, forwarding it to the leader if necessary. Takes about
+    /// as long as an election, and at most [`COMMAND_DEADLINE`].
     pub async fn transfer(&self, submission: Submission) -> TransferOutcome {
         let transferred = RT::timeout(COMMAND_DEADLINE, async {
             match self.raft.as_leader() {
@@ -208,7 +208,7 @@ impl<RT: AsyncRuntime> Leadership<RT> {
         }
     }
 
-    /// Handles a transfer request as the leader.
+    /// Handles a leadership transfer request on the leader.
     ///
     /// The outcome is written to the audit log before the transfer. The command carries any
     /// rejection reason, which only the leader knows.

@@ -73,7 +73,7 @@ pub fn desired_members(centre: &Centre) -> BTreeMap<NodeId, DesiredMember> {
 pub struct PlanInput {
     pub own_id: NodeId,
     pub desired: BTreeMap<NodeId, DesiredMember>,
-    /// The last assigned node id.
+    /// The highest node id that the cluster has assigned.
     pub last_node: u64,
     /// The current Raft voters.
     pub voters: BTreeSet<NodeId>,
@@ -211,7 +211,7 @@ pub fn is_replaced(
     desired.successor.is_some() || newer.any(|other| Some(other) == address)
 }
 
-/// Returns the intersection of two lists of ranges.
+/// Returns the ranges covered by both `left` and `right`.
 fn intersect_ranges(
     left: &[RangeInclusive<u64>],
     right: &[RangeInclusive<u64>],

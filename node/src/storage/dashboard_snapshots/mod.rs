@@ -60,7 +60,7 @@ pub struct ScreenStore {
 struct Inner {
     /// Metadata of the hourly dashboard snapshot files, keyed by the start of the hour.
     hours: BTreeMap<u64, HourInfo>,
-    /// The current hour and the contents of its file.
+    /// The start of the current hour, and the dashboard snapshots in that hour's file.
     current_hour: Option<(u64, Minutes)>,
     /// The dashboard snapshots of the current minute.
     minute: Vec<StoredDashboardSnapshot>,
@@ -127,7 +127,7 @@ impl ScreenStore {
         Ok(())
     }
 
-    /// Reads an hour's file, deleting it if it is corrupt.
+    /// Reads the file of one hour's dashboard snapshots, deleting it if it is corrupt.
     fn read(&self, inner: &mut Inner, hour: u64) -> Option<Minutes> {
         match read_hour(&*self.disk, hour) {
             Ok(minutes) => Some(minutes),
@@ -216,7 +216,7 @@ impl ScreenStore {
         sampled.into_values().collect()
     }
 
-    /// Returns the total size of the files in bytes.
+    /// Returns the total size of the dashboard snapshot files, in bytes.
     pub fn bytes(&self) -> u64 {
         self.inner().hours.values().map(|hour| hour.bytes).sum()
     }

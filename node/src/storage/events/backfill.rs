@@ -50,8 +50,9 @@ impl EventStore {
         LogTime(now.0.saturating_sub(self.retention.age_max.0))
     }
 
-    /// Returns the last available block within `range`, trimmed to it, for sending to a peer.
-    /// Returns `None` if there is no block newer than `since`. `applied` is the last applied index.
+    /// Returns the last available event block within `range`, trimmed to that range, for sending to
+    /// a peer. Returns `None` if there is no block newer than `since`. `applied` is the last
+    /// applied index.
     pub fn last_block(
         &self,
         range: RangeInclusive<u64>,
@@ -70,7 +71,7 @@ impl EventStore {
         if is_old { None } else { block.trim_to(*range.start()..=to).ok()? }
     }
 
-    /// Returns the block containing entry `to`, or else the last block before it.
+    /// Returns the event block containing log entry `to`, or else the last block before it.
     fn last_block_up_to(&self, mut to: u64) -> Option<EventBlock> {
         loop {
             if let Ok(block) = self.block_containing(to) {
@@ -82,7 +83,7 @@ impl EventStore {
         }
     }
 
-    /// Fills a gap with consecutive blocks from a peer.
+    /// Fills a gap in the stored events with consecutive blocks from a peer.
     ///
     /// # Errors
     ///

@@ -19,8 +19,9 @@ use crate::storage::yield_cpu;
 const BLOCK_BYTES: usize = 64 << 10;
 /// Size of an entry's length prefix in an event block, in bytes.
 const LENGTH_BYTES: usize = 4;
-/// Capacity reserved per event, in bytes. Events typically average 200–300. Over-reserving is free
-/// because pages are committed only when written, whereas under-reserving causes reallocation.
+/// Buffer capacity reserved for encoding one event, in bytes. Events typically average 200–300
+/// bytes. Over-reserving is free because pages are committed only when written, whereas
+/// under-reserving causes reallocation.
 const EVENT_BYTES: usize = 512;
 /// The field number of `events` in [`KeptEntry`](v1::KeptEntry).
 const EVENTS_FIELD: u8 = 3;

@@ -27,11 +27,11 @@ pub(super) type EventErasure = ErasureProgress<EventErasureScan>;
 /// A scan of all event files that deletes the events of erased customers.
 pub(super) struct EventErasureScan {
     erased: ErasedCustomers,
-    /// The log index of the latest erasure.
+    /// The log index of the latest customer erasure that this scan covers.
     up_to: u64,
     phase: EventErasurePhase,
-    /// The scan position. The next file starts at or after this log index, or before it during the
-    /// `Find` phase.
+    /// The scan position, as a log index. The next file to scan starts at or after it, or before it
+    /// during the `Find` phase, which runs backwards.
     next: u64,
     unclosed: UnclosedScan,
     /// The contacts of erased customers, each with the log index before which its events are
@@ -63,7 +63,8 @@ impl EventErasureScan {
         }
     }
 
-    /// Returns whether the current phase deletes this event of entry `index`.
+    /// Returns whether the scan's current phase deletes `event`, which belongs to log entry
+    /// `index`.
     fn should_delete(&self, index: u64, event: &Event) -> bool {
         let Event::Contact { contact, .. } = event else { return false };
         self.contacts.get(contact).is_some_and(|before| index < *before)

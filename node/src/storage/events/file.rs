@@ -44,7 +44,8 @@ fn read_v1(message: &[u8]) -> Result<Vec<BlockHeader>, String> {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum SyncPolicy {
     Now,
-    /// The file must be durable by the next snapshot. Until then, the log can reproduce its events.
+    /// The event file need only be durable by the next snapshot. Until then, the log can reproduce
+    /// its events.
     Later,
 }
 
@@ -152,7 +153,7 @@ impl EventFile {
     }
 }
 
-/// Encodes the file header that precedes the blocks.
+/// Encodes the header of an event file, which lists the blocks that follow it.
 pub(super) fn encode_header(blocks: &[BlockHeader]) -> Vec<u8> {
     let stored =
         v1::EventFileHead { blocks: blocks.iter().copied().map(BlockHeader::to_stored).collect() };
@@ -179,11 +180,11 @@ fn is_event_file(name: &str) -> bool {
 pub(super) struct OpenedFiles {
     /// Usable files, keyed by first log index.
     pub(super) files: BTreeMap<u64, Arc<EventFile>>,
-    /// Corrupt files that precede all usable ones and have not been deleted yet.
+    /// Corrupt event files that precede all usable ones and have not been deleted yet.
     pub(super) damaged: Vec<String>,
 }
 
-/// Opens all usable files, and deletes corrupt ones that follow the first usable file.
+/// Opens all usable event files, and deletes corrupt ones that follow the first usable file.
 pub(super) fn open_files(disk: &dyn Disk) -> OpenedFiles {
     let mut opened = OpenedFiles::default();
     let names = remove_temporary(disk, EVENT_DIR)
@@ -223,7 +224,7 @@ pub(super) fn open_files(disk: &dyn Disk) -> OpenedFiles {
     opened
 }
 
-/// Deletes an unusable file.
+/// Deletes an unusable event file, logging any failure.
 pub(super) fn delete(disk: &dyn Disk, path: &str) {
     if let Err(error) = disk.remove(path) {
         tracing::warn!(%error, file = path, "failed to delete file");

@@ -48,7 +48,7 @@ use super::framed::path;
 use super::{StorageError, without_yielding};
 use crate::environment::{Disk, DiskSpace};
 
-/// Number of events per file: about 6 MB, or 3,000 contacts.
+/// Number of events per event file: about 6 MB, or the events of 3,000 contacts.
 const EVENTS_PER_FILE: usize = 32_768;
 /// Maximum number of events buffered while writes fail. Beyond this, the oldest are dropped.
 const EVENTS_BUFFERED_MAX: usize = 8 * EVENTS_PER_FILE;
@@ -82,7 +82,7 @@ impl EntryEvents {
 pub struct EventRetention {
     /// The maximum age of stored events.
     pub age_max: Millis,
-    /// The maximum total file size in bytes. 0 disables storing events on disk.
+    /// The maximum total size of the event files, in bytes. 0 disables storing events on disk.
     pub bytes: u64,
 }
 
@@ -94,7 +94,8 @@ pub struct EventsGone;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct EventGap {
     pub range: RangeInclusive<u64>,
-    /// Whether the gap precedes all stored events, in which case no node may have them.
+    /// Whether the gap precedes all stored events, in which case its events may no longer exist on
+    /// any node.
     pub is_oldest: bool,
 }
 
@@ -105,14 +106,14 @@ pub struct EventStore {
     files: Mutex<BTreeMap<u64, Arc<EventFile>>>,
     /// Corrupt files found at startup that precede all usable files, pending deletion.
     damaged: Mutex<Vec<String>>,
-    /// First log indexes of the files to sync with the next snapshot.
+    /// The event files to sync before the next snapshot, identified by their first log index.
     unsynced: Mutex<BTreeSet<u64>>,
     buffered: Mutex<BufferedEntries>,
     /// Held while files are written or deleted.
     write_lock: Mutex<EventErasure>,
     /// Notified when there are events to write.
     write_due: Notify,
-    /// Notified when there may be a new gap.
+    /// Notified when a new gap may have appeared in the stored events.
     gap_opened: Notify,
     /// Events before this log index were deliberately deleted and do not count as a gap.
     expired_before: AtomicU64,
@@ -126,8 +127,8 @@ struct BufferedEntries {
     entries: VecDeque<Arc<EntryEvents>>,
     /// The number of events in `entries`.
     events: usize,
-    /// The last entry of a snapshot that was taken although events could not be written. The log no
-    /// longer reproduces those events.
+    /// The last log index of a snapshot that was taken although its events could not be written to
+    /// disk. The log can no longer reproduce those events.
     overdue_up_to: Option<u64>,
 }
 
@@ -238,7 +239,7 @@ impl EventStore {
         self.write_due.notified().await;
     }
 
-    /// Waits until there may be a new [gap](Self::gaps).
+    /// Waits until a new [gap](Self::gaps) may have appeared in the stored events.
     pub async fn wait_gap(&self) {
         self.gap_opened.notified().await;
     }

@@ -72,7 +72,7 @@ impl EventStore {
         }
     }
 
-    /// Reads a block of a file. Returns `None` if the file has been replaced.
+    /// Reads one block of an event file. Returns `None` if the file has been replaced.
     fn read_block(
         &self,
         file: &Arc<EventFile>,
@@ -155,7 +155,7 @@ impl EventStore {
         in_files.or_else(|| self.buffered().entries.front().map(|entry| entry.timestamp))
     }
 
-    /// Returns the total size of the files in bytes.
+    /// Returns the total size of the event files, in bytes.
     pub fn bytes(&self) -> u64 {
         self.files().values().map(|file| file.bytes).sum()
     }

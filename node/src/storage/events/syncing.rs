@@ -51,8 +51,8 @@ impl EventStore {
         is_owed && !self.disk.space().is_ok_and(is_nearly_full)
     }
 
-    /// Syncs the oldest file. Must be called before a later file is written and before an older one
-    /// is deleted.
+    /// Syncs the oldest event file to disk. Must be called before a later file is written and
+    /// before an older one is deleted.
     pub(super) fn sync_oldest(&self) {
         let oldest = self.files().first_key_value().map(|(from, _)| *from);
         while oldest.is_some_and(|oldest| self.sync_one(oldest)) {}

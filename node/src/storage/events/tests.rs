@@ -41,7 +41,7 @@ fn buffer_entries(store: &EventStore, range: RangeInclusive<u64>) {
     }
 }
 
-/// Writes three files, for entries 1–3, 4–6 and 7–9.
+/// Writes three event files, for log entries 1–3, 4–6 and 7–9.
 fn write_three_files(store: &EventStore) {
     for to in [3, 6, 9] {
         buffer_entries(store, to - 2..=to);

@@ -15,7 +15,8 @@ use super::EntryEvents;
 /// A scan for contacts without a closing event, from the newest entry to the oldest.
 #[derive(Default)]
 pub(super) struct UnclosedScan {
-    /// Closed contacts that arrived before the oldest entry scanned so far.
+    /// Contacts whose closing event has been scanned, but which arrived before the oldest entry
+    /// scanned so far.
     closed: BTreeMap<ContactId, LogTime>,
     found: BTreeSet<ContactId>,
 }

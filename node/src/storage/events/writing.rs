@@ -20,7 +20,7 @@ use crate::environment::Disk;
 use crate::storage::framed::write_unsynced_with;
 use crate::storage::{StorageError, yield_cpu};
 
-/// Number of events that typically fill a block. A log entry's events are never split across
+/// Number of events that typically fill an event block. A log entry's events are never split across
 /// blocks.
 const EVENTS_PER_BLOCK: usize = 320;
 /// Target size of an event file in bytes, assuming that all blocks are as long as the first. Longer
@@ -46,7 +46,7 @@ impl PlannedBlock<'_> {
         writer.header(self.to)
     }
 
-    /// Returns the header that the block would have at this length.
+    /// Returns the header that the block would have if its encoding were `length` bytes long.
     fn header(&self, length: u32) -> BlockHeader {
         let stamp =
             |entry: Option<&Arc<EntryEvents>>| entry.map_or(LogTime(0), |entry| entry.timestamp);
@@ -56,7 +56,7 @@ impl PlannedBlock<'_> {
     }
 }
 
-/// Divides a log range into one or more blocks.
+/// Divides the events of a log range into one or more blocks to be written.
 fn plan_blocks(range: RangeInclusive<u64>, entries: &[Arc<EntryEvents>]) -> Vec<PlannedBlock<'_>> {
     let (mut from, mut rest, mut all) = (*range.start(), entries, Vec::new());
     loop {

@@ -54,7 +54,7 @@ use raft_log::{RaftLogAction, WALRecord};
 use super::codec::{Record, StoredLogId, ValueDecodeError};
 use crate::storage::StorageError;
 
-/// The lock file of a log.
+/// The name of the lock file in the Raft log's directory.
 const LOCK: &str = "LOCK";
 /// The file system block size. After a power cut, ext4 may show a file at its full length, with
 /// zeros in blocks that were never written.
@@ -67,7 +67,7 @@ const RECORD_TYPE_MAX: u8 = 5;
 pub struct LogCheck {
     /// Torn writes, which must be removed before the log is used.
     pub torn: Vec<TornWrite>,
-    /// The end of the log excluding torn writes, in bytes from its start.
+    /// The length of the log in bytes, excluding torn writes.
     pub end: u64,
     pub records: u64,
 }
@@ -81,7 +81,7 @@ pub enum TornWrite {
         /// The length to truncate the file to, which is the record's offset.
         truncate_to: u64,
     },
-    /// A file without a complete record.
+    /// A log chunk file that holds no complete record.
     Chunk { file: PathBuf },
 }
 
@@ -173,7 +173,7 @@ struct Chunk {
     length: u64,
 }
 
-/// Lists a log's chunks in order.
+/// Lists the chunk files of the Raft log in `dir`, in log order.
 fn list_chunks(dir: &Path) -> Result<Vec<Chunk>, StorageError> {
     let failed = |error| StorageError::io("list", &name(dir))(error);
     let mut chunks = Vec::new();
@@ -354,7 +354,7 @@ impl<R: Read> Read for CountingReader<R> {
     }
 }
 
-/// The log's extent, as reconstructed from its records.
+/// The range of entries in the Raft log, as reconstructed from its on-disk records.
 #[derive(Default)]
 struct LogExtent {
     last: Option<StoredLogId>,
@@ -403,8 +403,8 @@ impl LogExtent {
         Ok(())
     }
 
-    /// Checks that all entries between the purged ones and the last are present. This detects a
-    /// missing leading file, whose entries the next checkpoint still accounts for.
+    /// Checks that the log holds every entry from the last purged one to its end. This detects a
+    /// missing first chunk file, whose entries the next file's checkpoint still accounts for.
     fn verify(&self, chunk: &Chunk) -> Result<(), StorageError> {
         let present = self.seen.unwrap_or((next(self.last), next(self.last)));
         let expected = (next(self.purged), next(self.last));

@@ -64,7 +64,7 @@ fn read_vote_v1(message: Bytes) -> Result<Vote, DecodeError> {
     Ok(vote_from_stored(stored))
 }
 
-/// A decoding error other than premature end of file.
+/// An error in decoding a value in a log record, other than premature end of file.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
 pub(super) enum ValueDecodeError {
     #[error("expected a {what}")]
@@ -232,7 +232,8 @@ pub(super) fn payload_bytes(payload: &Payload) -> u64 {
     /// Approximate memory overhead of a cached payload, in bytes: the tree node and the byte
     /// containers.
     const OVERHEAD: u64 = 128;
-    /// Approximate memory usage of a member's address, site and incarnation, in bytes.
+    /// Approximate memory usage of one member in a cached membership entry (its address, site and
+    /// incarnation), in bytes.
     const MEMBER_BYTES: u64 = 128;
     OVERHEAD
         + match payload {
@@ -296,7 +297,8 @@ mod tests {
         }
     }
 
-    /// The encoding of values in log records must not change, because existing disks depend on it.
+    /// Checks that the encoding of values in log records is unchanged, because existing disks
+    /// depend on it.
     #[test]
     fn value_encoding_is_stable() {
         let hex = |bytes: &[u8]| bytes.iter().map(|b| format!("{b:02x}")).collect::<String>();

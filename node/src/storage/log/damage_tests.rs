@@ -23,8 +23,8 @@ fn set_length(path: &Path, length: u64) {
     fs::OpenOptions::new().write(true).open(path).unwrap().set_len(length).unwrap();
 }
 
-/// Creates a chunk with every kind of record, with `last` selecting the final one. Also returns the
-/// record offsets and the end offset.
+/// Creates a log chunk file that has every kind of record, with `last` selecting the final one.
+/// Also returns the record offsets and the end offset.
 async fn log_with_all_kinds(last: u8) -> (tempfile::TempDir, RealDisk, Vec<u64>) {
     let (_original, disk) = new_disk();
     let mut log = create(&disk);
@@ -185,7 +185,8 @@ async fn zeros_inside_record_or_before_data_are_corruption() {
     }
 }
 
-/// A power cut on ext4 can leave a file at its new length with the later blocks unwritten.
+/// Checks that a log record with unwritten blocks is truncated as a torn write. A power cut on ext4
+/// can leave a file at its new length with the later blocks unwritten.
 #[tokio::test]
 async fn record_with_unwritten_blocks_is_truncated() {
     const BLOCK: usize = 4096;

@@ -10,7 +10,7 @@ use crate::metric_types::Histogram;
 use crate::raft::Types;
 
 /// Histogram buckets for log write latency, in µs. They range from a fast disk's `fdatasync` to a
-/// delay that, on most of the other voters, deposes the leader in any profile.
+/// delay long enough to depose the leader under any timing profile if most other voters suffer it.
 const FLUSH_US: [u64; 14] = [
     250, 500, 1_000, 2_000, 4_000, 8_000, 16_000, 32_000, 64_000, 128_000, 256_000, 512_000,
     1_000_000, 4_000_000,
@@ -92,7 +92,7 @@ impl<RT: AsyncRuntime> Drop for FlushCallback<RT> {
     }
 }
 
-/// Returns the error for changes that `raft-log` has dropped.
+/// Returns the error for log changes that `raft-log` dropped because its writer thread stopped.
 pub(super) fn stopped_error() -> io::Error {
     io::Error::new(io::ErrorKind::BrokenPipe, "the log writer has stopped")
 }

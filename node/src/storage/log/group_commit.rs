@@ -28,9 +28,9 @@ use super::Shared;
 use super::flushed::{FlushCallback, stopped_error};
 use crate::raft::Types;
 
-/// Maximum bytes of appends that may wait during a sync, capped at one chunk. Each chunk that they
-/// fill takes three of the 1,024 request slots, so the `raft-log` thread always has a slot for its
-/// own request.
+/// Maximum bytes of appends that may queue up while a log sync is in progress, capped at the size
+/// of one chunk file. Each chunk that they fill takes three of `raft-log`'s 1,024 request slots, so
+/// the limit leaves its thread a slot for its own request.
 const WAITING_BYTES_MAX: u64 = 128 << 10;
 
 /// A `raft-log` instance behind its lock, or `None` once closed.
@@ -49,7 +49,7 @@ pub(super) struct PendingSyncs<RT: AsyncRuntime> {
     waiting: Vec<FlushCallback<RT>>,
     /// Bytes of appends waiting for the next sync.
     bytes_waiting: u64,
-    /// Whether the last sync covered a single change.
+    /// Whether the last log sync covered only one change.
     was_single: bool,
 }
 
@@ -71,7 +71,8 @@ impl<RT: AsyncRuntime> Shared<RT> {
         self.syncs.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Applies backpressure: waits until less than a chunk's worth of bytes is pending.
+    /// Applies backpressure to appends: waits until fewer bytes are pending than fit in one log
+    /// chunk file.
     pub(super) async fn wait_for_capacity(&self) {
         loop {
             let ended = self.sync_ended.notified();
@@ -186,7 +187,7 @@ pub struct Request<RT: AsyncRuntime> {
     log: Option<Arc<dyn InFlightRequests>>,
 }
 
-/// A log with requests in flight, with the runtime type erased.
+/// A type-erased handle to the log, through which a sync request reports its completion.
 trait InFlightRequests: Send + Sync {
     /// Records the completion of a request covering `bytes` of appends, and starts the next sync.
     fn on_completed(self: Arc<Self>, bytes: u64, result: &io::Result<()>);
@@ -277,10 +278,11 @@ mod tests {
     use super::super::tests::{Log, create, entry, new_disk, settings, vote};
     use super::*;
 
-    /// The result of an append's sync.
+    /// A future that resolves to the result of syncing an append to disk.
     type Synced = BoxFuture<'static, io::Result<()>>;
 
-    /// Creates a log with a request in flight, which the test finishes with `complete_request`.
+    /// Creates a log with a sync request in flight, which the test finishes with
+    /// `complete_request`.
     fn busy_log(settings: LogSettings) -> (TempDir, Log) {
         let (dir, disk) = new_disk();
         let log = Log::open_or_create(&disk, settings).expect("a new log");
@@ -288,14 +290,14 @@ mod tests {
         (dir, log)
     }
 
-    /// Creates a log with a request in flight and one append waiting for the next sync.
+    /// Creates a log with a sync request in flight and one append waiting for the next sync.
     async fn busy_with_append() -> (TempDir, Log, Synced) {
         let (dir, mut log) = busy_log(LogSettings::default());
         let synced = append(&mut log, 0).await;
         (dir, log, synced)
     }
 
-    /// Completes a request that covers no appends.
+    /// Completes an in-flight sync request that covers no appends, with the given result.
     fn complete_request(log: &Log, result: &io::Result<()>) {
         log.shared.clone().on_completed(0, result);
     }

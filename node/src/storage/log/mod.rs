@@ -95,9 +95,9 @@ struct Shared<RT: AsyncRuntime> {
     /// Notified when changes become durable or fail.
     sync_ended: Notify,
     queue: Mutex<ChangeQueue<RT>>,
-    /// The size of a chunk file.
+    /// The size of a log chunk file, in bytes.
     chunk_bytes: u64,
-    /// A lower bound on the bytes that still fit in the open chunk.
+    /// A lower bound on the bytes that still fit in the log chunk file being written.
     chunk_bytes_left: AtomicU64,
     dir: PathBuf,
     /// The data directory.
@@ -135,11 +135,11 @@ impl<RT: AsyncRuntime> FileLog<RT> {
         Self::open_or_create(disk, settings)
     }
 
-    /// Opens the log, creating it if it never existed.
+    /// Opens the Raft log, creating it if it never existed.
     ///
     /// This is for a new data directory without a [`DiskIdentity`](crate::storage::DiskIdentity).
-    /// The marker is written last, so every directory with a marker has a log, and a node that lost
-    /// its log cannot vote twice.
+    /// The identity file is written last, so every directory that has one also has a log, and a
+    /// node that lost its log cannot vote twice.
     ///
     /// # Errors
     ///
@@ -319,7 +319,7 @@ impl<RT: AsyncRuntime> Drop for CloseGuard<RT> {
     }
 }
 
-/// Returns the error for a poisoned lock.
+/// Returns the error reported when the Raft log's lock is poisoned.
 fn poisoned_error() -> io::Error {
     io::Error::other("an internal error left a log update incomplete")
 }
@@ -381,7 +381,8 @@ fn check_durable_mark(
     Ok(())
 }
 
-/// Converts a `raft-log` error. `raft-log` rejects requests with [`io::ErrorKind::InvalidInput`].
+/// Converts a `raft-log` error to a `StorageError`. `raft-log` rejects requests with
+/// [`io::ErrorKind::InvalidInput`].
 fn refused(dir: &str, action: &'static str, error: io::Error) -> StorageError {
     if error.kind() == io::ErrorKind::InvalidInput {
         StorageError::LogRejected { file: dir.into(), action, what: error.to_string() }

@@ -27,13 +27,14 @@ pub(super) const RECORD_BYTES: u64 = 256;
 /// the lock for less than that after each sync, and handing off to another thread costs more.
 const LOCK_TRIES: usize = 64;
 
-/// A change to the log. It reports failure to its waiters, including when dropped.
+/// A queued change to the Raft log. The change reports failure to its waiters, including when it is
+/// dropped unapplied.
 type Change<RT> =
     Box<dyn FnOnce(&Arc<Shared<RT>>, &mut RaftLog<Types<RT>>) -> io::Result<()> + Send>;
 
 /// Changes waiting to be applied to the log.
 pub(super) struct ChangeQueue<RT: AsyncRuntime> {
-    /// Each change with its size in bytes.
+    /// The queued log changes, each with its size in bytes.
     changes: VecDeque<(u64, Change<RT>)>,
     bytes: u64,
     /// Whether a blocking task has been spawned to drain the queue.
@@ -47,7 +48,7 @@ impl<RT: AsyncRuntime> Default for ChangeQueue<RT> {
 }
 
 impl<RT: AsyncRuntime> ChangeQueue<RT> {
-    /// Pops the next change.
+    /// Removes and returns the oldest queued log change.
     fn pop(&mut self) -> Option<Change<RT>> {
         let Some((bytes, change)) = self.changes.pop_front() else {
             self.is_drain_spawned = false;
@@ -58,7 +59,7 @@ impl<RT: AsyncRuntime> ChangeQueue<RT> {
     }
 }
 
-/// Returns the number of bytes certain to fit in the open chunk.
+/// Returns the number of bytes certain to fit in the log chunk file being written.
 pub(super) fn chunk_bytes_left<RT: AsyncRuntime>(
     log: &RaftLog<Types<RT>>,
     chunk_bytes: u64,
@@ -83,7 +84,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
         self.queue.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Returns whether any changes are queued.
+    /// Returns whether any changes to the log are queued.
     pub(super) fn has_queued(&self) -> bool {
         !self.queue().changes.is_empty()
     }
@@ -93,7 +94,8 @@ impl<RT: AsyncRuntime> Shared<RT> {
         self.queue().bytes
     }
 
-    /// Applies or queues a change without blocking. `bytes` is an upper bound on its size.
+    /// Applies a change to the log or queues it, without blocking. `bytes` is an upper bound on its
+    /// size.
     ///
     /// # Errors
     ///
@@ -121,7 +123,8 @@ impl<RT: AsyncRuntime> Shared<RT> {
         Ok(())
     }
 
-    /// Applies the change immediately, or returns it if it would block or start a new chunk.
+    /// Applies `change` to the log immediately, or returns it unapplied if it would block or start
+    /// a new chunk file.
     fn try_change_now<F>(self: &Arc<Self>, bytes: u64, change: F) -> Result<io::Result<()>, F>
     where
         F: FnOnce(&Arc<Self>, &mut RaftLog<Types<RT>>) -> io::Result<()>,
@@ -146,7 +149,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
         Ok(changed)
     }
 
-    /// Applies all queued changes. Blocks.
+    /// Applies all queued changes to the log. Blocks.
     pub(super) fn apply_queued(self: &Arc<Self>) {
         {
             let mut log = self.log.write().ok();
@@ -162,7 +165,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
         self.begin_sync();
     }
 
-    /// Applies all queued changes, for a caller that already holds the lock.
+    /// Applies all queued changes to `log`, for a caller that already holds the log's lock.
     pub(super) fn apply_queued_locked(self: &Arc<Self>, log: &mut RaftLog<Types<RT>>) {
         let mut has_changed = false;
         while let Some(change) = self.next_change() {

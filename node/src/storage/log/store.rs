@@ -24,7 +24,8 @@ use crate::raft::{Entry, LogId, Types, Vote};
 /// Maximum bytes of log entries per message to a peer. The last entry may exceed the limit.
 const READ_BYTES_MAX: u64 = 1 << 20;
 
-/// Reads entries until they exceed `bytes_max`.
+/// Reads the log entries from index `from` up to `to`, stopping once their size exceeds
+/// `bytes_max`.
 fn read<RT: AsyncRuntime>(
     log: &RaftLog<Types<RT>>,
     from: u64,

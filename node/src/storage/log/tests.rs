@@ -218,6 +218,8 @@ async fn evicted_entries_are_read_from_disk() {
     assert_eq!(log.try_get_log_entries(998..).await.unwrap(), entries[998..]);
 }
 
+/// Checks that the open chunk file stays readable after two leader changes.
+///
 /// The leader of term 3 fills a chunk with entries that no other node has. The leader of term 4
 /// replaces them with older entries of term 2. These go into the next chunk, although by term they
 /// precede the end of the previous one.

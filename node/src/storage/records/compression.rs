@@ -8,32 +8,33 @@ use std::ops::Range;
 use flate2::read::DeflateDecoder;
 use flate2::{Compress, Compression, FlushCompress, Status};
 
-/// Uncompressed size of an independently compressed piece of a record segment, about 30 contacts.
+/// Uncompressed size in bytes of each independently compressed block of a record segment: about 30
+/// contact records.
 pub(super) const PIECE_BYTES: usize = 16 << 10;
 
 /// Compresses records as they are written, while they are still in the CPU cache.
 pub(super) struct Compressor {
     /// The deflate state, or `None` if compression is disabled.
     compress: Option<Compress>,
-    /// The finished, independently compressed pieces of record data, concatenated.
+    /// The finished, independently compressed blocks of record data, concatenated.
     compressed: Vec<u8>,
-    /// The stored length of each independently compressed piece, in bytes.
+    /// The stored length of each independently compressed block, in bytes.
     lengths: Vec<u32>,
-    /// The uncompressed length of the finished pieces.
+    /// The total uncompressed length of the blocks finished so far, in bytes.
     finished_bytes: usize,
     /// Records not yet compressed.
     pending: Vec<u8>,
-    /// Byte ranges of frequently read records, whose pieces are left uncompressed.
+    /// Byte ranges of frequently read records. The blocks that contain them are left uncompressed.
     often_read: Vec<Range<usize>>,
 }
 
 /// The encoded records of a segment.
 pub(super) struct SegmentBody {
     pub bytes: Vec<u8>,
-    /// The stored length of each independently compressed piece, in bytes. Empty if the records are
-    /// not compressed.
+    /// The stored length of each independently compressed block of records, in bytes. Empty if the
+    /// records are not compressed.
     pub piece_lengths: Vec<u32>,
-    /// The uncompressed length, or 0 if the records are not compressed.
+    /// The length of the records before compression, in bytes, or 0 if they are not compressed.
     pub uncompressed_length: u64,
 }
 
@@ -108,7 +109,8 @@ impl Compressor {
         self.lengths.push((self.compressed.len() - at) as u32);
     }
 
-    /// Appends a compressed piece. Returns `false` if it does not fit in the reserved capacity.
+    /// Compresses one block of record data and appends it to the output. Returns `false` if it does
+    /// not fit in the reserved capacity.
     fn deflate(&mut self, piece: &[u8]) -> bool {
         let Some(compress) = &mut self.compress else { return false };
         compress.reset();
@@ -117,8 +119,8 @@ impl Compressor {
     }
 }
 
-/// Decompresses a piece to `length` bytes. Corrupt input yields short or wrong output, which the
-/// checksums detect.
+/// Decompresses one block of a record segment to `length` bytes. Corrupt input yields short or
+/// wrong output, which the checksums detect.
 pub(super) fn decompress(piece: &[u8], length: usize) -> Vec<u8> {
     if piece.len() == length {
         return piece.to_vec();

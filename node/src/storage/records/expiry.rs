@@ -175,7 +175,8 @@ impl RecordStore {
         failed.map_or(Ok(false), Err)
     }
 
-    /// Returns the records to keep, and the cutoffs up to which all others have been deleted.
+    /// Filters out expired records. Returns the records to keep, and the cutoffs before which all
+    /// records are now deleted.
     fn without_expired(
         &self,
         records: impl Iterator<Item = LoggedRecord>,

@@ -62,15 +62,15 @@ pub(super) type RecordErasure = ErasureProgress<RecordErasureScan>;
 
 /// A scan of the record segments that deletes the records of erased customers.
 ///
-/// Only a contact's own record names its customer. Its amendments come before and after it,
-/// possibly in other segments. The scan therefore first finds the contacts, then deletes their
-/// amendments, and deletes their records last, so that after a crash at any point the next scan
-/// finds the contacts again. [`OrphanScan`] finds amendments whose contact record another node had
+/// Only a contact's own record names its customer. Its amendments (such as a rating) come before
+/// and after it, possibly in other segments. The scan therefore first finds the contacts, then
+/// deletes their amendments, and deletes the contact records last, so that after a crash the next
+/// scan finds the contacts again. [`OrphanScan`] finds amendments whose contact record a peer had
 /// deleted before sending its records.
 pub(super) struct RecordErasureScan {
     erased: ErasedCustomers,
     phase: RecordErasurePhase,
-    /// The segments remaining in the current phase.
+    /// The record segments that the current phase has yet to scan, by first log index.
     remaining: Vec<u64>,
     /// The contacts of erased customers, each with the period of its amendments, since contact ids
     /// can be reused.
@@ -116,7 +116,7 @@ impl RecordErasureScan {
         *existing = Period { from: existing.from.min(period.from), to: existing.to.max(period.to) };
     }
 
-    /// Returns whether the current phase deletes this record.
+    /// Returns whether the erasure scan's current phase deletes this record.
     fn is_erased(&self, logged: &LoggedRecord) -> bool {
         match &logged.record {
             Record::Amendment(amendment) if self.phase == RecordErasurePhase::Amendments => {
@@ -223,7 +223,7 @@ impl RecordStore {
         Ok(true)
     }
 
-    /// Runs the scan's current phase on one segment.
+    /// Runs the current phase of the customer erasure `scan` on one segment.
     fn erase_in_segment(
         &self,
         segment: u64,

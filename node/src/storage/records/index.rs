@@ -44,7 +44,7 @@ pub enum SearchKey {
     /// Contacts created by an ingress, and a principal's audit entries.
     Principal(PrincipalId),
     Audit,
-    /// Interval statistics, by agent or by queue and site.
+    /// Matches interval statistics records, either per agent or per queue and site.
     Stats {
         agents: bool,
     },
@@ -62,14 +62,15 @@ pub enum SearchKey {
     Marked(ContactFlag, FlagScope),
     /// Contacts whose records were written [late](acd::report::LATE_AFTER).
     LateContacts,
-    /// Interval statistics that were recorded late, by agent or by queue and site.
+    /// Matches interval statistics records that were written late, either per agent or per queue
+    /// and site.
     LateStats {
         agents: bool,
     },
 }
 
-/// The first byte of each kind of key. A new kind takes the next number and must be added to
-/// `KINDS`, which causes segments indexed without it to be reindexed.
+/// The first byte of each kind of record index key. A new kind takes the next number and must be
+/// added to `KINDS`, which causes segments indexed without it to be reindexed.
 mod kind {
     pub(super) const TIME: u8 = 1;
     pub(super) const CONTACT: u8 = 2;
@@ -111,7 +112,7 @@ pub type IndexPair = (Vec<u8>, RecordPosition);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RecordPosition {
-    /// The first log index of the segment.
+    /// The segment that holds the record, identified by its first log index.
     pub segment: u64,
     /// The record's byte offset in its segment file.
     pub offset: u64,
@@ -157,7 +158,8 @@ pub trait RecordIndex: Send + Sync + 'static {
         false
     }
 
-    /// Returns the number of files that a search could find corrupt.
+    /// Returns the number of index files, which bounds how many corrupt files a search can
+    /// encounter.
     fn file_count(&self) -> usize {
         0
     }
@@ -172,7 +174,7 @@ pub trait RecordIndex: Send + Sync + 'static {
         false
     }
 
-    /// Merges files for a few milliseconds. Returns whether more work remains.
+    /// Merges index files for a few milliseconds. Returns whether more work remains.
     fn compact_step(&self) -> Result<bool, StorageError> {
         Ok(false)
     }
@@ -254,13 +256,14 @@ fn stats_key_name(agents: bool) -> &'static str {
     if agents { "agents" } else { "" }
 }
 
-/// Returns the key name for a contact's history chunks. It cannot collide, as contact ids contain
-/// no spaces.
+/// Returns the search term under which a contact's history chunks are indexed. It cannot collide
+/// with a contact id, as ids contain no spaces.
 fn history_key_name(contact: &ContactId) -> String {
     format!("{contact} passages")
 }
 
-/// The key name for late contacts, which share a kind with late interval statistics.
+/// The search term under which contact records that were written late are indexed. They share a key
+/// kind with late interval statistics.
 const LATE_CONTACTS: &str = "contacts";
 
 /// Hashes a customer id for use in index keys, because merged files retain keys after their records
@@ -388,7 +391,8 @@ fn add_marks(marks: &[ContactFlag], among: &[FlagScope], mut add: impl FnMut(u8,
     }
 }
 
-/// Adds the keys that let reports find a contact whose history chunk contributes to a metric.
+/// Adds, through `add`, the index keys by which reports find a history chunk that contributes to a
+/// metric.
 fn add_history_chunk(chunk: &HistoryChunk, recorded: LogTime, mut add: impl FnMut(u8, &str)) {
     if chunk.is_question {
         return;

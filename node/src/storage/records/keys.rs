@@ -20,34 +20,36 @@ use crate::storage::StorageError;
 /// offset, which is not part of the key.
 pub(super) type KeyNumbers = [u64; 4];
 
-/// Exclusive upper bound on key kinds, each of which is a bit in [`KINDS`](super::index::KINDS).
+/// Exclusive upper bound on the numbers of record index key kinds, each of which is a bit in
+/// [`KINDS`](super::index::KINDS).
 const KINDS_MAX: usize = 32;
-/// Length in bytes of the prefix of an index key name that is compared as a single integer when
-/// sorting.
+/// Number of leading bytes of an index key's name (its kind and search term) that are compared as a
+/// single integer when sorting.
 const NAME_PREFIX_BYTES: usize = size_of::<u128>();
-/// Expected number of new index key names per record (contact and customer), for preallocation.
-/// `NEW_BYTES_PER_RECORD` is their expected size.
+/// Expected number of previously unseen search terms that each record adds to the index (its
+/// contact and customer ids), for preallocation. `NEW_BYTES_PER_RECORD` is their expected size.
 const NEW_NAMES_PER_RECORD: usize = 2;
 const NEW_BYTES_PER_RECORD: usize = 64;
-/// Expected number of references to index key names or name groups per record, for preallocation:
-/// contact, customer, agent and one group.
+/// Expected number of search terms, or groups of them, under which each record is indexed, for
+/// preallocation: contact, customer, agent and one group.
 const NAME_REFS_PER_RECORD: usize = 4;
 
 #[derive(Default)]
 pub struct SegmentKeys {
     names: Interner,
-    /// The interned combinations of shared attributes (queue, site, ingress, outcome), each of
-    /// which identifies a group of index key names.
+    /// The interned combinations of attributes that many records share (queue, site, ingress,
+    /// outcome). Each identifies a group of search terms.
     groups: Interner,
-    /// The ids of the index key names in each group.
+    /// The ids of the interned search terms in each group, indexed by group id.
     members: Vec<Vec<u32>>,
     records: Vec<RecordPlace>,
-    /// Each record's references to index key names and name groups, paired with the record's
-    /// position.
+    /// The search terms and groups of terms under which each record is indexed, each paired with
+    /// the record's position.
     name_refs: Vec<(NameRef, u32)>,
 }
 
-/// The id of an index key name, or of a group of names that many records share.
+/// The id of an index key's name (its kind and search term), or of a group of names that many
+/// records share.
 #[derive(Clone, Copy)]
 enum NameRef {
     Name(u32),
@@ -57,8 +59,8 @@ enum NameRef {
 #[derive(Clone, Copy)]
 struct RecordPlace {
     numbers: KeyNumbers,
-    /// The data for identifying repeat contacts that a queue visit's index key stores instead of
-    /// the record's offset.
+    /// Data for identifying repeat contacts. Index keys for a contact's visit to a queue store it
+    /// in place of the record's offset.
     visit: u64,
 }
 
@@ -73,7 +75,7 @@ impl SegmentKeys {
         keys
     }
 
-    /// Starts a record. Subsequent keys belong to it.
+    /// Starts the next record, to which all index keys added afterwards belong.
     pub(super) fn begin_record(&mut self, numbers: KeyNumbers, visit: u64) {
         self.records.push(RecordPlace { numbers, visit });
     }
@@ -89,22 +91,24 @@ impl SegmentKeys {
         self.name_refs.push((named, self.records.len() as u32 - 1));
     }
 
-    /// Adds a key whose name is shared with other records.
+    /// Adds an index key for the current record, interning its search term `name` because other
+    /// records share it.
     pub(super) fn push(&mut self, kind: u8, name: &str) {
         let name = self.names.number(|bytes| push_prefix(bytes, kind, name));
         self.add_name_ref(NameRef::Name(name));
     }
 
-    /// Adds a key whose name few other records share, without interning it. A given kind must use
-    /// either this method or `push` exclusively.
+    /// Adds an index key for the current record without interning its search term `name`, which few
+    /// other records share. A given kind must use either this method or `push` exclusively.
     pub(super) fn push_uninterned(&mut self, kind: u8, name: &str) {
         push_prefix(&mut self.names.bytes, kind, name);
         let name = self.names.finish_uninterned();
         self.add_name_ref(NameRef::Name(name));
     }
 
-    /// Adds the group of keys identified by the bytes that `describe` writes. `names` supplies the
-    /// kinds and names, and is called once per distinct description.
+    /// Adds a group of index keys for the current record. The bytes that `describe` writes identify
+    /// the group. `names` supplies its key kinds and search terms, and is called once per distinct
+    /// group.
     pub(super) fn push_group(
         &mut self,
         describe: impl FnOnce(&mut Vec<u8>),
@@ -121,7 +125,8 @@ impl SegmentKeys {
         self.add_name_ref(NameRef::Group(group));
     }
 
-    /// Calls `visitor` with the id of each index key name and the position of its record.
+    /// Calls `visitor` for each index key, with the id of its interned search term and the position
+    /// of its record.
     fn for_each_name_ref(&self, mut visitor: impl FnMut(usize, u32)) {
         for (named, record) in &self.name_refs {
             match named {
@@ -134,8 +139,8 @@ impl SegmentKeys {
         }
     }
 
-    /// Calls `visitor` with the name and numbers of each index key in key order, stopping at the
-    /// first error.
+    /// Calls `visitor` for each index key in key order, with the key's name (kind and search term)
+    /// and its `KeyNumbers`. Stops at the first error.
     pub(super) fn for_each_key(
         self,
         mut visitor: impl FnMut(&[u8], &KeyNumbers) -> Result<(), StorageError>,
@@ -143,8 +148,8 @@ impl SegmentKeys {
         self.for_each_name(|name, mut keys| keys.try_for_each(|numbers| visitor(name, &numbers)))
     }
 
-    /// Calls `visitor` once per index key name, in key order, with all keys of that name. Stops at
-    /// the first error.
+    /// Calls `visitor` once per distinct key name (kind and search term), in key order, with all
+    /// index keys of that name. Stops at the first error.
     pub(super) fn for_each_name(
         mut self,
         mut visitor: impl FnMut(&[u8], KeysWithName<'_>) -> Result<(), StorageError>,
@@ -198,8 +203,8 @@ impl SegmentKeys {
     }
 }
 
-/// An iterator over the timestamps, log positions and offsets of all index keys with one name, in
-/// key order.
+/// An iterator over the timestamps, log positions and offsets of all index keys that share a kind
+/// and search term, in key order.
 pub(super) struct KeysWithName<'a> {
     records: &'a [RecordPlace],
     /// The positions of the keys' records.
@@ -217,7 +222,8 @@ impl Iterator for KeysWithName<'_> {
     }
 }
 
-/// Encodes an index key from its name and its record's timestamp, log index and ordinal.
+/// Encodes an index key from `name` (its kind and search term) and its record's timestamp, log
+/// index and ordinal.
 pub(super) fn encode_key(name: &[u8], numbers: &KeyNumbers) -> Vec<u8> {
     let mut key = Vec::with_capacity(name.len() + LOG_POSITION_BYTES);
     key.extend_from_slice(name);
@@ -225,8 +231,8 @@ pub(super) fn encode_key(name: &[u8], numbers: &KeyNumbers) -> Vec<u8> {
     key
 }
 
-/// Returns the prefix of an index key name as an integer that sorts in the same order. This works
-/// because names contain a zero byte only at the end.
+/// Returns the leading bytes of an index key's `name` (kind and search term) as an integer that
+/// sorts in the same order. This works because names contain a zero byte only at the end.
 fn name_prefix(name: &[u8]) -> u128 {
     let mut first = [0; NAME_PREFIX_BYTES];
     let length = name.len().min(NAME_PREFIX_BYTES);
@@ -239,7 +245,7 @@ fn name_prefix(name: &[u8]) -> u128 {
 struct Interner {
     /// All strings, concatenated.
     bytes: Vec<u8>,
-    /// The end offset of each string.
+    /// The end offset of each interned string in `bytes`.
     ends: Vec<usize>,
     /// The hash and id of each interned string.
     index: HashTable<(u64, u32)>,

@@ -27,7 +27,7 @@ pub enum ContactFlag {
     Transferred,
     Declined,
     Rona,
-    /// An agent called the customer.
+    /// An agent placed an outbound call to the contact's customer.
     Called,
 }
 
@@ -98,8 +98,8 @@ impl ContactFlag {
         matches!(self, Self::Ended(_) | Self::OtherOutcome)
     }
 
-    /// Appends the flag's part of an index key name. The scope's part is then
-    /// [appended](FlagScope::push_name) to it.
+    /// Appends this flag to the search term `name` of an index key. The caller then [appends the
+    /// scope](FlagScope::push_name).
     pub(super) fn push_name(self, name: &mut String) {
         let (word, number) = match self {
             Self::Channel(channel) => ("channel-", Some(channel as u8)),
@@ -125,14 +125,14 @@ impl ContactFlag {
 }
 
 impl FlagScope {
-    /// Returns the scopes of a contact with these queues and sites.
+    /// Returns the scopes in which the flags of a contact with these queues and sites are indexed.
     pub(super) fn for_contact(queues: &[&QueueId], sites: &[&SiteId]) -> Vec<Self> {
         let queues = queues.iter().copied().cloned().map(Self::Queue);
         let sites = sites.iter().copied().cloned().map(Self::Site);
         iter::once(Self::All).chain(queues).chain(sites).collect()
     }
 
-    /// Appends the scope's part of an index key name.
+    /// Appends this scope to the search term `name` of an index key.
     pub(super) fn push_name(&self, name: &mut String) {
         let (group, id) = match self {
             Self::All => return,

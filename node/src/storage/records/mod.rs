@@ -62,9 +62,9 @@ pub use self::visits::QueueVisits;
 use super::{StorageError, without_yielding, yield_cpu};
 use crate::environment::Disk;
 
-/// The index subdirectory used by releases that support at most feature level 2.
+/// The subdirectory that held the record index in releases that support at most feature level 2.
 pub const OLD_INDEX_DIR: &str = "record-index";
-/// Maximum number of records per page.
+/// Maximum number of records in one page of search results.
 pub const PAGE_MAX: usize = 1_000;
 
 /// A log range and all of its records.
@@ -75,7 +75,7 @@ pub type RangeRecords = (RangeInclusive<u64>, Vec<LoggedRecord>);
 pub struct VisitProgress {
     /// The log position of the last record read.
     pub last: Option<(u64, u32)>,
-    /// Whether the visit is known to have missed no records.
+    /// Whether the scan is known to have missed no records.
     pub is_complete: bool,
 }
 
@@ -96,7 +96,7 @@ pub struct RecordStore {
     index: Box<dyn RecordIndex>,
     /// Notified when the index needs maintenance.
     maintenance_due: Notify,
-    /// Notified when records may be missing.
+    /// Notified when records may have gone missing and need to be backfilled from a peer.
     gap_opened: Notify,
     /// Held while a whole segment is read and indexed.
     maintenance_lock: Mutex<()>,
@@ -258,9 +258,9 @@ impl RecordStore {
         self.write_and_index(range, records)
     }
 
-    /// Writes an empty segment for log entry 0, Raft's initial membership. This segment shows that
-    /// the records of a gap after it are missing rather than deleted, even if a corrupt file is
-    /// moved away.
+    /// Writes an empty segment for log entry 0, Raft's initial membership. Anything before the
+    /// first segment counts as deleted, so this segment ensures that a later gap counts as missing,
+    /// even if a corrupt file is moved away.
     fn write_initial_segment(&self) -> Result<(), StorageError> {
         self.write_and_index(0..=0, &[])
     }
@@ -298,8 +298,8 @@ impl RecordStore {
         self.missing().iter().any(|range| range.contains(&index))
     }
 
-    /// Returns the log ranges that this node cannot supply, because they are missing or in a
-    /// corrupt segment, oldest first.
+    /// Returns the log ranges whose records this node cannot supply, because they are missing or in
+    /// a corrupt segment, oldest first.
     pub fn unavailable(&self) -> Vec<RangeInclusive<u64>> {
         let unread = self.damaged().clone();
         let mut damaged = self.segments.list();

@@ -20,12 +20,14 @@ pub struct UnrecordedContacts {
     pub contacts: BTreeSet<ContactId>,
 }
 
-/// A scan for orphaned amendments over all segments, newest first.
+/// A scan of all record segments, newest first, for amendments whose contact has no record.
 pub(super) struct OrphanScan {
     unrecorded: UnrecordedContacts,
-    /// Contacts with a record in a later segment that had already arrived when that segment began.
+    /// Contacts whose record is in an already scanned segment but which arrived before that segment
+    /// began, with their arrival times.
     recorded: BTreeMap<ContactId, LogTime>,
-    /// Contacts with amendments but no record so far, with the period of the amendments.
+    /// Contacts for which the scan has found amendments but no contact record so far, with the time
+    /// span of the amendments.
     found: BTreeMap<ContactId, Period>,
 }
 

@@ -10,7 +10,7 @@ use super::index::{LOG_POSITION_BYTES, SearchKey, encode_log_position, first_pos
 use super::{LoggedRecord, PAGE_MAX, RecordStore};
 use crate::storage::StorageError;
 
-/// The direction of a search.
+/// The order of record search results: oldest or newest first.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum SearchOrder {
     OldestFirst,
@@ -235,7 +235,8 @@ impl RecordStore {
     }
 }
 
-/// Merges several pages into one without duplicates, up to the point that all of them cover.
+/// Merges several pages of search results into one without duplicates, up to the position that all
+/// of them cover.
 fn merge_pages(pages: Vec<RecordPage>, order: SearchOrder, limit: usize) -> RecordPage {
     // Cursors sort in record order.
     let ends = pages.iter().filter_map(|page| page.next.clone());
@@ -273,7 +274,7 @@ pub(crate) fn cursor_at(time: LogTime) -> String {
 
 #[cfg(test)]
 thread_local! {
-    /// Number of cursors formatted on this thread.
+    /// Number of pagination cursors formatted on this thread.
     pub(crate) static CURSORS_WRITTEN: std::cell::Cell<usize> = const { std::cell::Cell::new(0) };
 }
 

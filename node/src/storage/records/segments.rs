@@ -94,8 +94,8 @@ pub(super) struct MissingRange {
 pub struct SegmentIdentity {
     pub(super) from: u64,
     pub(super) to: u64,
-    /// The size of the segment's records in bytes. `checksum` covers both the records and the
-    /// expiry.
+    /// The size of the segment's records, in bytes. The separate `checksum` field covers both the
+    /// records and the expiry cutoffs applied to them.
     pub(super) length: u64,
     pub(super) checksum: u128,
 }
@@ -112,7 +112,7 @@ pub(super) struct SegmentHeader {
     expiry: Expiry,
     /// The uncompressed length of the records, or 0 if they are not compressed.
     uncompressed_length: u64,
-    /// The length of each separately compressed piece of the segment's body.
+    /// The stored length in bytes of each independently compressed block of the segment's body.
     pieces: Vec<u32>,
     /// The file offset at which the records start. Not stored in the file.
     body_offset: u64,
@@ -177,10 +177,10 @@ pub(super) struct Segments {
     disk: Arc<dyn Disk>,
     /// All segments, keyed by first log index.
     segments: RwLock<BTreeMap<u64, Segment>>,
-    /// The last entry and log time of the snapshot that the state was restored from.
+    /// The last log index and log time of the snapshot from which the state was restored.
     restored: Mutex<Option<(u64, LogTime)>>,
-    /// A cache of the most recently decompressed piece of a segment body, as segment, piece number
-    /// and bytes. That piece usually also holds the next record to be read.
+    /// A cache of the most recently decompressed block of a segment body, as segment, block number
+    /// and bytes. That block usually also holds the next record to be read.
     last_piece: Mutex<Option<(u64, usize, Bytes)>>,
     #[cfg(any(debug_assertions, feature = "mutations"))]
     writes_nothing: bool,
@@ -299,8 +299,8 @@ impl Segments {
         *self.restored.lock().unwrap_or_else(PoisonError::into_inner) = Some((last, at));
     }
 
-    /// Returns the ranges without a segment, oldest first: gaps between segments, and the gap up to
-    /// the restored snapshot.
+    /// Returns the log ranges that no segment covers, oldest first: gaps between segments, and the
+    /// gap up to the restored snapshot.
     pub fn missing(&self) -> Vec<MissingRange> {
         let restored = *self.restored.lock().unwrap_or_else(PoisonError::into_inner);
         let segments = self.read();

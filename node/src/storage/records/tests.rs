@@ -25,7 +25,7 @@ use proto::erased::hashed;
 use super::*;
 use crate::environment::RealDisk;
 
-/// Returns the `n`th record. Every tenth is an audit entry.
+/// Returns the `n`th sample record: a contact record, or an audit entry for every tenth.
 fn record(n: u64) -> LoggedRecord {
     let record = if n.is_multiple_of(10) {
         let olena = PrincipalId::new("olena").unwrap();
@@ -79,7 +79,7 @@ pub(crate) fn contact(n: u64) -> ContactRecord {
     }
 }
 
-/// Returns the records of a log range.
+/// Returns the sample records of a log range, two per log entry.
 fn records_in(range: RangeInclusive<u64>) -> Vec<LoggedRecord> {
     (2 * range.start()..2 * (range.end() + 1)).map(record).collect()
 }

@@ -6,8 +6,8 @@ use std::sync::PoisonError;
 use super::{IndexPair, RecordIndex, RecordStore, SegmentInfo, build_keys};
 use crate::storage::StorageError;
 
-/// Maximum number of records indexed inline, which takes about 0.1 s. Larger backlogs are left to
-/// `RecordStore::maintain_index`.
+/// Maximum number of unindexed records that are indexed on the spot, at startup or during a search,
+/// which takes about 0.1 s. Larger backlogs are left to `RecordStore::maintain_index`.
 pub(super) const INLINE_RECORDS_MAX: u64 = 20_000;
 
 impl RecordStore {

@@ -14,7 +14,7 @@ use super::index::{
 use super::{IndexPair, LoggedRecord, RecordStore};
 use crate::storage::StorageError;
 
-/// Number of queue visits read from the index per batch, about 1 MB.
+/// Number of index keys for contacts' visits to a queue that are read per batch, about 1 MB.
 const VISITS_PER_BATCH: usize = 10_000;
 
 /// The result of reading contacts' visits to a queue from the index.
@@ -25,7 +25,7 @@ pub struct QueueVisits {
 }
 
 impl QueueVisits {
-    /// Returns whether `logged` comes after all of these visits.
+    /// Returns whether the record `logged` comes later in the log than all of these queue visits.
     pub fn end_before(&self, logged: &LoggedRecord) -> bool {
         self.last.is_none_or(|last| encode_log_position(logged) > last)
     }
@@ -43,7 +43,7 @@ impl RecordStore {
         self.scan(after, to, limit)
     }
 
-    /// Returns the queues that have visits, sorted by id.
+    /// Returns the queues that any indexed contact has visited, sorted by id.
     ///
     /// # Errors
     ///

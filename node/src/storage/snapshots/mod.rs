@@ -252,8 +252,8 @@ pub struct SnapshotWriter {
 }
 
 impl SnapshotWriter {
-    /// Writes the next part of the payload. Writes are unbuffered, so parts of a few hundred KiB
-    /// work best.
+    /// Appends `bytes` to the snapshot's payload. Writes are unbuffered, so chunks of a few hundred
+    /// KiB work best.
     ///
     /// # Errors
     ///
@@ -288,7 +288,7 @@ pub struct SnapshotReceiver {
 }
 
 impl SnapshotReceiver {
-    /// Writes the next part of the peer's file.
+    /// Appends the next chunk of the snapshot file received from the peer.
     ///
     /// # Errors
     ///

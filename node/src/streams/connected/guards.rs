@@ -34,7 +34,7 @@ impl Connections {
 }
 
 impl LoginGuard {
-    /// Records that the login is being sent or resent.
+    /// Records that the agent's login command is being sent or resent.
     pub(in crate::streams) fn mark_sent(&mut self) {
         self.in_doubt = true;
     }
@@ -169,7 +169,8 @@ pub(in crate::streams) struct AttachGuard {
 }
 
 impl Connections {
-    /// Registers an attach attempt. Must be called before the stream is reported to the cluster.
+    /// Registers an ingress's attempt to attach a stream. Must be called before the stream is
+    /// reported to the cluster.
     ///
     /// # Errors
     ///

@@ -25,7 +25,7 @@ use proto::stored::v1 as stored;
 use proto::stored::v1::{contact_command, submission};
 use tonic::{Code, Request, Response, Status};
 
-/// Three sites with two queues, three agents and one principal of each kind.
+/// A test contact centre: three sites with two queues, three agents and one principal of each kind.
 pub struct TestCentre {
     pub cluster: Cluster,
     /// Shared connections for unary gRPC calls, keyed by node and principal.

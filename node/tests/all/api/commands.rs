@@ -151,7 +151,8 @@ async fn unary_calls_cover_contact_lifecycle() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn reenqueueing_closed_contact_returns_original_reply_flagged_over() {
-    /// Returns the reply, and whether the response flags the contact as closed.
+    /// Retries an enqueue request until it is committed. Returns the reply, and whether the
+    /// response flags the contact as already closed.
     async fn reply_and_closed(
         mut request: impl AsyncFnMut() -> Result<Response<api::Answer>, Status>,
     ) -> (Reply, bool) {

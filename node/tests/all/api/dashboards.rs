@@ -104,7 +104,8 @@ impl DashboardStream {
     }
 }
 
-/// Summarises the fields whose changes bypass the update rate limit.
+/// Summarises the fields of a dashboard update whose changes are sent immediately, bypassing the
+/// rate limit.
 fn urgent_fields(response: &api::FollowResponse) -> String {
     let freshness = response.freshness.as_ref().unwrap();
     let cluster = response.cluster.as_ref().unwrap();

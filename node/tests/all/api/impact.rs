@@ -23,7 +23,7 @@ impl TestCentre {
         (response.freshness.unwrap(), response.impact.unwrap())
     }
 
-    /// Requests a drain and returns the outcome, whatever it is.
+    /// Requests a drain of the site `lviv` and returns the outcome, even if it is a rejection.
     async fn drain(&self, node_id: u64, request: &stored::Request, revision: u64) -> Outcome {
         let command: Command = SiteCommand::Drain {
             site: SiteId::new("lviv").unwrap(),

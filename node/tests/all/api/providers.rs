@@ -21,7 +21,8 @@ fn begin_request() -> Wanted {
     })
 }
 
-/// Returns the error that a gateway receives when it cannot open a connection.
+/// Returns the error that a gateway receives when its request to connect to an OpenID provider
+/// fails.
 async fn refusal(desk: &SignInClient<TestChannel>, wanted: Wanted) -> Status {
     let (sender, receiver) = unbounded();
     let send = |message| {

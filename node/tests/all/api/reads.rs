@@ -14,7 +14,7 @@ use proto::stored::v1 as stored;
 use super::centre::*;
 use crate::common::*;
 
-/// Settings that trigger early snapshots, and therefore record segments.
+/// A `node.toml` fragment that makes nodes snapshot early, and therefore write record segments.
 pub(super) const SMALL_LOG: &str = "[log]\nsnapshot_after_bytes = 65536\n";
 
 fn ids<T>(rows: &[T], id: impl Fn(&T) -> &str) -> Vec<String> {

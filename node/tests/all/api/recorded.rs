@@ -22,8 +22,8 @@ use super::centre::*;
 use super::reads::SMALL_LOG;
 use crate::common::*;
 
-/// Number of times that the test call is put on hold, enough to exceed the history that the state
-/// keeps per contact.
+/// Number of times that the test call is put on hold: enough for its history to exceed the
+/// per-contact limit of the replicated state.
 const HOLDS: usize = 32;
 
 /// Runs a call that Anna transfers to Iryna, who holds it repeatedly. Anna is still in wrap-up when
@@ -58,7 +58,8 @@ async fn run_long_call(centre: &TestCentre) {
     centre.submit(1, ADMIN, log_out).await;
 }
 
-/// Asserts that a node has the call's full history and finds the call by its early events.
+/// Asserts that a node has the full history of the long test call, and that searches find the call
+/// by its early events.
 async fn check_long_call(reads: &ReadsClient<TestChannel>, node: u64) {
     let get = api::GetContactRequest { linearizable: true, contact: "long".to_owned() };
     let response = with_retry(async || reads.clone().get_contact(get.clone()).await).await;

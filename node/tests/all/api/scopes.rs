@@ -36,7 +36,7 @@ async fn limit_to(centre: &TestCentre, who: &str, scope: Scope) {
     centre.cluster.assert_converged().await;
 }
 
-/// Asserts that a response has data about `loans` and none about `billing`.
+/// Asserts that a response has data about the `loans` queue and none about the `billing` queue.
 fn assert_only_loans(response: &impl Debug) {
     let text = format!("{response:?}");
     assert!(

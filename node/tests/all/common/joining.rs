@@ -55,14 +55,14 @@ pub async fn submit_site_command(cluster: &Cluster, node: u64, command: SiteComm
     cluster.reply(node, ADMIN, command).await;
 }
 
-/// Issues a join token for one node.
+/// Issues a join token that lets one node join `site` in the given role.
 pub async fn issue_join_token(cluster: &Cluster, number: u8, site: &str, role: NodeRole) -> Token {
     let (hash, site) = (TokenKey::from_secret(&secret(number)).hash(), super::site(site));
     submit_site_command(cluster, 1, SiteCommand::IssueToken { hash, site, role, ttl: HOUR }).await;
     token(cluster, number)
 }
 
-/// Builds a join token for this cluster without issuing it.
+/// Builds a join token for this cluster without registering it with the cluster.
 pub fn token(cluster: &Cluster, number: u8) -> Token {
     let (id, ca) = (cluster.bootstrapped.bootstrap.cluster, &cluster.bootstrapped.ca);
     token_of(id, ca, number, &cluster.setup(1).config.address)
@@ -155,7 +155,7 @@ impl Joiner {
     }
 }
 
-/// A node that has joined.
+/// A running node that has joined the test cluster.
 pub struct JoinedNode {
     pub dir: PathBuf,
     pub daemon: Daemon,

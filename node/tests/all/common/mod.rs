@@ -288,8 +288,8 @@ impl Cluster {
         answer
     }
 
-    /// Returns a foreign identity's certificate and key, combined with this cluster's CA for
-    /// verifying nodes.
+    /// Returns the certificate and key of `foreign`, an identity from another cluster, combined
+    /// with this cluster's CA for verifying nodes.
     pub fn with_cluster_ca(&self, foreign: &Identity) -> Identity {
         let parts = |name: &str, identity: &Identity| {
             let path = self.dir.path().join(name);

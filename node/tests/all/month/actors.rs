@@ -20,7 +20,7 @@ use super::rng::SplitMix64;
 /// Maximum transfers per contact, so that all contacts close before the agents log out.
 const TRANSFERS_MAX: u32 = 2;
 
-/// A scheduled action.
+/// A scheduled action of a simulated customer, agent or ingress.
 pub enum Step {
     LogIn(AgentId, NodeId),
     Ready(AgentId),
@@ -31,7 +31,8 @@ pub enum Step {
     CallCustomer(AgentId),
     /// The customer abandons the contact, unless it has been answered.
     Abandon(ContactId),
-    /// An action on a contact, if the offer is still current.
+    /// An action on an offered or connected contact, skipped if the offer with this token is no
+    /// longer current.
     Work(ContactId, OfferToken, CallAction),
     /// The agent who accepted this offer ends wrap-up. The contact may be with another agent by
     /// then.
@@ -55,7 +56,7 @@ pub enum CallAction {
     End,
 }
 
-/// A live contact.
+/// A live contact in the simulation.
 struct Call {
     queue: QueueId,
     /// The token of the current offer or conversation.
@@ -75,7 +76,7 @@ pub struct Actors {
     calls: BTreeMap<ContactId, Call>,
     /// Number of current offers, conversations and wrap-ups per agent.
     agent_load: BTreeMap<AgentId, u32>,
-    /// Pending steps, ordered by time and then by insertion.
+    /// The scheduled actions, ordered by time and then by insertion.
     steps: BTreeMap<(LogTime, u64), Step>,
     next_step_id: u64,
 }
@@ -100,12 +101,13 @@ impl Actors {
         self.steps.insert((at, self.next_step_id), step);
     }
 
-    /// Returns the time of the next step.
+    /// Returns the time of the next scheduled action.
     pub fn next_step_time(&self) -> Option<LogTime> {
         self.steps.first_key_value().map(|((at, _), _)| *at)
     }
 
-    /// Removes the next step and returns its command, or `None` if the step no longer applies.
+    /// Removes the next scheduled action and returns its command, or `None` if the action no longer
+    /// applies.
     pub fn take_step(&mut self) -> Option<Command> {
         let (_, step) = self.steps.pop_first()?;
         Some(match step {
@@ -194,7 +196,7 @@ impl Actors {
 
     // -- Reactions to events ----------------------------------------------------------------------
 
-    /// Schedules the reactions to an event.
+    /// Schedules the simulated customers' and agents' reactions to an event.
     pub fn on_event(&mut self, now: LogTime, event: &Event) {
         self.count_work(event);
         match event {

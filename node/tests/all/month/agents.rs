@@ -17,7 +17,7 @@ pub struct AgentModel(BTreeMap<AgentId, Agent>);
 #[derive(Default)]
 struct Agent {
     presence: Presence,
-    /// When the current presence began.
+    /// When the agent's current presence state began.
     since: LogTime,
     /// Number of current offers, conversations and wrap-ups.
     contacts: u32,
@@ -76,7 +76,8 @@ impl AgentModel {
         }
     }
 
-    /// Adds the time since the agent's last change, attributing all of it to the interval of `at`.
+    /// Adds the time since the agent's last change to the expected handling or available time,
+    /// attributing all of it to the reporting interval that contains `at`.
     fn count(&mut self, at: LogTime, id: &AgentId, rows: &mut ExpectedRows) -> &mut Agent {
         let agent = self.0.entry(id.clone()).or_default();
         let spent = at.since(agent.counted_to).0;

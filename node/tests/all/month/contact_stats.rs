@@ -17,9 +17,9 @@ use proto::stored::v1::{OutgoingCounters, QueueCounters};
 use super::agents::AgentModel;
 use super::rows::ExpectedRows;
 
-/// The service level threshold of all simulated queues.
+/// The service level threshold of all simulated queues, in milliseconds.
 pub const TARGET_MS: u64 = 20_000;
-/// The short abandon threshold.
+/// The wait, in milliseconds, below which an abandoned contact counts as a short abandon.
 pub const SHORT_ABANDON_MS: u64 = 5_000;
 /// Upper bounds of all wait time histogram buckets but the last, in milliseconds.
 const WAITS_MS: [u64; 11] =
@@ -35,7 +35,7 @@ pub struct StatsModel {
     rows: ExpectedRows,
 }
 
-/// A live contact.
+/// The reference model's state of a contact that has not closed yet.
 struct LiveContact {
     queue: QueueId,
     /// The site that holds the contact's media.
@@ -50,7 +50,7 @@ struct LiveContact {
     is_inbound: bool,
     /// Whether this is an outbound call that is still with its first agent.
     is_outbound: bool,
-    /// The agent who is offered or is handling the contact.
+    /// The leg of the agent who has been offered the contact or is handling it.
     leg: Option<AgentLeg>,
     /// Agents in wrap-up after transferring the contact.
     wrap_ups: Vec<AgentLeg>,

@@ -5,10 +5,12 @@ use std::collections::BTreeMap;
 use acd::time::{LogTime, Millis};
 use proto::api::v1::RepeatCounters;
 
-/// End times of contacts in order, each with whether the contact was answered.
+/// The end times of one customer's contacts in a queue, in order, each with whether the contact was
+/// answered.
 type ContactEnds = Vec<(LogTime, bool)>;
 
-/// Contacts by queue and customer. The customer is `None` if unidentified.
+/// A reference model of repeat contacts, which holds contacts' end times by queue and customer. The
+/// customer is `None` if unidentified.
 #[derive(Default)]
 pub struct RepeatModel(BTreeMap<String, BTreeMap<Option<String>, ContactEnds>>);
 

@@ -23,7 +23,7 @@ use node::storage::events::{EventRetention, EventStore};
 use node::storage::{FileLog, LogSettings, RecordStore, SnapshotStore, SortedIndex};
 use openraft::storage::{RaftLogReader, RaftLogStorage, RaftSnapshotBuilder, RaftStateMachine};
 
-/// Size of the in-memory event buffer for watches, which are unused here.
+/// Capacity of the replica's in-memory event buffer for watches, which the simulation does not use.
 const WATCH_EVENTS: usize = 100;
 
 /// The results of the most recently applied entries.

@@ -109,8 +109,8 @@ impl ExpectedRows {
     }
 }
 
-/// Returns the report requests to compare, starting at `from`: every subject, in total and per half
-/// hour.
+/// Returns the report requests whose responses are compared with the expected rows, starting at
+/// `from`: queues, agents and sites, each in total and per half hour.
 pub fn requests(from: LogTime) -> Vec<api::GetReportRequest> {
     let subjects =
         [api::ReportSubject::Queues, api::ReportSubject::Agents, api::ReportSubject::Sites];

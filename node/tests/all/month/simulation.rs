@@ -31,8 +31,8 @@ const OPENING_TIME: Millis = Millis::hours(8);
 const OPEN_DURATION: Millis = Millis::hours(12);
 /// Agents log in this long before the first call, and out this long after the last one.
 const SHIFT_MARGIN: Millis = Millis::minutes(30);
-/// Outbound calls attempted per day by each agent of the first site. Most are skipped under high
-/// load.
+/// Outbound calls attempted per day by each agent at the first simulated site. Most are skipped
+/// under high load.
 const OUTBOUND_PER_DAY: u64 = 20;
 /// Average handling time of the simulated calls, in milliseconds.
 const HANDLING_MS: u64 = 105_000;

@@ -33,7 +33,7 @@ fn islands(cluster: &Cluster, node: u64, who: &str) -> IslandsClient<TestChannel
     IslandsClient::with_origin(cluster.channel(node, &cluster.identity(who)), origin())
 }
 
-/// Enables island mode for Kyiv.
+/// Enables island mode (local survivability) for the site `kyiv`.
 async fn enable_island_mode(cluster: &Cluster) {
     let mut config = SiteConfig::new(site("kyiv"), label("Kyiv"));
     config.return_mode = ReturnMode::After(Millis(300));
@@ -70,7 +70,7 @@ fn status_if_due(
     }
 }
 
-/// Starts an island on a node as soon as that is allowed.
+/// Starts island mode on a node as soon as that is allowed, and returns the island's epoch.
 async fn start_island(cluster: &Cluster, node: u64) -> u64 {
     start_island_for(cluster, node, EDGE).await
 }
@@ -83,7 +83,7 @@ async fn start_island_for(cluster: &Cluster, node: u64, ingress: &str) -> u64 {
     epoch_of(&wait_for("an island begins", begin).await)
 }
 
-/// Returns the reason why a node rejects the request of an ingress to start an island.
+/// Returns the reason why a node rejects an ingress's request to start island mode.
 async fn refusal(cluster: &Cluster, node: u64) -> String {
     let begin = api::BeginIslandRequest::default();
     let refused = islands(cluster, node, EDGE).begin(begin).await.unwrap_err();
@@ -91,7 +91,8 @@ async fn refusal(cluster: &Cluster, node: u64) -> String {
     refused.message().to_owned()
 }
 
-/// Ends a node's island as soon as that is allowed, and waits until the merge is complete.
+/// Ends island mode on a node as soon as that is allowed, and waits until the island has merged
+/// into the cluster.
 async fn merge_island(cluster: &Cluster, node: u64, epoch: u64) {
     let end = async || {
         let request = api::EndIslandRequest { epoch, ..Default::default() };
@@ -100,7 +101,8 @@ async fn merge_island(cluster: &Cluster, node: u64, epoch: u64) {
     assert_eq!(wait_for("the island ends", end).await.state(), State::GivenBack);
 }
 
-/// Attaches the ingress to node 1's cluster or island side, claiming the calls in `held`.
+/// Attaches the test ingress to node 1, claiming the calls in `held`. The origin URI `side` selects
+/// the cluster or the node's island.
 async fn attach_edge(
     cluster: &Cluster,
     side: Uri,
@@ -126,7 +128,8 @@ async fn attach_to(
     (edge, verdicts)
 }
 
-/// Logs Anna in to node 1's cluster or island side and makes her ready.
+/// Logs the agent Anna in at node 1 and makes her ready. The origin URI `side` selects the cluster
+/// or the node's island.
 async fn log_in_anna(cluster: &Cluster, side: Uri) -> (Desktop, Vec<(String, Stage)>) {
     let channel = cluster.channel(1, &cluster.identity("anna"));
     let mut anna = open_desktop_at(side, channel, open("anna")).await.unwrap();
@@ -143,7 +146,7 @@ fn enqueue_fixed_caller(contact: &str) -> OfContact {
     OfContact::Enqueue(stored::Enqueue { attributes, ..call })
 }
 
-/// Has Anna answer a call.
+/// Has the agent Anna accept an offered call, and connects it.
 async fn connect(edge: &mut TestIngress, anna: &mut Desktop, contact: &str) -> u64 {
     let token = anna.wait_item(contact, Stage::Offered).await;
     anna.request_ok(accept(contact, token)).await;
@@ -522,8 +525,8 @@ async fn site_with_two_nodes_has_one_island() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn island_ends_automatically_after_its_ingress_moves_on() {
-    /// Number of calls made on the island: enough that its merge needs more batches than can be in
-    /// flight at once.
+    /// Number of test calls made in island mode: enough that merging them needs more batches than
+    /// can be in flight at once.
     const CALLS: u32 = 800;
     let mut cluster = two_surviving_nodes().await;
     let first = start_island(&cluster, 1).await;

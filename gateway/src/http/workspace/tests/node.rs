@@ -71,7 +71,8 @@ pub struct MockNode(Arc<Mutex<MockState>>);
 
 #[derive(Default)]
 struct MockState {
-    /// The methods called, each with its target island, or `None` for the node itself.
+    /// The RPC methods called, each with the id of the island that it addressed, or `None` if it
+    /// addressed the cluster node itself.
     calls: BTreeSet<(Option<u64>, String)>,
     /// The user-only RPCs that arrived without a session.
     without_session: BTreeSet<String>,
@@ -81,7 +82,8 @@ struct MockState {
     is_partitioned: bool,
     /// The number of desktop streams opened.
     opened: usize,
-    /// The epoch of the session that agents have elsewhere.
+    /// The epoch of a session that the mock node reports agents as having on another gateway, if
+    /// any.
     other_session: Option<u64>,
     /// The phone that an agent last selected.
     phone: UsePhone,
@@ -110,7 +112,7 @@ struct MockState {
     closed_watches: usize,
     /// The `GetContact` responses for closed contacts, by contact id.
     closed_contacts: BTreeMap<String, api::GetContactResponse>,
-    /// A live contact, as originally enqueued.
+    /// The original enqueue command of a contact that the mock node treats as still live.
     enqueued: Option<stored::Enqueue>,
     /// If set, every API enqueue is treated as a retry for a closed contact that was first enqueued
     /// this many milliseconds ago. If `None`, contacts are new.
@@ -245,7 +247,7 @@ impl MockNode {
         self.with_state(|seen| seen.wallboard_roles = vec![role.into()]);
     }
 
-    /// Sets the events that the gateway's own watches receive.
+    /// Sets the events sent to the watches that the gateway opens with its own identity.
     pub fn set_events(&self, events: Vec<stored::Event>) {
         self.with_state(|seen| seen.happened = events);
     }
@@ -271,7 +273,8 @@ impl MockNode {
         self.with_state(|seen| seen.replay_age_ms = Some(age_ms));
     }
 
-    /// Returns how many of its own watches the gateway has closed.
+    /// Returns how many event watches the gateway has opened with its own identity and since
+    /// closed.
     pub fn left(&self) -> usize {
         self.with_state(|seen| seen.closed_watches)
     }

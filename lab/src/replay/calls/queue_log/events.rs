@@ -6,11 +6,11 @@
 //! Field positions follow `apps/app_queue.c` in Asterisk 1.2 to 22. Older releases write fewer
 //! fields.
 
-/// Maximum wait or talk time in seconds. Asterisk subtracts wall-clock readings, so a clock
-/// correction can yield durations of years.
+/// The maximum plausible wait or talk time in a queue log, in seconds. Asterisk subtracts
+/// wall-clock readings, so a clock correction can yield durations of years.
 const SECONDS_MAX: u32 = 86_400;
 
-/// Number of data fields read after the event name.
+/// The number of data fields read after the event name in a queue log line.
 pub(super) const DATA: usize = 6;
 
 /// The kind of a queue log event. Events within one second sort in this order unless the call's

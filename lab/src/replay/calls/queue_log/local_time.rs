@@ -11,9 +11,10 @@ use super::events::{Event, EventKind};
 
 const QUARTER_HOUR_S: i64 = 900;
 const HOUR: i64 = 3_600;
-/// Tolerance in seconds for the clock being set back between arrival and queue entry.
+/// The tolerance, in seconds, for the clock being set back between a call's arrival and its entry
+/// into a queue.
 const CLOCK_TOLERANCE_S: i64 = 60;
-/// The range of time zone offsets, in seconds.
+/// The range of valid UTC offsets, in seconds.
 const OFFSETS: std::ops::RangeInclusive<i64> = -12 * HOUR..=14 * HOUR;
 
 /// Extracts a call's arrival time from its Asterisk unique id, if present.

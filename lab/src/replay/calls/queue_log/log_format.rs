@@ -14,7 +14,7 @@ use super::super::encoding::decode;
 use super::super::fields::Splitter;
 use super::events::DATA;
 
-/// Field separators of an exported table.
+/// The field separators recognised in a database export of a queue log.
 const SEPARATORS: [u8; 4] = [b',', b';', b'\t', b'|'];
 /// The number of lines at the start of an exported queue log that are searched for the header.
 const HEADER_LINES_MAX: u64 = 20;
@@ -123,7 +123,8 @@ impl LogFormat {
         missing.map_or(Ok(None), |(line, names)| Err(CallLogError::ColumnsMissing { line, names }))
     }
 
-    /// Creates a layout with the fields in Asterisk's order, starting at `first_position`.
+    /// Creates a queue log format whose fields are in Asterisk's native order, starting at column
+    /// `first_position`.
     fn positional(splitter: Option<Splitter>, first_position: usize, first_timestamp: i64) -> Self {
         let main: [usize; 5] = std::array::from_fn(|at| first_position + at);
         let data = (first_position + main.len()..).take(DATA).collect();

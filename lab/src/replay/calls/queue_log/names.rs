@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-/// Assigns a number to each name.
+/// Interns names, assigning a number to each distinct one.
 #[derive(Debug, Default)]
 pub(super) struct NameInterner {
     numbers: HashMap<Box<str>, u32>,

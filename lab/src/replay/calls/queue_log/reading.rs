@@ -17,8 +17,8 @@ use super::summary::Summary;
 use super::visits::build_visits;
 use super::{LINES_MAX, local_time, requests};
 
-/// The bytes reserved after a call id for the suffix that numbers the same call's later requests
-/// for an agent.
+/// The number of bytes reserved in a contact id for the numeric suffix that distinguishes repeated
+/// queue entries by the same call.
 const SUFFIX_BYTES: usize = 8;
 
 /// Accumulates the files of a queue log.
@@ -59,7 +59,8 @@ impl Default for QueueLog {
     }
 }
 
-/// Per-file state that is evaluated at the end of the file.
+/// The state collected while reading one queue log file, which is evaluated at the end of that
+/// file.
 #[derive(Default)]
 struct FileState {
     /// Asterisk start times, in local time.

@@ -22,7 +22,8 @@ pub struct Summary {
     pub agents: BTreeMap<String, AgentSummary>,
 }
 
-/// Visit counts. A visit is one entry of a call into a queue.
+/// The statistics of one queue in a queue log. Each entry of a call into the queue is counted
+/// separately.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct QueueSummary {
     /// The number of times that a call entered the queue within this log.

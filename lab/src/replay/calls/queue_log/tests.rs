@@ -18,7 +18,7 @@ use crate::replay::files::read_log;
 /// calls.
 const LOG: &str = include_str!("examples/queue_log");
 const TRUTH: &str = include_str!("examples/truth-queue_log.json");
-/// [`LOG`] in the format of releases before 1.8.
+/// The sample queue log [`LOG`] in the format of Asterisk releases before 1.8.
 const OLD_LOG: &str = include_str!("examples/queue_log.old");
 const OLD_TRUTH: &str = include_str!("examples/truth-queue_log.old.json");
 

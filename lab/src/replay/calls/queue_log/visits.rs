@@ -149,8 +149,8 @@ fn apply_event(
     })
 }
 
-/// Merges each queue visit whose entry event is missing into the unfinished visit that began at the
-/// same time as its wait.
+/// Merges each stay in a queue whose entry event is missing into the unfinished stay that started
+/// when its wait began.
 fn merge_split_visits(visits: &mut Vec<QueueVisit>) {
     if visits.iter().all(|visit| visit.has_entry) {
         return;

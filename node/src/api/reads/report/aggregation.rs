@@ -33,7 +33,7 @@ pub(super) struct ReportInputs {
     pub subject: Subject,
     pub time: Range<LogTime>,
     pub scale: ReportSpec,
-    /// The current states of agents.
+    /// Each agent's current state, as a record that ends now.
     pub states: Vec<Record>,
     /// The time that each agent has spent in their current activity.
     pub times: Vec<(AgentId, AgentTime)>,

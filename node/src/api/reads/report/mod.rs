@@ -35,7 +35,7 @@ use crate::storage::records::{ErasedCustomers, LoggedRecord, RecordStore};
 const DAY: Millis = Millis::days(1);
 const HALF_HOUR: Millis = Millis::minutes(30);
 const WEEK: Millis = Millis::days(7);
-/// Maximum report length in days: enough for a year plus the same day of the previous year.
+/// Maximum period of a report, in days: enough for a year plus the same day of the previous year.
 const DAYS_MAX: u64 = 400;
 /// Maximum repeat-contact window, in days.
 const REPEAT_DAYS_MAX: u32 = 31;
@@ -226,7 +226,8 @@ fn reporting_zone(centre: &Centre) -> Result<Option<Zone>, Status> {
     })
 }
 
-/// Adds the centre's reporting days to `spec`, and the week or daypart boundaries of its intervals.
+/// Adds to `spec` the centre's reporting days, and the boundaries of its weekly or intraday
+/// intervals.
 fn with_reporting_days(
     centre: &Centre,
     time: &Range<LogTime>,

@@ -68,9 +68,9 @@ use crate::sessions::hash_secret;
 const CALL_TIMEOUT: Duration = Duration::from_secs(15);
 /// Timeout for one HTTP request to the OpenID provider.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
-/// How long the provider's endpoints and this machine's trusted CAs are cached.
+/// How long the OpenID provider's endpoints and this machine's trusted CAs are cached.
 const METADATA_CACHE_TTL: Duration = Duration::from_secs(3_600);
-/// How long to back off from a provider that is down, since each attempt can take seconds.
+/// How long to back off from an OpenID provider that is down, since each attempt can take seconds.
 const PROVIDER_BACKOFF: Duration = Duration::from_secs(5);
 
 const GOOGLE_ISSUER: &str = "https://accounts.google.com";
@@ -85,7 +85,8 @@ const REFRESH_TOKEN_PARAMS: [(&str, &str); 2] = [("access_type", "offline"), ("p
 pub(super) struct RelyingParty<RT: AsyncRuntime> {
     recorder: SignInRecorder<RT>,
     cache: Mutex<Option<CachedProvider<RT::Instant>>>,
-    /// Until when the provider is considered down, for each gateway through which it is reached.
+    /// The time until which the OpenID provider is considered down, for each gateway through which
+    /// it is reached.
     down_until: Mutex<BTreeMap<PrincipalId, RT::Instant>>,
 }
 
@@ -322,7 +323,7 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
         self.recorder.submit(&Submission::new(node, vouches)).await
     }
 
-    /// Ends a session because the provider has denied access.
+    /// Ends a sign-in session because the OpenID provider has denied the user access.
     async fn end_denied_session(&self, session: &SignInSession, why: &str) -> Status {
         let SignInSession { principal, key, .. } = session;
         tracing::info!(%principal, why, "the OpenID provider rejected a session refresh");
@@ -347,7 +348,7 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
         self.request_tokens(context, secret, &grant).await
     }
 
-    /// Probes whether the provider is up after an inconclusive response.
+    /// Probes whether the OpenID provider is up after an inconclusive response.
     ///
     /// The probe uses a dummy token, because a disabled user could craft a request that makes the
     /// provider appear to be down.

@@ -13,7 +13,7 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::sync::mpsc::UnboundedSender;
 use tonic::Status;
 
-/// Sender for messages to the gateway.
+/// Sends response messages to the gateway that tunnels the connection to the OpenID provider.
 pub(super) type GatewaySender = UnboundedSender<Result<WithProviderResponse, Status>>;
 
 /// A tunnel to the OpenID provider through a gateway, carrying one connection at a time. `S` is the

@@ -7,7 +7,8 @@ use super::*;
 use crate::peers::{LinkState, NodeLinks};
 
 const ADMIN: &str = "olena";
-/// A time by which every backoff has expired.
+/// The current time in these tests, late enough for every leadership transfer backoff to have
+/// expired.
 const NOW: Duration = Duration::from_secs(36_000);
 
 fn site(id: &str) -> SiteId {

@@ -19,12 +19,12 @@ use crate::environment::DiskFile;
 pub(super) const RECORD_HEADER_BYTES: usize = 12;
 /// The field number of `record` in [`SegmentRecord`](v1::SegmentRecord).
 const RECORD_FIELD: u8 = 4;
-/// Maximum record size in bytes. For scale, the audit entry for a calendar of 3,200 intervals, with
-/// its inverse, takes 100 KB.
+/// Maximum size of one stored record, in bytes. For scale, the audit entry for a calendar of 3,200
+/// intervals takes 100 KB, including its undo command.
 pub(super) const RECORD_BYTES_MAX: usize = 16 << 20;
 
 impl SegmentHeader {
-    /// Returns the uncompressed length of piece `number` of the segment's compressed body.
+    /// Returns the uncompressed length in bytes of block `number` of the segment's compressed body.
     fn piece_length(&self, number: usize) -> usize {
         let before = (number * PIECE_BYTES) as u64;
         self.uncompressed_length.saturating_sub(before).min(PIECE_BYTES as u64) as usize

@@ -19,7 +19,7 @@ use crate::environment::Disk;
 use crate::storage::framed::{self, TEMPORARY_SUFFIX, path};
 use crate::storage::{StorageError, yield_cpu};
 
-/// Typical record size in bytes.
+/// Typical size of an encoded record in a segment, in bytes.
 const RECORD_BYTES: usize = 512;
 
 /// A synced segment under a temporary name. It is removed on drop unless

@@ -26,7 +26,7 @@ pub(super) struct BlockRef {
     pub checksum: u64,
 }
 
-/// The current key in a leaf, against which the next key is delta-encoded.
+/// The current key in a leaf block of an index file, against which the next key is delta-encoded.
 #[derive(Default)]
 pub(super) struct LeafEntry {
     pub name: Vec<u8>,
@@ -74,7 +74,8 @@ impl LeafEntry {
         self.write_numbers(bytes, numbers);
     }
 
-    /// Encodes the next key, which has the same name as the current key, and advances to it.
+    /// Encodes the next key, which has the same kind and search term as the current key, and
+    /// advances to it.
     pub fn write_same_name(&mut self, bytes: &mut Vec<u8>, numbers: &KeyNumbers) {
         bytes.push(0);
         self.write_numbers(bytes, numbers);

@@ -16,10 +16,11 @@ use std::time::{Duration, Instant};
 use crate::panics::contain_panic;
 use crate::storage::StorageError;
 
-/// The size of the catalogue's `sled` cache, which is more than enough for 1,000 files.
+/// Size in bytes of the `sled` cache for the catalogue of index files. More than enough for 1,000
+/// files.
 const CACHE_BYTES: u64 = 1 << 20;
-/// How long to wait for `sled`'s lock. `sled` flushes before releasing it, and the disk may be
-/// slow.
+/// How long to wait for `sled`'s lock when opening the catalogue of index files. `sled` flushes
+/// before releasing the lock, and the disk may be slow.
 const LOCK_TIMEOUT: Duration = Duration::from_secs(10);
 const LOCK_POLL_INTERVAL: Duration = Duration::from_millis(5);
 
@@ -59,7 +60,8 @@ impl Catalogue {
         Ok(Self { db: Mutex::new(Some(db.map_err(failed)?)) })
     }
 
-    /// Returns the listed file numbers and their checksums, or `None` if there is no catalogue.
+    /// Returns the number and checksum of each listed index file, or `None` if there is no
+    /// catalogue.
     pub(super) fn files(&self) -> Option<BTreeMap<u64, u64>> {
         let files = self.with_db(|db| db.iter().map(|file| file.map(decode_entry)).collect())?;
         Some(files).filter(|files: &BTreeMap<u64, u64>| !files.is_empty())
@@ -76,7 +78,7 @@ impl Catalogue {
         });
     }
 
-    /// Durably adds a file.
+    /// Durably lists an index file in the catalogue.
     pub(super) fn add(&self, number: u64, checksum: u64) {
         self.with_db(|db| {
             db.insert(number.to_be_bytes(), &checksum.to_be_bytes())?;
@@ -84,7 +86,8 @@ impl Catalogue {
         });
     }
 
-    /// Removes a file. This need not be durable, because entries for missing files are ignored.
+    /// Removes an index file from the catalogue. This need not be durable, because entries for
+    /// missing files are ignored.
     pub(super) fn remove(&self, number: u64) {
         self.with_db(|db| db.remove(number.to_be_bytes()));
     }

@@ -26,8 +26,8 @@ pub(super) struct Cursor {
 }
 
 impl Cursor {
-    /// Returns a cursor at the first key after `after` whose segment is live, or `None` if there is
-    /// none.
+    /// Returns a cursor at the first key greater than `after` whose record segment is marked in
+    /// `live`, or `None` if there is none.
     pub fn seek(
         file: Arc<IndexFile>,
         live: Arc<[bool]>,
@@ -58,7 +58,8 @@ impl Cursor {
         Ok(None)
     }
 
-    /// Moves to the next key whose segment is live. Returns `false` if there is none.
+    /// Moves to the next key, skipping those of segments that were deleted or are served by another
+    /// file. Returns `false` if there is none.
     pub fn advance(&mut self) -> Result<bool, StorageError> {
         loop {
             if self.leaf_offset == self.leaf.len() && !self.next_leaf()? {

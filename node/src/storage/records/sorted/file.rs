@@ -36,15 +36,15 @@ const FORMAT: FileFormat<IndexHeader> = FileFormat {
 /// An index file's header.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct IndexHeader {
-    /// The number of times the file's keys have been merged.
+    /// The merge level: how many times this file's keys have been merged.
     pub level: u32,
     /// A bit mask of the key kinds present.
     pub kinds: u32,
     pub keys: u64,
-    /// The number of levels above the leaves.
+    /// The number of levels in the file's block tree above the leaves.
     pub inner_levels: u32,
     pub root: BlockRef,
-    /// The segments covered, sorted by first log index.
+    /// The record segments that this file indexes, sorted by first log index.
     pub segments: Vec<SegmentIdentity>,
 }
 
@@ -180,7 +180,7 @@ pub(super) struct IndexWriter {
     buffer_offset: u64,
     buffer: Vec<u8>,
     last: LeafEntry,
-    /// The unfinished block of each level, from the leaves up.
+    /// The unfinished block at each level of the file's block tree, from the leaves up.
     open: Vec<OpenBlock>,
     is_published: bool,
 }
@@ -189,7 +189,7 @@ pub(super) struct IndexWriter {
 struct OpenBlock {
     separator: Vec<u8>,
     bytes: Vec<u8>,
-    /// The separator of the block's last child.
+    /// The separator key (lower bound) of this block's last child.
     last_separator: Vec<u8>,
 }
 
@@ -220,7 +220,7 @@ impl IndexWriter {
         })
     }
 
-    /// Adds the next key.
+    /// Appends the next key to the index file. Keys must be added in sorted order.
     pub fn push(&mut self, name: &[u8], numbers: &KeyNumbers) -> Result<(), StorageError> {
         if self.open[0].bytes.len() >= self.block_bytes {
             self.end_block(0)?;
@@ -235,7 +235,7 @@ impl IndexWriter {
         Ok(())
     }
 
-    /// Adds a run of keys that share `name`.
+    /// Appends a run of index keys that share `name`, their kind and search term.
     pub fn push_all(
         &mut self,
         name: &[u8],
@@ -304,10 +304,10 @@ impl IndexWriter {
         move |source| StorageError::Io { action, file, source }
     }
 
-    /// Writes all unfinished blocks and renames the file.
+    /// Writes all unfinished blocks and renames the index file to its final name.
     ///
-    /// Only merged files are synced first. A level-0 file lost in a power cut is quick to rebuild,
-    /// and every sync stalls the log.
+    /// Only merged files are synced first. An unmerged file lost in a power cut is quick to
+    /// rebuild, and every sync stalls the Raft log.
     pub fn finish(mut self) -> Result<IndexFile, StorageError> {
         let mut level = 0;
         while level + 1 < self.open.len() {

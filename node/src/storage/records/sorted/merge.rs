@@ -13,7 +13,7 @@ use crate::environment::Disk;
 use crate::storage::StorageError;
 use crate::storage::records::segments::SegmentIdentity;
 
-/// Number of input files per merge.
+/// Number of index files combined by one merge.
 pub(super) const FAN_IN: usize = 8;
 /// Maximum number of unmerged index files under heavy write load. A search reads two blocks of
 /// each.
@@ -21,7 +21,7 @@ pub(super) const UNMERGED_MAX: usize = 32;
 /// The highest merge level, whose index files are not merged further. Each covers 512 segments, or
 /// five million records, and takes a few seconds to produce.
 const LEVEL_MAX: u32 = 3;
-/// Number of keys merged per step, which takes a few milliseconds.
+/// Number of index keys merged per step, which takes a few milliseconds.
 const KEYS_PER_STEP: usize = 20_000;
 
 pub(super) struct IndexMerge {
@@ -30,8 +30,8 @@ pub(super) struct IndexMerge {
     writer: IndexWriter,
 }
 
-/// A strategy that selects the files to merge and the output level, or returns `None` if there is
-/// nothing to do.
+/// A strategy that selects the index files to merge and the output's merge level, or returns `None`
+/// if there is nothing to do.
 pub(super) type MergeStrategy =
     for<'a> fn(&'a BTreeMap<u64, LiveFile>, &IndexParams) -> Option<(Vec<&'a LiveFile>, u32)>;
 
@@ -56,7 +56,7 @@ pub(super) fn select_by_level<'a>(
     Some((vec![hollow], hollow.file.header.level))
 }
 
-/// Selects a file that has keys of replaced or deleted segments.
+/// Selects an index file to rewrite because it has keys of replaced or deleted segments.
 pub(super) fn select_outdated<'a>(
     files: &'a BTreeMap<u64, LiveFile>,
     params: &IndexParams,

@@ -41,9 +41,9 @@ use crate::storage::framed;
 
 /// The index subdirectory of the data directory.
 pub const SORTED_INDEX_DIR: &str = "sorted-index";
-/// The catalogue subdirectory of the index directory.
+/// The subdirectory of the record index that holds the catalogue of index files.
 const CATALOGUE_DIR: &str = "list";
-/// Target block size in bytes, about 300 keys.
+/// Target size of a block in an index file, in bytes: about 300 keys.
 const BLOCK_BYTES: usize = 4 << 10;
 
 /// A record index stored in sorted files on a [`Disk`].
@@ -63,7 +63,7 @@ struct IndexParams {
 }
 
 impl IndexParams {
-    /// Returns whether a file has all key kinds.
+    /// Returns whether the index file with this `header` has every kind of key that new files get.
     fn has_all_kinds(&self, header: &IndexHeader) -> bool {
         header.kinds & self.kinds == self.kinds
     }
@@ -71,7 +71,7 @@ impl IndexParams {
 
 #[derive(Default)]
 struct IndexState {
-    /// The next file number.
+    /// The number to give the next index file.
     next_file_number: u64,
     files: BTreeMap<u64, LiveFile>,
     /// The segments known to the index, keyed by first log index.
@@ -99,8 +99,8 @@ impl IndexState {
         self.next_file_number - 1
     }
 
-    /// Adds a file. Each of its segments that still exists becomes live in it if `replaces`, given
-    /// the segment's current file, returns `true`.
+    /// Adds an index file. It takes over searches for each of its segments that still exists, if
+    /// `replaces` returns `true` for the number of the file now serving that segment.
     fn add_file(&mut self, file: IndexFile, replaces: impl Fn(Option<u64>) -> bool) {
         for segment in &file.header.segments {
             if let Some(entry) = self.segments.get_mut(&segment.from)
@@ -114,7 +114,8 @@ impl IndexState {
         self.files.insert(file.number, LiveFile { file: Arc::new(file), live });
     }
 
-    /// Recomputes liveness, then drops and returns the files that have no live segment.
+    /// Recomputes which index file serves each segment, then drops the files that serve none and
+    /// returns their numbers.
     fn prune(&mut self, params: &IndexParams) -> Vec<u64> {
         let Self { files, segments, unindexed, .. } = self;
         let counts = |number: u64, segment: &SegmentIdentity| {
@@ -159,7 +160,8 @@ impl SortedIndex {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Applies `change` to the state and removes files that have no live segment.
+    /// Applies `change` to the index state, then removes index files that no longer serve any
+    /// segment.
     fn update(&self, change: impl FnOnce(&mut IndexState)) {
         let mut state = self.lock();
         change(&mut state);
@@ -188,7 +190,7 @@ impl SortedIndex {
         }
     }
 
-    /// Deletes a corrupt file.
+    /// Deletes a corrupt index file.
     fn discard_file(&self, number: u64) {
         self.update(|state| {
             for entry in state.segments.values_mut().filter(|entry| entry.file == Some(number)) {
@@ -225,7 +227,7 @@ impl SortedIndex {
         IndexMerge::begin(self.disk.clone(), number, files, level, &self.params).map(Some)
     }
 
-    /// Continues or starts a merge. Returns `false` if there is nothing to merge.
+    /// Continues or starts a merge of index files. Returns `false` if there is nothing to merge.
     fn merge(
         &self,
         merge: &mut Option<IndexMerge>,
@@ -248,7 +250,7 @@ impl SortedIndex {
         Ok(true)
     }
 
-    /// Merges for a few milliseconds. Returns whether more work may remain.
+    /// Merges index files for a few milliseconds. Returns whether more work may remain.
     fn merge_step(&self, strategy: MergeStrategy) -> Result<bool, StorageError> {
         let mut merge = self.merge.lock().unwrap_or_else(PoisonError::into_inner);
         self.merge(&mut merge, strategy).map_err(|(file, error)| {

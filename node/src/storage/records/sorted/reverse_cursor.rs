@@ -25,7 +25,8 @@ pub(super) struct ReverseCursor {
 }
 
 impl ReverseCursor {
-    /// Creates a cursor at the last key before `before` whose segment is live.
+    /// Creates a cursor at the last key less than `before` whose record segment is marked in
+    /// `live`.
     pub fn seek(
         file: Arc<IndexFile>,
         live: Arc<[bool]>,

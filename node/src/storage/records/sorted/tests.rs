@@ -20,7 +20,7 @@ use crate::storage::records::{LoggedRecord, MemoryIndex, SearchKey};
 
 /// Index parameters with small blocks and merges, so that a few hundred keys exercise every case.
 const SMALL: IndexParams = IndexParams { kinds: KINDS, block_bytes: 60, fan_in: 3 };
-/// Number of log entries per segment.
+/// Number of log entries per record segment in these tests.
 const SEGMENT: u64 = 10;
 
 /// An on-disk and an in-memory index under comparison, with their expected contents.

@@ -7,7 +7,7 @@ use acd::record::{Amended, Amendment};
 
 use super::*;
 
-/// Returns the carry-over state of a waiting contact.
+/// Returns the state that a waiting contact carries over from one history chunk to the next.
 fn carry_over() -> CarryOver {
     CarryOver {
         queue: QueueId::new("billing").unwrap(),
@@ -68,7 +68,7 @@ fn log_one_per_second(records: Vec<Record>) -> Vec<LoggedRecord> {
     logged.collect()
 }
 
-/// Returns closed contact `n`, which has earlier history chunks.
+/// Returns the record of closed sample contact `n`, whose earlier history is in separate chunks.
 fn closed_contact(n: u64) -> Record {
     Record::Contact(Box::new(ContactRecord { passages: chunk_summary(2), ..contact(n) }))
 }

@@ -80,7 +80,7 @@ pub(super) fn ok_reply() -> api::Answer {
     committed(stored::reply::Reply::Done(stored::reply::Done {}))
 }
 
-/// Returns a committed reply with revision 1.
+/// Returns a response that reports a committed change with revision 1.
 pub(super) fn revised_reply() -> api::Answer {
     committed(stored::reply::Reply::Revised(1))
 }

@@ -13,7 +13,7 @@ use crate::storage::records::tests::contact;
 use crate::storage::records::tests::history_chunks::{declined_history, history_chunk};
 use crate::storage::records::{MemoryIndex, segment_file};
 
-/// Returns a record of one minute in which Anna was ready.
+/// Returns an agent state record for one minute in which the agent Anna was ready.
 fn ready_minute(number: u64) -> AgentRecord {
     AgentRecord {
         agent: AgentId::new("anna").unwrap(),
@@ -25,8 +25,8 @@ fn ready_minute(number: u64) -> AgentRecord {
     }
 }
 
-/// Returns 40 minutes of records, one minute per entry. Interval statistics start after the tenth
-/// and cover all later records.
+/// Returns 40 minutes of test records, one minute per log entry, and interval statistics that cover
+/// all but the first ten minutes.
 fn records() -> (Vec<LoggedRecord>, IntervalStats) {
     let mut records = Vec::new();
     let mut stats = IntervalStats::default();
