@@ -79,7 +79,8 @@ impl Connector {
     pub(super) fn on_asterisk_message(&mut self, message: AriMessage) -> Result<(), GatewayError> {
         match message {
             AriMessage::Connected => {
-                tracing::info!(site = %self.context.config.site, "connected to Asterisk");
+                // Start-up scripts wait for this exact message.
+                tracing::info!(site = %self.context.config.site, "connected with Asterisk");
                 if let AsteriskState::NeverConnected { .. } =
                     std::mem::replace(&mut self.asterisk.state, AsteriskState::Connected)
                 {

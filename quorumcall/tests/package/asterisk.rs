@@ -111,7 +111,7 @@ pub fn connect_asterisk(machine: &Machine, asterisk: Option<Asterisk>) {
             move_into_link_name_space(network.as_fd(), kind).unwrap();
             asterisk.boot();
             start_connector(machine, |command| drop(asterisk.run_cli(command)));
-            wait_for_connector_log(machine, "connected to Asterisk");
+            wait_for_connector_log(machine, "connected with Asterisk");
             wait_for_connector_log(machine, "connected to the cluster");
             let runtime = runtime::Builder::new_current_thread().enable_all().build().unwrap();
             runtime.block_on(make_first_call(&asterisk));
