@@ -190,7 +190,7 @@ fn status_shows_alarms_and_they_can_be_acknowledged() {
     let steer = |args: &[&str]| node.run(&[&["alarm"], args].concat()).assert_ok().out;
     for option in ["--reason", "--note"] {
         let acknowledged = steer(&["acknowledge", "site-lost:lviv", option, "on it"]);
-        assert_eq!(acknowledged, "site-lost:lviv is acknowledged\n");
+        assert_eq!(acknowledged, "alarm site-lost:lviv acknowledged\n");
         let note = node.state().centre.alarms()[0].note.clone();
         assert_eq!(note.as_ref().map(acd::text::Label::as_str), Some("on it"));
     }
@@ -278,7 +278,7 @@ fn missing_object_exits_with_code_1() {
     });
     let run_result = node.run(&["contact", "explain", "c-9"]).assert_ok();
     assert!(
-        run_result.out.starts_with("contact c-9: closed: abandoned before being answered"),
+        run_result.out.starts_with("contact c-9: closed (abandoned before being answered)"),
         "{}",
         run_result.out
     );
@@ -328,7 +328,7 @@ fn contact_with_only_amendments_is_shown() {
     });
     let run_result = node.run(&["contact", "show", "c-9"]).assert_ok();
     assert!(
-        run_result.out.contains("90 of 100") && run_result.out.contains("resolved"),
+        run_result.out.contains("90 out of 100") && run_result.out.contains("resolved"),
         "{}",
         run_result.out
     );

@@ -41,7 +41,7 @@ impl Kpi {
         tone: Tone,
     ) -> Self {
         let status_label = match (value, tone) {
-            (None, _) => tr!("value-no-data"),
+            (None, _) => tr!("console-figure-no-data"),
             (_, Tone::Dim) => tr!("console-figure-few-samples"),
             (_, Tone::Critical) => tr!("console-figure-critical"),
             (_, Tone::Warning) => tr!("console-figure-warning"),
@@ -55,7 +55,7 @@ impl Kpi {
     pub(crate) fn mark_unknown(&mut self) {
         self.target = tr!("console-figure-last-known", value = self.text);
         (self.value, self.text) = (None, localise_static("unknown").into());
-        (self.tone, self.status_label) = (Tone::Warning, tr!("value-no-data"));
+        (self.tone, self.status_label) = (Tone::Warning, tr!("console-figure-no-data"));
     }
 }
 

@@ -145,7 +145,7 @@ pub(crate) fn operations(
             description: site.id.clone(),
             progress: match is_drained {
                 true => tr!("state-drained").into(),
-                false => tr!("console-drain-progress", waiting, engaged),
+                false => tr!("console-drain-progress", count = waiting, engaged),
             },
             end_text: match drain.deadline_passed || is_drained {
                 // The site was unhealthy at expiry, so an operator must lift the cordon.

@@ -197,7 +197,7 @@ mod tests {
         let mut recent = RecentEvents::default();
         recent.merge(70_000, Some((0..).zip(events).map(past).collect()));
         let descriptions: Vec<_> = recent.events.iter().map(|event| &*event.description).collect();
-        let unreachable = "all nodes at lviv are unreachable: its agents receive no new offers";
+        let unreachable = "all nodes at lviv are unreachable: no contacts are routed there";
         assert_eq!(descriptions, ["lviv is reachable", unreachable, "lviv is drained"]);
     }
 

@@ -106,7 +106,7 @@ console-drain-phase-remaining = { $engaged ->
    *[other] { $engaged } contacts and offers left
 }
 console-drain-phase-requeue = offers are then requeued
-console-drain-progress = { $engaged } active, { $waiting } waiting
+console-drain-progress = { $engaged } active, { $count } waiting
 console-drill-abort-limit = drill aborts at { $limit }
 console-drill-deviations = { $count ->
     [one] { $count } deviation at { $site }
@@ -138,6 +138,7 @@ console-figure-agents-busy = agents busy
 console-figure-critical = critical
 console-figure-few-samples = few samples
 console-figure-last-known = last known: { $value }
+console-figure-no-data = no data
 console-figure-ok = ok
 console-figure-service-level = service level
 console-figure-warning = warning
@@ -268,6 +269,7 @@ console-terminal-failed-remedy = restart the console; operations you started con
 console-theme-usage = use `theme light`, `theme default` or `theme mono`
 console-time-left = in { $left }
 console-timeline-no-snapshot = no node has a snapshot for this time
+console-timeline-sites = sites
 console-title-drain = drain of { $site }
 console-title-drill = drill { $drill }
 console-title-last-drill = last drill
@@ -291,7 +293,7 @@ console-wait-reason-count = { $agents } { $why }
 console-wait-reason-hint = Enter for details
 console-wait-reason-no-agents = no logged-in agent serves this queue
 console-wait-reason-stranded = ingress disconnected: position held until it reconnects
-console-waiting-count = { $waiting } waiting
+console-waiting-count = { $count } waiting
 console-wall-opens = opens { $when }
 console-watch-not-allowed = omit --watch: the console refreshes automatically
 console-welcome = New here?  `Tab` and arrows: select a row  `Enter`: open  `Esc`: back

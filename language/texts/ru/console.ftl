@@ -93,9 +93,9 @@ console-drain-phase-no-new-calls = { $site }: новых нет
 console-drain-phase-no-offers = предложений нет
 console-drain-phase-remaining = осталось { $engaged } (обращения и предложения)
 console-drain-phase-requeue = затем предложения — в очередь
-console-drain-progress = { $waiting ->
-    [one] осталось { $engaged }, ждёт { $waiting }
-   *[other] осталось { $engaged }, ждут { $waiting }
+console-drain-progress = { $count ->
+    [one] осталось { $engaged }, ждёт { $count }
+   *[other] осталось { $engaged }, ждут { $count }
 }
 console-drill-abort-limit = { $limit } — конец учений
 console-drill-deviations = { $count ->
@@ -129,6 +129,7 @@ console-figure-agents-busy = заняты
 console-figure-critical = критично
 console-figure-few-samples = мало данных
 console-figure-last-known = последнее известное: { $value }
+console-figure-no-data = нет данных
 console-figure-ok = норма
 console-figure-service-level = уровень обсл.
 console-figure-warning = внимание
@@ -149,7 +150,7 @@ console-island-merged = { $calls ->
 console-list-loading = список ещё загружается: попробуйте чуть позже
 console-load-at-site = { $count } в { $site }
 console-load-via-site = обращения через { $site }: { $contacts }
-console-load-with-agents = { $count } у операторов в { $site }
+console-load-with-agents = { $count } в работе в { $site }
 console-mark-limit = можно отметить строк: не более { $count }
 console-mark-range-too-long = строка, отмеченная последней, слишком далеко: отфильтруйте список, и * отметит его весь
 console-mark-too-many = слишком много строк ({ $total }): оставьте фильтром не более { $max }
@@ -260,6 +261,7 @@ console-terminal-failed-remedy = перезапустите консоль; оп
 console-theme-usage = введите `theme light`, `theme default` или `theme mono`
 console-time-left = ещё { $left }
 console-timeline-no-snapshot = ни на одном узле нет снимка за это время
+console-timeline-sites = площадки
 console-title-drain = вывод { $site }
 console-title-drill = учения { $drill }
 console-title-last-drill = последние учения
@@ -280,9 +282,9 @@ console-wait-reason-count = { $why }: { $agents }
 console-wait-reason-hint = Enter — детали
 console-wait-reason-no-agents = из вошедших эту очередь никто не обслуживает
 console-wait-reason-stranded = шлюз отключён: место в очереди сохранено до восстановления
-console-waiting-count = { $waiting ->
-    [one] { $waiting } ждёт
-   *[other] { $waiting } ждут
+console-waiting-count = { $count ->
+    [one] { $count } ждёт
+   *[other] { $count } ждут
 }
 console-wall-opens = откр. { $when }
 console-watch-not-allowed = уберите --watch: экран обновляется сам

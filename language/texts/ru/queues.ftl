@@ -20,7 +20,7 @@ queue-close-plan-name = закрыть { $queue }
 queue-flush-confirm-action = отклонить ожидающие обращения
 queue-plan-accepts-again = снова будет принимать обращения по графику работы
 queue-plan-agents-keep-contacts = обращения, которые уже у операторов, останутся у них
-queue-plan-closed-until = она закрыта до { $until }
+queue-plan-closed-until = очередь закрыта до { $until }
 queue-plan-contacts-kept = { $count ->
     [one] { $count } обращение ждёт и сохранит своё место
     [few] { $count } обращения ждут и сохранят свои места

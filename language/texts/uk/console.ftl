@@ -9,9 +9,9 @@ console-agents-out-of-service = { $count } не в роботі
 console-agents-ready = готові { $count }
 console-agents-ringing = виклик { $count }
 console-agents-talking = розмова { $count }
-console-agents-talking-or-wrap-up = розмова/післяобр. { $count }
+console-agents-talking-or-wrap-up = розмова/обробка { $count }
 console-agents-unreachable = без зв’язку { $count }
-console-agents-wrap-up = післяобр. { $count }
+console-agents-wrap-up = обробка { $count }
 console-alarm-count = { $count ->
     [one] { $count } тривога
     [few] { $count } тривоги
@@ -93,9 +93,9 @@ console-drain-phase-no-new-calls = { $site }: нових немає
 console-drain-phase-no-offers = пропозицій немає
 console-drain-phase-remaining = лишилося { $engaged } (звернення та пропозиції)
 console-drain-phase-requeue = далі пропозиції — назад у чергу
-console-drain-progress = { $waiting ->
-    [one] лишилося { $engaged }, чекає { $waiting }
-   *[other] лишилося { $engaged }, чекають { $waiting }
+console-drain-progress = { $count ->
+    [one] лишилося { $engaged }, чекає { $count }
+   *[other] лишилося { $engaged }, чекають { $count }
 }
 console-drill-abort-limit = { $limit } — кінець навчань
 console-drill-deviations = { $count ->
@@ -129,6 +129,7 @@ console-figure-agents-busy = зайняті
 console-figure-critical = критично
 console-figure-few-samples = мало даних
 console-figure-last-known = останнє відоме: { $value }
+console-figure-no-data = без даних
 console-figure-ok = норма
 console-figure-service-level = рівень обсл.
 console-figure-warning = увага
@@ -149,7 +150,7 @@ console-island-merged = { $calls ->
 console-list-loading = список ще завантажується: спробуйте трохи згодом
 console-load-at-site = { $count } у { $site }
 console-load-via-site = звернення через { $site }: { $contacts }
-console-load-with-agents = { $count } в операторів у { $site }
+console-load-with-agents = { $count } у роботі в { $site }
 console-mark-limit = позначити можна щонайбільше рядків: { $count }
 console-mark-range-too-long = рядок, позначений останнім, задалеко: відфільтруйте список, і * позначить його весь
 console-mark-too-many = забагато рядків ({ $total }): залиште фільтром щонайбільше { $max }
@@ -260,6 +261,7 @@ console-terminal-failed-remedy = перезапустіть консоль; оп
 console-theme-usage = введіть `theme light`, `theme default` або `theme mono`
 console-time-left = ще { $left }
 console-timeline-no-snapshot = жоден вузол не має знімка за цей час
+console-timeline-sites = майд.
 console-title-drain = виведення { $site }
 console-title-drill = навчання { $drill }
 console-title-last-drill = останні навчання
@@ -280,9 +282,9 @@ console-wait-reason-count = { $why }: { $agents }
 console-wait-reason-hint = Enter — деталі
 console-wait-reason-no-agents = з тих, хто увійшов, цю чергу ніхто не обслуговує
 console-wait-reason-stranded = шлюз відключено: місце в черзі збережено до відновлення
-console-waiting-count = { $waiting ->
-    [one] { $waiting } чекає
-   *[other] { $waiting } чекають
+console-waiting-count = { $count ->
+    [one] { $count } чекає
+   *[other] { $count } чекають
 }
 console-wall-opens = відкр. { $when }
 console-watch-not-allowed = приберіть --watch: екран оновлюється сам

@@ -20,7 +20,7 @@ queue-close-plan-name = закрити { $queue }
 queue-flush-confirm-action = відхилити звернення, що очікують
 queue-plan-accepts-again = знову прийматиме звернення за графіком роботи
 queue-plan-agents-keep-contacts = звернення, які вже в операторів, залишаться в них
-queue-plan-closed-until = вона закрита до { $until }
+queue-plan-closed-until = чергу закрито до { $until }
 queue-plan-contacts-kept = { $count ->
     [one] { $count } звернення чекає і збереже своє місце
     [few] { $count } звернення чекають і збережуть свої місця

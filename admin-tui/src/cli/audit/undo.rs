@@ -151,8 +151,11 @@ fn failure(sent: &SentCommand) -> Option<Failure> {
 
 impl Printable for UndoPlan {
     fn table(&self) -> String {
-        let mut table =
-            Table::new([left("ACTION"), left("UNDO WITH").wrappable(), left("OUTCOME")]);
+        let mut table = Table::new([
+            left("ACTION").wrappable(),
+            left("UNDO WITH").wrappable(),
+            left("OUTCOME"),
+        ]);
         for UndoItem { command, subject, undo, changed_by, outcome, .. } in &self.acts {
             table.row([
                 format!("{command} {subject}").trim_end().to_owned(),

@@ -194,7 +194,7 @@ mod tests {
             let text = proof(&[]).assert_ok().out;
             let is_deleted = text.contains("the audit entry has expired");
             assert_eq!(
-                (is_deleted, text.contains("is missing some records")),
+                (is_deleted, text.contains("This node lacks some records")),
                 (!is_lacking, is_lacking)
             );
         }

@@ -205,9 +205,10 @@ fn report_includes_console_observations() {
 
 #[test]
 fn differing_log_is_loss_and_missing_log_is_unknown() {
-    for (same, json, expected) in
-        [(Some(false), Value::from(1), "AT LEAST 1"), (None, Value::Null, "lost: unknown (entry")]
-    {
+    for (same, json, expected) in [
+        (Some(false), Value::from(1), "AT LEAST 1"),
+        (None, Value::Null, "lost: unknown (last entry"),
+    ] {
         let node = three_sites();
         run(&node, &["--no-wait"]).assert_ok();
         node.run(&["drill", "abort", "1", "--yes", "--reason", "x"]).assert_ok();

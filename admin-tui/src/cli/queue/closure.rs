@@ -243,8 +243,8 @@ impl QueueRow {
     }
 }
 
-/// Describes the effect on contacts already in the queue, in the same wording as the supervisor web
-/// app.
+/// Describes the effect on contacts already in the queue. The supervisor web app states the same
+/// facts.
 fn describe_waiting(queue: &str, preview: &Preview) -> Vec<String> {
     let (gone, (stay, with_agents)) = (preview.flushed(), preview.remaining_contacts(queue));
     let mut all = Vec::new();

@@ -45,7 +45,7 @@ pub enum SiteVerb {
     List(ReadArgs),
     /// Show a site and the progress of its drain.
     Show(SiteShowArgs),
-    /// Stop routing new contacts to a site and let its current ones finish.
+    /// Stop routing to a site and let its current contacts finish.
     ///
     /// The drain continues after this command exits. Conversations are never disconnected without
     /// --force.

@@ -193,11 +193,11 @@ fn drain_is_planned_executed_and_reported() {
     );
     for part in [
         "ok  the site is active",
-        "the leader is at this site: leadership is transferred to another site first",
-        "in 5m, contacts still on offer at the site return to their queue positions (1 on offer now)",
+        "the leader is at this site: leadership moves to another site first",
+        "in 5m, pending offers return to their queue positions (1 now)",
         "conversations are not disconnected",
         "OVERLOAD at the other sites: load 118.2 %",
-        "holds without this site: 2 of 3 voters reachable elsewhere, 2 required",
+        "holds without this site: 2 of 3 voters reachable, 2 required",
         "billing        4        9        3",
     ] {
         assert!(output.out.contains(part), "{part}: {}", output.out);
@@ -363,7 +363,7 @@ fn failover_is_blocked_if_quorum_would_be_lost() {
             "{}",
             output.err
         );
-        let why = "automatic failover between kyiv and lviv is impossible";
+        let why = "automatic failover between kyiv and lviv is not possible";
         assert!(
             output.err.contains(why) && output.err.contains("--role witness"),
             "{}",

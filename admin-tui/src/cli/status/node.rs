@@ -382,7 +382,7 @@ mod tests {
             ..api::NodeStatus::default()
         });
         assert_eq!((&*node.disk_text(), &*node.certificate_text(now_ms)), ("25.0 %", "3d"));
-        assert_eq!(node.certificate_text(u64::MAX), "over");
+        assert_eq!(node.certificate_text(u64::MAX), "expired");
         // A full disk differs from an unknown one.
         let full = row(api::NodeStatus { disk_size: 1_000, ..api::NodeStatus::default() });
         assert_eq!((full.disk_free_bytes, &*full.disk_text()), (Some(0), "0.0 %"));

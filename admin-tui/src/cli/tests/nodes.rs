@@ -268,7 +268,7 @@ fn wait_reports_progress_until_node_catches_up() {
     report([100, 90]);
     let (shown, messages) = run_unattended(&node, "node wait 2", || report([100, 100]));
     let warning = "with fewer than three voters, restarting a voter interrupts service";
-    assert_eq!(messages, ["node 2 has applied 90 of 100", warning]);
+    assert_eq!(messages, ["node 2 has applied 90 of 100 log entries", warning]);
     assert!(shown.contains("lviv.example:7400") && !shown.contains("kyiv.example"), "{shown}");
     let all = node.run(&["node", "wait"]).assert_ok().out;
     assert!(all.contains("lviv.example:7400") && all.contains("kyiv.example:7400"), "{all}");

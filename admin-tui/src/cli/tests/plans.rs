@@ -1,4 +1,4 @@
-//! Checks that plans have the same wording here and in the supervisor web app, whose test reads the
+//! Checks that plans state the same facts here and in the supervisor web app, whose test reads the
 //! same cases (`gateway/tests/pages/plans.test.js`).
 
 use proto::api::v1 as api;
@@ -22,6 +22,14 @@ fn cases(kind: &str) -> Vec<Value> {
 fn texts(list: &Value) -> Vec<String> {
     let texts = list.as_array().into_iter().flatten();
     texts.map(|text| text.as_str().expect("a text").to_owned()).collect()
+}
+
+/// Returns the messages that the CLI should print for a case. `says` has the web app's wording, and
+/// `cli_wording` maps each message that the CLI words differently.
+fn expected_messages(case: &Value) -> Vec<String> {
+    let plans: Value = serde_json::from_str(PLANS).expect("JSON");
+    let reword = |web: String| plans["cli_wording"][&web].as_str().map_or(web, str::to_owned);
+    texts(&case["says"]).into_iter().map(reword).collect()
 }
 
 /// Returns the number in a field, or 0 if it is absent.
@@ -144,7 +152,7 @@ fn queue_closure_plans_match_web_app() {
         let plan = &plan["plan"];
         let at = |ms: &Value| ms.as_u64().map(time).unwrap_or_default();
         let (until, before) = (at(&plan["until_ms"]), at(&plan["impact"]["closed_until_ms"]));
-        let expected = texts(&case["says"]).into_iter();
+        let expected = expected_messages(&case).into_iter();
         let expected =
             expected.map(|text| text.replace("{time}", &until).replace("{before}", &before));
         assert_eq!(plan_messages(plan), expected.collect::<Vec<_>>(), "{case}");
@@ -179,7 +187,7 @@ fn contact_plans_match_web_app() {
             true => plan(&node, &["contact", "remove", "c-1"]),
             false => plan(&node, &args),
         };
-        assert_eq!(plan_messages(&plan["plan"]), texts(&case["says"]), "{case}");
+        assert_eq!(plan_messages(&plan["plan"]), expected_messages(&case), "{case}");
     }
 }
 
@@ -204,6 +212,6 @@ fn agent_state_plans_match_web_app() {
         inside.canned.preview = Some(api::PreviewResponse { agents, ..source });
         drop(inside);
         let plan = plan(&node, &["agent", case["to"].as_str().expect("a word"), "anna"]);
-        assert_eq!(json!([plan["agents"][0]["then"]]), case["says"], "{case}");
+        assert_eq!(json!([plan["agents"][0]["then"]]), json!(expected_messages(&case)), "{case}");
     }
 }

@@ -25,7 +25,7 @@ fn alarm_shows_meaning_action_and_owner() {
     for phrase in [
         "All nodes at the site are unreachable. Callers keep their queue positions",
         "\nd  site show lviv\n",
-        "\na  petro, for 50s: the carrier looks for the break\n",
+        "\na  petro, 50s ago: the carrier looks for the break\n",
     ] {
         assert!(session.shows(phrase), "{phrase}: {}", session.text());
     }
@@ -82,9 +82,9 @@ fn alarms_are_usable_on_smallest_screen() {
     session.deliver_snapshot(sample::snapshot());
     session.press("7");
     for phrase in [
-        "site lviv is down: no contacts",
+        "✖ crit   site lviv is down: no contac…\n",
         "\nd  site show lviv\n",
-        "\na  petro, for 50s: the carrier",
+        "\na  petro, 50s ago: the carrier",
     ] {
         assert!(session.shows(phrase), "{phrase}: {}", session.text());
     }
@@ -104,7 +104,7 @@ fn long_meaning_leaves_room_for_action_and_owner() {
     let mut session = Session::new(APPEARANCE, (40, 30));
     session.deliver_snapshot(answer);
     session.press("7");
-    for phrase in ["\nThe site is partitioned", "\nd  site show lviv\n", "\na  petro, for 50s"] {
+    for phrase in ["\nThe site is partitioned", "\nd  site show lviv\n", "\na  petro, 50s ago"] {
         assert!(session.shows(phrase), "{phrase}: {}", session.text());
     }
 }

@@ -321,11 +321,11 @@ fn alarm_is_taken_over_with_colleagues_note() {
     }
     desk.deliver_snapshot();
     let text = desk.session.text();
-    assert!(text.contains(" · taras, for ") && text.contains(": the carrier looks"), "{text}");
+    assert!(text.contains(" · taras, ") && text.contains(" ago: the carrier looks"), "{text}");
 
     desk.press("7");
     let text = desk.session.text();
-    assert!(text.contains("a  taras, for ") && text.contains(": the carrier looks"), "{text}");
+    assert!(text.contains("a  taras, ") && text.contains(" ago: the carrier looks"), "{text}");
     desk.press("a");
     desk.wait_for_text("Note for the next shift");
     desk.press("found, mended by noon<enter>");
@@ -335,5 +335,5 @@ fn alarm_is_taken_over_with_colleagues_note() {
     desk.press("1");
     desk.deliver_snapshot();
     let text = desk.session.text();
-    assert!(text.contains(" · olena, for ") && text.contains(": found, mended"), "{text}");
+    assert!(text.contains(" · olena, ") && text.contains(" ago: found, mended"), "{text}");
 }

@@ -495,7 +495,7 @@ pub(super) fn site_details_text() -> String {
         .fact("state", localise_static("active"))
         .fact("nodes", "5")
         .fact("agents", agents.describe())
-        .fact("engaged", tr!("site-engaged-count", count = 17))
+        .fact("being handled", tr!("site-engaged-count", count = 17))
         .fact("waiting", tr!("site-waiting-count", count = 5));
     facts.text()
 }

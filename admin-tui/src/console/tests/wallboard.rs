@@ -52,14 +52,14 @@ fn wallboard_shows_who_carries_out_of_service_site() {
 fn lost_site_shows_duration_and_former_contacts() {
     let mut session = Session::new(APPEARANCE, (80, 24));
     session.deliver_snapshot(sample::snapshot());
-    let alarm = "✖ lviv went down 57s ago: 20 agents are unreachable · petro, for 50s\n";
+    let alarm = "✖ lviv went down 57s ago: 20 agents are unreachable · petro, 50s ago\n";
     assert!(session.shows(alarm), "{}", session.text());
     let text = session.text();
     let row = text.lines().find(|line| line.contains("✖ lost")).expect("a row");
     assert!(row.contains("  was 18  "), "{text}");
     // The smallest screen has no room for the time.
     session.deliver(Message::Resized(40, 10));
-    assert!(session.shows("✖ site lviv is down: no contacts"), "{}", session.text());
+    assert!(session.shows("✖ site lviv is down: no contact… · petro\n"), "{}", session.text());
 }
 
 #[test]

@@ -20,9 +20,9 @@ const fn columns(more: u16) -> [Column; 12] {
         number("RTT", 6, 6),
         number("LAG", 4, 7),
         number("AGENTS", 6, 1),
-        number("AVAIL", 4, 4),
+        number("AVAIL", 5 - more / 2, 4),
         number("BUSY", 7, 5),
-        number("WITH AGENTS", 11 - more, 4),
+        number("ACTIVE", 10 - more / 2, 4),
         number("WAITING", 7, 1),
     ]
 }

@@ -201,7 +201,7 @@ fn draw_chart(canvas: &mut Canvas<'_>, window: &Window, points: &[Point]) {
         let waiting = line(&|point| Some(point.waiting * 1_000 / most));
         canvas.text(0, 1, LABEL_WIDTH, tr!("label-waiting"), Tone::Dim);
         canvas.text(LABEL_WIDTH, 1, width, &sparkline(canvas.appearance, waiting), Tone::Plain);
-        canvas.text(0, 2, LABEL_WIDTH, tr!("kind-sites"), Tone::Dim);
+        canvas.text(0, 2, LABEL_WIDTH, tr!("console-timeline-sites"), Tone::Dim);
         let symbols = canvas.appearance.symbols();
         let missing =
             line(&|point| Some(u64::from(point.sites.saturating_sub(point.sites_in_service))));

@@ -54,7 +54,7 @@ pub(super) fn phases(
     let (engaged, waiting) = (row.engaged, row.waiting);
     let drained = match is_drained {
         true => mark_reached(drained("")),
-        false => drained(&tr!("console-drain-progress", waiting, engaged)),
+        false => drained(&tr!("console-drain-progress", count = waiting, engaged)),
     };
     let what = tr!("event-site-in-service", site);
     let active = phase("active", progress.active_ms, &what, tr!("console-phase-manual"));
@@ -75,7 +75,7 @@ pub(super) fn state(row: &SiteRow) -> (String, Tone) {
     match row.state {
         "draining" => {
             let left = tr!("console-drain-phase-remaining", engaged);
-            let waiting = tr!("console-waiting-count", waiting);
+            let waiting = tr!("console-waiting-count", count = waiting);
             (format!("{line}; {left}, {waiting}"), Tone::Warning)
         }
         _ => (line, Tone::Plain),

@@ -23,7 +23,7 @@ fn describe_site(site: &SiteRow) -> Option<String> {
     });
     let mut parts: Vec<_> = with.collect();
     if site.waiting > 0 || parts.is_empty() {
-        parts.push(tr!("console-waiting-count", waiting = site.waiting));
+        parts.push(tr!("console-waiting-count", count = site.waiting));
     }
     let contacts = parts.join(", ");
     Some(tr!("console-load-via-site", site = site.id, contacts))
