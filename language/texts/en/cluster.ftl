@@ -145,7 +145,6 @@ upgrade-blocked = the upgrade cannot be finalised yet
 upgrade-blocked-cause = feature level { $next } is blocked by { $nodes }
 upgrade-blocked-remedy = install and start the new release on those nodes; if a node is permanently lost, add a replacement first, then remove it with `quorumcall node remove`. Then try again
 upgrade-confirm = Activate feature level { $next }?
-upgrade-current-level = level { $rules }
 upgrade-in-doubt = whether the upgrade was finalised
 upgrade-level = feature level: { $now }
 upgrade-level-blocked = level { $next } is blocked by { $nodes }

@@ -146,7 +146,6 @@ upgrade-blocked = обновление пока невозможно завер�
 upgrade-blocked-cause = переход на уровень функций { $next } блокирует { $nodes }
 upgrade-blocked-remedy = установите и запустите на этих узлах новую версию; если узел потерян окончательно, сначала добавьте замену, а потом удалите его: `quorumcall node remove`. Затем повторите команду
 upgrade-confirm = Включить уровень функций { $next }?
-upgrade-current-level = уровень { $rules }
 upgrade-in-doubt = завершено ли обновление
 upgrade-level = уровень функций: { $now }
 upgrade-level-blocked = переход на уровень { $next } блокирует { $nodes }

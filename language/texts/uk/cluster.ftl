@@ -146,7 +146,6 @@ upgrade-blocked = оновлення поки неможливо заверши�
 upgrade-blocked-cause = перехід на рівень функцій { $next } блокує { $nodes }
 upgrade-blocked-remedy = встановіть і запустіть на цих вузлах нову версію; якщо вузол втрачено остаточно, спершу додайте заміну, а потім вилучіть його: `quorumcall node remove`. Тоді повторіть команду
 upgrade-confirm = Увімкнути рівень функцій { $next }?
-upgrade-current-level = рівень { $rules }
 upgrade-in-doubt = чи завершено оновлення
 upgrade-level = рівень функцій: { $now }
 upgrade-level-blocked = перехід на рівень { $next } блокує { $nodes }

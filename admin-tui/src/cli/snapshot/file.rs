@@ -90,7 +90,7 @@ impl Printable for BackupSummary {
                     false => tr!("backup-encrypted-no"),
                 },
             )
-            .fact("feature level", tr!("feature-level-numbered", version = self.version));
+            .fact("feature level", self.version.to_string());
         facts.text()
     }
 }

@@ -63,7 +63,7 @@ impl UpgradeProgress {
 
     /// Formats the active feature level and the upgrade's progress.
     pub(in crate::cli) fn describe(&self, feature_level: u32) -> String {
-        let now = tr!("upgrade-current-level", rules = feature_level);
+        let now = feature_level.to_string();
         let then = match (self.next, self.state) {
             (Some(next), "ready") => tr!("upgrade-level-ready", next),
             (Some(next), _) => {

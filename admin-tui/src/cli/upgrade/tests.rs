@@ -57,7 +57,7 @@ fn level_is_raised_when_all_nodes_support_it() {
     let node = node([Some(next); 3]);
     let status = node.run(&["cluster", "status"]).assert_ok();
     let ready = format!(
-        "level {now}; level {next} is ready: activate it with `quorumcall cluster finalize-upgrade`"
+        "{now}; level {next} is ready: activate it with `quorumcall cluster finalize-upgrade`"
     );
     assert!(status.out.contains(&ready), "{}", status.out);
     let plan = node.run(&[&FINALIZE[..], &["--dry-run"]].concat()).assert_ok();

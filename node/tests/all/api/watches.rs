@@ -61,9 +61,7 @@ async fn events_up_to(
 ) -> Vec<(api::Token, Vec<Event>)> {
     let mut received = Vec::new();
     loop {
-        let (token, News::Entry(entry)) = next(watch).await else {
-            panic!("the watch has ended")
-        };
+        let (token, News::Entry(entry)) = next(watch).await else { panic!("the watch has ended") };
         assert!(!entry.events.is_empty() && !entry.more && entry.stamp_ms > 0);
         received.push((token, entry.events));
         if token.index >= index {

@@ -51,7 +51,7 @@ roles = ["viewer"]
 const AGENTS: usize = 6;
 /// Column headers of the per-queue impact table in a drain plan.
 const COLUMNS: &str =
-    "QUEUE  WAITING  HANDLED  THERE  AGENTS THERE  LEFT  LEFT FREE  LOAD NOW  LOAD THEN";
+    "QUEUE  WAITING  ONGOING  AT SITE  SITE AGENTS  LEFT  AVAIL LEFT  LOAD NOW  LOAD AFTER";
 
 /// Executes `commands` as the principal named `principal_name`, once node 1 knows that principal.
 fn execute_as(cluster: &LocalCluster, principal_name: &str, commands: Vec<Command>) {
@@ -198,7 +198,7 @@ fn console_supports_night_shift_workflow() {
         has_reached(text, "dnipro marked as lost") && has_reached(text, "no leader for")
     });
     pane.press("7");
-    pane.wait_for_text(&["site-lost:dnipro", "✖ critical"]);
+    pane.wait_for_text(&["site-lost:dnipro", "✖ crit"]);
     pane.press("/site-lost\ra");
     pane.answer_prompt("Note for the next shift", "their power is out\r");
     pane.wait_for_text(&["site-lost:dnipro", "operator", ": their power is out"]);
