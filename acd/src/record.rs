@@ -216,7 +216,7 @@ impl ContactRecord {
     }
 
     /// Returns the distinct agents whose offer of the contact failed, in order. Covers only the
-    /// history in this record, not the earlier [history chunks](Self::history_chunks).
+    /// history in this record, not the earlier [history chunks](Self::passages).
     #[doc(alias = "failed_offer_agents")]
     pub fn offered_in_vain(&self) -> Vec<&AgentId> {
         deduplicated(self.last_history_slice().offered_in_vain())

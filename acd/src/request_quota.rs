@@ -1,7 +1,8 @@
 //! Quotas for the table of first answers ([`crate::dedup`]), from feature level 5.
 //!
-//! The table must be bounded, and it must not forget an answer while a retry could repeat the action. A single shared limit
-//! lets one busy client lock out all administration. So each answer is charged to an *account*:
+//! The table must be bounded, and it must not forget an answer while a retry could repeat the
+//! action. A single shared limit lets one busy client lock out all administration. So each answer
+//! is charged to an *account*:
 //!
 //! - Each principal has two accounts, for routine and for urgent commands. Bulk work therefore blocks neither other
 //!   principals nor the same principal's failover, revocation or backup.

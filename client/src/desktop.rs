@@ -144,7 +144,7 @@ pub struct Desktop {
 impl Desktop {
     /// Creates a desktop for `agent`. `request_timeout` applies to each request.
     ///
-    /// [`next_endpoint`](Self::next_endpoint) opens the first session, at the first endpoint that works. After an
+    /// [`next`](Self::next) opens the first session, at the first endpoint that works. After an
     /// unresponsive endpoint, another site is tried.
     pub fn new(agent: &str, endpoints: Vec<Endpoint>, request_timeout: Duration) -> Self {
         Self {
@@ -173,14 +173,14 @@ impl Desktop {
         Self { placement: PlacementFeed::new(placement), ..self }
     }
 
-    /// Queues a request and returns the tag with which [`next_endpoint`](Self::next_endpoint) reports its outcome.
+    /// Queues a request and returns the tag with which [`next`](Self::next) reports its outcome.
     /// Returns `None` if 1,024 requests are already pending.
     pub fn ask(&mut self, request: Request) -> Option<u64> {
         self.outbox.ask(request)
     }
 
     /// Cancels a request before its timeout, so that it is not sent again, and returns its outcome.
-    /// Returns `None` if [`next_endpoint`](Self::next_endpoint) has reported or will report the outcome.
+    /// Returns `None` if [`next`](Self::next) has reported or will report the outcome.
     #[doc(alias = "cancel")]
     pub fn give_up(&mut self, tag: u64) -> Option<Result<Committed, ClientError>> {
         self.outbox.give_up(tag).map(|(_, _, result)| result)

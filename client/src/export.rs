@@ -8,7 +8,8 @@ use tonic::transport::Channel;
 use super::bearer::on_behalf_of;
 use super::{ANSWER_BYTES_MAX, Bearer, Client, ClientError, Question};
 
-/// Marks a request for contacts as an export: its result is saved to a file or printed. The response is the same.
+/// Marks a request for contacts as an export: its result is saved to a file or printed. The
+/// response is the same.
 #[derive(Clone, Debug)]
 pub struct Export<Q>(pub Q);
 

@@ -39,7 +39,8 @@ pub struct Identity {
     /// The certificate and key for new connections, or `None` for an SSH session.
     pub(super) credential: Option<SharedCredential>,
     pub(super) ca_der: Vec<u8>,
-    /// The private key as first loaded, in PEM. Derived secrets stay stable when the identity is reloaded.
+    /// The private key as first loaded, in PEM. Derived secrets stay stable when the identity is
+    /// reloaded.
     pub(super) key: String,
     /// Set if the identity is an SSH login at the local node, without a certificate.
     pub(super) ssh_session: Option<SshSession>,

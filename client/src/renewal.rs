@@ -1,8 +1,9 @@
 //! Renewal and reloading of a gateway's certificate.
 //!
-//! A renewal keeps the private key and the serial number, and extends the validity. The identity file is never written:
-//! the renewed certificate is stored as `NAME.renewed`, in the directory where the identity remembers its nodes. It is
-//! used only while it matches the key in the identity file, so installing a new identity supersedes it.
+//! A renewal keeps the private key and the serial number, and extends the validity. The identity
+//! file is never written: the renewed certificate is stored as `NAME.renewed`, in the directory
+//! where the identity remembers its nodes. It is used only while it matches the key in the identity
+//! file, so installing a new identity supersedes it.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -46,7 +47,8 @@ pub enum RenewalError {
 }
 
 impl Identity {
-    /// Switches to the stored renewal of the current certificate, if there is one. Reads a small file.
+    /// Switches to the stored renewal of the current certificate, if there is one. Reads a small
+    /// file.
     pub fn load_renewal(&self) {
         if let Some(shared) = &self.credential
             && let Some(renewed) = self.stored_renewal(&shared.get())
@@ -55,12 +57,14 @@ impl Identity {
         }
     }
 
-    /// Reads the identity file again. New connections of all existing clients present its certificate, or the stored
-    /// renewal of it. Open connections continue, and the endpoints stay as they are.
+    /// Reads the identity file again. New connections of all existing clients present its
+    /// certificate, or the stored renewal of it. Open connections continue, and the endpoints stay
+    /// as they are.
     ///
     /// # Errors
     ///
-    /// The file is unusable, has expired, or belongs to another principal or cluster. The current certificate stays.
+    /// The file is unusable, has expired, or belongs to another principal or cluster. The current
+    /// certificate stays.
     pub fn reload(&self, path: &Path) -> Result<(), IdentityError> {
         let invalid = |what| Err(IdentityError::Malformed { what });
         let loaded = Self::parse(&read_private(path)?)?;
@@ -86,7 +90,8 @@ impl Identity {
         Some(with_suffix(self.path.as_ref()?, "renewed"))
     }
 
-    /// Returns the stored renewal of `current`. A missing, damaged or outdated file is ignored: the next renewal replaces it.
+    /// Returns the stored renewal of `current`. A missing, damaged or outdated file is ignored: the
+    /// next renewal replaces it.
     fn stored_renewal(&self, current: &Credential) -> Option<Credential> {
         let stored = pem::parse(read_private(&self.renewal_file()?).ok()?).ok()?;
         self.as_renewal(current, stored.contents())
@@ -113,7 +118,8 @@ impl Client {
         let (Some(shared), Some(file)) = (&identity.credential, identity.renewal_file()) else {
             return Err(RenewalError::NoFile);
         };
-        // A renewal clears the cluster's expiry alarm. It must not be requested if a restart would lose it.
+        // A renewal clears the cluster's expiry alarm. It must not be requested if a restart would
+        // lose it.
         let probe = with_suffix(&file, &std::process::id().to_string());
         let storage = file.clone();
         write_blocking(&file, move || {

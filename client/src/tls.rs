@@ -1,7 +1,7 @@
 //! Mutual TLS to nodes, with a client certificate that can be replaced while channels exist.
 //!
-//! tonic fixes the certificate when a channel is created. This connector looks it up for each connection, so a channel
-//! that reconnects presents the renewed or reloaded certificate.
+//! tonic fixes the certificate when a channel is created. This connector looks it up for each
+//! connection, so a channel that reconnects presents the renewed or reloaded certificate.
 
 use std::sync::{Arc, PoisonError, RwLock};
 use std::task::{Context, Poll};
@@ -174,7 +174,8 @@ impl Service<Uri> for Connector {
         let Self { mut tcp, server_name, principal, credential } = self.clone();
         Box::pin(async move {
             let credential = credential.get();
-            // In TLS 1.3 the node's rejection arrives after the handshake, and often looks like a broken connection.
+            // In TLS 1.3 the node's rejection arrives after the handshake, and often looks like a
+            // broken connection.
             credential.check_expiry(&principal)?;
             let tls = TlsConnector::from(credential.config.clone()?);
             let stream = tcp.call(node).await?.into_inner();

@@ -1,5 +1,5 @@
-//! Keeps the gateway's certificates current: renews the client certificate, reloads it on SIGHUP, and reports the expiry of
-//! the HTTPS certificate to the nodes.
+//! Keeps the gateway's certificates current: renews the client certificate, reloads it on SIGHUP,
+//! and reports the expiry of the HTTPS certificate to the nodes.
 
 use std::path::PathBuf;
 use std::sync::Arc;

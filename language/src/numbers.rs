@@ -1,8 +1,9 @@
-//! Completes telephone numbers to E.164, from a configured [`NumberPlan`] and libphonenumber's data.
+//! Completes telephone numbers to E.164, from a configured [`NumberPlan`] and libphonenumber's
+//! data.
 //!
-//! Dialled digits have several possible readings: international, local, national. The first one that libphonenumber knows as a
-//! valid number wins. If there is none, the first one that the prefixes allow is used, so that test numbers and ranges newer than
-//! the data are still completed.
+//! Dialled digits have several possible readings: international, local, national. The first one
+//! that libphonenumber knows as a valid number wins. If there is none, the first one that the
+//! prefixes allow is used, so that test numbers and ranges newer than the data are still completed.
 
 use std::net::Ipv4Addr;
 
@@ -151,7 +152,8 @@ fn to_e164_with_centre_plans(board: &Board, input: &str) -> Option<String> {
 pub fn normalise_customer_id(board: &Board, customer: &str) -> String {
     let (general, sites) = board.number_plans();
     let mut plans = general.into_iter().chain(sites.iter().copied());
-    // Digits that may be an id are not completed, unless level 4 stored that number as these digits.
+    // Digits that may be an id are not completed, unless level 4 stored that number as these
+    // digits.
     let is_number =
         cannot_be_messenger_id(customer) || plans.all(|plan| plan.in_full(customer).is_none());
     let full = is_number.then(|| to_e164_with_centre_plans(board, customer)).flatten();
@@ -233,7 +235,8 @@ fn is_unassigned(plan: &NumberPlan, number: &str) -> bool {
 /// mobile prefixes, and returns it in E.164.
 fn parse_national(region: &Metadata, digits: &str) -> Option<String> {
     let number = phonenumber::parse(region.id().parse().ok(), digits).ok()?;
-    // libphonenumber also accepts a number that lacks a required prefix, and in Germany nearly any digits are one.
+    // libphonenumber also accepts a number that lacks a required prefix, and in Germany nearly any
+    // digits are one.
     let is_dialable =
         || number.national().to_string() != digits || national_digits(&number) == digits;
     e164(&[&number.code().value().to_string(), &number.national().to_string()])

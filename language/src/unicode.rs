@@ -1,7 +1,7 @@
 //! The normalisation and collation with which text is compared, searched and sorted.
 //!
-//! Results follow the Unicode version of ICU4X, so they must not be stored or replicated. Customer names, which are, use
-//! [`acd::customer_id::canonical`].
+//! Results follow the Unicode version of ICU4X, so they must not be stored or replicated. Customer
+//! names, which are, use [`acd::customer_id::canonical`].
 
 use std::sync::LazyLock;
 

@@ -1,8 +1,9 @@
 //! Decides whether a leader's heartbeat confirms a quorum.
 //!
-//! A leader that has lost its quorum keeps sending heartbeats to the followers that it still reaches, so a heartbeat alone
-//! proves nothing. Each append therefore says whether a quorum acknowledged the leader within its lease. Leaders of earlier
-//! releases omit that flag. Their followers request a read index once a second instead, which only a leader with a quorum grants.
+//! A leader that has lost its quorum keeps sending heartbeats to the followers that it still
+//! reaches, so a heartbeat alone proves nothing. Each append therefore says whether a quorum
+//! acknowledged the leader within its lease. Leaders of earlier releases omit that flag. Their
+//! followers request a read index once a second instead, which only a leader with a quorum grants.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;

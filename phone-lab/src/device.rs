@@ -28,8 +28,8 @@ pub(crate) const PACKET_DURATION: Duration = Duration::from_millis(20);
 const WAIT_TIMEOUT: Duration = Duration::from_secs(60);
 /// Polling interval for conditions that have no event, such as silence.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
-/// Initial retransmission interval (T1 in RFC 3261). It doubles each time, up to `RETRANSMIT_INTERVAL_MAX`
-/// (T2).
+/// Initial retransmission interval (T1 in RFC 3261). It doubles each time, up to
+/// `RETRANSMIT_INTERVAL_MAX` (T2).
 const RETRANSMIT_INTERVAL_MIN: Duration = Duration::from_millis(500);
 const RETRANSMIT_INTERVAL_MAX: Duration = Duration::from_secs(4);
 /// Transaction timeout, after which the peer is presumed dead (64 × T1).

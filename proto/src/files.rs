@@ -59,8 +59,8 @@ pub fn would_overwrite(path: &Path) -> bool {
     !is_stream(path) && path.exists()
 }
 
-/// Returns the path `.NAME.EXTENSION` in the directory of `path`. A long name is replaced by its hash, so that the result is
-/// a valid file name.
+/// Returns the path `.NAME.EXTENSION` in the directory of `path`. A long name is replaced by its
+/// hash, so that the result is a valid file name.
 pub fn hidden_sibling(path: &Path, extension: &str) -> PathBuf {
     let name = path.file_name().unwrap_or_default();
     let mut sibling = OsString::from(".");

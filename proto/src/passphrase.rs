@@ -1,7 +1,7 @@
 //! Backup passphrases: a passphrase that looks the same on paper derives the same key.
 //!
-//! [`normalise`] is part of the backup format and must not change. Unicode guarantees that NFC is stable for assigned
-//! characters, and the other mappings are fixed lists.
+//! [`normalise`] is part of the backup format and must not change. Unicode guarantees that NFC is
+//! stable for assigned characters, and the other mappings are fixed lists.
 
 use std::io::{self, ErrorKind, Read};
 use std::ops::RangeInclusive;

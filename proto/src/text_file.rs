@@ -1,6 +1,7 @@
 //! Decoding of text files that people edit or copy: settings, identities, tokens and lists.
 //!
-//! Notepad, and `>` in PowerShell, write UTF-16 or add a byte-order mark. Such a file reads like the same text in UTF-8.
+//! Notepad, and `>` in PowerShell, write UTF-16 or add a byte-order mark. Such a file reads like
+//! the same text in UTF-8.
 
 use std::fs::File;
 use std::io::{self, ErrorKind, Read};

@@ -1,7 +1,8 @@
 //! The catalogue of error codes, with meanings and remedies.
 //!
-//! Each code's text is a file in `docs/errors/`. `quorumcall explain` prints them, and [`reference_page`]
-//! generates `docs/errors.md`. Translations are in `language/texts/`, one file per language.
+//! Each code's text is a file in `docs/errors/`. `quorumcall explain` prints them, and
+//! [`reference_page`] generates `docs/errors.md`. Translations are in `language/texts/`, one file
+//! per language.
 
 use std::collections::BTreeMap;
 

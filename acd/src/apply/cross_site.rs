@@ -1,6 +1,8 @@
-//! Conversations between a caller on an island and a remote agent, who works at another site. Since feature level 5.
+//! Conversations between a caller on an island and a remote agent, who works at another site. Since
+//! feature level 5.
 //!
-//! A partition between the nodes says nothing about the trunk between the PBXs, so both sides keep the conversation:
+//! A partition between the nodes says nothing about the trunk between the PBXs, so both sides keep
+//! the conversation:
 //!
 //! - The island keeps the contact connected until the caller's connector reports a hang-up or a lost line. After a lost line
 //!   the caller is back in their place in the queue.

@@ -1,7 +1,7 @@
 //! Adds the service on a drilled site's island to the drill's report. Since feature level 5.
 //!
-//! The island does not know when the drill ends. So the cluster counts the island's contacts from their histories as it merges
-//! them, each wait in the phase of the drill in which it ended.
+//! The island does not know when the drill ends. So the cluster counts the island's contacts from
+//! their histories as it merges them, each wait in the phase of the drill in which it ended.
 
 use super::contact_history::service_target;
 use crate::centre::Centre;

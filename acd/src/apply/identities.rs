@@ -144,7 +144,8 @@ impl Centre {
         expires: LogTime,
     ) -> Outcome {
         let mut subject = self.subject_or_new(principal);
-        // A revoked certificate is no longer listed, so a renewal that races with the revocation fails here.
+        // A revoked certificate is no longer listed, so a renewal that races with the revocation
+        // fails here.
         let listed = subject.certificates.iter_mut().find(|listed| listed.serial == serial);
         let listed =
             listed.ok_or_else(|| unknown_object("certificate", &format!("{serial:032x}")))?;
@@ -347,7 +348,8 @@ impl Centre {
     fn signing_time_bound(&self) -> LogTime {
         match self.clocks.now {
             _ if self.replay => ANY_SIGNING_TIME,
-            // Certificates are dated in whole seconds. One dated in this second may predate the command, so it is included.
+            // Certificates are dated in whole seconds. One dated in this second may predate the
+            // command, so it is included.
             LogTime(ms) if self.supports_level(level::CERTIFICATE_CUTOFF) => {
                 LogTime((ms / 1_000 + 1) * 1_000)
             }

@@ -32,7 +32,8 @@ impl Centre {
         self.tokens.get(&token)?.replaces
     }
 
-    /// Returns the member that joined with a replacement token for `node`, unless it is being retired itself.
+    /// Returns the member that joined with a replacement token for `node`, unless it is being
+    /// retired itself.
     pub fn successor_of(&self, node: NodeId) -> Option<NodeId> {
         let tokens = self.tokens.values().rev().filter(|issued| issued.replaces == Some(node));
         let mut joined = tokens.filter_map(|issued| match issued.token.end {
@@ -139,7 +140,8 @@ impl Centre {
         if let Some(node) = self.node_at(&address).filter(|node| Some(*node) != replaced) {
             return Err(Rejection::AddressTaken { node });
         }
-        // The role may have changed since the token was issued. Taking the current one keeps the number of voters.
+        // The role may have changed since the token was issued. Taking the current one keeps the
+        // number of voters.
         let replaced = replaced.and_then(|node| self.nodes.get(&node));
         let role = replaced.map_or(token.role, |old| old.role);
         let to_retire = replaced.filter(|old| !old.leaving).map(|old| old.id);

@@ -1,7 +1,8 @@
 //! Backdating of events that an ingress reports late, for example after a partition.
 //!
-//! The command carries the [age](crate::command::Submission::age) of its event. Only the contact's own times are backdated:
-//! arrival, answer, hold, transfer and end. Deadlines, offers and agent states always use the time of the log entry.
+//! The command carries the [age](crate::command::Submission::age) of its event. Only the contact's
+//! own times are backdated: arrival, answer, hold, transfer and end. Deadlines, offers and agent
+//! states always use the time of the log entry.
 
 use crate::centre::Centre;
 use crate::command::{Command, ContactCommand, WorkCommand};
@@ -44,8 +45,9 @@ impl Centre {
         LogTime(self.clocks.now.0.saturating_sub(self.entry.late.age.0))
     }
 
-    /// Dates the current command's changes to this contact at the reported time, but not before `earliest` or before the
-    /// contact's previous event. Changes no state, so the command may still be rejected.
+    /// Dates the current command's changes to this contact at the reported time, but not before
+    /// `earliest` or before the contact's previous event. Changes no state, so the command may
+    /// still be rejected.
     pub(super) fn backdate(&mut self, slot: Slot<Contact>, earliest: Option<LogTime>) {
         if self.entry.late.age == Millis::ZERO {
             return;
@@ -58,7 +60,8 @@ impl Centre {
         self.entry.late.backdated = Some((slot, at));
     }
 
-    /// Returns the time of the current command's event if it is [backdated](Self::backdate) for this contact.
+    /// Returns the time of the current command's event if it is [backdated](Self::backdate) for
+    /// this contact.
     pub(super) fn backdated_time(&self, slot: Slot<Contact>) -> Option<LogTime> {
         self.entry.late.backdated.filter(|(contact, _)| *contact == slot).map(|(_, at)| at)
     }

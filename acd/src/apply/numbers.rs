@@ -1,7 +1,7 @@
 //! Completion of customers' telephone numbers to E.164.
 //!
-//! The state machine has a frozen rule, [`NumberPlan::in_full`]. From feature level 5 the receiving node overrides its result
-//! with [`CompletedNumber`](crate::command::CompletedNumber)s.
+//! The state machine has a frozen rule, [`NumberPlan::in_full`]. From feature level 5 the receiving
+//! node overrides its result with [`CompletedNumber`](crate::command::CompletedNumber)s.
 
 use alloc::string::String;
 use alloc::vec::Vec;

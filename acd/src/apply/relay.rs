@@ -1,8 +1,9 @@
 //! Relayed sessions and streams (feature level 5).
 //!
-//! In a partial partition, a lost site may reach the quorum only through a witness or through a site that is out of service.
-//! Such a node then relays for the lost site. A relayed session belongs to the lost site rather than the node's, so its agent is
-//! offered only the lost site's contacts and does not hold up a drain of the node's site.
+//! In a partial partition, a lost site may reach the quorum only through a witness or through a
+//! site that is out of service. Such a node then relays for the lost site. A relayed session
+//! belongs to the lost site rather than the node's, so its agent is offered only the lost site's
+//! contacts and does not hold up a drain of the node's site.
 
 use crate::agent::{Agent, Session};
 use crate::centre::Centre;
@@ -12,8 +13,8 @@ use crate::site::{NodeRole, Site};
 use crate::table::Slot;
 
 impl Centre {
-    /// Returns whether `node` relays ingress streams for `site`: the site is lost but not drained, and the node is a witness or
-    /// at another site that is out of service.
+    /// Returns whether `node` relays ingress streams for `site`: the site is lost but not drained,
+    /// and the node is a witness or at another site that is out of service.
     pub fn relays_streams(&self, node: NodeId, site: &SiteId) -> bool {
         let Some(relay) = self.nodes.get(&node).filter(|relay| !relay.leaving) else {
             return false;
@@ -34,8 +35,8 @@ impl Centre {
         self.relays_streams(node, site) && attached.any(|(id, _)| self.is_connector_of(id, site))
     }
 
-    /// Returns the site for which `node` relays a login, if any. An agent works at the site of the principal that logs the agent
-    /// in, or else at the phone's site, or else at the home site.
+    /// Returns the site for which `node` relays a login, if any. An agent works at the site of the
+    /// principal that logs the agent in, or else at the phone's site, or else at the home site.
     pub(super) fn relayed_site(
         &self,
         principal: &PrincipalId,

@@ -1,8 +1,9 @@
 //! Local-only routing at returning sites (feature level 5).
 //!
-//! A site is held in `returning` so that an unstable link does not carry other sites' contacts. Its own contacts do not need
-//! that link, so its agents are offered those. The restriction is part of the matcher's supply and demand classes, which
-//! are rebuilt when a site enters or leaves the state.
+//! A site is held in `returning` so that an unstable link does not carry other sites' contacts. Its
+//! own contacts do not need that link, so its agents are offered those. The restriction is part of
+//! the matcher's supply and demand classes, which are rebuilt when a site enters or leaves the
+//! state.
 //!
 //! The same applies to a lost site whose sessions another node [relays](super::relay).
 
@@ -40,7 +41,8 @@ impl Centre {
         }
     }
 
-    /// Applies local-only routing to the sites that are already returning or lost when the feature level is raised.
+    /// Applies local-only routing to the sites that are already returning or lost when the feature
+    /// level is raised.
     pub(crate) fn reclassify_returning_sites(&mut self) {
         let mut sites: Vec<_> = self.sites.slots().collect();
         sites.retain(|site| self.sites.get(*site).is_local_only(self.feature_level));

@@ -101,8 +101,8 @@ pub struct Submission {
     /// receiving node, for the audit log. Not part of what identifies a retry, and ignored below
     /// feature level 4.
     pub way: Option<Label>,
-    /// For an event that an ingress reports late: how long before this command the event happened. Ignored below feature
-    /// level 5.
+    /// For an event that an ingress reports late: how long before this command the event happened.
+    /// Ignored below feature level 5.
     pub age: Option<Millis>,
     /// The command's telephone numbers that the receiving node expanded to E.164. Not part of what
     /// identifies a retry, and ignored below feature level 5.

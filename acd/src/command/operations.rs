@@ -88,8 +88,8 @@ pub enum OperationsCommand {
         /// The time at which the customer data was read.
         at: LogTime,
     },
-    /// Audits a search, an opened record or an export of customer data. Replaces [`Read`](Self::Read) from feature level 5,
-    /// except for event streams and status polls.
+    /// Audits a search, an opened record or an export of customer data. Replaces
+    /// [`Read`](Self::Read) from feature level 5, except for event streams and status polls.
     Access {
         /// How the customer data was read: as one record, a customer lookup, a search or an export.
         kind: AccessKind,

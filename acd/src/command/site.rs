@@ -40,8 +40,8 @@ pub enum SiteCommand {
         /// How long the token is valid.
         ttl: Millis,
     },
-    /// Issues a join token whose node replaces a member: it gets that member's site and role, and may use its address.
-    /// Redeeming the token retires the member.
+    /// Issues a join token whose node replaces a member: it gets that member's site and role, and
+    /// may use its address. Redeeming the token retires the member.
     IssueReplacementToken {
         /// The first 16 bytes of the SHA-256 of the token's public key.
         hash: u128,

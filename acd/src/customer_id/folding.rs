@@ -1,7 +1,7 @@
 //! Unicode normalisation (NFC, UAX #15) and case folding of customer names, over frozen tables.
 //!
-//! Replicas must agree across releases, so this module uses neither a Unicode crate nor the case mappings of `core`: an update
-//! of either would change the result.
+//! Replicas must agree across releases, so this module uses neither a Unicode crate nor the case
+//! mappings of `core`: an update of either would change the result.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -91,7 +91,8 @@ fn compose(points: Vec<u32>) -> Vec<u32> {
 
 fn composite(first: u32, second: u32) -> Option<u32> {
     match (first, second) {
-        // Hangul (Unicode, section 3.12): a leading consonant and a vowel, then a trailing consonant.
+        // Hangul (Unicode, section 3.12): a leading consonant and a vowel, then a trailing
+        // consonant.
         (0x1100..=0x1112, 0x1161..=0x1175) => {
             Some(0xac00 + ((first - 0x1100) * 21 + (second - 0x1161)) * 28)
         }

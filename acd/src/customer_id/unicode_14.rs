@@ -1,7 +1,9 @@
-//! Character data from the Unicode Character Database 14.0 (© Unicode, Inc., under the Unicode licence).
+//! Character data from the Unicode Character Database 14.0 (© Unicode, Inc., under the Unicode
+//! licence).
 //!
-//! **Frozen.** Replicated state and erasure hashes depend on these tables from feature level 5 on, so they are never
-//! regenerated. CJK compatibility ideographs are omitted, and Hangul is composed arithmetically.
+//! **Frozen.** Replicated state and erasure hashes depend on these tables from feature level 5 on,
+//! so they are never regenerated. CJK compatibility ideographs are omitted, and Hangul is composed
+//! arithmetically.
 
 /// Primary composites as `(composite, first, second)`, sorted by composite.
 #[rustfmt::skip]
@@ -342,7 +344,8 @@ pub(super) static COMBINING_CLASSES: &[(u32, u32, u8)] = &[
     (0x1e944, 0x1e949, 230), (0x1e94a, 0x1e94a, 7),
 ];
 
-/// Simple case folding of non-ASCII characters without a decomposition, as `(first, last, step, folded first)`, sorted.
+/// Simple case folding of non-ASCII characters without a decomposition, as
+/// `(first, last, step, folded first)`, sorted.
 #[rustfmt::skip]
 pub(super) static CASE_FOLDS: &[(u32, u32, u32, u32)] = &[
     (0xb5, 0xb5, 1, 0x3bc), (0xc6, 0xc6, 1, 0xe6), (0xd0, 0xd0, 1, 0xf0), (0xd8, 0xd8, 1, 0xf8), (0xde, 0xde, 1, 0xfe),

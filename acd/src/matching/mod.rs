@@ -57,8 +57,8 @@ pub(crate) struct MatchView<'a> {
     pub(crate) now: LogTime,
 }
 
-/// Builds a `MatchView` that borrows only the centre's tables, so that the matcher and other fields can
-/// still be mutated.
+/// Builds a `MatchView` that borrows only the centre's tables, so that the matcher and other fields
+/// can still be mutated.
 macro_rules! view {
     ($centre:ident) => {
         MatchView {

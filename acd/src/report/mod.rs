@@ -5,8 +5,8 @@
 //! therefore matches the dashboards at the end of that day. Live contacts appear in no report,
 //! except for the [history chunks](HistoryChunk) already recorded.
 //!
-//! The same figures are also accumulated live as 15-minute [interval statistics](IntervalStats), which are
-//! fast to read and are retained longer than records with personal data.
+//! The same figures are also accumulated live as 15-minute [interval statistics](IntervalStats),
+//! which are fast to read and are retained longer than records with personal data.
 
 mod counts;
 mod interval_stats;

@@ -1,7 +1,7 @@
 //! Bounds the memory that parsing a centre file takes.
 //!
-//! The TOML parser builds the whole document first, at about 50 bytes a token and 1 KiB a table, so a limit on the file's
-//! length alone would allow tens of gigabytes. The lexer allocates nothing.
+//! The TOML parser builds the whole document first, at about 50 bytes a token and 1 KiB a table, so
+//! a limit on the file's length alone would allow tens of gigabytes. The lexer allocates nothing.
 
 use acd::limits::AGENTS_MAX;
 use toml_parser::Source;

@@ -53,8 +53,8 @@ pub(super) trait Plan: Serialize {
     /// Returns the command that shows the current state, such as `quorumcall queue show billing`.
     fn inspect_command(&self) -> String;
 
-    /// Returns a hint on how the output of [`inspect_command`](Self::inspect_command) reveals whether the change was
-    /// made, such as ` has revision 3 as long as it was not`.
+    /// Returns a hint on how the output of [`inspect_command`](Self::inspect_command) reveals
+    /// whether the change was made, such as ` has revision 3 as long as it was not`.
     fn success_hint(&self) -> String {
         String::new()
     }

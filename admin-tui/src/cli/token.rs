@@ -149,7 +149,8 @@ fn replacement_effect(node: u64) -> String {
     tr!("token-replacement-effect", node)
 }
 
-/// Returns the site and role of the joining node: those of the replaced member, or those in the arguments.
+/// Returns the site and role of the joining node: those of the replaced member, or those in the
+/// arguments.
 fn placement(
     cluster: &api::ClusterStatus,
     args: &JoinTokenArgs,

@@ -6,8 +6,8 @@ use ratatui::style::Style;
 /// The longest run of unchanged cells that is no more expensive to redraw than to skip with a
 /// cursor move.
 const GAP_MAX: usize = 6;
-/// If at least 1/`FULL_REDRAW_DIVISOR` of the cells change, they are drawn top to bottom instead of grouped by
-/// style.
+/// If at least 1/`FULL_REDRAW_DIVISOR` of the cells change, they are drawn top to bottom instead of
+/// grouped by style.
 const FULL_REDRAW_DIVISOR: usize = 8;
 
 /// Returns the cells to draw, ordered to minimise output.

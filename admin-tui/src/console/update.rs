@@ -124,7 +124,8 @@ pub(crate) enum Message {
         number: u64,
         history: Result<Box<WindowHistory>, Failure>,
     },
-    /// When the backlog present at `moment_ms` was cleared. `cleared_ms` is `None` if no node knows.
+    /// When the backlog present at `moment_ms` was cleared. `cleared_ms` is `None` if no node
+    /// knows.
     BacklogCleared {
         moment_ms: u64,
         cleared_ms: Option<u64>,

@@ -51,8 +51,9 @@ pub(super) enum Outcome {
     Skipped,
 }
 
-/// Rejects a plan that a cluster below feature level 5 would stop half way. Such a cluster accepts a limited number of
-/// requests from all clients together, so the attempt would also block all administration for ten minutes.
+/// Rejects a plan that a cluster below feature level 5 would stop half way. Such a cluster accepts
+/// a limited number of requests from all clients together, so the attempt would also block all
+/// administration for ten minutes.
 pub(super) fn check_size(feature_level: u32, changes: usize) -> Result<(), Failure> {
     if feature_level >= level::PRINCIPAL_QUOTAS || changes < REQUESTS_MAX {
         return Ok(());

@@ -1,7 +1,9 @@
-//! J7, liveness: once the network stops changing, every site connects a waiting caller to an eligible local agent in time.
+//! J7, liveness: once the network stops changing, every site connects a waiting caller to an
+//! eligible local agent in time.
 //!
-//! Each simulated site places probe calls to a queue that only one local, always available agent serves. Every site in these
-//! simulations is undrained and may start an island, so the invariant applies to all of them.
+//! Each simulated site places probe calls to a queue that only one local, always available agent
+//! serves. Every site in these simulations is undrained and may start an island, so the invariant
+//! applies to all of them.
 
 use std::ops::Range;
 

@@ -95,7 +95,8 @@ pub enum Invariant {
     /// Each island's log satisfies the cluster's invariants on single offers, capacity,
     /// idempotency, fencing and routing (I2, I3, I6, I8 and I11).
     J6,
-    /// Once the network stops changing, every site connects a waiting caller to an eligible local agent within a bound.
+    /// Once the network stops changing, every site connects a waiting caller to an eligible local
+    /// agent within a bound.
     J7,
 }
 

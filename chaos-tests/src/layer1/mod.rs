@@ -9,8 +9,8 @@
 //!        all faults heal; all contacts are served; the nodes must agree
 //! ```
 //!
-//! With [`Mode::DynamicMembership`], the membership also changes ([`crate::members`]). Island mode has a
-//! separate simulation ([`islands`]).
+//! With [`Mode::DynamicMembership`], the membership also changes ([`crate::members`]). Island mode
+//! has a separate simulation ([`islands`]).
 
 mod final_state;
 mod former_leader;

@@ -60,8 +60,8 @@ const BOOTSTRAP_TIMEOUT: Duration = Duration::from_secs(60);
 /// Nine agents handle at most four contacts per second, and the backlog is larger than in the
 /// simulation, whose faults are shorter.
 const DRAIN_BOUND: Duration = Duration::from_secs(90);
-/// How long the run waits for the queues to drain. Together with [`CONVERGE_TIMEOUT`] this exceeds `DRAIN_BOUND`,
-/// so that an overrun is visible.
+/// How long the run waits for the queues to drain. Together with [`CONVERGE_TIMEOUT`] this exceeds
+/// `DRAIN_BOUND`, so that an overrun is visible.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(90);
 /// Time limit for the nodes to converge on the same state after the queues have drained.
 const CONVERGE_TIMEOUT: Duration = Duration::from_secs(20);

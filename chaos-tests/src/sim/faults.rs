@@ -1,9 +1,9 @@
 //! Simulated faults: their kinds, scheduling and injection.
 //!
-//! [`plan`] derives a schedule from a seed, and [`inject`] executes it on a cluster ([`FaultTarget`]).
-//! Every fault ends within the plan's window, except for a disk rollback that is longer than the
-//! window. Afterwards all nodes are up, all links and clocks are restored, and the cluster must be
-//! healthy.
+//! [`plan`] derives a schedule from a seed, and [`inject`] executes it on a cluster
+//! ([`FaultTarget`]). Every fault ends within the plan's window, except for a disk rollback that is
+//! longer than the window. Afterwards all nodes are up, all links and clocks are restored, and the
+//! cluster must be healthy.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::future::Future;

@@ -1,9 +1,9 @@
 //! Tasks and monotonic clocks for hosts that crash, pause and drift.
 //!
-//! [`NodeRuntime`] is the async runtime of simulated nodes. Each task belongs to one `HostLifetime` of a
-//! host. A thread-local holds the life of the task being polled, and spawned tasks inherit it. A
-//! crash ends the life and immediately drops its tasks in that life's context, so their destructors
-//! cannot affect the next life.
+//! [`NodeRuntime`] is the async runtime of simulated nodes. Each task belongs to one `HostLifetime`
+//! of a host. A thread-local holds the life of the task being polled, and spawned tasks inherit it.
+//! A crash ends the life and immediately drops its tasks in that life's context, so their
+//! destructors cannot affect the next life.
 
 use std::any::Any;
 use std::cell::RefCell;

@@ -82,8 +82,8 @@ impl<T: Transport> ResumingWatch<T> {
 
     /// Receives the next message.
     ///
-    /// [`WatchUpdate::Ended`] moves the watch to the next node. After that, or after [`WatchUpdate::Compacted`],
-    /// the watch must be reopened.
+    /// [`WatchUpdate::Ended`] moves the watch to the next node. After that, or after
+    /// [`WatchUpdate::Compacted`], the watch must be reopened.
     pub(crate) async fn next(&mut self) -> WatchUpdate {
         let seen = match &mut self.open {
             Some(watch) => watch.next().await,

@@ -322,7 +322,8 @@ fn voter_that_missed_previous_term_does_not_slow_leader() {
         for (from, to) in [(first, third), (third, first)] {
             network.heal(Host::Node(from), Host::Node(to));
         }
-        // Leadership moves to the only voter that reaches all sites, whose quorum then needs `first`.
+        // Leadership moves to the only voter that reaches all sites, whose quorum then needs
+        // `first`.
         let healed = world.now();
         while !cluster.leaders().contains(&third) {
             assert!(world.now() - healed < Duration::from_secs(15), "leadership did not move");

@@ -1,4 +1,5 @@
-//! Leader placement, relays and the island decision during partial partitions, with real nodes on virtual time.
+//! Leader placement, relays and the island decision during partial partitions, with real nodes on
+//! virtual time.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -39,7 +39,8 @@ struct NodeObservation {
 }
 
 impl PollHistory {
-    /// Creates a tracker for the ingress `ingress` at `site`. For `has_callers`, see [`ObservedCluster`].
+    /// Creates a tracker for the ingress `ingress` at `site`. For `has_callers`, see
+    /// [`ObservedCluster`].
     pub fn new(ingress: &str, site: &str, has_callers: bool) -> Self {
         let (ingress, site) = (ingress.to_owned(), site.to_owned());
         let (local_endpoints, nodes) = (Vec::new(), BTreeMap::new());

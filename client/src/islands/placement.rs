@@ -1,16 +1,19 @@
 //! Session placement: which nodes should carry a gateway's agent sessions and ingress streams.
 //!
-//! A node that is cut off from the leader keeps its streams open but delivers no offers. If the gateway still reaches a node
-//! with a quorum, no island starts, so the sessions must move to that node. They move back when their own site is active again.
+//! A node that is cut off from the leader keeps its streams open but delivers no offers. If the
+//! gateway still reaches a node with a quorum, no island starts, so the sessions must move to that
+//! node. They move back when their own site is active again.
 //!
-//! If only witnesses and sites that are out of service are left, one of those nodes relays the sessions and streams.
+//! If only witnesses and sites that are out of service are left, one of those nodes relays the
+//! sessions and streams.
 
 use std::collections::BTreeMap;
 
 use super::decision::{ObservedCluster, ObservedNode, QUORUM_RECENT_MS};
 
-/// How long a node must lack a quorum that another node has before it counts as stalled. After an election, nodes confirm
-/// the quorum a few seconds apart, and closing a session withdraws its offers.
+/// How long a node must lack a quorum that another node has before it counts as stalled. After an
+/// election, nodes confirm the quorum a few seconds apart, and closing a session withdraws its
+/// offers.
 const STALL_THRESHOLD_MS: u64 = 3_000;
 
 /// How sessions and streams should treat one node.
@@ -63,8 +66,8 @@ pub struct PlacementTracker {
 }
 
 impl PlacementTracker {
-    /// Records a poll at `now_ms`, by a monotonic clock, and returns the placement. The placement is empty unless some node
-    /// can take over the sessions.
+    /// Records a poll at `now_ms`, by a monotonic clock, and returns the placement. The placement
+    /// is empty unless some node can take over the sessions.
     pub fn update(&mut self, now_ms: u64, observed: &ObservedCluster) -> Placement {
         let quorum_exists = observed.nodes.iter().any(has_quorum);
         let lagging = observed.nodes.iter().filter(|node| quorum_exists && !has_quorum(node));
@@ -79,7 +82,8 @@ impl PlacementTracker {
             since_ms.is_some_and(|since_ms| now_ms.saturating_sub(*since_ms) >= STALL_THRESHOLD_MS)
         };
         let is_local = |node: &ObservedNode| node.says.site == observed.site;
-        // Sessions never leave a working local node, as that would bypass a drain or the hold of a returning site.
+        // Sessions never leave a working local node, as that would bypass a drain or the hold of a
+        // returning site.
         let has_local_node = observed
             .nodes
             .iter()

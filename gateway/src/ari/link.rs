@@ -137,8 +137,8 @@ impl AriLink {
         self.send(Some(subject.to_owned()), request)
     }
 
-    /// Like [`request`](Self::request), but waits for all earlier requests, so that the response reflects
-    /// their effects.
+    /// Like [`request`](Self::request), but waits for all earlier requests, so that the response
+    /// reflects their effects.
     pub fn request_after_pending(&mut self, request: Request) -> u64 {
         self.send(None, request)
     }

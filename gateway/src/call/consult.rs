@@ -159,7 +159,8 @@ impl Call {
         })
     }
 
-    /// Like [`consult_for_offer`](Self::consult_for_offer), but removes the leg from the consultation.
+    /// Like [`consult_for_offer`](Self::consult_for_offer), but removes the leg from the
+    /// consultation.
     pub(super) fn take_consult_leg(&mut self, token: u64) -> Option<(String, Leg)> {
         self.consults.iter_mut().find_map(|(contact, consult)| {
             let leg = consult.leg.take_if(|leg| leg.token == token)?;

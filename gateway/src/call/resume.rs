@@ -249,8 +249,8 @@ impl Call {
         }
     }
 
-    /// Records that requests and events were lost while Asterisk was unreachable. [`Call::catch_up`]
-    /// recovers them.
+    /// Records that requests and events were lost while Asterisk was unreachable.
+    /// [`Call::catch_up`] recovers them.
     pub fn on_asterisk_lost(&mut self) {
         self.pbx.on_asterisk_lost();
     }

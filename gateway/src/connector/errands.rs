@@ -80,8 +80,8 @@ pub(super) enum BackgroundResult {
     ReadyAgents(Vec<(String, proto::stored::v1::Phone)>),
     /// The phone for this offer is in another call, and the cluster has been notified.
     OfferPhoneBusy { contact: String, token: u64 },
-    /// The phone that another site rings on this channel is in another call. `is_reported` is whether
-    /// the cluster was notified in time.
+    /// The phone that another site rings on this channel is in another call. `is_reported` is
+    /// whether the cluster was notified in time.
     PhoneBusy { line: String, phone: String, contact: String, is_reported: bool },
     /// The cluster has confirmed that, in `epoch`, it tracks this conversation hosted by another
     /// site.

@@ -62,7 +62,8 @@ pub(super) struct EndedConversation {
 enum RemoteCallState {
     /// The contact is no longer assigned to the agent.
     Ended,
-    /// The caller's site is partitioned. The cluster has taken the contact from the agent, and may count the phone as in use.
+    /// The caller's site is partitioned. The cluster has taken the contact from the agent, and may
+    /// count the phone as in use.
     Stranded,
     /// The hosting connector will end the conversation.
     Hosted,
@@ -87,7 +88,8 @@ impl RemoteCallState {
             ("scheduled" | "stranded", _) if is_callback && has_timed_out(&live.way) => {
                 Self::Unreported
             }
-            // If the caller's site is partitioned, the contact is stranded after the connect timeout.
+            // If the caller's site is partitioned, the contact is stranded after the connect
+            // timeout.
             ("accepted", Some(_)) => Self::Hosted,
             ("stranded", _) if !is_callback => Self::Stranded,
             _ => Self::Ended,

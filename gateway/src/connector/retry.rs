@@ -1,6 +1,7 @@
 //! Keeps the time of an event while the command that reports it is retried.
 //!
-//! A [`Call`](crate::call::Call) has no clock. It retries a command by emitting it again while it handles the command's answer.
+//! A [`Call`](crate::call::Call) has no clock. It retries a command by emitting it again while it
+//! handles the command's answer.
 
 use tokio::time::Instant;
 
@@ -22,7 +23,8 @@ impl<C> From<Option<(C, Instant)>> for Retry<C> {
 }
 
 impl<C: PartialEq> Retry<C> {
-    /// Returns the time of the event that a command reports: the original time for a retry, and otherwise now.
+    /// Returns the time of the event that a command reports: the original time for a retry, and
+    /// otherwise now.
     pub fn event_time(&self, command: &C) -> Instant {
         let retried = self.0.as_ref().filter(|(answered, _)| answered == command);
         retried.map_or_else(Instant::now, |(_, happened)| *happened)

@@ -17,8 +17,8 @@ pub(super) struct Streams {
     /// In-flight commands by tag, each with the time of its event.
     in_flight: BTreeMap<u64, (Command, Instant)>,
     retry: Retry<Command>,
-    /// The times of hang-ups that the cluster has not confirmed, by contact. A hang-up that overtakes its caller's arrival is
-    /// rejected, and reported again after the arrival.
+    /// The times of hang-ups that the cluster has not confirmed, by contact. A hang-up that
+    /// overtakes its caller's arrival is rejected, and reported again after the arrival.
     hang_ups: BTreeMap<String, Instant>,
 }
 

@@ -13,8 +13,8 @@
 //! leaves it to the connector. On the other, Asterisk joins customer and colleague itself. The
 //! cluster would then still show the customer with the first agent, and another site's call would
 //! hairpin through this one. The connector therefore submits a transfer in this case too, even if
-//! the join fails ([`super::channel_ends`]). Without a connector the join always fails, and the next
-//! connector completes the transfer ([`super::orphaned_customers`]).
+//! the join fails ([`super::channel_ends`]). Without a connector the join always fails, and the
+//! next connector completes the transfer ([`super::orphaned_customers`]).
 
 use std::collections::{HashMap, HashSet};
 use std::time::Duration;

@@ -199,11 +199,13 @@ pub(super) fn cloud_events<'a>(
     events.collect()
 }
 
-/// Formats a `checkpoint` message, which advances the client's `Last-Event-ID` while no event concerns it.
+/// Formats a `checkpoint` message, which advances the client's `Last-Event-ID` while no event
+/// concerns it.
 ///
-/// Some libraries, such as Node's `eventsource`, ignore an `id` without data. The event name keeps the message from
-/// `onmessage` handlers, and the data is a CloudEvent for clients that decode every message. No space follows `data:`,
-/// so scripts that select the lines beginning with `data: ` see only contacts' and agents' events.
+/// Some libraries, such as Node's `eventsource`, ignore an `id` without data. The event name keeps
+/// the message from `onmessage` handlers, and the data is a CloudEvent for clients that decode
+/// every message. No space follows `data:`, so scripts that select the lines beginning with
+/// `data: ` see only contacts' and agents' events.
 pub(super) fn checkpoint(token: api::Token, source: &str) -> String {
     let position = format_event_id(token);
     let event = serde_json::json!({

@@ -66,7 +66,8 @@ impl Certificates {
 }
 
 impl TlsFiles {
-    /// Returns when the server certificate expires, in ms since 1970, or `None` if the files are unusable.
+    /// Returns when the server certificate expires, in ms since 1970, or `None` if the files are
+    /// unusable.
     pub(crate) fn expires_ms(&self) -> Option<u64> {
         load_server_config(self).ok()?;
         client::certificate_expiry_ms(&CertificateDer::from_pem_file(&self.certificate).ok()?)

@@ -94,7 +94,8 @@ pub(crate) enum PostError {
 
 type Pool = Mutex<HashMap<RemoteServer, Vec<Connection>>>;
 
-/// The TLS settings from the last reload of the system's trust store. They supersede those of every [`OutboundClient`].
+/// The TLS settings from the last reload of the system's trust store. They supersede those of every
+/// [`OutboundClient`].
 static RELOADED_TLS: Mutex<Option<TlsConnector>> = Mutex::new(None);
 
 /// Reloads the system's CA certificates for new connections. Keeps the current ones if the trust

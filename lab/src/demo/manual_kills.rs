@@ -1,5 +1,5 @@
-//! Handles nodes that the user stops from outside the demo, for example with `kill -9`: reports the failover, and
-//! restarts the node later.
+//! Handles nodes that the user stops from outside the demo, for example with `kill -9`: reports the
+//! failover, and restarts the node later.
 
 use std::time::Duration;
 
@@ -11,7 +11,8 @@ use super::kills::{FaultInjector, POLL_INTERVAL, RESTART_DELAY};
 use super::shared_state::{Phase, wait_for_phase};
 use crate::local::LocalError;
 
-/// How long to wait for the first offer after a kill before the node's restart is scheduled regardless.
+/// How long to wait for the first offer after a kill before the node's restart is scheduled
+/// regardless.
 const REROUTING_TIMEOUT: Duration = Duration::from_secs(60);
 
 impl FaultInjector {

@@ -16,8 +16,8 @@ pub struct CentreStats {
     /// Average speed of answer in seconds: the mean wait of answered calls, rounded to two
     /// decimals.
     pub asa_s: Option<f64>,
-    /// Answered within [`SERVICE_LEVEL_THRESHOLD`] / offered, so that every abandoned call counts as a miss. Rounded
-    /// to four decimals.
+    /// Answered within [`SERVICE_LEVEL_THRESHOLD`] / offered, so that every abandoned call counts
+    /// as a miss. Rounded to four decimals.
     pub service_level_negative: Option<f64>,
     /// Abandoned / offered, rounded to four decimals.
     pub abandon_rate: Option<f64>,

@@ -1,8 +1,9 @@
 //! Renews gateway certificates, and receives the expiry dates of their HTTPS certificates.
 //!
-//! A renewal keeps the serial number and the start of the validity. Revocation, rotation and removal therefore cover every
-//! renewal, also on nodes that have not applied it yet. The new expiry is committed before the certificate is signed; a
-//! gateway that loses the response gets a certificate with that expiry at its next request.
+//! A renewal keeps the serial number and the start of the validity. Revocation, rotation and
+//! removal therefore cover every renewal, also on nodes that have not applied it yet. The new
+//! expiry is committed before the certificate is signed; a gateway that loses the response gets a
+//! certificate with that expiry at its next request.
 
 use std::sync::Arc;
 

@@ -8,8 +8,8 @@
 //!                       └→ serve         services and the server
 //! ```
 //!
-//! An island node is built from the same components but runs [beside](HostResources) a host node, which
-//! owns the server and the earlier records and renews the certificates that both present.
+//! An island node is built from the same components but runs [beside](HostResources) a host node,
+//! which owns the server and the earlier records and renews the certificates that both present.
 
 mod background_tasks;
 mod deps;

@@ -1,4 +1,5 @@
-//! The time of the last backup that this node sent completely, kept across restarts for the backup-age alert.
+//! The time of the last backup that this node sent completely, kept across restarts for the
+//! backup-age alert.
 
 use std::io;
 

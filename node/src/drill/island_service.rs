@@ -1,4 +1,5 @@
-//! The service on the island of a drilled site. The leader queries it to apply the drill's stop rules.
+//! The service on the island of a drilled site. The leader queries it to apply the drill's stop
+//! rules.
 
 use std::sync::Arc;
 

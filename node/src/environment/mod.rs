@@ -2,8 +2,8 @@
 //! simulation: wall time ([`WallClock`]), network streams ([`Connector`], [`Listener`]) and files
 //! ([`Disk`]).
 //!
-//! Secrets are stored by [`SecretStore`](crate::identity::SecretStore). Tasks, monotonic time and randomness
-//! come from the runtime ([`openraft_rt::AsyncRuntime`]), and the Raft log from
+//! Secrets are stored by [`SecretStore`](crate::identity::SecretStore). Tasks, monotonic time and
+//! randomness come from the runtime ([`openraft_rt::AsyncRuntime`]), and the Raft log from
 //! [`openraft::storage::RaftLogStorage`].
 
 mod clock;

@@ -1,8 +1,9 @@
 //! Bootstraps a cluster of one or more nodes.
 //!
-//! A [`ClusterPlan`] lists the members and their sites. [`NewCluster::from_plan`] generates everything else:
-//! the cluster id and CA, each node's id, disk incarnation and identity, and an identity for the
-//! first operator. [`NewCluster::write`] writes one directory per node, to be copied to its machine:
+//! A [`ClusterPlan`] lists the members and their sites. [`NewCluster::from_plan`] generates
+//! everything else: the cluster id and CA, each node's id, disk incarnation and identity, and an
+//! identity for the first operator. [`NewCluster::write`] writes one directory per node, to be
+//! copied to its machine:
 //!
 //! ```text
 //! ca.pem                     the CA certificate and key, which can impersonate any principal
@@ -14,8 +15,8 @@
 //! ```
 //!
 //! A node with an empty log takes the initial Raft membership from `founding.toml`. The file is
-//! identical on all nodes, so they agree regardless of start order. [`mark_complete`] renames it once the
-//! bootstrap is complete.
+//! identical on all nodes, so they agree regardless of start order. [`mark_complete`] renames it
+//! once the bootstrap is complete.
 
 mod error;
 mod members;

@@ -1,8 +1,9 @@
 //! The expiry dates of the cluster's credentials, for alarms and metrics.
 //!
-//! Client certificates and keys come from the replicated state. Gateways report their HTTPS certificates to every node.
-//! Certificates issued offline are not listed, but they are valid for ten years and so outlast the CA certificate. Node
-//! certificates are part of each node's vitals. Sessions, invitations and join tokens are short-lived by design.
+//! Client certificates and keys come from the replicated state. Gateways report their HTTPS
+//! certificates to every node. Certificates issued offline are not listed, but they are valid for
+//! ten years and so outlast the CA certificate. Node certificates are part of each node's vitals.
+//! Sessions, invitations and join tokens are short-lived by design.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};

@@ -1,8 +1,8 @@
 //! Identities: the cluster's certificate authority (CA), the certificates it issues, and mutual
 //! TLS.
 //!
-//! Each cluster has its own CA ([`CertificateAuthority`]), so certificates of other clusters are never
-//! trusted. A certificate names exactly one principal in one cluster ([`principal_of`]).
+//! Each cluster has its own CA ([`CertificateAuthority`]), so certificates of other clusters are
+//! never trusted. A certificate names exactly one principal in one cluster ([`principal_of`]).
 //! Permissions are replicated state and are not part of the certificate. Peers check separately
 //! whether a node is still a member.
 //!

@@ -1,4 +1,5 @@
-//! Reports which island records a node still has to merge, so that reads can flag incomplete results.
+//! Reports which island records a node still has to merge, so that reads can flag incomplete
+//! results.
 
 use acd::island::Island;
 use acd::limits::EVENT_AGE_MAX;

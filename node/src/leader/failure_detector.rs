@@ -7,9 +7,9 @@
 //!
 //! Unreachability is measured in *quorum time*, the time during which a quorum was responding to
 //! this leader. It starts at zero in each term, except that a site that never responds to a new
-//! leader is [suspected immediately](unresponsive_sites). Quorum time stops while the leader is partitioned,
-//! stalled or transferring leadership, since no response could arrive then. Only a minority of
-//! nodes can therefore be unreachable, and findings about them can be committed.
+//! leader is [suspected immediately](unresponsive_sites). Quorum time stops while the leader is
+//! partitioned, stalled or transferring leadership, since no response could arrive then. Only a
+//! minority of nodes can therefore be unreachable, and findings about them can be committed.
 //!
 //! Findings derive from the responses and the replicated state, so a new leader continues where the
 //! old one stopped and no finding is written twice.

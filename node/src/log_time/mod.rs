@@ -199,8 +199,8 @@ impl<RT: AsyncRuntime> LogClock<RT> {
         base.attended_at.min(base.confirmed_at)
     }
 
-    /// Converts a past instant to log time. Repeated calls with one instant return exactly the same value, because clients
-    /// take any advance of it as a sign of progress.
+    /// Converts a past instant to log time. Repeated calls with one instant return exactly the same
+    /// value, because clients take any advance of it as a sign of progress.
     pub fn time_at(&self, instant: RT::Instant) -> LogTime {
         let mut base = self.lock_state();
         if let Some((_, time)) = base.last_conversion.filter(|(at, _)| *at == instant) {

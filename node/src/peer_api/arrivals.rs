@@ -152,8 +152,8 @@ impl SnapshotInbox {
         Ok(snapshot)
     }
 
-    /// Retains a complete snapshot until [`release`](Self::release), because the connection may drop
-    /// while a large snapshot is being verified and installed.
+    /// Retains a complete snapshot until [`release`](Self::release), because the connection may
+    /// drop while a large snapshot is being verified and installed.
     fn retain_snapshot(&self, call: u64, snapshot: &Snapshot) {
         let mut last = self.lock_current();
         if last.call == call {

@@ -50,7 +50,8 @@ impl Failure {
         adapt_to_invocation(&format!("{problem}\n  {why}\n  {remedy}"))
     }
 
-    /// Translates the explanation now, and returns a function that renders it in the log format of this process.
+    /// Translates the explanation now, and returns a function that renders it in the log format of
+    /// this process.
     fn renderer(&self) -> impl Fn() -> String + Send + Sync + use<> {
         let Explanation { code, problem, why, remedy } = &self.explanation;
         let (code, text) = (*code, self.text());

@@ -12,7 +12,8 @@ use crate::daemon::FileSecretStore;
 use crate::environment::{SystemClock, WallClock};
 use crate::identity::Credentials;
 
-/// Installs the SIGHUP handler. If standard error is a regular file, each SIGHUP reopens it by name, as logrotate expects.
+/// Installs the SIGHUP handler. If standard error is a regular file, each SIGHUP reopens it by
+/// name, as logrotate expects.
 pub(super) fn reopen_log_on_hangup() -> io::Result<()> {
     let mut hangup = signal(SignalKind::hangup())?;
     // Pipes, terminals and the journal have no file to reopen; nor is the name known without /proc.

@@ -111,8 +111,8 @@ fn try_join(arguments: &JoinArguments) -> Result<(), Failure> {
     })
 }
 
-/// Rejects a repeated `join` whose arguments contradict the node that already joined, because they would have no effect.
-/// `bound` is `--listen` after name resolution.
+/// Rejects a repeated `join` whose arguments contradict the node that already joined, because they
+/// would have no effect. `bound` is `--listen` after name resolution.
 fn check_repeat(
     arguments: &JoinArguments,
     token: &Token,

@@ -1,5 +1,5 @@
-//! With `--log-format json`, renders everything that bypasses the logger as log events: progress messages, the fatal error
-//! and panics. A log collector can then parse every line of the process.
+//! With `--log-format json`, renders everything that bypasses the logger as log events: progress
+//! messages, the fatal error and panics. A log collector can then parse every line of the process.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 

@@ -1,7 +1,8 @@
 //! Rate-limits openraft's warnings.
 //!
-//! openraft logs every failed heartbeat and append, up to 35 lines a second while a member is down. The node reports an
-//! unreachable peer itself, with its address and the cause, so the repeats add nothing.
+//! openraft logs every failed heartbeat and append, up to 35 lines a second while a member is down.
+//! The node reports an unreachable peer itself, with its address and the cause, so the repeats add
+//! nothing.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
@@ -16,7 +17,8 @@ const TARGET: &str = "openraft";
 /// Minimum interval between two messages from the same openraft log statement.
 const INTERVAL: Duration = Duration::from_secs(60);
 
-/// A layer that passes each of openraft's warning and error statements at most once per [`INTERVAL`].
+/// A layer that passes each of openraft's warning and error statements at most once per
+/// [`INTERVAL`].
 pub(super) struct RaftLogThrottle {
     /// Whether throttling is on. It is off if the log filter selects openraft's `info` events,
     /// since the operator then wants the details.

@@ -46,8 +46,8 @@ impl RecoveryPlan {
     ///
     /// # Errors
     ///
-    /// Returns [`RecoveryError::UnreliableData`], [`RecoveryError::MissingData`], [`RecoveryError::Behind`],
-    /// [`RecoveryError::HasQuorum`] or [`RecoveryError::Inconsistent`].
+    /// Returns [`RecoveryError::UnreliableData`], [`RecoveryError::MissingData`],
+    /// [`RecoveryError::Behind`], [`RecoveryError::HasQuorum`] or [`RecoveryError::Inconsistent`].
     pub fn build(
         inspection: &DirInspection,
         survivor_reports: &[DirReport],

@@ -257,8 +257,8 @@ impl ReplicaState {
     ///
     /// # Errors
     ///
-    /// Returns `WatchEnd::Compacted` if the watcher must relist, or `WatchEnd::Behind` if this replica
-    /// does not reach the token within a second.
+    /// Returns `WatchEnd::Compacted` if the watcher must relist, or `WatchEnd::Behind` if this
+    /// replica does not reach the token within a second.
     pub async fn resume<RT: AsyncRuntime>(&self, token: WatchToken) -> Result<Watch, WatchEnd> {
         let epoch = self.view().centre().epoch();
         Watch::resume::<RT>(self.shared.ring.clone(), epoch, token).await

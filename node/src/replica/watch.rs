@@ -208,8 +208,8 @@ impl Watch {
     ///
     /// # Errors
     ///
-    /// Returns [`WatchEnd::Compacted`] if this watcher fell behind the ring or a snapshot replaced the
-    /// state, or [`WatchEnd::Closed`] if the node is shutting down.
+    /// Returns [`WatchEnd::Compacted`] if this watcher fell behind the ring or a snapshot replaced
+    /// the state, or [`WatchEnd::Closed`] if the node is shutting down.
     pub async fn next(&mut self) -> Result<Arc<EntryEvents>, WatchEnd> {
         loop {
             let ring = self.ring.clone();

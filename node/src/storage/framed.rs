@@ -7,8 +7,9 @@
 //! Numbers are big-endian. The checksum is the XXH3-128 of the other fields and the message. The
 //! frame itself never changes, so corruption can be told apart from a newer format.
 //!
-//! **Versions.** A [`FileFormat`] lists readers for the current and the previous version, and writes
-//! the last one listed. A new version adds a reader and drops the one that is two versions old.
+//! **Versions.** A [`FileFormat`] lists readers for the current and the previous version, and
+//! writes the last one listed. A new version adds a reader and drops the one that is two versions
+//! old.
 //!
 //! **Atomic writes.** A file gets its final name only once it is complete and durable: write to a
 //! temporary name, sync, rename, sync the directory. A crash leaves the old file, the new file, or

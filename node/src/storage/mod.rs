@@ -28,8 +28,8 @@
 //! **Formats** are versioned. Each can be read by the release that writes it and by the next.
 //!
 //! Everything here blocks, except [`FileLog`] as used by openraft. The marker, snapshots, records
-//! and index go through [`Disk`](crate::environment::Disk). The log uses the file system directly, and
-//! simulations substitute their own log.
+//! and index go through [`Disk`](crate::environment::Disk). The log uses the file system directly,
+//! and simulations substitute their own log.
 
 pub mod dashboard_snapshots;
 pub mod disk_identity;

@@ -85,7 +85,8 @@ impl<RT: AsyncRuntime> Admission<RT> {
                 return Err(Status::unavailable(message));
             }
         };
-        // At most `concurrent_max` streams wait here, which takes under a second at any sensible rate.
+        // At most `concurrent_max` streams wait here, which takes under a second at any sensible
+        // rate.
         let delay = self.delay();
         if !delay.is_zero() {
             RT::sleep(delay).await;

@@ -17,7 +17,8 @@ pub(super) fn with_completed_numbers(
     state: &ReplicaState,
     submission: &Submission,
 ) -> Option<Submission> {
-    // The view is released first: it holds up the state machine, and the first completion loads libphonenumber's data.
+    // The view is released first: it holds up the state machine, and the first completion loads
+    // libphonenumber's data.
     let copy = |centre: &Centre| {
         let (plan, texts) = centre.numbers_to_complete(submission)?;
         let texts =

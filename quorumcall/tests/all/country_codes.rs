@@ -1,4 +1,5 @@
-//! Country codes that do not exist are accepted with a warning, in `centre.toml` and in `gateway.toml`.
+//! Country codes that do not exist are accepted with a warning, in `centre.toml` and in
+//! `gateway.toml`.
 
 use std::fs;
 

@@ -111,7 +111,8 @@ fn gateway_renews_and_revocation_covers_the_renewal_and_sighup_loads_a_new_ident
     assert!(text(&rejected.stderr).contains("revoked"), "{rejected:?}");
     world.identity = operator;
 
-    // The revocation has closed the gateway's connections. Its existing channels reconnect with the new identity.
+    // The revocation has closed the gateway's connections. Its existing channels reconnect with the
+    // new identity.
     wait_until("the gateway uses its new identity", || {
         gateway.request(key.trim(), "GET /v1/queues", "", "").status == 200
     });

@@ -1,4 +1,5 @@
-//! Backups, identities and audit exports as shell scripts use them: pipes, FIFOs, links and passphrase files.
+//! Backups, identities and audit exports as shell scripts use them: pipes, FIFOs, links and
+//! passphrase files.
 
 use std::io::Write;
 use std::net::TcpStream;

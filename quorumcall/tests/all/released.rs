@@ -87,8 +87,8 @@ const VOLATILE_PATHS: [&str; 45] = [
     "/waited_ms",
 ];
 /// Human-readable strings that have been reworded since an earlier release, as (old, new) pairs, in
-/// fields that are otherwise compared exactly. Strings that [`language::localise_received`] rewords need no
-/// entry.
+/// fields that are otherwise compared exactly. Strings that [`language::localise_received`] rewords
+/// need no entry.
 const REWORDED: [(&str, &str); 4] = [
     ("2 openings", "2 opening periods"),
     ("from node 1, with the authority's key", "from node 1, including the CA key"),

@@ -1,4 +1,5 @@
-//! Kyiv's callers are served during partial partitions, and after outages that are too short for island mode.
+//! Kyiv's callers are served during partial partitions, and after outages that are too short for
+//! island mode.
 
 use std::net::Ipv4Addr;
 use std::time::{Duration, Instant};

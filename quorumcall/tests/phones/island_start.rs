@@ -1,4 +1,5 @@
-//! Calls that are in progress when an island starts: cross-site conversations, and events in the gap before the island.
+//! Calls that are in progress when an island starts: cross-site conversations, and events in the
+//! gap before the island.
 
 use std::time::{Duration, Instant};
 

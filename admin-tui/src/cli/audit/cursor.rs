@@ -1,4 +1,5 @@
-//! The position of an audit export, kept outside the exported file so that it survives log rotation.
+//! The position of an audit export, kept outside the exported file so that it survives log
+//! rotation.
 
 use std::fs;
 use std::io::{self, ErrorKind, Read};

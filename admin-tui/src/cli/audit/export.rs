@@ -137,7 +137,8 @@ pub(super) fn run(
     let mut sent = None;
     let last = match (in_file, &saved) {
         (Some(last), _) => last,
-        // A file that was deleted rather than rotated is written again from the start, unless that would hide a gap.
+        // A file that was deleted rather than rotated is written again from the start, unless that
+        // would hide a gap.
         (None, Some(saved)) if was_deleted => match saved.link() {
             Some(link) if !audit_log_contains(&conversation, entries_since(saved.at_ms), link)? => {
                 saved.clone()

@@ -1,4 +1,5 @@
-//! The line format of audit exports: an entry as JSON, with the bytes from which a verifier recomputes it.
+//! The line format of audit exports: an entry as JSON, with the bytes from which a verifier
+//! recomputes it.
 
 use acd::audit_log::AuditLink;
 use acd::codec::{audit_link_from_stored, audit_record_from_stored};

@@ -120,7 +120,8 @@ fn send_by_tcp(address: &str, entries: &[(AuditRow, String)], cluster: &str) -> 
     let mut lines = Vec::new();
     for (entry, json) in entries {
         let line = syslog_line(entry, json, cluster);
-        // The line feed is part of the frame. Receivers that ignore the length, such as syslog-ng's `network()`, split on it.
+        // The line feed is part of the frame. Receivers that ignore the length, such as syslog-ng's
+        // `network()`, split on it.
         writeln!(lines, "{} {line}", line.len() + 1)?;
     }
     let mut server = connect(address)?;

@@ -153,7 +153,8 @@ impl Chain {
         let proof = ChainProof::deserialize(&fields).map_err(|_| malformed())?;
         let parse = |hash: &str| u128::from_str_radix(hash, 16).map_err(|_| malformed());
         let (Some(number), Some(hash)) = (proof.number, &proof.hash) else {
-            // Entries from before feature level 4 come first. Later, only a file that starts over repeats them.
+            // Entries from before feature level 4 come first. Later, only a file that starts over
+            // repeats them.
             let starts_over = self.last_in_file.is_none() && self.unverified > 0;
             if !self.hashes.is_empty() && !starts_over {
                 return Err(tr!("audit-verify-no-hash").into());
@@ -222,7 +223,8 @@ fn first_difference<'a>(found: &'a Value, expected: &'a Value) -> Option<&'a str
     names.map(String::as_str).find(|name| found.get(name) != expected.get(name))
 }
 
-/// Any JSON value without duplicate keys. Parsers disagree on which duplicate counts, so one could hide a forged field.
+/// Any JSON value without duplicate keys. Parsers disagree on which duplicate counts, so one could
+/// hide a forged field.
 struct UniqueKeys;
 
 impl<'de> Deserialize<'de> for UniqueKeys {

@@ -23,7 +23,8 @@ use crate::terminal::Terminal;
 /// The interval at which `node wait` polls the cluster's status. Nodes report once a second.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
-/// Whether the global `--timeout` was given. Its default limits a single request, and is too short for a whole wait.
+/// Whether the global `--timeout` was given. Its default limits a single request, and is too short
+/// for a whole wait.
 #[derive(Debug)]
 pub(super) struct ExplicitTimeout(pub(super) bool);
 
@@ -130,7 +131,8 @@ fn pending_vote(nodes: &[NodeRow]) -> Option<String> {
     }
     let is_due = |row: &&NodeRow| is_meant_to_vote(row) && !row.is_voting() && !row.is_spare;
     let due: Vec<_> = nodes.iter().filter(is_due).collect();
-    // Growth from three voters to five cannot finish while a new voter is down, and a restart is safe without it.
+    // Growth from three voters to five cannot finish while a new voter is down, and a restart is
+    // safe without it.
     let can_do_without = voters(nodes) >= 3 && !due.iter().all(|row| is_responding(row));
     let row = due.first().filter(|_| !can_do_without)?;
     Some(tr!("node-wait-promotion-pending", node = row.id))

@@ -166,7 +166,8 @@ fn send(program: &Path, message: &str) -> Result<(), Failure> {
         )
     };
     let mut child = Command::new(program)
-        // `-odi` makes Exim deliver before it exits. Otherwise systemd kills its delivery process with the service.
+        // `-odi` makes Exim deliver before it exits. Otherwise systemd kills its delivery process
+        // with the service.
         .args(["-odi", "-i", "-t"])
         .stdin(Stdio::piped())
         .stdout(Stdio::null())

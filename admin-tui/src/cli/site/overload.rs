@@ -1,4 +1,5 @@
-//! The overload verdict of drain, failover and drill plans, derived from the load figures that the plans print.
+//! The overload verdict of drain, failover and drill plans, derived from the load figures that the
+//! plans print.
 
 use language::tr;
 

@@ -13,7 +13,8 @@
 //! The cluster and each island are bare state machines, driven by the gateway and node logic
 //! without Raft, files or connections. A seed therefore takes a fraction of a second rather than
 //! half a minute, which matters because bugs in event ordering across sides need many seeds to
-//! find. A few seeds with [complete nodes](run_full_nodes) check that real nodes follow the same logic.
+//! find. A few seeds with [complete nodes](run_full_nodes) check that real nodes follow the same
+//! logic.
 
 mod city;
 mod gateways;

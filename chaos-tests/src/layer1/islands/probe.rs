@@ -1,7 +1,8 @@
-//! Probe calls for the liveness invariant. Each site has a queue and an agent that serve only its probes.
+//! Probe calls for the liveness invariant. Each site has a queue and an agent that serve only its
+//! probes.
 //!
-//! The caller never hangs up and the agent accepts at once, so any long wait is the system's fault. Probes draw no random
-//! numbers, so they do not change the faults of a seed.
+//! The caller never hangs up and the agent accepts at once, so any long wait is the system's fault.
+//! Probes draw no random numbers, so they do not change the faults of a seed.
 
 use std::ops::Range;
 

@@ -245,7 +245,8 @@ fn criteria_of(request: &api::ListRecordsRequest) -> Vec<(&'static str, String)>
     ])
 }
 
-/// Audits one page of `ListContacts` if it is a search or an export. Plain lists of live contacts are not audited.
+/// Audits one page of `ListContacts` if it is a search or an export. Plain lists of live contacts
+/// are not audited.
 pub(super) async fn audit_live_list<RT: AsyncRuntime>(
     node: &Node<RT>,
     caller: &Caller,

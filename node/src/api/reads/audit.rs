@@ -34,7 +34,8 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             after: request.after,
             newest_first: false,
         };
-        // An export reads the hash chain to its committed end. A merge appends to the chain, and leaves no gap in it.
+        // An export reads the hash chain to its committed end. A merge appends to the chain, and
+        // leaves no gap in it.
         let is_export = request.linearizable && request.to_ms.is_none();
         let is_partial = !is_export && self.is_incomplete_before(wanted.to);
         let (records, state) = (self.records.clone(), self.node.state().clone());

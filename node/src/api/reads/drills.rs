@@ -37,8 +37,8 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
     ) -> Result<api::ListDrillsResponse, Status> {
         let taken =
             self.read_state(Viewer::Caller(caller), request.linearizable, |centre, scope| {
-                // Scoped callers get an empty list, since drills are centre-wide but clients also use
-                // this call to read the time.
+                // Scoped callers get an empty list, since drills are centre-wide but clients also
+                // use this call to read the time.
                 let drills = if scope.is_everything() { centre.drills() } else { &[] };
                 let drills = drills.iter().map(|drill| (drill.clone(), centre.islands_of(drill)));
                 Ok(drills.collect::<Vec<_>>())

@@ -2,8 +2,8 @@
 //!
 //! A contact normally appears at the position of its own record. In the drill-down for a report
 //! figure, it appears at the first record that counts towards the figure; for a long history, that
-//! may be a history chunk ([`HistoryChunk`]) through which the index finds it. Positions depend only on
-//! the records, so no contact appears on two pages.
+//! may be a history chunk ([`HistoryChunk`]) through which the index finds it. Positions depend
+//! only on the records, so no contact appears on two pages.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;

@@ -1,8 +1,8 @@
 //! Keeps acknowledged and shelved alarms active while the leader cannot observe their condition.
 //!
-//! Clearing an alarm ends its acknowledgement, note and shelving, so only a real recovery may clear it. The rules also
-//! stop reporting a condition when its node is down or restarting, when a new leader has no measurements yet, or when the
-//! loss of a whole site masks it.
+//! Clearing an alarm ends its acknowledgement, note and shelving, so only a real recovery may clear
+//! it. The rules also stop reporting a condition when its node is down or restarting, when a new
+//! leader has no measurements yet, or when the loss of a whole site masks it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

@@ -61,7 +61,8 @@ pub(super) fn due_commands(
     let clear =
         over.into_iter().map(|alarm| OperationsCommand::ClearAlarm { alarm: alarm.id.clone() });
     let raise = raised.into_iter().flat_map(|(id, WantedAlarm { text, critical })| {
-        // A warning that becomes critical is a new alarm: its acknowledgement, note and shelving end.
+        // A warning that becomes critical is a new alarm: its acknowledgement, note and shelving
+        // end.
         let escalates = *critical && by_id.get(id).is_some_and(|alarm| !was_critical(alarm));
         let clear = escalates.then(|| OperationsCommand::ClearAlarm { alarm: id.clone() });
         let (alarm, text, critical) = (id.clone(), text.clone(), *critical);

@@ -5,8 +5,8 @@
 //!
 //! Leadership belongs to the highest-priority site with an eligible voter, and does not move
 //! between sites of equal priority. It moves automatically only while the cluster is stable: no
-//! site is unreachable and the membership is settled. [`TransferBackoff`] limits how often, but the leader
-//! of a drained site does not wait out its minimum tenure.
+//! site is unreachable and the membership is settled. [`TransferBackoff`] limits how often, but the
+//! leader of a drained site does not wait out its minimum tenure.
 //!
 //! Reachability takes precedence over priority. If the leader has lost a site that another voter
 //! still reaches, that voter takes over, even if it is a witness or its site is out of service.

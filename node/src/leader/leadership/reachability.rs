@@ -1,7 +1,8 @@
 //! Site reachability for leader placement during a partial partition.
 //!
-//! A leader declares a site lost when its own link to that site is down, although other voters may still reach the site.
-//! Probes report each peer's links, so the leader can transfer leadership to a voter that reaches more sites.
+//! A leader declares a site lost when its own link to that site is down, although other voters may
+//! still reach the site. Probes report each peer's links, so the leader can transfer leadership to
+//! a voter that reaches more sites.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -14,8 +15,9 @@ use crate::raft::NodeId;
 
 /// Maximum age of a peer's report that counts as evidence of a working link: two rounds of probes.
 const REPORT_AGE_MAX: Duration = Duration::from_secs(3);
-/// How long a voter must reach more sites than the leader before a transfer. Nodes notice the failure or recovery of a
-/// whole site a second or two apart, which must not look like a partial partition.
+/// How long a voter must reach more sites than the leader before a transfer. Nodes notice the
+/// failure or recovery of a whole site a second or two apart, which must not look like a partial
+/// partition.
 const STABLE_PERIOD: Duration = Duration::from_secs(3);
 
 /// The state of the links between nodes, as known to the leader.

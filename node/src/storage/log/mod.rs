@@ -60,8 +60,8 @@ pub const LOG_DIR: &str = "log";
 
 /// Maximum number of cached log entries. The cache's byte limit is reached long before this.
 const CACHE_ITEMS_MAX: usize = 4 << 20;
-/// Number of appended entries between updates of `first_cached_index`, the lower bound on the first cached
-/// log index.
+/// Number of appended entries between updates of `first_cached_index`, the lower bound on the first
+/// cached log index.
 const CACHE_CHECK_ENTRIES: u64 = 256;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

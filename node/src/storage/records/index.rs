@@ -169,7 +169,8 @@ pub trait RecordIndex: Send + Sync + 'static {
         false
     }
 
-    /// Returns whether [`compact_step`](Self::compact_step) is too urgent to wait for a quiet period.
+    /// Returns whether [`compact_step`](Self::compact_step) is too urgent to wait for a quiet
+    /// period.
     fn is_compaction_urgent(&self) -> bool {
         false
     }

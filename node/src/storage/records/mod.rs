@@ -337,8 +337,8 @@ impl RecordStore {
             || self.unsearchable_until() >= Some(time.start)
     }
 
-    /// Returns the latest time for which the store [may lack](Self::may_be_incomplete) records, or `None` if
-    /// it is complete.
+    /// Returns the latest time for which the store [may lack](Self::may_be_incomplete) records, or
+    /// `None` if it is complete.
     pub fn incomplete_until(&self) -> Option<LogTime> {
         let missing = self.segments.missing().into_iter().map(|missing| missing.time.to).max();
         missing.max(self.unsearchable_until())

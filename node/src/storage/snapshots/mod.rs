@@ -303,8 +303,8 @@ impl SnapshotReceiver {
         self.length
     }
 
-    /// Fully verifies the received snapshot. It does not survive a crash until [`Snapshot::persist`]
-    /// is called.
+    /// Fully verifies the received snapshot. It does not survive a crash until
+    /// [`Snapshot::persist`] is called.
     ///
     /// # Errors
     ///

@@ -44,7 +44,8 @@ impl Target {
             return Ok((Self::Stream(OutputFile::create(path)?), None));
         }
         let failed = |error| Failure::write_failed(path, &error);
-        // Appending leaves no hole if the file is truncated meanwhile, and works on append-only files.
+        // Appending leaves no hole if the file is truncated meanwhile, and works on append-only
+        // files.
         let file = OpenOptions::new().read(true).append(true).create(true).mode(0o600).open(path);
         let file = file.map_err(failed)?;
         // If the file system lacks locks, concurrent exports go undetected.
