@@ -10,7 +10,8 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 
 const PAGES: &str = "pages";
-/// Extensions of the asset files. Other files, such as editor backups, are ignored.
+/// File extensions of the web app's assets. Other files, such as editor backups, are left out of
+/// the build.
 const ASSET_EXTENSIONS: [&str; 4] = ["css", "html", "js", "svg"];
 /// The entry scripts of the web pages. Their imports are also served separately, because cached
 /// pages of earlier releases request them.
@@ -18,7 +19,8 @@ const ENTRY_SCRIPTS: [&str; 3] = ["agent.js", "floor.js", "wall.js"];
 /// The leading keywords of the JavaScript declarations that a bundled script may export.
 const EXPORTED: [&str; 4] = ["const ", "function ", "async function ", "class "];
 
-/// File contents by name, sorted so that the build is reproducible.
+/// The contents of the web app's asset files, by file name. Sorted so that the build is
+/// reproducible.
 type Files = BTreeMap<String, String>;
 
 fn main() {
@@ -61,7 +63,7 @@ fn read(path: &Path) -> String {
     fs::read_to_string(path).expect("a text")
 }
 
-/// Returns the URL path at which a file is served.
+/// Returns the URL path at which the web asset file `name` is served.
 fn url_path(name: &str) -> String {
     match name.rsplit_once('.') {
         Some(("index", "html")) => "/".to_owned(),
@@ -73,15 +75,16 @@ fn url_path(name: &str) -> String {
     }
 }
 
-/// Returns a script preceded by everything that it imports.
+/// Bundles the JavaScript file `name` into one script, in which it follows all the modules that it
+/// imports.
 fn bundle_script(name: &str, files: &Files) -> String {
     let mut whole = "const SCRIPTS = {}\n".to_owned();
     append_script(name, files, &mut BTreeSet::new(), &mut whole);
     whole
 }
 
-/// Appends a script to the bundle unless already added. Each script is wrapped in a function to
-/// avoid name clashes.
+/// Appends the JavaScript file `name` to `bundle`, unless it is already in `added`. Each script is
+/// wrapped in a function to avoid name clashes.
 fn append_script<'a>(
     name: &'a str,
     files: &'a Files,

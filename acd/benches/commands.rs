@@ -10,8 +10,9 @@ use load::{DESIGN, Load, Size, TENFOLD, UNIQUE_AGENTS};
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-/// Contacts per benchmark round in each half (busy and idle) of the simulated centre. Each contact
-/// takes three commands.
+/// The number of contacts that one benchmark round runs through each half of the simulated centre
+/// (one half has busy agents, the other idle agents). Each contact takes three commands: enqueue,
+/// accept and complete.
 const CONTACTS_PER_ROUND: usize = 500;
 
 fn bench_commands(c: &mut Criterion, name: &str, size: Size) {

@@ -47,7 +47,9 @@ fn say(what: &str, mut times: Vec<Duration>) {
     println!("{what:<58} {median:>10.1?} {late:>10.1?} {most:>10.1?}  ({})", times.len());
 }
 
-/// Measures entry latencies over a few rounds, each run just after taking a snapshot.
+/// Prints the time taken to apply log entries over 20 benchmark rounds. Each round starts just
+/// after a snapshot is taken and passed to `background`, which may hold or write it on another
+/// thread.
 fn measure_entries(
     load: &mut Load,
     background: impl Fn(Snapshot) -> Option<std::thread::JoinHandle<()>>,

@@ -18,7 +18,8 @@ use load::{Load, Size};
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-/// Contacts per benchmark round in each half (busy and idle) of the simulated centre.
+/// The number of contacts that one benchmark round runs through each half of the simulated centre
+/// (one half has busy agents, the other idle agents).
 const CONTACTS_PER_ROUND: usize = 500;
 
 fn main() {

@@ -29,15 +29,17 @@ pub enum Presence {
     /// Not logged in.
     #[default]
     Offline,
-    /// Can be offered contacts.
+    /// The agent is logged in and can be offered contacts.
     Ready,
     /// Logged in, and not offered any contacts.
     NotReady(NotReadyReason),
-    /// The session is lost. Live contacts are kept because the talk path may still be up.
+    /// The agent's session has lost its connection. The agent keeps their conversations because the
+    /// talk path may still be up.
     Unreachable {
-        /// Time at which the agent goes offline.
+        /// The time at which the unreachable agent goes offline unless they reconnect.
         deadline: AttendedTime,
-        /// Not-ready reason that a new session resumes with, or `None` to resume as ready.
+        /// The not-ready reason that the agent resumes with on reconnecting, or `None` to resume as
+        /// ready.
         before: Option<NotReadyReason>,
     },
 }
@@ -61,25 +63,26 @@ pub struct Session {
     pub epoch: SessionEpoch,
     /// The node that the agent is connected to.
     pub node: NodeId,
-    /// The node's site, which is where the agent works.
+    /// The site of the node that the agent is connected to, which is where the agent works.
     pub site: Slot<Site>,
 }
 
 /// A temporary reassignment of an agent to other queues.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TemporaryMove {
-    /// The queues served during the move.
+    /// The queues that the agent serves during the temporary move.
     pub queues: Vec<Assignment>,
     /// The agent's home site during the temporary move.
     pub home_site: SiteId,
-    /// Time at which the move ends.
+    /// The time at which the agent returns to their roster queues.
     pub until: LogTime,
 }
 
-/// The phone settings of a session.
+/// The phone settings that an agent has selected for their session.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SessionPhone {
-    /// The phone, or `None` to use the roster's phone.
+    /// The phone that the agent selected for the session, or `None` to use the phone configured in
+    /// the roster.
     pub phone: Option<Phone>,
     /// Whether the agent is phone-only and accepts offers by answering the phone.
     pub alone: bool,
@@ -94,12 +97,15 @@ pub struct StatePeriod {
     pub site: SiteId,
     /// The time at which the agent's state period began.
     pub began: LogTime,
-    /// Start of the state as shown to users. Neither a lost session nor a change of site resets it.
-    /// While the session is lost, this is the start of the interrupted state.
+    /// The time at which the agent entered the state, as shown to users. Neither a lost session nor
+    /// a change of site resets it. While the session is lost, this is the start of the state that
+    /// the loss interrupted.
     pub since: LogTime,
-    /// The state in which the session was lost, or `None` if the session is not lost.
+    /// The state that the agent was in when their session was lost, or `None` if the session is not
+    /// lost.
     pub interrupted: Option<AgentState>,
-    /// The principal that set the state, or `None` if the agent or the system set it.
+    /// The principal, such as a supervisor, that set the agent's state. `None` if the agent or the
+    /// system set it.
     pub set_by: Option<PrincipalId>,
     /// The principal that requested a state change that takes effect once the agent is free.
     pub asked_by: Option<PrincipalId>,
@@ -112,17 +118,18 @@ pub type Stretch = StatePeriod;
 /// Wrap-up of a contact that the agent has transferred.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TransferWrapUp {
-    /// Id of the contact, which may be closed by now.
+    /// The id of the transferred contact, which may be closed by now.
     pub contact: ContactId,
-    /// Token of the offer that delivered the contact.
+    /// The token of the offer under which the agent handled the transferred contact.
     pub token: OfferToken,
     /// The queue from which the contact was answered.
     pub queue: QueueId,
-    /// The site the agent worked at.
+    /// The site at which the agent handled the transferred contact.
     pub site: SiteId,
-    /// The medium in which the wrap-up occupies one unit of capacity.
+    /// The medium of the transferred contact. The wrap-up occupies one unit of the agent's capacity
+    /// in that medium.
     pub medium: Medium,
-    /// Time of the transfer.
+    /// The time at which the agent transferred the contact and the wrap-up began.
     pub since: LogTime,
     /// Time at which the wrap-up ends automatically.
     pub deadline: AttendedTime,
@@ -141,43 +148,50 @@ pub struct Agent {
     pub config: RosterEntry,
     /// Cached hash of `config`, so that a state change does not rehash the whole entry.
     pub(crate) config_hash: u64,
-    /// Sequence number assigned when the agent was added to the roster. Orders agents.
+    /// The sequence number assigned when the agent was added to the roster. Used to process agents
+    /// in a deterministic order.
     pub seq: Seq,
     /// Revision of the roster entry.
     pub revision: Revision,
-    /// The temporary reassignment in effect, if any.
+    /// The agent's temporary reassignment to other queues, if one is in effect.
     pub moved: Option<Box<TemporaryMove>>,
-    /// The session, which is kept while the agent is unreachable.
+    /// The agent's session, or `None` if the agent is offline. The session is kept while the agent
+    /// is unreachable.
     pub session: Option<Session>,
     /// Whether the agent can be offered contacts.
     pub presence: Presence,
-    /// Not-ready reason requested while busy and applied once the agent is free. Blocks new offers.
+    /// The not-ready reason that was requested while the agent was busy and takes effect once they
+    /// are free. While it is set, the agent gets no new offers.
     pub pending: Option<NotReadyReason>,
-    /// Media closed because the agent missed an offer (RONA).
+    /// The media (such as voice or chat) in which the agent gets no offers because they missed one
+    /// (RONA).
     pub closed_media: Media,
     /// Sequence number assigned whenever the agent becomes ready or releases a contact. The
     /// longest-idle agent has the smallest.
     pub idle: Seq,
     /// Log time at which [`Agent::idle`] was assigned.
     pub idle_since: LogTime,
-    /// The day's occupancy as of `idle_since`, in parts per million.
+    /// The agent's occupancy for the day as of `idle_since`, in parts per million.
     pub occupancy_ppm: u32,
-    /// Sequence number of the last offer.
+    /// The sequence number of the last offer made to the agent.
     pub last_offer: Seq,
-    /// Start of the current activity: handling, available or neither.
+    /// The time since which the agent has been handling contacts, available or neither, without
+    /// that time having been added to their counters.
     pub activity_since: LogTime,
     /// The agent's wrap-ups of transferred contacts, in transfer order.
     pub passed_on: Vec<TransferWrapUp>,
-    /// Counters for the current interval, the previous interval and the day.
+    /// The agent's performance counters for the current statistics interval, the previous interval
+    /// and the day.
     pub metrics: Block<AgentCounters>,
     /// The phone configured for the agent in the roster.
     pub phone: Option<Box<Phone>>,
-    /// The phone selected since the agent was last offline.
+    /// The phone settings that the agent has selected for the session, if any. Cleared when the
+    /// agent goes offline.
     pub session_phone: Option<Box<SessionPhone>>,
     /// Outbound call counters, or `None` if the agent has never made an outbound call.
     pub outgoing: Option<Box<Block<OutgoingCounters>>>,
-    /// The current state period, for agent state records. `None` if the agent is offline or the
-    /// period predates such records.
+    /// The period that the agent has spent in their current state, which becomes an agent state
+    /// record when it ends. `None` if the agent is offline or the period predates such records.
     pub stretch: Option<Box<StatePeriod>>,
     /// Whether the connector reports the phone as busy with a non-ACD call.
     pub phone_in_use: bool,
@@ -246,14 +260,14 @@ impl Agent {
         }
     }
 
-    /// Replaces the roster entry.
+    /// Replaces the agent's roster entry and increments its revision.
     pub(crate) fn set_config(&mut self, config: AgentConfig, profiles: &mut Profiles) {
         self.config_hash = config_hash(&config);
         self.config = RosterEntry::new(config, profiles);
         self.revision.0 += 1;
     }
 
-    /// Returns the complete roster configuration.
+    /// Returns the agent's complete roster configuration, including the phone, teams and options.
     pub(crate) fn whole(&self) -> WholeAgent {
         WholeAgent {
             config: self.config.to_config(),
@@ -268,22 +282,23 @@ impl Agent {
         &self.config.id
     }
 
-    /// Returns the display name.
+    /// Returns the agent's display name.
     pub fn name(&self) -> &Label {
         &self.config.name
     }
 
-    /// Returns the skills, sorted by id and without duplicates.
+    /// Returns the agent's skills and their levels, sorted by id and without duplicates.
     pub fn skills(&self) -> &[(SkillId, SkillLevel)] {
         &self.config.profile.skills
     }
 
-    /// Returns the limits on concurrent contacts.
+    /// Returns the limits on how many contacts the agent handles concurrently in each medium.
     pub fn capacity(&self) -> &Capacity {
         &self.config.profile.capacity
     }
 
-    /// Returns the queues currently served, taking a temporary move into account.
+    /// Returns the queues that the agent currently serves: those of a temporary move if one is in
+    /// effect, otherwise those in the roster.
     pub fn queues(&self) -> &[Assignment] {
         self.moved.as_ref().map_or(&self.config.profile.queues, |m| &m.queues)
     }
@@ -293,24 +308,28 @@ impl Agent {
         self.moved.as_ref().map_or(&self.config.home_site, |m| &m.home_site)
     }
 
-    /// Returns the queues of the temporary move, if any, followed by those of the roster.
+    /// Returns the queues that the agent is temporarily moved to, if any, followed by the agent's
+    /// queues in the roster.
     pub(crate) fn all_queues(&self) -> impl Iterator<Item = &Assignment> {
         let meanwhile = self.moved.iter().flat_map(|moved| &moved.queues);
         meanwhile.chain(&self.config.profile.queues)
     }
 
-    /// Returns the home site of the temporary move, if any, followed by that of the roster.
+    /// Returns the agent's home site during a temporary move, if any, followed by the agent's home
+    /// site in the roster.
     pub(crate) fn home_sites(&self) -> impl Iterator<Item = &SiteId> {
         self.moved.iter().map(|moved| &moved.home_site).chain([&self.config.home_site])
     }
 
-    /// Returns the session's phone followed by the roster's phone.
+    /// Returns the phone that the agent selected for the session, followed by the phone configured
+    /// in the roster. Either may be absent.
     pub(crate) fn phones(&self) -> impl Iterator<Item = &Phone> {
         let of_session = self.session_phone.as_deref().and_then(|at| at.phone.as_ref());
         of_session.into_iter().chain(self.phone.as_deref())
     }
 
-    /// Returns the phone to ring: the session's phone, or else the roster's.
+    /// Returns the phone to ring for the agent: the one selected for the session, or else the one
+    /// configured in the roster.
     pub fn effective_phone(&self) -> Option<&Phone> {
         self.phones().next()
     }
@@ -321,8 +340,8 @@ impl Agent {
         self.effective_phone()
     }
 
-    /// Applies `change` and clears `phone_in_use` if the phone changed, since the new phone's state
-    /// is unknown.
+    /// Applies `change` to the agent. If that changes the agent's phone, clears `phone_in_use`,
+    /// since it is unknown whether the new phone is busy.
     pub(crate) fn change_phone(&mut self, change: impl FnOnce(&mut Self)) {
         let before = self.effective_phone().cloned();
         change(self);
@@ -335,7 +354,7 @@ impl Agent {
         self.session_phone.as_deref().is_some_and(|at| at.alone)
     }
 
-    /// Returns the number of contacts per medium, including offers.
+    /// Returns the number of the agent's offers, contacts and transfer wrap-ups in each medium.
     pub fn load(&self) -> [u8; Medium::COUNT] {
         self.load
     }
@@ -345,7 +364,7 @@ impl Agent {
         !self.work.is_empty() || !self.passed_on.is_empty()
     }
 
-    /// Returns the session if it is connected.
+    /// Returns the agent's session, or `None` if the agent is offline or unreachable.
     pub fn live_session(&self) -> Option<Session> {
         match self.presence {
             Presence::Offline | Presence::Unreachable { .. } => None,
@@ -482,10 +501,11 @@ pub(crate) fn config_hash(config: &AgentConfig) -> u64 {
 impl Entity for Agent {
     type Names<'a> = &'a dyn KeyHashes<Site>;
     const KIND: u8 = 2;
-    /// Maximum number of changed agents whose hashing is deferred.
+    /// The maximum number of changed agents whose contribution to the state hash may be left to
+    /// compute later.
     ///
-    /// Available agents are used in rotation, so a smaller value would hash each agent before its
-    /// next change. With up to this many agents, hashing happens only on demand.
+    /// Available agents get offers in rotation, so a smaller value would rehash each agent before
+    /// their next change. With up to this many agents, hashing happens only on demand.
     const UNHASHED_MAX: usize = 10_240;
 
     fn key(&self) -> &str {

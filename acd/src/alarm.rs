@@ -33,14 +33,15 @@ pub struct Alarm {
     pub critical: bool,
     /// Log time at which the alarm was first raised.
     pub since: LogTime,
-    /// The last principal to acknowledge the alarm, who is its owner.
+    /// The principal that last acknowledged the alarm and so owns it, or `None` if the alarm is
+    /// unacknowledged.
     pub acknowledged_by: Option<PrincipalId>,
     /// The time at which the alarm was acknowledged. `None` if it is unacknowledged, or was
     /// acknowledged before feature level 4.
     pub acknowledged_since: Option<LogTime>,
-    /// The latest handover note.
+    /// The latest note that an operator attached to the alarm, for example for a shift handover.
     pub note: Option<Label>,
-    /// Time until which the alarm is shelved.
+    /// The time until which the alarm is shelved (temporarily suppressed), if it is.
     pub shelved_until: Option<LogTime>,
 }
 
@@ -80,7 +81,8 @@ impl Alarm {
     }
 }
 
-/// Declares alarm texts, each as a function of its placeholders.
+/// Declares the alarm texts. Each template becomes a function that takes the template's
+/// placeholders as arguments.
 macro_rules! texts {
     ($($(#[doc = $doc:tt])+ $name:ident($($value:ident),*) = $sentence:literal;)+) => {
         /// The templates of all alarm texts, with placeholders in braces.
@@ -158,12 +160,14 @@ texts! {
     ca_certificate_expired(date) = "the CA certificate expired on {date}";
     /// Alarm text for further expiring credentials, when there are too many for individual alarms.
     more_credentials_expire() = "further credentials expire soon but are not listed individually";
-    /// The remedy for an expiring certificate while a node holds the CA key.
+    /// Alarm text that explains how to reissue an expiring client certificate when a node holds the
+    /// CA key.
     issue_online(principal) = "run `quorumcall identity issue {principal} --out FILE`";
-    /// The remedy for an expiring certificate while the CA key is offline.
+    /// Alarm text that explains how to reissue an expiring client certificate when the CA key is
+    /// kept offline.
     issue_offline(principal) = "run `quorumcall node issue --authority ca.pem --principal {principal} --endpoint NODE --out FILE`";
-    /// The remedy for an expiring certificate while the CA key is offline, if the principal's
-    /// offline-issued certificates are rejected.
+    /// Alarm text that advises installing the offline CA key on a voter. Used for an expiring
+    /// client certificate if the cluster would reject a replacement issued offline.
     install_ca_key() = "copy the CA key to a voter as authority.pem";
     /// Alarm text for a node that is unreachable while other nodes of its site respond.
     node_silent(node, site) = "node {node} at {site} is unreachable";

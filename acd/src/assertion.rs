@@ -32,7 +32,7 @@ use crate::time::LogTime;
 pub struct IdpAssertion {
     /// The person whose account the OpenID provider confirmed.
     pub principal: PrincipalId,
-    /// The roles granted by the person's groups.
+    /// The roles granted by the person's groups at the OpenID provider.
     pub roles: Roles,
     /// Scopes that restrict some of the granted roles. A role without a scope is unrestricted.
     pub limits: Vec<RoleLimit>,
@@ -45,8 +45,8 @@ pub struct IdpAssertion {
 pub type Voucher = IdpAssertion;
 
 impl IdpAssertion {
-    /// Returns the person's scope for an action that requires any of `needed`, or `None` if it is
-    /// unrestricted.
+    /// Returns the scope (queues, sites and teams) within which the person may perform an action
+    /// that requires any of the `needed` roles, or `None` if the person is unrestricted.
     pub(crate) fn scope_for(&self, needed: Roles) -> Option<Scope> {
         let (mut limited, mut scope) = (Roles::NONE, Scope::default());
         for limit in self.limits.iter().filter(|limit| limit.roles.any_of(needed)) {
@@ -59,7 +59,9 @@ impl IdpAssertion {
     }
 }
 
-/// Validates and normalises a person's role scopes, of which there is at most one per group.
+/// Validates and normalises the scopes that restrict the roles a person gets from their identity
+/// provider groups. There is at most one scope per group, and scopes that restrict nothing are
+/// dropped.
 pub(crate) fn normalise_limits(mut limits: Vec<RoleLimit>) -> Result<Vec<RoleLimit>, Rejection> {
     limit("groups of a provider", limits.len(), GROUPS_MAX)?;
     for limit in &mut limits {

@@ -22,14 +22,15 @@ use crate::limits::SHORTENED_TRAILS_MAX;
 use crate::record::AuditRecord;
 use crate::time::{LogTime, Millis};
 
-/// The first feature level at which audit entries record their origin and form a hash chain.
+/// The first feature level at which audit entries form a hash chain and record how and from where
+/// their principal authenticated.
 pub const SINCE: u32 = level::AUDIT_CHAIN;
 
 /// The replicated state of the audit log.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct AuditTrail {
-    /// The last link of the hash chain, or `None` if there has been no audit entry since feature
-    /// level 4.
+    /// The last link of the audit log's hash chain, or `None` if there has been no audit entry
+    /// since the cluster reached feature level 4.
     pub last: Option<AuditLink>,
     /// The last [`SHORTENED_TRAILS_MAX`] reductions of the audit log's retention period, oldest
     /// first.
@@ -63,8 +64,8 @@ impl AuditTrail {
         }
     }
 
-    /// Returns the contribution to the [state hash](crate::Centre::state_hash). This is 0 for an
-    /// empty chain, so that the hashes of older clusters are unchanged.
+    /// Returns the audit log's contribution to the [state hash](crate::Centre::state_hash). This is
+    /// 0 while its hash chain is empty, so that the state hashes of older clusters are unchanged.
     pub fn hash(&self) -> u128 {
         let Self { last: Some(AuditLink { number, hash }), shortened } = self else { return 0 };
         let mut out = Digest::default();
@@ -90,9 +91,9 @@ pub struct ShortenedTrail {
     pub at: LogTime,
     /// The principal who reduced the audit log's retention period.
     pub principal: PrincipalId,
-    /// The new retention period.
+    /// The audit log's retention period after the reduction.
     pub kept: Millis,
-    /// The previous retention period, or `None` if it was unlimited.
+    /// The audit log's retention period before the reduction, or `None` if it was unlimited.
     pub before: Option<Millis>,
 }
 
@@ -164,8 +165,8 @@ impl AuditVerifier {
         Self { last }
     }
 
-    /// Verifies the next entry against its predecessor. Returns `None` if the entry is valid or
-    /// predates the chain.
+    /// Verifies the next audit entry against its predecessor in the hash chain, and returns the
+    /// violation found. Returns `None` if the entry is valid or predates the chain.
     #[doc(alias = "verify_next")]
     pub fn take(&mut self, entry: &AuditRecord) -> Option<AuditViolation> {
         let link = entry.link?;

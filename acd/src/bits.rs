@@ -2,11 +2,11 @@
 
 use alloc::vec::Vec;
 
-/// One sparse bit set of class numbers per preference tier, stored as sorted, non-empty
-/// `(tier, word, bits)` entries.
+/// A sparse bit set of routing class numbers for each preference tier of the matcher, stored as
+/// sorted, non-empty `(tier, word index, bits)` entries.
 ///
-/// A tier holds few of the many classes, so absent ones take no space. All tiers are contiguous and
-/// often fit in one cache line.
+/// A tier holds few of the many classes, so words without any set bit are not stored. All tiers are
+/// contiguous in memory and often fit in one cache line.
 #[derive(Clone)]
 pub(crate) struct TieredBits<T> {
     words: Vec<(T, u32, u64)>,
@@ -19,7 +19,7 @@ impl<T> Default for TieredBits<T> {
 }
 
 impl<T: Copy + Ord> TieredBits<T> {
-    /// Adds a number to a tier.
+    /// Adds `number` to the bit set of `tier`.
     pub(crate) fn insert(&mut self, tier: T, number: u32) {
         let (word, bit) = (number / 64, 1 << (number % 64));
         match self.words.binary_search_by_key(&(tier, word), |(t, w, _)| (*t, *w)) {
@@ -28,7 +28,7 @@ impl<T: Copy + Ord> TieredBits<T> {
         }
     }
 
-    /// Removes a number from all tiers.
+    /// Removes `number` from the bit sets of all tiers.
     pub(crate) fn remove(&mut self, number: u32) {
         let (word, bit) = (number / 64, 1u64 << (number % 64));
         for (_, _, bits) in self.words.iter_mut().filter(|(_, w, _)| *w == word) {
@@ -37,14 +37,14 @@ impl<T: Copy + Ord> TieredBits<T> {
         self.words.retain(|(_, _, bits)| *bits != 0);
     }
 
-    /// Iterates over the non-empty tiers in order.
+    /// Iterates over the non-empty tiers in ascending order, each with the numbers in its bit set.
     pub(crate) fn iter(&self) -> impl Iterator<Item = (T, TierMembers<'_, T>)> {
         let tiers = self.words.chunk_by(|(one, ..), (next, ..)| one == next);
         tiers.map(|words| (words[0].0, TierMembers { words }))
     }
 
-    /// Returns the first tier that intersects `other`, using one AND per word and no comparison of
-    /// earlier tiers.
+    /// Returns the lowest tier whose bit set shares a number with `other`, together with that
+    /// tier's numbers. Skipping the lower tiers costs only one AND per 64-bit word.
     pub(crate) fn first_intersecting(&self, other: &DenseBits) -> Option<(T, TierMembers<'_, T>)> {
         let is_in = |(_, word, bits): &(T, u32, u64)| bits & other.word(*word) != 0;
         let words = &self.words[self.words.iter().position(is_in)?..];
@@ -61,10 +61,11 @@ pub(crate) struct TierMembers<'a, T> {
 }
 
 impl<'a, T> TierMembers<'a, T> {
-    /// Returns the member that is also in `other` and has the smallest key.
+    /// Returns the number `n` that is in both this tier and `other` and has the smallest `keys[n]`,
+    /// together with that key.
     ///
-    /// This is the hot loop of matching: one AND per word and one comparison per member, over
-    /// contiguous keys.
+    /// This is the hot loop of matching contacts with agents: it takes one AND per 64-bit word and
+    /// one comparison per common number.
     pub(crate) fn min_common<K: Copy + Ord>(
         self,
         other: &DenseBits,
@@ -85,7 +86,7 @@ impl<'a, T> TierMembers<'a, T> {
         least
     }
 
-    /// Iterates in order over the members that are also in `other`.
+    /// Iterates in ascending order over the numbers that are in both this tier and `other`.
     pub(crate) fn intersection(self, other: &'a DenseBits) -> impl Iterator<Item = u32> {
         let words = self.words.iter();
         words.flat_map(move |(_, word, bits)| SetBits {
@@ -95,7 +96,7 @@ impl<'a, T> TierMembers<'a, T> {
     }
 }
 
-/// A dense bit set.
+/// A set of small integers, stored as a bitmap that grows to hold the largest one.
 #[derive(Clone, Default)]
 pub(crate) struct DenseBits {
     words: Vec<u64>,
@@ -110,7 +111,7 @@ impl DenseBits {
         }
     }
 
-    /// Adds a number and returns whether it was absent.
+    /// Adds `number` to the set. Returns `true` if it was not already present.
     pub(crate) fn insert(&mut self, number: u32) -> bool {
         let (word, bit) = ((number / 64) as usize, 1 << (number % 64));
         if word >= self.words.len() {
@@ -137,7 +138,8 @@ impl DenseBits {
     }
 }
 
-/// An iterator over the set bits of a word.
+/// An iterator over the numbers that the set bits in one 64-bit word of a bit set represent, in
+/// ascending order.
 struct SetBits {
     word: u32,
     bits: u64,

@@ -10,25 +10,27 @@ use crate::digest::Digest;
 use crate::ids::ContactId;
 use crate::time::AttendedTime;
 
-/// The lease on a call whose customer has no waiting or connected contact, such as a call in an IVR
-/// menu or a survey.
+/// A lease that marks a customer as being on the phone without a waiting or connected contact, for
+/// example in an IVR menu or a survey. The ingress renews it, and the customer is not called while
+/// it lasts.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct CallLease {
     /// The hash of the customer's number, as indexed by [`LiveCalls`](crate::lines::LiveCalls).
     pub(crate) customer: u64,
-    /// The contact that the call belonged to.
+    /// The id of the contact that the leased call belongs or belonged to.
     pub(crate) contact: ContactId,
-    /// The end of the lease.
+    /// The time at which the lease expires unless the ingress renews it.
     pub(crate) until: AttendedTime,
 }
 
-/// All open call leases.
+/// The leases that mark customers as being on the phone without a waiting or connected contact, for
+/// example in an IVR menu or a survey.
 #[derive(Clone, Default)]
 pub(crate) struct CallLeases {
     /// Lease expiry times, by the hash of the customer's number and then by contact.
     leases: BTreeMap<u64, BTreeMap<ContactId, AttendedTime>>,
     count: usize,
-    /// No lease ends before this time.
+    /// A lower bound on the expiry times of all leases, used to skip the scan for expired ones.
     earliest_expiry: AttendedTime,
 }
 
@@ -47,7 +49,8 @@ impl CallLeases {
         }
     }
 
-    /// Iterates over the contact ids of a customer's open calls, in order.
+    /// Iterates in ascending order over the contact ids of a customer's leased calls. `customer` is
+    /// the hash of the customer's phone number.
     pub(crate) fn of(&self, customer: u64) -> impl Iterator<Item = &ContactId> {
         self.leases.get(&customer).into_iter().flat_map(BTreeMap::keys)
     }
@@ -76,8 +79,8 @@ impl CallLeases {
         }
     }
 
-    /// Returns the contribution to the state hash, which is 0 without leases, for hash
-    /// compatibility.
+    /// Returns the call leases' contribution to the state hash. This is 0 if there are none, so
+    /// that the hashes of states that predate leases are unchanged.
     pub(crate) fn hash(&self, out: &mut Digest) -> u128 {
         let hash = |CallLease { customer, contact, until }| {
             out.start(30);

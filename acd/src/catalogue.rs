@@ -13,21 +13,21 @@ use crate::text::Label;
 use crate::time::LogTime;
 use crate::timetable::{Timetable, rules_of};
 
-/// A skill that agents have and contacts need.
+/// A skill, such as a language, that agents can have and that routing can require for a contact.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Skill {
-    /// Id that agents and queues refer to.
+    /// The skill's id, by which agents and queues refer to it.
     pub id: SkillId,
-    /// The display name.
+    /// The skill's display name.
     pub name: Label,
-    /// Revision, incremented on each change.
+    /// The skill's revision, incremented on each change to its configuration.
     pub revision: Revision,
     /// The skill's optional settings.
     pub options: SkillOptions,
 }
 
 impl Skill {
-    /// Returns the complete configuration.
+    /// Returns the skill's complete configuration: its id, name and options.
     pub(crate) fn whole(&self) -> WholeSkill {
         let Self { id, name, revision: _, options } = self.clone();
         WholeSkill { id, name, options }
@@ -58,17 +58,18 @@ pub struct CalendarEntry {
     pub config: Calendar,
     /// Sequence number assigned when the calendar was created.
     pub seq: Seq,
-    /// Revision, incremented on each change.
+    /// The calendar's revision, incremented on each change to its configuration.
     pub revision: Revision,
-    /// Time at which to warn that the calendar is running out, or `None` if the alarm was already
-    /// raised.
+    /// The time at which to raise the alarm that the calendar's list of opening hours is running
+    /// out, or `None` if that alarm was already raised.
     pub alarm: Option<LogTime>,
     /// The calendar's optional settings.
     pub options: CalendarOptions,
 }
 
 impl CalendarEntry {
-    /// Returns the complete configuration.
+    /// Returns the calendar's complete configuration, including its recurrence rules from
+    /// `timetables`.
     pub(crate) fn whole(
         &self,
         timetables: &BTreeMap<Option<CalendarId>, Timetable>,

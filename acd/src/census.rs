@@ -43,11 +43,11 @@ pub type Roll = CensusSnapshot;
 /// Contact and agent counts of the whole centre at one moment, for monitoring.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Census {
-    /// Live contacts in all queues, by stage.
+    /// The number of open customer contacts in all queues, by stage.
     pub contacts: StageCounts,
-    /// Queues, sorted by id.
+    /// The contact and agent counts of each queue, sorted by queue id.
     pub queues: Vec<QueueCensus>,
-    /// Sites, sorted by id.
+    /// The contact and agent counts of each site, sorted by site id.
     pub sites: Vec<SiteCensus>,
 }
 
@@ -56,14 +56,14 @@ pub struct Census {
 pub struct QueueCensus {
     /// Id of the queue.
     pub id: QueueId,
-    /// Contacts that are in the queue or were answered from it.
+    /// The number of open contacts that are in the queue or were answered from it, by stage.
     pub contacts: StageCounts,
     /// Time at which the longest-waiting contact entered the queue, or `None` if no contact is
     /// waiting.
     pub waiting_since: Option<LogTime>,
-    /// The agents currently serving the queue.
+    /// The number of agents who currently serve the queue, by state.
     pub agents: AgentCounts,
-    /// Today's counters.
+    /// The queue's counters for the current day.
     pub today: QueueCounters,
 }
 
@@ -76,18 +76,19 @@ pub struct SiteCensus {
     pub state: SiteState,
     /// Whether the site was shut down [as planned](Site::is_off_as_planned).
     pub off_as_planned: bool,
-    /// Queued contacts whose media is at the site.
+    /// The number of queued contacts whose media is at the site.
     pub waiting: u32,
-    /// Contacts and offers held by agents at the site.
+    /// The number of contacts that are offered to or handled by agents at the site.
     pub engaged: u32,
-    /// Agents with a session at the site, and offline agents whose home site it is.
+    /// The number of the site's agents, by state. Includes agents with a session at the site, and
+    /// offline agents whose home site it is.
     pub agents: AgentCounts,
 }
 
 /// Contact counts by stage.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct StageCounts {
-    /// Callbacks that are not due yet.
+    /// The number of callbacks that are scheduled but not yet due.
     pub scheduled: u32,
     /// The number of contacts waiting in a queue.
     pub queued: u32,
@@ -120,7 +121,7 @@ impl StageCounts {
         *counter += 1;
     }
 
-    /// Returns each count with its stage name.
+    /// Returns the name of each contact stage with the number of contacts in that stage.
     #[doc(alias = "by_name")]
     pub fn by_word(&self) -> [(&'static str, u32); 8] {
         // No `..`, so that a new stage cannot be omitted.
@@ -151,10 +152,10 @@ impl StageCounts {
     }
 }
 
-/// Agent counts by state.
+/// Agent counts by state, for monitoring.
 ///
-/// Each agent is counted once, in the first category that applies: unreachable, offline, busy, then
-/// by presence.
+/// Each agent is counted once, in the first category that applies: unreachable, offline, busy, and
+/// then ready, out of service or not ready.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct AgentCounts {
     /// The number of available agents: ready and without contacts.
@@ -172,7 +173,8 @@ pub struct AgentCounts {
 }
 
 impl AgentCounts {
-    /// Counts an agent. `in_service` states whether the agent's site is in service.
+    /// Adds an agent to the count for their current state. `in_service` states whether the agent's
+    /// site is in service.
     fn count(&mut self, agent: &Agent, in_service: bool) {
         let counter = match agent.presence {
             Presence::Unreachable { .. } => &mut self.unreachable,
@@ -185,7 +187,7 @@ impl AgentCounts {
         *counter += 1;
     }
 
-    /// Returns each count with its state name.
+    /// Returns the name of each agent state with the number of agents in that state.
     #[doc(alias = "by_name")]
     pub fn by_word(&self) -> [(&'static str, u32); 6] {
         let Self { ready, busy, not_ready, unreachable, offline, out_of_service } = *self;
@@ -202,7 +204,7 @@ impl AgentCounts {
 
 impl Centre {
     /// Takes a copy-on-write snapshot of the tables needed to count contacts and agents for
-    /// monitoring. Copies one pointer per 32 entities.
+    /// monitoring. This is cheap: it copies one pointer for every 32 entries in those tables.
     #[doc(alias = "census_snapshot")]
     pub fn roll(&self) -> CensusSnapshot {
         CensusSnapshot {

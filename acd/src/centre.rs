@@ -62,14 +62,17 @@ pub struct Centre {
     pub(crate) cluster: Option<Label>,
     /// The feature level, or 0 before initialisation.
     pub(crate) feature_level: u32,
-    /// Whether clients control log time.
+    /// Whether clients advance log time explicitly, as in replays and tests, instead of it
+    /// following the leader's clock.
     pub(crate) replay: bool,
     pub(crate) clocks: Clocks,
-    /// The last sequence number assigned.
+    /// The last sequence number assigned. Sequence numbers order contacts, offers and other objects
+    /// by their creation in the log.
     pub(crate) last_seq: Seq,
     /// The id of the most recently added node.
     pub(crate) last_node: u64,
-    /// Revision of the membership and node roles.
+    /// The revision of the cluster membership, incremented whenever the nodes or their roles
+    /// change.
     pub(crate) members_revision: Revision,
     /// Node join tokens that are still valid, or were recently used, revoked or expired.
     pub(crate) tokens: BTreeMap<Seq, IssuedToken>,
@@ -77,11 +80,12 @@ pub struct Centre {
     pub(crate) recovery: Option<Recovery>,
     pub(crate) settings: Settings,
     pub(crate) settings_revision: Revision,
-    /// Retention periods of records.
+    /// How long contact records, audit entries and interval statistics are kept.
     pub(crate) retention: Retention,
     /// The OpenID provider for single sign-on.
     pub(crate) provider: Option<Provider>,
-    /// Attributes that identify a customer, in addition to `customer` and `from`.
+    /// The names of the contact attributes that identify a customer, in addition to the built-in
+    /// `customer` and `from`.
     pub(crate) customer_attributes: Vec<Label>,
     /// The contact centre's optional settings, which supplement `settings`.
     pub(crate) settings_options: SettingsOptions,
@@ -94,56 +98,63 @@ pub struct Centre {
     pub(crate) calendars: Table<CalendarEntry>,
     pub(crate) principals: Table<Principal>,
     pub(crate) nodes: BTreeMap<NodeId, Node>,
-    /// The nodes to which each ingress has streams. Empty for an ingress that has lost them all.
+    /// For each ingress, the nodes to which it has open streams. The list is empty for an ingress
+    /// that has lost all its streams.
     pub(crate) ingresses: BTreeMap<PrincipalId, Vec<NodeId>>,
     /// The principals that have registered or revoked client certificates.
     pub(crate) subjects: Table<CertificateSubject>,
     pub(crate) closed: ClosedContacts,
     pub(crate) requests: RequestDedupTable,
-    /// Recent drills in id order. Only the last can be running.
+    /// Recent failure drills in id order. Only the last can be running.
     pub(crate) drills: Vec<Drill>,
     /// Elevations (grants of time-limited write access) by sequence number. May include expired
     /// ones.
     pub(crate) elevations: BTreeMap<Seq, Elevation>,
-    /// Active alarms.
+    /// The alarms that have been raised and not yet cleared, by id.
     pub(crate) alarms: BTreeMap<AlarmId, Alarm>,
-    /// The recurrence rules of each calendar's opening hours. The key `None` holds the rules of the
-    /// reporting days.
+    /// The recurrence rules from which each calendar's opening hours are computed. The key `None`
+    /// holds the rules for the start times of reporting days.
     pub(crate) timetables: BTreeMap<Option<CalendarId>, Timetable>,
-    /// Reason and disposition codes.
+    /// The configured not-ready reason codes and disposition codes, by list and id.
     pub(crate) codes: BTreeMap<(CodeList, ChoiceId), CodeEntry>,
-    /// Interval statistics accumulated since they were last recorded.
+    /// The interval statistics accumulated since statistics were last written to the records.
     pub(crate) stats: Arc<IntervalStats>,
-    /// Erased customers.
+    /// The customers whose personal data has been erased, identified only by keyed hashes of their
+    /// ids.
     pub(crate) erasures: Arc<Erasures>,
-    /// SSH keys and API keys.
+    /// The registered SSH keys of users and API keys of integrations.
     pub(crate) ssh_keys: Arc<SshKeys>,
-    /// Sign-in sessions. May include expired ones.
+    /// The sessions of users who signed in without a client certificate. May include expired
+    /// sessions.
     pub(crate) sign_ins: Table<SignInSession>,
     pub(crate) passwords: Table<Password>,
-    /// Invitations to choose a password. May include expired ones.
+    /// Single-use invitations for users to set a password. May include expired invitations.
     pub(crate) invitations: Table<Invitation>,
     pub(crate) webhooks: BTreeMap<WebhookId, Webhook>,
-    /// IdP assertions. May include expired ones.
+    /// The OpenID provider's latest confirmation, for each user, that their account is still valid.
+    /// May include expired assertions.
     pub(crate) assertions: Table<IdpAssertion>,
     /// The island that this state belongs to while the site is in island mode, or `None` in normal
     /// operation.
     pub(crate) island: Option<OwnIsland>,
-    /// Recent island merges, by epoch.
+    /// The progress of recent merges of islands (sites that ran while partitioned) back into the
+    /// cluster, by the island's epoch.
     pub(crate) merges: BTreeMap<u64, IslandMerge>,
     pub(crate) call_leases: CallLeases,
 
     // -- Replica-local state ----------------------------------------------------------------------
-    /// Index and hash of the last checkpoint. Stored in snapshots so that a replica can still
-    /// report a past divergence, but not hashed.
+    /// The log index and state hash of the last checkpoint. Stored in snapshots so that a replica
+    /// can still report a past divergence, but not itself part of the state hash.
     pub(crate) checkpoint: Option<(u64, u128)>,
 
     // -- Derived state: rebuilt after a restore ---------------------------------------------------
     pub(crate) timers: Timers,
     pub(crate) matcher: Matcher,
-    /// Interned agent profiles.
+    /// Interned agent profiles. Agents with the same queues, skills and capacity share one profile
+    /// to save memory.
     pub(crate) profiles: Profiles,
-    /// Agents in wrap-up for transferred contacts, by offer token.
+    /// The agents who are still in wrap-up for a contact that they transferred, by the token of
+    /// their offer.
     pub(crate) transfer_wrap_ups: BTreeMap<OfferToken, Slot<Agent>>,
     pub(crate) calls: LiveCalls,
     pub(crate) phones: PhoneIndex,
@@ -157,14 +168,15 @@ pub struct Centre {
     /// records.
     pub(crate) history_chunks: Vec<Amendment>,
     pub(crate) digest: Digest,
-    /// The principal that sent the most recent command, if it has manually assigned roles. Cached
-    /// to avoid a lookup.
+    /// The slot of the principal that sent the most recent command, cached to avoid a lookup for
+    /// the next command. `None` if that principal has no manually assigned roles.
     pub(crate) last_sender: Option<Slot<Principal>>,
-    /// The contact last found while decoding a command. It may since have been closed and its slot
-    /// reused.
+    /// The slot of the contact last looked up while decoding a command. Only a hint: the contact
+    /// may since have closed and its slot been reused.
     pub(crate) last_contact: Option<Slot<Contact>>,
-    /// Agents whose availability or rank may have changed, each with a flag that is set if the
-    /// supply class may also have changed.
+    /// Agents whose availability or routing rank may have changed, so that the matcher must be
+    /// updated. The flag is set if the agent's supply class (group of agents with identical
+    /// eligibility) may also have changed.
     pub(crate) touched: Vec<(Slot<Agent>, bool)>,
     /// Agents who have become available and still have to be matched with waiting contacts.
     pub(crate) gained: Vec<Slot<Agent>>,
@@ -172,8 +184,8 @@ pub struct Centre {
     pub(crate) to_match: Vec<Slot<Contact>>,
     /// Sites that may have finished draining.
     pub(crate) drains_to_check: Vec<Slot<Site>>,
-    /// Whether the matcher must drop its empty supply and demand classes because a configuration
-    /// object was deleted.
+    /// Whether the matcher must drop its empty classes because a configuration object was deleted.
+    /// A class groups agents with identical eligibility, or contacts with identical requirements.
     pub(crate) prune_classes: bool,
 
     /// A deliberately injected bug, for mutation tests.
@@ -181,19 +193,21 @@ pub struct Centre {
     pub(crate) mutation: Option<crate::Mutation>,
 }
 
-/// Progress of the log entry being applied.
+/// Scratch state for the log entry that is being applied and for its current command.
 #[derive(Clone, Default)]
 pub(crate) struct EntryProgress {
     pub(crate) index: u64,
-    /// Log time of the previous entry.
+    /// The timestamp of the log entry before the one being applied.
     pub(crate) previous: LogTime,
     /// The number of the log entry's commands applied so far.
     pub(crate) commands: u32,
-    /// Whether the deadlines that are due have already fired in this log entry.
+    /// Whether the timers that are due have already fired for the log entry being applied.
     pub(crate) fired: bool,
-    /// The agent whose state the current command sets, and the supervisor who sent the command.
+    /// If a supervisor is setting an agent's state with the current command, that agent and the
+    /// supervisor.
     pub(crate) state_setter: Option<(AgentId, PrincipalId)>,
-    /// How late the ingress reported the event in the current command, for backdating.
+    /// How late an ingress reported the event in the current command, such as a hang-up. Used to
+    /// backdate the event to when it happened.
     pub(crate) late: crate::apply::late_events::LateEvent,
     /// The phone numbers that the receiving node expanded to E.164 for the current command.
     pub(crate) numbers: Vec<crate::command::CompletedNumber>,
@@ -205,7 +219,8 @@ impl Centre {
         Self::default()
     }
 
-    /// Reserves table capacity to avoid pauses for growth under load.
+    /// Reserves capacity for the given numbers of contacts and agents, so that the tables do not
+    /// pause to grow under load.
     pub fn reserve(&mut self, contacts: usize, agents: usize) {
         self.contacts.reserve(contacts);
         self.agents.reserve(agents);
@@ -234,22 +249,26 @@ impl Centre {
         self.clocks.now
     }
 
-    /// Returns the log and attended clocks.
+    /// Returns the current log time and attended time, which is log time minus the periods without
+    /// a quorum.
     pub fn clocks(&self) -> Clocks {
         self.clocks
     }
 
-    /// Returns the next deadline in log time. An otherwise idle leader proposes a `Tick` for it.
+    /// Returns the log time at which the next timer is due, if any. An otherwise idle leader
+    /// proposes a `Tick` command then, so that the timer fires.
     pub fn next_deadline(&self) -> Option<LogTime> {
         self.timers.next(self.clocks).filter(|_| !self.is_ended_island())
     }
 
-    /// Returns the index and state hash of this replica's last checkpoint.
+    /// Returns the log index and state hash of this replica's last checkpoint. Replicas compare
+    /// these hashes to detect divergence.
     pub fn checkpoint(&self) -> Option<(u64, u128)> {
         self.checkpoint
     }
 
-    /// Returns whether clients control log time.
+    /// Returns whether clients advance log time explicitly, as in replays and tests, instead of it
+    /// following the leader's clock.
     pub fn is_replay(&self) -> bool {
         self.replay
     }
@@ -260,17 +279,17 @@ impl Centre {
         self.last_node
     }
 
-    /// Iterates over the member ids and their sites, in id order.
+    /// Iterates over the ids of the cluster's nodes in ascending order, each with its site.
     pub fn nodes(&self) -> impl Iterator<Item = (NodeId, &SiteId)> {
         self.nodes.values().map(|node| (node.id, &self.sites.get(node.site).config.id))
     }
 
-    /// Looks up a member.
+    /// Returns the cluster member with the id `node`, if there is one.
     pub fn node(&self, node: NodeId) -> Option<&Node> {
         self.nodes.get(&node)
     }
 
-    /// Iterates over the members and their sites, in id order.
+    /// Iterates over the cluster's nodes in id order, each with its site.
     pub fn members(&self) -> impl Iterator<Item = (&Node, &SiteId)> {
         self.nodes.values().map(|node| (node, &self.sites.get(node.site).config.id))
     }
@@ -297,22 +316,25 @@ impl Centre {
         self.tokens.values().map(|issued| &issued.token)
     }
 
-    /// Returns recent drills in id order.
+    /// Returns the recent failure drills in id order.
     pub fn drills(&self) -> &[Drill] {
         &self.drills
     }
 
-    /// Looks up a recent drill.
+    /// Returns the failure drill with this id, or `None` if it is not among the recent drills that
+    /// the state keeps.
     pub fn drill(&self, id: DrillId) -> Option<&Drill> {
         self.drills.iter().find(|drill| drill.id == id)
     }
 
-    /// Returns the drill that is in its failure or recovery phase, if any.
+    /// Returns the failure drill that has not ended yet, if any. Its site is either still cut off
+    /// or recovering.
     pub fn running_drill(&self) -> Option<&Drill> {
         self.drills.last().filter(|drill| drill.ended.is_none())
     }
 
-    /// Returns the drill that is in its failure phase, if any.
+    /// Returns the running failure drill if it is still simulating the failure, that is, before its
+    /// recovery phase.
     pub fn failing_drill(&self) -> Option<&Drill> {
         self.running_drill().filter(|drill| drill.phase(self.now()) == Phase::Failing)
     }
@@ -323,12 +345,12 @@ impl Centre {
             || self.agents.iter().any(|a| a.live_session().is_some_and(|s| s.node == node))
     }
 
-    /// Returns the settings of the centre.
+    /// Returns the centre-wide settings, such as timeouts and reporting days.
     pub fn settings(&self) -> &Settings {
         &self.settings
     }
 
-    /// Returns the retention periods of records.
+    /// Returns how long contact records, audit entries and interval statistics are kept.
     pub fn retention(&self) -> Retention {
         self.retention
     }
@@ -338,13 +360,14 @@ impl Centre {
         self.provider.as_ref()
     }
 
-    /// Returns the attributes that identify a customer, in addition to `customer` and `from`.
+    /// Returns the names of the contact attributes that identify a customer, in addition to the
+    /// built-in `customer` and `from`.
     pub fn customer_attributes(&self) -> &[Label] {
         &self.customer_attributes
     }
 
-    /// Iterates over the site-specific numbering plans, followed by the default plan with site
-    /// `None`.
+    /// Iterates over the telephone numbering plans: first those of individual sites, then the
+    /// default plan, whose site is `None`.
     pub fn number_plans(&self) -> impl Iterator<Item = (Option<&SiteId>, &NumberPlan)> {
         let own = self.sites.iter().filter_map(|site| {
             let plan = site.options.numbers.as_ref()?;
@@ -359,7 +382,8 @@ impl Centre {
         self.number_plans().any(|(_, plan)| plan.in_full(number).is_some())
     }
 
-    /// Returns the audit log's state: its latest entry, and who shortened its retention.
+    /// Returns the replicated state of the audit log: the last link of its hash chain, and who has
+    /// shortened its retention period.
     pub fn audit_trail(&self) -> &AuditTrail {
         &self.audit_trail
     }
@@ -370,37 +394,40 @@ impl Centre {
         self.audit_trail()
     }
 
-    /// Returns the revision of the settings.
+    /// Returns the revision of the centre-wide settings, which commands use to detect concurrent
+    /// changes.
     pub fn settings_revision(&self) -> Revision {
         self.settings_revision
     }
 
-    /// Looks up a live contact.
+    /// Returns the contact with this id, or `None` if it is unknown or has closed.
     pub fn contact(&self, id: &ContactId) -> Option<&Contact> {
         self.contacts.by_key(id.as_str())
     }
 
-    /// Looks up a recently closed contact.
+    /// Returns the summary of a recently closed contact, which is kept for a while to deduplicate
+    /// retries.
     pub fn closed_contact(&self, id: &ContactId) -> Option<&ClosedContact> {
         self.closed.find(id)
     }
 
-    /// Looks up an agent.
+    /// Returns the agent with this id, or `None` if the agent is not on the roster.
     pub fn agent(&self, id: &AgentId) -> Option<&Agent> {
         self.agents.by_key(id.as_str())
     }
 
-    /// Looks up a queue.
+    /// Returns the queue with this id, if it exists.
     pub fn queue(&self, id: &QueueId) -> Option<&Queue> {
         self.queues.by_key(id.as_str())
     }
 
-    /// Looks up a site.
+    /// Returns the site with this id, if it exists.
     pub fn site(&self, id: &SiteId) -> Option<&Site> {
         self.sites.by_key(id.as_str())
     }
 
-    /// Returns the active alarms, unshelved before shelved and then oldest first.
+    /// Returns the active alarms, with shelved (temporarily hidden) alarms last. Each group is
+    /// sorted oldest first.
     pub fn alarms(&self) -> Vec<&Alarm> {
         let mut all: Vec<&Alarm> = self.alarms.values().collect();
         // The sort is stable, so ties stay in id order.
@@ -408,8 +435,9 @@ impl Centre {
         all
     }
 
-    /// Iterates over the timetables (recurrence rules): first that of the reporting days, then
-    /// those of the calendars by id.
+    /// Iterates over the timetables, the recurrence rules from which reporting days and opening
+    /// hours are computed. The timetable for reporting days comes first, then the calendars'
+    /// timetables in id order.
     pub fn timetables(&self) -> impl Iterator<Item = &Timetable> {
         self.timetables.values()
     }
@@ -425,7 +453,8 @@ impl Centre {
         self.codes()
     }
 
-    /// Returns the interval statistics accumulated since they were last recorded.
+    /// Returns the interval statistics accumulated since statistics were last written to the
+    /// records.
     pub fn interval_stats(&self) -> &Arc<IntervalStats> {
         &self.stats
     }
@@ -436,7 +465,8 @@ impl Centre {
         self.interval_stats()
     }
 
-    /// Returns the erased customers.
+    /// Returns the customers whose personal data has been erased, identified only by keyed hashes
+    /// of their ids.
     pub fn erasures(&self) -> &Arc<Erasures> {
         &self.erasures
     }
@@ -446,12 +476,13 @@ impl Centre {
         self.webhooks.values()
     }
 
-    /// Looks up a calendar and its revision.
+    /// Returns the opening-hours calendar with this id and its revision, if it exists.
     pub fn calendar(&self, id: &CalendarId) -> Option<(&Calendar, Revision)> {
         self.calendars.by_key(id.as_str()).map(|entry| (&entry.config, entry.revision))
     }
 
-    /// Iterates over the ingresses that have or had streams, each with its sorted list of nodes.
+    /// Iterates over the known ingresses, each with the sorted ids of the nodes to which it has
+    /// open streams. The list is empty for a disconnected ingress.
     pub fn ingresses(&self) -> impl Iterator<Item = (&PrincipalId, &[NodeId])> {
         self.ingresses.iter().map(|(ingress, nodes)| (ingress, nodes.as_slice()))
     }
@@ -490,12 +521,13 @@ impl Centre {
         ContactNames { queues: &self.queues, agents: &self.agents, sites: &self.sites }
     }
 
-    /// Returns the part of the state that matching reads.
+    /// Returns a view of the state that the matcher reads to pair contacts with agents.
     pub(crate) fn match_view(&self) -> MatchView<'_> {
         view!(self)
     }
 
-    /// Assigns the next sequence number.
+    /// Increments the centre's sequence counter and returns the new value. Sequence numbers reflect
+    /// log order, even within one log entry.
     pub(crate) fn next_seq(&mut self) -> Seq {
         self.last_seq.0 += 1;
         self.last_seq
@@ -532,7 +564,7 @@ impl<'a> Tables<'a> {
         self.sites.iter()
     }
 
-    /// Iterates over an agent's offers and contacts in arrival order.
+    /// Iterates over the contacts that `agent` is handling or being offered, in arrival order.
     pub fn work_of(self, agent: &'a Agent) -> impl Iterator<Item = &'a Contact> {
         agent.work.iter().map(move |contact| self.contacts.get(*contact))
     }

@@ -1,6 +1,6 @@
 //! Contact channels, and the media by which agent capacity is measured.
 
-/// The kind of a contact.
+/// The channel over which a contact takes place, such as voice, chat or e-mail.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[repr(u8)]
 pub enum Channel {
@@ -20,11 +20,11 @@ pub enum Channel {
 }
 
 impl Channel {
-    /// All channels that a queue can take, in order.
+    /// All channels that a queue can be configured to accept, which excludes `Outgoing`.
     pub const ALL: [Self; 5] =
         [Self::Voice, Self::Chat, Self::Email, Self::Message, Self::Callback];
 
-    /// Returns the name of this channel.
+    /// Returns the channel's lower-case name, such as `voice` or `chat`.
     pub fn word(self) -> &'static str {
         match self {
             Self::Voice => "voice",
@@ -36,7 +36,8 @@ impl Channel {
         }
     }
 
-    /// Returns the medium whose capacity this channel uses.
+    /// Returns the medium against which a contact on this channel counts in an agent's capacity.
+    /// For example, callbacks count as voice.
     pub fn medium(self) -> Medium {
         match self {
             Self::Voice | Self::Callback | Self::Outgoing => Medium::Voice,
@@ -58,24 +59,25 @@ impl Channel {
     }
 }
 
-/// The unit of agent capacity that a contact occupies.
+/// A category of contacts with its own limit in an agent's capacity: voice, chat, e-mail or
+/// message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[repr(u8)]
 pub enum Medium {
     /// Inbound calls, outbound calls and callbacks.
     Voice = 0,
-    /// Chats.
+    /// The medium of live chats.
     Chat = 1,
-    /// E-mails.
+    /// The medium of e-mails.
     Email = 2,
-    /// Messages.
+    /// The medium of asynchronous messages, such as SMS.
     Message = 3,
 }
 
 impl Medium {
-    /// Number of media.
+    /// The number of `Medium` variants, and so the length of per-medium arrays.
     pub const COUNT: usize = 4;
-    /// All media, in order.
+    /// All `Medium` variants, in the order of their indexes in per-medium arrays.
     pub const ALL: [Self; Self::COUNT] = [Self::Voice, Self::Chat, Self::Email, Self::Message];
 
     /// Returns the index into per-medium arrays.
@@ -121,7 +123,7 @@ macro_rules! small_set {
                 self.0 == 0
             }
 
-            /// Iterates over the members in order.
+            /// Iterates over the members of the set in declaration order.
             pub fn iter(self) -> impl Iterator<Item = $item> {
                 <$item>::ALL.into_iter().filter(move |item| self.contains(*item))
             }
@@ -131,10 +133,10 @@ macro_rules! small_set {
 pub(crate) use small_set;
 
 small_set!(
-    /// A set of channels.
+    /// A set of contact channels, stored as a bit mask.
     Channels(u8) of Channel
 );
 small_set!(
-    /// A set of media.
+    /// A set of media (voice, chat, e-mail, message), stored as a bit mask.
     Media(u8) of Medium
 );

@@ -9,16 +9,19 @@ use alloc::vec::Vec;
 
 use crate::shared::make_mut;
 
-/// Values per chunk. Copying a chunk takes a few microseconds.
+/// The number of values in each chunk of a `Chunks` list. Copying a chunk of this size on write
+/// takes a few microseconds.
 const CHUNK_LEN: u64 = 64;
 
-/// A chunked FIFO list. Positions count from the first value ever pushed.
+/// A FIFO list that is cheap to clone, because clones share its chunks copy-on-write. A value's
+/// position counts from the first value ever pushed, so removals do not change it.
 #[derive(Clone, Debug)]
 pub struct Chunks<T> {
     chunks: VecDeque<Arc<Vec<T>>>,
-    /// Position of the first value. Earlier values in its chunk are logically removed.
+    /// The position of the oldest value still in the list. Values before it in the same chunk are
+    /// still stored, but count as removed.
     first: u64,
-    /// Position of the next value.
+    /// The position that the next pushed value will get.
     next: u64,
 }
 
@@ -67,12 +70,12 @@ impl<T> Chunks<T> {
         self.get(self.first)
     }
 
-    /// Returns whether the value at `position` is still present.
+    /// Returns whether the value pushed at `position` is still in the list.
     pub(crate) fn contains(&self, position: u64) -> bool {
         (self.first..self.next).contains(&position)
     }
 
-    /// Returns the value at `position` if it is still present.
+    /// Returns the value pushed at `position`, or `None` if it is not in the list.
     pub(crate) fn get(&self, position: u64) -> Option<&T> {
         if !self.contains(position) {
             return None;
@@ -81,7 +84,7 @@ impl<T> Chunks<T> {
         chunk.get((position % CHUNK_LEN) as usize)
     }
 
-    /// Removes the first value.
+    /// Removes the oldest value from the list, if there is one.
     pub(crate) fn remove_first(&mut self) {
         if self.first == self.next {
             return;
@@ -92,7 +95,7 @@ impl<T> Chunks<T> {
         }
     }
 
-    /// Iterates over all values in order.
+    /// Iterates over the list's values, oldest first.
     pub fn iter(&self) -> impl Iterator<Item = &T> {
         let forgotten = (self.first % CHUNK_LEN) as usize;
         self.chunks.iter().flat_map(|chunk| chunk.iter()).skip(forgotten)
@@ -100,7 +103,8 @@ impl<T> Chunks<T> {
 }
 
 impl<T: Clone> Chunks<T> {
-    /// Returns the value at `position` mutably, copying its chunk if shared.
+    /// Returns a mutable reference to the value at `position`, first copying its chunk if a clone
+    /// of the list shares it.
     pub(crate) fn get_mut(&mut self, position: u64) -> Option<&mut T> {
         if !self.contains(position) {
             return None;

@@ -42,14 +42,17 @@ use crate::time::{AttendedTime, LogTime, Millis};
 /// earlier.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct QueuePosition {
-    /// Arrival time minus head starts, in ms of log time. Negative with strict priority.
+    /// The contact's arrival time minus the head starts from its priority and routing steps, in ms
+    /// of log time. Negative for a contact with strict priority.
     pub effective: i64,
-    /// The contact's sequence number.
+    /// The sequence number assigned when the contact arrived, which breaks ties between equal
+    /// effective arrival times.
     pub seq: Seq,
 }
 
 impl QueuePosition {
-    /// Packs the position into one integer for a single comparison.
+    /// Packs the queue position into one integer with the same ordering, so that comparing two
+    /// positions takes a single comparison.
     fn rank(self) -> u128 {
         // Flip the sign bit so that negative values sort first.
         let effective = (self.effective ^ i64::MIN) as u64;
@@ -75,13 +78,14 @@ pub use self::QueuePosition as Place;
 /// A contact's assignment to an agent, from the offer until the end of wrap-up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Engagement {
-    /// The offer's fencing token. Commands with a different token are rejected.
+    /// The offer's fencing token. Commands for the contact that carry a different token are
+    /// rejected.
     pub token: OfferToken,
-    /// The agent who has the contact.
+    /// The agent who is handling or being offered the contact.
     pub agent: Slot<Agent>,
     /// The agent's site at the time of the offer.
     pub site: Slot<Site>,
-    /// Time of the offer.
+    /// The time at which the contact was offered to the agent.
     pub offered: LogTime,
     /// The routing criteria that selected this agent.
     pub reason: OfferReason,
@@ -90,55 +94,57 @@ pub struct Engagement {
 /// A stage in a contact's life cycle.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stage {
-    /// A callback that is not due yet.
+    /// The contact is a callback that is not due yet.
     Scheduled {
         /// Time at which the callback enters its queue.
         until: LogTime,
     },
-    /// Waiting in a queue.
+    /// The contact is waiting in a queue for an agent.
     Queued,
-    /// Waiting for a lost ingress to return.
+    /// The contact's ingress is disconnected. The contact keeps its queue position, but is not
+    /// offered until the ingress reconnects.
     Stranded {
-        /// The deadline for the ingress to return.
+        /// The time by which the contact's ingress must reconnect for the contact to keep its queue
+        /// position.
         deadline: AttendedTime,
     },
-    /// Offered to an agent.
+    /// The contact is offered to an agent, who has not accepted or declined it yet.
     Offered {
-        /// The offer and its agent.
+        /// The contact's assignment to the agent to whom it is offered.
         with: Engagement,
-        /// The deadline for answering.
+        /// The time by which the agent must answer the offer.
         deadline: AttendedTime,
     },
-    /// Accepted by the agent and being bridged by the ingress.
+    /// The agent has accepted the contact, and the ingress is bridging the customer and the agent.
     Accepted {
-        /// The offer and its agent.
+        /// The contact's assignment to the agent who accepted it.
         with: Engagement,
-        /// The deadline for bridging.
+        /// The time by which the ingress must bridge the customer and the agent.
         deadline: AttendedTime,
     },
     /// Customer and agent are in conversation.
     Connected {
-        /// The offer and its agent.
+        /// The contact's assignment to the agent who is talking to the customer.
         with: Engagement,
-        /// The time at which the conversation reaches its maximum length. Earlier if it has lost
-        /// its agent or ingress.
+        /// The time at which the conversation times out: when it reaches its maximum duration, or
+        /// earlier if it has lost its agent or ingress.
         deadline: AttendedTime,
     },
     /// The customer is on hold.
     Held {
-        /// The offer and its agent.
+        /// The contact's assignment to the agent who put the customer on hold.
         with: Engagement,
-        /// Start of the hold.
+        /// The time at which the customer was put on hold.
         since: LogTime,
-        /// The time at which the conversation reaches its maximum length. Earlier if it has lost
-        /// its agent or ingress.
+        /// The time at which the conversation times out: when it reaches its maximum duration, or
+        /// earlier if it has lost its agent or ingress.
         deadline: AttendedTime,
     },
     /// The agent is in wrap-up.
     WrapUp {
-        /// The offer and its agent.
+        /// The contact's assignment to the agent who is in wrap-up.
         with: Engagement,
-        /// End of the conversation.
+        /// The time at which the conversation ended and wrap-up began.
         since: LogTime,
         /// Time at which wrap-up ends automatically.
         deadline: AttendedTime,
@@ -146,7 +152,7 @@ pub enum Stage {
 }
 
 impl Stage {
-    /// Returns the name of this stage.
+    /// Returns the stage's lower-case name, such as `queued` or `wrap-up`.
     pub fn word(&self) -> &'static str {
         match self {
             Self::Scheduled { .. } => "scheduled",
@@ -185,7 +191,8 @@ impl Stage {
         }
     }
 
-    /// Returns the deadline at which the stage times out.
+    /// Returns the time at which the contact's stage times out, or `None` for the scheduled and
+    /// queued stages.
     pub fn deadline(&self) -> Option<AttendedTime> {
         match self {
             Self::Scheduled { .. } | Self::Queued => None,
@@ -198,32 +205,33 @@ impl Stage {
         }
     }
 
-    /// Returns whether customer and agent have been connected.
+    /// Returns whether the contact has been answered: it is in conversation, on hold or in wrap-up.
     pub fn is_live(&self) -> bool {
         matches!(self, Self::Connected { .. } | Self::Held { .. } | Self::WrapUp { .. })
     }
 
-    /// Returns whether the stage counts towards the queue length: unanswered and not scheduled for
-    /// later.
+    /// Returns whether a contact in this stage counts towards its queue's length: it is unanswered
+    /// and not scheduled for later.
     #[doc(alias = "is_queued")]
     pub fn is_in_line(&self) -> bool {
         !self.is_live() && !matches!(self, Self::Scheduled { .. })
     }
 
-    /// Returns whether no agent has the contact or an offer for it.
+    /// Returns whether the contact is neither offered to nor handled by an agent.
     pub fn is_waiting(&self) -> bool {
         self.engagement().is_none()
     }
 }
 
-/// An offer that has ended.
+/// An offer of a contact to an agent that has ended, for example because the agent declined or
+/// missed it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PastOffer {
-    /// The offer's token.
+    /// The fencing token that identified the offer.
     pub token: OfferToken,
     /// The agent who was offered the contact.
     pub agent: AgentId,
-    /// Time of the offer.
+    /// The time at which the contact was offered to the agent.
     pub offered: LogTime,
     /// Time at which the offer ended.
     pub ended: LogTime,
@@ -238,79 +246,88 @@ pub struct PastOffer {
 /// A contact's preference for one agent.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Preferred {
-    /// The preferred agent.
+    /// The agent to whom the contact should preferably be routed.
     pub agent: AgentId,
-    /// Time until which the contact waits while the agent is busy.
+    /// The time until which the contact waits for its preferred agent while that agent is busy.
     pub until: LogTime,
 }
 
 /// A live contact, such as a call, chat or e-mail.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Contact {
-    /// The id assigned by the ingress.
+    /// The contact's id, as assigned by the ingress.
     pub id: ContactId,
-    /// Sequence number assigned on arrival. Orders contacts with equal effective arrival.
+    /// The sequence number assigned when the contact arrived. It breaks ties in queue order between
+    /// contacts with the same effective arrival time.
     pub seq: Seq,
     /// The contact's channel.
     pub channel: Channel,
-    /// Priority, as enqueued.
+    /// The priority with which the contact was enqueued.
     pub priority: Priority,
     /// The queue that the contact is in, or was answered from.
     pub queue: Slot<Queue>,
-    /// The site of the contact's media.
+    /// The site that carries the contact's media, such as call audio.
     pub site: Slot<Site>,
     /// The ingress that enqueued and owns the contact.
     pub ingress: PrincipalId,
-    /// Skills required in every routing step.
+    /// The skills that an agent must have to be offered the contact, in every routing step.
     pub requirements: Requirements,
-    /// Attributes for the agent's desktop.
+    /// Name-value data about the contact, such as the caller's number, for the agent's desktop.
     pub attributes: Attributes,
     /// Hash of the enqueue request, which distinguishes a retry from a different contact with the
     /// same id.
     pub fingerprint: u64,
-    /// Arrival time.
+    /// The time at which the contact arrived. Transfers and moves to other queues do not change it.
     pub arrived: LogTime,
-    /// Arrival time minus head starts, in ms of log time.
+    /// The effective arrival time that determines the contact's queue position, in ms of log time.
+    /// It is the arrival time minus the head starts from priority and routing steps.
     pub effective: i64,
     /// Time at which the contact entered its current queue.
     pub entered_queue: LogTime,
-    /// The current routing step.
+    /// The index of the queue's routing step that the contact has reached.
     pub step: u8,
-    /// In a local-first queue, whether the contact may go to other sites.
+    /// In a queue with the local-first site policy, whether the contact may now be offered to
+    /// agents at sites other than its own.
     pub spilled: bool,
-    /// Whether the conversation has lost its agent or ingress. For a stranded contact, whether only
-    /// its queue position is [kept](Self::is_kept) because its site may be serving it in island
-    /// mode.
+    /// Whether the conversation has lost its agent or ingress. For a waiting contact whose ingress
+    /// is disconnected, the flag instead means that its site may be serving it in island mode, so
+    /// only its queue position is [kept](Self::is_kept).
     pub orphaned: bool,
-    /// The preferred agent, if any.
+    /// The agent to whom the contact should preferably be routed, if any, and how long it waits for
+    /// that agent.
     pub preferred: Option<Box<Preferred>>,
-    /// End of the maximum wait. Time in offers counts, but the deadline is enforced only while the
-    /// contact is queued.
+    /// The time at which the contact reaches its queue's maximum wait. Time spent on offer to
+    /// agents counts towards the wait, but the deadline is enforced only while the contact is
+    /// queued.
     pub wait_deadline: AttendedTime,
-    /// When to next re-evaluate the waiting contact: at a step, the end of a cool-down, the end of
-    /// an agent or site preference, or its scheduled time.
+    /// The next time at which the waiting contact's routing must be re-evaluated. That is when a
+    /// routing step starts, an agent's cool-down ends, a preference for an agent or site expires,
+    /// or a scheduled callback is due.
     pub review: Option<LogTime>,
-    /// The current stage.
+    /// The contact's current life cycle stage, such as queued, offered or connected.
     pub stage: Stage,
-    /// The most recent ended offers, oldest first. At most [`crate::limits::PAST_OFFERS_MAX`].
+    /// The contact's most recent offers to agents that have ended, oldest first. At most
+    /// [`crate::limits::PAST_OFFERS_MAX`].
     pub past_offers: Vec<PastOffer>,
-    /// Total number of failed offers.
+    /// The number of times that the contact was requeued after an offer for a reason other than a
+    /// transfer, such as a declined or missed offer.
     pub failed_offers: u32,
-    /// Time at which the contact was last answered.
+    /// The time at which an agent last answered the contact, or `None` if none has.
     pub answered: Option<LogTime>,
-    /// The talk time with earlier agents, before a transfer, excluding hold.
+    /// The total talk time with agents who have since transferred the contact, excluding hold time.
     pub talk: Millis,
-    /// The hold time with earlier agents, before a transfer.
+    /// The total hold time with agents who have since transferred the contact.
     pub hold: Millis,
     /// The hold time with the current agent, excluding a hold in progress.
     pub hold_here: Millis,
     /// The talk time with the current agent, set when the conversation ends.
     pub talk_here: Millis,
-    /// Number of transfers by agents.
+    /// The number of times that agents have transferred the contact.
     pub transfers: u8,
-    /// Rarely used fields.
+    /// The contact's rarely used fields, such as notes and callback state. Boxed and allocated on
+    /// first use, to keep most contacts small.
     pub details: Option<Box<Details>>,
-    /// The contact's history.
+    /// The history of the contact's events so far, such as being enqueued and offered.
     pub way: ContactHistory,
 }
 
@@ -321,20 +338,22 @@ impl Contact {
         QueuePosition { effective: self.effective, seq: self.seq }
     }
 
-    /// Returns whether `agent` is in a cool-down for this contact.
+    /// Returns whether the contact must not be offered to `agent` at `now`, because the agent is in
+    /// the cool-down after declining or missing it.
     pub fn excludes(&self, agent: &AgentId, now: LogTime) -> bool {
         self.past_offers
             .iter()
             .any(|o| o.excluded_until.is_some_and(|until| now < until) && o.agent == *agent)
     }
 
-    /// Returns whether any agent is in a cool-down for this contact. This is rare and makes
-    /// matching slower.
+    /// Returns whether any agent is excluded from this contact at `now` after declining or missing
+    /// it. This is rare and makes matching slower.
     pub(crate) fn has_excluded_agents(&self, now: LogTime) -> bool {
         self.past_offers.iter().any(|o| o.excluded_until.is_some_and(|until| now < until))
     }
 
-    /// Returns the attended-time deadline of the current stage.
+    /// Returns the time at which the contact's current stage times out, or `None` for a scheduled
+    /// callback. For a queued contact, this is the end of its maximum wait.
     pub(crate) fn deadline(&self) -> Option<AttendedTime> {
         match self.stage {
             Stage::Queued => Some(self.wait_deadline),
@@ -343,7 +362,8 @@ impl Contact {
         }
     }
 
-    /// For a consultation, returns the contact that it is about.
+    /// If this contact is a consultation, returns the id of the contact that the consulting agent
+    /// is handling.
     pub fn consult_of(&self) -> Option<&ContactId> {
         self.details.as_ref()?.consult_of.as_ref()
     }
@@ -354,14 +374,14 @@ impl Contact {
         canonical_identifiers(&self.raw_customer_ids())
     }
 
-    /// Returns the contact's customer ids both in canonical form and as written. Earlier releases
-    /// used the written form for erasure.
+    /// Returns the contact's customer ids both in canonical form and as written. Both are needed to
+    /// match erasures, because earlier releases hashed the written form.
     pub fn customers_as_written(&self) -> Vec<String> {
         self.erasure_ids(crate::limits::CLUSTER_VERSION_MAX)
     }
 
-    /// Returns the contact's customer ids in the form that erasures hash and compare at feature
-    /// level `level`.
+    /// Returns the contact's customer ids in the form that is hashed and compared with erased
+    /// customers at feature level `level`.
     pub(crate) fn erasure_ids(&self, level: u32) -> Vec<String> {
         erasure_identifiers(self.raw_customer_ids(), level)
     }
@@ -372,15 +392,17 @@ impl Contact {
         raw_identifiers(self.channel, &self.attributes, about)
     }
 
-    /// Returns the customer ids used to recognise another call as being from the same customer.
+    /// Returns the normalised customer ids by which another call is recognised as involving this
+    /// contact's customer.
     pub(crate) fn customer_match_keys(&self) -> impl Iterator<Item = Cow<'_, str>> {
         let about = self.details.as_deref().map(|details| &details.about);
         let about = about.into_iter().flat_map(|about| unique_identifiers(Channel::Voice, about));
         unique_identifiers(self.channel, &self.attributes).chain(about)
     }
 
-    /// Returns the customer ids for a consultation's [`about`](Details::about) field. A nested
-    /// consultation is about the same customer.
+    /// Returns the customer ids to store in the [`about`](Details::about) field of a new
+    /// consultation about this contact. If this contact is itself a consultation, its own `about`
+    /// ids are passed on.
     pub(crate) fn consultation_subject(&self) -> Attributes {
         if let Some(details) = &self.details
             && details.consult_of.is_some()
@@ -394,8 +416,8 @@ impl Contact {
         })
     }
 
-    /// Returns whether this counts as an inbound customer contact at feature level `level`. From
-    /// level 3, consultations and outbound calls do not.
+    /// Returns whether the contact counts as an inbound customer contact at feature level `level`.
+    /// From level 3, consultations and outbound calls do not.
     pub fn is_customer(&self, level: u32) -> bool {
         level < level::CALL_CONTROL || self.consult_of().is_none() && !self.is_outgoing()
     }
@@ -429,17 +451,18 @@ impl Contact {
         self.details.as_ref().is_some_and(|details| details.recording.is_some())
     }
 
-    /// Returns the combined notes of all agents.
+    /// Returns the combined notes of all agents who have handled the contact.
     pub fn notes(&self) -> Notes {
         self.details.as_deref().map(Details::all_notes).unwrap_or_default()
     }
 
-    /// For a consultation, returns whether the colleague is in conference with the customer.
+    /// Returns whether this contact is a consultation whose consulted party has joined a conference
+    /// with the customer.
     pub fn is_in_conference(&self) -> bool {
         self.details.as_ref().is_some_and(|details| details.in_conference)
     }
 
-    /// Returns this contact's consultations.
+    /// Returns the ids of the consultations that agents started about this contact, oldest first.
     pub fn consults(&self) -> &[ContactId] {
         self.details.as_ref().map_or(&[], |details| &details.consults)
     }
@@ -449,14 +472,15 @@ impl Contact {
         self.stage.is_in_line() && self.is_customer(level) && !self.is_kept()
     }
 
-    /// Returns whether only the contact's queue position is kept, because its site may be serving
-    /// it as an [island](crate::island).
+    /// Returns whether the contact is only a placeholder for its queue position, because its
+    /// partitioned site may be serving it in [island mode](crate::island).
     #[doc(alias = "is_held_for_island")]
     pub fn is_kept(&self) -> bool {
         self.orphaned && matches!(self.stage, Stage::Stranded { .. })
     }
 
-    /// Returns the contact's callback state.
+    /// Returns the contact's callback state, such as its failed attempts, or the default state if
+    /// it has none.
     pub fn callback(&self) -> Callback {
         self.details.as_ref().and_then(|details| details.callback).unwrap_or_default()
     }
@@ -472,7 +496,8 @@ impl Contact {
         }
     }
 
-    /// Returns whether `channels` contains the contact's own channel or the one it is routed as.
+    /// Returns whether `channels` contains the contact's own channel or the channel used to route
+    /// it, which is voice for outbound calls and connected callbacks.
     pub(crate) fn matches_channels(&self, channels: Channels) -> bool {
         channels.contains(self.channel) || channels.contains(self.waits_as())
     }
@@ -481,7 +506,8 @@ impl Contact {
         self.details.get_or_insert_default()
     }
 
-    /// Attributes the current disposition to the transferring agent and clears it for the next.
+    /// Moves the contact's disposition into the segment of the transferring agent, whose offer is
+    /// `token`, so that the next agent starts without a disposition.
     pub(crate) fn record_transfer(&mut self, token: OfferToken) {
         let details = self.details_mut();
         let (disposition, resolved) = (details.disposition.take(), details.resolved.take());
@@ -489,8 +515,8 @@ impl Contact {
         (earlier.disposition, earlier.resolved) = (disposition, resolved);
     }
 
-    /// Returns the contact segment of the transferring agent whose offer is `token`, creating it if
-    /// needed.
+    /// Returns the disposition, wrap-up time and notes of the agent who handled the contact under
+    /// offer `token` and transferred it. Creates an empty segment if there is none.
     pub(crate) fn segment_mut(&mut self, token: OfferToken) -> &mut ContactSegment {
         self.details_mut().segment_mut(token)
     }
@@ -516,8 +542,8 @@ fn digest_reason(out: &mut Digest, reason: &OfferReason) {
 impl Entity for Contact {
     type Names<'a> = ContactNames<'a>;
     const KIND: u8 = 1;
-    /// Maximum number of changed contacts whose hashing is deferred. Most contacts close before
-    /// they need to be hashed.
+    /// The maximum number of changed contacts whose contribution to the state hash is left
+    /// uncomputed. Deferring saves work, because most contacts close before their hash is needed.
     const UNHASHED_MAX: usize = 1_024;
 
     fn key(&self) -> &str {

@@ -38,13 +38,13 @@ const SCHEMES: [&str; 5] = ["mailto", "sip", "sips", "tel", "whatsapp"];
 /// numbers without one.
 const INTERNATIONAL_MIN: usize = 8;
 const NATIONAL_MIN: usize = 7;
-/// Maximum number of digits in a number (ITU-T E.164, 6.1).
+/// The maximum number of digits in a telephone number (ITU-T E.164, 6.1).
 const DIGITS_MAX: usize = 15;
 
-/// Returns the form in which customer numbers, addresses and ids are compared.
+/// Normalises a customer's phone number or address for comparison.
 ///
 /// For example, `Anna <Anna@Example.com>` becomes `anna@example.com`, and `00380 (44) 123-45-67`
-/// becomes `+380441234567`. Ids are unchanged.
+/// becomes `+380441234567`. Other customer ids are unchanged.
 #[doc(alias = "normalise")]
 pub fn plain(written: &str) -> Cow<'_, str> {
     let text = written.trim_matches(|c: char| c.is_whitespace() || is_invisible(c));
@@ -68,9 +68,9 @@ pub fn plain(written: &str) -> Cow<'_, str> {
     }
 }
 
-/// Returns the [plain] form of a customer id, Unicode-normalised so that ids that look the same are
-/// equal. For example, `Анна@Приклад.укр` becomes `анна@приклад.укр`. Only addresses are
-/// case-folded.
+/// Returns the [plain] form of a customer id with Unicode normalisation applied, so that ids that
+/// look the same are equal. Only addresses with an `@` are case-folded: `Анна@Приклад.укр` becomes
+/// `анна@приклад.укр`.
 ///
 /// Queries always use this form, and the replicated state uses it from feature level 5. The result
 /// never changes between releases.
@@ -82,10 +82,10 @@ pub fn canonical(written: &str) -> Cow<'_, str> {
     Cow::Owned(normalise(&name, if name.contains('@') { Case::Fold } else { Case::Keep }))
 }
 
-/// Strips the separators from a telephone number and puts `+` before its country code.
+/// Strips the separators from a telephone number and replaces a leading `00` with `+`.
 ///
-/// Returns `None` if `text` may be something else, such as an IP address or an id that would
-/// collide with another without its separators.
+/// Returns `None` if `text` may not be a telephone number, such as an IP address, or an id in which
+/// separators matter (`01-12345` versus `011-2345`).
 fn number(text: &str) -> Option<Cow<'_, str>> {
     if text.strip_prefix('+').is_some_and(|digits| has_digits(digits, INTERNATIONAL_MIN)) {
         return Some(Cow::Borrowed(text));
@@ -109,10 +109,11 @@ fn has_digits(digits: &str, min_len: usize) -> bool {
         && digits.bytes().all(|byte| byte.is_ascii_digit())
 }
 
-/// The dialling rules of a location.
+/// The telephone dialling conventions of a location, used to expand local and national numbers to
+/// E.164.
 #[derive(Clone, Copy, Debug)]
 pub struct Dialling<'a> {
-    /// The country code, without `+`.
+    /// The telephone country code, without `+`, such as `380`.
     pub country: &'a str,
     /// The area code to assume for numbers without one.
     pub area: &'a str,
@@ -120,16 +121,17 @@ pub struct Dialling<'a> {
     pub international: &'a str,
     /// The national (trunk) prefix, or empty if there is none.
     pub national: &'a str,
-    /// The length of a number without its area code, or 0 if there is no local dialling.
+    /// The number of digits in a telephone number without its area code, or 0 if there is no local
+    /// dialling.
     pub local_digits: usize,
 }
 
 impl Dialling<'_> {
-    /// Expands a number to E.164 form, such as `+380441234567` for `044 123-45-67`. Returns `None`
-    /// for an extension or a non-number.
+    /// Expands a telephone number to E.164 form, such as `+380441234567` for `044 123-45-67`.
+    /// Returns `None` if `shown` is a PBX extension or not a telephone number.
     ///
-    /// The replicated state depends on the result, so changing it requires a new [feature
-    /// level](crate::rules).
+    /// The replicated state depends on the result, so changing this function's behaviour requires a
+    /// new [feature level](crate::rules).
     #[doc(alias = "to_e164")]
     pub fn complete(&self, shown: &str) -> Option<String> {
         let Self { country, area, international, national, local_digits } = *self;
@@ -163,8 +165,8 @@ fn after_prefix<'a>(prefix: &str, digits: &'a str) -> Option<&'a str> {
     digits.strip_prefix(prefix).filter(|rest| !prefix.is_empty() && !rest.starts_with('0'))
 }
 
-/// Returns whether `written` is a telephone number that lacks its country code or the `+`. The same
-/// number in full form counts as a different customer.
+/// Returns whether `written` is a telephone number that lacks its country code or the leading `+`.
+/// Such a number does not match its E.164 form, so the two count as different customers.
 pub fn lacks_country(written: &str) -> bool {
     let number = plain(written);
     (NATIONAL_MIN..=DIGITS_MAX).contains(&number.len())
@@ -172,27 +174,29 @@ pub fn lacks_country(written: &str) -> bool {
         && !is_withheld(written)
 }
 
-/// Returns whether `c` is invisible. Address books and messengers add bidirectional marks around
-/// copied numbers.
+/// Returns whether `c` is a zero-width or bidirectional control character. Address books and
+/// messengers add such characters around copied phone numbers.
 fn is_invisible(c: char) -> bool {
     let is_direction = matches!(c, '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}');
     is_direction || matches!(c, '\u{200b}' | '\u{2060}'..='\u{2069}' | '\u{feff}')
 }
 
-/// Returns whether `c` is a space of any width, as used between digits on web pages.
+/// Returns whether `c` is a Unicode space of any width, excluding tabs and line feeds. Web pages
+/// use such spaces between the digits of phone numbers.
 fn is_space(c: char) -> bool {
     c.is_whitespace() && !c.is_control()
 }
 
-/// Returns whether `c` is a separator between the digits of a number.
+/// Returns whether `c` may separate the digits of a written phone number, such as a dash, bracket
+/// or space.
 fn is_digit_separator(c: char) -> bool {
     // Hyphens, dashes and the minus sign.
     let is_dash = matches!(c, '-' | '\u{2010}'..='\u{2015}' | '\u{2212}');
     is_dash || matches!(c, '(' | ')' | '.' | '/') || is_space(c) || is_invisible(c)
 }
 
-/// Removes the separators from a number, along with a bracketed national prefix after the country
-/// code, as in `+380 (0)44`.
+/// Removes the separators from a telephone number. Also removes a bracketed national prefix after
+/// the country code, such as the `(0)` in `+380 (0)44`.
 #[doc(alias = "strip_separators")]
 pub fn without_fillers(written: &str) -> String {
     let digits =
@@ -208,8 +212,8 @@ pub fn without_fillers(written: &str) -> String {
     }
 }
 
-/// Returns whether `written` is a placeholder for a withheld or unknown number or address, which
-/// many customers share.
+/// Returns whether `written` is a placeholder for a withheld or unknown phone number or address,
+/// such as `anonymous`. Many customers share such a value, so it identifies none of them.
 pub fn is_withheld(written: &str) -> bool {
     // `<sip:anonymous@anonymous.invalid>;tag=1`
     let written = written.rsplit_once(">;").map_or(written, |(address, _)| address);
@@ -242,8 +246,8 @@ fn is_anonymous(name: &str) -> bool {
 
 /// Returns whether `digits` spell `word` on a telephone keypad.
 ///
-/// Some providers mark a withheld number this way, such as `+266696687`. No country has such
-/// numbers.
+/// Some carriers mark a withheld number this way, such as `+266696687` for "anonymous". No country
+/// has such numbers.
 fn is_keypad_spelling(digits: &str, word: &str) -> bool {
     let key = |letter: u8| match letter {
         b'a'..=b'c' => b'2',

@@ -20,24 +20,26 @@ use crate::reply::Reply;
 use crate::request_quota::{RequestAccount, RequestCharge, RequestQuotas};
 use crate::time::LogTime;
 
-/// The summary of a recently closed contact.
+/// The summary of a recently closed contact, kept so that retried commands for it can be
+/// deduplicated.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ClosedContact {
-    /// The contact's id, which a retry would carry.
+    /// The closed contact's id, by which a retried enqueue request is recognised.
     pub id: ContactId,
-    /// The contact's sequence number.
+    /// The sequence number assigned when the contact arrived.
     pub seq: Seq,
     /// The ingress that enqueued and owned the contact.
     pub ingress: PrincipalId,
-    /// Arrival time.
+    /// The time at which the contact arrived.
     pub arrived: LogTime,
-    /// Closing time.
+    /// The time at which the contact closed.
     pub closed: LogTime,
-    /// Hash of the enqueue request.
+    /// The hash of the contact's enqueue request, which distinguishes a retry from a different
+    /// contact with the same id.
     pub fingerprint: u64,
     /// The contact's channel.
     pub channel: Channel,
-    /// The outcome, as in the contact's record.
+    /// How the contact ended, such as abandoned or rejected. Matches the outcome in its record.
     pub outcome: Outcome,
     /// The token of the offer in effect when the contact closed, if any.
     pub token: Option<OfferToken>,
@@ -46,7 +48,8 @@ pub struct ClosedContact {
 }
 
 impl ClosedContact {
-    /// Returns the reply that the contact's enqueue request got.
+    /// Reconstructs the original reply to the contact's enqueue request, to be returned for a
+    /// retry.
     pub(crate) fn enqueue_reply(&self) -> Reply {
         match self.outcome {
             Outcome::TurnedAwayClosed => Reply::TurnedAway { why: RejectReason::Closed },
@@ -71,7 +74,7 @@ impl ClosedContact {
     }
 }
 
-/// A recently closed contact with its cached hash.
+/// A recently closed contact with its cached contribution to the state hash.
 #[derive(Clone)]
 pub(crate) struct ClosedEntry {
     pub(crate) contact: ClosedContact,
@@ -79,33 +82,37 @@ pub(crate) struct ClosedEntry {
     hash: u128,
 }
 
-/// Number of buckets in the index of closed contacts. Exceeds the number of remembered contacts to
-/// keep collisions rare.
+/// The number of buckets in the hash index of recently closed contacts. It exceeds the maximum
+/// number of such contacts, to keep collisions rare.
 const BUCKETS: usize = 1 << 17;
 const _: () = assert!(
     BUCKETS >= limits::REMEMBERED_MAX,
     "there must be a bucket for every remembered contact"
 );
 
-/// Maps an id hash to the index of its bucket, or a list position to the index of its chain link.
+/// Reduces `number` modulo `BUCKETS` to index an array in the hash table of closed contacts. A
+/// contact id's hash selects its bucket; a contact's position in closing order selects its
+/// collision chain link.
 fn bucket_index(number: u64) -> usize {
     number as usize % BUCKETS
 }
 
-/// Recently closed contacts, kept for [`limits::REMEMBERED_FOR`] and at most
-/// [`limits::REMEMBERED_MAX`].
+/// Recently closed contacts, kept to deduplicate retries. Each is kept for
+/// [`limits::REMEMBERED_FOR`], and there are at most [`limits::REMEMBERED_MAX`].
 ///
-/// The index is a chained hash table without removal: a chain ends at the first position that has
-/// left the list. Every arrival looks up its id, which is usually new. Such a lookup reads only the
-/// contiguous links, and none of the contacts, which are rarely in cache.
+/// Contacts are stored in a FIFO list and indexed by id in a chained hash table. Index entries are
+/// never removed: a chain ends at the first contact that has been evicted from the list. Every
+/// arriving contact's id is looked up and is usually absent. Such a miss reads only the compact
+/// array of chain links, not the contacts, which are rarely in the CPU cache.
 #[derive(Clone, Default)]
 pub(crate) struct ClosedContacts {
-    /// The contacts in closing order.
+    /// The recently closed contacts, in the order in which they closed.
     list: Chunks<ClosedEntry>,
-    /// For each bucket, the one-based list position of its latest contact, or 0 if none. Allocated
-    /// on first use.
+    /// The buckets of the hash index by contact id. Each holds the one-based position in `list` of
+    /// the bucket's most recently closed contact, or 0 if it has none. Allocated on first use.
     buckets: Vec<u64>,
-    /// For each contact, its id hash and the one-based position of the previous contact in its
+    /// The collision chains of the hash index by contact id. For each closed contact, holds the
+    /// hash of its id and the one-based position in `list` of the previous contact in the same
     /// bucket.
     links: Vec<[u64; 2]>,
     sum: u128,
@@ -152,7 +159,7 @@ impl ClosedContacts {
         }
     }
 
-    /// Removes expired contacts.
+    /// Removes the contacts that closed more than `limits::REMEMBERED_FOR` before `now`.
     pub(crate) fn expire(&mut self, now: LogTime) {
         let is_old = |first: &ClosedEntry| now.since(first.contact.closed) > limits::REMEMBERED_FOR;
         while self.list.first().is_some_and(is_old) {
@@ -183,18 +190,20 @@ impl ClosedContacts {
     }
 }
 
-/// The original reply to an administrative request.
+/// The original reply to an administrative request, kept so that a retry gets the same reply.
 #[derive(Clone, Debug, PartialEq)]
 pub struct FirstAnswer {
-    /// Id and time of the request.
+    /// The administrative request's id and the time of the client's first attempt.
     pub request: Request,
-    /// Hash of the sender and command. Reusing the id with a different fingerprint is an error.
+    /// The hash of the request's sender and command. A later request with the same id but a
+    /// different hash is rejected.
     pub fingerprint: u64,
-    /// The original result.
+    /// The reply or rejection that the request got when it was first applied.
     pub answer: Result<Reply, Rejection>,
 }
 
-/// An entry in the request deduplication table.
+/// An entry in the request deduplication table: the original reply to an administrative request,
+/// and the quota that it counts against.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct DedupEntry {
     pub(crate) first_answer: FirstAnswer,
@@ -258,11 +267,12 @@ pub(crate) struct RequestDedupTable {
 }
 
 impl RequestDedupTable {
-    /// Returns the original reply to a retry, `None` for a new request, or an error if the request
-    /// cannot be deduplicated.
+    /// Checks whether an administrative request is a retry. Returns the original reply if so,
+    /// `None` if the request is new, or an error if it reuses an id, is outside the deduplication
+    /// window or exceeds a limit.
     ///
-    /// A new request must fit the quota of `account`, or, without one, the limit of the whole
-    /// table.
+    /// A new request must fit the sender's quota, `account`, or the limit of the whole table if
+    /// `account` is `None`.
     pub(crate) fn look_up(
         &self,
         request: &Request,
@@ -296,8 +306,8 @@ impl RequestDedupTable {
         Ok(None)
     }
 
-    /// Stores the reply to a new request, evicting an older one of the same account if its quota
-    /// requires that.
+    /// Stores the reply to a new administrative request. If the sender's quota of stored replies
+    /// requires it, one of that sender's older replies is evicted.
     pub(crate) fn remember(&mut self, entry: DedupEntry, digest: &mut Digest) {
         let charge = entry.charge.as_ref();
         if let Some(victim) =
@@ -308,7 +318,8 @@ impl RequestDedupTable {
         self.insert(entry, digest);
     }
 
-    /// Stores a reply without evicting another, as required when restoring a snapshot.
+    /// Stores the reply to an administrative request without evicting any other reply, as required
+    /// when restoring a snapshot.
     pub(crate) fn insert(&mut self, entry: DedupEntry, digest: &mut Digest) {
         let request = entry.first_answer.request;
         self.sum = self.sum.wrapping_add(entry.hash(digest));
@@ -329,8 +340,8 @@ impl RequestDedupTable {
         self.by_age.remove(&(request.issued_at, id));
     }
 
-    /// Removes requests older than the deduplication window. Such requests are rejected anyway, so
-    /// they cannot be applied twice.
+    /// Removes the replies to requests that are older than the deduplication window. A retry of
+    /// such a request is rejected as too old, so it still cannot be applied twice.
     pub(crate) fn expire(&mut self, now: LogTime, digest: &mut Digest) {
         while let Some((issued_at, id)) = self.by_age.first().copied() {
             if now.since(issued_at) <= limits::REQUEST_WINDOW {
@@ -341,7 +352,8 @@ impl RequestDedupTable {
         }
     }
 
-    /// Returns the original reply to a request.
+    /// Returns the original reply to the administrative request with this id, if it is still
+    /// stored.
     pub(crate) fn find(&self, id: RequestId) -> Option<&FirstAnswer> {
         self.by_id.get(&id).map(|answered| &answered.first_answer)
     }

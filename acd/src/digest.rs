@@ -9,7 +9,8 @@ use core::net::IpAddr;
 
 use xxhash_rust::xxh3::xxh3_128;
 
-/// A buffer for one entity's canonical bytes.
+/// A reusable buffer that holds the canonical encoding of one entity of the replicated state, such
+/// as a contact or agent, for computing the state hash.
 ///
 /// Numbers are fixed-width little-endian and strings are length-prefixed, so different entities
 /// never produce the same bytes.
@@ -21,7 +22,7 @@ pub struct Digest {
     length: usize,
 }
 
-/// Initial buffer size in bytes.
+/// The initial size, in bytes, of the buffer in which a `Digest` encodes an entity for hashing.
 const INITIAL_BUFFER_BYTES: usize = 128;
 
 impl Digest {
@@ -55,7 +56,8 @@ impl Digest {
         self
     }
 
-    /// Grows the buffer. Kept separate so that [`Self::put`] stays small enough to inline.
+    /// Grows the buffer to hold at least `end` bytes. Kept separate so that [`Self::put`] stays
+    /// small enough to inline.
     #[cold]
     fn grow(&mut self, end: usize) {
         self.bytes.resize(INITIAL_BUFFER_BYTES.max(2 * end), 0);
@@ -157,8 +159,8 @@ impl Digest {
 mod tests {
     use super::*;
 
-    /// Checks that batched writes produce the same bytes as individual ones, since replicas of all
-    /// versions must compute the same hash.
+    /// Checks that writing an array of numbers to a `Digest` produces the same bytes as writing
+    /// them one by one, since replicas of all versions must compute the same state hash.
     #[test]
     fn batched_writes_match_individual_writes() {
         let (mut digest, mut plain) = (Digest::default(), Vec::new());

@@ -39,14 +39,15 @@ pub enum Scenario {
 /// unreachable.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct StopRule {
-    /// Abort if any contact waits longer than this.
+    /// Abort the drill if any contact waits in a queue for longer than this.
     pub longest_wait: Option<Millis>,
-    /// Abort if the service level since the start falls below this percentage, once at least
-    /// [`limits::DRILL_JUDGED_MIN`] contacts have finished waiting.
+    /// Abort the drill if the service level since its start falls below this percentage, once at
+    /// least [`limits::DRILL_JUDGED_MIN`] contacts have finished waiting.
     pub service_level: Option<u8>,
 }
 
-/// The plan of a drill.
+/// The parameters of a failover drill: the failure to simulate, its duration and the conditions
+/// that abort it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DrillPlan {
     /// The failure to rehearse.
@@ -62,13 +63,13 @@ pub struct DrillPlan {
 }
 
 impl DrillPlan {
-    /// Returns the drilled site.
+    /// Returns the site whose loss the drill simulates.
     pub fn site(&self) -> &SiteId {
         let Scenario::SiteLoss { site } = &self.scenario;
         site
     }
 
-    /// Checks that the plan's values are within their limits.
+    /// Checks that the drill's duration and stop conditions are within their allowed ranges.
     pub(crate) fn check(&self) -> Result<(), Rejection> {
         let (min, max) = (limits::DRILL_MIN.0, limits::DRILL_MAX.0);
         let value = self.duration.0;
@@ -86,7 +87,7 @@ impl DrillPlan {
 /// The details of an aborted drill.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Aborted {
-    /// Time of the abort.
+    /// The time at which the drill was aborted.
     pub at: LogTime,
     /// The user or leader node that aborted the drill.
     pub by: PrincipalId,
@@ -97,7 +98,7 @@ pub struct Aborted {
 /// A leader elected during a drill's failure phase.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NewLeader {
-    /// The new leader.
+    /// The node that was elected leader during the drill.
     pub node: NodeId,
     /// The leader's site.
     pub site: SiteId,
@@ -107,7 +108,8 @@ pub struct NewLeader {
     pub gap: Millis,
 }
 
-/// A comparison of a drilled node's log, as of the failure, with the cluster's.
+/// The result of checking, after a drill, that the cluster's Raft log contains the last entry that
+/// a node of the drilled site had applied when it was isolated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LogCheck {
     /// The node whose log was compared.
@@ -120,44 +122,49 @@ pub struct LogCheck {
     pub same: Option<bool>,
 }
 
-/// Measurements of a drill. Counters saturate.
+/// The failover times and counts measured during a drill. The counters saturate instead of
+/// overflowing.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DrillMeasurements {
-    /// Time at which the site first became suspect.
+    /// The time at which the drilled site first became suspect, that is, was noticed to be
+    /// unresponsive.
     pub suspect: Option<LogTime>,
-    /// Time at which the site was declared lost.
+    /// The time at which the drilled site was declared lost.
     pub lost: Option<LogTime>,
     /// The time at which the drilled site became reachable again and began returning to service.
     pub returning: Option<LogTime>,
-    /// Time at which the site was back in service after the failure.
+    /// The time at which the drilled site was back in service after the simulated failure.
     pub active: Option<LogTime>,
-    /// The first leader elected during the failure.
+    /// The first Raft leader elected during the drill's simulated failure, if any.
     pub leader: Option<NewLeader>,
-    /// Time of the first offer at another site during the failure.
+    /// The time of the first offer to an agent outside the drilled site during the simulated
+    /// failure.
     pub offer: Option<LogTime>,
     /// The first contact whose offer was withdrawn from the drilled site's agents and that was
     /// offered at another site during the failure, and the time of the new offer.
     pub moved: Option<(ContactId, LogTime)>,
-    /// Offers withdrawn from the site's agents.
+    /// The number of offers withdrawn from the drilled site's agents.
     pub taken_back: u32,
-    /// Contacts that lost their ingress, at any site.
+    /// The number of waiting contacts, at any site, whose ingress disconnected during the drill.
     pub stranded: u32,
     /// The number of contacts that resumed waiting after their ingress reconnected, including those
     /// that lost it before the drill.
     pub resumed: u32,
-    /// Conversations that lost their agent or ingress, at any site.
+    /// The number of conversations, at any site, that lost their agent or ingress during the drill.
     pub orphaned: u32,
-    /// Agents at the site who became unreachable.
+    /// The number of agents at the drilled site who became unreachable.
     pub agents_unreachable: u32,
     /// The number of agent logins at other sites during the simulated failure.
     pub log_ins_elsewhere: u32,
-    /// The longest gap between committed entries that began during the failure. The leader writes
-    /// ten entries per second during a drill, so this is accurate to 100 ms regardless of traffic.
+    /// The longest gap between committed log entries that began during the simulated failure. The
+    /// leader writes ten entries per second during a drill, so this is accurate to 100 ms
+    /// regardless of traffic.
     pub stillness: Millis,
-    /// Start of the longest gap between committed entries during the failure.
+    /// The start of the longest gap between committed log entries during the drill's simulated
+    /// failure.
     pub stillness_from: LogTime,
-    /// In an island drill, the site's contacts that had not regained their agent or ingress when
-    /// the drill ended. 0 in other drills.
+    /// The number of the drilled site's contacts that had not regained their agent or ingress when
+    /// the drill ended. Counted only in drills of island mode, and 0 otherwise.
     pub parted: u32,
 }
 
@@ -170,7 +177,7 @@ pub type Facts = DrillMeasurements;
 pub enum Phase {
     /// The drill's simulated failure is in progress, and the site is isolated.
     Failing,
-    /// The failure has ended and the site is returning.
+    /// The drill's simulated failure has ended, and the drilled site is returning to service.
     Recovering,
     /// The drill has ended and its report is final.
     Over,
@@ -198,36 +205,38 @@ pub struct Drill {
     pub by: PrincipalId,
     /// The reason given by the operator.
     pub reason: Option<Label>,
-    /// Index of the entry that started the drill.
+    /// The index of the log entry that started the drill.
     pub index: u64,
-    /// Start of the failure.
+    /// The time at which the simulated failure started.
     pub started: LogTime,
-    /// Planned end of the failure.
+    /// The time at which the simulated failure ends unless the drill is aborted.
     pub until: LogTime,
-    /// The site's nodes at the start, sorted by id.
+    /// The nodes of the drilled site when the drill started, sorted by id.
     pub nodes: Vec<NodeId>,
     /// The details of the abort, if the drill was aborted.
     pub aborted: Option<Aborted>,
-    /// Time at which the report was finalised.
+    /// The time at which the drill's report was finalised, or `None` while the drill is running.
     pub ended: Option<LogTime>,
     /// The measurements taken during the drill.
     pub facts: DrillMeasurements,
     /// Comparisons of the drilled nodes' Raft logs, as of the failure, with the cluster's log.
     /// Sorted by node.
     pub logs: Vec<LogCheck>,
-    /// The combined counters of all queues for the current and previous intervals when the drill
-    /// started.
+    /// The baseline for the drill's report: the combined counters of all queues for the current and
+    /// previous 15-minute intervals when the drill started.
     pub before: QueueCounters,
-    /// Counters of all queues during the failure.
+    /// The combined counters of all queues during the simulated failure.
     pub during: QueueCounters,
-    /// Counters of all queues during recovery.
+    /// The combined counters of all queues from the end of the simulated failure to the end of the
+    /// drill.
     pub after: QueueCounters,
-    /// Whether the site is partitioned rather than lost, and so may run in island mode.
+    /// Whether the drill simulates a network partition rather than a site loss, so that the drilled
+    /// site may run in island mode.
     pub island: bool,
 }
 
 impl Drill {
-    /// Returns the drilled site.
+    /// Returns the site whose loss the drill simulates.
     pub fn site(&self) -> &SiteId {
         self.plan.site()
     }
@@ -241,13 +250,14 @@ impl Drill {
         }
     }
 
-    /// Returns the actual or planned end of the failure.
+    /// Returns the end of the simulated failure: the time of the abort if the drill was aborted, or
+    /// else the planned end.
     pub fn failed_until(&self) -> LogTime {
         self.aborted.as_ref().map_or(self.until, |aborted| aborted.at)
     }
 
-    /// Returns a description of the violated stop condition, if any. `longest` is the longest
-    /// current wait and its queue.
+    /// Returns a description of the drill's stop condition that is violated, if any. `longest` is
+    /// the queue and current wait of the longest-waiting contact.
     #[doc(alias = "violated_stop_condition")]
     pub fn breaks_its_rule(&self, longest: Option<(QueueId, Millis)>) -> Option<String> {
         let StopRule { longest_wait, service_level } = self.plan.stop;
@@ -440,7 +450,8 @@ impl Drill {
 }
 
 impl DrillMeasurements {
-    /// Returns whether the site's failure was detected.
+    /// Returns whether the cluster detected the simulated failure, by marking the drilled site as
+    /// suspect or lost.
     pub(crate) fn was_detected(&self) -> bool {
         self.suspect.is_some() || self.lost.is_some()
     }

@@ -20,11 +20,12 @@ pub use self::ELEVATION_LEVEL as RULES_OF_DUTY;
 /// One principal's temporary write access from a console.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Elevation {
-    /// The number by which requests refer to the elevation.
+    /// The number that identifies this grant of write access. The console includes it in its
+    /// requests.
     pub number: Seq,
     /// The principal who has the write access.
     pub principal: PrincipalId,
-    /// The expiry time.
+    /// The time at which the write access expires.
     pub until: LogTime,
 }
 

@@ -12,29 +12,31 @@ use crate::ids::ContactId;
 use crate::limits;
 use crate::text::Label;
 
-/// The erasure of one customer.
+/// A record that one customer's personal data was erased, with the recordings and contacts that the
+/// erasure covers.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Erasure {
-    /// The keyed hash of the customer's id.
+    /// The keyed hash of the erased customer's id. The id itself is not stored.
     pub customer: u128,
     /// Log index of the erasure. Data that earlier entries recorded about the customer is deleted.
     pub index: u64,
     /// References to the customer's recordings, which connectors delete.
     pub recordings: Vec<Label>,
-    /// The customer's live and recent contacts. Recordings and notes that arrive for them later are
-    /// not kept either.
+    /// The erased customer's live and recently closed contacts. Recordings and notes that arrive
+    /// for these contacts after the erasure are discarded.
     pub contacts: Vec<ContactId>,
 }
 
-/// The set of erased customers.
+/// The customers whose personal data has been erased, identified by keyed hashes of their ids.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Erasures {
     /// The key for hashing customer ids, or `None` if none has been set yet.
     pub(crate) key: Option<u128>,
     customers: BTreeMap<u128, Erasure>,
-    /// The contacts listed by all erasures, each with the hash of its customer's id.
+    /// An index of the erased customers' contacts, as pairs of contact id and customer id hash.
     contacts: BTreeSet<(ContactId, u128)>,
-    /// The log index and customer of each erasure that lists recordings or contacts.
+    /// The log index and customer id hash of each erasure that still lists recordings or contacts,
+    /// so that the oldest lists can be pruned first.
     with_items: BTreeSet<(u64, u128)>,
     /// The total number of recordings and contacts listed by all erasures.
     item_count: usize,
@@ -44,12 +46,14 @@ pub struct Erasures {
 }
 
 impl Erasures {
-    /// Creates a set that erases the records of `customers` before log index `index`.
+    /// Creates a set in which each of `customers` is erased as of log index `index`. `customers`
+    /// are hashes of customer ids, computed with `key`.
     pub fn of_all(key: u128, customers: impl IntoIterator<Item = u128>, index: u64) -> Self {
         Self::default().with(key, customers, index)
     }
 
-    /// Returns the set with `customers` added at log index `index`.
+    /// Returns this set with each of `customers` erased as of log index `index`. `customers` are
+    /// hashes of customer ids, computed with `key`.
     #[must_use]
     pub fn with(self, key: u128, customers: impl IntoIterator<Item = u128>, index: u64) -> Self {
         let mut erasures = Self { key: Some(key), ..self };
@@ -106,8 +110,8 @@ impl Erasures {
         self.of_contact(contact).is_some()
     }
 
-    /// Removes a contact id from all erasures because a new contact has reused it, and later events
-    /// refer to the new contact.
+    /// Removes `contact` from the contact lists of all erasures. Called when a new contact reuses
+    /// the id, so that the new contact's data is not erased.
     pub(crate) fn unlist_contact(&mut self, contact: &ContactId) {
         for customer in self.customers_of(contact) {
             if let Some(mut erasure) = self.customers.get(&customer).cloned() {
@@ -117,7 +121,8 @@ impl Erasures {
         }
     }
 
-    /// Adds a recording to a customer's erasure.
+    /// Adds a recording to those that must be deleted for an erased customer. Does nothing if the
+    /// customer was not erased.
     pub(crate) fn add_recording(&mut self, customer: u128, recording: Label) {
         if let Some(index) = self.of(customer) {
             let recordings = Vec::from([recording]);
@@ -125,8 +130,9 @@ impl Erasures {
         }
     }
 
-    /// Drops the recording and contact lists of the oldest erasures until the total is within the
-    /// limit. Connectors have had time to delete those recordings.
+    /// Drops the recording and contact lists of the oldest erasures until at most
+    /// `limits::ERASED_RECORDINGS_KEPT` items remain in all. By then, connectors have had time to
+    /// delete the dropped recordings.
     pub(crate) fn prune_recordings(&mut self) {
         while self.item_count > limits::ERASED_RECORDINGS_KEPT
             && let Some((index, customer)) = self.with_items.first().copied()
@@ -183,7 +189,7 @@ impl Erasures {
 }
 
 impl Erasure {
-    /// Returns the number of listed recordings and contacts.
+    /// Returns the number of recordings and contacts that this erasure covers.
     fn item_count(&self) -> usize {
         self.recordings.len() + self.contacts.len()
     }

@@ -23,35 +23,35 @@ pub enum NotReadyReason {
     LoggedIn,
     /// The agent missed a call (RONA).
     Rona,
-    /// A reason given by the agent.
+    /// The agent chose to become not ready and gave this reason.
     Said(Label),
-    /// A reason given by a supervisor.
+    /// A supervisor set the agent to not ready and gave this reason.
     Supervisor(Label),
     /// The agent's phone is off.
     PhoneOff,
-    /// The agent's phone is in a non-ACD call.
+    /// The agent's phone is busy with a call that the ACD did not route.
     OtherCall,
 }
 
-/// An event of an agent.
+/// A change in an agent's session, availability or queue assignment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum AgentEvent {
     /// The agent logged in.
     LoggedIn {
-        /// The session's fencing token.
+        /// The fencing token of the agent's new session.
         epoch: SessionEpoch,
-        /// The node that hosts the session.
+        /// The node that hosts the agent's new session.
         node: NodeId,
-        /// The node's site, which is where the agent works.
+        /// The site at which the agent works, which is the site of the node that hosts the session.
         site: SiteId,
-        /// The session that was taken over, if any.
+        /// The agent's previous session, if this login replaced one.
         instead_of: Option<SessionEpoch>,
     },
     /// The agent logged out.
     LoggedOut,
-    /// The session was lost.
+    /// The agent's session was lost. The agent goes offline unless they reconnect in time.
     Unreachable,
-    /// The agent did not reconnect in time.
+    /// The agent went offline after failing to reconnect in time to a lost session.
     Offline,
     /// The agent became ready.
     Ready,
@@ -60,31 +60,34 @@ pub enum AgentEvent {
         /// Why the agent is not ready.
         reason: NotReadyReason,
     },
-    /// The agent will become not ready once free.
+    /// The agent will become not ready after finishing their current contacts, and gets no new
+    /// offers until then.
     NotReadyWhenFree {
-        /// The reason that will apply.
+        /// The not-ready reason that applies once the agent has finished their current contacts.
         reason: NotReadyReason,
     },
-    /// A medium was closed because the agent missed an offer.
+    /// The agent missed an offer (RONA) and gets no more contacts of that offer's medium, such as
+    /// chat.
     MediumClosed {
-        /// The closed medium.
+        /// The medium, such as chat, in which the agent gets no more offers.
         medium: Medium,
     },
-    /// A medium was reopened.
+    /// The agent again gets offers in a medium that was suspended after a missed offer (RONA).
     MediumOpened {
-        /// The reopened medium.
+        /// The medium, such as chat, in which the agent gets offers again.
         medium: Medium,
     },
     /// The agent was moved to other queues.
     Moved {
-        /// End of the move, or `None` if it is permanent.
+        /// The time at which the agent returns to their usual queues, or `None` if the reassignment
+        /// is permanent.
         until: Option<LogTime>,
     },
-    /// The agent's temporary move ended.
+    /// The agent's temporary assignment to other queues ended.
     MoveEnded,
-    /// The wrap-up of a transferred contact ended.
+    /// The agent finished wrap-up for a contact that they had transferred.
     WrapUpEnded {
-        /// The contact, which may be closed by now.
+        /// The transferred contact whose wrap-up ended. It may be closed by now.
         contact: ContactId,
     },
     /// The agent's period in one state, such as ready or on a break, ended. Contains the period's
@@ -97,20 +100,22 @@ pub enum AgentEvent {
 pub enum SiteState {
     /// In service. The site's agents get offers.
     Active,
-    /// Briefly unreachable. The site gets no new offers.
+    /// The site has just stopped responding. Its agents get no new offers until it recovers or is
+    /// declared lost.
     Suspect,
     /// The site has stayed unreachable beyond the suspect period, or was declared lost by an
     /// operator.
     Lost,
-    /// Reachable again but not yet back in service.
+    /// The site is reachable again after being lost, but is not yet back in service.
     Returning {
         /// Time at which the site returns to service automatically, or `None` if an operator must
         /// return it.
         until: Option<LogTime>,
     },
-    /// Finishing current work and getting no new work.
+    /// The site is being taken out of service. Its agents finish their conversations and get no new
+    /// offers.
     Draining,
-    /// Drained of all work.
+    /// The site has finished draining and is out of service.
     Drained,
 }
 
@@ -168,7 +173,8 @@ pub enum ObjectKind {
 /// An alarm event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Alarm {
-    /// A calendar is running out, after which its queues count as open.
+    /// A calendar's list of opening hours ends soon. After that, the queues that use the calendar
+    /// count as always open.
     CalendarEnds {
         /// Id of the calendar.
         calendar: String,
@@ -199,14 +205,14 @@ pub enum Alarm {
 /// An event emitted by the state machine.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Event {
-    /// An event of a contact.
+    /// An event in a contact's lifecycle, such as an offer or a transfer.
     Contact {
         /// The contact that the event concerns.
         contact: ContactId,
         /// What happened to the contact.
         what: ContactEvent,
     },
-    /// An event of an agent.
+    /// A change in an agent's session, availability or queue assignment.
     Agent {
         /// The agent that the event concerns.
         agent: AgentId,
@@ -220,15 +226,16 @@ pub enum Event {
         /// The site's new state.
         state: SiteState,
     },
-    /// The deadline of a drain has passed.
+    /// A site's drain reached its deadline. Reports the work that remained at the site.
     DrainDeadline {
         /// The site being drained.
         site: SiteId,
-        /// Number of offers withdrawn.
+        /// The number of offers to the draining site's agents that were withdrawn at the deadline.
         withdrawn: u32,
-        /// Number of conversations and wrap-ups that continue at the site, or were ended by force.
+        /// The number of conversations and wrap-ups at the draining site at the deadline. They
+        /// continue, unless the drain is forced.
         live: u32,
-        /// Number of waiting contacts whose media is at the site.
+        /// The number of waiting contacts whose media is still at the draining site.
         waiting: u32,
     },
     /// A queue was closed manually.
@@ -238,7 +245,7 @@ pub enum Event {
         /// Time at which the queue reopens automatically.
         until: LogTime,
     },
-    /// A manual closure ended.
+    /// A queue's manual closure ended.
     QueueReopened {
         /// The reopened queue.
         queue: QueueId,
@@ -246,14 +253,14 @@ pub enum Event {
     /// A configured object was created, updated or deleted, by a command or by a timer such as the
     /// end of a closure or temporary move.
     Config {
-        /// Kind of object.
+        /// The kind of configuration object that changed.
         kind: ObjectKind,
-        /// Id of the object.
+        /// The id of the configuration object that changed.
         id: String,
         /// The new revision, or `None` if the object was deleted.
         revision: Option<Revision>,
     },
-    /// A node became a member.
+    /// A node was added to the cluster.
     NodeAdded {
         /// The new member.
         node: NodeId,
@@ -262,19 +269,19 @@ pub enum Event {
         /// The node's role.
         role: NodeRole,
     },
-    /// A node's desired role changed.
+    /// A node was assigned a different role in the cluster, such as voter or learner.
     NodeRoleChanged {
-        /// The member that changed.
+        /// The node whose role changed.
         node: NodeId,
         /// The node's new role.
         role: NodeRole,
     },
     /// A node is being retired.
     NodeLeaving {
-        /// The departing member.
+        /// The node that is being retired from the cluster.
         node: NodeId,
     },
-    /// A join token was used or revoked.
+    /// A join token, which admits a new node to the cluster, was used or revoked.
     TokenEnded {
         /// The number of the join token that was used or revoked.
         token: Seq,
@@ -286,38 +293,39 @@ pub enum Event {
         /// Whether a previously valid credential became invalid.
         revoked: bool,
     },
-    /// A node is no longer a member.
+    /// A node was removed from the cluster.
     NodeRemoved {
         /// The node that was removed.
         node: NodeId,
     },
-    /// A drill started. Its site now counts as lost, including to its own nodes.
+    /// A failover drill started. The drilled site's nodes now isolate themselves to simulate the
+    /// site's loss.
     DrillStarted {
-        /// Number of the drill.
+        /// The id of the drill that started.
         drill: DrillId,
-        /// The isolated site.
+        /// The site whose loss the drill simulates.
         site: SiteId,
-        /// The maximum duration of the failure.
+        /// The duration of the drill's simulated failure, unless the drill is aborted.
         duration: Millis,
-        /// Planned end of the failure.
+        /// The planned end of the drill's simulated failure.
         until: LogTime,
     },
     /// A drill was aborted.
     DrillAborted {
-        /// Number of the drill.
+        /// The id of the drill that was aborted.
         drill: DrillId,
     },
     /// A drill's report was finalised.
     DrillEnded {
-        /// Number of the drill.
+        /// The id of the drill that ended.
         drill: DrillId,
     },
-    /// A node's sessions and streams were lost.
+    /// A node was lost, along with the agent sessions and ingress streams that it hosted.
     NodeLost {
         /// The lost node.
         node: NodeId,
     },
-    /// The number of an ingress's streams changed.
+    /// An ingress opened or lost a stream to a cluster node.
     IngressStreams {
         /// The ingress that opened or lost a stream.
         ingress: PrincipalId,
@@ -338,16 +346,17 @@ pub enum Event {
         /// Log time after the correction.
         to: LogTime,
     },
-    /// A checkpoint was taken.
+    /// The replica computed its state hash at a checkpoint, so that replicas can compare hashes and
+    /// detect divergence.
     Checkpoint {
-        /// Log index of the checkpoint.
+        /// The log index at which the state hash was computed.
         index: u64,
         /// The state hash at the checkpoint.
         hash: u128,
     },
     /// This replica's state differs from the quorum's, so it must stop serving.
     Diverged {
-        /// Index of the checkpoint.
+        /// The log index of the checkpoint at which the state hashes differed.
         index: u64,
         /// This replica's state hash at the checkpoint.
         own: u128,

@@ -53,8 +53,8 @@ pub enum HistoryEvent {
         /// Why the contact moved to another queue.
         cause: OverflowCause,
     },
-    /// The contact was transferred to the given queue, by its agent or because the agent of a text
-    /// contact stayed away too long.
+    /// The contact was transferred to the given queue, either by its agent or automatically because
+    /// the agent handling a chat, e-mail or message did not reconnect in time.
     Transferred(QueueId),
     /// The contact was offered to an agent.
     Offered {
@@ -67,22 +67,24 @@ pub enum HistoryEvent {
     OfferEnded(OfferEnd),
     /// The agent started a consultation. Contains the consultation's contact id.
     Consulted(ContactId),
-    /// The consulted colleague joined a conference.
+    /// The consulted agent joined a conference with the customer and the contact's agent. Contains
+    /// the consultation's contact id.
     Conferred(ContactId),
     /// The given agent finished wrap-up after transferring the contact.
     WrappedUp(AgentId),
     /// The contact became a callback. Carries the cause, unless the customer requested the
     /// callback.
     BecameCallback(Option<OverflowCause>),
-    /// A placeholder for the given number of events, which are in history chunks that this node
-    /// does not have.
+    /// A placeholder for the given number of events that cannot be shown, because this node lacks
+    /// the records (history chunks) that contain them.
     LeftOut(u32),
-    /// A summary of events that were dropped from a long history before history chunks were
-    /// introduced. Reports need only their hold time.
+    /// A placeholder for events that an older release dropped from a long contact history. Keeps
+    /// their count and their hold time, which is all that reports need.
     Shortened {
-        /// Number of elided events.
+        /// The number of events that were dropped from the contact's history.
         count: u32,
-        /// Hold time within the elided events.
+        /// The time that the customer spent on hold during the events dropped from the contact's
+        /// history.
         hold: Millis,
     },
     /// A history event that carries no data.
@@ -109,15 +111,15 @@ pub enum SimpleEvent {
     PassedOut = 5,
     /// A callback was scheduled for later.
     Scheduled = 6,
-    /// The ingress disconnected.
+    /// The contact's ingress disconnected while the contact was waiting.
     Stranded = 7,
-    /// The ingress reconnected.
+    /// The contact's ingress reconnected, and the contact resumed waiting.
     Resumed = 8,
     /// The agent or ingress disconnected during the conversation.
     Orphaned = 9,
-    /// The agent or ingress of an orphaned contact reconnected.
+    /// The agent or ingress that had disconnected during the conversation reconnected.
     Adopted = 10,
-    /// The last agent started wrap-up.
+    /// The conversation ended, and the contact's agent started wrap-up.
     WrapUp = 11,
     /// A scheduled callback became due and started waiting.
     Due = 12,
@@ -183,7 +185,8 @@ impl HistoryEvent {
     }
 }
 
-/// Number of history events of a contact that is answered on the first offer.
+/// The number of history events of a contact that is answered on the first offer. Used as the
+/// initial capacity of a contact's history.
 const TYPICAL_EVENT_COUNT: usize = 6;
 
 /// The history of a live contact. Empty while the contact has only waited in its first queue.
@@ -268,12 +271,13 @@ impl ContactHistory {
         }
     }
 
-    /// Returns whether the history is full, so that its oldest events must move to a chunk.
+    /// Returns whether the history has reached `limits::MOMENTS_MAX` events, so that the oldest
+    /// must be moved from the state to a separate record (a history chunk).
     pub(crate) fn is_full(&self) -> bool {
         self.events.len() >= limits::MOMENTS_MAX
     }
 
-    /// Removes and returns the oldest events of a full history.
+    /// Removes and returns the oldest events of a full history, to be recorded as a history chunk.
     pub(crate) fn take_oldest(&mut self) -> Vec<HistoryEntry> {
         // Keep a wrap-up with the preceding transfer, which identifies its agent.
         let is_wrap_up =

@@ -19,7 +19,8 @@ use crate::site::Site;
 use crate::table::Slot;
 use crate::time::{LogTime, Millis};
 
-/// The first rule that excludes an agent from a contact. Variants are in evaluation order.
+/// The reason why a waiting contact cannot be offered to an agent. Variants are in evaluation
+/// order, and the first that applies is reported.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[doc(alias = "ExclusionRule")]
 pub enum Rule {
@@ -29,27 +30,34 @@ pub enum Rule {
     Unreachable,
     /// The agent is not ready, or is due to become not ready once free.
     NotReady,
-    /// The agent's site takes no offers.
+    /// The agent's site is not in service, so its agents get no offers.
     SiteOutOfService,
-    /// The contact is waiting for a different preferred agent.
+    /// The contact is reserved for its preferred agent, whose id is given, and so is not offered to
+    /// other agents.
     WaitsForAnother(AgentId),
     /// Phones at the agent's site were recently unreachable from the contact's site.
     SiteUnreachable(SiteId),
-    /// The agent's site is not eligible in the contact's routing step, or not yet.
+    /// The contact's current routing step does not allow agents at this agent's site, or does not
+    /// allow them yet.
     SiteNotAllowed,
-    /// The agent serves neither the contact's queue nor one of the routing step's extra queues.
+    /// The agent serves neither the contact's queue nor any other queue whose agents the contact's
+    /// routing step makes eligible.
     QueueNotServed,
-    /// The agent lacks this skill or the required level.
+    /// The agent lacks the given skill, which the contact requires, or has it at too low a level.
     SkillMissing(SkillId),
-    /// The agent has no capacity configured for this medium.
+    /// The agent is not configured to take contacts of this contact's medium, such as voice or
+    /// chat.
     MediumNotTaken,
-    /// The agent gets no more contacts of this medium after missing an offer (RONA).
+    /// The agent missed an offer (RONA) in this contact's medium, and gets no more offers in that
+    /// medium for now.
     MediumClosed,
-    /// The agent is at capacity.
+    /// The agent's current contacts leave no capacity for this contact.
     Busy,
-    /// The agent is in a cool-down for this contact.
+    /// The agent is temporarily excluded from this contact (a cool-down), because an earlier offer
+    /// of it to this agent failed.
     CoolingDown,
-    /// No rule excludes the agent. The offer is made at the end of the command.
+    /// No rule excludes the agent from the contact. Routing makes the offer once the current
+    /// command has been applied.
     None,
 }
 
@@ -75,16 +83,16 @@ impl Rule {
     }
 }
 
-/// The agent who has a contact, and why that agent was selected.
+/// The agent who is offered or is handling a contact, and why routing selected that agent.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AssignedAgent {
     /// Id of the agent.
     pub agent: AgentId,
     /// The site the agent works at.
     pub site: SiteId,
-    /// The offer's token.
+    /// The fencing token of the offer that assigned the contact to the agent.
     pub token: OfferToken,
-    /// Time of the offer.
+    /// The time at which the contact was offered to the agent.
     pub offered: LogTime,
     /// The routing criteria that selected the agent.
     pub reason: OfferReason,
@@ -94,45 +102,52 @@ pub struct AssignedAgent {
 #[deprecated(since = "0.1.5", note = "renamed to `AssignedAgent`")]
 pub type With = AssignedAgent;
 
-/// An explanation of a contact's current state.
+/// A routing explanation: why a contact is still waiting, or why it went to its agent.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Explanation {
     /// Id of the contact.
     pub contact: ContactId,
     /// The queue that the contact is in, or was answered from.
     pub queue: QueueId,
-    /// The name of the contact's stage.
+    /// The name of the contact's lifecycle stage, such as queued or offered.
     pub stage: &'static str,
     /// Time since the contact entered the queue.
     pub waited: Millis,
     /// The contact's queue position.
     pub place: QueuePosition,
-    /// The current routing step.
+    /// The routing step that the contact has reached, counted from 0. Each step widens the set of
+    /// eligible agents.
     pub step: u8,
-    /// Time of the next automatic change, such as a step or the end of a cool-down or preference.
+    /// The time at which the contact's routing next changes automatically, for example when it
+    /// reaches a new step or stops waiting for its preferred agent.
     pub next_review: Option<LogTime>,
-    /// The agent who has the contact, if any.
+    /// The agent who is offered or is handling the contact, if any.
     pub with: Option<AssignedAgent>,
-    /// Ended offers with their reasons, oldest first.
+    /// The contact's earlier offers and why each ended, oldest first.
     pub past_offers: Vec<PastOffer>,
-    /// For a waiting contact, the number of agents by the first rule that excludes them.
+    /// The number of agents that each rule excludes from the contact. An agent counts only under
+    /// the first rule that applies. Empty unless the contact is waiting.
     pub excluded: BTreeMap<Rule, u32>,
     /// The first rule that excludes each agent from the contact, for the first
     /// [`AGENTS_LISTED_MAX`] agents by id.
     pub agents: Vec<(AgentId, Rule)>,
 }
 
-/// The maximum number of agents that an explanation lists individually.
+/// The maximum number of agents that a contact's routing explanation lists individually, each with
+/// the rule that excludes them.
 pub const AGENTS_LISTED_MAX: usize = 1_000;
 
 impl Centre {
-    /// Explains a contact's state. Returns `None` if the contact is not live.
+    /// Explains why a contact is still waiting, or why it went to its agent. Returns `None` if the
+    /// contact is not live.
     pub fn explain(&self, id: &ContactId) -> Option<Explanation> {
         self.explain_within(&Scope::default(), id)
     }
 
-    /// Explains a contact's state, listing only the agents within `scope`. The counts include all
-    /// agents.
+    /// Explains why a contact is still waiting, or why it went to its agent, listing only the
+    /// agents within `scope`. The counts per exclusion rule include all agents.
+    ///
+    /// Returns `None` if the contact is not live or is outside `scope`.
     pub fn explain_within(&self, scope: &Scope, id: &ContactId) -> Option<Explanation> {
         let slot = self.contacts.find(id.as_str())?;
         let contact = self.contacts.get(slot);
@@ -245,30 +260,30 @@ fn capacity_rule(agent: &Agent, medium: Medium) -> Option<Rule> {
     }
 }
 
-/// Returns `Rule::CoolingDown` if an otherwise eligible agent is in a cool-down for `contact`, or
-/// else `Rule::None`.
+/// Returns `Rule::CoolingDown` if `agent` is temporarily excluded from `contact` after a failed
+/// offer, or else `Rule::None`.
 fn cool_down_rule(contact: &Contact, agent: &AgentId, now: LogTime) -> Rule {
     if contact.excludes(agent, now) { Rule::CoolingDown } else { Rule::None }
 }
 
 // -- Bulk explanations ----------------------------------------------------------------------------
 
-/// The rules that exclude agents from waiting contacts, computed once per distinct demand (set of
-/// routing requirements) for use in contact lists.
+/// The reasons why agents are excluded from waiting contacts, for display in contact lists.
+/// Computed once per distinct set of routing requirements rather than per contact.
 ///
-/// May be cached briefly. A newer contact then gets the result computed for earlier contacts with
-/// the same demand.
+/// May be cached briefly. A contact that arrives meanwhile gets the result computed for earlier
+/// contacts with the same requirements.
 #[derive(Clone, Default)]
 pub struct Exclusions {
     found: Vec<(ExclusionKey, KeyExclusions)>,
 }
 
-/// The routing properties shared by waiting contacts from which the same agents are excluded, apart
-/// from cool-downs.
+/// A cache key for routing explanations: a waiting contact's routing requirements and preferred
+/// agent. Contacts with equal keys exclude the same agents, apart from per-contact cool-downs.
 #[derive(Clone, PartialEq, Eq)]
 struct ExclusionKey {
     demand: DemandKey,
-    /// The preferred agent, if any.
+    /// The preferred agent for whom the contact is waiting, if any.
     preferred: Option<AgentId>,
 }
 
@@ -282,10 +297,11 @@ impl ExclusionKey {
 /// The agents excluded from, or available for, the waiting contacts that share one `ExclusionKey`.
 #[derive(Clone, Default)]
 struct KeyExclusions {
-    /// The number of agents by the first rule that excludes them.
+    /// The number of agents that each rule excludes from the contacts that share one
+    /// `ExclusionKey`. An agent counts only under the first rule that applies.
     excluded: BTreeMap<Rule, u32>,
-    /// The agents who can be excluded from a contact only by a cool-down. There are few, since they
-    /// would otherwise have been matched.
+    /// The eligible agents with spare capacity, whom only a per-contact cool-down can still
+    /// exclude. There are few, since routing would otherwise have offered them a contact.
     available: Vec<AgentId>,
 }
 
@@ -307,11 +323,11 @@ impl KeyExclusions {
 }
 
 impl Exclusions {
-    /// Returns one representative contact for each of the first `demands_max` demands (sets of
-    /// routing requirements) whose exclusions are not computed yet.
+    /// Selects the waiting `contacts` whose agent exclusions still need computing: one contact per
+    /// distinct set of routing requirements, and at most `demands_max`.
     ///
     /// Passing the result to [`Centre::exclusions`] is equivalent to passing all contacts, and
-    /// holds the state for less time.
+    /// locks the state for less time.
     #[doc(alias = "uncomputed")]
     pub fn lacking<'a>(
         &self,
@@ -346,10 +362,11 @@ impl Exclusions {
         self.found.is_empty()
     }
 
-    /// Returns the number of agents by the first rule that excludes them from `contact`, as
-    /// [`Centre::explain`] would.
+    /// Returns the number of agents that each rule excludes from `contact`, as [`Centre::explain`]
+    /// would.
     ///
-    /// Returns `None` if the contact is not queued or its demand has not been computed.
+    /// Returns `None` if the contact is not queued, or if no exclusions have been computed for its
+    /// routing requirements.
     pub fn of(&self, board: &Board, contact: &Contact) -> Option<BTreeMap<Rule, u32>> {
         if contact.stage != Stage::Queued {
             return None;
@@ -409,8 +426,9 @@ impl Centre {
         Exclusions { found }
     }
 
-    /// Evaluates `exclusion_key` against the ready agents, which are grouped by supply class, and
-    /// adds the results to `exclusions`.
+    /// Determines which of `ready_agents` are excluded from the contacts described by
+    /// `exclusion_key`, and adds the results to `exclusions`. The agents are grouped into classes
+    /// that are interchangeable for routing.
     fn evaluate_agents(
         &self,
         exclusion_key: &ExclusionKey,

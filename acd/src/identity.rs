@@ -41,8 +41,8 @@ pub(crate) const ANY_SIGNING_TIME: LogTime = LogTime(u64::MAX);
 pub struct Unlisted {
     /// The serial numbers of the revoked certificates, in order of revocation.
     pub revoked: Vec<u128>,
-    /// Whether all the principal's certificates had been revoked when it was removed. If so, its
-    /// name cannot be used until it is manually assigned a role.
+    /// Whether the principal was removed while all its certificates were revoked. If so, the
+    /// principal's name cannot be used again until it is manually assigned a role.
     pub barred: bool,
 }
 
@@ -60,7 +60,7 @@ pub struct CertificateSubject {
     /// revoked, or 0 if never. Certificates signed earlier are invalid unless they are registered
     /// in the state.
     pub since: LogTime,
-    /// Revision, incremented on each change.
+    /// The revision of this principal's certificate entry, incremented on each change.
     pub revision: Revision,
 }
 
@@ -69,7 +69,8 @@ pub struct CertificateSubject {
 pub type Holder = CertificateSubject;
 
 impl CertificateSubject {
-    /// Returns whether a certificate with an unknown signing time is accepted.
+    /// Returns whether this principal's certificate with number `serial` is accepted when its
+    /// signing time is unknown. The earliest possible signing time is assumed.
     #[doc(alias = "accepts")]
     pub fn admits(&self, serial: u128) -> bool {
         self.admits_signed(serial, LogTime(0))
@@ -100,7 +101,7 @@ impl CertificateSubject {
         self.unlisted.as_ref().map(|_| self.since).filter(|since| *since < ANY_SIGNING_TIME)
     }
 
-    /// Returns whether all certificates are revoked.
+    /// Returns whether all of this principal's certificates are revoked.
     pub fn is_revoked(&self) -> bool {
         self.certificates.is_empty() && self.unlisted.is_none()
     }

@@ -71,7 +71,7 @@ macro_rules! slug_type {
     ($(#[$doc:meta])* $name:ident, $kind:literal) => {
         text_type!(
             $(#[$doc])*
-            /// A slug: `[a-z0-9][a-z0-9._-]{0,62}`. Cloning is cheap.
+            /// The id is a slug that matches `[a-z0-9][a-z0-9._-]{0,62}`. Cloning is cheap.
             $name, $kind, is_slug
         );
     };
@@ -90,7 +90,8 @@ slug_type!(
     SiteId, "site"
 );
 slug_type!(
-    /// Id of a team of agents. A team exists as long as it is referenced.
+    /// Id of a team of agents. Teams are not created explicitly: a team exists as long as the
+    /// configuration refers to it.
     TeamId, "team"
 );
 slug_type!(
@@ -149,10 +150,10 @@ text_type!(
     |text| is_printable(text, limits::ALARM_ID_BYTES_MAX)
 );
 
-/// A sequence number from the state's single counter.
+/// A sequence number from the replicated state's single counter.
 ///
-/// One is assigned whenever something is created or becomes idle, so sequence numbers reflect log
-/// order, even within one entry.
+/// The next number is assigned whenever something is created, such as an offer or session, or an
+/// agent becomes idle. Sequence numbers therefore reflect log order, even within one log entry.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Seq(pub u64);
 

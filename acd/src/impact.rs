@@ -39,7 +39,8 @@ pub struct SiteImpact<'a> {
     pub site: &'a Site,
     /// The site's nodes, sorted by id.
     pub nodes: Vec<NodeId>,
-    /// Agents with sessions at the site, who would get no new work or become unreachable.
+    /// The number of agents, by state, who have sessions at the site. They would get no new work
+    /// after a drain, or become unreachable after a loss.
     pub agents: AgentStateCounts,
     /// Contacts being offered or in the process of connecting to the site's agents, which would be
     /// requeued.
@@ -50,14 +51,16 @@ pub struct SiteImpact<'a> {
     pub wrapping_up: u32,
     /// Waiting or stranded contacts whose media is at the site.
     pub waiting: u32,
-    /// Contacts whose ingress has streams only to this site's nodes. They would be stranded or
-    /// orphaned.
+    /// The number of contacts whose ingress is connected only to this site's nodes, and which would
+    /// therefore lose their ingress with the site.
     pub cut_off: u32,
-    /// Current load of the whole centre.
+    /// The current load of the whole contact centre: waiting and handled contacts divided by agent
+    /// capacity.
     pub load_now: Load,
     /// The load of the whole centre if the site's agents were unavailable.
     pub load_then: Load,
-    /// Load of the whole centre with the site's agents, as after a return to service.
+    /// The load (contacts divided by agent capacity) of the whole contact centre if this site's
+    /// agents took offers, as they would after the site's return to service.
     pub load_back: Load,
     /// The affected queues, sorted by id: those that the site's agents serve or have contacts from.
     pub queues: Vec<QueueImpact<'a>>,
@@ -66,28 +69,33 @@ pub struct SiteImpact<'a> {
 /// The effect on one queue if a site were drained or lost.
 #[derive(Clone, Debug)]
 pub struct QueueImpact<'a> {
-    /// The queue's state.
+    /// The queue that the site's drain or loss would affect.
     pub queue: &'a Queue,
     /// Number of contacts waiting in the queue.
     pub waiting: u32,
-    /// Contacts with agents at any site, including offers and wrap-up.
+    /// The number of the queue's contacts that are assigned to agents at any site, including those
+    /// being offered or in wrap-up.
     pub handled: u32,
-    /// Contacts with agents at the site that would be drained or lost.
+    /// The number of the queue's contacts that are assigned to agents at the site that would be
+    /// drained or lost.
     pub handled_there: u32,
     /// The queue's agents with sessions at the site that would be drained or lost.
     pub agents_there: AgentStateCounts,
-    /// The queue's remaining agents, who have sessions at other sites in service.
+    /// The number of the queue's agents, by state, who would remain after the drain or loss,
+    /// because their sessions are at other sites in service.
     pub agents_elsewhere: AgentStateCounts,
-    /// The queue's current load.
+    /// The queue's current load: waiting and handled contacts divided by agent capacity.
     pub load_now: Load,
     /// The queue's load without the agents of the site that would be drained or lost.
     pub load_then: Load,
-    /// The queue's load with the affected site's agents, as after the site's return to service.
+    /// The queue's load (contacts divided by agent capacity) if the analysed site's agents took
+    /// offers, as they would after the site's return to service.
     pub load_back: Load,
 }
 
 impl QueueImpact<'_> {
-    /// Returns whether the queue would be overloaded or left without agents.
+    /// Returns whether the queue would be overloaded or left without agents if the site were
+    /// drained or lost.
     #[doc(alias = "is_understaffed")]
     pub fn falls_short(&self) -> bool {
         let is_too_much = match self.load_then {
@@ -104,11 +112,12 @@ impl QueueImpact<'_> {
 pub enum Load {
     /// The ratio of contacts to agent capacity, in thousandths, rounded half up.
     PerMille(u64),
-    /// There is work in a medium that no agent could take.
+    /// The load is undefined, because there are contacts in a medium for which no ready agent has
+    /// capacity.
     Nobody,
 }
 
-/// Contact counts or capacity per medium.
+/// One count for each medium (such as voice or chat), of either contacts or agent capacity.
 type ByMedium = [u64; Medium::COUNT];
 
 fn load(work: &ByMedium, room: &ByMedium) -> Load {
@@ -131,7 +140,7 @@ struct ImpactAccumulator {
     handled_at_site: u32,
     there: AgentStateCounts,
     elsewhere: AgentStateCounts,
-    /// Waiting and handled contacts.
+    /// The number of waiting and handled contacts, per medium.
     work: ByMedium,
     /// Concurrent capacity of the agents at the site being analysed, per medium.
     capacity_at_site: ByMedium,
@@ -139,7 +148,8 @@ struct ImpactAccumulator {
 }
 
 impl ImpactAccumulator {
-    /// Counts an agent with a session at the site being analysed or at another site in service.
+    /// Adds a logged-in agent to the state counts and, if ready, to the capacity. `is_at_site`
+    /// selects the totals of the site being analysed or those of the other sites.
     fn add(&mut self, agent: &Agent, is_at_site: bool, takes_offers: bool) {
         let (counts, room) = match is_at_site {
             true => (&mut self.there, &mut self.capacity_at_site),
@@ -154,7 +164,8 @@ impl ImpactAccumulator {
         }
     }
 
-    /// Returns the load with and without the site's agents.
+    /// Returns the load (contacts divided by agent capacity), first with and then without the
+    /// agents of the site being analysed.
     fn loads(&self) -> (Load, Load) {
         let mut all = self.capacity_elsewhere;
         for (all, at_site) in all.iter_mut().zip(self.capacity_at_site) {
@@ -165,7 +176,8 @@ impl ImpactAccumulator {
 }
 
 impl Centre {
-    /// Returns the attached ingresses whose streams all lead to nodes of `site`.
+    /// Returns the ingresses that are connected only to nodes of `site`, and so would be
+    /// disconnected if the site were lost.
     pub fn attached_only_at(&self, site: &SiteId) -> BTreeSet<PrincipalId> {
         let Some(slot) = self.sites.find(site.as_str()) else {
             return BTreeSet::new();
@@ -182,7 +194,8 @@ impl Centre {
 impl Board {
     /// Returns the effect of draining or losing a site, or `None` if the site does not exist.
     ///
-    /// `partitioned` is the result of [`Centre::attached_only_at`] at the time of the snapshot.
+    /// `partitioned` lists the ingresses connected only to that site, as returned by
+    /// [`Centre::attached_only_at`] when this dashboard snapshot was taken.
     pub fn site_impact(
         &self,
         id: &SiteId,

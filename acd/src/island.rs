@@ -34,13 +34,14 @@ use crate::time::LogTime;
 /// A period in which a site served its own callers while partitioned from the quorum.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Island {
-    /// The island's epoch, a random non-zero number.
+    /// A random non-zero number that identifies this period of island mode.
     pub epoch: u64,
-    /// The island's site.
+    /// The partitioned site that runs in island mode.
     pub site: SiteId,
     /// Time at which the site entered island mode.
     pub began: LogTime,
-    /// Index of the last entry that the island has from the cluster's log.
+    /// The index of the last cluster log entry that the site had received before it entered island
+    /// mode.
     pub index: u64,
     /// The last sequence number that the cluster had assigned in the log entries that the island
     /// received before the partition.
@@ -53,32 +54,36 @@ pub struct Island {
 /// The status of an island, as recorded in that island's own state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OwnIsland {
-    /// The island's identity.
+    /// The epoch, site and other details that identify this period of island mode.
     pub island: Island,
-    /// Time at which the island ended, or `None` while it is running.
+    /// The time at which island mode ended, or `None` while it is running.
     pub over: Option<LogTime>,
-    /// The user who ended the island, or `None` if it is running or its node ended it.
+    /// The user who ended island mode manually. `None` if it is still running or was ended
+    /// automatically by its node.
     pub ended_by: Option<PrincipalId>,
-    /// Number of contacts closed on the island.
+    /// The number of contacts that the site closed while in island mode.
     pub closed: u32,
 }
 
-/// The progress of an island's merge into the cluster.
+/// The progress of merging into the cluster the contacts and records that a partitioned site
+/// produced in island mode.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct IslandMerge {
-    /// The island's identity.
+    /// The period of island mode whose data is being merged.
     pub island: Island,
-    /// Index of the next expected batch of merge data.
+    /// The index of the next batch of the island's data that the cluster expects to merge.
     pub next: u32,
     /// Whether the merge is complete.
     pub whole: bool,
     /// Time at which the latest batch of the island's data was merged.
     pub at: LogTime,
-    /// Log index of the latest merged batch.
+    /// The cluster log index at which the latest batch of the island's data was merged.
     pub index: u64,
-    /// Number of closed contacts merged.
+    /// The number of contacts that were closed in island mode and have been merged into the
+    /// cluster.
     pub closed: u32,
-    /// Number of live contacts merged.
+    /// The number of contacts that were still live when island mode ended and have been merged into
+    /// the cluster.
     pub live: u32,
 }
 
@@ -92,9 +97,11 @@ impl Island {
         self.front_ends.iter().any(|listed| listed.as_str() == ingress)
     }
 
-    /// Returns whether `ingress` would lose calls by connecting to this island. That is so if this
-    /// island was abandoned, or if the ingress has since used another, already merged island that
-    /// this one does not know of.
+    /// Returns whether this island's view of calls is stale, so that `ingress` would lose calls by
+    /// connecting to it.
+    ///
+    /// That is the case if all of this island's ingresses have moved to later islands in `merges`,
+    /// or if `ingress` used another merged island whose calls this island lacks.
     #[doc(alias = "is_stale")]
     pub fn is_out_of_date<'a>(
         &self,
@@ -168,7 +175,8 @@ const SEQ_RANGE_SIZE: u64 = 1 << 28;
 /// Number of nodes whose islands can have disjoint sequence number ranges at the same time.
 const SEQ_RANGE_COUNT: u64 = 64;
 
-/// Returns the start of an island's sequence number range, which is the number before its first.
+/// Returns the base of the range of sequence numbers that `node` assigns in island mode. The first
+/// number assigned is the base plus one.
 ///
 /// The range is disjoint from those of the cluster, of ended islands and of other nodes' islands.
 /// After half a million islands, the numbers are still safe integers in JavaScript.
@@ -190,7 +198,8 @@ pub struct MergeBuilder<'a> {
 pub use self::MergeBuilder as HandBack;
 
 impl<'a> MergeBuilder<'a> {
-    /// Creates a builder for an island's state. Returns `None` for a cluster's state.
+    /// Creates a builder of merge batches for `centre`. Returns `None` unless `centre` is the state
+    /// of a site in island mode.
     pub fn new(centre: &'a Centre) -> Option<Self> {
         let own = centre.island()?;
         Some(Self { centre, own, part: 0, items: Vec::new(), bytes: 0 })
@@ -202,8 +211,9 @@ impl<'a> MergeBuilder<'a> {
         Some(Self { part, ..Self::new(centre)? })
     }
 
-    /// Adds a record and returns a merge command if a batch is full. Records must be added in log
-    /// order from the start.
+    /// Adds one of the island's records to the current merge batch. Returns the command that merges
+    /// the batch into the cluster once it is full. Records must be added in log order from the
+    /// start.
     pub fn add(&mut self, record: &Record) -> Option<ClusterCommand> {
         match record {
             // The state keeps the agents' time until the end, and the cluster recounts the
@@ -249,13 +259,14 @@ impl<'a> MergeBuilder<'a> {
 }
 
 impl Centre {
-    /// Returns the island that this state belongs to, or `None` in a cluster.
+    /// Returns the island mode status if this is the state of a partitioned site, or `None` if it
+    /// is the cluster's state.
     pub fn island(&self) -> Option<&OwnIsland> {
         self.island.as_ref()
     }
 
-    /// Returns whether this state contains the calls of `ingress`. A cluster's always does; an
-    /// island's does only if the ingress joined the island.
+    /// Returns whether this state contains the calls of `ingress`. Always true of the cluster's
+    /// state. In island mode, true only if the ingress joined the island.
     pub(crate) fn has_calls_of(&self, ingress: &PrincipalId) -> bool {
         self.island.as_ref().is_none_or(|own| own.island.has(ingress.as_str()))
     }
@@ -292,7 +303,8 @@ impl Centre {
         !self.has_front_ends_at_work() && self.island().is_some_and(is_given_up)
     }
 
-    /// Returns whether this is an island with an attached ingress.
+    /// Returns whether this state belongs to a site in island mode to which at least one ingress is
+    /// connected.
     #[doc(alias = "has_attached_ingress")]
     pub fn has_front_ends_at_work(&self) -> bool {
         let mut ingresses = self.island().into_iter().flat_map(|own| &own.island.front_ends);

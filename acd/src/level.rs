@@ -26,8 +26,9 @@ pub const DRILLS: u32 = 2;
 pub const ELEVATION: u32 = 2;
 /// The feature level from which a node's retirement can be cancelled.
 pub const NODE_RETENTION: u32 = 2;
-/// The feature level from which drains wait for calls that are being bridged, and a site's outage
-/// increments the other sites' revisions.
+/// The feature level from which a site's drain waits for calls that are being bridged. From this
+/// level, a site that goes out of service also increments the other sites' revisions, because
+/// actions planned for them assumed its capacity.
 pub const SAFE_DRAINS: u32 = 2;
 
 // Level 3
@@ -60,8 +61,8 @@ pub const ERASURE: u32 = 3;
 pub const INGRESS_FAILOVER: u32 = 3;
 /// The feature level that introduced statistics per 15-minute interval.
 pub const INTERVAL_STATISTICS: u32 = 3;
-/// The feature level from which dispositions, notes, recording references and bridge failures are
-/// accepted when they arrive late.
+/// The feature level from which dispositions, notes, recording references and bridge failure
+/// reports are still accepted after their offer has ended or their contact has closed.
 pub const LATE_INPUT: u32 = 3;
 /// The feature level from which routing prefers the less loaded of two equivalent agents.
 pub const LOAD_BALANCING: u32 = 3;
@@ -74,7 +75,8 @@ pub const RECORD_INDEX: u32 = 3;
 pub const RECORDING: u32 = 3;
 /// The feature level from which a chat, e-mail or message is requeued when it loses its agent.
 pub const REQUEUE_ABANDONED_WORK: u32 = 3;
-/// The feature level from which a retried request is recognised even if its timestamp differs.
+/// The feature level from which an administrative request is recognised as a retry by its request
+/// id, even if its timestamp differs from the first attempt's.
 pub const RETRY_TIMESTAMPS: u32 = 3;
 /// The feature level that introduced sign-in with passwords, SSH and OpenID Connect.
 pub const SIGN_IN: u32 = 3;
@@ -99,8 +101,8 @@ pub const AUDIT_CHAIN: u32 = 4;
 /// The feature level from which busy and shared phones get one call at a time, and offers to them
 /// do not count as missed.
 pub const BUSY_PHONES: u32 = 4;
-/// The feature level from which a queue's closed periods do not count in the service level, and
-/// callbacks cannot be scheduled in them.
+/// The feature level from which contacts that arrive while a queue is closed do not count in its
+/// service level, and callbacks cannot be scheduled for times when it is closed.
 pub const CLOSED_QUEUE_ACCOUNTING: u32 = 4;
 /// The feature level from which a customer who is on a call or being dialled is not called again.
 pub const CUSTOMER_BUSY: u32 = 4;
@@ -119,8 +121,8 @@ pub const NUMBER_PLANS: u32 = 4;
 /// The feature level that introduced the `put` command, which writes a configuration object with
 /// all its fields.
 pub const OBJECT_PUT: u32 = 4;
-/// The feature level from which a recovery records the last sequence number that the surviving node
-/// knew.
+/// The feature level from which a recovery of the cluster from a single node records the last
+/// sequence number that this node knew to be assigned.
 pub const RECOVERY_SEQUENCE: u32 = 4;
 /// The feature level from which a missed call (RONA) can leave the agent ready, and does not
 /// override a pending break.
@@ -141,25 +143,27 @@ pub const ACCESS_AUDIT: u32 = 5;
 /// The feature level from which customer ids have a canonical form, and phone numbers are expanded
 /// using libphonenumber's data.
 pub const CANONICAL_CUSTOMERS: u32 = 5;
-/// The feature level from which invalidating a principal's certificates includes those issued in
-/// the same second.
+/// The feature level from which invalidating all of a principal's certificates also covers those
+/// issued in the same second as the invalidation.
 pub const CERTIFICATE_CUTOFF: u32 = 5;
 /// The feature level from which gateways renew their certificates.
 pub const CERTIFICATE_RENEWAL: u32 = 5;
 /// The feature level from which a conversation with an agent at another site survives the start of
 /// island mode.
 pub const CROSS_SITE_CALLS: u32 = 5;
-/// The feature level from which events that are reported late keep their real times.
+/// The feature level from which a call event that an ingress reports late is recorded at the time
+/// when it happened, not when it was reported.
 pub const EVENT_AGE: u32 = 5;
 /// The feature level from which a drill's report includes the contacts that the drilled site served
 /// in island mode.
 pub const ISLAND_DRILL_REPORTS: u32 = 5;
 /// The feature level that introduced join tokens that replace a lost node.
 pub const NODE_REPLACEMENT: u32 = 5;
-/// The feature level from which administrative requests and elevations are limited per principal.
+/// The feature level from which the numbers of administrative requests and of elevations (grants of
+/// write access) are limited per principal.
 pub const PRINCIPAL_QUOTAS: u32 = 5;
-/// The feature level from which nodes relay the agent sessions of a lost site, and a lost or
-/// returning site serves its own callers.
+/// The feature level from which nodes can relay the agent sessions of a lost site to the cluster,
+/// and the agents of a lost or returning site can still take that site's own calls.
 pub const RELAYS: u32 = 5;
 /// The feature level from which the use of a wallboard's API key counts as a sign-in.
 pub const WALLBOARD_SIGN_IN: u32 = 5;

@@ -178,7 +178,8 @@ pub mod duty {
     pub use crate::alarm::*;
     pub use crate::elevation::*;
 }
-/// An alias of [`dedup`].
+/// The [`dedup`] module, which detects retried requests and re-enqueued contacts, re-exported as
+/// `memory`.
 pub use dedup as memory;
 
 pub use centre::{Centre, FIRST_EPOCH, StateToHash, Tables};

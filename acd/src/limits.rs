@@ -17,10 +17,10 @@ pub const CONTACT_ID_BYTES_MAX: usize = 128;
 pub const ALARM_ID_BYTES_MAX: usize = 128;
 /// Maximum length in bytes of a display name, reason, disposition or recording reference.
 pub const LABEL_BYTES_MAX: usize = 200;
-/// Maximum length in bytes of a contact's notes, about 300 words.
+/// The maximum length in bytes of the notes that agents write on a contact, about 300 words.
 ///
-/// The worst case is 200,000 contacts × 2 KB = 400 MB, or twice that if transferring agents wrote
-/// all of it.
+/// Notes take at most 200,000 contacts × 2 KB = 400 MB, or twice that if agents who transferred the
+/// contacts wrote all of them.
 pub const NOTES_BYTES_MAX: usize = 2_000;
 /// Maximum total size in bytes of a contact's attributes. The worst case, 200,000 contacts × 4
 /// KiB = 800 MB, still fits a small server.
@@ -35,7 +35,8 @@ pub const PHONE_BYTES_MAX: usize = 64;
 /// with a prefix.
 pub const PHONE_DIGITS_MAX: usize = 32;
 
-/// Maximum number of DTMF digits that select a reason or disposition code.
+/// The maximum number of DTMF digits that an agent dials to select a break reason or disposition
+/// code.
 #[doc(alias = "CODE_DTMF_DIGITS_MAX")]
 pub const CHOICE_KEY_DIGITS_MAX: usize = 4;
 /// Maximum length in bytes of a language tag, as BCP 47 recommends supporting.
@@ -44,7 +45,8 @@ pub const LANGUAGE_BYTES_MAX: usize = 35;
 pub const ADDRESS_BYTES_MAX: usize = 259;
 /// Maximum length in bytes of a configured URL.
 pub const URL_BYTES_MAX: usize = 1_000;
-/// Maximum number of allowed private addresses for a queue's CRM lookup.
+/// The maximum number of private IP addresses that a queue's CRM lookup may be configured to
+/// connect to.
 pub const LOOK_UP_ADDRESSES_MAX: usize = 16;
 /// Maximum length in bytes of a URL after substituting attributes. Servers accept 8,000 (RFC 9110,
 /// section 4.1).
@@ -52,29 +54,30 @@ pub const FILLED_URL_BYTES_MAX: usize = 8_000;
 
 // -- Counts ---------------------------------------------------------------------------------------
 
-/// Maximum number of live contacts: 200 MB at 1 KB each. Sized for a city of ten million in a
-/// crisis.
+/// The maximum number of live contacts, which take 200 MB at 1 KB per contact. Sized for the demand
+/// from a city of ten million people in a crisis.
 pub const CONTACTS_MAX: usize = 200_000;
 /// Maximum number of waiting contacts per queue. A queue's `length_max` may be lower.
 pub const QUEUE_LENGTH_MAX: u32 = 100_000;
-/// Maximum number of agents on the roster: 128 MB at 1 KB each.
+/// The maximum number of configured agents, which take 128 MB at 1 KB per agent.
 pub const AGENTS_MAX: usize = 131_072;
-/// Maximum number of queues. With 5 channels × 8 steps each, demand classes stay far below
-/// [`DEMAND_CLASSES_MAX`] in practice.
+/// The maximum number of queues. Even with 5 channels and 8 routing steps per queue, the number of
+/// distinct routing requirements stays far below [`DEMAND_CLASSES_MAX`] in practice.
 pub const QUEUES_MAX: usize = 4_096;
 /// Maximum number of sites.
 pub const SITES_MAX: usize = 64;
-/// Maximum number of member nodes.
+/// The maximum number of nodes in a cluster.
 pub const NODES_MAX: usize = 256;
 /// Maximum number of voters. Five tolerate two simultaneous failures, and more would slow every
 /// write.
 pub const VOTERS_MAX: usize = 5;
-/// Number of node ids that a recovery skips, because the previous epoch may have assigned them in
-/// entries that were lost.
+/// The number of node ids that are skipped when a cluster is recovered from a single node. The old
+/// cluster may have assigned them in log entries that were lost.
 #[doc(alias = "NODE_IDS_SKIPPED")]
 pub const NODES_LEFT_OUT: u64 = 1_000;
-/// Number of sequence numbers that a recovery skips, because the previous epoch may have assigned
-/// them. Covers eleven days at 100 per second.
+/// The number of sequence numbers that are skipped when a cluster is recovered from a single node,
+/// because the old cluster may have assigned them in lost log entries. Covers eleven days at 100
+/// numbers per second.
 #[doc(alias = "SEQUENCE_NUMBERS_SKIPPED")]
 pub const NUMBERS_LEFT_OUT: u64 = 100_000_000;
 /// Maximum number of outstanding node join tokens.
@@ -94,43 +97,47 @@ pub const TOKEN_TTL_MAX: Millis = Millis::days(7);
 pub const SKILLS_MAX: usize = 4_096;
 /// Maximum number of calendars.
 pub const CALENDARS_MAX: usize = 256;
-/// Maximum number of open intervals per calendar: 400 days with 8 each.
+/// The maximum number of opening periods that a calendar lists, enough for 400 days with 8 periods
+/// per day.
 pub const CALENDAR_INTERVALS_MAX: usize = 3_200;
-/// Maximum number of telephone numbers that a node expands to their full form for one command.
+/// The maximum number of telephone numbers in one command that a node expands to their full
+/// international form.
 pub const COMPLETED_NUMBERS_MAX: usize = 16;
 /// The maximum size in bytes of a timetable's recurrence rules. Fits a weekly schedule, 400
 /// holidays and 400 special days.
 pub const TIMETABLE_BYTES_MAX: usize = 32_768;
-/// Maximum number of codes in each reason or disposition list; longer lists are unusable. At most 8
-/// KB per code and 2 MB per list.
+/// The maximum number of codes in the list of break reasons, and in the list of dispositions.
+/// Agents could not use a longer list. A code takes at most 8 KB, and a list 2 MB.
 #[doc(alias = "CODES_MAX")]
 pub const CHOICES_MAX: usize = 256;
 /// Maximum number of translations per reason or disposition code.
 pub const LANGUAGES_MAX: usize = 16;
-/// Maximum number of queues to which a disposition is restricted.
+/// The maximum number of queues to which the use of one disposition code can be restricted.
 #[doc(alias = "QUEUES_PER_CODE_MAX")]
 pub const QUEUES_PER_CHOICE_MAX: usize = 64;
-/// Maximum number of webhooks, with room for test endpoints. Each takes up to 10 KB of state and 4
-/// MiB of in-flight events in a gateway.
+/// The maximum number of webhooks, with room for test endpoints. Each webhook takes up to 10 KB of
+/// state, and 4 MiB of in-flight events in a gateway.
 pub const WEBHOOKS_MAX: usize = 16;
 /// The maximum number of event types in a webhook's filter. This is more than the number of types
 /// that exist.
 pub const WEBHOOK_EVENTS_MAX: usize = 64;
 /// Maximum number of queues in a webhook's filter.
 pub const WEBHOOK_QUEUES_MAX: usize = 64;
-/// Maximum number of allowed private addresses per webhook.
+/// The maximum number of private IP addresses that one webhook may be configured to connect to.
 pub const WEBHOOK_ADDRESSES_MAX: usize = 16;
-/// Duration of a gateway's lease on a webhook. Outlasts an election, yet is short enough that
-/// receivers hardly notice a site loss.
+/// The duration of the lease that entitles one gateway to deliver a webhook's events. It outlasts a
+/// leader election, yet is short enough that the webhook's receiver hardly notices the loss of the
+/// gateway's site.
 #[doc(alias = "WEBHOOK_LEASE")]
 pub const WEBHOOK_RESERVED_FOR: Millis = Millis::seconds(20);
 /// Maximum number of users and machines with manually assigned roles. Agents on the roster are
 /// additional.
 pub const PRINCIPALS_MAX: usize = 10_000;
-/// Maximum number of teams, queues or sites in a principal's scope.
+/// The maximum number of teams, of queues or of sites to which a principal's access can be
+/// restricted.
 pub const SCOPE_NAMES_MAX: usize = 64;
-/// Maximum number of certificate subjects, including agents: 22 MB at a typical 150 B each. A full
-/// entry takes 1 KB.
+/// The maximum number of principals, including agents, whose certificates the state tracks. They
+/// take 22 MB at a typical 150 B per principal, and at most 1 KB per principal.
 #[doc(alias = "SUBJECTS_MAX")]
 pub const HOLDERS_MAX: usize = AGENTS_MAX + PRINCIPALS_MAX;
 /// The maximum number of registered certificates per principal, which allows one for each of a
@@ -141,44 +148,48 @@ pub const CERTIFICATES_PER_HOLDER_MAX: usize = 8;
 /// directly with the CA key. Beyond this, all such certificates must be revoked together.
 #[doc(alias = "REVOKED_PER_SUBJECT_MAX")]
 pub const REVOKED_PER_HOLDER_MAX: usize = 16;
-/// Maximum total number of SSH and API keys, equal to the number of principals: 3 MB at 300 B each.
+/// The maximum total number of SSH and API keys, equal to the maximum number of principals. They
+/// take 3 MB at 300 B per key.
 pub const SSH_KEYS_MAX: usize = PRINCIPALS_MAX;
 /// Maximum size in bytes of an SSH key. An 8,192-bit RSA key takes 1,400.
 pub const SSH_KEY_BYTES_MAX: usize = 2_048;
 /// The maximum number of sign-in sessions per user, enough for several devices and concurrent
-/// commands. The session that expires first is evicted.
+/// commands. At the limit, a new sign-in evicts the session that expires first.
 pub const SESSIONS_PER_PERSON_MAX: usize = 20;
-/// The maximum total number of sign-in sessions: 20 MB at 400 B each. Assumes that a third of
-/// [`AGENTS_MAX`] work at once, some with two sessions.
+/// The maximum total number of sign-in sessions, which take 20 MB at 400 B per session. Assumes
+/// that a third of [`AGENTS_MAX`] agents work at once, some with two sessions.
 pub const SESSIONS_MAX: usize = 50_000;
 /// The maximum duration of a sign-in session, which covers a shift.
 pub const SESSION_MAX: Millis = Millis::hours(12);
-/// The increment by which a busy agent's expired session is extended, repeatedly for up to
-/// [`SESSION_MAX`].
+/// The time by which an expired sign-in session is extended while its agent still has contacts.
+/// Extensions repeat for up to [`SESSION_MAX`].
 pub const SESSION_EXTENSION: Millis = Millis::minutes(1);
-/// Maximum validity of an IdP assertion. A user disabled at the provider loses access within this
-/// time.
+/// The maximum time for which an identity provider's confirmation of a user's roles (an IdP
+/// assertion) is valid. A user who is disabled at the provider loses access within this time.
 #[doc(alias = "ASSERTION_TTL_MAX")]
 pub const VOUCHER_MAX: Millis = Millis::minutes(1);
-/// Maximum number of current and recent IdP assertions: 21 MB at 150 B each. One with a scope of
-/// three teams takes 350 B.
+/// The maximum number of identity provider (IdP) assertions in the state, one per user. They take
+/// 21 MB at a typical 150 B per assertion, or 350 B if it is scoped to three teams.
 #[doc(alias = "ASSERTIONS_MAX")]
 pub const VOUCHERS_MAX: usize = HOLDERS_MAX;
 /// Maximum number of scopes requested from the OpenID provider.
 pub const SCOPES_MAX: usize = 16;
 /// Maximum number of identity provider groups that are mapped to roles.
 pub const GROUPS_MAX: usize = 64;
-/// Maximum total number of teams, queues and sites in the scopes of all identity provider groups.
+/// The maximum total number of teams, queues and sites to which the roles of identity provider
+/// groups are restricted.
 ///
-/// These names take 33 KB in a snapshot item ([`SNAPSHOT_ITEM_BYTES_MAX`]), and as much in the
+/// Their ids take 33 KB in a snapshot item ([`SNAPSHOT_ITEM_BYTES_MAX`]), and another 33 KB in the
 /// largest IdP assertion.
 pub const GROUP_NAMES_MAX: usize = 500;
-/// Maximum number of passwords, one per principal: 50 MB at 350 B each.
+/// The maximum number of stored passwords, one per principal. They take 50 MB at 350 B per
+/// password.
 pub const PASSWORDS_MAX: usize = HOLDERS_MAX;
-/// Maximum length in bytes of a password hash. One with the usual parameters takes 97.
+/// The maximum length in bytes of a password hash. A hash with the usual Argon2id parameters takes
+/// 97 bytes.
 pub const PASSWORD_HASH_BYTES_MAX: usize = 200;
-/// Maximum number of open invitations, enough to onboard a large centre in one day: 12 MB at 250 B
-/// each.
+/// The maximum number of outstanding invitations to choose a password, enough to onboard a large
+/// centre in one day. They take 12 MB at 250 B per invitation.
 pub const INVITATIONS_MAX: usize = 50_000;
 /// The default validity of an invitation to choose a password, which covers a weekend.
 #[doc(alias = "INVITATION_TTL")]
@@ -199,84 +210,95 @@ pub const TEAMS_PER_AGENT_MAX: usize = 16;
 pub const STEPS_PER_QUEUE_MAX: usize = 8;
 /// Maximum number of skills required by one routing step or one contact.
 pub const REQUIREMENTS_MAX: usize = 8;
-/// Maximum number of sites, and of extra queues, in one routing step.
+/// The maximum length of each of a routing step's two lists: the eligible sites, and the other
+/// queues whose agents become eligible.
 pub const STEP_LIST_MAX: usize = 16;
 /// Maximum number of concurrent contacts per agent and medium.
 pub const CAPACITY_PER_CHANNEL_MAX: u8 = 20;
 /// Maximum number of open consultations per contact.
 pub const CONSULTS_PER_CONTACT_MAX: usize = 4;
-/// Maximum number of transfers per contact; more indicates a loop between queues. A transfer to a
-/// consulted colleague is always allowed.
+/// The maximum number of transfers per contact; more would indicate a loop between queues.
+/// Completing a transfer to a consulted agent is allowed even beyond this limit.
 pub const TRANSFERS_PER_CONTACT_MAX: u8 = 50;
 /// The maximum number of distinct sets of routing requirements (queue, channel, step, skills and
-/// site scope) among waiting contacts.
+/// eligible sites) among waiting contacts.
 ///
-/// With 131,072 distinct agents, the bit sets that map these to eligible agents and back take 64 MB
-/// each.
+/// The matcher maps requirements to eligible agents and back with bit sets. If all 131,072 agents
+/// differ, these take 64 MB per direction.
 pub const DEMAND_CLASSES_MAX: usize = 4_096;
-/// Number of empty routing classes that the matcher keeps, so that quiet periods do not rebuild a
-/// class for every contact.
+/// The number of empty classes (groups of interchangeable agents or contacts) that the matcher
+/// keeps for reuse. Without them, it would rebuild a class for every contact in quiet periods.
 pub const EMPTY_CLASSES_KEPT: usize = 1_024;
-/// Number of ended offers kept per live contact, for retried declines, cool-downs and `explain`.
-/// The oldest is evicted first.
+/// The number of ended offers that each live contact remembers; the oldest is evicted first. They
+/// are used to recognise a retried decline, to avoid re-offering the contact to the same agent too
+/// soon, and in routing explanations.
 pub const PAST_OFFERS_MAX: usize = 16;
 /// Maximum length in bytes of a number or id that identifies a customer.
 pub const CUSTOMER_BYTES_MAX: usize = 128;
-/// Maximum number of attributes that identify a customer, in addition to `customer` and `from`.
+/// The maximum number of contact attributes that can be configured to identify a customer, in
+/// addition to `customer` and `from`.
 ///
-/// That many identifiers of [`CUSTOMER_BYTES_MAX`] bytes take 1.2 KB, which fits in a separate
-/// attribute set ([`ATTRIBUTES_BYTES_MAX`]).
+/// Their values, of up to [`CUSTOMER_BYTES_MAX`] bytes each, take 1.2 KB in all and so fit within
+/// [`ATTRIBUTES_BYTES_MAX`].
 pub const CUSTOMER_ATTRIBUTES_MAX: usize = 8;
 /// Maximum number of past reductions of the audit log's retention period that the state remembers.
 #[doc(alias = "AUDIT_RETENTION_CUTS_MAX")]
 pub const SHORTENED_TRAILS_MAX: usize = 32;
 /// The maximum number of erased customers that the state remembers. Sized for 1 % of a base of ten
-/// million customers: 5 MB at 50 B each.
+/// million customers, which takes 5 MB at 50 B per customer.
 pub const ERASURES_MAX: usize = 100_000;
-/// Maximum number of customers erased by one command. A restore may have to erase many.
+/// The maximum number of customers erased by one command. Erasures are batched because restoring a
+/// backup may require many to be repeated.
 #[doc(alias = "ERASURE_BATCH_MAX")]
 pub const ERASED_AT_ONCE_MAX: usize = 1_000;
-/// Maximum number of recordings listed in one erasure: 100 KB in a snapshot item.
+/// The maximum number of call recordings that one customer's erasure lists for deletion. The list
+/// takes up to 100 KB in a snapshot item.
 pub const ERASED_RECORDINGS_MAX: usize = 500;
 /// Maximum number of contacts listed in one customer erasure. An erasure lists the contacts that
 /// are live or may still get a recording.
 pub const ERASED_CONTACTS_MAX: usize = 100;
-/// The maximum total number of recordings and contacts listed in all customer erasures: 6 MB.
+/// The maximum total number of recordings and contacts listed in all customer erasures, which take
+/// 6 MB.
 ///
-/// Connectors check every ten minutes for recordings to delete. Beyond the limit, the oldest
-/// erasures lose their lists.
+/// Connectors check these lists every ten minutes for recordings to delete. Beyond the limit, the
+/// lists of the oldest erasures are dropped.
 pub const ERASED_RECORDINGS_KEPT: usize = 100_000;
-/// Number of accumulated statistics rows and agent states that triggers an early write of the
-/// interval statistics. They take at most 6 MB.
+/// The number of accumulated statistics rows and agent states at which the interval statistics are
+/// written to the records before their 15-minute interval ends. This bounds them to 6 MB of state.
 #[doc(alias = "STATS_ROWS_MAX")]
 pub const TALLY_MAX: usize = 10_000;
-/// Maximum number of a queue's customers tracked to detect repeat contacts: about 100 MB while a
-/// report runs.
+/// The maximum number of a queue's customers that a report tracks to detect repeat contacts. They
+/// take about 100 MB while the report runs.
 pub const REPEAT_CUSTOMERS_MAX: usize = 2_000_000;
-/// Maximum number of rows in a report: about 15 MB.
+/// The maximum number of rows in a report. A report of this size takes about 15 MB.
 pub const REPORT_ROWS_MAX: usize = 100_000;
-/// Maximum number of history events in the state per live contact: 3 KB each, 600 MB in the worst
-/// case. Earlier events are in the records.
+/// The maximum number of history events that a live contact keeps in the state. Older events are
+/// moved to the records. A full history takes 3 KB per contact, or 600 MB if all contacts have one.
 #[doc(alias = "HISTORY_ENTRIES_MAX")]
 pub const MOMENTS_MAX: usize = 64;
-/// Number of history events per chunk written to the records.
+/// The number of events that are moved at once, as one chunk, from a contact's full history in the
+/// state to the records.
 #[doc(alias = "HISTORY_CHUNK_ENTRIES")]
 pub const PASSAGE_MOMENTS: usize = MOMENTS_MAX / 2;
-/// Maximum number of queues, agents or sites in the summary of a contact's recorded history chunks;
-/// more queues indicate a loop. Takes 20 KB in a snapshot item ([`SNAPSHOT_ITEM_BYTES_MAX`]).
+/// The maximum number of queues, of agents and of sites listed in the summary of a long contact
+/// history. More queues would indicate a routing loop. A full summary takes 20 KB in a snapshot
+/// item ([`SNAPSHOT_ITEM_BYTES_MAX`]).
 #[doc(alias = "CHUNK_SUMMARY_IDS_MAX")]
 pub const PASSED_MAX: usize = 100;
-/// The number of consecutive bridge timeouts after which a contact's ingress is treated as gone and
-/// the contact is no longer offered. With 30 s connect timeouts, this takes 90 s.
+/// The number of consecutive times that an ingress may time out connecting a contact to an agent
+/// before the ingress is treated as gone and the contact is no longer offered. With 30 s connect
+/// timeouts, this takes 90 s.
 pub const BRIDGE_TIMEOUTS_MAX: usize = 3;
-/// Maximum number of callback attempts that a queue may configure. More would be a nuisance.
+/// The maximum number of attempts per callback that a queue may be configured to make. More would
+/// be a nuisance to the customer.
 pub const CALLBACK_ATTEMPTS_MAX: u8 = 20;
-/// Time for which agents at a site with unreachable phones get no calls from the site that saw the
-/// failure. One call, or a few simultaneous ones, then retry the link.
+/// The time for which one site's calls are not offered to another site's agents after that site's
+/// phones were found to be unreachable. Afterwards, one call, or a few simultaneous ones, test the
+/// link again.
 #[doc(alias = "UNREACHABLE_SITE_BACKOFF")]
 pub const CUT_OFF_FOR: Millis = Millis::minutes(1);
-/// Time for which callbacks wait for their connector before another takes over. Longer than an
-/// Asterisk restart or the detection of a lost connector.
+/// The time for which callbacks wait for their disconnected PBX connector before another connector
+/// takes them over. Longer than an Asterisk restart or the detection of a lost connector.
 #[doc(alias = "CALLBACK_TAKEOVER_DELAY")]
 pub const CALLBACKS_LEFT_AFTER: Millis = Millis::seconds(30);
 /// Time for which a callback placed by a lost connector is assumed to be in conversation before
@@ -291,12 +313,12 @@ pub const CALLBACKS_LEFT_AFTER: Millis = Millis::seconds(30);
 /// declares the site lost.
 #[doc(alias = "ORPHANED_CALLBACK_TIMEOUT")]
 pub const CALLED_BACK_FOR: Millis = Millis::hours(1);
-/// Delay before a callback is retried when no trunk channel was free, or when a connector lost
-/// during the call has returned.
+/// The delay before a callback is retried if no trunk channel was free, or if the connector that
+/// was lost during the previous attempt has reconnected.
 #[doc(alias = "NO_TRUNK_RETRY_DELAY")]
 pub const NO_LINE_FOR: Millis = Millis::minutes(1);
-/// Interval at which a callback is rechecked while its customer is on another call. A hang-up
-/// usually makes it due sooner.
+/// The interval at which a callback is rechecked while it is postponed because its customer is
+/// already on a call with the centre. The end of that call usually makes the callback due sooner.
 #[doc(alias = "BUSY_CUSTOMER_RECHECK_INTERVAL")]
 pub const ON_THE_LINE_FOR: Millis = Millis::minutes(10);
 /// Time for which a customer is not called back after an agent ends their conversation, to allow
@@ -307,21 +329,23 @@ pub const SURVEY_FOR: Millis = Millis::minutes(1);
 /// it every minute, and one renewal may be lost.
 #[doc(alias = "OPEN_LINE_LEASE")]
 pub const OPEN_LINE_FOR: Millis = Millis(150_000);
-/// Maximum number of tracked calls whose customers are connected but neither waiting nor talking to
-/// an agent. Enough for a few hundred PBXs.
+/// The maximum number of calls that ingresses may report as in progress outside a queue or
+/// conversation, so that those customers are not called back meanwhile. Enough for a few hundred
+/// PBXs.
 pub const OPEN_LINES_MAX: usize = 10_000;
-/// Time for the agent and then the customer to answer an outbound call. Telephone networks ring for
-/// one or two minutes.
+/// The time allowed for first the agent and then the customer to answer an outbound call. Telephone
+/// networks ring for one or two minutes.
 #[doc(alias = "OUTBOUND_ANSWER_TIMEOUT")]
 pub const CALLING_FOR: Millis = Millis::minutes(2);
-/// Maximum number of contacts that an ingress lists in one reattach command. 1,000 × (128 + 9)
-/// bytes fit in one message.
+/// The maximum number of contacts that a reconnecting ingress lists in one reattach command. At up
+/// to 128 + 9 bytes per contact, 1,000 contacts fit in one message.
 pub const REATTACH_CONTACTS_MAX: usize = 1_000;
 /// Maximum number of commands per log entry.
 pub const COMMANDS_PER_ENTRY_MAX: usize = 10_000;
-/// Maximum number of votes per checkpoint, from the cluster's voters and learners.
+/// The maximum number of votes in one checkpoint. A vote is the state hash that a voter or learner
+/// reports, so that diverged replicas can be detected.
 pub const CHECKPOINT_VOTES_MAX: usize = 16;
-/// Maximum number of listed reporting days.
+/// The maximum number of reporting days whose start times the centre's settings may list.
 pub const REPORTING_DAYS_MAX: usize = 800;
 /// Maximum size in bytes of one snapshot item.
 ///
@@ -332,14 +356,16 @@ pub const SNAPSHOT_ITEM_BYTES_MAX: usize = 128 * 1_024;
 
 // -- Drills -----------------------------------------------------------------------------------
 
-/// Number of drills kept, including a running one. Each has its own snapshot item of at most 4 KB
-/// (256 nodes, a few labels and three sets of counters).
+/// The number of failover drills whose reports the state keeps, including a running drill. Each
+/// drill has its own snapshot item of at most 4 KB (256 nodes, a few labels and three sets of
+/// counters).
 pub const DRILLS_KEPT: usize = 32;
 /// Minimum drill duration, long enough for a site to be declared lost on any network.
 pub const DRILL_MIN: Millis = Millis::seconds(10);
 /// Maximum drill duration. For a longer outage, drain the site.
 pub const DRILL_MAX: Millis = Millis::hours(1);
-/// Maximum number of nodes whose logs a drill checks.
+/// The maximum number of the drilled site's nodes whose Raft logs a drill compares with the
+/// cluster's.
 pub const DRILL_LOGS_MAX: usize = 16;
 /// Minimum number of contacts that must have finished waiting before a drill's service level is
 /// evaluated.
@@ -354,80 +380,91 @@ pub const DRILL_JUDGED_MIN: u32 = 20;
 /// Applying a batch blocks other commands for about 0.2 ms. Changing this value needs a new feature
 /// level, because the state counts batches and a restarted node splits the data again.
 pub const ISLAND_PART_BYTES: usize = 8 * 1_024;
-/// Time for which the cluster keeps the queue positions of callers at a lost site that may be an
-/// island. Longer than a link repair takes.
+/// The time for which the cluster keeps the queue positions of callers at a lost site that may be
+/// serving them in island mode. Longer than it takes to repair a network link.
 #[doc(alias = "ISLAND_HOLD_TIMEOUT")]
 pub const ISLAND_FOR: Millis = Millis::hours(12);
-/// The furthest that an event is backdated when an ingress reports it late.
+/// The maximum time by which a call event is backdated when an ingress reports it late.
 pub const EVENT_AGE_MAX: Millis = Millis::hours(1);
-/// How long the cluster keeps the calls that a site may have served in island mode after that site
-/// returns to service. The merge takes less than a minute.
+/// The time for which, after a site returns to service, the cluster still keeps the calls that the
+/// site may have served in island mode. This leaves time to merge the island's data, which takes
+/// less than a minute.
 #[doc(alias = "ISLAND_MERGE_TIMEOUT")]
 pub const ISLAND_BACK_WITHIN: Millis = Millis::minutes(10);
-/// Interval at which the cluster rechecks each call that it keeps for a site that may be in island
-/// mode.
+/// The interval by which the cluster postpones a call's timeout while the call's lost site may be
+/// serving it in island mode.
 #[doc(alias = "KEPT_CALL_RECHECK_INTERVAL")]
 pub const KEPT_CALL_SEEN_AFTER: Millis = Millis::minutes(1);
 /// The time within which a site that is being drained has either learned of the drain or been
 /// declared lost. Failure detection takes three seconds, or twice that if the leader is lost too.
 #[doc(alias = "DRAIN_PROPAGATION_TIMEOUT")]
 pub const DRAIN_HEARD_WITHIN: Millis = Millis::seconds(15);
-/// Time for which an island merge is remembered, because a node that was down in the meantime may
-/// repeat it.
+/// The time for which the cluster remembers that an island's data was merged. A node that was down
+/// in the meantime may send the same data again, and it must not be merged twice.
 #[doc(alias = "MERGE_RETENTION")]
 pub const GIVEN_BACK_KEPT: Millis = Millis::days(400);
-/// Maximum number of island merges remembered: 100 KB at 100 B each.
+/// The maximum number of island merges that the cluster remembers in order to ignore repeats. They
+/// take 100 KB at 100 B per merge.
 #[doc(alias = "MERGES_MAX")]
 pub const GIVEN_BACK_MAX: usize = 1_000;
 
 // -- Elevations and alarms ------------------------------------------------------------------------
 
-/// Maximum number of valid elevations, enough for a few consoles per site: 26 KB at 100 B each.
+/// The maximum number of unexpired elevations (grants of write access to a console), enough for a
+/// few consoles per site. They take 26 KB at 100 B per elevation.
 pub const ELEVATIONS_MAX: usize = 256;
-/// Maximum number of elevations per principal from feature level 5, so that one client cannot use
-/// up [`ELEVATIONS_MAX`].
+/// The maximum number of elevations (grants of write access to a console) per principal, so that
+/// one client cannot use up [`ELEVATIONS_MAX`]. Applies from feature level 5.
 pub const ELEVATIONS_PER_PRINCIPAL_MAX: usize = 32;
-/// Minimum duration of an elevation.
+/// The minimum duration of an elevation, which is a console's temporary write access.
 pub const ELEVATION_MIN: Millis = Millis::minutes(1);
-/// Maximum duration of an elevation, which covers a shift.
+/// The maximum duration of an elevation, which is a console's temporary write access. Covers a
+/// shift.
 pub const ELEVATION_MAX: Millis = Millis::hours(8);
-/// Maximum number of active alarms; more would be unreadable. 128 KB at 500 B each.
+/// The maximum number of active alarms; operators could not read more. They take 128 KB at 500 B
+/// per alarm.
 pub const ALARMS_MAX: usize = 256;
-/// Minimum time for which an alarm is shelved.
+/// The minimum time for which an operator can shelve (temporarily suppress) an alarm.
 pub const SHELVED_MIN: Millis = Millis::minutes(1);
-/// Maximum time for which an alarm is shelved.
+/// The maximum time for which an operator can shelve (temporarily suppress) an alarm.
 pub const SHELVED_MAX: Millis = Millis::days(7);
 
 // -- Deduplication --------------------------------------------------------------------------------
 
-/// Maximum number of closed contacts remembered for deduplication: 5 minutes at 330 per second, or
-/// 20 MB at about 200 B each.
+/// The maximum number of closed contacts that are remembered so that retried requests for them are
+/// recognised. Covers 5 minutes at 330 contacts per second, and takes 20 MB at about 200 B per
+/// contact.
 #[doc(alias = "CLOSED_CONTACTS_MAX")]
 pub const REMEMBERED_MAX: usize = 100_000;
-/// Maximum time for which a closed contact is remembered for deduplication.
+/// The maximum time for which a closed contact is remembered so that retried requests for it are
+/// recognised.
 #[doc(alias = "CLOSED_CONTACT_RETENTION")]
 pub const REMEMBERED_FOR: Millis = Millis::minutes(5);
 /// The maximum number of replies to administrative requests that are stored for deduplication.
 ///
 /// Below feature level 5 the limit applies to the whole cluster. From that level it applies per
-/// principal, separately to replies to urgent requests and to replies that may be evicted.
+/// principal, once to replies to urgent requests (such as drains and revocations) and once to
+/// replies that may be evicted early.
 pub const REQUESTS_MAX: usize = 10_000;
-/// The maximum number of replies to one principal's non-urgent administrative requests that are
-/// stored for deduplication. Enough for one command about every agent and principal.
+/// The maximum number of replies to one principal's routine administrative requests, such as
+/// configuration changes, that are stored for deduplication. Enough for one command about every
+/// agent and principal.
 pub const ROUTINE_REQUESTS_MAX: usize = HOLDERS_MAX;
-/// Total number of stored replies to administrative requests beyond which each principal's quotas
-/// shrink to [`REQUESTS_RESERVED`].
+/// The total number of replies to administrative requests, stored for deduplication, beyond which
+/// each principal's quotas of stored replies shrink to [`REQUESTS_RESERVED`].
 pub const REQUESTS_SHARED: usize = 300_000;
 /// The number of replies to administrative requests that a principal may still store under each of
 /// its deduplication quotas once the total exceeds `REQUESTS_SHARED`.
 pub const REQUESTS_RESERVED: usize = 64;
 /// The total number of replies stored for deduplication beyond which only urgent administrative
-/// requests are admitted.
+/// requests, such as drains and revocations, are admitted.
 pub const ROUTINE_REQUESTS_TOTAL_MAX: usize = 450_000;
 /// The maximum total number of replies to administrative requests that are stored for
-/// deduplication: 200 MB at 400 B each. Only thousands of principals together can reach it.
+/// deduplication, which take 200 MB at 400 B per reply. Because of per-principal quotas, only
+/// thousands of principals together can reach this limit.
 pub const REQUESTS_TOTAL_MAX: usize = 500_000;
-/// Time in which an administrative request may be retried.
+/// The time for which an administrative request can be retried with the same request id. Older
+/// requests are rejected, because they can no longer be deduplicated.
 pub const REQUEST_WINDOW: Millis = Millis::minutes(10);
 
 // -- Versions ---------------------------------------------------------------------------------
@@ -439,23 +476,28 @@ pub const CLUSTER_VERSION_MAX: u32 = level::LATEST;
 
 // -- Time -------------------------------------------------------------------------------------
 
-/// Maximum finite retention period of records.
+/// The longest retention period that can be configured for records, other than keeping them
+/// forever.
 #[doc(alias = "RECORD_RETENTION_MAX")]
 pub const RECORDS_KEPT_MAX: Millis = Millis::days(36_600);
 
-/// Maximum number of deadlines fired per log entry. The rest fire at the start of the next entry.
+/// The maximum number of expired timers that the state machine handles in one log entry. The rest
+/// are handled at the start of the next entry.
 pub const DEADLINES_PER_ENTRY_MAX: u32 = 1_000;
-/// Maximum configurable duration.
+/// The upper limit on durations in the configuration, such as timeouts.
 pub const DURATION_MAX: Millis = Millis::days(400);
-/// Maximum timeout of a CRM lookup, during which the caller hears only ringing.
+/// The longest timeout that can be configured for a CRM lookup. The caller hears only ringing
+/// during the lookup.
 #[doc(alias = "LOOKUP_TIMEOUT_MAX")]
 pub const LOOK_UP_WITHIN_MAX: Millis = Millis::seconds(5);
 /// Maximum retention period of recordings. Some laws require ten years.
 #[doc(alias = "RECORDING_RETENTION_MAX")]
 pub const RECORDINGS_KEPT_MAX: Millis = Millis::days(3_660);
-/// Maximum log timestamp, in the year 2999.
+/// The latest timestamp that the log accepts, in milliseconds since the Unix epoch. It falls in the
+/// year 2999.
 pub const STAMP_MAX: u64 = 32_472_144_000_000;
-/// The head start of `strict` priority: ten years, which exceeds any wait.
+/// The time by which `strict` priority advances a contact's effective arrival in its queue: ten
+/// years, which exceeds any real wait.
 pub const HEAD_START_STRICT: Millis = Millis::days(3_650);
 /// Length of a statistics interval.
 pub const INTERVAL: Millis = Millis::minutes(15);

@@ -16,17 +16,19 @@ use crate::table::Slot;
 /// Live calls, indexed by hashes of their customer identifiers.
 #[derive(Clone, Default)]
 pub(crate) struct LiveCalls {
-    /// Calls indexed by each customer identifier with its formatting removed.
+    /// Live calls, indexed by the hash of each of their customer's identifiers, with formatting
+    /// such as spaces and brackets removed.
     plain: CallIndex,
-    /// Calls indexed by the canonical form of each customer identifier, where that differs from the
-    /// unformatted form.
+    /// Live calls, indexed by the hash of the canonical form of each customer identifier. Holds
+    /// only the non-ASCII identifiers whose canonical form differs from the form indexed in
+    /// `plain`.
     aliases: CallIndex,
 }
 
 type CallIndex = BTreeSet<(u64, Slot<Contact>)>;
 
-/// Returns the customer identifier hashes under which a contact is indexed. Empty unless the
-/// contact is a customer's call.
+/// Returns the hashes of the customer identifiers under which `contact` is listed in the index of
+/// live calls. Empty for consultations and for contacts that are not voice calls.
 pub(crate) fn customer_hashes(contact: &Contact) -> impl Iterator<Item = u64> {
     customer_index_keys(contact).map(|name| hash(&name))
 }
@@ -36,8 +38,8 @@ fn customer_index_keys(contact: &Contact) -> impl Iterator<Item = Cow<'_, str>> 
     is_call.then(|| contact.customer_match_keys()).into_iter().flatten()
 }
 
-/// Returns the hash of an unformatted customer identifier's canonical form, if the two forms
-/// differ.
+/// Returns the hash of the canonical form of a customer identifier, or `None` if `identifier` is
+/// already canonical. `identifier` must have had its formatting removed.
 fn canonical_alias_hash(identifier: &str) -> Option<u64> {
     let canonical = (!identifier.is_ascii()).then(|| canonical(identifier))?;
     (canonical != identifier).then(|| hash(&canonical))
@@ -51,7 +53,8 @@ fn hash(name: &str) -> u64 {
     xxhash_rust::xxh3::xxh3_64(name.as_bytes())
 }
 
-/// Returns the index hash of a customer identifier, regardless of its formatting.
+/// Returns the hash under which a customer identifier appears in the index of live calls.
+/// Formatting, such as spaces in a phone number, is ignored.
 pub(crate) fn customer_index_hash(identifier: &str) -> u64 {
     hash(&plain(identifier))
 }
@@ -78,7 +81,8 @@ impl LiveCalls {
         indexed_contacts(&self.plain, identifier_hash)
     }
 
-    /// Returns the other calls of a contact's customer, without duplicates and in arbitrary order.
+    /// Returns the live calls, other than `contact` itself (at `slot`), that share a customer
+    /// identifier with `contact`. The result has no duplicates and is in arbitrary order.
     pub(crate) fn other_calls_of_customer(
         &self,
         slot: Slot<Contact>,
@@ -103,7 +107,7 @@ impl LiveCalls {
 #[derive(Clone, Default)]
 pub(crate) struct PhoneIndex {
     agents: BTreeMap<(PhoneName, Option<SiteId>), Vec<Slot<Agent>>>,
-    /// Number of phones with more than one agent.
+    /// The number of phones that are shared by more than one agent.
     shared: usize,
 }
 
@@ -112,7 +116,8 @@ pub(crate) fn is_same_phone(one: &Phone, other: &Phone) -> bool {
     phone_key(one) == phone_key(other)
 }
 
-/// Returns a phone's index key. An external number is the same phone from every site.
+/// Returns the key that identifies `phone` in the index of agents by phone. The key of an external
+/// number omits the site, because it is the same phone from every site.
 fn phone_key(phone: &Phone) -> (PhoneName, Option<SiteId>) {
     (phone.name.clone(), (!phone.is_external()).then(|| phone.site.clone()))
 }
@@ -138,7 +143,7 @@ impl PhoneIndex {
         self.shared > 0
     }
 
-    /// Returns the other agents on `phone`, in arbitrary order.
+    /// Returns the agents, other than `agent`, who share `phone`, in arbitrary order.
     pub(crate) fn other_agents_on(
         &self,
         phone: Option<&Phone>,

@@ -16,8 +16,8 @@ use crate::rejection::Rejection;
 use crate::site::NodeRole;
 use crate::time::LogTime;
 
-/// A single-use join token. Only its issuer and the joining node know the secret; the state holds
-/// only a hash.
+/// A single-use token with which a new node joins the cluster. Only its issuer and the joining node
+/// know the secret; the state holds only a hash.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct JoinToken {
     /// The token's id, which is a sequence number.
@@ -25,24 +25,25 @@ pub struct JoinToken {
     /// The first 16 bytes of the SHA-256 of the token's public key, which is derived from the
     /// secret.
     pub hash: u128,
-    /// The joining node's site, which is created on joining if needed.
+    /// The site that the joining node belongs to. If the site does not exist, it is created when
+    /// the node joins.
     pub site: SiteId,
     /// The role with which the node joins.
     pub role: NodeRole,
-    /// Time of issue.
+    /// The time at which the join token was issued.
     pub issued: LogTime,
-    /// The expiry time.
+    /// The time at which the join token expires.
     pub expires: LogTime,
     /// Whether the token was used or revoked, or `None` if it stays valid until it expires.
     pub end: Option<TokenEnd>,
 }
 
-/// How a join token ended.
+/// How a join token was invalidated before its expiry: by use or by revocation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TokenEnd {
-    /// A node redeemed the token.
+    /// A node used the join token to join the cluster.
     Used {
-        /// The node that joined.
+        /// The node that joined the cluster with the token.
         node: NodeId,
         /// The first 16 bytes of the SHA-256 of the joining node's public key.
         key: u128,
@@ -53,7 +54,7 @@ pub enum TokenEnd {
     },
     /// The token was revoked.
     Revoked {
-        /// Time of the revocation.
+        /// The time at which the join token was revoked.
         at: LogTime,
     },
 }
@@ -64,7 +65,8 @@ impl JoinToken {
         self.end.is_none() && now < self.expires
     }
 
-    /// Returns the time at which the token ended, or `now` if it is still open.
+    /// Returns the time at which the token was used, was revoked or expired, or `now` if it is
+    /// still valid.
     pub(crate) fn ended_at(&self, now: LogTime) -> LogTime {
         match self.end {
             Some(TokenEnd::Used { at, .. } | TokenEnd::Revoked { at }) => at,
@@ -104,7 +106,8 @@ impl JoinToken {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct IssuedToken {
     pub(crate) token: JoinToken,
-    /// The member that is retired when the token is redeemed.
+    /// The existing node that the joining node replaces, if any. It is retired when the token is
+    /// redeemed.
     pub(crate) replaces: Option<NodeId>,
 }
 
@@ -129,15 +132,15 @@ impl IssuedToken {
     }
 }
 
-/// A recovery from a single node, after quorum loss or from a backup.
+/// A recovery of the cluster from a single node, after the loss of quorum or from a backup.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Recovery {
-    /// The new epoch, a random number.
+    /// A random number that identifies the cluster's incarnation after this recovery.
     pub epoch: u64,
     /// Time of the recovery.
     pub at: LogTime,
-    /// The last sequence number in the recovered state. The cluster may have assigned later ones
-    /// before the recovery, in entries that were lost. 0 below feature level 4.
+    /// The last sequence number in the recovered state, or 0 below feature level 4. The old cluster
+    /// may have assigned later numbers in log entries that were lost.
     pub known: Seq,
 }
 
@@ -154,11 +157,12 @@ pub struct VoterCandidate<'a> {
 #[deprecated(since = "0.1.5", note = "renamed to `VoterCandidate`")]
 pub use self::VoterCandidate as Seat;
 
-/// Chooses the voters among the candidates and returns them in id order.
+/// Chooses the Raft voters among `candidates` and returns them in id order.
 ///
-/// If possible, chooses five or three such that no site has a quorum, preferring current voters and
-/// then low ids. Otherwise, with one or two sites, chooses the largest odd number such that one
-/// site has a quorum, so that the cluster survives losing the link to the other.
+/// If possible, chooses five or three voters such that no site has a quorum alone, preferring
+/// current voters and then low ids. Otherwise, with one or two sites, chooses the largest odd
+/// number of voters such that one site has a quorum, so that the cluster survives losing the link
+/// between the sites.
 #[doc(alias = "select_voters")]
 pub fn spread(candidates: &[VoterCandidate<'_>]) -> Vec<NodeId> {
     spread_replacing(candidates, &[])

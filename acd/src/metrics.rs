@@ -23,7 +23,8 @@ pub trait Counters: Copy + Default + PartialEq {
     fn digest(&self, out: &mut Digest);
 }
 
-/// Counters for the current interval, the previous interval and the day.
+/// A set of statistics counters, kept for the current 15-minute interval, the previous interval and
+/// the current reporting day.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Block<C> {
     /// Start of the interval that `interval` counts.
@@ -51,7 +52,8 @@ impl<C: Counters> Block<C> {
         block
     }
 
-    /// Returns the day's counters as of `now`.
+    /// Returns the counters of the reporting day that contains `now`. They are zero if nothing has
+    /// been counted on that day.
     pub(crate) fn today_at(&self, now: LogTime, settings: &Settings) -> C {
         let is_over =
             self.interval_start != interval_start(now) && self.day_start != settings.day_start(now);
@@ -102,10 +104,12 @@ fn add_millis(counter: &mut u64, more: Millis) {
     *counter = counter.saturating_add(more.0);
 }
 
-/// Counters of a queue or a site.
+/// Contact statistics of a queue or a site for one period, from which the service level and other
+/// KPIs are computed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct QueueCounters {
-    /// Contacts whose wait ended for any reason.
+    /// The number of contacts offered to the queue. A contact is counted when its wait ends,
+    /// whatever the outcome.
     pub offered: u32,
     /// Answered contacts.
     pub answered: u32,
@@ -117,14 +121,15 @@ pub struct QueueCounters {
     pub abandoned_in_target: u32,
     /// Contacts abandoned early enough to count as misdials.
     pub short_abandons: u32,
-    /// Contacts that moved to another queue or became a callback because of queue length, wait,
-    /// closure, a drain, a supervisor or the queue's deletion.
+    /// The number of contacts that overflowed to another queue or to a callback. Causes are a full,
+    /// closed or deleted queue, the maximum wait, a site drain or a supervisor's action.
     pub overflowed: u32,
     /// Contacts rejected because the queue was closed or full, or the maximum wait expired.
     pub rejected: u32,
     /// Contacts that became a callback.
     pub callbacks: u32,
-    /// Contacts that lost their ingress, or were removed or withdrawn.
+    /// The number of unanswered contacts that ended because their ingress was lost, or because they
+    /// were removed or withdrawn.
     pub lost: u32,
     /// Contacts transferred by an agent after being answered.
     pub transferred: u32,
@@ -132,11 +137,11 @@ pub struct QueueCounters {
     pub declined: u32,
     /// Missed offers (RONA).
     pub rona: u32,
-    /// Contacts whose handling ended.
+    /// The number of contacts that agents finished handling.
     pub handled: u32,
     /// Total wait of answered contacts, in ms.
     pub wait_ms: u64,
-    /// Longest wait, answered or not, in ms.
+    /// The longest wait of any contact, answered or not, in ms.
     pub wait_max_ms: u64,
     /// Total talk time excluding hold, in ms.
     pub talk_ms: u64,
@@ -223,7 +228,8 @@ impl QueueCounters {
         self.wait_max_ms = self.wait_max_ms.max(waited.0);
     }
 
-    /// Counts a wait that ended in neither an answer nor an abandon.
+    /// Counts a contact that overflowed, was rejected or was lost, as given by `end`, after waiting
+    /// for `waited`.
     fn count_other_wait_end(&mut self, waited: Millis, end: WaitEnd) {
         add(&mut self.offered, 1);
         let counter = match end {
@@ -264,7 +270,7 @@ impl QueueCounters {
         add(&mut self.closed, u32::from(is_closed));
     }
 
-    /// Counts a contact whose handling ended.
+    /// Counts a contact that an agent finished handling, and adds its talk, hold and wrap-up times.
     pub(crate) fn count_handled(&mut self, talk: Millis, hold: Millis, wrap_up: Millis) {
         add(&mut self.handled, 1);
         add_millis(&mut self.talk_ms, talk);
@@ -277,7 +283,8 @@ impl QueueCounters {
         add_millis(&mut self.wrap_up_ms, spent);
     }
 
-    /// Counts a contact that became a callback. Its wait continues.
+    /// Counts a contact that became a callback, and also counts it as overflowed if `overflow` is
+    /// set. It is not yet counted as offered, because its wait continues.
     pub(crate) fn count_callback(&mut self, overflow: bool) {
         add(&mut self.callbacks, 1);
         add(&mut self.overflowed, u32::from(overflow));
@@ -295,7 +302,7 @@ impl QueueCounters {
         add(&mut self.rona, 1);
     }
 
-    /// Returns whether the sample is large enough for a meaningful service level.
+    /// Returns whether enough contacts have been counted for the service level to be meaningful.
     pub fn is_significant(&self) -> bool {
         self.served() >= JUDGED_MIN
     }
@@ -306,8 +313,8 @@ impl QueueCounters {
         self.is_significant()
     }
 
-    /// Returns the counters for the current service level: those of the current interval, plus
-    /// those of the previous one until the sample is large enough.
+    /// Returns the counters from which the live service level is computed: those of the `current`
+    /// interval, plus those of the `previous` interval if `current` alone has too few contacts.
     #[doc(alias = "recent")]
     pub fn lately(current: &Self, previous: &Self) -> Self {
         let mut lately = *current;
@@ -355,7 +362,7 @@ impl QueueCounters {
     }
 }
 
-/// The end of a wait that is neither an answer nor an abandon.
+/// How a contact's wait ended if it was neither answered nor abandoned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum WaitEnd {
     Overflowed,
@@ -400,12 +407,12 @@ impl Counters for QueueCounters {
     }
 }
 
-/// Counters of an agent.
+/// Contact counts and working times of an agent for one period.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct AgentCounters {
     /// Contacts that the agent answered.
     pub answered: u32,
-    /// Contacts whose handling ended.
+    /// The number of contacts that the agent finished handling.
     pub handled: u32,
     /// Contacts that the agent transferred.
     pub transferred: u32,
@@ -419,11 +426,12 @@ pub struct AgentCounters {
     pub hold_ms: u64,
     /// Wrap-up time, in ms.
     pub wrap_up_ms: u64,
-    /// Time with at least one contact, in ms.
+    /// The time during which the agent had at least one contact, in ms.
     pub handling_ms: u64,
-    /// Time ready and without contacts, in ms.
+    /// The time during which the agent was ready and had no contacts, in ms.
     pub available_ms: u64,
-    /// Time not ready for a reason that counts as work, in ms.
+    /// The time during which the agent was not ready for a reason that is configured to count as
+    /// work, in ms.
     pub at_work_ms: u64,
 }
 
@@ -499,11 +507,12 @@ impl Counters for AgentCounters {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[doc(alias = "OutboundCounters")]
 pub struct OutgoingCounters {
-    /// Calls placed.
+    /// The number of outbound calls placed.
     pub calls: u32,
     /// Calls that the customer answered.
     pub reached: u32,
-    /// Talk, hold and wrap-up time up to any transfer, in ms.
+    /// The total talk, hold and wrap-up time of outbound calls, in ms. A transferred call counts
+    /// only up to the transfer.
     pub handling_ms: u64,
     /// Talk time excluding hold, in ms.
     pub talk_ms: u64,

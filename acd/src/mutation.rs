@@ -22,29 +22,35 @@ macro_rules! mutated {
 #[cfg(any(debug_assertions, feature = "mutations"))]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mutation {
-    /// Offer tokens and session epochs are not checked.
+    /// The bug that commands with a stale offer token or session epoch are accepted.
     FenceNotChecked,
-    /// A requeued contact goes to the back of the queue.
+    /// The bug that a requeued contact loses its position and goes to the back of the queue.
     ArrivalResetOnRequeue,
-    /// The deduplication tables are omitted from snapshots and the state hash.
+    /// The bug that the deduplication tables are omitted from snapshots and the state hash.
     MemoryNotInSnapshot,
-    /// A period without a leader is announced but still counts as attended time.
+    /// The bug that deadlines keep running while the cluster has no leader: the gap is reported but
+    /// still counts as attended time.
     DeadlineInGap,
-    /// Contacts that become matchable together are matched in a different order.
+    /// The bug that contacts that become matchable at the same time are matched in a different
+    /// order than on a correct replica.
     OtherOrder,
-    /// An island assigns the same sequence numbers as the cluster.
+    /// The bug that a site in island mode assigns the same sequence numbers as the cluster, instead
+    /// of using its own range.
     IslandNumbers,
-    /// An island continues the cluster's interval statistics.
+    /// The bug that a site in island mode keeps the cluster's interval statistics instead of
+    /// starting from zero, so that they are counted twice.
     IslandTally,
-    /// An island also serves other sites' contacts.
+    /// The bug that a site in island mode also serves other sites' contacts.
     OtherCalls,
-    /// Repeated batches of an island merge are applied again.
+    /// The bug that merging an island is not idempotent: a batch that is sent twice is applied
+    /// twice.
     AdoptRepeats,
 }
 
 #[cfg(any(debug_assertions, feature = "mutations"))]
 impl crate::Centre {
-    /// Injects a bug into this replica. Mutations do not survive a restore.
+    /// Injects a bug into this replica for mutation testing, or removes it if `mutation` is `None`.
+    /// The bug does not survive a restore from a snapshot.
     pub fn mutate(&mut self, mutation: Option<Mutation>) {
         self.mutation = mutation;
     }

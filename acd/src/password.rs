@@ -77,10 +77,10 @@ pub struct Invitation {
     pub key: PublicKey,
     /// The invited user.
     pub principal: PrincipalId,
-    /// The expiry time.
+    /// The time at which the invitation expires.
     pub expires: LogTime,
-    /// Whether the invitation was redeemed. It is kept so that a client that missed the reply can
-    /// retry.
+    /// Whether the invitation was redeemed. A redeemed invitation is kept, so that a client that
+    /// did not receive the reply can retry.
     pub used: bool,
 }
 

@@ -44,7 +44,7 @@ pub struct Preview {
     admissions_before: AdmissionOutcomes,
 }
 
-/// The predicted outcome for a contact.
+/// What would happen to a contact if the previewed commands were applied.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ContactPrediction {
     /// The queue that the contact would be in or, if it would close, its last queue.
@@ -59,7 +59,7 @@ pub struct ContactPrediction {
 #[deprecated(since = "0.1.5", note = "renamed to `ContactPrediction`")]
 pub type Fate = ContactPrediction;
 
-/// The predicted state of a contact.
+/// The state that a contact would be in after the previewed commands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum PredictedState {
     /// The contact would still be live, in the [stage](crate::contact::Stage::word) with this name.
@@ -70,16 +70,18 @@ pub enum PredictedState {
 #[deprecated(since = "0.1.5", note = "renamed to `PredictedState`")]
 pub use self::PredictedState as FateState;
 
-/// The predicted outcome for an agent.
+/// What would happen to an agent if the previewed commands were applied.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AgentPrediction {
     /// The agent to whom the prediction applies.
     pub agent: AgentId,
-    /// The [name](crate::agent::Presence::word) of the agent's presence.
+    /// The [name](crate::agent::Presence::word) of the presence state, such as ready or offline,
+    /// that the agent would be in after the previewed commands.
     pub presence: &'static str,
     /// Whether the agent would become not ready after finishing their current contacts.
     pub once_free: bool,
-    /// Number of conversations that would continue without the agent.
+    /// The number of the agent's conversations that would still be in progress although the agent
+    /// would no longer have a session.
     pub left: u32,
 }
 
@@ -99,7 +101,7 @@ pub struct Staffing {
 }
 
 impl Centre {
-    /// Applies `submissions` in sequence at `now` and returns their effect.
+    /// Applies `submissions` in sequence at `now` as a dry run and returns their effect.
     ///
     /// Deadlines that are already due fire first. Their events are not reported, since they would
     /// happen anyway.
@@ -187,8 +189,8 @@ impl Preview {
         outcomes.collect()
     }
 
-    /// Groups the contacts that the previewed events mention by predicted outcome. A queue closure
-    /// includes all customers in that queue.
+    /// Groups the contacts affected by the previewed commands by their predicted outcome. If a
+    /// command closes a queue, all customers' contacts in that queue count as affected.
     #[doc(alias = "predictions")]
     pub fn fates(&self) -> BTreeMap<ContactPrediction, Vec<&ContactId>> {
         let mut contacts: BTreeMap<&ContactId, ContactPrediction> = BTreeMap::new();
@@ -213,8 +215,8 @@ impl Preview {
         outcomes
     }
 
-    /// Returns a contact's outcome, or `None` if the event amends a closed contact or closes a
-    /// consultation.
+    /// Returns the predicted outcome of the `contact` that `event` concerns, or `None` if the event
+    /// amends an already closed contact or closes a consultation.
     fn contact_outcome(
         &self,
         contact: &ContactId,

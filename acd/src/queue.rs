@@ -19,7 +19,8 @@ pub struct Closure {
     pub until: LogTime,
 }
 
-/// A site's credit in a queue that distributes contacts by shares.
+/// How far a site is behind or ahead of its share of contacts, in a queue that distributes contacts
+/// among sites by weighted round robin.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SiteCredit {
     /// Id of the site.
@@ -35,9 +36,9 @@ pub struct Queue {
     pub config: Arc<QueueConfig>,
     /// Cached hash of `config`, so that updating a counter does not rehash the configuration.
     pub(crate) config_hash: u64,
-    /// Sequence number assigned at creation; defines the order of queues.
+    /// The sequence number assigned when the queue was created. Defines the order of queues.
     pub seq: Seq,
-    /// Revision of the configuration and closure.
+    /// The queue's revision, incremented whenever its configuration or manual closure changes.
     pub revision: Revision,
     /// The manual closure, if any.
     pub closure: Option<Closure>,
@@ -60,9 +61,10 @@ pub struct Queue {
     /// one.
     pub outgoing: Option<Box<Block<OutgoingCounters>>>,
 
-    /// Number of unanswered contacts. Derived from the contacts, so neither hashed nor stored.
+    /// The number of unanswered contacts in the queue. Derived from the contact table, so neither
+    /// hashed nor stored in snapshots.
     pub(crate) length: u32,
-    /// Number of contacts that refer to the queue.
+    /// The number of live contacts that belong to the queue, including answered ones.
     pub(crate) contacts: u32,
 }
 
@@ -200,8 +202,8 @@ pub(crate) fn config_hash(config: &QueueConfig) -> u64 {
 impl Entity for Queue {
     type Names<'a> = ();
     const KIND: u8 = 3;
-    /// Maximum number of modified queues whose rehashing is deferred. Deferring pays off because
-    /// each contact modifies its queue several times.
+    /// The maximum number of modified queues whose contribution to the state hash may be awaiting
+    /// recomputation. Deferring it pays off because each contact modifies its queue several times.
     const UNHASHED_MAX: usize = 512;
 
     fn key(&self) -> &str {

@@ -48,17 +48,19 @@ pub enum Outcome {
     TurnedAwayClosed = 3,
     /// Rejected on arrival because the queue was full.
     TurnedAwayFull = 4,
-    /// Rejected while waiting, when a closure flushed the queue.
+    /// The contact was waiting when its queue was closed, and the closure rejected the waiting
+    /// contacts.
     Flushed = 5,
     /// The contact's ingress did not reconnect in time.
     LostIngress = 6,
     /// The agent or ingress was unreachable for too long during the conversation.
     Orphaned = 7,
-    /// Removed by a supervisor.
+    /// A supervisor removed the contact.
     Removed = 8,
-    /// A consultation whose parent contact ended first.
+    /// The contact was a consultation, and ended because the customer's contact that it concerned
+    /// ended first.
     ConsultOver = 9,
-    /// Terminated by a forced drain.
+    /// The contact was terminated by a forced drain of a site.
     Cut = 10,
     /// The queue's callback attempts were exhausted, or an outbound call failed before the customer
     /// could answer.
@@ -78,13 +80,14 @@ pub enum Outcome {
 /// The detail record of a closed contact, with everything that reports need.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ContactRecord {
-    /// Id assigned by the ingress.
+    /// The contact's id, as assigned by its ingress.
     pub contact: ContactId,
-    /// Sequence number assigned on arrival.
+    /// The sequence number assigned to the contact on arrival.
     pub seq: Seq,
-    /// The contact's final channel.
+    /// The contact's channel when it closed. It differs from the initial channel if, for example, a
+    /// call became a callback.
     pub channel: Channel,
-    /// Priority, as enqueued.
+    /// The priority with which the contact was enqueued.
     pub priority: Priority,
     /// The ingress that enqueued and owns the contact.
     pub ingress: PrincipalId,
@@ -94,13 +97,13 @@ pub struct ContactRecord {
     pub queue: QueueId,
     /// The contact's last agent.
     pub agent: Option<AgentId>,
-    /// The last agent's site.
+    /// The site of the contact's last agent.
     pub agent_site: Option<SiteId>,
-    /// Token of the offer to the last agent.
+    /// The fencing token of the contact's offer to its last agent.
     pub token: Option<OfferToken>,
     /// How the contact ended.
     pub outcome: Outcome,
-    /// Arrival time.
+    /// The time at which the contact arrived.
     pub arrived: LogTime,
     /// Time at which the contact entered its last queue.
     pub entered_queue: LogTime,
@@ -117,28 +120,30 @@ pub struct ContactRecord {
     pub wrap_up: Millis,
     /// Number of transfers by agents.
     pub transfers: u8,
-    /// Number of failed offers.
+    /// The number of the contact's offers to agents that failed, for example because they were
+    /// declined or missed.
     pub failed_offers: u32,
     /// The disposition most recently set by an agent.
     pub disposition: Option<Label>,
     /// Whether the contact was resolved, according to the last agent who set this flag.
     pub resolved: Option<bool>,
-    /// Reference to the recording.
+    /// A reference to the contact's call recording, if any.
     pub recording: Option<Label>,
-    /// The parent contact, if this is a consultation.
+    /// If this contact is a consultation between agents, the customer's contact that it concerned.
     pub consult_of: Option<ContactId>,
     /// Attributes as enqueued, with phone numbers completed by the [number
     /// plan](crate::config::NumberPlan).
     pub attributes: Attributes,
-    /// A summary of the earlier history, which is stored in [history chunks](HistoryChunk). `None`
-    /// if the `way` field holds the whole history.
+    /// A summary of the older events of a long contact history, which are stored separately as
+    /// [history chunks](HistoryChunk). `None` if the `way` field holds the complete history.
     pub passages: Option<Box<ChunkSummary>>,
     /// The contact's history, in order. Empty if the contact only waited in its queue until it was
     /// closed, or if the record predates feature level 3.
     pub way: Vec<HistoryEntry>,
-    /// Agents' notes.
+    /// The notes that agents wrote on the contact.
     pub notes: Option<Notes>,
-    /// The initial channel and site, or `None` if they equal the final values.
+    /// The channel and site at which the contact first arrived, or `None` if they equal `channel`
+    /// and `site`.
     pub origin: Option<Origin>,
     /// The service level targets in force at closing, one for each of the contact's
     /// [queues](Self::queues). Empty if the record predates feature level 3.
@@ -163,7 +168,8 @@ impl ContactRecord {
         }
     }
 
-    /// Returns the final slice of the contact's history, which follows any recorded chunks.
+    /// Returns the part of the contact's history that is stored in this record. Older events may be
+    /// stored separately as history chunks.
     fn last_history_slice(&self) -> HistorySlice<'_> {
         HistorySlice::of(self.passages.as_deref(), &self.way)
     }
@@ -200,12 +206,14 @@ impl ContactRecord {
         self.erasure_identifiers(limits::CLUSTER_VERSION_MAX)
     }
 
-    /// Returns the identifiers whose hashes an erasure matches at feature level `level`.
+    /// Returns every form of the customer's identifiers that is compared, by hash, with the erased
+    /// customers at feature level `level`.
     pub(crate) fn erasure_identifiers(&self, level: u32) -> Vec<String> {
         erasure_identifiers(self.raw_identifiers(), level)
     }
 
-    /// Returns the customer's identifiers in their original form.
+    /// Returns the customer's identifiers, such as phone numbers, as they appear in the contact's
+    /// attributes, without normalisation.
     fn raw_identifiers(&self) -> Vec<String> {
         raw_identifiers(self.channel, &self.attributes, Some(&self.about))
     }
@@ -269,8 +277,8 @@ pub(crate) fn canonical_identifiers(raw: &[String]) -> Vec<String> {
     deduplicated(names.map(|name| canonical(name).into_owned()))
 }
 
-/// Returns every form of the customer identifiers that an erasure may have hashed: unformatted,
-/// original and, from feature level 5, canonical.
+/// Returns every form of the `raw` customer identifiers under which the customer may have been
+/// erased: as written, with formatting removed and, from feature level 5, canonical.
 pub(crate) fn erasure_identifiers(raw: Vec<String>, level: u32) -> Vec<String> {
     let canonical =
         if level >= level::CANONICAL_CUSTOMERS { canonical_identifiers(&raw) } else { Vec::new() };
@@ -328,8 +336,9 @@ pub(crate) fn unique_identifiers(
     identifier_attributes(channel, attributes).filter(is_own).map(|(_, value)| plain(value))
 }
 
-/// Returns whether an address has neither a digit nor an `@`. People and PBXs put such
-/// placeholders, in any language, in place of a number, so many customers share them.
+/// Returns whether a customer's address has neither a digit nor an `@`, and so is a placeholder
+/// such as "anonymous". Users and PBXs enter such text, in any language, instead of a number, so
+/// many customers share it.
 fn is_placeholder_address(address: &str) -> bool {
     address.bytes().all(|byte| !byte.is_ascii_digit() && byte != b'@')
 }
@@ -378,7 +387,7 @@ pub struct AuditRecord {
     pub at: LogTime,
     /// The principal who sent the command.
     pub principal: PrincipalId,
-    /// The request that carried the command.
+    /// The id and timestamp of the client request that carried the command, if any.
     pub request: Option<Request>,
     /// The reason given by the principal.
     pub reason: Option<Label>,
@@ -391,10 +400,12 @@ pub struct AuditRecord {
     /// How and from where the principal authenticated. `None` if not reported, or if the entry
     /// predates feature level 4.
     pub way: Option<Label>,
-    /// The entry's position in the audit log. `None` if the entry predates feature level 4.
+    /// The entry's link in the audit log's hash chain. `None` if the entry predates feature
+    /// level 4.
     pub link: Option<AuditLink>,
-    /// The command, without secrets, that defined the webhook being changed or removed. `None` for
-    /// other commands, or if the entry predates feature level 4.
+    /// If the audited command changes or deletes a webhook, the webhook's previous definition, as a
+    /// command without secrets. `None` for other commands, or if the entry predates feature
+    /// level 4.
     pub before: Option<Box<Command>>,
 }
 
@@ -425,7 +436,8 @@ pub struct Amendment {
     pub what: Amended,
 }
 
-/// The content of an `Amendment`.
+/// The data that an amendment adds to a contact's record, such as a late disposition or a
+/// satisfaction score.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[doc(alias = "AmendmentKind")]
 pub enum Amended {
@@ -446,9 +458,11 @@ pub enum Amended {
     Recording(Label),
     /// Notes written after the contact closed, to be [merged](Notes::and) with the existing notes.
     Notes(Notes),
-    /// A history chunk recorded while the contact was live.
+    /// A chunk of older events from a long contact history, recorded while the contact was still
+    /// live.
     Passage(Box<HistoryChunk>),
-    /// An agent who had transferred the contact finished wrap-up after it closed.
+    /// The given agent, who had transferred the contact, finished wrap-up after the contact had
+    /// closed.
     WrappedUp(AgentId),
 }
 
@@ -472,9 +486,9 @@ pub struct AgentRecord {
     pub site: SiteId,
     /// The agent's state during the period.
     pub state: AgentState,
-    /// Start of the period.
+    /// The time at which the agent entered the state.
     pub began: LogTime,
-    /// End of the period.
+    /// The time at which the agent left the state.
     pub ended: LogTime,
     /// The principal who set the state, or `None` if it was set by the agent or automatically.
     pub set_by: Option<PrincipalId>,
@@ -489,7 +503,7 @@ pub enum Record {
     Audit(Box<AuditRecord>),
     /// An amendment to a contact's record.
     Amendment(Box<Amendment>),
-    /// A completed period in an agent state.
+    /// A completed period that an agent spent in one state, such as ready or not ready.
     Agent(Box<AgentRecord>),
     /// Interval statistics.
     Tally(Box<IntervalStats>),
@@ -586,8 +600,9 @@ pub fn of_entry(centre: &Centre, events: &[Event]) -> Vec<Record> {
     records
 }
 
-/// Returns whether contact `id` was live before `events`, which are the last events of the log
-/// entry that produced `centre`. The id may have been reused since.
+/// Returns whether contact `id` was live just before the first of `events`. `events` are the
+/// remaining events of a log entry, and `centre` is the state after that entry, in which a new
+/// contact may have reused the id.
 fn was_live(id: &ContactId, events: &[Event], centre: &Centre) -> bool {
     let live = centre.contact(id);
     // Fast path: most contacts arrived before the entry, which may have thousands of events.

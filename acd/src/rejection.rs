@@ -14,7 +14,8 @@ use crate::ids::{ContactId, DrillId, NodeId, Revision};
 use crate::roles::Roles;
 use crate::time::LogTime;
 
-/// The current state of a contact, reported to a principal that sent a stale token.
+/// The current state of a contact, reported to a client whose command carried an outdated offer
+/// token.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[doc(alias = "CurrentContactState")]
 pub enum ContactNow {
@@ -51,24 +52,25 @@ refusals! {
         /// An id is invalid.
         #[error("{text:?} is not a {kind} id")]
         InvalidId {
-            /// Kind of object, such as `queue`.
+            /// The kind of object that the invalid id was meant to identify, such as `queue`.
             kind: &'static str,
-            /// The beginning of the invalid text.
+            /// The beginning of the invalid id.
             text: String,
         } = "invalid-id",
-        /// A label is invalid.
+        /// A label, such as a display name or reason, is empty, exceeds 200 bytes or contains
+        /// control characters.
         #[error("text must have 1 to 200 bytes and no control characters: {text:?}")]
         InvalidLabel {
-            /// The beginning of the invalid text.
+            /// The beginning of the invalid label.
             text: String,
         } = "invalid-label",
-        /// A node address is invalid.
+        /// A node address is not of the form `host:port`.
         #[error("{text:?} is not host:port")]
         InvalidAddress {
-            /// The beginning of the invalid text.
+            /// The beginning of the invalid node address.
             text: String,
         } = "invalid-address",
-        /// The attributes are invalid.
+        /// A contact's attributes are invalid.
         #[error("attributes refused: {what}")]
         InvalidAttributes {
             /// Why the attributes are invalid.
@@ -86,7 +88,7 @@ refusals! {
             /// The highest value allowed.
             max: u64,
         } = "out-of-range",
-        /// A list contains a duplicate.
+        /// A list in the command names the same item twice.
         #[error("{kind} {text} is named twice", kind = .what, text = .id)]
         NamedTwice {
             /// Kind of item that is listed twice.
@@ -94,10 +96,10 @@ refusals! {
             /// The duplicate id.
             id: String,
         } = "named-twice",
-        /// The name is reserved for internal use.
+        /// The principal name is reserved, because names that start with `node-` belong to nodes.
         #[error("{name} is reserved: names that start with node- belong to nodes")]
         ReservedName {
-            /// The requested name.
+            /// The reserved name that the command tried to use.
             name: String,
         } = "reserved-name",
         /// The configuration is inconsistent.
@@ -114,7 +116,7 @@ refusals! {
         NotPermitted {
             /// The requesting principal.
             principal: String,
-            /// The roles of which any one suffices.
+            /// The roles that permit the command. Any one of them suffices.
             needed: Roles,
         } = "not-permitted",
         /// The principal tried to act on behalf of another principal.
@@ -125,7 +127,8 @@ refusals! {
             /// The principal on whose behalf the requester tried to act.
             owner: String,
         } = "not-yours",
-        /// The command is outside the principal's scope.
+        /// The command concerns a team, queue or site outside those to which the principal's access
+        /// is restricted.
         #[error("this is beyond the teams, queues and cities of {principal}")]
         OutOfScope {
             /// The requesting principal.
@@ -150,9 +153,9 @@ refusals! {
         StaleRevision {
             /// Id of the object whose revision differs from the expected one.
             id: String,
-            /// Revision that the command expects.
+            /// The revision that the command expected the configuration object to have.
             expected: Revision,
-            /// The actual revision, or 0 if the object does not exist.
+            /// The configuration object's actual revision, or 0 if it does not exist.
             actual: Revision,
         } = "stale-revision",
         /// A configured object cannot be deleted because another object uses it.
@@ -160,7 +163,7 @@ refusals! {
         InUse {
             /// Id of the object that is still in use.
             id: String,
-            /// Kind and id of the object that uses the requested object.
+            /// The kind and id of the object that still refers to the one being deleted.
             by: String,
         } = "in-use",
         /// A limit on the number of objects has been reached.
@@ -171,28 +174,28 @@ refusals! {
             /// The limit that has been reached.
             max: u64,
         } = "limit-reached",
-        /// The contact id belongs to another contact.
+        /// The id of the contact being enqueued is already in use by a different contact.
         #[error("contact id {contact} is another contact's")]
         ContactIdReused {
-            /// The id already in use.
+            /// The contact id that is already in use.
             contact: ContactId,
         } = "contact-id-reused",
         /// The queue does not accept the contact's channel.
         #[error("queue {queue} does not take this channel")]
         ChannelNotTaken {
-            /// Id of the queue.
+            /// The queue that does not accept the contact's channel.
             queue: String,
         } = "channel-not-taken",
         /// The queue is closed and rejects new contacts.
         #[error("queue {queue} is closed")]
         QueueClosed {
-            /// Id of the queue.
+            /// The queue that is closed.
             queue: String,
         } = "queue-closed",
         /// No PBX connector of the site is connected to the cluster, so no phone can be rung there.
         #[error("no connector of {site} is connected with the cluster")]
         NoConnector {
-            /// Id of the site.
+            /// The site that has no connected PBX connector.
             site: String,
         } = "no-connector",
         /// Neither the contact nor its ingress specifies a site.
@@ -201,7 +204,7 @@ refusals! {
         /// The offer token does not match the contact's current offer.
         #[error("contact {contact}: the offer is over; the contact {state}", state = .now)]
         StaleToken {
-            /// Id of the contact.
+            /// The contact for which the command carried an outdated offer token.
             contact: ContactId,
             /// The contact's current state.
             now: ContactNow,
@@ -209,21 +212,22 @@ refusals! {
         /// The command is not valid in the contact's current state.
         #[error("contact {contact} is {state}")]
         WrongState {
-            /// Id of the contact.
+            /// The contact whose state does not allow the command.
             contact: ContactId,
             /// Name of the contact's current state.
             state: &'static str,
         } = "wrong-state",
-        /// The session is not the agent's current session.
+        /// The agent session named in the command has ended or been replaced by a newer login.
         #[error("the session of {agent} is over")]
         StaleSession {
-            /// Id of the agent.
+            /// The agent whose session is no longer current.
             agent: String,
         } = "stale-session",
-        /// The agent has live contacts.
+        /// The agent is busy with contacts, which prevents the command, such as a logout or an
+        /// outbound call.
         #[error("{agent} still has contacts")]
         AgentBusy {
-            /// Id of the agent.
+            /// The agent who still has contacts.
             agent: String,
         } = "agent-busy",
         /// The customer is already on a call.
@@ -235,7 +239,7 @@ refusals! {
         /// The command is not valid in the site's current state.
         #[error("site {site} is {state}")]
         WrongSiteState {
-            /// Id of the site.
+            /// The site whose state does not allow the command.
             site: String,
             /// Name of the site's current state.
             state: &'static str,
@@ -245,7 +249,8 @@ refusals! {
         WrongVersion {
             /// The current feature level.
             now: u32,
-            /// The next feature level.
+            /// The only feature level to which the cluster can be raised now, one above the current
+            /// level.
             next: u32,
             /// The requested feature level.
             to: u32,
@@ -301,10 +306,10 @@ refusals! {
         /// Another node already uses the requested peer address.
         #[error("node {node} has this address; retire it first, or choose another")]
         AddressTaken {
-            /// The node that has the address.
+            /// The node that already uses the requested peer address.
             node: NodeId,
         } = "address-taken",
-        /// The node is being retired.
+        /// The command is not allowed because the node that it names is being retired.
         #[error("node {node} is being retired")]
         NodeLeaving {
             /// The retiring node.
@@ -316,16 +321,16 @@ refusals! {
             /// The node whose removal was requested.
             node: NodeId,
         } = "node-stays",
-        /// No voter would remain.
+        /// The command would leave the cluster without any voter.
         #[error("nobody would be left to vote")]
         LastVoter = "last-voter",
-        /// The number of voters would decrease.
+        /// The command would reduce the number of voters, and did not explicitly allow this.
         #[error(
             "{count} nodes would vote instead of {now}; say that fewer will do if that is meant",
             count = .then
         )]
         FewerVoters {
-            /// The intended number of voters before the command.
+            /// The number of voters that the cluster is meant to have before the command.
             now: u64,
             /// The number of voters that would remain after the command.
             then: u64,
@@ -346,7 +351,7 @@ refusals! {
              remove it with `node remove`"
         )]
         NodeIdentity {
-            /// The node's name.
+            /// The node's principal name, which the certificate command specified.
             name: String,
         } = "node-identity",
         /// The principal has no valid certificate left.
@@ -355,7 +360,8 @@ refusals! {
             /// The requesting principal.
             principal: String,
         } = "identity-revoked",
-        /// No admin would remain to issue identities and grant roles.
+        /// The command would leave no admin with a valid certificate, so nobody could issue
+        /// certificates or grant roles.
         #[error(
             "no admin would be left with a certificate that is good; issue one to another admin first"
         )]
@@ -369,13 +375,13 @@ refusals! {
         /// The drill's simulated failure has already ended.
         #[error("the failure of drill {drill} is over; its city comes back")]
         DrillOver {
-            /// Id of the drill.
+            /// The drill whose simulated failure has already ended.
             drill: DrillId,
         } = "drill-over",
         /// The drill would cause a real outage.
         #[error("a drill of {site} would become an outage: {why}")]
         DrillUnsafe {
-            /// The site that would be partitioned.
+            /// The site that the rejected drill would have isolated.
             site: String,
             /// Why the drill would cause a real outage.
             why: &'static str,
@@ -406,8 +412,9 @@ refusals! {
         /// The request id was already used for a different command.
         #[error("the request id belongs to another command")]
         RequestReused = "request-reused",
-        /// An agent command specifies no session. Produced by nodes, like all variants from
-        /// `SessionMissing` to `PhoneSilent`.
+        /// An agent's command does not specify the agent's session. This rejection comes from the
+        /// receiving node, not from the state machine, as do all variants from `SessionMissing` to
+        /// `PhoneSilent`.
         #[error("{why}")]
         SessionMissing {
             /// Explanation of what an agent command must specify.
@@ -425,24 +432,26 @@ refusals! {
             /// Explanation of which RPC method or sender the command requires.
             why: &'static str,
         } = "wrong-method",
-        /// A node does not support the next feature level, or its support is unknown.
+        /// The upgrade cannot be finalised, because a node does not support the next feature level
+        /// or has not reported whether it does.
         #[error("{why}")]
         UpgradeWaits {
             /// The nodes that block the upgrade, and the status of each.
             why: Box<str>,
         } = "upgrade-waits",
-        /// The site is partitioned and only serves its own callers.
+        /// The command is unavailable because the node's site is partitioned from the cluster and,
+        /// in island mode, only serves its own callers.
         #[error(
             "{site} is cut off from the other cities, and only serves its own callers: ask again when it is back"
         )]
         CutOff {
-            /// Id of the site.
+            /// The site that is partitioned from the cluster.
             site: String,
         } = "cut-off",
         /// The site has left island mode and is part of the cluster again.
         #[error("{site} is no longer cut off: ask the cluster")]
         IslandOver {
-            /// Id of the site.
+            /// The site that has left island mode.
             site: String,
         } = "island-over",
         /// A batch of an island merge arrived out of order.
@@ -451,7 +460,8 @@ refusals! {
             /// Index of the next expected merge batch.
             next: u32,
         } = "part-missing",
-        /// No node can sign certificates.
+        /// No node holds the private key of the cluster's certificate authority (CA), so none can
+        /// sign certificates.
         #[error("no node keeps the key of the cluster's authority")]
         AuthorityElsewhere = "authority-elsewhere",
         /// The node is no longer a member and is about to be removed. Its machine may rejoin with
@@ -470,7 +480,7 @@ refusals! {
              something again, put that in under another id"
         )]
         ContactOver {
-            /// Id of the contact.
+            /// The contact that has already ended.
             contact: ContactId,
         } = "contact-over",
         /// The phone cannot be used for monitoring because it cannot be rung.

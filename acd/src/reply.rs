@@ -7,7 +7,7 @@ use crate::ids::{ContactId, DrillId, NodeId, OfferToken, Revision, Seq, SessionE
 use crate::record::RejectReason;
 use crate::time::{AttendedTime, LogTime};
 
-/// Stage of an agent's contact.
+/// The stage that a contact assigned to an agent has reached, from offer to wrap-up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WorkState {
     /// The contact is offered to the agent, who must accept by this deadline.
@@ -22,29 +22,33 @@ pub enum WorkState {
     WrapUp,
 }
 
-/// One of an agent's contacts, as reported to a new session.
+/// A contact that an agent is being offered or is handling, as listed in the reply to the agent's
+/// login.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WorkItem {
     /// Id of the contact.
     pub contact: ContactId,
-    /// Token of the offer.
+    /// Fencing token of the offer that assigned the contact to the agent.
     pub token: OfferToken,
     /// The contact's current stage.
     pub state: WorkState,
 }
 
-/// The status of a contact that an ingress still holds, as reported to that ingress.
+/// The cluster's status for a contact whose customer is still connected to an ingress. Sent to the
+/// ingress when it reattaches.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Verdict {
     /// The contact is queued; keep the customer waiting.
     Waiting,
     /// The contact is assigned to an agent under the given offer token.
     WithAgent(OfferToken),
-    /// The contact is closed; release the customer unless they are talking to an agent.
+    /// The contact is closed. The ingress should disconnect the customer, unless the customer is
+    /// talking to an agent.
     Closed,
-    /// The contact is unknown; enqueue it again or release the customer.
+    /// The cluster does not know the contact. The ingress should enqueue it again or disconnect the
+    /// customer.
     Unknown,
-    /// The contact belongs to another ingress.
+    /// The contact belongs to an ingress other than the one that is reattaching.
     NotYours,
 }
 
@@ -55,14 +59,15 @@ pub enum Reply {
     Done,
     /// The contact was enqueued.
     Enqueued {
-        /// Sequence number, which breaks ties between equal effective arrival times.
+        /// The contact's sequence number, which orders contacts that have equal effective arrival
+        /// times.
         seq: Seq,
-        /// Arrival time.
+        /// Log time at which the contact arrived.
         arrived: LogTime,
     },
     /// The contact was rejected on arrival and is already closed.
     TurnedAway {
-        /// Whether the queue was closed or full.
+        /// Why the contact was rejected: its queue was closed or full.
         why: RejectReason,
     },
     /// The agent accepted the offer.
@@ -70,16 +75,18 @@ pub enum Reply {
         /// Whether the ingress will now bridge the agent and the customer and report the result.
         bridging: bool,
     },
-    /// The session is open. Carries the agent's full state.
+    /// The agent has logged in. Carries the new session's epoch and the agent's current offers and
+    /// contacts.
     LoggedIn {
-        /// The session's fencing token.
+        /// The epoch of the agent's new session, a fencing token that invalidates earlier sessions.
         epoch: SessionEpoch,
         /// The agent's offers and contacts, in the order received.
         work: Vec<WorkItem>,
     },
-    /// A configured object was changed. Carries its new revision.
+    /// A configuration object, such as a queue, agent or site, was changed. Carries its new
+    /// revision.
     Revised {
-        /// The object's revision after the change.
+        /// The revision of the configuration object (such as a queue or agent) after the change.
         revision: Revision,
     },
     /// A node was added.
@@ -89,7 +96,7 @@ pub enum Reply {
     },
     /// A join token was issued.
     TokenIssued {
-        /// Id of the token.
+        /// Id of the join token that was issued.
         token: Seq,
         /// Time at which the join token expires.
         expires: LogTime,
@@ -103,7 +110,8 @@ pub enum Reply {
     },
     /// The console was granted write access.
     Elevated(Elevation),
-    /// The status of each contact that the ingress still holds, in request order.
+    /// The status of each contact that a reattaching ingress listed as still connected, in the
+    /// order listed.
     Verdicts(Vec<Verdict>),
     /// The current log time.
     Time {
@@ -112,9 +120,10 @@ pub enum Reply {
         /// Log time of the state machine's next deadline, if any.
         next_deadline: Option<LogTime>,
     },
-    /// The state hash at the checkpoint's log index.
+    /// The reply to a checkpoint command: the state hash at the command's log index, for comparison
+    /// between replicas.
     Checkpoint {
-        /// The hash, which is identical on every replica.
+        /// The state hash at the checkpoint, which must be identical on every replica.
         hash: u128,
     },
 }

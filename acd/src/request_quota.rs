@@ -20,7 +20,9 @@ use crate::ids::{PrincipalId, RequestId};
 use crate::limits;
 use crate::time::LogTime;
 
-/// The account whose quota an administrative request's stored reply counts against.
+/// The quota account to which the reply to an administrative request is charged while it is stored
+/// for deduplicating retries. Each principal has one account for urgent commands and one for
+/// routine commands.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct RequestAccount {
     pub(crate) principal: PrincipalId,
@@ -47,16 +49,20 @@ impl RequestAccount {
     }
 }
 
-/// How a stored reply to an administrative request is charged to a quota.
+/// The quota account that is charged for storing an administrative request's reply in the
+/// deduplication table, and whether that reply may be evicted early.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct RequestCharge {
     pub(crate) account: RequestAccount,
-    /// Whether the stored reply may be evicted before the retry window ends.
+    /// Whether the reply may be evicted from the deduplication table before the retry window ends.
+    /// This is safe if the request names the revision that it replaces, because a retry is then
+    /// rejected as stale.
     pub(crate) evictable: bool,
 }
 
-/// Returns whether operators need `command` during an incident. Non-urgent commands are those that
-/// bulk operations send once per configured object.
+/// Returns whether operators need `command` during an incident, so that its stored reply is charged
+/// to a separate quota that bulk work cannot exhaust. Non-urgent commands are those that bulk
+/// operations send once per configuration object.
 fn is_urgent(command: &Command) -> bool {
     use IdentityCommand as I;
     match command {
@@ -76,8 +82,8 @@ fn is_urgent(command: &Command) -> bool {
     }
 }
 
-/// Returns whether the command puts or deletes a configured object and specifies the revision that
-/// it replaces.
+/// Returns whether `command` writes or deletes a configuration object and names the revision that
+/// it expects. Such a command cannot be applied twice, because a retry is rejected as stale.
 pub(crate) fn is_fenced(command: &Command) -> bool {
     use ConfigCommand as C;
     match command {
@@ -103,12 +109,15 @@ pub(crate) fn is_fenced(command: &Command) -> bool {
     }
 }
 
-/// The stored replies charged to one quota account.
+/// The replies in the request deduplication table that are charged to one principal's quota
+/// account.
 #[derive(Clone, Default)]
 struct AccountUsage {
-    /// Number of stored replies, evictable or not.
+    /// Number of replies that this account has in the request deduplication table, evictable or
+    /// not.
     reply_count: usize,
-    /// The evictable stored replies, oldest first.
+    /// Issue time and id of this account's requests whose replies may be evicted early from the
+    /// deduplication table, oldest first.
     evictable: BTreeSet<(LogTime, RequestId)>,
 }
 
@@ -131,8 +140,9 @@ impl RequestQuotas {
         is_exhausted.then_some(quota)
     }
 
-    /// Returns the request whose stored reply must be evicted before another reply is stored with
-    /// `charge`, if any.
+    /// Returns the request whose reply must be evicted from the deduplication table to make room in
+    /// the quota for a new reply with `charge`, if any. `total` is the number of replies in the
+    /// table.
     pub(crate) fn eviction_candidate(
         &self,
         charge: &RequestCharge,

@@ -14,7 +14,7 @@ use crate::ids::{PrincipalId, Revision, SiteId};
 use crate::level;
 use crate::scope::Scope;
 
-/// A role, which permits certain commands.
+/// An access-control (RBAC) role, which permits a principal to run certain commands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[repr(u8)]
 pub enum Role {
@@ -26,15 +26,16 @@ pub enum Role {
     Operator = 2,
     /// Manages membership, identities and settings.
     Admin = 3,
-    /// A cluster node. Derived from membership, not granted manually.
+    /// The role of a cluster node. Derived from cluster membership, not granted manually.
     Node = 4,
-    /// Enqueues contacts.
+    /// The role of a client that enqueues contacts and carries their media, such as a PBX
+    /// connector.
     Ingress = 5,
     /// Handles contacts. Derived from the roster, not granted manually.
     Agent = 6,
-    /// Acts on behalf of many agents or ingresses, as a desktop server does.
+    /// Acts on behalf of many agents or ingresses, as the server behind the agents' desktops does.
     Gateway = 7,
-    /// Listens to recordings.
+    /// May play back call recordings.
     Listener = 8,
     /// Reads wallboard data: statistics and agent availability, but no customer data.
     Wallboard = 9,
@@ -94,24 +95,26 @@ impl fmt::Display for Roles {
     }
 }
 
-/// A principal with roles.
+/// An authenticated identity (a person or a machine) with its roles and scope.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Principal {
-    /// The person or machine.
+    /// Id of the person or machine.
     pub id: PrincipalId,
     /// The explicitly granted roles.
     pub roles: Roles,
-    /// For an ingress, the default media site of its contacts.
+    /// If the principal is an ingress, the site at which its contacts' media is assumed to be
+    /// unless a contact names another.
     pub site: Option<SiteId>,
     /// Revision, incremented on each change.
     pub revision: Revision,
-    /// The principal's scope, if restricted.
+    /// The teams, queues and sites to which the principal is restricted, or `None` if unrestricted.
     pub scope: Option<Box<Scope>>,
-    /// Configuration fields that were added to principals after the first release.
+    /// The principal's additional configuration fields. Currently empty; reserved for later feature
+    /// levels.
     pub options: PrincipalOptions,
 }
 
-/// The roles that may report customer actions; any one suffices.
+/// The roles that may report a customer's actions, such as hanging up; any one suffices.
 pub(crate) const CUSTOMER_ACTION_ROLES: Roles =
     Roles(1 << Role::Ingress as u8 | 1 << Role::Gateway as u8);
 /// The roles reserved for machines, which authenticate with certificates and API keys instead of
@@ -122,7 +125,8 @@ pub const OF_MACHINES: Roles = Roles(CUSTOMER_ACTION_ROLES.0 | 1 << Role::Wallbo
 pub(crate) const AGENT_ACTION_ROLES: Roles =
     Roles(1 << Role::Agent as u8 | 1 << Role::Gateway as u8);
 
-/// The roles that cannot be scoped, because they assign scopes or act on behalf of many principals.
+/// The roles that cannot be restricted to certain teams, queues or sites, because they assign such
+/// restrictions or act on behalf of many principals.
 pub(crate) const UNSCOPED_ROLES: Roles =
     Roles(1 << Role::Admin as u8 | 1 << Role::Gateway as u8 | 1 << Role::Node as u8);
 

@@ -21,7 +21,8 @@ pub(crate) struct Profile {
     pub(crate) capacity: Capacity,
 }
 
-/// Interned agent profiles, including some that are no longer in use. Local to each replica.
+/// An interning pool of agent profiles (skills, queues and capacity), through which identically
+/// configured agents share memory. Local to each replica; may contain unused profiles.
 #[derive(Clone, Default)]
 pub(crate) struct Profiles {
     known: BTreeSet<Arc<Profile>>,
@@ -30,7 +31,7 @@ pub(crate) struct Profiles {
 }
 
 impl Profiles {
-    /// Minimum number of interned profiles at which pruning is worthwhile.
+    /// Minimum size of the pool of interned agent profiles at which unused ones are pruned.
     const PRUNE_SIZE_MIN: usize = 64;
 
     fn intern(&mut self, profile: Profile) -> Arc<Profile> {
@@ -47,10 +48,11 @@ impl Profiles {
     }
 }
 
-/// An agent's roster entry.
+/// An agent's configuration in compact form, with skills, queues and capacity shared between
+/// identically configured agents.
 ///
-/// Dereferences to the original [`AgentConfig`], which is built on first use and then cached. Code
-/// that reads many agents should call [`queues`](crate::agent::Agent::queues),
+/// Dereferences to the full [`AgentConfig`], which is built on first use and then cached. Code that
+/// reads many agents should call [`queues`](crate::agent::Agent::queues),
 /// [`skills`](crate::agent::Agent::skills) and similar accessors instead.
 pub struct RosterEntry {
     pub(crate) id: AgentId,
@@ -67,7 +69,7 @@ impl RosterEntry {
         Self { id, name, home_site, profile, config: OnceBox::new() }
     }
 
-    /// Returns a copy of the original configuration.
+    /// Builds the agent's full configuration from this compact entry.
     pub fn to_config(&self) -> AgentConfig {
         let Profile { skills, queues, capacity } = &*self.profile;
         AgentConfig {

@@ -24,12 +24,13 @@ use alloc::vec::Vec;
 
 use crate::ids::NodeId;
 
-/// The highest feature level that a member supports.
+/// The highest feature level that one cluster node's binary supports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SupportedLevel {
-    /// Id of the member.
+    /// Id of the cluster node.
     pub node: NodeId,
-    /// The highest supported feature level, or `None` if the member has not reported recently.
+    /// The highest feature level that the node supports, or `None` if the node has not reported it
+    /// recently.
     pub rules: Option<u32>,
 }
 
@@ -37,21 +38,22 @@ pub struct SupportedLevel {
 #[deprecated(since = "0.1.5", note = "renamed to `SupportedLevel`")]
 pub type Knows = SupportedLevel;
 
-/// Progress of an upgrade.
+/// Progress of a rolling upgrade of the cluster to the next feature level.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Upgrade {
     /// No member supports a feature level above the cluster's.
     None,
     /// Some members support the next feature level, while others do not or have not reported.
     Waits {
-        /// The next feature level.
+        /// The feature level to which the cluster is being upgraded.
         next: u32,
-        /// The members that block the upgrade, ordered by id.
+        /// The nodes that block the upgrade because they do not support the next feature level or
+        /// have not reported, ordered by id.
         waits_for: Vec<SupportedLevel>,
     },
-    /// All members support the next level, so the upgrade can be finalised.
+    /// All nodes support the next feature level, so the upgrade can be finalised.
     Ready {
-        /// The next feature level.
+        /// The feature level to which the cluster can now be raised.
         next: u32,
     },
 }

@@ -41,7 +41,7 @@ pub struct Scope {
     pub sites: Vec<SiteId>,
 }
 
-/// A scope that applies to a set of roles.
+/// A restriction of some of a user's roles to certain teams, queues and sites.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[doc(alias = "RoleScope")]
 pub struct RoleLimit {
@@ -99,7 +99,8 @@ impl Scope {
         self.is_everything() || self.sites.binary_search(site).is_ok()
     }
 
-    /// Returns whether `agent` and all their work are in scope, through their team or home site.
+    /// Returns whether the scope includes `agent`'s team or home site, and so covers the agent and
+    /// all of the agent's contacts.
     pub fn manages(&self, agent: &Agent) -> bool {
         self.is_everything()
             || agent.home_sites().any(|site| self.sites.binary_search(site).is_ok())
@@ -112,8 +113,8 @@ impl Scope {
         self.manages(agent)
     }
 
-    /// Returns whether `agent` is in scope through their team or permanent home site, ignoring
-    /// temporary loans.
+    /// Returns whether the scope includes `agent`'s team or permanent home site. A temporary move
+    /// to another site is ignored.
     #[doc(alias = "manages_permanently")]
     pub fn leads_for_good(&self, agent: &Agent) -> bool {
         self.is_everything()
@@ -121,7 +122,8 @@ impl Scope {
             || agent.teams.iter().any(|team| self.teams.binary_search(team).is_ok())
     }
 
-    /// Returns whether `agent` is in scope.
+    /// Returns whether the scope includes `agent`'s team, home site or any queue that the agent
+    /// serves.
     pub fn has_agent(&self, agent: &Agent) -> bool {
         self.manages(agent) || agent.all_queues().any(|served| self.has_queue(&served.queue))
     }

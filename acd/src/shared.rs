@@ -2,7 +2,8 @@
 
 use alloc::sync::Arc;
 
-/// Returns a mutable reference to the value, cloning it first if a fork shares it.
+/// Returns a mutable reference to the value, cloning it first if a copy-on-write snapshot of the
+/// state shares it.
 ///
 /// Equivalent to [`Arc::make_mut`], but small enough to inline, which matters at about ten calls
 /// per command. There must be no weak references.

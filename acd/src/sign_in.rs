@@ -21,7 +21,8 @@ pub struct SignInSession {
     pub way: Label,
     /// Start of the session.
     pub began: LogTime,
-    /// Expiry time. An agent's session outlasts this while the agent has a contact.
+    /// Time at which the session expires. An agent's session is extended while the agent is
+    /// handling a contact.
     pub expires: LogTime,
     /// The SSH key used to sign in. Removing the key ends the session.
     pub ssh_key: Option<PublicKey>,

@@ -16,30 +16,34 @@ use crate::time::LogTime;
 /// (cordoned).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Drain {
-    /// Time at which the site's open offers are withdrawn.
+    /// Time at which offers still pending with the drained site's agents are withdrawn.
     pub deadline: LogTime,
     /// Time at which the drained site automatically returns to service, if it is healthy.
     pub expiry: LogTime,
     /// Whether calls and chats waiting at the drained site become callbacks at the drain's
     /// deadline.
     pub callback: bool,
-    /// Whether conversations are terminated at the deadline.
+    /// Whether conversations still in progress at the drained site are terminated at the drain's
+    /// deadline.
     pub force: bool,
     /// Whether the drain's deadline has been processed. For a lost site, this happens when the site
     /// returns.
     pub deadline_passed: bool,
-    /// Whether the expiry passed while the site was unhealthy, and operators were notified.
+    /// Whether the drain's expiry time has passed while the site was too unhealthy to return to
+    /// service, and an alarm has been raised.
     pub expired: bool,
 }
 
 impl Drain {
-    /// Returns whether the deadline is due for processing. An earlier expiry cancels the deadline.
+    /// Returns whether the drain's deadline has been reached at `now` and is still to be processed.
+    /// Always `false` if the drain expires before its deadline.
     pub(crate) fn is_at_deadline(&self, now: LogTime) -> bool {
         !self.deadline_passed && self.deadline <= now && self.deadline <= self.expiry
     }
 }
 
-/// A site whose phones were unreachable from another site.
+/// A failed voice link: a site whose agents' phones could not be reached from the site that holds
+/// this entry, and when to try again.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[doc(alias = "UnreachableSite")]
 pub struct CutOff {
@@ -58,7 +62,7 @@ pub struct Site {
     pub seq: Seq,
     /// Revision of the configuration and of operator actions on the site.
     pub revision: Revision,
-    /// The service state.
+    /// The site's service state, such as active, draining or lost.
     pub state: SiteState,
     /// Whether the leader has lost contact with the site, independent of `state`. The site cannot
     /// be in service until it responds again.
@@ -71,14 +75,14 @@ pub struct Site {
     /// Set when an operator declares the site lost: the time after which calls placed by its
     /// connectors are assumed to have ended, if those connectors are still down.
     pub calls_over: Option<LogTime>,
-    /// While the site is lost and may be in island mode, the time until which the cluster keeps its
-    /// callers' queue positions. For a draining site, this is the time of the drain command, which
-    /// may not have reached the site.
+    /// While the site is lost and may be in island mode, the time until which the cluster keeps the
+    /// queue positions of the site's callers. For a draining site, this holds the time of the drain
+    /// command instead, because the site may not have received that command.
     pub island_until: Option<LogTime>,
     /// Counters of contacts answered by the site's agents, or ended unanswered with their media at
     /// the site.
     pub metrics: Block<QueueCounters>,
-    /// Configuration fields that were added to sites after the first release.
+    /// The site's optional settings: its island mode timeout and numbering plan.
     pub options: SiteOptions,
 
     /// Number of contacts and offers held by agents at this site. Derived from the contacts, so
@@ -127,22 +131,24 @@ impl Site {
         self.state == SiteState::Lost && self.drain.is_some() && self.engaged == 0
     }
 
-    /// Returns whether the site may be in island mode. This holds while it is unreachable and until
-    /// it is back in service, however long an operator takes to return it.
+    /// Returns whether the site may be serving its own callers in island mode. This holds while the
+    /// site is unreachable, up to `island_until`. Once the site has reconnected, it holds until the
+    /// site is back in service, however long that takes.
     pub fn may_be_island(&self, now: LogTime) -> bool {
         let is_held = matches!(self.state, SiteState::Returning { .. });
         self.island_until.is_some_and(|until| is_held || now < until)
     }
 
-    /// Returns whether, at feature level `level`, the site's agents are restricted to the site's
-    /// own contacts.
+    /// Returns whether, at feature level `level`, the site's agents may be offered only contacts
+    /// from the same site. This applies while the site is returning to service, or is lost but can
+    /// be relayed through another node.
     pub(crate) fn is_local_only(&self, level: u32) -> bool {
         matches!(self.state, SiteState::Returning { .. }) && level >= level::RELAYS
             || self.can_be_relayed(level)
     }
 
-    /// Returns whether, at feature level `level`, a node elsewhere may relay the site's sessions
-    /// and streams: the site is lost but not drained.
+    /// Returns whether, at feature level `level`, a node at another site may host this site's agent
+    /// sessions and ingress streams. This requires that the site is lost and has no drain.
     pub(crate) fn can_be_relayed(&self, level: u32) -> bool {
         self.state == SiteState::Lost && self.drain.is_none() && level >= level::RELAYS
     }
@@ -153,14 +159,15 @@ impl Site {
         self.state.takes_offers() || (self.is_local_only(level) && !self.silent)
     }
 
-    /// Returns whether, at feature level `level`, the site's agents count as on duty. A suspect
-    /// site's agents do.
+    /// Returns whether, at feature level `level`, the site's agents count as on duty. They still do
+    /// while the site is only suspect, that is, has just stopped responding.
     pub(crate) fn is_staffed(&self, level: u32) -> bool {
         !self.state.is_out() || self.is_local_only(level)
     }
 
-    /// Returns whether the site's agents may be or may have been working in island mode, even if an
-    /// operator has given up the site's calls.
+    /// Returns whether the site's agents may be or may have been working in island mode. Unlike
+    /// `may_be_island`, this also holds for a lost site whose callers' queue positions are no
+    /// longer kept.
     pub(crate) fn may_have_served(&self, now: LogTime) -> bool {
         let is_lost = self.state == SiteState::Lost && self.options.island.is_some();
         is_lost || self.may_be_island(now)
@@ -191,8 +198,9 @@ impl Site {
 impl Entity for Site {
     type Names<'a> = ();
     const KIND: u8 = 4;
-    /// Maximum number of modified sites whose rehashing is deferred. Exceeds the maximum number of
-    /// sites, because each contact modifies its site several times.
+    /// Maximum number of modified sites whose update of the state hash may be deferred. It exceeds
+    /// the maximum number of sites, so rehashing is always deferred; otherwise every contact would
+    /// cause its site to be rehashed several times.
     const UNHASHED_MAX: usize = 512;
 
     fn key(&self) -> &str {
@@ -298,14 +306,16 @@ pub struct NodeHome {
 pub struct Node {
     /// The node's id, which is never reused.
     pub id: NodeId,
-    /// The node's site.
+    /// Table slot of the site at which the node runs.
     pub site: Slot<Site>,
-    /// The intended role.
+    /// The node's intended Raft role: voter, learner or witness. The actual membership converges on
+    /// it.
     pub role: NodeRole,
     /// Whether the node is being retired: it accepts no new clients, loses its vote and is then
     /// removed.
     pub leaving: bool,
-    /// Address and disk incarnation, or `None` for the bootstrap node.
+    /// The peer address and disk id with which the node joined, or `None` for the node that
+    /// bootstrapped the cluster.
     pub home: Option<NodeHome>,
     /// The node's new peer address, if an operator has changed it.
     pub moved_to: Option<Address>,

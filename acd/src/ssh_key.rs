@@ -31,11 +31,14 @@ const SECURE_KEY_TYPES: [&str; 7] = [
     "sk-ecdsa-sha2-nistp256@openssh.com",
 ];
 
-/// The key type of an API key. It is followed by the SHA-256 of the secret, in hex.
+/// The type prefix of an API key's stored form. It is followed by the SHA-256 of the key's secret,
+/// in hex.
 const API_KEY_TYPE: &str = "quorumcall-key";
-/// The key type of a sign-in session. It is followed by the SHA-256 of the secret, in hex.
+/// The type prefix of a sign-in session's stored key. It is followed by the SHA-256 of the
+/// session's secret, in hex.
 const SESSION_KEY_TYPE: &str = "quorumcall-session";
-/// The key type of an invitation. It is followed by the SHA-256 of the secret, in hex.
+/// The type prefix of the stored key of an invitation to set a password. It is followed by the
+/// SHA-256 of the invitation's secret, in hex.
 const INVITATION_KEY_TYPE: &str = "quorumcall-invitation";
 /// Length in bytes of a SHA-256 hash.
 const HASH_BYTES: usize = 32;
@@ -86,7 +89,8 @@ impl PublicKey {
         Self::with_secret_hash(SESSION_KEY_TYPE, hash)
     }
 
-    /// Creates an invitation key from the SHA-256 of its secret.
+    /// Creates the key of an invitation to set a password, from the SHA-256 of the invitation's
+    /// secret.
     pub fn of_invitation(hash: [u8; HASH_BYTES]) -> Self {
         Self::with_secret_hash(INVITATION_KEY_TYPE, hash)
     }
@@ -107,13 +111,13 @@ impl PublicKey {
         self.is_api_key()
     }
 
-    /// Returns `true` if this is a session key.
+    /// Returns `true` if this is the hash of a sign-in session's secret.
     pub fn is_session(&self) -> bool {
         self.kind() == SESSION_KEY_TYPE
     }
 
-    /// Returns `true` if this is an invitation key. Any key that is not an API, session or
-    /// invitation key is an SSH key.
+    /// Returns `true` if this is the hash of an invitation to set a password. Any key that is not
+    /// an API, session or invitation key is an SSH key.
     pub fn is_invitation(&self) -> bool {
         self.kind() == INVITATION_KEY_TYPE
     }
@@ -134,7 +138,7 @@ impl fmt::Debug for PublicKey {
     }
 }
 
-/// A registered key and its owner.
+/// A registered SSH key or API key, and the principal who owns it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SshKey {
     /// The SSH public key, or the hash of the API key's secret.
@@ -169,12 +173,12 @@ impl SshKey {
     }
 }
 
-/// All registered keys, indexed by public key.
+/// All registered SSH keys and API keys, indexed by public key or secret hash.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SshKeys {
     keys: BTreeMap<PublicKey, SshKey>,
-    /// Running sum of the registered keys' hashes, cached because there may be many keys and they
-    /// rarely change.
+    /// The keys' contribution to the state hash: the sum of their hashes. Cached because there may
+    /// be many keys and they rarely change.
     sum: u128,
 }
 
@@ -211,7 +215,7 @@ impl SshKeys {
         Some(removed)
     }
 
-    /// Returns the contribution to the state hash, which is 0 if there are no keys.
+    /// Returns the registered keys' contribution to the state hash, which is 0 if there are none.
     pub(crate) fn hash(&self) -> u128 {
         self.sum
     }

@@ -91,11 +91,13 @@ pub(crate) trait Find<T> {
 
 /// A value stored in a [`Table`].
 pub trait Entity: Clone {
-    /// The tables needed to resolve slots of other tables to ids when hashing.
+    /// The other tables that this entity refers to by slot. `digest` uses them to hash ids instead
+    /// of slot numbers, which differ between replicas.
     type Names<'a>: Copy;
-    /// Domain tag of this entity type in the state hash.
+    /// Tag that prefixes entities of this type in the state hash, to distinguish them from other
+    /// types.
     const KIND: u8;
-    /// Maximum number of entities whose rehashing may be deferred.
+    /// Maximum number of modified entities whose update of the state hash may be deferred.
     ///
     /// A higher value coalesces more changes, but adds 0.2 µs per deferred entity to each
     /// computation of the state hash. Tables that rarely change use 0.
@@ -104,7 +106,8 @@ pub trait Entity: Clone {
     /// Returns the entity's id.
     fn key(&self) -> &str;
 
-    /// Hashes everything that replicas must agree on, with slots resolved to ids.
+    /// Writes to `out` every field of the entity that replicas must agree on. References to other
+    /// entities are hashed by id, which `names` supplies.
     fn digest(&self, names: Self::Names<'_>, out: &mut Digest);
 }
 
@@ -112,13 +115,15 @@ pub trait Entity: Clone {
 /// command reads about forty entities, and each read saves an indirection and a bounds check.
 type Page<T> = Arc<[Option<T>; PAGE_LEN]>;
 
-/// Per-slot metadata of a table, which copy-on-write snapshots (forks) do not need.
+/// The cached hashes of the entity in one table slot. Kept outside the table's pages, because
+/// copy-on-write snapshots do not need them.
 #[derive(Clone, Copy, Default)]
 struct SlotMeta {
-    /// Hash of the entity's id, which other entities hash in place of the slot.
+    /// Hash of the entity's id. An entity that refers to this one includes it in the state hash
+    /// instead of the slot number, which differs between replicas.
     key_hash: u64,
-    /// The entity's hash as included in the table's hash sum, low half first, or 0 if not included.
-    /// Split in halves to avoid padding.
+    /// The entity's 128-bit hash as last added to the table's share of the state hash, or 0 if not
+    /// yet added. Stored as two halves, low half first, to avoid padding.
     summed_hash: [u64; 2],
 }
 
@@ -141,13 +146,14 @@ pub struct Table<T: Entity> {
     index: HashTable<u32>,
     /// Slots written by the current command. May contain duplicates if many slots were written.
     changed: Vec<u32>,
-    /// Slots awaiting rehashing, oldest first.
+    /// Slots of modified entities whose hashes have not yet been updated in `sum`, oldest first.
     unhashed: VecDeque<u32>,
     is_unhashed: DenseBits,
     /// Hash metadata for each entity, indexed by slot.
     meta: Vec<SlotMeta>,
     len: usize,
-    /// Wrapping sum of the hashes of all entities.
+    /// The table's share of the state hash: the wrapping sum of each entity's most recently
+    /// computed hash.
     sum: u128,
 }
 
@@ -224,7 +230,8 @@ impl<T: Entity> Table<T> {
         }
     }
 
-    /// Returns the entity in `slot`, or `None` if the slot is free. The slot may have been reused.
+    /// Returns the entity in `slot`, or `None` if the slot is free. If the original entity was
+    /// removed, the slot may now hold a different one.
     pub(crate) fn try_get(&self, slot: Slot<T>) -> Option<&T> {
         self.pages.get(slot.index() / PAGE_LEN)?[slot.index() % PAGE_LEN].as_ref()
     }
@@ -289,8 +296,9 @@ impl<T: Entity> Table<T> {
         value
     }
 
-    /// Ends a command: calls `each` for every changed slot, in arbitrary order, and queues the slot
-    /// for rehashing.
+    /// Calls `each` for every slot that the current command changed, in arbitrary order, and queues
+    /// those slots for rehashing. Called at the end of each command; a removed entity is passed as
+    /// `None`.
     #[inline]
     pub(crate) fn drain_changed(&mut self, mut each: impl FnMut(Slot<T>, Option<&T>)) {
         while let Some(number) = self.changed.pop() {
@@ -301,7 +309,8 @@ impl<T: Entity> Table<T> {
         }
     }
 
-    /// Rehashes the oldest pending entities until at most [`Entity::UNHASHED_MAX`] remain.
+    /// Updates the table's share of the state hash for the least recently queued modified entities,
+    /// until at most [`Entity::UNHASHED_MAX`] still await rehashing.
     pub(crate) fn hash_oldest(&mut self, names: T::Names<'_>, digest: &mut Digest) {
         while self.unhashed.len() > T::UNHASHED_MAX {
             let Some(number) = self.unhashed.pop_front() else { break };
@@ -316,13 +325,14 @@ impl<T: Entity> Table<T> {
         }
     }
 
-    /// Returns the wrapping sum of all entities' hashes, hashing pending entities as needed.
+    /// Returns the table's share of the state hash: the wrapping sum of all entities' hashes.
+    /// Entities whose rehashing was deferred are hashed on the fly.
     pub(crate) fn sum(&self, names: T::Names<'_>, digest: &mut Digest) -> u128 {
         self.capture_hash_sum().sum(names, digest)
     }
 
-    /// Captures the table's hash sum so that it can be evaluated later. Copies one pointer per
-    /// entity that awaits rehashing.
+    /// Captures the table's current share of the state hash so that its computation can be finished
+    /// later. Copies one pointer per entity that awaits rehashing.
     pub(crate) fn capture_hash_sum(&self) -> PartialHashSum<T> {
         let is_new = |number: &&u32| !self.is_unhashed.contains(**number);
         let mut changed: Vec<u32> = self.changed.iter().filter(is_new).copied().collect();
@@ -371,7 +381,8 @@ impl<T: Entity> Find<T> for Table<T> {
     }
 }
 
-/// A point-in-time sum of a table's hashes, with some entities still to be hashed.
+/// A table's share of the state hash at one point in time, with the hashing of recently modified
+/// entities left for later.
 pub(crate) struct PartialHashSum<T: Entity> {
     /// Page and offset of each entity that is still to be hashed. The slot is empty if the entity
     /// was removed.
@@ -381,7 +392,8 @@ pub(crate) struct PartialHashSum<T: Entity> {
 }
 
 impl<T: Entity> PartialHashSum<T> {
-    /// Returns the wrapping sum of all entities' hashes.
+    /// Hashes the pending entities and returns the table's share of the state hash: the wrapping
+    /// sum of all entities' hashes.
     pub(crate) fn sum(&self, names: T::Names<'_>, digest: &mut Digest) -> u128 {
         let waiting = self.pending.iter().filter_map(|(page, place)| page[*place].as_ref());
         waiting

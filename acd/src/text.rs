@@ -86,8 +86,8 @@ impl Notes {
         Some(self).filter(|notes| !notes.0.is_empty())
     }
 
-    /// Merges in the [new](Self::beyond) lines of `other`, whose author may not have seen these
-    /// notes.
+    /// Returns these notes merged with the [new](Self::beyond) lines of `other`, whose author may
+    /// not have seen these notes.
     ///
     /// A line that extends an existing line replaces it, because agents send notes while still
     /// typing. All remaining new lines are appended. The caller must check the length of the result
@@ -312,7 +312,8 @@ impl fmt::Debug for Attributes {
 const FIELD_1: u8 = 0x0a;
 const FIELD_2: u8 = 0x12;
 
-/// Validates `repeated Attribute { string name = 1; string value = 2; } = 1` without allocating.
+/// Checks, without allocating, that `rest` is a valid protobuf encoding of a contact's attributes:
+/// `repeated Attribute { string name = 1; string value = 2; } = 1`.
 fn check_attributes(mut rest: &[u8]) -> Result<(), &'static str> {
     let mut count = 0;
     while !rest.is_empty() {
@@ -336,7 +337,8 @@ fn check_attributes(mut rest: &[u8]) -> Result<(), &'static str> {
     Ok(())
 }
 
-/// Consumes one length-delimited field with the given key from the front of `rest`.
+/// Consumes one length-delimited protobuf field from the front of `rest` and returns its payload.
+/// `key` is the field's expected tag byte.
 fn take_field<'a>(rest: &mut &'a [u8], key: u8) -> Result<&'a [u8], &'static str> {
     const MALFORMED: &str = "not an encoded Attributes message";
     let (first, after_key) = rest.split_first().ok_or(MALFORMED)?;

@@ -67,15 +67,18 @@ macro_rules! instant {
 }
 
 instant!(
-    /// Milliseconds since 1970-01-01T00:00:00Z as stamped by leaders.
+    /// The replicated log's clock: milliseconds since 1970-01-01T00:00:00Z, as stamped on log
+    /// entries by the Raft leader.
     LogTime
 );
 instant!(
-    /// Log time minus all periods without a quorum so far.
+    /// A clock that pauses while the cluster has no quorum: log time minus all such periods so far,
+    /// in milliseconds.
     AttendedTime
 );
 
-/// Log time and attended time at one point in the log.
+/// The state machine's two clocks at one point in the log: log time, and attended time, which
+/// excludes periods without a quorum.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Clocks {
     /// Log time of the entry that is being applied.

@@ -35,9 +35,9 @@ const ARITY: usize = 4;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Entry {
     due: u64,
-    /// Tie-breaker between equal deadlines: the entity's kind in the top byte, which no sequence
-    /// number uses, followed by its sequence number. Unlike the slot, this is identical on every
-    /// replica.
+    /// Tie-breaker between equal deadlines: the owning entity's kind in the top byte and its
+    /// sequence number in the remaining bytes. Unlike the entity's table slot, this is identical on
+    /// every replica.
     tie: u64,
     slot: u32,
     owner: DeadlineOwner,
@@ -61,7 +61,8 @@ struct Deadline {
     /// The due time in ms, or `NEVER` if the entity has no deadline.
     due: u64,
     seq: Seq,
-    /// Position of the entity's entry in the heap. That entry's time is never later than `due`.
+    /// Position of the entity's entry in the timer heap. The entry is updated lazily, so its time
+    /// may be earlier than `due`, but never later.
     at: u32,
 }
 
@@ -80,7 +81,8 @@ impl Heap {
         (deadline.due != NEVER).then_some(deadline.due)
     }
 
-    /// Updates a deadline. Inlined because most deadlines are unchanged after a command.
+    /// Sets the deadline of the entity in `slot`, or cancels it if `due` is `None`. Inlined because
+    /// most deadlines are unchanged after a command.
     #[inline]
     fn set(&mut self, owner: DeadlineOwner, slot: u32, seq: Seq, due: Option<u64>) {
         let current = self.deadlines[owner as usize].get(slot as usize).unwrap_or(&VACANT);
@@ -133,7 +135,8 @@ impl Heap {
         }
     }
 
-    /// Sifts `entry` up from position `from`, writing it only once.
+    /// Moves `entry` from heap position `from` towards the root until the heap order holds. The
+    /// entry is written only once, at its final position.
     fn sift_up(&mut self, from: usize, entry: Entry) {
         let (mut at, rank) = (from, entry.rank());
         while at > 0 {
@@ -175,7 +178,7 @@ impl Heap {
     }
 }
 
-/// A deadline that is due.
+/// An expired timer: identifies the entity whose deadline has been reached, and on which clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Due {
     pub(crate) owner: DeadlineOwner,
@@ -184,7 +187,8 @@ pub(crate) struct Due {
     pub(crate) attended: bool,
 }
 
-/// The deadlines of all entities, in one heap for log time and one for attended time.
+/// The deadlines of all entities, in two heaps: one for log time and one for attended time, which
+/// excludes periods without a quorum.
 #[derive(Clone, Default)]
 pub(crate) struct Timers {
     log: Heap,
@@ -192,7 +196,8 @@ pub(crate) struct Timers {
 }
 
 impl Timers {
-    /// Updates an entity's deadlines in log time and in attended time.
+    /// Sets or cancels an entity's two deadlines: one in log time, and one in attended time, which
+    /// excludes periods without a quorum.
     pub(crate) fn set(
         &mut self,
         owner: DeadlineOwner,
@@ -205,10 +210,11 @@ impl Timers {
         self.attended.set(owner, slot, seq, attended_deadline.map(|t| t.0));
     }
 
-    /// Removes and returns the earliest due deadline.
+    /// Removes and returns the earliest deadline that has been reached, if any.
     ///
-    /// Deadlines are ordered by due time in log time, then attended before log time, then by
-    /// `DeadlineOwner`, then by sequence number.
+    /// Deadlines on both clocks are compared in log time. On a tie, an attended-time deadline
+    /// precedes a log-time one; remaining ties are broken by `DeadlineOwner` and then by sequence
+    /// number.
     pub(crate) fn pop_due(&mut self, clocks: Clocks) -> Option<Due> {
         let attended = self.next_attended(clocks).filter(|due| *due <= clocks.now);
         let log = self.next_log().filter(|due| *due <= clocks.now);
@@ -243,7 +249,7 @@ impl Timers {
         Some(Due { owner, slot, attended: from_attended })
     }
 
-    /// Returns the next deadline, in log time.
+    /// Returns the earliest deadline of any entity on either clock, converted to log time.
     pub(crate) fn next(&self, clocks: Clocks) -> Option<LogTime> {
         match (self.next_attended(clocks), self.next_log()) {
             (Some(a), Some(l)) => Some(a.min(l)),

@@ -39,20 +39,22 @@ impl Rules {
     }
 }
 
-/// The rules by which the leader extends a calendar's opening hours, or the reporting days.
+/// The recurring schedule from which the leader generates a calendar's future opening hours, or the
+/// boundaries of future reporting days.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Timetable {
-    /// The calendar that the timetable extends, or `None` if it extends the reporting days.
+    /// The calendar whose opening hours are generated from this timetable, or `None` if it
+    /// generates the boundaries of reporting days.
     pub of: Option<CalendarId>,
     /// The rules from which the opening hours or reporting days are generated.
     pub rules: Rules,
-    /// Whether conflicting opening hours or reporting days have since been set directly, which
-    /// stops the leader from extending them by these rules.
+    /// Whether a client has since set opening hours or reporting days that conflict with this
+    /// timetable. If so, the leader stops generating them from it.
     pub outdated: bool,
 }
 
-/// Returns the timetable rules that extend `calendar`, or the reporting days if `calendar` is
-/// `None`. Returns `None` if the rules are missing or outdated.
+/// Returns the schedule from which the opening hours of `calendar` are generated or, if `calendar`
+/// is `None`, the reporting days. Returns `None` if the schedule is missing or outdated.
 pub(crate) fn rules_of(
     timetables: &BTreeMap<Option<CalendarId>, Timetable>,
     calendar: Option<CalendarId>,
@@ -62,7 +64,7 @@ pub(crate) fn rules_of(
 }
 
 impl Timetable {
-    /// Returns the contribution to the state hash.
+    /// Returns the timetable's contribution to the state hash.
     pub(crate) fn hash(&self, out: &mut Digest) -> u128 {
         let Self { of, rules, outdated } = self;
         out.start(14);

@@ -63,12 +63,13 @@ pub struct WebhookConfig {
     pub id: WebhookId,
     /// The URL to which events are delivered.
     pub url: WebUrl,
-    /// Event types or their prefixes, such as `contact.closed` or `agent`. Empty means all events.
+    /// The event types to deliver, or their prefixes, such as `contact.closed` or `agent`. Empty
+    /// means all events.
     pub events: Vec<EventName>,
     /// Restricts contact events to contacts that are or were in these queues. Empty means all
     /// queues.
     pub queues: Vec<QueueId>,
-    /// Addresses in private networks to which events may be sent.
+    /// Allowlist of private-network IP addresses to which the webhook's events may be delivered.
     pub addresses: Vec<IpAddr>,
 }
 
@@ -92,7 +93,8 @@ impl WebhookConfig {
 /// A webhook's delivery progress, as reported by the sending gateway.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct WebhookProgress {
-    /// The cluster epoch to which `index` refers.
+    /// The cluster epoch of the log to which `index` refers. A new epoch begins with each disaster
+    /// recovery.
     pub epoch: u64,
     /// The log index up to which all events have been delivered or dropped.
     pub index: u64,
@@ -102,14 +104,15 @@ pub struct WebhookProgress {
     pub waiting: u32,
     /// The error of the last delivery, if it failed.
     pub failure: Option<Label>,
-    /// Whether the receiver has asked for no further events. Changing the webhook restarts
-    /// delivery.
+    /// Whether the receiver has unsubscribed by responding with HTTP 410 Gone. Changing the webhook
+    /// restarts delivery.
     pub gone: bool,
     /// The last webhook revision for which a test event was sent.
     pub tested: Revision,
     /// The error from delivering the last test event, if it failed.
     pub test_failure: Option<Label>,
-    /// Recently dropped events, if any.
+    /// The time range of the events most recently dropped because they could not be delivered in
+    /// time, if any.
     pub missed: Option<MissedEvents>,
 }
 
@@ -139,12 +142,13 @@ pub struct Webhook {
     /// The gateway that delivers the webhook's events, with a number that distinguishes its
     /// restarts. `None` if no gateway has started delivering.
     pub sender: Option<Label>,
-    /// Expiry of the sending gateway's lease on the webhook.
+    /// Time at which the delivering gateway's lease on the webhook expires, after which another
+    /// gateway may take over delivery.
     pub reserved: LogTime,
 }
 
 impl Webhook {
-    /// Returns the contribution to the state hash.
+    /// Returns the webhook's contribution to the state hash.
     pub(crate) fn hash(&self, out: &mut Digest) -> u128 {
         // No `..`, so that a new field cannot be left out of the hash.
         let Self { config, secret, revision, progress, sender, reserved } = self;

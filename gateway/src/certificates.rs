@@ -15,7 +15,8 @@ use crate::http::TlsFiles;
 /// The initial delay before the next certificate expiry report or renewal retry. It doubles each
 /// time, and a reload resets it.
 const INITIAL_DELAY: Duration = Duration::from_secs(1);
-/// The interval between reports of the HTTPS certificate's expiry.
+/// The interval at which the gateway reports its HTTPS certificate's expiry time to the cluster's
+/// nodes.
 const REPORT_INTERVAL: Duration = Duration::from_secs(60);
 /// The interval between requests to renew the client certificate. The cluster decides whether a
 /// renewal is due.
@@ -29,7 +30,8 @@ pub(crate) struct CertificateUpkeep {
 }
 
 impl CertificateUpkeep {
-    /// Renews and reloads the certificates until the future is dropped.
+    /// Keeps the gateway's client certificate renewed, reloads it on `hangup` (SIGHUP), and reports
+    /// the HTTPS certificate's expiry to the cluster. Runs until the future is dropped.
     pub async fn run(mut self, mut hangup: Signal) {
         let (mut pause, mut retry, mut renew_at) = (INITIAL_DELAY, INITIAL_DELAY, Instant::now());
         let mut https_expires_ms = None;

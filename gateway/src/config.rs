@@ -16,7 +16,7 @@ use crate::numbers::{NumberPlan, is_keypad_number};
 use crate::outbound::Secret;
 use crate::references::References;
 
-/// Maximum size of a configuration or password file.
+/// Maximum size in bytes of `gateway.toml` or of a password file that it names.
 const FILE_BYTES_MAX: u64 = 1 << 20;
 
 /// The configuration of a site's Asterisk connector.
@@ -29,7 +29,7 @@ pub struct ConnectorConfig {
     /// Whether to assume that Asterisk has the fix for its transfer bug (asterisk/asterisk#2021),
     /// regardless of its reported version.
     pub has_transfer_fix: bool,
-    /// The local numbering plan.
+    /// The local telephone numbering plan, used to normalise phone numbers to E.164.
     pub numbers: NumberPlan,
     /// The dial strings and ring timeouts for calls to agents' and customers' phones.
     pub phones: PhoneRoutes,
@@ -39,7 +39,7 @@ pub struct ConnectorConfig {
     pub recordings: RecordingsConfig,
     /// Queue ids, by the number that phones dial to transfer a caller to the queue.
     pub queues: BTreeMap<String, String>,
-    /// Break reasons, by DTMF code.
+    /// The reasons for an agent's break, by the DTMF code that the agent dials to select one.
     pub breaks: BTreeMap<String, String>,
     /// The secret that signs CRM lookups, or `None` to leave them unsigned.
     pub lookup_secret: Option<Secret>,
@@ -48,12 +48,13 @@ pub struct ConnectorConfig {
 /// The services of a site's gateway: an Asterisk connector, the HTTP API, or both.
 #[derive(Clone)]
 pub struct ServicesConfig {
-    /// The identity file for the cluster. Its principal needs the gateway role, and also the
-    /// ingress role for an Asterisk.
+    /// The path of the identity file with which the gateway authenticates to the cluster. Its
+    /// principal needs the gateway role, and also the ingress role if the gateway runs an Asterisk
+    /// connector.
     pub identity: PathBuf,
     /// The source address for connections to nodes, or `None` to let the system choose.
     pub source: Option<IpAddr>,
-    /// The gateway's site, whose nodes are preferred.
+    /// The gateway's site. The gateway prefers to connect to the cluster nodes at this site.
     pub site: SiteId,
     /// The connector's configuration, or `None` if there is no Asterisk.
     pub connector: Option<ConnectorConfig>,
@@ -70,14 +71,14 @@ pub struct PhoneRoutes {
     /// Dial string templates by site, such as `PJSIP/{phone}`. Other sites without an entry use a
     /// trunk of the same name: `PJSIP/{phone}@kyiv`.
     pub sites: BTreeMap<String, String>,
-    /// The template for external numbers, such as `PJSIP/{number}@trunk`, or `None` if they cannot
-    /// be dialled.
+    /// The dial string template for external numbers, such as `PJSIP/{number}@trunk`, or `None` if
+    /// they cannot be dialled.
     pub outside: Option<String>,
     /// The caller ID shown to customers on a callback.
     pub caller_id: Option<String>,
     /// How long an agent's phone rings after the agent has accepted on the desktop.
     pub agent_ring_timeout: Duration,
-    /// How long a customer's phone rings.
+    /// How long a customer's phone rings for a callback or outbound call before the attempt fails.
     pub customer_ring_timeout: Duration,
     /// Whether agents hear a beep when a supervisor starts monitoring.
     pub beep_on_monitor: bool,
@@ -86,15 +87,17 @@ pub struct PhoneRoutes {
 /// Music, announcements and timeouts for waiting callers.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WaitingConfig {
-    /// The music-on-hold class. Empty selects the channel's own class.
+    /// The Asterisk music-on-hold class for waiting callers. If empty, the channel's own class is
+    /// used.
     pub music: String,
     /// The interval between queue position announcements, or `None` to disable them.
     pub announce_interval: Option<Duration>,
     /// The DTMF digit that requests a callback.
     pub callback_key: Option<String>,
-    /// The prompt that offers a callback.
+    /// The name of the sound file that offers waiting callers a callback, if any.
     pub callback_prompt: Option<String>,
-    /// How long a caller waits for the cluster before the dial plan continues.
+    /// How long a new caller waits for the cluster to respond before the call returns to the dial
+    /// plan.
     pub cluster_timeout: Duration,
 }
 
@@ -114,18 +117,18 @@ pub struct RecordingsConfig {
 /// An error loading `gateway.toml`.
 #[derive(Debug, thiserror::Error)]
 pub enum ConfigError {
-    /// The file cannot be read.
+    /// The configuration file, or a password file that it names, cannot be read.
     #[error("{}: {error}", path.display())]
     File {
-        /// The path of the file.
+        /// The path of the file that could not be read.
         path: PathBuf,
         /// The underlying I/O error.
         error: io::Error,
     },
-    /// The file is not TOML, or has an unknown or invalid setting.
+    /// The configuration file is not valid TOML, or has an unknown or invalid setting.
     #[error("{}: {what}", path.display())]
     Invalid {
-        /// The path of the file.
+        /// The path of the invalid configuration file.
         path: PathBuf,
         /// A description of the error, with its line number if known.
         what: String,
@@ -247,7 +250,8 @@ fn is_dtmf_digit(key: char) -> bool {
     key.is_ascii_digit() || matches!(key, '*' | '#')
 }
 
-/// A duration as in `centre.toml`: `45s`, `2m`.
+/// A duration in `gateway.toml`, such as `45s` or `2m`. Must be a whole number of seconds, and at
+/// most one day.
 #[derive(Clone, Copy, Deserialize, PartialEq)]
 #[serde(try_from = "String")]
 struct TomlDuration(Duration);
@@ -327,7 +331,8 @@ impl ServicesConfig {
 }
 
 impl ConnectorConfig {
-    /// Loads the connector's part of `gateway.toml`.
+    /// Loads the Asterisk connector's settings from the `gateway.toml` at `path`. Fails if the file
+    /// has no `[asterisk]` table.
     pub fn load(path: &Path) -> Result<Self, ConfigError> {
         let what = "[asterisk] is missing".to_owned();
         let missing = || ConfigError::Invalid { path: path.to_owned(), what };
@@ -358,8 +363,8 @@ fn first_line(text: &str) -> &str {
 }
 
 impl GatewayToml {
-    /// Validates the syntax of ids and keys, and collects the references that only the cluster can
-    /// check.
+    /// Validates the syntax of the ids and DTMF codes in `gateway.toml`, and returns the sites and
+    /// queues that it names, whose existence only the cluster can check.
     fn references(&self) -> Result<References, String> {
         let numbers = self.numbers.sites.keys().map(|site| ("numbers", site));
         let sites = numbers.chain(self.phones.sites.keys().map(|site| ("phones", site)));

@@ -66,40 +66,46 @@ const RECORDING_WRITE_DELAY: Duration = Duration::from_secs(2);
 
 /// A scheduled action.
 enum Scheduled {
-    /// Fire a call's timer.
+    /// Fire a timer of the call with this contact id.
     CallTimer(String, CallTimer),
     /// Reconcile the calls with Asterisk's channels.
     Reconciliation,
-    /// Hang up a channel after its phone has heard a feature code's confirmation tone or a
-    /// transfer's outcome, or after Asterisk has performed its transfer.
+    /// Hang up the channel with this id, once its phone has had time to receive a feature code's
+    /// confirmation tone or the result of its transfer.
     HangUp(String),
-    /// Close the cluster streams, so that callers who cannot be bridged are not offered.
+    /// Close the streams to the cluster if Asterisk is still unreachable, so that its callers, who
+    /// cannot be bridged, are not offered to agents.
     CloseStreams,
     /// Check whether the phone on this channel is still in a call that the connector does not
     /// control, and so should be reported as in use.
     CheckOtherCall(String),
-    /// Check whether a customer's channel is still up shortly after its call handed it off, for
-    /// example to the dial plan.
+    /// Check whether this customer's channel is still up shortly after leaving its call, for
+    /// example for a survey in the dial plan. If so, notify the cluster, so that no site dials the
+    /// customer meanwhile.
     CheckHandOff(String),
-    /// Allow a phone to retry a rejected transfer, or discard the state of its ended channel.
+    /// Forget the transfer requested on this channel, so that its phone can retry after a
+    /// rejection, or because the channel has ended.
     AllowTransferRetry(String),
     /// Stop waiting for the end of the consultation channel that a phone opened for an attended
     /// transfer.
     SecondCallTimeout(String),
-    /// Deliver the withheld end of an agent's channel to its call, since the end was not caused by
-    /// a transfer.
+    /// Notify a call that its agent's channel has ended. The event was delayed in case a transfer
+    /// had caused it, but none was reported.
     DeliverChannelEnd(String),
-    /// Check a conversation hosted by another site, whose channel to a local phone has ended.
+    /// Check whether the cluster knows that a conversation hosted by another site has ended on the
+    /// local agent's phone, and end it on the agent's behalf if that site's connector is gone.
     CheckRemoteCall(EndedConversation),
-    /// Hang up a channel to another site whose local phone did not wait for its transfer.
+    /// Hang up this channel to another site, so that the site requeues its customer. The local
+    /// agent's phone hung up after requesting a transfer, which was then rejected or timed out.
     HangUpUnattended(String),
     /// Look for held customers whose agent's phone or trunk has been offline since this instant.
     CheckOfflineEndpoint(String, Instant),
-    /// Release the agents after Asterisk has exited.
+    /// End the conversations that were lost when Asterisk exited, so that the cluster no longer
+    /// counts their agents as busy.
     ReleaseAgents,
     /// Review the recording files for copying and retention.
     ReviewRecordings,
-    /// Read which queues use a CRM lookup.
+    /// Refresh the CRM lookup settings of all queues from the cluster.
     ReadLookupRules,
     /// Copy the recording with this name to the configured copy directory.
     CopyRecording(String),
@@ -117,7 +123,8 @@ pub struct Connector {
     /// Calls by contact id.
     calls: BTreeMap<String, Call>,
     owners: ChannelOwners,
-    /// Maps each consultation to its customer's contact.
+    /// The id of the customer's contact that each consultation is about, by the consultation's
+    /// contact id.
     consultations: HashMap<String, String>,
     unowned: UnownedChannels,
     phones: SitePhones,
@@ -215,7 +222,8 @@ impl Connector {
         }
     }
 
-    /// Applies `update` to a call, then executes the call's actions.
+    /// Applies `update` to the call for `contact`, if there is one, then executes the actions that
+    /// the call emits.
     fn with_call(&mut self, contact: &str, update: impl FnOnce(&mut Call)) {
         let Some(call) = self.calls.get_mut(contact) else { return };
         update(call);
@@ -345,8 +353,9 @@ impl Connector {
         }
     }
 
-    /// Closes the cluster streams. Callers keep their queue positions but are not offered. The
-    /// streams reopen once the remaining calls are known.
+    /// Closes the streams to the cluster while Asterisk is unreachable. Waiting callers keep their
+    /// queue positions but are not offered to agents. The streams reopen once Asterisk has reported
+    /// which calls remain.
     fn close_streams(&mut self) {
         self.streams.successor = None;
         let streams = self.open_ingress_streams();

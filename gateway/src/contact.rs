@@ -7,7 +7,7 @@ use client::record::Channel;
 use prost::Message;
 use proto::stored::v1 as stored;
 
-/// The attribute that holds the callback number.
+/// The name of the contact attribute that holds the customer's callback number.
 pub(crate) const CALLBACK_ATTRIBUTE: &str = "callback";
 
 /// Decodes the attributes that the ingress set on a contact.

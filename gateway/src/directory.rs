@@ -17,19 +17,20 @@ use crate::recordings::RetentionPeriods;
 /// How long a cached response from the cluster stays valid.
 const CACHE_TTL: Duration = Duration::from_secs(10);
 /// Maximum age of the cached centre configuration when reading the recording settings of a queue
-/// that has been looked up before. Longer than `CACHE_TTL`, since the response also holds every
-/// agent's phone.
+/// that has been looked up before. Longer than `CACHE_TTL` because a refresh is expensive: the
+/// configuration also lists every agent's phone.
 const KNOWN_QUEUE_TTL: Duration = Duration::from_secs(60);
 /// Cache lifetime of the list of logged-in agents, which includes their phones and may be large.
 const LOGGED_IN_TTL: Duration = Duration::from_secs(1);
-/// How long a conversation goes unrecorded while the cluster does not respond. The last known
-/// recording settings then apply.
+/// Timeout for fetching a queue's recording settings from the cluster, during which the
+/// conversation is not recorded yet. After the timeout, the cached settings apply.
 const RECORDING_RULES_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// Agents, each with their current phone.
+/// A list of agent ids, each with the agent's current phone.
 pub type AgentPhones = Vec<(String, stored::Phone)>;
 
-/// Where an agent who dials a break code is logged in.
+/// How an agent is logged in: phone-only or on a desktop. Looked up when the agent dials a break
+/// code.
 pub enum LoginKind {
     /// The agent is phone-only; a connector holds the session.
     Phone,
@@ -37,13 +38,15 @@ pub enum LoginKind {
     Desktop(u64),
 }
 
-/// What to do about a customer who is not on the line.
+/// Whether the connector should dial the customer of a contact that has no customer channel, such
+/// as a callback or an outbound call.
 pub enum DialDecision {
     /// Dial the customer at this number, or `None` if it is unknown.
     CallBack(Option<String>),
     /// Do not dial: the customer hung up without requesting a callback.
     HungUp,
-    /// Do not dial: this offer has ended, and another agent may call the customer.
+    /// Do not dial: the contact's offer to the agent has ended, and another agent may be calling
+    /// the customer.
     OfferEnded,
 }
 
@@ -56,7 +59,8 @@ pub struct Directory {
     rules: Arc<Mutex<Option<(Instant, CachedRules)>>>,
     /// The ids of the queues whose recording settings have been looked up before.
     queues: Arc<Mutex<HashSet<String>>>,
-    /// The logged-in agents. Concurrent callers wait for the lookup in progress.
+    /// The cached list of logged-in agents and their phones, with the time it was fetched. The lock
+    /// is held during a refresh, so that concurrent lookups share one request.
     logged_in: Arc<tokio::sync::Mutex<Option<(Instant, AgentPhones)>>>,
 }
 
@@ -104,8 +108,8 @@ impl Directory {
         Ok(keep.collect())
     }
 
-    /// Returns the references, without the site prefix, of this site's recordings whose customers
-    /// were erased.
+    /// Returns the stored names, without the site prefix, of the call recordings at `site` that
+    /// belong to customers whose data has been erased.
     pub async fn erased_recordings(&self, site: &str) -> Result<Vec<String>, ClientError> {
         let (mut places, mut after) = (Vec::new(), None);
         loop {
@@ -158,8 +162,9 @@ impl Directory {
         Ok(at_phone.map(|(agent, _)| agent.clone()).collect())
     }
 
-    /// Returns the agents who are unavailable while this phone is in another call: those logged in
-    /// at it, and its owner, who may be about to log in. An owner logged in elsewhere is excluded.
+    /// Returns the agents who must get no offers while `phone` is busy with a call outside the
+    /// contact centre: the agents logged in at the phone, and its roster owner, who may be about to
+    /// log in. An owner logged in at another phone is excluded.
     pub async fn affected_agents(
         &self,
         phone: &str,
@@ -179,8 +184,8 @@ impl Directory {
         Ok(at_phone)
     }
 
-    /// Returns the phone's owner on the roster. An agent with no phone on the roster owns the phone
-    /// named after them.
+    /// Returns the agent to whom the roster assigns `phone` at `site`. An agent with no phone on
+    /// the roster owns the phone whose name equals the agent's id.
     async fn owner_of(&self, phone: &str, site: &str) -> Result<Option<String>, ClientError> {
         let rules = self.rules(CACHE_TTL).await?;
         if let Some(owner) = owner(&rules.phones, phone, Some(site)) {
@@ -196,8 +201,8 @@ impl Directory {
         }
     }
 
-    /// Returns the hot-desking agent who identifies by `own_phone`, the name of their own phone,
-    /// which may be at another site.
+    /// Identifies a hot-desking agent from `own_phone`, the name of the agent's usual phone. A
+    /// phone at `site` takes precedence; otherwise the name must be unique across all sites.
     pub async fn hot_desking_agent(
         &self,
         own_phone: &str,
@@ -209,8 +214,8 @@ impl Directory {
         Ok(owner(&self.rules(CACHE_TTL).await?.phones, own_phone, None))
     }
 
-    /// Returns the agent at another site's phone, provided that only one such site has a phone of
-    /// this name.
+    /// Returns the agent at the phone named `phone` at a site other than `own_site`. Returns `None`
+    /// unless exactly one other site has a phone of that name.
     pub async fn remote_agent_at(
         &self,
         phone: &str,
@@ -223,7 +228,8 @@ impl Directory {
         }
     }
 
-    /// Returns whether an agent's phone is on the public network.
+    /// Returns whether an agent's phone is an external number on the public telephone network,
+    /// rather than a PBX extension.
     pub async fn has_external_phone(&self, agent: &str) -> Result<bool, ClientError> {
         Ok(self.agent(agent).await?.phone.is_some_and(|phone| phone.name.starts_with('+')))
     }
@@ -236,8 +242,8 @@ impl Directory {
         })
     }
 
-    /// Returns whether the cluster knows of a conversation on this phone, or has assigned `contact`
-    /// to its agent.
+    /// Returns whether the cluster shows an agent at `phone` as being in any conversation, or as
+    /// having been assigned `contact`.
     pub async fn has_call(
         &self,
         phone: &str,
@@ -266,12 +272,14 @@ impl Directory {
         Ok(self.client.ask(request).await?.agent.unwrap_or_default())
     }
 
-    /// Returns the phone-only agents at a site whose session was lost.
+    /// Returns the phone-only agents at `site` whom the cluster marks as unreachable because their
+    /// session was lost.
     pub async fn disconnected_agents(&self, site: &str) -> Result<AgentPhones, ClientError> {
         self.phones_of("unreachable", Some(site), |agent| agent.alone).await
     }
 
-    /// Returns the agents at a site who are not ready because their phones were in another call.
+    /// Returns the agents at `site` whom the cluster marks as not ready because their phone is busy
+    /// with a call outside the contact centre.
     pub async fn agents_on_other_calls(&self, site: &str) -> Result<AgentPhones, ClientError> {
         use stored::presence::Presence as P;
         let is_on_call = |agent: &api::AgentStatus| {
@@ -295,8 +303,8 @@ impl Directory {
         self.phones_of("ready", Some(site), |agent| agent.pending.is_none()).await
     }
 
-    /// Returns the matching agents with this presence whose phones are at `site`, or at any site if
-    /// it is `None`.
+    /// Returns the agents, with their phones, who have the given `presence` and satisfy
+    /// `predicate`. If `site` is given, only agents whose phone is at that site are included.
     async fn phones_of(
         &self,
         presence: &str,
@@ -339,8 +347,8 @@ impl Directory {
         }))
     }
 
-    /// Returns whether, and at which number, to dial a customer who is not on the line. If `offer`
-    /// is given, it must be the current offer.
+    /// Returns whether to dial the customer of a callback or outbound contact, and at which number.
+    /// If the offer token `offer` is given and is no longer current, the customer is not dialled.
     pub async fn dial_decision(
         &self,
         contact: &str,
@@ -373,7 +381,7 @@ impl Directory {
         Ok(!matches!(presence, None | Some(P::Offline(_) | P::Unreachable(_))))
     }
 
-    /// Returns a live contact, or `None` if it is closed.
+    /// Returns the status of a live contact, or `None` if the contact is closed or unknown.
     pub async fn contact(
         &self,
         contact: &str,
@@ -386,8 +394,8 @@ impl Directory {
         }
     }
 
-    /// Returns the calls that the cluster attributes to this ingress, excluding customers awaiting
-    /// a callback.
+    /// Returns the contact ids of the calls that the cluster attributes to `ingress` at `site`.
+    /// Callbacks and outbound calls are included only once connected.
     pub async fn calls_of(&self, ingress: &str, site: &str) -> Result<Vec<String>, ClientError> {
         let is_call = |contact: &api::ContactStatus| match contact.channel() {
             stored::Channel::Voice => true,
@@ -398,8 +406,8 @@ impl Directory {
         Ok(calls.into_iter().map(|contact| contact.id).collect())
     }
 
-    /// Returns the conversations that the cluster attributes to this ingress, each with its offer
-    /// token.
+    /// Returns the contact id and offer token of each connected or held contact that the cluster
+    /// attributes to `ingress` at `site`.
     pub async fn conversations_of(
         &self,
         ingress: &str,
@@ -441,7 +449,8 @@ impl Directory {
     }
 }
 
-/// Returns whether an agent's work includes a conversation or `contact`.
+/// Returns whether an agent's assigned contacts, `work`, include `contact` or any contact that is
+/// connected or on hold.
 fn has_call(work: &[api::agent_status::AgentWork], contact: &str) -> bool {
     let is_talking = |stage: &str| matches!(stage, "connected" | "held");
     work.iter().any(|work| work.contact == contact || is_talking(&work.stage))

@@ -2,7 +2,8 @@
 
 use std::collections::HashMap;
 
-/// The phone channels that are not part of a contact hosted by this connector.
+/// Tracks calls on agents' phones that do not belong to a contact hosted by this connector, such as
+/// direct calls. An agent gets no offers during such a call.
 #[derive(Debug, Default)]
 pub struct OtherCalls {
     /// The tracked phone channels, by channel id.
@@ -11,22 +12,26 @@ pub struct OtherCalls {
 
 #[derive(Debug)]
 struct PhoneChannel {
-    /// The phone, or the trunk to it.
+    /// The name of the phone on this channel, or of the trunk that leads to the phone.
     phone: String,
-    /// The agent on this channel, if the cluster was notified by agent name.
+    /// The agent whom the connector reported to the cluster as busy because of this channel. Set
+    /// only for a conversation that the cluster no longer tracks; otherwise `None`, and the agent
+    /// is looked up from the phone.
     agent: Option<String>,
-    /// Whether the cluster has been notified of this channel.
+    /// Whether the call on this channel has lasted long enough for the phone to be reported to the
+    /// cluster as busy.
     is_reported: bool,
     /// Whether the channel is ringing and unanswered.
     is_ringing: bool,
-    /// Whether the channel monitors a conversation or plays a recording at another site.
+    /// Whether the channel lets a supervisor monitor a conversation, or listen to a recording, at
+    /// another site.
     is_monitoring: bool,
 }
 
 impl OtherCalls {
-    /// Starts tracking a phone's channel. Returns `true` if the channel is new, in which case the
-    /// caller should check shortly whether the call has lasted long enough to make the agent
-    /// unavailable.
+    /// Starts tracking a channel of `phone`. Returns `true` if the channel is new. The connector
+    /// should then check, after a short delay, whether the call has lasted long enough to make the
+    /// agent unavailable.
     pub fn track(&mut self, channel: &str, phone: &str) -> bool {
         if self.channels.contains_key(channel) {
             return false;
@@ -42,28 +47,31 @@ impl OtherCalls {
         self.channels.insert(channel.to_owned(), line).is_none()
     }
 
-    /// Records whether a channel is only ringing.
+    /// Records whether a tracked phone channel is ringing and not yet answered.
     pub fn set_ringing(&mut self, channel: &str, is_ringing: bool) {
         if let Some(line) = self.channels.get_mut(channel) {
             line.is_ringing = is_ringing;
         }
     }
 
-    /// Records which agent is on a channel.
+    /// Records which agent is on a tracked channel. Needed because the channel may lead to another
+    /// site or an external phone, where the phone name does not identify the agent.
     pub fn set_agent(&mut self, channel: &str, agent: &str) {
         if let Some(line) = self.channels.get_mut(channel) {
             line.agent = Some(agent.to_owned());
         }
     }
 
-    /// Marks a channel as used for monitoring or playback.
+    /// Marks a tracked channel as a supervisor's channel for monitoring a conversation or listening
+    /// to a recording.
     pub fn mark_listener(&mut self, channel: &str) {
         if let Some(line) = self.channels.get_mut(channel) {
             line.is_monitoring = true;
         }
     }
 
-    /// Returns whether a channel is used for monitoring or playback.
+    /// Returns whether a supervisor uses `channel` to monitor a conversation or listen to a
+    /// recording.
     pub fn is_monitoring(&self, channel: &str) -> bool {
         self.channels.get(channel).is_some_and(|line| line.is_monitoring)
     }
@@ -75,8 +83,8 @@ impl OtherCalls {
         (lines.count() == 1).then_some(agent)
     }
 
-    /// Records that a channel has lasted long enough to count as another call. Returns the phone if
-    /// this makes it busy.
+    /// Records that the call on `channel` has lasted long enough to make the phone's agent
+    /// unavailable. Returns the phone's name if the phone was not already busy.
     pub fn confirm(&mut self, channel: &str) -> Option<String> {
         let phone = self.channels.get(channel)?.phone.clone();
         let was_busy = self.is_busy(&phone);
@@ -84,16 +92,16 @@ impl OtherCalls {
         (!was_busy).then_some(phone)
     }
 
-    /// Returns the phone that is in a call on this channel, or `None` if the channel is too new or
-    /// only ringing.
+    /// Returns the name of the phone that `channel` keeps busy. Returns `None` if the channel is
+    /// untracked, still ringing, or too recent to make the agent unavailable.
     pub fn busy_phone_on(&self, channel: &str) -> Option<&str> {
         let line =
             self.channels.get(channel).filter(|line| line.is_reported && !line.is_ringing)?;
         Some(&line.phone)
     }
 
-    /// Removes a channel that has ended or is the connector's own. Returns the phone if it is no
-    /// longer busy.
+    /// Stops tracking a channel that has ended, or that turns out to belong to one of the
+    /// connector's contacts. Returns the phone's name if the phone is no longer busy as a result.
     pub fn remove(&mut self, channel: &str) -> Option<String> {
         let PhoneChannel { phone, is_reported, .. } = self.channels.remove(channel)?;
         (is_reported && !self.is_busy(&phone)).then_some(phone)
@@ -127,7 +135,7 @@ impl OtherCalls {
         self.channels.contains_key(channel)
     }
 
-    /// Returns whether the phone has any channel.
+    /// Returns whether any tracked channel, ringing or answered, belongs to `phone`.
     pub fn has_phone(&self, phone: &str) -> bool {
         self.channels.values().any(|line| line.phone == phone)
     }

@@ -8,7 +8,7 @@ pub enum GatewayError {
     /// The gateway's identity file cannot be used.
     #[error("{error}")]
     Identity {
-        /// The underlying error.
+        /// The reason why the identity file could not be loaded.
         error: IdentityError,
     },
     /// The gateway's client certificate has expired.
@@ -20,19 +20,19 @@ pub enum GatewayError {
     /// The SIGHUP handler cannot be installed.
     #[error("{error}")]
     Signal {
-        /// The underlying I/O error.
+        /// The I/O error from installing the SIGHUP handler.
         error: std::io::Error,
     },
     /// The cluster cannot be reached at all.
     #[error("{error}")]
     Cluster {
-        /// The underlying error.
+        /// The client error from connecting to the cluster.
         error: ClientError,
     },
-    /// Asterisk rejected the login.
+    /// Asterisk rejected the connector's login credentials.
     #[error("{why}")]
     LoginRejected {
-        /// The reason given by Asterisk.
+        /// The reason why Asterisk rejected the connector's login.
         why: String,
     },
     /// The HTTP API cannot be served.
@@ -46,10 +46,10 @@ pub enum GatewayError {
     UnknownSite {
         /// The site id in `gateway.toml`.
         site: String,
-        /// The cluster's sites.
+        /// The ids of the sites that exist in the cluster.
         known: Vec<String>,
     },
-    /// Another connector has taken over this Asterisk.
+    /// Another connector has taken over the ARI application on this gateway's Asterisk PBX.
     #[error("another connector has taken over this Asterisk's ARI application")]
     Replaced,
 }

@@ -16,9 +16,11 @@ use tokio::time::{Instant, MissedTickBehavior, interval, sleep, timeout};
 use crate::error::GatewayError;
 use crate::nodes::{CALL_TIMEOUT, ClusterView, NodeAddress, query_cluster};
 
-/// The interval at which nodes are polled for island mode, which is also the timeout of each poll.
+/// The interval at which the gateway polls the nodes to decide whether to enter or leave island
+/// mode. Also the timeout of each poll.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
-/// The interval at which nodes are polled for island mode during startup.
+/// The interval at which a starting gateway polls the nodes to find out whether its site is in
+/// island mode.
 const STARTUP_POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The choice between the cluster and the site's island (island mode), shared by all services of
@@ -26,7 +28,7 @@ const STARTUP_POLL_INTERVAL: Duration = Duration::from_millis(100);
 #[derive(Clone, Debug)]
 pub(crate) struct SharedSide {
     pub current: watch::Receiver<Side>,
-    /// The nodes that should carry sessions and streams. No nodes are recommended in island mode.
+    /// The nodes currently recommended for agent sessions and streams. Empty in island mode.
     pub placement: watch::Receiver<Placement>,
     /// When the cluster last executed a command from any of this gateway's services.
     last_executed: Arc<Mutex<Option<Instant>>>,
@@ -71,10 +73,11 @@ pub(crate) struct IslandMonitor {
 }
 
 impl IslandMonitor {
-    /// Creates the monitor and waits a limited time for the site's nodes to respond.
+    /// Creates the monitor and waits a limited time for the site's nodes to report whether they
+    /// host an island.
     ///
-    /// A node may also be starting, and may host an island with the calls of a previous connector.
-    /// `has_asterisk` is whether the gateway is connected to an Asterisk PBX.
+    /// The wait is needed because a node that is also starting may host an island with a previous
+    /// connector's calls. `has_asterisk` is whether the gateway is connected to an Asterisk PBX.
     pub async fn start(
         identity: Arc<Identity>,
         site: &str,

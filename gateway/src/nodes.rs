@@ -10,18 +10,19 @@ use serde::Serialize;
 
 use crate::error::GatewayError;
 
-/// Timeout for node discovery, after which the gateway uses the nodes it already knows. Short
-/// because phone calls may be in progress.
+/// Timeout for discovering the cluster's nodes at startup, after which the gateway uses the nodes
+/// it already knows. Short because calls in progress may be waiting for the gateway to start.
 const DISCOVERY_TIMEOUT: Duration = Duration::from_secs(3);
 /// The timeout of the gateway's RPCs to the cluster: reads, and commands sent on an agent's behalf.
 pub(crate) const CALL_TIMEOUT: Duration = Duration::from_secs(10);
-/// How long a node must be unreachable from its peers to be considered down.
+/// How long, in milliseconds, a cluster node must be unreachable from its peers before the gateway
+/// considers it down.
 const DOWN_THRESHOLD_MS: u64 = 60_000;
 
 /// A node's site and address.
 pub(crate) type NodeAddress = (String, String);
 
-/// The cluster status reported by a node.
+/// The cluster's nodes, feature level and site outages, as reported by one node.
 #[derive(Default)]
 pub(crate) struct ClusterView {
     pub nodes: Vec<NodeAddress>,
@@ -33,7 +34,7 @@ pub(crate) struct ClusterView {
     pub outages: Option<Outages>,
 }
 
-/// Outages by site id.
+/// The sites that are out of service because of an unplanned outage, by site id.
 pub(crate) type Outages = BTreeMap<String, Outage>;
 
 /// The kind of an unplanned site outage.
@@ -45,7 +46,8 @@ pub(crate) enum Outage {
     Returning,
 }
 
-/// Discovers the nodes and the feature level at startup.
+/// Discovers the cluster's nodes at startup. Returns a client, the node endpoints with those at
+/// `site` first, and the active feature level (0 if no node responded).
 pub(crate) async fn discover(
     identity: &Identity,
     site: &str,
@@ -69,7 +71,7 @@ pub(crate) async fn discover(
     Ok((client, endpoints, feature_level))
 }
 
-/// Queries the cluster status.
+/// Queries a node for the cluster's members, feature level and site outages.
 pub(crate) async fn query_cluster(client: &Client) -> Result<ClusterView, ClientError> {
     let answer = client.ask(api::GetClusterRequest::default()).await?;
     // A partitioned node reaches no peers, so its view of their liveness is meaningless.

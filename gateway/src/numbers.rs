@@ -8,17 +8,20 @@ use acd::customer_id::{is_withheld, without_fillers};
 use language::numbers::{check_plan, dialled_to_e164, is_country_code, preload_metadata};
 use serde::Deserialize;
 
-/// The minimum number of digits in a callback number. Shorter numbers are extensions, emergency
-/// numbers or premium services, and any caller can spoof one.
+/// The minimum number of digits in a number that may be called back. Shorter numbers are
+/// extensions, emergency numbers or premium services, which a caller could have the centre dial by
+/// spoofing the caller id.
 const CALLBACK_DIGITS_MIN: usize = 7;
 /// The maximum number of digits in a telephone number (ITU-T E.164, 6.1).
 const DIGITS_MAX: usize = 15;
 
-/// The local numbering plan.
+/// A site's telephone numbering plan (`[numbers]` in `gateway.toml`), used to normalise numbers to
+/// E.164.
 #[derive(Clone, Debug, Default, Deserialize, PartialEq, Eq)]
 #[serde(deny_unknown_fields)]
 pub struct NumberPlan {
-    /// The country code, without `+`. If `None`, numbers are left as the trunk presents them.
+    /// The site's country calling code, without `+`. If `None`, telephone numbers are not
+    /// normalised and stay as the trunk presents them.
     pub country: Option<String>,
     /// The area code to add to local numbers.
     #[serde(default)]
@@ -112,8 +115,8 @@ impl NumberPlan {
         dialled_to_e164(&self.centre_plan()?, written, source)
     }
 
-    /// Returns the numbering plan of `site`. A site without an entry is assumed to be in the same
-    /// country, with an unknown area code.
+    /// Returns the numbering plan of `site`. A site without its own plan is assumed to be in this
+    /// site's country, with an unknown area code.
     fn for_site(&self, site: &str) -> Cow<'_, Self> {
         self.sites.get(site).map_or_else(
             || {
@@ -140,11 +143,11 @@ impl NumberPlan {
         }
     }
 
-    /// Normalises the customer's telephone number of a contact for `site`, whose numbering plan may
-    /// be unknown.
+    /// Normalises a customer's telephone number to E.164, for a contact at `site`. The site need
+    /// not have a configured numbering plan.
     ///
-    /// Returns `None` if a missing country or area code cannot be determined, or if the text is not
-    /// a number (an address, for example).
+    /// Returns `None` if a missing country or area code cannot be determined, or if `written` is
+    /// not a telephone number (an e-mail address, for example).
     pub fn customer_number(&self, written: &str, site: &str) -> Option<String> {
         let number = self.for_site(site).normalise(written, NumberSource::Text);
         let number = number.unwrap_or_else(|| without_fillers(written));
@@ -152,7 +155,8 @@ impl NumberPlan {
         (is_whole && !is_withheld(written)).then_some(number)
     }
 
-    /// Normalises a callback number. Returns `None` if the number is not eligible for callbacks.
+    /// Normalises a telephone number for a callback. Returns `None` if it must not be called back:
+    /// it is too short, not dialable or a withheld caller id.
     pub fn callback_number(&self, written: &str) -> Option<String> {
         Some(self.normalise_entered(written)).filter(|number| is_callback_number(number))
     }
@@ -175,18 +179,21 @@ impl NumberPlan {
     }
 }
 
-/// Returns whether `text` can be dialled on a keypad. The dial plan can call nothing else.
+/// Returns whether `text` is non-empty and consists only of digits, `+`, `*` and `#`. Only such
+/// numbers can be called through the Asterisk dial plan.
 pub fn is_keypad_number(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|b| b.is_ascii_digit() || b"+*#".contains(&b))
 }
 
-/// Returns whether `number` is eligible for a callback.
+/// Returns whether `number` may be called back: it is dialable, has at least `CALLBACK_DIGITS_MIN`
+/// digits, and is not a withheld caller id.
 pub fn is_callback_number(number: &str) -> bool {
     let digits = number.strip_prefix('+').unwrap_or(number);
     digits.len() >= CALLBACK_DIGITS_MIN && is_dialable(number) && !is_withheld(number)
 }
 
-/// Returns whether `number` can be dialled on the public network.
+/// Returns whether `number` has the form of a public telephone number: 3 to 15 digits, with an
+/// optional leading `+`.
 pub fn is_dialable(number: &str) -> bool {
     let digits = number.strip_prefix('+').unwrap_or(number);
     (3..=DIGITS_MAX).contains(&digits.len()) && digits.bytes().all(|b| b.is_ascii_digit())

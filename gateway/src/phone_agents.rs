@@ -27,19 +27,20 @@ pub enum KeypadRequest {
     Ready,
     /// Take a break with this reason code.
     Break(String),
-    /// End wrap-up with the disposition, among those that match the dialled code, that applies to
-    /// the contact's queue.
+    /// End wrap-up. Holds the dispositions that match the dialled code; the one that applies to the
+    /// contact's queue is assigned.
     EndWrapUp(Vec<Disposition>),
     LogOut,
-    /// Resume the session held by a previous connector.
+    /// Resume the agent's session after a connector restart, without changing the agent's presence.
     Resume,
 }
 
-/// A disposition code.
+/// A disposition (the outcome code that an agent assigns to a contact), with the queues in which it
+/// may be used.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Disposition {
     pub id: String,
-    /// The queues that use the code, or empty for all queues.
+    /// The ids of the queues in which this disposition may be used, or empty for all queues.
     pub queues: Vec<String>,
 }
 
@@ -54,12 +55,14 @@ impl Disposition {
 pub enum PhoneAgentEvent {
     /// The result of a request made from the keypad.
     Outcome {
-        /// The Asterisk channel that is waiting for a confirmation tone.
+        /// The id of the Asterisk channel on which the agent dialled the request and is waiting for
+        /// a confirmation tone.
         line: String,
-        /// Whether the cluster executed the request.
+        /// Whether the cluster executed the agent's keypad request.
         succeeded: bool,
     },
-    /// The agent's availability for calls.
+    /// Reports whether the agent is ready for calls, so that the connector can update the phone's
+    /// busy lamp (BLF).
     Availability {
         agent: String,
         /// The phone whose busy lamp (BLF) shows the agent's availability.
@@ -67,7 +70,7 @@ pub enum PhoneAgentEvent {
         /// Whether the agent is ready for calls, which lights the phone's busy lamp.
         ready: bool,
     },
-    /// The session has ended.
+    /// The phone-only agent's session with the cluster has ended.
     SessionEnded { agent: String },
 }
 
@@ -78,15 +81,16 @@ pub struct Lamp {
     state: String,
 }
 
-/// An agent's request and the phone it came from.
+/// A phone-only agent's keypad request, with the phone and the Asterisk channel that it came from.
 struct PhoneRequest {
     request: KeypadRequest,
     phone: stored::Phone,
-    /// The Asterisk channel on which the agent made the request.
+    /// The id of the Asterisk channel that awaits the request's result, or `None` if the connector
+    /// made the request itself.
     line: Option<String>,
 }
 
-/// A handle to an agent's session on a phone at this site.
+/// A handle for sending keypad requests to the task that holds a phone-only agent's session.
 struct SessionHandle {
     phone: String,
     requests: mpsc::UnboundedSender<PhoneRequest>,
@@ -106,7 +110,8 @@ pub struct PhoneAgents {
 }
 
 impl PhoneAgents {
-    /// Creates an empty set of sessions, whose events will be sent to `events`.
+    /// Creates an empty set of phone-only agent sessions. Sessions will connect to the nodes in
+    /// `endpoints` and send their events to `events`.
     pub fn new(endpoints: Vec<Endpoint>, events: mpsc::UnboundedSender<PhoneAgentEvent>) -> Self {
         let (endpoints, failover) = (watch::Sender::new(endpoints), watch::Sender::new(()));
         let placement = watch::Sender::default().subscribe();
@@ -114,12 +119,14 @@ impl PhoneAgents {
         Self { endpoints, failover, placement, sessions, events, lamps }
     }
 
-    /// Makes all sessions use the nodes that `placement` recommends.
+    /// Sets the channel that recommends which cluster nodes the phone-only agents' sessions should
+    /// use.
     pub fn with_placement(self, placement: watch::Receiver<Placement>) -> Self {
         Self { placement, ..self }
     }
 
-    /// Updates the list of nodes. Open sessions are not moved.
+    /// Updates the cluster nodes that phone-only agents' sessions connect to. Open sessions stay on
+    /// their current node.
     pub fn update_endpoints(&self, endpoints: Vec<Endpoint>) {
         self.endpoints.send_replace(endpoints);
     }
@@ -131,10 +138,11 @@ impl PhoneAgents {
         self.failover.send_replace(());
     }
 
-    /// Sends a request to the agent's session, starting a session if necessary. The result for
-    /// `channel` is reported as [`Outcome`](PhoneAgentEvent::Outcome).
+    /// Sends a keypad request to `agent`'s session, starting a session if necessary. If `channel`
+    /// names a waiting Asterisk channel, the result is reported as
+    /// [`Outcome`](PhoneAgentEvent::Outcome).
     ///
-    /// Returns `false` if the agent has no session and the request does not start one.
+    /// Returns `false` if the agent has no session and the request is to log out or end wrap-up.
     pub fn submit(
         &mut self,
         agent: &str,
@@ -199,10 +207,11 @@ impl PhoneAgents {
         self.lamps.iter().map(|(phone, is_lit)| (phone.as_str(), *is_lit))
     }
 
-    /// Returns the phones whose busy lamp is lit although no agent is logged in.
+    /// Returns the phones whose busy lamp (BLF) is lit in Asterisk's `lamps` although this
+    /// connector has no agent session for them.
     ///
-    /// Asterisk keeps lamp states even if the previous connector stopped long ago. A resumed
-    /// session lights its lamp again.
+    /// Asterisk keeps lamp states even if the previous connector stopped long ago. Clearing them is
+    /// safe, since a resumed session lights its lamp again.
     pub fn stale_lamps(&self, lamps: &[Lamp]) -> Vec<String> {
         let lit = lamps.iter().filter(|lamp| lamp.state == "INUSE");
         let phones =
@@ -229,13 +238,14 @@ struct PhoneSession {
     /// Whether the cluster has accepted the request to ring this phone for the agent's offers.
     /// `None` while the request is pending.
     is_phone_registered: Option<bool>,
-    /// The Asterisk channels of ready requests that are deferred until the cluster has registered
-    /// the agent's phone.
+    /// The agent's requests to become ready, deferred until the cluster has registered the agent's
+    /// phone. Each entry is the Asterisk channel that awaits the result, if any.
     deferred_ready: Vec<Option<String>>,
     /// The Asterisk channels that await the result of a keypad request, each with the tags of its
     /// pending cluster requests.
     pending_channels: Vec<(String, BTreeSet<u64>)>,
-    /// Whether the session was ever open.
+    /// Whether a node has ever opened this agent session. If not, a failed login ends the session
+    /// task, so that the agent is not logged in unexpectedly later.
     was_open: bool,
     events: mpsc::UnboundedSender<PhoneAgentEvent>,
 }
@@ -265,8 +275,8 @@ impl PhoneSession {
         }
     }
 
-    /// Switches to the current list of nodes, since all previous nodes may be gone. Does nothing
-    /// while requests are pending.
+    /// Recreates the agent's session client if the cluster's node list has changed, since all
+    /// previous nodes may have been removed. Does nothing while requests are pending.
     fn switch_nodes(&mut self) {
         // An error means that the connector is shutting down.
         if self.desktop.pending() == 0 && self.endpoints.has_changed().unwrap_or(false) {
@@ -315,7 +325,8 @@ impl PhoneSession {
         self.emit(PhoneAgentEvent::Outcome { line, succeeded });
     }
 
-    /// Registers the phone for offers. Answering the phone accepts an offer.
+    /// Requests that the cluster ring this phone for the agent's offers, in phone-only mode:
+    /// answering the phone accepts an offer.
     fn register_phone(&mut self) {
         self.is_phone_registered = None;
         let phone = Some(self.phone.clone());
@@ -330,7 +341,8 @@ impl PhoneSession {
         tag
     }
 
-    /// Sends `requests`, and reports the result to the Asterisk `channel` once they complete.
+    /// Sends `requests` to the cluster on the agent's session. If `channel` names a waiting
+    /// Asterisk channel, their combined result is reported for it once they complete.
     fn submit_for_channel(&mut self, channel: Option<String>, requests: Vec<Request>) {
         let tags: Option<Vec<u64>> =
             requests.into_iter().map(|request| self.submit(request)).collect();
@@ -387,7 +399,8 @@ impl PhoneSession {
         }
     }
 
-    /// Handles a session event. Returns `false` if the session has ended.
+    /// Handles an update from the agent's session on the node, such as a presence change or a reply
+    /// to a request. Returns `false` if the session has ended.
     fn on_desktop_event(&mut self, event: DesktopUpdate) -> bool {
         match event {
             DesktopUpdate::Opened { all, .. } => {
@@ -441,8 +454,8 @@ impl PhoneSession {
         true
     }
 
-    /// Records the reply to the request `tag`. The waiting Asterisk channel gets its result after
-    /// its last request completes, or on the first failure.
+    /// Records the cluster's reply to the request `tag`. The Asterisk channel that awaits it is
+    /// notified once all of that channel's requests have succeeded, or on the first failure.
     fn on_reply(&mut self, tag: u64, succeeded: bool) {
         let Some(at) = self.pending_channels.iter().position(|(_, tags)| tags.contains(&tag))
         else {
@@ -456,7 +469,9 @@ impl PhoneSession {
         }
     }
 
-    /// Handles the reply to the phone registration. Returns `false` if the session has ended.
+    /// Handles the cluster's reply to the request to ring this phone for the agent's offers, and
+    /// submits or fails any deferred requests to become ready. Returns `false` if the session must
+    /// end.
     fn on_phone_registered(&mut self, result: Result<Committed, ClientError>) -> bool {
         self.is_phone_registered = Some(result.is_ok());
         let Err(error) = result else {

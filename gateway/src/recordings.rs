@@ -18,18 +18,21 @@ use tokio::sync::mpsc;
 
 use crate::config::RecordingsConfig;
 
-/// How long a recording file must stop growing to be considered finished. It is then copied if it
-/// has no copy yet.
+/// How long a recording file must be unmodified before it is considered finished. The retention
+/// sweep then copies it to the archive directory if it has no complete copy there.
 const FINISHED_IDLE_TIME: Duration = Duration::from_secs(120);
-/// How long an empty per-day recordings directory is kept, since its day may not be over.
+/// How long an empty per-day recordings directory is kept after its last modification. It is not
+/// removed sooner because more recordings may still be made on that day.
 const EMPTY_DIR_RETENTION: Duration = Duration::from_secs(2 * 86_400);
-/// The file extension of a recording's incomplete copy.
+/// The temporary file extension of a call recording while it is being copied to the archive
+/// directory.
 const PARTIAL_EXTENSION: &str = "part";
 
 /// The retention period of recordings, by queue.
 pub type RetentionPeriods = BTreeMap<String, Duration>;
 
-/// Returns the name prefix shared by a contact's recordings.
+/// Returns the path prefix shared by a contact's recording files: today's date (UTC), a slash and
+/// the sanitised contact id.
 pub fn name_prefix(contact: &str) -> String {
     // Sanitise the id so that the path is one directory and one file, whatever Asterisk's
     // `systemname` is.
@@ -60,8 +63,9 @@ pub struct Archive {
 }
 
 impl Archive {
-    /// Starts the background task. After each retention sweep, `delete_originals` receives the
-    /// names of the original recordings to delete; only Asterisk may delete those.
+    /// Starts the background task that copies and deletes call recordings. After each retention
+    /// sweep or deletion, `delete_originals` receives the names of the original files to delete,
+    /// which only Asterisk may do.
     pub fn open(
         recordings: RecordingsConfig,
         delete_originals: impl Fn(Vec<String>) + Send + 'static,
@@ -86,13 +90,14 @@ impl Archive {
         Self { jobs }
     }
 
-    /// Copies a finished recording.
+    /// Queues the finished call recording `name` to be copied to the archive directory.
     pub fn copy(&self, name: String) {
         // The task runs until the connector stops.
         let _ = self.jobs.send(ArchiveJob::Copy(name));
     }
 
-    /// Deletes recordings, identified by the names stored in the cluster.
+    /// Queues call recordings for deletion, both originals and copies. `names` are the recording
+    /// names stored in the cluster.
     pub fn delete(&self, names: Vec<String>) {
         let _ = self.jobs.send(ArchiveJob::Delete(names));
     }
@@ -110,7 +115,8 @@ impl RecordingsConfig {
         find_segments(&self.folder, [stored_name])
     }
 
-    /// Deletes the copies of the given recordings and returns the file names of the originals.
+    /// Deletes the archived copies of the call recordings whose names in the cluster are
+    /// `stored_names`. Returns the file names of the originals, for Asterisk to delete.
     fn delete_copies(&self, stored_names: &[String]) -> Vec<String> {
         if let Some(copies) = &self.copy_to {
             for name in find_segments(copies, stored_names.iter().map(String::as_str)) {
@@ -123,7 +129,8 @@ impl RecordingsConfig {
         find_segments(&self.folder, stored_names.iter().map(String::as_str))
     }
 
-    /// Copies a recording, if copies are configured.
+    /// Copies the call recording `name` to the `copy_to` directory, if one is configured. A failure
+    /// is logged, and the next retention sweep retries.
     fn copy(&self, name: &str) {
         let file = PathBuf::from(format!("{name}.wav"));
         let is_within = file.components().all(|part| matches!(part, Component::Normal(_)));
@@ -161,7 +168,9 @@ impl RecordingsConfig {
     }
 }
 
-/// Returns the file names of all segments of the given recordings in `dir`, in order.
+/// Returns the names of the files in `dir` that hold the segments of the given call recordings, in
+/// segment order. `stored_names` are the names stored in the cluster, such as
+/// `2026-12-21/pbx1-…-*`.
 fn find_segments<'a>(dir: &Path, stored_names: impl IntoIterator<Item = &'a str>) -> Vec<String> {
     let mut days: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
     for place in stored_names {

@@ -23,17 +23,19 @@ pub struct References {
     pub sites: BTreeSet<String>,
     /// The queue ids used as values in `[queues]`.
     pub queues: BTreeSet<String>,
-    /// Tables that have settings, but no effect without `[asterisk]`.
+    /// The names of the `gateway.toml` tables that contain settings but have no effect, because
+    /// `[asterisk]` is not configured.
     pub unused_tables: Vec<&'static str>,
 }
 
 impl References {
-    /// Checks the configured sites and queues against the cluster, and warns of settings that have
-    /// no effect. Returns only if the gateway's own site does not exist.
+    /// Checks the sites and queues in `gateway.toml` against the cluster, and warns of settings
+    /// that have no effect. Returns an error if the gateway's own site does not exist, and
+    /// otherwise never returns.
     ///
     /// The check runs concurrently with the services, because a gateway must also start in a
-    /// partitioned site. Other unknown names are only warnings: deleting a remote site must not
-    /// take this site's phones down at the next restart.
+    /// partitioned site. Unknown queues and other sites cause only warnings: deleting a remote site
+    /// must not take this site's phones down at the next restart.
     pub(crate) async fn verify(&self, identity: &Identity, site: &str) -> GatewayError {
         for table in &self.unused_tables {
             tracing::warn!(table, "gateway.toml: this table has no effect without [asterisk]");

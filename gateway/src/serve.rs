@@ -19,19 +19,20 @@ use crate::http::{HelpPageFn, HttpConfig, HttpServer};
 use crate::island::{IslandMonitor, SharedSide};
 use crate::{Connector, ConnectorConfig, GatewayError, ServicesConfig};
 
-/// The delay before a failed service is restarted.
+/// The delay before the gateway restarts a failed service (the Asterisk connector or the HTTP
+/// server).
 const RESTART_DELAY: Duration = Duration::from_secs(10);
-/// The variable in which systemd passes the service's `StateDirectory=`. The service's files in
-/// `/etc` are read-only.
+/// The environment variable in which systemd passes the service's `StateDirectory=`. The gateway
+/// keeps its state there, since its files in `/etc` are read-only.
 const STATE_DIR_VARIABLE: &str = "STATE_DIRECTORY";
 
-/// Runs the gateway until `stop` completes. If both services are configured, a failed service is
-/// restarted.
+/// Runs the gateway's services, the Asterisk connector and the HTTP server, until `stop` completes.
+/// If both are configured, one that fails is restarted.
 ///
 /// # Errors
 ///
-/// Fails if the identity is unusable, the only service fails, or another connector takes over this
-/// Asterisk.
+/// Fails if the identity is unusable, the only configured service fails, or another connector takes
+/// over the Asterisk PBX.
 pub async fn serve(
     served: ServicesConfig,
     help_page: HelpPageFn,
@@ -96,11 +97,11 @@ pub async fn serve(
     }
 }
 
-/// Restarts a service whenever it fails.
+/// Runs the gateway service that `start` creates, and restarts it whenever it fails.
 ///
 /// # Errors
 ///
-/// Fails if another connector has taken over this Asterisk. If both connectors kept restarting,
+/// Fails if another connector has taken over the Asterisk PBX. If both connectors kept restarting,
 /// they would take the calls from each other.
 async fn supervise_service<F>(service_name: &str, start: impl Fn() -> F) -> Result<(), GatewayError>
 where

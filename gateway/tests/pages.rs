@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::{fs, str};
 
-/// The minimum Node.js version that the tests need.
+/// The minimum major version of Node.js that the web app's JavaScript tests need.
 const NODE_VERSION_MIN: u32 = 20;
 
 /// Returns the installed major version of Node.js, if any.
@@ -26,7 +26,7 @@ fn has_node() -> bool {
     is_installed
 }
 
-/// Returns the directory of the test scripts.
+/// Returns the directory that holds the web app's JavaScript tests.
 fn scripts_dir() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/pages")
 }

@@ -67,9 +67,10 @@ pub struct Load {
     ingress: PrincipalId,
     desktop: PrincipalId,
     attributes: Attributes,
-    /// Connected contacts in the busy half, to be completed in order.
+    /// The connected contacts of the benchmark's busy agents, with their offer tokens, in the order
+    /// in which they are to be completed.
     busy: Vec<(ContactId, OfferToken)>,
-    /// Commands per log entry.
+    /// The number of commands that the benchmark batches into one log entry.
     pub commands_per_entry: usize,
     /// The time taken to decode and apply each log entry since this list was last cleared.
     pub entry_times: Vec<std::time::Duration>,
@@ -206,7 +207,8 @@ impl Load {
         }
     }
 
-    /// Connects a contact to each agent in the busy half, then enqueues the waiting contacts.
+    /// Connects a contact to each agent in the busy half of the benchmarked centre, then fills that
+    /// half's queues with waiting contacts.
     fn occupy_agents(&mut self, size: Size) {
         for _ in 0..size.agents.div_ceil(2) {
             let enqueue = self.enqueue(Half::Busy, false);
@@ -278,7 +280,7 @@ impl Load {
         self.encode(false, command)
     }
 
-    /// Decodes and applies encoded commands, in entries one millisecond apart.
+    /// Decodes and applies encoded commands, batched into log entries one millisecond apart.
     fn run(&mut self, commands: Vec<Vec<u8>>) {
         self.events.clear();
         for entry in commands.chunks(self.commands_per_entry) {
@@ -319,8 +321,9 @@ impl Load {
         start.elapsed()
     }
 
-    /// Enqueues, accepts and completes `n` contacts in each half, for 6 × `n` commands. Returns the
-    /// time spent decoding and applying them, excluding their construction.
+    /// Enqueues, accepts and completes `n` contacts in each half (busy and idle) of the benchmarked
+    /// centre, which takes 6 × `n` commands. Returns the time spent decoding and applying the
+    /// commands, excluding their construction.
     pub fn run_round(&mut self, n: usize) -> std::time::Duration {
         let mut time = std::time::Duration::ZERO;
         // Idle half: each arrival is matched immediately.

@@ -15,7 +15,8 @@ use crate::table::Slot;
 use crate::time::Millis;
 use crate::{level, limits};
 
-/// The outcome of admission: this queue, an overflow queue, a callback or rejection.
+/// The decision on a contact that arrives at a queue: admit it, send it to an overflow queue,
+/// convert it to a callback or reject it.
 #[derive(Clone, Copy)]
 pub(crate) enum Admission {
     Admitted,
@@ -82,7 +83,9 @@ impl Centre {
         }
     }
 
-    /// Moves a contact that is not currently enqueued to the queue selected by `admission`.
+    /// Moves a contact that has been taken out of its queue into queue `to`, or into the overflow
+    /// queue that `admission` names. Also converts the contact to a callback if `admission`
+    /// requires it.
     pub(crate) fn apply_admission(
         &mut self,
         slot: Slot<Contact>,
@@ -100,7 +103,8 @@ impl Centre {
         }
     }
 
-    /// Moves an unanswered contact in any stage to the queue selected by `admission`.
+    /// Moves an unanswered contact into queue `to`, or into the overflow queue that `admission`
+    /// names. Any open offer of the contact is withdrawn first.
     pub(crate) fn move_unanswered(
         &mut self,
         slot: Slot<Contact>,
@@ -129,8 +133,9 @@ impl Centre {
         }
     }
 
-    /// Bounds the wait of a contact that enters a closed queue for a specific agent, since no other
-    /// agent may be on duty. Channels that need no ingress can wait until the queue opens.
+    /// Shortens the wait deadline of a contact that enters a closed queue to reach a specific
+    /// agent, since no other agent may be on duty. Contacts whose channel needs no connected
+    /// ingress are exempt and can wait until the queue opens.
     pub(crate) fn limit_wait(&mut self, slot: Slot<Contact>) {
         let contact = self.contacts.get(slot);
         let queue = contact.queue;

@@ -12,7 +12,8 @@ use crate::table::Slot;
 use crate::time::LogTime;
 
 impl AgentState {
-    /// Converts a presence to a state. Returns `None` if the agent is offline.
+    /// Converts an agent's presence to the state used in agent state records. Returns `None` if the
+    /// agent is offline.
     fn of(presence: &Presence) -> Option<Self> {
         match presence {
             Presence::Offline => None,
@@ -24,7 +25,8 @@ impl AgentState {
 }
 
 impl Centre {
-    /// Ends the current state period if `event` changed the agent's state or site.
+    /// If `event` changed the agent's state or site, emits a record of the period spent in the
+    /// previous state and starts a new period.
     pub(crate) fn record_agent_state(&mut self, slot: Slot<Agent>, event: &AgentEvent) {
         if !self.supports_level(level::CONTACT_HISTORY) {
             return;
@@ -87,8 +89,11 @@ impl Centre {
     }
 }
 
-/// Returns the start time and interrupted state to carry over from the `previous` period into
-/// `state`, or `None` if the previous state has ended.
+/// Returns the displayed start time and the interrupted state that an agent's new period in `state`
+/// inherits from the `previous` period.
+///
+/// A state continues across a change of site, a lost session and a reconnection. Returns `None` for
+/// any other change of state.
 fn carry_over(previous: &StatePeriod, state: &AgentState) -> Option<(LogTime, Option<AgentState>)> {
     let interrupted = match state {
         _ if previous.state == *state => previous.interrupted.clone(),

@@ -279,8 +279,9 @@ impl Centre {
         self.touch(slot);
     }
 
-    /// Handles the loss of a session's connection, node or site. Offers are requeued immediately;
-    /// conversations continue because the talk path may still be up.
+    /// Marks an agent as unreachable after their session has lost its connection, node or site.
+    /// Contacts offered to the agent are requeued immediately; conversations continue because the
+    /// talk path may still be up.
     pub(crate) fn on_session_lost(&mut self, slot: Slot<Agent>) {
         self.account_time(slot);
         let deadline = self.attended_time_after(self.settings.unreachable_for);
@@ -296,8 +297,11 @@ impl Centre {
         self.release_agent_work(slot, self.has_surviving_phone(slot));
     }
 
-    /// Requeues a departed agent's offers and orphans its conversations. An accepted call is kept
-    /// if `has_phone` is set.
+    /// Requeues the contacts offered to an agent who has logged out or become unreachable, and
+    /// marks the agent's conversations as orphans.
+    ///
+    /// If `has_phone` is set, the agent's phone can still be rung, so an accepted inbound call
+    /// stays with the agent.
     pub(super) fn release_agent_work(&mut self, slot: Slot<Agent>, has_phone: bool) {
         for contact in self.agents.get(slot).work.clone() {
             // Closing a contact also closes its consultations.
@@ -319,8 +323,8 @@ impl Centre {
         }
     }
 
-    /// Handles the loss of the phones at a lost site, for agents whose sessions there were already
-    /// lost.
+    /// Requeues the calls that were kept for unreachable agents because their phones could still be
+    /// rung, now that the agents' `site` is lost too.
     pub(crate) fn on_phones_lost(&mut self, site: Slot<Site>) {
         if !self.supports_level(level::AGENT_PHONES) {
             return;
@@ -336,8 +340,8 @@ impl Centre {
         }
     }
 
-    /// Returns whether the agent's phone outlives the session, so that ingresses can still ring it
-    /// for accepted calls.
+    /// Returns whether the agent's phone can still be rung for accepted calls after their session
+    /// is lost: the agent has a phone and their site is not lost.
     fn has_surviving_phone(&self, slot: Slot<Agent>) -> bool {
         let agent = self.agents.get(slot);
         let is_site_lost = agent

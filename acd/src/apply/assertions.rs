@@ -16,8 +16,8 @@ use crate::scope::RoleLimit;
 use crate::time::LogTime;
 
 impl Centre {
-    /// Stores an IdP assertion for a user. For a new user, also scans all assertions to remove
-    /// expired ones.
+    /// Stores the identity provider's (IdP's) assertion that a user holds `roles` until `until`. If
+    /// the user has no assertion yet, also scans all assertions to remove expired ones.
     pub(super) fn put_idp_assertion(
         &mut self,
         principal: PrincipalId,

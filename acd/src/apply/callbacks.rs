@@ -37,7 +37,9 @@ impl Centre {
         self.queue_calendar(queue).map_or(from, |hours| hours.opens(from))
     }
 
-    /// Returns the time after which a waiting callback is no longer placed today.
+    /// Returns the next closing time of a waiting callback's queue, after which the callback must
+    /// wait for the queue to reopen. Returns `None` if the contact is not a callback or no closing
+    /// time is known.
     pub(crate) fn callback_cutoff(&self, contact: &Contact) -> Option<LogTime> {
         if !self.supports_level(level::CALLBACK_RETRIES) || contact.waits_as() != Channel::Callback
         {
@@ -46,8 +48,10 @@ impl Centre {
         self.queue_calendar(self.queues.get(contact.queue))?.closes(self.clocks.now)
     }
 
-    /// Schedules a callback for when its closed queue opens, keeping its queue position, and
-    /// returns whether it did so. An island always defers callbacks to the cluster.
+    /// If the contact is a callback in a closed queue, postpones it until the queue opens and
+    /// returns `true`. The callback keeps its queue position.
+    ///
+    /// A site in island mode postpones every callback, leaving it for the cluster to place.
     pub(crate) fn hold_if_closed(&mut self, slot: Slot<Contact>) -> bool {
         let contact = self.contacts.get(slot);
         if !self.supports_level(level::CALLBACK_RETRIES) || contact.waits_as() != Channel::Callback
@@ -66,11 +70,12 @@ impl Centre {
         true
     }
 
-    /// Migrates existing callbacks to feature level 3, at which a hang-up does not cancel them and
-    /// none is placed while its queue is closed.
+    /// Migrates existing callbacks to feature level 3, at which a hang-up does not cancel a
+    /// callback and none is placed while its queue is closed.
     ///
-    /// The state does not record which of them began as a call, so the ingress must withdraw each
-    /// explicitly. An extra call is better than a forgotten customer.
+    /// The state does not record which callbacks began as a call, so all are assumed to have, and
+    /// the ingress must withdraw each explicitly. An extra call is better than a forgotten
+    /// customer.
     pub(crate) fn migrate_callbacks(&mut self) {
         let all: Vec<_> = self.contacts.slots().collect();
         for slot in all {
@@ -97,7 +102,8 @@ impl Centre {
         }
     }
 
-    /// Re-evaluates a queue's callbacks after its opening hours change.
+    /// Recomputes when each of a queue's callbacks may be placed, after the queue's opening hours
+    /// have changed.
     pub(crate) fn review_callbacks(&mut self, queue: Slot<Queue>) {
         if !self.supports_level(level::CALLBACK_RETRIES) {
             return;
@@ -161,9 +167,11 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Resumes stranded callbacks when `ingress` connects. The ingress need not claim them, because
-    /// they have no call in progress. A connector also takes over callbacks released by other
-    /// connectors.
+    /// Requeues the callbacks that were stranded while `ingress` was disconnected, now that it has
+    /// connected. The ingress need not claim them, because they have no call in progress.
+    ///
+    /// If the ingress is a connector, it also takes over the callbacks of connectors that have
+    /// stayed disconnected.
     pub(crate) fn resume_callbacks(&mut self, ingress: &PrincipalId) {
         if !self.supports_level(level::CALLBACK_RETRIES) {
             return;
@@ -214,20 +222,23 @@ impl Centre {
 
     // -- Connector failover -----------------------------------------------------------------------
 
-    /// Returns whether another connector could place this callback.
+    /// Returns whether the contact is a callback that has not reached its customer and that a
+    /// connector other than its current ingress could place.
     pub(crate) fn can_fail_over(&self, slot: Slot<Contact>) -> bool {
         self.is_pending_callback(slot) && self.is_replaceable(&self.contacts.get(slot).ingress)
     }
 
-    /// Returns whether another connector can take over the callbacks of `ingress`. This holds for
-    /// connectors, and for principals that have lost the roles needed to reconnect, whose former
-    /// kind is unknown.
+    /// Returns whether another connector can take over the callbacks of `ingress`.
+    ///
+    /// This holds if `ingress` is a connector. It also holds if `ingress` has lost the roles needed
+    /// to reconnect, since it is then unknown whether it was a connector.
     fn is_replaceable(&self, ingress: &PrincipalId) -> bool {
         self.site_of_connector(ingress).is_some()
             || !self.has_any_role(ingress, CUSTOMER_ACTION_ROLES)
     }
 
-    /// Returns the time until which a callback is reserved for its own ingress.
+    /// Returns the time until which only a callback's current ingress may place it, even if that
+    /// ingress is disconnected.
     ///
     /// No other connector takes over while that ingress may have the customer on a call, so a
     /// customer is never called by two connectors at once.
@@ -267,15 +278,16 @@ impl Centre {
             && self.is_replaceable(&contact.ingress)
     }
 
-    /// Returns whether a stranded callback's deadline means a failover rather than the end of its
-    /// wait.
+    /// Returns whether the deadline that has fired for a stranded contact (one whose ingress is
+    /// disconnected) should pass it to another connector rather than close it. This holds for a
+    /// callback whose maximum wait has not expired.
     pub(crate) fn is_failover_deadline(&self, slot: Slot<Contact>) -> bool {
         self.is_pending_callback(slot)
             && self.clocks.attended() < self.contacts.get(slot).wait_deadline
     }
 
-    /// Releases a callback whose connector has not returned. Another connector takes it over now or
-    /// on connecting.
+    /// Passes a callback whose connector has stayed disconnected to another connector. If none is
+    /// connected, the callback waits for the next one to connect.
     pub(crate) fn release_callback(&mut self, slot: Slot<Contact>) {
         if self.assign_next_connector(slot) {
             return self.resume_callback(slot);
@@ -284,26 +296,27 @@ impl Centre {
         contact.stage = Stage::Stranded { deadline: contact.wait_deadline };
     }
 
-    /// Returns whether `principal` is a connector other than the contact's own. Permission to act
-    /// for other ingresses does not mean that it carries their calls.
+    /// Returns whether `principal` is a connector other than the one that carries the contact. A
+    /// connector may be permitted to act for other ingresses, but that does not mean that it
+    /// carries their calls.
     pub(crate) fn is_foreign_contact(&self, slot: Slot<Contact>, principal: &PrincipalId) -> bool {
         self.supports_level(level::INGRESS_FAILOVER)
             && self.contacts.get(slot).ingress != *principal
             && self.site_of_connector(principal).is_some()
     }
 
-    /// Returns whether the contact is a callback and `principal` is a connector other than the
-    /// callback's own.
+    /// Returns whether the contact is a callback and `principal` is a connector other than the one
+    /// assigned to place it.
     pub(crate) fn is_foreign_callback(&self, slot: Slot<Contact>, principal: &PrincipalId) -> bool {
         self.contacts.get(slot).channel == Channel::Callback
             && self.is_foreign_contact(slot, principal)
     }
 
-    /// Returns whether `principal` is a connector reporting on a call that another, live connector
-    /// may be placing.
+    /// Returns whether `principal` is a connector that reports on callback attempt `token` while a
+    /// different, connected connector is assigned to place that callback.
     ///
-    /// The reporter knows only that the leg to a phone at its site ended, so its report counts only
-    /// if the other connector is gone.
+    /// The reporting connector knows only that the leg to a phone at its site ended, so its report
+    /// is accepted only if the assigned connector is disconnected.
     pub(crate) fn is_secondary_report(
         &self,
         slot: Slot<Contact>,
@@ -346,7 +359,8 @@ impl Centre {
         }
     }
 
-    /// Ends the current attempt and reschedules the callback on another connector, if there is one.
+    /// Ends a callback's current dialling attempt and schedules a retry, through another connector
+    /// if there is one.
     fn fail_over_callback(&mut self, slot: Slot<Contact>) {
         let stage = self.contacts.get(slot).stage;
         match stage {
@@ -362,8 +376,8 @@ impl Centre {
         }
     }
 
-    /// Reassigns a callback to the next connector by name, preferring sites in service. Returns
-    /// `false` if there is none.
+    /// Reassigns a callback to the connector that follows its current one in id order, preferring
+    /// connectors at sites in service. Returns `false` if no other connector can take it.
     fn assign_next_connector(&mut self, slot: Slot<Contact>) -> bool {
         let own = &self.contacts.get(slot).ingress;
         if !self.is_replaceable(own) {
@@ -387,9 +401,11 @@ impl Centre {
         }
     }
 
-    /// Returns whether a "no trunk available" failure concerns the callback's customer leg. If the
-    /// agent's phone is in another call, it was not rung and the state of the customer leg is
-    /// unknown.
+    /// Returns whether a connector's "no trunk available" report means that a callback's customer
+    /// could not be dialled.
+    ///
+    /// Returns `false` if the agent's phone is in another call: the phone was then not rung, and
+    /// the report says nothing about the customer's leg.
     pub(crate) fn is_customer_leg_failure(&self, slot: Slot<Contact>, agent: Slot<Agent>) -> bool {
         let agent = self.agents.get(agent);
         // An agent who has since become ready could get the same offer again immediately.
@@ -397,7 +413,8 @@ impl Centre {
         self.is_pending_callback(slot) && !(self.supports_level(level::BUSY_PHONES) && was_not_rung)
     }
 
-    /// Ends an offer because no trunk channel to the customer was free, and schedules a retry.
+    /// Ends the offer of a callback because no trunk channel was free to dial the customer, and
+    /// schedules a retry.
     pub(crate) fn on_trunk_busy(&mut self, slot: Slot<Contact>, engagement: Engagement) {
         self.end_offer(slot, engagement, OfferEnd::BridgeFailed);
         let again = self.reroute_after_trunk_busy(slot);
@@ -435,10 +452,12 @@ impl Centre {
         }
     }
 
-    /// Handles a callback's connect timeout without a report from the ingress.
+    /// Ends the offer of a callback whose connect timeout expired without a report from the
+    /// ingress, and schedules a retry.
     ///
-    /// The ingress may not have dialled, so an attempt counts only once it reports one or the
-    /// customer hung up. The retry pause still applies so that agents are not rung repeatedly.
+    /// The ingress may not have dialled, so this counts towards the limit on attempts only once the
+    /// ingress reports a failure, or if the customer hung up. The retry pause still applies so that
+    /// agents are not rung repeatedly.
     pub(crate) fn on_callback_connect_timeout(
         &mut self,
         slot: Slot<Contact>,
@@ -457,8 +476,9 @@ impl Centre {
         self.schedule(slot, self.clocks.now.plus(pause));
     }
 
-    /// Applies a failure report that arrives after the offer's connect timeout, as happens when an
-    /// unresponsive phone takes longer to fail. Returns `false` if no such offer exists.
+    /// Applies an ingress's report that bridging failed for offer `token` after that offer's
+    /// connect timeout had expired, as happens when an unresponsive phone takes longer to fail.
+    /// Returns `false` if the contact has no such timed-out offer.
     pub(crate) fn on_late_failure_report(
         &mut self,
         slot: Slot<Contact>,
@@ -527,8 +547,8 @@ impl Centre {
     }
 }
 
-/// Returns the retry time of a callback whose latest attempt has no reported outcome, or `None` if
-/// it is waiting for another reason.
+/// Returns the scheduled retry time of a callback whose ingress has not reported the outcome of the
+/// latest call attempt. Returns `None` if the callback is waiting for any other reason.
 fn unreported_retry_time(contact: &Contact) -> Option<LogTime> {
     let callback = contact.callback();
     let is_unsaid = callback.called_until != AttendedTime::default() && !callback.held;

@@ -22,8 +22,9 @@ use crate::text::{Attributes, Label};
 use crate::time::Millis;
 
 impl Centre {
-    /// Closes a contact that is not enqueued. If an agent has the contact, even as an orphan,
-    /// counts the handling time and releases the agent.
+    /// Closes a contact and emits its record. The contact must no longer be waiting in a queue. If
+    /// an agent has the contact, adds the handling time to the statistics and frees the agent, even
+    /// if the conversation is orphaned.
     pub(crate) fn close(&mut self, slot: Slot<Contact>, outcome: Outcome) {
         self.clamp_history(slot);
         let stage = self.contacts.get(slot).stage;
@@ -136,8 +137,9 @@ impl Centre {
         self.review_held_callbacks(others);
     }
 
-    /// Copies a contact's rarely used fields into its record. Returns events for earlier agents'
-    /// dispositions that the record lacks.
+    /// Copies a closing contact's `details`, such as its disposition, notes and recording, into its
+    /// record. Returns an event for each disposition that an earlier agent set before a transfer
+    /// and that differs from the record's.
     fn add_details(&mut self, record: &mut ContactRecord, details: Details) -> Vec<ContactEvent> {
         record.notes = details.all_notes().written();
         let Details {
@@ -171,7 +173,8 @@ impl Centre {
         others
     }
 
-    /// Closes an unanswered contact that is not with an agent, and counts how its wait ended.
+    /// Closes an unanswered contact that is not offered to an agent, and adds its `outcome` and
+    /// waiting time to the counters of its queue and site.
     pub(crate) fn close_unanswered(&mut self, slot: Slot<Contact>, outcome: Outcome) {
         let contact = self.contacts.get(slot);
         let (queue, site) = (contact.queue, contact.site);
@@ -210,7 +213,8 @@ impl Centre {
         self.close_unanswered(slot, outcome);
     }
 
-    /// Counts an agent's talk, hold and wrap-up time for a contact.
+    /// Adds the talk, hold and wrap-up time that an agent spent on a contact to the counters of the
+    /// queue, the site and the agent. Outbound calls are counted separately.
     pub(crate) fn count_handled(
         &mut self,
         slot: Slot<Contact>,
@@ -241,7 +245,8 @@ impl Centre {
             .count(now, settings, |c| c.count_handled(talk, hold, wrap_up));
     }
 
-    /// Counts a contact that overflows to another queue.
+    /// Updates the counters of `queue` for a contact that overflows from it to another queue after
+    /// waiting for `waited`.
     pub(crate) fn count_overflow(
         &mut self,
         queue: Slot<Queue>,
@@ -267,8 +272,9 @@ impl Centre {
         }
     }
 
-    /// Ends a closing contact's consultations, except those in which a colleague is already
-    /// talking.
+    /// Ends a closing contact's consultations, except those in which the consulted agent is already
+    /// talking. If the closing contact is itself a consultation, unlinks it from the customer's
+    /// contact.
     fn end_consultations(&mut self, slot: Slot<Contact>) {
         if self.contacts.get(slot).details.is_none() {
             return; // Common case: no details, so no consultations.
@@ -286,8 +292,8 @@ impl Centre {
         }
     }
 
-    /// Looks up a live contact and checks that `principal` may act for its ingress. Returns `None`
-    /// if the contact is not live.
+    /// Looks up a contact and checks that `principal` is its ingress or may act for that ingress.
+    /// Returns `None` if the contact is closed or unknown.
     pub(crate) fn find_own_contact(
         &mut self,
         principal: &PrincipalId,
@@ -303,7 +309,8 @@ impl Centre {
         Ok(Some(slot))
     }
 
-    /// Returns the rejection for a command on a contact that is not live.
+    /// Returns the rejection for a command on a contact that is not open: a stale token if the
+    /// contact closed recently, and otherwise an unknown contact.
     pub(crate) fn closed_or_unknown(&self, id: &ContactId) -> Rejection {
         match self.closed.find(id) {
             Some(_) => Rejection::StaleToken { contact: id.clone(), now: ContactNow::Closed },

@@ -98,10 +98,10 @@ impl Centre {
         }
     }
 
-    /// Raises the feature level by one.
+    /// Raises the cluster's feature level to `to`, which must be the next level.
     ///
     /// The outcome must be the same on all replicas, so it does not depend on whether this binary
-    /// supports the level. A replica that cannot continue reports that instead.
+    /// supports the level. A replica that does not support it emits `Event::VersionUnknown`.
     fn raise_feature_level(&mut self, to: u32) -> Outcome {
         let now = self.feature_level;
         let next = now.saturating_add(1);
@@ -137,14 +137,16 @@ impl Centre {
         }
     }
 
-    /// Starts collecting interval statistics. Contacts closed at exactly this instant are excluded.
+    /// Starts collecting 15-minute interval statistics, if the feature level supports them and
+    /// collection has not begun. Contacts closed at the current log time are excluded.
     fn start_interval_stats(&mut self) {
         if self.supports_level(level::INTERVAL_STATISTICS) && self.stats.since == LogTime(0) {
             self.stats = Arc::new(IntervalStats::since(self.clocks.now.plus(Millis(1))));
         }
     }
 
-    /// Removes waiting consultations from the queues' length counters.
+    /// Subtracts waiting consultations from their queues' lengths on the upgrade to feature level
+    /// 3, from which queue lengths exclude consultations.
     fn exclude_queued_consultations(&mut self) {
         let is_counted = |c: &&Contact| c.stage.is_in_line() && c.consult_of().is_some();
         let queues: Vec<_> = self.contacts.iter().filter(is_counted).map(|c| c.queue).collect();
@@ -153,7 +155,9 @@ impl Centre {
         }
     }
 
-    /// Validates a leadership transfer so that the audit log records the action and its outcome.
+    /// Validates the target of a Raft leadership transfer, and fails with `rejection_reason` if one
+    /// is given. Changes no state: the command exists so that the audit log records the transfer
+    /// and its outcome.
     fn transfer_leader(&self, to: &LeaderChoice, rejection_reason: Option<Label>) -> Outcome {
         match to {
             LeaderChoice::Node(node) | LeaderChoice::NotNode(node) => {
@@ -213,8 +217,9 @@ impl Centre {
         Reply::Time { now: self.clocks.now, next_deadline: self.next_deadline() }
     }
 
-    /// Rejects the command unless it is the first in its log entry. Time must advance before
-    /// anything else happens, so that no deadline fires in the entry that set it.
+    /// Rejects the current command unless it is the first in its log entry. Used for commands that
+    /// advance log time, which must do so before anything else happens so that no deadline fires in
+    /// the entry that set it.
     pub(super) fn require_first_in_entry(&self) -> Result<(), Rejection> {
         if self.entry.commands == 0 { Ok(()) } else { Err(Rejection::NotFirst) }
     }
@@ -233,14 +238,18 @@ impl Centre {
         Ok(from)
     }
 
-    /// Postpones attended-time deadlines by `gap`, clamped so that the attended clock never goes
-    /// backwards.
+    /// Excludes `gap`, such as a period without a quorum, from attended time, which postpones all
+    /// deadlines on that clock. The gap is limited to the time since the previous log entry so that
+    /// attended time never goes backwards.
     fn add_gap(&mut self, gap: Millis) {
         let since_last = self.clocks.now.since(self.entry.previous);
         self.clocks.gaps.0 = self.clocks.gaps.0.saturating_add(gap.0.min(since_last.0));
     }
 
-    /// Stores this replica's state hash and evaluates the votes on the previous checkpoint.
+    /// Records this replica's state hash as a new checkpoint for divergence detection.
+    ///
+    /// `votes` are the nodes' hashes for the previous checkpoint, at log index `about`. If a quorum
+    /// agrees on a hash that differs from this replica's, emits `Event::Diverged`.
     fn take_checkpoint(&mut self, about: u64, votes: &[CheckpointVote]) -> Outcome {
         if votes.len() > limits::CHECKPOINT_VOTES_MAX {
             let max = limits::CHECKPOINT_VOTES_MAX as u64;
@@ -272,7 +281,8 @@ impl Centre {
     }
 }
 
-/// Returns each node's first checkpoint vote, skipping duplicates.
+/// Returns the first checkpoint vote (state hash) from each node, skipping any further votes from
+/// the same node.
 fn first_votes(votes: &[CheckpointVote]) -> impl Iterator<Item = &CheckpointVote> {
     let first = |(at, vote): &(usize, &CheckpointVote)| {
         let earlier: Vec<_> = votes[..*at].iter().map(|v| v.node).collect();

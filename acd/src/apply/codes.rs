@@ -50,7 +50,8 @@ impl Centre {
         self.emit_deleted(list.kind(), place.1.as_str())
     }
 
-    /// Moves disposition codes restricted to queue `replaced` to its successor.
+    /// Replaces queue `replaced`, which is being deleted, with `successor` in every disposition
+    /// code that is restricted to certain queues.
     pub(crate) fn reassign_dispositions(&mut self, successor: &QueueId, replaced: &QueueId) {
         let mut changed = alloc::vec::Vec::new();
         for ((list, id), entry) in &mut self.codes {
@@ -68,7 +69,8 @@ impl Centre {
         }
     }
 
-    /// Returns whether an agent without contacts is not ready for a reason that counts as work.
+    /// Returns whether an agent has no contacts and is not ready with a break reason code that is
+    /// configured to count as working time.
     pub(crate) fn is_at_work(&self, agent: &Agent) -> bool {
         let (Presence::NotReady(reason), false) = (&agent.presence, agent.is_busy()) else {
             return false;

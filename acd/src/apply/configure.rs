@@ -24,7 +24,8 @@ use crate::site::Site;
 use crate::table::{Entity, Slot, Table};
 use crate::time::LogTime;
 
-/// Rejects the command if `expected` is not the current revision. A missing object has revision 0.
+/// Rejects a configuration change if `expected` is given and differs from `actual`, the current
+/// revision of object `id`. A missing object has revision 0.
 pub(crate) fn check_revision(
     id: &str,
     expected: Option<Revision>,
@@ -161,13 +162,14 @@ impl Centre {
         }
     }
 
-    /// Emits an object's new revision. Every change must do so, whatever its cause, so that clients
-    /// can detect stale data.
+    /// Emits an event with a configuration object's new revision. Every change to an object must do
+    /// so, whatever its cause, so that clients can detect stale data.
     pub(crate) fn emit_revision(&mut self, kind: ObjectKind, id: &str, revision: Revision) {
         self.events.push(Event::Config { kind, id: id.into(), revision: Some(revision) });
     }
 
-    /// Emits an object's new revision and returns it as the reply.
+    /// Emits an event with a configuration object's new revision, and returns that revision as the
+    /// command's reply.
     pub(crate) fn emit_revised(
         &mut self,
         kind: ObjectKind,
@@ -188,7 +190,8 @@ impl Centre {
 
     // -- Sites --------------------------------------------------------------------------------------
 
-    /// Creates or updates a site. Fields introduced after `feature_level` keep their values.
+    /// Creates or updates a site. Site options introduced after `feature_level` keep their current
+    /// values.
     pub(crate) fn put_site(
         &mut self,
         feature_level: u32,
@@ -308,7 +311,8 @@ impl Centre {
         self.emit_revised(ObjectKind::Calendar, id.as_str(), revision)
     }
 
-    /// Creates or updates a calendar without emitting its revision.
+    /// Creates or updates a calendar of opening hours. The calling function must emit the event for
+    /// the new revision.
     pub(crate) fn configure_calendar(
         &mut self,
         config: Calendar,
@@ -350,7 +354,8 @@ impl Centre {
         Some(LogTime(at.max(self.clocks.now.0 + 1)))
     }
 
-    /// Re-evaluates the callbacks of all queues that use a changed calendar.
+    /// Recomputes when callbacks may be placed in every queue that uses calendar `id`, after that
+    /// calendar has changed.
     pub(crate) fn review_calendar(&mut self, id: &CalendarId) {
         let mut queues: Vec<_> = self.queues.slots().collect();
         queues.retain(|queue| self.queues.get(*queue).config.calendar.as_ref() == Some(id));
@@ -386,7 +391,8 @@ impl Centre {
         self.emit_revised(ObjectKind::Principal, id.as_str(), revision)
     }
 
-    /// Sets a principal's roles without emitting its revision.
+    /// Creates a principal or sets its roles and site. The calling function must emit the event for
+    /// the new revision.
     pub(crate) fn configure_principal(
         &mut self,
         id: &PrincipalId,
@@ -439,8 +445,8 @@ impl Centre {
         self.emit_revised(ObjectKind::Principal, id.as_str(), revision)
     }
 
-    /// Validates and normalises the scope of a principal with `roles`. Returns `None` if it is
-    /// unrestricted.
+    /// Validates and normalises the access scope (queues, sites and teams) of a principal with
+    /// `roles`. Returns `None` if the scope is unrestricted.
     pub(crate) fn checked_scope(
         &self,
         roles: Roles,
@@ -454,8 +460,8 @@ impl Centre {
         Ok(Some(scope).filter(|scope| !scope.is_everything()).map(Box::new))
     }
 
-    /// Rejects a scope with unknown queues or sites. Teams are created implicitly, so they are not
-    /// checked.
+    /// Rejects an access scope that names an unknown queue or site. Teams are created implicitly,
+    /// so they are not checked.
     fn check_scope_references(&self, scope: &Scope) -> Result<(), Rejection> {
         for queue in &scope.queues {
             self.find_queue(queue)?;
@@ -483,7 +489,8 @@ impl Centre {
         self.emit_deleted(ObjectKind::Principal, id.as_str())
     }
 
-    /// Rejects a change that would leave no admin to grant roles.
+    /// Rejects setting the roles of principal `except` to `roles` if that would leave the cluster
+    /// without an admin.
     fn check_admin_remains(&self, except: &PrincipalId, roles: Roles) -> Result<(), Rejection> {
         let admin = Roles::of(&[Role::Admin]);
         if self.has_another_admin(except) || roles.any_of(admin) {

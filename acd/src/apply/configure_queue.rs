@@ -28,7 +28,7 @@ impl Centre {
         self.emit_revised(ObjectKind::Queue, id.as_str(), revision)
     }
 
-    /// Creates or updates a queue without emitting its revision.
+    /// Creates or updates a queue. The calling function must emit the event for the new revision.
     pub(crate) fn configure_queue(
         &mut self,
         config: QueueConfig,
@@ -137,8 +137,8 @@ impl Centre {
         contacts
     }
 
-    /// Replaces a queue's configuration while contacts wait in it. Contacts keep their step,
-    /// clamped to the new last step, and the wait deadline set on entry.
+    /// Replaces a queue's configuration while contacts wait in it. Each contact keeps its wait
+    /// deadline and its routing step, or moves to the new last step if there are now fewer steps.
     fn replace_queue_config(&mut self, slot: Slot<Queue>, config: QueueConfig) {
         let last_step = config.steps.len() as u8 - 1;
         let contacts = self.contacts_of(slot);
@@ -194,7 +194,8 @@ impl Centre {
         check_unused(id.as_str(), agents.chain(queues).chain(contacts).chain(choices))
     }
 
-    /// Redirects the contacts, agents and queues that refer to a queue to its successor.
+    /// Prepares queue `id` for deletion by moving its contacts to `successor`, and by making the
+    /// agents, queues and disposition codes that refer to it refer to `successor` instead.
     fn redirect_to_successor(
         &mut self,
         slot: Slot<Queue>,
@@ -343,7 +344,8 @@ impl Centre {
     }
 }
 
-/// Returns whether `config` refers to queue `id`.
+/// Returns whether a queue's configuration names queue `id`, as an overflow target or as an extra
+/// queue in a routing step.
 fn refers_to(config: &QueueConfig, id: &QueueId) -> bool {
     let overflows = [&config.overflow, &config.closed];
     config.steps.iter().any(|s| s.extra_queues.contains(id))

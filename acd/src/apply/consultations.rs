@@ -128,7 +128,8 @@ impl Centre {
 
     // -- Conferences ------------------------------------------------------------------------------
 
-    /// Starts a conference between the customer and the consulted colleague.
+    /// Joins the customer, their agent and the agent or external party of consultation `consult` in
+    /// a conference.
     pub(crate) fn start_conference(&mut self, slot: Slot<Contact>, consult: ContactId) -> Outcome {
         let contact = self.contacts.get(slot);
         if !is_talking(contact) {
@@ -151,7 +152,8 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Returns the consultations that are in conference with the customer, oldest first.
+    /// Returns those consultations of a customer's contact that have been joined to it in a
+    /// conference, oldest first.
     pub(crate) fn conference_legs(
         &self,
         slot: Slot<Contact>,
@@ -161,8 +163,9 @@ impl Centre {
         live.filter(move |second| self.contacts.get(*second).is_in_conference())
     }
 
-    /// Returns the consultation whose colleague takes over the customer when the agent leaves the
-    /// conference.
+    /// Returns the consultation whose consulted agent would take over the customer if the
+    /// customer's current agent left the conference. This is the oldest one in the conference whose
+    /// agent has a connected session.
     pub(crate) fn takeover_consultation(&self, slot: Slot<Contact>) -> Option<Slot<Contact>> {
         self.conference_legs(slot).find(|second| {
             let second = self.contacts.get(*second);
@@ -171,8 +174,9 @@ impl Centre {
         })
     }
 
-    /// Splits a conference. For the customer's contact, the colleagues continue with the agent
-    /// alone; for a consultation, only that colleague leaves.
+    /// Separates consultations from a conference without ending them. If `slot` is the customer's
+    /// contact, all consulted parties continue with the customer's agent alone. If `slot` is a
+    /// consultation, only its consulted party leaves the conference.
     pub(crate) fn split_conference(&mut self, slot: Slot<Contact>) {
         let own = Some(slot).filter(|slot| self.contacts.get(*slot).is_in_conference());
         let apart: Vec<_> = self.conference_legs(slot).chain(own).collect();
@@ -181,7 +185,8 @@ impl Centre {
         }
     }
 
-    /// Ends the conference legs after the customer has left.
+    /// Closes the consultations that are in a conference with a customer, after that customer has
+    /// left.
     pub(crate) fn end_conference(&mut self, slot: Slot<Contact>) {
         let others: Vec<_> = self.conference_legs(slot).collect();
         for second in others {

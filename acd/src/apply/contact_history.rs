@@ -50,7 +50,8 @@ impl Centre {
         history.push(HistoryEntry { after, what: event });
     }
 
-    /// Keeps a contact's history in order before a backdated event is added to it.
+    /// If the current command's event is backdated, moves any later events in the contact's history
+    /// back to that event's time, so that the history stays in chronological order.
     pub(super) fn clamp_history(&mut self, slot: Slot<Contact>) {
         if let Some(at) = self.backdated_time(slot) {
             let contact = self.contacts.get_mut(slot);
@@ -58,8 +59,8 @@ impl Centre {
         }
     }
 
-    /// Moves the oldest events of a full contact history to the records as a history chunk, and
-    /// adds them to the statistics immediately.
+    /// Moves the oldest events of a contact history that has reached its size limit into a separate
+    /// record (a history chunk), and adds them to the interval statistics immediately.
     fn flush_history_chunk(&mut self, slot: Slot<Contact>) {
         let moments = self.contacts.get_mut(slot).way.take_oldest();
         let contact = self.contacts.get(slot);

@@ -56,7 +56,8 @@ impl Centre {
         Ok(reply)
     }
 
-    /// Applies a command from the contact's agent, handing the contact over if the agent leaves it.
+    /// Applies a command from the contact's agent. If the agent ends their participation in a
+    /// conference, the customer is handed over to the consulted agent or external party.
     fn change_conversation(
         &mut self,
         slot: Slot<Contact>,
@@ -73,10 +74,10 @@ impl Centre {
         self.dispatch_work_command(slot, engagement, command)
     }
 
-    /// Dispatches a command from the contact's agent.
+    /// Calls the handler for a command from the contact's agent, such as accept, hold or transfer.
     ///
-    /// Kept separate from the command's validation because a function that destructures a command
-    /// has to update drop flags before every call.
+    /// Kept separate from the command's validation for speed: a function that destructures a
+    /// command has to update drop flags before every call.
     fn dispatch_work_command(
         &mut self,
         slot: Slot<Contact>,
@@ -138,15 +139,15 @@ impl Centre {
         Ok(())
     }
 
-    /// Handles a command for a closed contact.
+    /// Handles an agent's command for a contact that has already closed.
     ///
     /// A retry of a command that closed the contact, or led to its closing, gets the original
-    /// reply. The last agent's disposition and notes are still applied after wrap-up, from any
-    /// session.
+    /// reply. A disposition or notes from the contact's last agent are still recorded, from any of
+    /// that agent's sessions.
     ///
-    /// Failed offers are not remembered, so a repeated `Decline` (or `BridgeFailed`, see
-    /// [`Self::closed_or_unknown`]) is rejected as `stale-token` with state "closed", which is all
-    /// the sender needs.
+    /// A closed contact's failed offers are not remembered, so a repeated `Decline` (or
+    /// `BridgeFailed`, see [`Self::closed_or_unknown`]) is rejected as `stale-token` with state
+    /// "closed", which is all the sender needs.
     fn on_command_after_close(
         &mut self,
         principal: &PrincipalId,
@@ -202,11 +203,12 @@ impl Centre {
         }
     }
 
-    /// Handles a command whose token is not that of the current offer.
+    /// Handles an agent's command whose offer token is not that of the contact's current offer.
     ///
-    /// A retry of the command that ended the offer gets the original reply; anything else is
-    /// rejected with the current state. This includes a repeated accept after a failed bridge,
-    /// since "accepted" would leave the agent waiting for a caller who is back in the queue.
+    /// A retry of the command that ended the offer gets the original reply, and a disposition or
+    /// notes sent after a transfer are recorded. Anything else is rejected with the contact's
+    /// current state. This includes a repeated accept after a failed bridge, since "accepted" would
+    /// leave the agent waiting for a caller who is back in the queue.
     fn on_stale_offer_command(
         &mut self,
         principal: &PrincipalId,
@@ -246,7 +248,8 @@ impl Centre {
         Err(self.stale_token(slot))
     }
 
-    /// Returns the rejection for a stale token, with the contact's current state.
+    /// Returns the rejection for a command with an outdated offer token. It states whether the
+    /// contact is now waiting or with an agent.
     pub(crate) fn stale_token(&self, slot: Slot<Contact>) -> Rejection {
         let contact = self.contacts.get(slot);
         let now = match contact.stage.engagement() {
@@ -477,8 +480,9 @@ impl Centre {
         }
     }
 
-    /// Downgrades a site-unreachable failure to phone-off if the phone is not at the agent's site,
-    /// since the failure then says nothing about that site.
+    /// Returns the cause of a bridging failure, changing `AgentSiteUnreachable` to `AgentPhoneOff`
+    /// if the agent's phone is not at `agent_site`. A failure to reach such a phone says nothing
+    /// about the agent's site.
     pub(crate) fn classify_phone_failure(
         &self,
         agent: Slot<Agent>,
@@ -558,8 +562,8 @@ impl Centre {
         }
     }
 
-    /// Asks the ingress to start or pause recording. The ingress owns the recording state, so
-    /// nothing changes here.
+    /// Emits an event that asks the contact's ingress to start or pause call recording. The ingress
+    /// owns the recording state, so the contact does not change.
     fn request_recording(&mut self, slot: Slot<Contact>, on: bool) -> Outcome {
         match self.contacts.get(slot).stage {
             Stage::Connected { .. } | Stage::Held { .. } => {
@@ -576,8 +580,8 @@ impl Centre {
         contact.is_outgoing() && matches!(contact.stage, Stage::Accepted { .. })
     }
 
-    /// Ends the conversation from either side. The contact enters wrap-up, or is closed if there is
-    /// no wrap-up time or the agent is disconnected.
+    /// Ends a contact's conversation, whether the customer or the agent ended it. The contact
+    /// enters wrap-up, or is closed if there is no wrap-up time or the agent is disconnected.
     pub(crate) fn end_conversation(&mut self, slot: Slot<Contact>) -> Outcome {
         let contact = self.contacts.get(slot);
         let (Stage::Connected { with, .. } | Stage::Held { with, .. }) = contact.stage else {

@@ -21,8 +21,8 @@ use crate::time::Millis;
 impl Centre {
     // -- On the island ------------------------------------------------------------------------------
 
-    /// Returns a contact's engagement with its agent if this node is in island mode and the agent
-    /// works at another site.
+    /// Returns a contact's engagement (its agent and offer token) if this node is in island mode
+    /// and that agent works at another site.
     pub(super) fn remote_engagement(&self, contact: &Contact) -> Option<Engagement> {
         let own = self.island.as_ref().filter(|_| self.supports_level(level::CROSS_SITE_CALLS))?;
         contact.stage.engagement().filter(|with| *self.sites.get(with.site).id() != own.island.site)
@@ -48,9 +48,9 @@ impl Centre {
         }
     }
 
-    /// Requeues a caller whose connector no longer has a channel to their agent at another site.
-    /// This is how a restarted connector reports a trunk that failed while it was down. Returns
-    /// `false` if `token` does not identify such a conversation.
+    /// In island mode, requeues a caller whose connector no longer has a channel to the caller's
+    /// agent at another site. A restarted connector uses this to report a trunk that failed while
+    /// the connector was down. Returns `false` if `token` does not identify such a conversation.
     pub(super) fn requeue_lost_remote_call(
         &mut self,
         slot: Slot<Contact>,
@@ -67,10 +67,11 @@ impl Centre {
 
     // -- In the cluster -----------------------------------------------------------------------------
 
-    /// Returns whether `command` frees the agent while their phone may stay in the call, because
-    /// the connector that would hang it up is partitioned and does not receive the command.
+    /// Returns whether `command` takes the agent off a call while the agent's phone may stay
+    /// connected, because the connector that would hang it up is at a partitioned site and does not
+    /// receive the command.
     ///
-    /// This does not apply to an `End` from anyone but the agent, which reports that the call has
+    /// An `End` from anyone but the agent does not qualify, since it reports that the call has
     /// already ended.
     pub(super) fn leaves_phone_connected(
         &self,
@@ -88,9 +89,9 @@ impl Centre {
 
     // -- The merge ----------------------------------------------------------------------------------
 
-    /// Returns the disposition and notes that an agent at another site entered during a partition,
-    /// for a conversation that is still open in the cluster. `copy` is the cluster's version of the
-    /// contact.
+    /// Returns the disposition and notes that an agent entered in the cluster while their caller's
+    /// site was in island mode, for a conversation that is still open in the cluster. `copy` is the
+    /// cluster's version of the contact that is being merged.
     pub(super) fn remote_agent_input(&self, copy: &Contact) -> Option<ContactSegment> {
         let with =
             copy.stage.engagement().filter(|_| self.supports_level(level::CROSS_SITE_CALLS))?;
@@ -106,23 +107,24 @@ impl Centre {
         })
     }
 
-    /// Returns whether the cluster detached the conversation with offer `token` from its agent
-    /// during the partition. `copy` is the cluster's version of the contact.
+    /// Returns whether the cluster ended offer `token`, and so freed its agent, while the caller's
+    /// site was in island mode. `copy` is the cluster's version of the contact that is being
+    /// merged.
     pub(super) fn was_released(&self, copy: &Contact, token: OfferToken) -> bool {
         self.supports_level(level::CROSS_SITE_CALLS)
             && copy.past_offers.iter().any(|past| past.token == token)
     }
 
-    /// Ends an agent's wrap-up and "other call" state when an island merge gives the agent back the
-    /// conversation that they were separated from.
+    /// Ends an agent's wrap-up and their not-ready state for a non-ACD call, when an island merge
+    /// gives the agent back a conversation that the cluster took from them during the partition.
     pub(super) fn resume_conversation(&mut self, engagement: Engagement) {
         self.end_wrap_up(engagement.agent, engagement.token);
         self.end_other_call(engagement.agent);
     }
 }
 
-/// Adds the disposition and notes entered by an agent at another site to the island's version of
-/// the contact.
+/// During an island merge, adds the disposition and notes that an agent entered in the cluster
+/// (`input`) to the island's version of the contact.
 pub(super) fn add_remote_input(contact: &mut Contact, input: ContactSegment) {
     let ContactSegment { token, disposition, resolved, notes, .. } = input;
     if contact.stage.engagement().is_some_and(|with| with.token == token) {

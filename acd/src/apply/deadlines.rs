@@ -39,7 +39,8 @@ impl Centre {
         }
     }
 
-    /// Records the statistics of completed 15-minute intervals.
+    /// Sets aside the interval statistics for recording once a 15-minute interval has ended, and
+    /// starts new ones. A site in island mode keeps its statistics until the merge.
     fn flush_interval_stats(&mut self) {
         let now = self.clocks.now;
         // An island keeps its agents' time in its statistics until the merge.
@@ -49,8 +50,8 @@ impl Centre {
         }
     }
 
-    /// Fires a contact's overdue deadlines, which must precede any command on it. Returns whether
-    /// any fired.
+    /// Fires a contact's overdue deadlines, which must happen before any command is applied to that
+    /// contact. Returns whether any deadline fired.
     pub(crate) fn fire_overdue(&mut self, slot: Slot<Contact>) -> bool {
         self.fire_overdue_of(DeadlineOwner::Contact, slot.index())
     }
@@ -152,7 +153,8 @@ impl Centre {
         }
     }
 
-    /// Handles a contact's attended-time deadline.
+    /// Handles the expiry of the timeout for a contact's current stage, such as its maximum wait or
+    /// its offer, connect or wrap-up timeout.
     fn on_contact_deadline(&mut self, slot: Slot<Contact>) {
         if self.postpone_call_deadline(slot) {
             return;
@@ -208,8 +210,9 @@ impl Centre {
         }
     }
 
-    /// Returns whether the ingress has repeatedly timed out bridging this contact. The ingress is
-    /// then treated as gone, and no agent is rung until it claims the contact.
+    /// Returns whether the contact's most recent offers all timed out waiting for the ingress to
+    /// bridge the call. The ingress is then treated as disconnected, and no agent is rung until the
+    /// ingress confirms that it still has the contact.
     fn is_ingress_unresponsive(&self, slot: Slot<Contact>) -> bool {
         let past = &self.contacts.get(slot).past_offers;
         let last = past.iter().rev().take(limits::BRIDGE_TIMEOUTS_MAX);

@@ -35,12 +35,14 @@ use crate::{level, limits};
 impl Centre {
     // -- Customers ------------------------------------------------------------------------------------
 
-    /// Returns the other live calls of a contact's customer, in no particular order.
+    /// Returns the open voice contacts, including callbacks, that have the same customer as
+    /// `contact`, excluding `contact` itself. The order is unspecified.
     pub(crate) fn other_calls(&self, slot: Slot<Contact>, contact: &Contact) -> Vec<Slot<Contact>> {
         self.calls.other_calls_of_customer(slot, contact, self.feature_level)
     }
 
-    /// Returns whether the contact's customer is on the call or being dialled.
+    /// Returns whether the contact's customer is currently on the phone for this contact, or is
+    /// being dialled for it.
     fn is_customer_on_call(&self, slot: Slot<Contact>) -> bool {
         let contact = self.contacts.get(slot);
         match contact.stage {
@@ -50,8 +52,8 @@ impl Centre {
         }
     }
 
-    /// Returns whether a callback's customer is or may be on another call, or another callback to
-    /// them is being offered.
+    /// Returns whether a callback must wait because its customer is or may be on a different call,
+    /// or because a second callback to that customer is being offered to an agent.
     fn is_on_another_call(&self, slot: Slot<Contact>) -> bool {
         let now = self.clocks.attended();
         let may_be = |other: &Slot<Contact>| {
@@ -68,8 +70,8 @@ impl Centre {
         customer_hashes(contact).any(|customer| self.call_leases.of(customer).next().is_some())
     }
 
-    /// Holds a queued callback if its customer is on another call. Returns `false` if the customer
-    /// can be called.
+    /// Postpones a queued callback if its customer is already on a call. Returns `false` if the
+    /// customer can be called.
     pub(crate) fn hold_if_customer_busy(&mut self, slot: Slot<Contact>) -> bool {
         let waits = self.supports_level(level::CUSTOMER_BUSY)
             && self.is_pending_callback(slot)
@@ -89,8 +91,8 @@ impl Centre {
         self.schedule(slot, self.clocks.now.plus(after));
     }
 
-    /// Re-evaluates the callbacks that were postponed while their customer was on a call, now that
-    /// the customer may have hung up.
+    /// Makes due any callbacks that were postponed while this contact's customer was on a call, now
+    /// that the customer may have hung up.
     pub(crate) fn on_customer_disconnected(&mut self, slot: Slot<Contact>) {
         if self.supports_level(level::CUSTOMER_BUSY) {
             let others = self.other_calls(slot, self.contacts.get(slot));
@@ -98,8 +100,9 @@ impl Centre {
         }
     }
 
-    /// Re-evaluates the callbacks among `other_calls`, a customer's remaining calls, that were
-    /// postponed because the customer was on a call.
+    /// Makes due the callbacks in `other_calls` that were postponed because their customer was on a
+    /// call, if the customer is now free. `other_calls` are that customer's remaining open voice
+    /// contacts.
     pub(crate) fn review_held_callbacks(&mut self, mut other_calls: Vec<Slot<Contact>>) {
         let is_held = |slot: &Slot<Contact>| {
             let contact = self.contacts.get(*slot);
@@ -149,7 +152,8 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Withdraws the callback offers among a customer's calls.
+    /// Withdraws the open offers of any callbacks in `calls` and postpones those callbacks. `calls`
+    /// are the open voice contacts of a customer who is now on a call.
     fn withdraw_callback_offers(&mut self, mut calls: Vec<Slot<Contact>>) {
         let is_called = |slot: &Slot<Contact>| {
             let contact = self.contacts.get(*slot);
@@ -168,8 +172,8 @@ impl Centre {
         }
     }
 
-    /// Delays callbacks to the contact's customer by `delay`, the time for which the customer may
-    /// remain on the call regardless of the contact's state.
+    /// Delays callbacks to the contact's customer by `delay`, because the customer may stay on the
+    /// phone for that long after the contact closes, for example in a survey.
     pub(crate) fn delay_customer_callbacks(&mut self, slot: Slot<Contact>, delay: Millis) {
         if !self.supports_level(level::CUSTOMER_BUSY) {
             return;
@@ -198,8 +202,8 @@ impl Centre {
         }
     }
 
-    /// Rejects a call to a customer who is already on a call. Calls whose ingress is gone are
-    /// ignored because they may have dropped.
+    /// Rejects an outbound call to `number` if that customer is already on a call. Calls whose
+    /// ingress is disconnected are ignored because they may have dropped.
     pub(crate) fn check_customer_free(&self, number: &PhoneNumber) -> Result<(), Rejection> {
         let is_match = |slot: &Slot<Contact>| {
             self.is_customer_on_call(*slot)
@@ -220,8 +224,8 @@ impl Centre {
 
     // -- Agents ---------------------------------------------------------------------------------------
 
-    /// Returns an agent's phone. The default is the phone named after the agent at the session's
-    /// site.
+    /// Returns an agent's selected or configured phone. If there is none, returns the phone at the
+    /// site of the agent's session whose name is the agent's id.
     fn phone_of(&self, slot: Slot<Agent>) -> Option<Phone> {
         let agent = self.agents.get(slot);
         let own = || {
@@ -237,14 +241,16 @@ impl Centre {
         [self.phone_of(slot), self.agents.get(slot).left_phone.as_deref().cloned()]
     }
 
-    /// Adds an agent to the phone index under each of its phones.
+    /// Adds an agent to the index of agents by phone, under their current phone and any previous
+    /// phone that still has their call.
     pub(crate) fn index_phones(&mut self, slot: Slot<Agent>) {
         for phone in self.phones_of(slot).iter().flatten() {
             self.phones.add(phone, slot);
         }
     }
 
-    /// Changes an agent's phone or site. A call in progress stays on its current phone.
+    /// Applies `change`, which may alter an agent's phone or site. A call in progress stays on the
+    /// agent's previous phone.
     pub(crate) fn change_phone(&mut self, slot: Slot<Agent>, change: impl FnOnce(&mut Agent)) {
         let is_rung = self.supports_level(level::BUSY_PHONES) && self.is_phone_rung(slot);
         self.switch_phone(slot, is_rung, change);
@@ -322,10 +328,11 @@ impl Centre {
         others.iter().any(|other| self.has_call_or_offer(*other))
     }
 
-    /// Rejects ringing `phone` for monitoring or playback while an agent has a call on it.
+    /// Rejects ringing `phone` for call monitoring or for playback of a recording while an agent
+    /// has a call or a call offer on it.
     ///
-    /// Other calls are left to the connector, since a supervisor who is already listening may
-    /// switch to a new target.
+    /// Non-ACD calls on the phone are left for the connector to detect, since a supervisor who is
+    /// already monitoring one call may switch to another.
     pub(crate) fn check_phone_free(&self, phone: &Phone) -> Result<(), Rejection> {
         let talking = self.phones.at(phone).filter(|slot| {
             self.supports_level(level::BUSY_PHONES) && self.has_call_or_offer(*slot)
@@ -336,7 +343,8 @@ impl Centre {
         }
     }
 
-    /// Updates `phone_taken` for a changed agent and for the agents who share its phone.
+    /// Recomputes `phone_taken` (whether another agent has a call on the same phone) for an agent
+    /// whose state has changed and for the agents who share that agent's phone.
     pub(crate) fn update_phone_taken(&mut self, slot: Slot<Agent>) {
         let others = self.agents_sharing_phone(slot);
         if self.agents.get(slot).left_phone.is_some()
@@ -367,7 +375,8 @@ impl Centre {
         }
     }
 
-    /// Frees the phone for the agents who share it, once this agent's conversation has ended.
+    /// Makes the agents who share this agent's phone eligible for calls again, once this agent's
+    /// conversation has ended.
     pub(crate) fn release_shared_phone(&mut self, slot: Slot<Agent>) {
         let has_left = self.agents.get(slot).left_phone.is_some();
         if self.supports_level(level::BUSY_PHONES)
@@ -377,8 +386,9 @@ impl Centre {
         }
     }
 
-    /// Handles a conversation whose contact is closed without a reported hang-up. The customer may
-    /// keep talking, and the hang-up will not be reported.
+    /// Treats the customer and the agent's phone as still busy when a conversation's contact is
+    /// closed without a reported hang-up, since the two may still be talking. Callbacks to the
+    /// customer are delayed.
     pub(crate) fn on_conversation_dropped(&mut self, slot: Slot<Contact>, agent: Slot<Agent>) {
         if self.site_of_connector(&self.contacts.get(slot).ingress).is_some() {
             self.delay_customer_callbacks(slot, limits::ON_THE_LINE_FOR);
@@ -394,9 +404,9 @@ impl Centre {
         }
     }
 
-    /// Returns the agents that this conversation would block if it outlived its contact: its own
-    /// agent and logged-in agents who share the phone. Empty if no connector would report the end
-    /// of the call.
+    /// Returns the agents whose phone would stay busy if this call continued after its contact
+    /// closed: `agent` and the logged-in agents who share that phone. Empty if no connector would
+    /// report the end of the call.
     pub(super) fn agents_blocked_by_call(
         &self,
         slot: Slot<Contact>,
@@ -420,8 +430,9 @@ impl Centre {
         others
     }
 
-    /// Returns whether a connector will report when the agent's phone becomes free. A lost
-    /// connector does so on reconnecting; until then the agent's own status applies.
+    /// Returns whether a connector will report when the agent's phone becomes free. A disconnected
+    /// connector qualifies, since it reports on reconnecting; until then the status that the agent
+    /// sets applies.
     fn has_connector_at_phone(&self, slot: Slot<Agent>) -> bool {
         let agent = self.agents.get(slot);
         if agent.effective_phone().is_some_and(Phone::is_external) {

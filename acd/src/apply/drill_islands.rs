@@ -23,17 +23,18 @@ use crate::time::LogTime;
 struct MergedHistory<'a> {
     arrived: LogTime,
     channel: Channel,
-    /// The contact's last queue. Used when the history's first events are in an earlier chunk and
-    /// so do not name a queue.
+    /// The contact's last queue. Waits are attributed to it until `events` names a queue, since the
+    /// enqueue event may be in an earlier history chunk.
     queue: &'a QueueId,
     events: &'a [HistoryEntry],
-    /// Time of the last answer in this history that the cluster has already counted.
+    /// The time at which the contact was last answered according to the cluster's own copy. The
+    /// cluster has already counted answers up to that time.
     last_counted_answer: Option<LogTime>,
 }
 
 impl Centre {
-    /// Adds a contact that was closed on an island to the drill's report. `copy` is the cluster's
-    /// outdated version of the contact.
+    /// Adds a contact that was closed on an island to the report of the running drill, if the
+    /// island began during that drill. `copy` is the cluster's outdated version of the contact.
     pub(super) fn count_merged_record(
         &mut self,
         island: &Island,
@@ -58,8 +59,8 @@ impl Centre {
         }
     }
 
-    /// Adds the past waits of an island's contact that continues in the cluster to the drill's
-    /// report. `copy` is the cluster's outdated version of the contact.
+    /// Adds the completed waits of a contact that is still open when its island is merged to the
+    /// report of the running drill. `copy` is the cluster's outdated version of the contact.
     pub(super) fn count_merged_contact(
         &mut self,
         island: &Island,

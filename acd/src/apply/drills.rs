@@ -173,8 +173,8 @@ impl Centre {
         }
     }
 
-    /// Rejects a drill unless the other sites would retain quorum and could host the drilled site's
-    /// users.
+    /// Rejects a drill of a site unless the remaining sites would keep a quorum and have a node
+    /// that the drilled site's users could connect to.
     fn check_drill_is_safe(&self, slot: Slot<Site>) -> Result<(), Rejection> {
         let is_unsafe = |why| {
             let site = self.sites.get(slot).id().as_str().into();
@@ -221,7 +221,8 @@ impl Centre {
         }
     }
 
-    /// Sums all queues' counters for the current and previous intervals.
+    /// Returns the sum of all queues' counters over the current and the previous statistics
+    /// interval, as the baseline for a drill's report.
     fn recent_counters(&self) -> QueueCounters {
         let mut sum = QueueCounters::default();
         for queue in self.queues.iter() {
@@ -234,7 +235,8 @@ impl Centre {
 
     // -- Measurements -----------------------------------------------------------------------------
 
-    /// Returns the merged islands that the drill's site ran during the drill, oldest first.
+    /// Returns the merge records of the periods that the drilled site spent in island mode during
+    /// `drill`, oldest first.
     pub fn islands_of(&self, drill: &Drill) -> Vec<IslandMerge> {
         let islands = self.merges().filter(|existing| drill.has_island(&existing.island));
         let mut islands: Vec<_> = islands.cloned().collect();
@@ -242,8 +244,8 @@ impl Centre {
         islands
     }
 
-    /// Returns the number of conversations at an island drill's site that still lack their agent or
-    /// ingress.
+    /// Returns the number of conversations at the drilled site that still lack their agent or
+    /// ingress. Returns 0 unless `drill` rehearses island mode.
     fn drill_orphan_count(&self, drill: DrillId) -> u32 {
         let drill = self.drill(drill).filter(|drill| drill.island);
         let Some(site) = drill.and_then(|drill| self.sites.find(drill.site().as_str())) else {
@@ -257,7 +259,8 @@ impl Centre {
         self.contacts.iter().filter(is_alone).count() as u32
     }
 
-    /// Applies `count` to the counters of the latest drill's current phase.
+    /// Applies `count` to the queue counters that the running drill keeps for its current phase
+    /// (failure or recovery). Does nothing if no drill is running.
     pub(super) fn count_in_drill(&mut self, count: impl Fn(&mut QueueCounters)) {
         let now = self.clocks.now;
         let Some(drill) = self.drills.last_mut() else { return };
@@ -280,7 +283,8 @@ impl Centre {
         }
     }
 
-    /// Updates the running drill's measurements from the events starting at index `from`.
+    /// Updates the running drill's measurements from the events emitted since position `from` in
+    /// the event buffer.
     pub(super) fn measure_drill(&mut self, from: usize) {
         if self.running_drill().is_none() {
             return;

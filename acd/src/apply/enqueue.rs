@@ -151,8 +151,9 @@ impl Centre {
         Ok(Some(at))
     }
 
-    /// Returns the original reply if an enqueue with this id and fingerprint is a retry, or an
-    /// error if the id belongs to a different contact.
+    /// Returns the original reply if an enqueue of contact `id` is a retry, or `None` if the id is
+    /// new. Fails if the id belongs to a contact that was created by a different request, as
+    /// identified by `fingerprint`.
     pub(crate) fn enqueue_retry_reply(
         &self,
         id: &ContactId,
@@ -215,7 +216,8 @@ impl Centre {
         i64::try_from(self.clocks.now.0).unwrap_or(i64::MAX)
     }
 
-    /// Creates a contact that is counted in its queue but not yet waiting.
+    /// Creates a contact and counts it in its queue's length, but does not yet make it eligible for
+    /// offers. Returns its slot and the reply to the enqueue.
     pub(crate) fn create_contact(&mut self, new: NewContact) -> (Slot<Contact>, Reply) {
         if self.erasures.has_contact(&new.id) {
             Arc::make_mut(&mut self.erasures).unlist_contact(&new.id);
@@ -287,8 +289,9 @@ impl Centre {
         (slot, Reply::Enqueued { seq, arrived: now })
     }
 
-    /// Copies the values of the configured customer attributes into the standard `customer`
-    /// attribute. A value that does not fit is stored separately and used only for search.
+    /// Copies the values of the attributes that are configured as customer ids into the contact's
+    /// standard `customer` attribute. A value that would exceed the attributes' size limit is
+    /// stored separately and used only for search.
     fn set_customer_attribute(&self, contact: &mut Contact) {
         let plan = self.number_plan_at(Some(contact.site));
         for attribute in &self.customer_attributes {
@@ -366,8 +369,9 @@ fn enqueue_fingerprint(principal: &PrincipalId, command: &Enqueue, out: &mut Dig
     out.finish() as u64
 }
 
-/// Computes the fingerprint of an enqueue from the ingress's `request_hash`, for use when the
-/// ingress adds data that may differ between retries.
+/// Computes the fingerprint that identifies a retried enqueue, from the `request_hash` that the
+/// ingress supplied rather than from the command's fields. Used when the ingress adds data that may
+/// differ between retries.
 fn request_fingerprint(principal: &PrincipalId, request_hash: u64, out: &mut Digest) -> u64 {
     out.clear();
     out.str("asked for").str(principal.as_str()).u64(request_hash);

@@ -63,8 +63,9 @@ impl Centre {
         }
     }
 
-    /// Removes the customer's identity, the notes and the recording from a record. Connectors
-    /// delete the recording, even if they report it later.
+    /// Removes an erased customer's identity, the notes and the recording reference from a contact
+    /// record. Also lists the contact and its recording for erasure, so that connectors delete the
+    /// recording even if they report it later.
     pub(super) fn anonymise_record(&mut self, record: &mut ContactRecord, customer: u128) {
         record.attributes = Attributes::default();
         record.about = Attributes::default();

@@ -18,12 +18,13 @@ use crate::rejection::Rejection;
 use crate::table::Slot;
 use crate::text::Attributes;
 
-/// The attribute that holds the number dialled by an agent.
+/// The name of the contact attribute that holds the phone number dialled by an agent.
 pub(super) const DIALLED_ATTRIBUTE: &str = "to";
 
 impl Centre {
-    /// Starts a consultation with an external number. The checks common to all consultations must
-    /// already have passed.
+    /// Starts a consultation between the contact's agent and an external phone number. The calling
+    /// function must already have checked that the contact is in conversation and below its limit
+    /// on consultations.
     pub(crate) fn consult_external(
         &mut self,
         slot: Slot<Contact>,
@@ -71,7 +72,8 @@ impl Centre {
         Ok(reply)
     }
 
-    /// Returns the rejection for an operation that requires a customer's voice call.
+    /// Returns the rejection for an operation that requires a customer's voice call but was
+    /// requested for another kind of contact, such as a chat or a consultation.
     pub(crate) fn not_customer_call_rejection(&self, slot: Slot<Contact>) -> Rejection {
         let contact = self.contacts.get(slot).id.clone();
         Rejection::WrongState { contact, state: "no customer's call" }
@@ -105,7 +107,8 @@ impl Centre {
         }
     }
 
-    /// Withdraws an unanswered consultation, or ends an external one.
+    /// Withdraws a consultation that is still unanswered, or ends one with an external party. An
+    /// answered consultation with another agent continues.
     pub(crate) fn cancel_consultation(&mut self, second: Slot<Contact>) {
         let consultation = self.contacts.get(second);
         if !consultation.stage.is_live() {

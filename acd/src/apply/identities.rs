@@ -223,8 +223,8 @@ impl Centre {
         }
     }
 
-    /// Invalidates the certificates of all removed principals. Earlier feature levels kept such
-    /// certificates in the state's list of valid ones.
+    /// Invalidates the certificates of all principals that have been removed. Runs on the upgrade
+    /// to feature level 4, because earlier levels kept such certificates listed as valid.
     pub(super) fn invalidate_removed_principals(&mut self) {
         let now = self.certificate_time();
         let is_nobody = |id: &&PrincipalId| {
@@ -285,8 +285,8 @@ impl Centre {
         })
     }
 
-    /// Stores the certificate subject (a principal's valid and revoked certificates) and emits an
-    /// event, if it has changed.
+    /// Stores a certificate subject (the record of a principal's valid and revoked certificates)
+    /// and emits an identity event. Does nothing if the subject is unchanged.
     fn put_subject(&mut self, subject: CertificateSubject) -> Outcome {
         let before = self.subject_or_new(&subject.id);
         if subject == before {
@@ -298,7 +298,8 @@ impl Centre {
         Ok(Reply::Revised { revision })
     }
 
-    /// Stores a certificate subject and returns its new revision.
+    /// Stores a certificate subject (the record of a principal's valid and revoked certificates)
+    /// and returns its new revision.
     fn store_subject(&mut self, mut subject: CertificateSubject) -> Result<Revision, Rejection> {
         subject.revision.0 += 1;
         let revision = subject.revision;
@@ -314,8 +315,9 @@ impl Centre {
         Ok(revision)
     }
 
-    /// Evicts the certificate subject that was removed longest ago and whose name is unused. Its
-    /// certificates have most likely expired.
+    /// Makes room in the table of certificate subjects by evicting the one whose principal was
+    /// removed longest ago and has not been recreated. That principal's certificates have most
+    /// likely expired.
     fn evict_oldest_subject(&mut self) {
         let removed = self.subjects.slots().filter_map(|slot| {
             let subject = self.subjects.get(slot);
@@ -338,8 +340,9 @@ impl Centre {
         })
     }
 
-    /// Returns the current time for certificate validity. Log time is wall time except in a replay,
-    /// where certificates never expire.
+    /// Returns the time against which the expiry of certificates and other credentials is checked.
+    /// This is the log time, except in a replay cluster, where it is zero so that credentials never
+    /// expire.
     pub(crate) fn certificate_time(&self) -> LogTime {
         if self.replay { LogTime::default() } else { self.clocks.now }
     }
@@ -372,7 +375,8 @@ fn invalidates_certificate(before: &CertificateSubject, after: &CertificateSubje
     others || before.certificates.iter().any(|certificate| !after.admits(certificate.serial))
 }
 
-/// Rejects node principals, whose certificates are issued separately.
+/// Rejects a credential command for a node's principal (`node-…`), because node certificates are
+/// issued separately.
 fn check_not_node(principal: &PrincipalId) -> Result<(), Rejection> {
     match principal.as_str().starts_with("node-") {
         true => Err(Rejection::NodeIdentity { name: principal.as_str().into() }),

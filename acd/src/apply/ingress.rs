@@ -202,8 +202,9 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Records a CSAT score. Scores can arrive long after the contact has left the state, so they
-    /// go to the records ([`crate::record::of_entry`]).
+    /// Records a customer satisfaction (CSAT) score from 0 to 100. A score can arrive long after
+    /// its contact has closed, so it is stored only in the records ([`crate::record::of_entry`]),
+    /// not in the replicated state.
     fn record_csat(&mut self, principal: &PrincipalId, contact: ContactId, score: u8) -> Outcome {
         if score > 100 {
             let value = u64::from(score);
@@ -217,8 +218,8 @@ impl Centre {
 
     // -- Streams ------------------------------------------------------------------------------------
 
-    /// Checks that `principal` may report on the event stream of `ingress`. Only the ingress
-    /// itself, a node or a gateway may.
+    /// Checks that `principal` may report that the event stream of `ingress` has connected or
+    /// disconnected. Only the ingress itself, a node or a gateway may.
     fn check_stream(
         &self,
         principal: &PrincipalId,
@@ -257,8 +258,9 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Removes an ingress stream. When the last one is gone, the ingress's live contacts lose their
-    /// media.
+    /// Records that `ingress` has lost its event stream to `node`. If that was its last stream, its
+    /// waiting contacts are stranded (not offered until it reconnects) and its conversations are
+    /// marked as orphans.
     pub(crate) fn on_stream_lost(&mut self, ingress: &PrincipalId, node: NodeId) {
         let Some(nodes) = self.ingresses.get_mut(ingress) else {
             return;
@@ -394,9 +396,9 @@ impl Centre {
         self.emit_contact_event(slot, ContactEvent::Adopted);
     }
 
-    /// Handles a reconnected ingress's list of the contacts that it still holds, and replies with a
-    /// verdict for each. Stranded contacts are requeued unless the customer is already talking to
-    /// an agent.
+    /// Handles a reconnected ingress's list of the contacts that it still carries, and replies with
+    /// each contact's status, such as waiting, with an agent or closed. Contacts that were stranded
+    /// by the disconnection are requeued unless the customer is already talking to an agent.
     fn reattach(&mut self, principal: &PrincipalId, held: &[HeldContact]) -> Outcome {
         if held.len() > limits::REATTACH_CONTACTS_MAX {
             let max = limits::REATTACH_CONTACTS_MAX as u64;
@@ -409,7 +411,8 @@ impl Centre {
         Ok(Reply::Verdicts(verdicts))
     }
 
-    /// Marks an ingress as live because it sent a command, regardless of its streams.
+    /// Treats an ingress as connected because it has sent a command, even if it has no event stream
+    /// to any node.
     pub(crate) fn mark_ingress_live(&mut self, ingress: &PrincipalId) {
         self.record_island_ingress(ingress);
         if self.is_ingress_detached(ingress) {
@@ -471,8 +474,9 @@ impl Centre {
         }
     }
 
-    /// Closes a callback whose customer was reached without the cluster's knowledge, so that they
-    /// are not called again. Returns whether it did so.
+    /// Closes a callback if its customer turns out to have been reached under offer `token`, which
+    /// the cluster had already ended, so that the customer is not called again. Returns whether the
+    /// callback was closed.
     fn close_if_reached(&mut self, slot: Slot<Contact>, token: Option<OfferToken>) -> bool {
         let is_reached =
             self.is_pending_callback(slot) && self.has_unreported_conversation(slot, token);
@@ -482,10 +486,12 @@ impl Centre {
         is_reached
     }
 
-    /// Returns whether customer and agent are talking under an offer that has ended.
+    /// Returns whether an ingress that still carries the contact under offer `token` has bridged
+    /// the customer to an agent, although the cluster has ended that offer.
     ///
     /// This happens if the connect timeout or the agent's session expired while the ingress could
-    /// not report the bridge. A contact that has been transferred since is really waiting.
+    /// not report the bridge. Returns `false` if the contact has been transferred since, because it
+    /// is then really waiting.
     fn has_unreported_conversation(&self, slot: Slot<Contact>, token: Option<OfferToken>) -> bool {
         use OfferEnd as E;
         let past = self.contacts.get(slot).past_offers.iter().rev();

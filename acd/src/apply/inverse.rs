@@ -46,8 +46,9 @@ impl Centre {
         }
     }
 
-    /// Returns a command that describes the state before `command`, for cases in which the inverse
-    /// does not. It is informational and is not used for undo.
+    /// Returns, for the audit log, a command that describes the state that `command` is about to
+    /// change. Used for commands whose undo command does not show that state, such as webhook
+    /// changes. The result is never executed.
     pub(crate) fn prior_state(&self, command: &Command) -> Option<Command> {
         use ConfigCommand as C;
         let webhook = |id| {
@@ -75,7 +76,7 @@ impl Centre {
         Some(redact_for_audit(before?.into(), self.feature_level))
     }
 
-    /// Returns the object that `command` deletes.
+    /// Returns the current value of the configuration object that `command` would delete, if any.
     pub(super) fn deleted_by(&self, command: &Command) -> Option<Object> {
         use ConfigCommand as C;
         Some(match command {
@@ -315,7 +316,8 @@ impl Centre {
         Some(inverse.into())
     }
 
-    /// Returns the command that restores an agent's temporary move for its remaining duration.
+    /// Returns the command that would restore an agent's current temporary move to other queues for
+    /// its remaining duration. Used to undo a change to that move.
     fn restore_move_command(&self, agent: &AgentId) -> Option<ConfigCommand> {
         let moved = self.agents.by_key(agent.as_str())?.moved.as_deref()?;
         let rest = moved.until.since(self.clocks.now);

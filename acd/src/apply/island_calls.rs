@@ -70,19 +70,20 @@ impl Centre {
         true
     }
 
-    /// Describes, for each site that may be in island mode, the calls that the cluster does not
-    /// know about. Those calls can be in any queue and return to it on merge.
+    /// Returns a description, for each site that may be in island mode, of the calls that the site
+    /// may be serving without the cluster's knowledge. Such calls may use any queue or skill, so
+    /// the descriptions serve as reasons to reject deleting one.
     pub(super) fn describe_island_calls(&self) -> impl Iterator<Item = String> {
         let now = self.clocks.now;
         let sites = self.sites.iter().filter(move |site| site.may_be_island(now));
         sites.map(|site| format!("calls that {} may be serving alone", site.id()))
     }
 
-    /// Returns whether a disconnected agent's time is counted in the statistics of another
-    /// partition.
+    /// Returns whether a disconnected agent's handling and available time is being counted on the
+    /// other side of a network partition, and so must not be counted here.
     ///
     /// In the cluster, this holds if the agent's site may be in island mode. On an island, it holds
-    /// if the island has none of the agent's calls, which another island at the site may have.
+    /// if the island has none of the agent's calls, since another island at the site may have them.
     pub(super) fn is_counted_elsewhere(&self, slot: Slot<Agent>) -> bool {
         let agent = self.agents.get(slot);
         if agent.live_session().is_some() {
@@ -103,9 +104,11 @@ impl Centre {
         site.is_some_and(|site| self.sites.get(site).may_have_served(self.clocks.now))
     }
 
-    /// Excludes a leaderless `gap` from the time statistics of agents whose sites may have counted
-    /// that time in island mode. A site that was already suspect has been partitioned for longer
-    /// than the gap.
+    /// Excludes `gap`, a period in which the cluster had no leader, from the time statistics of
+    /// agents whose sites may have counted that period in island mode.
+    ///
+    /// A site may have done so if the gap was long enough to start island mode, or if the site was
+    /// already unresponsive before the gap.
     pub(super) fn exclude_island_gap(&mut self, gap: Millis) {
         let may_have_served = |slot: &Slot<Agent>| {
             let session = self.agents.get(*slot).session.filter(|_| self.island.is_none());
@@ -121,16 +124,17 @@ impl Centre {
         }
     }
 
-    /// Returns whether this conversation's customer may still be served by an island after the
-    /// remote agent ends it.
+    /// Returns whether the contact is a conversation whose customer is at a partitioned site that
+    /// may be in island mode. Such a call may continue there after its agent, who is still
+    /// connected to the cluster, ends it.
     pub(super) fn may_continue_on_island(&self, slot: Slot<Contact>) -> bool {
         matches!(self.contacts.get(slot).stage, Stage::Connected { .. } | Stage::Held { .. })
             && self.is_customer(slot)
             && self.may_be_on_island(slot)
     }
 
-    /// Stops counting a contact whose ingress is disconnected as waiting, if its site may be
-    /// serving it in island mode.
+    /// Excludes a contact from its queue's length if the contact's ingress is disconnected and its
+    /// site may be serving it in island mode.
     pub(super) fn mark_kept_for_island(&mut self, slot: Slot<Contact>) {
         if !self.contacts.get(slot).is_kept() && self.may_be_on_island(slot) {
             self.set_kept(slot, true);

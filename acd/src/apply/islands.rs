@@ -30,8 +30,9 @@ impl Centre {
         self.island.as_ref().is_some_and(|own| own.over.is_some())
     }
 
-    /// Returns the reply of an ended island, whose state is frozen. Returns `None` if this is not
-    /// an ended island or the command starts a new one.
+    /// Returns the reply to `command` if this is the frozen state of a site whose island mode has
+    /// ended. Returns `None` if the command should be applied as usual, because this is not such a
+    /// state or the command starts island mode again.
     pub(super) fn ended_island_reply(&self, command: &Command) -> Option<Outcome> {
         use ClusterCommand as L;
         let own = self.island.as_ref().filter(|own| own.over.is_some())?;
@@ -100,8 +101,8 @@ impl Centre {
 
     // -- Start ------------------------------------------------------------------------------------
 
-    /// Starts island mode at a partitioned site. Applied as the first entry after the cluster's
-    /// last state.
+    /// Starts island mode at the partitioned site of `node`. Applied as the first log entry on top
+    /// of the last state that the node received from the cluster.
     pub(super) fn begin_island(&mut self, epoch: u64, node: NodeId) -> Outcome {
         if self.island.as_ref().is_some_and(|own| own.island.epoch == epoch) {
             return Ok(Reply::Done);
@@ -159,8 +160,9 @@ impl Centre {
         invitations.into_iter().for_each(|slot| drop(self.invitations.remove(slot)));
     }
 
-    /// Moves the sessions of agents whose phones are at `site` to that site's `node`. Such sessions
-    /// stay on another site's node after the local node has been restarted.
+    /// When island mode starts, moves the sessions of agents whose phones are at `site` to that
+    /// site's `node`. Such an agent may be logged in at another site's node, because sessions do
+    /// not move back after a local node is restarted.
     fn rehome_sessions(&mut self, site: Slot<Site>, node: NodeId) {
         let site_id = self.sites.get(site).id();
         let is_astray = |slot: &Slot<Agent>| {
@@ -211,7 +213,8 @@ impl Centre {
                     && !matches!(contact.stage, Stage::WrapUp { .. }))
     }
 
-    /// Takes agents at other sites offline on the island.
+    /// When island mode starts at `site`, marks the agents who are logged in at other sites as
+    /// offline in the island's state.
     fn log_out_remote_agents(&mut self, site: Slot<Site>) {
         let is_elsewhere = |slot: &Slot<Agent>| {
             self.agents.get(*slot).session.is_some_and(|session| session.site != site)
@@ -271,8 +274,9 @@ impl Centre {
         self.members_revision.0 += 1;
     }
 
-    /// Records that this island carries the ingress's calls from now on. Until now another island
-    /// at the site may have carried them and counted their agents' time.
+    /// In island mode, records that `ingress` has connected to this island, which handles its calls
+    /// from now on. Until now another island at the same site may have handled those calls and
+    /// counted their agents' time.
     pub(super) fn record_island_ingress(&mut self, ingress: &PrincipalId) {
         if self.has_calls_of(ingress) {
             return;
@@ -291,8 +295,9 @@ impl Centre {
 
     // -- End --------------------------------------------------------------------------------------
 
-    /// Ends the island. All connections are dropped as on a node loss, and ongoing work is merged
-    /// in that state.
+    /// Ends island mode at `site` and freezes the island's state for the merge into the cluster.
+    /// All agents and ingresses are disconnected as on a node loss, so open contacts are merged as
+    /// stranded or orphaned.
     pub(super) fn end_island(&mut self, principal: &PrincipalId, site: &SiteId) -> Outcome {
         if self.island.as_ref().is_none_or(|own| own.island.site != *site) {
             return Err(unknown_object("island", site.as_str()));

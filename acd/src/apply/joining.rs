@@ -88,8 +88,8 @@ impl Centre {
         Ok(Reply::TokenIssued { token: id, expires })
     }
 
-    /// Removes join tokens that were used, revoked or expired long ago, and then the oldest such
-    /// tokens beyond the limit on their number.
+    /// Removes join tokens that were used, revoked or expired more than `limits::TOKEN_KEPT` ago.
+    /// If too many unusable tokens remain, also removes the oldest of them.
     fn prune_join_tokens(&mut self) {
         let now = self.clocks.now;
         self.tokens.retain(|_, IssuedToken { token, .. }| {
@@ -163,7 +163,8 @@ impl Centre {
         Ok(Reply::NodeAdded { node })
     }
 
-    /// Revokes the open replacement tokens for `node`, so that only one machine takes its place.
+    /// Revokes the unused join tokens that were issued to replace `node`, so that only one machine
+    /// takes its place.
     fn revoke_replacement_tokens(&mut self, node: NodeId) {
         let at = self.clocks.now;
         for IssuedToken { token, replaces } in self.tokens.values_mut() {
@@ -174,7 +175,8 @@ impl Centre {
         }
     }
 
-    /// Returns the node at `address`, unless it is leaving.
+    /// Returns the cluster member whose peer address is `address`, ignoring members that are
+    /// leaving the cluster.
     pub(super) fn node_at(&self, address: &Address) -> Option<NodeId> {
         let has_address = |node: &&Node| !node.leaving && node.address() == Some(address);
         self.nodes.values().find(has_address).map(|node| node.id)

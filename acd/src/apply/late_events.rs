@@ -16,7 +16,8 @@ use crate::{level, limits};
 #[derive(Clone, Copy, Default)]
 pub(crate) struct LateEvent {
     age: Millis,
-    /// The contact that the event belongs to, and the event's time.
+    /// The contact whose event the ingress reported late, and the earlier time to record for that
+    /// event. `None` if nothing is backdated.
     backdated: Option<(Slot<Contact>, LogTime)>,
 }
 
@@ -45,9 +46,9 @@ impl Centre {
         LogTime(self.clocks.now.0.saturating_sub(self.entry.late.age.0))
     }
 
-    /// Dates the current command's changes to this contact at the reported time, but not before
-    /// `earliest` or before the contact's previous event. Changes no state, so the command may
-    /// still be rejected.
+    /// Makes the current command record its changes to this contact at the time at which the
+    /// ingress says the event happened, but not before `earliest` or the contact's previous event.
+    /// Changes no replicated state, so the command may still be rejected.
     pub(super) fn backdate(&mut self, slot: Slot<Contact>, earliest: Option<LogTime>) {
         if self.entry.late.age == Millis::ZERO {
             return;

@@ -28,8 +28,9 @@ impl Centre {
         }
     }
 
-    /// Clears those failures of a site's voice links to other sites that are due for a retry.
-    /// Returns whether there were any.
+    /// Forgets the failures of a site's voice links to other sites once their retry time has come,
+    /// so that its calls are offered to agents at those sites again. Returns whether any link was
+    /// due.
     pub(crate) fn retry_failed_links(&mut self, slot: Slot<Site>) -> bool {
         let now = self.clocks.now;
         let is_due = |link: &CutOff| link.until <= now;
@@ -41,8 +42,9 @@ impl Centre {
         true
     }
 
-    /// Returns whether a contact can be bridged to a logged-in agent's phone. Agents at a returning
-    /// or lost site are reachable only from that site.
+    /// Returns whether a contact can be bridged to a logged-in agent's phone. It cannot if the
+    /// voice link between their sites has failed, or if the agent's site is lost or returning to
+    /// service and the contact is at another site.
     pub(crate) fn can_reach(&self, contact: &Contact, agent: &Agent) -> bool {
         let remote = agent.session.map(|session| session.site).filter(|site| *site != contact.site);
         if remote.is_some_and(|site| self.sites.get(site).is_local_only(self.feature_level)) {
@@ -53,7 +55,8 @@ impl Centre {
         failed_links.is_empty() || !failed_links.iter().any(|link| Some(&link.site) == site)
     }
 
-    /// Re-evaluates the demand of waiting contacts whose media is at `site`.
+    /// Recomputes which agents are eligible for each waiting contact whose media is at `site`,
+    /// after a voice link from that site has failed or become due for a retry.
     fn refresh_demand_at_site(&mut self, site: Slot<Site>) {
         let waits = |slot: &Slot<Contact>| {
             let contact = self.contacts.get(*slot);

@@ -61,8 +61,8 @@ impl Centre {
         Ok(self.bump_membership_revision())
     }
 
-    /// Marks a member as leaving and ends its sessions. The calling function increments the
-    /// membership revision.
+    /// Marks a node as leaving the cluster and disconnects the agents and ingresses on it. The
+    /// calling function must increment the membership revision.
     pub(super) fn begin_retirement(&mut self, node: NodeId) {
         if let Some(member) = self.nodes.get_mut(&node) {
             member.leaving = true;

@@ -39,7 +39,9 @@ use crate::table::Slot;
 use crate::{level, limits};
 
 impl Centre {
-    /// Merges the next chunk of an island's state into the cluster.
+    /// Merges chunk number `part` of the state that a site built up in island mode into the
+    /// cluster. A repeated chunk is ignored, and a chunk that skips ahead is rejected. `drawn` is
+    /// the last sequence number that the island assigned.
     pub(super) fn merge_island_part(
         &mut self,
         island: Island,
@@ -74,7 +76,8 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Removes old records of island merges and makes room for one more.
+    /// Removes the progress records of island merges that completed long ago. If the table of such
+    /// records is still full, evicts one to make room.
     fn prune_merged_islands(&mut self) {
         let now = self.clocks.now;
         let is_recent = |progress: &IslandMerge| now.since(progress.at) <= limits::GIVEN_BACK_KEPT;
@@ -122,8 +125,8 @@ impl Centre {
 
     // -- Contacts -----------------------------------------------------------------------------------
 
-    /// Removes a contact without a record or an event, because the other side of the partition
-    /// continues it.
+    /// Removes a contact without emitting a record or an event. Used when island mode starts or is
+    /// merged, for a contact whose authoritative copy is on the other side of the partition.
     pub(super) fn remove_contact_silently(&mut self, slot: Slot<Contact>) -> Contact {
         let stage = self.contacts.get(slot).stage;
         if stage == Stage::Queued {
@@ -153,8 +156,8 @@ impl Centre {
 
     /// Removes and returns the cluster's copy of a contact that is being merged from an island.
     ///
-    /// Returns `Ok(None)` if the contact is new, and an error if the cluster has continued or
-    /// closed it.
+    /// Returns `Ok(None)` if the contact is new to the cluster. Fails if the cluster has closed the
+    /// contact or is still handling it, in which case the cluster's version wins.
     fn take_cluster_copy(
         &mut self,
         island: &Island,
@@ -179,8 +182,9 @@ impl Centre {
         }
     }
 
-    /// Returns whether the cluster knew contact `seq` before the island began. A cluster since
-    /// restored from a backup never knew the contacts created after that backup.
+    /// Returns whether the cluster knew the contact with sequence number `seq` before `island` was
+    /// partitioned from it. If the cluster has since been restored from a backup, contacts created
+    /// after that backup count as unknown.
     fn was_known_before_island(&self, island: &Island, seq: Seq) -> bool {
         let progress =
             self.recovery.map(|recovery| recovery.known).filter(|progress| progress.0 > 0);
@@ -189,16 +193,17 @@ impl Centre {
         seq <= island.after && !is_lost
     }
 
-    /// Returns whether `island` began before the cluster's last recovery, judging by the sequence
-    /// numbers that the recovery skipped.
+    /// Returns whether `island` began before the cluster's last disaster recovery. A recovery skips
+    /// a range of sequence numbers, so an island that started from a number below the end of that
+    /// range predates it.
     fn is_from_previous_epoch(&self, island: &Island) -> bool {
         self.recovery.is_some_and(|recovery| {
             island.after.0 <= recovery.known.0.saturating_add(limits::NUMBERS_LEFT_OUT)
         })
     }
 
-    /// Records a contact that closed on the island. Returns `false` if the cluster has already
-    /// closed or continued it.
+    /// Merges the record of a contact that closed at a site in island mode into the cluster.
+    /// Returns `false` if the cluster has already closed the contact or is still handling it.
     fn merge_closed_contact(&mut self, island: &Island, mut record: Box<ContactRecord>) -> bool {
         let id = record.contact.clone();
         let erased = self.erased_since(island, || record.erasure_identifiers(self.feature_level));
@@ -280,8 +285,8 @@ impl Centre {
         }
     }
 
-    /// Merges a live contact from an island into the cluster. Returns `false` if the cluster has
-    /// already continued or closed it.
+    /// Merges an open contact from a site that was in island mode into the cluster. Returns `false`
+    /// if the cluster has already closed the contact or is handling it itself.
     fn merge_live_contact(
         &mut self,
         island: &Island,
@@ -344,8 +349,9 @@ impl Centre {
         Ok(true)
     }
 
-    /// Returns the hash of a customer who was erased after the island began, if any. After a
-    /// recovery the order is unknown, so every erasure counts as later.
+    /// Returns the hash of one of `customer_ids` if that customer's data was erased in the cluster
+    /// after `island` began. If the cluster has been recovered since the island began, the order is
+    /// unknown, so every erasure counts as later.
     fn erased_since(
         &self,
         island: &Island,
@@ -428,8 +434,8 @@ impl Centre {
         Ok(())
     }
 
-    /// Appends an island's audit entry to the audit log. A sign-out also ends the session in the
-    /// cluster.
+    /// Appends an audit entry that was recorded in island mode to the cluster's audit log. If the
+    /// entry records a sign-out, also ends that sign-in session in the cluster.
     fn merge_audit_entry(&mut self, mut entry: Box<AuditRecord>) {
         if let (None, Command::Duty(OperationsCommand::SignOut { session })) =
             (&entry.refused, &entry.command)
@@ -459,7 +465,8 @@ impl Centre {
     }
 }
 
-/// Clears the fields of an agent's input (disposition, notes) that the contact record already has.
+/// Clears the disposition and notes in an agent's `input` if the contact's `record` already
+/// contains them, so that an island merge does not record them twice.
 fn without_recorded(mut input: ContactSegment, record: &ContactRecord) -> ContactSegment {
     if (&input.disposition, input.resolved) == (&record.disposition, record.resolved) {
         (input.disposition, input.resolved) = (None, None);
@@ -470,8 +477,8 @@ fn without_recorded(mut input: ContactSegment, record: &ContactRecord) -> Contac
 }
 
 /// Returns the disposition and notes of an agent who was [separated](Centre::split_cross_site_call)
-/// from the contact by a partition. They were recorded on the agent's side, so the customer's site
-/// lacks them.
+/// from a customer by a network partition. They are in `local`, the cluster's copy of the contact;
+/// the island's copy lacks them.
 fn separated_agent_input(local: Contact) -> Option<ContactSegment> {
     let parted = local.past_offers.last().filter(|past| past.end == OfferEnd::IngressLost)?.token;
     let Details { earlier, .. } = *local.details?;

@@ -188,7 +188,9 @@ impl Centre {
         }
     }
 
-    /// Runs a command handler, then performs matching, timer updates and drill measurement.
+    /// Runs a command handler, then matches waiting contacts with available agents, updates the
+    /// timers and updates the measurements of a running drill. Appends the resulting events to
+    /// `events`.
     fn run_and_settle(
         &mut self,
         events: &mut Vec<Event>,
@@ -215,15 +217,18 @@ impl Centre {
         core::mem::swap(&mut self.events, events);
     }
 
-    /// Removes the closed contacts, call leases and remembered requests that have expired. Called
-    /// whenever log time advances; removes at most 110,000 entries at 0.1 µs each.
+    /// Removes expired entries from three tables: recently closed contacts, leases on customers'
+    /// calls outside any queue, and requests remembered for deduplication. Called whenever log time
+    /// advances; removes at most 110,000 entries at 0.1 µs per entry.
     pub(crate) fn prune_expired(&mut self) {
         self.closed.expire(self.clocks.now);
         self.call_leases.expire(self.clocks.attended());
         self.requests.expire(self.clocks.now, &mut self.digest);
     }
 
-    /// Fast path for non-administrative commands that exist at every feature level.
+    /// Authorises and applies a common ingress or agent command. Such commands are not
+    /// administrative and exist at every feature level, so this skips the feature level check,
+    /// request deduplication and auditing.
     fn apply_fast_path(
         &mut self,
         QuickSubmission { principal, session, command }: QuickSubmission,
@@ -268,8 +273,8 @@ impl Centre {
         self.apply_admin_command(submission)
     }
 
-    /// Applies an administrative command at most once per request, and audits it regardless of the
-    /// outcome.
+    /// Applies an administrative command at most once per request id, and adds it to the audit log
+    /// whether it succeeds or is rejected.
     fn apply_admin_command(&mut self, mut submission: Submission) -> Outcome {
         submission.request =
             submission.request.map(|requested| self.strip_unsupported_elevation(requested));
@@ -466,13 +471,14 @@ impl Centre {
         self.principals.try_get(self.last_sender?).filter(|sender| sender.id == *principal)
     }
 
-    /// Looks up a principal with manually assigned roles, trying the most recent sender first.
+    /// Looks up a principal that has manually assigned roles. As a shortcut, first checks the
+    /// principal that sent the most recent command.
     pub(crate) fn manual_principal(&self, principal: &PrincipalId) -> Option<&Principal> {
         self.cached_sender(principal).or_else(|| self.principals.by_key(principal.as_str()))
     }
 
-    /// Returns whether a principal holds any of the `needed` roles, checking only the sources that
-    /// could grant them.
+    /// Returns whether a principal holds any of the `needed` roles, whether assigned manually,
+    /// implied by the roster or cluster membership, or granted by the identity provider.
     pub(crate) fn has_any_role(&self, principal: &PrincipalId, needed: Roles) -> bool {
         let by_hand = self.manual_principal(principal);
         if by_hand.is_some_and(|p| p.roles.any_of(needed)) {
@@ -484,7 +490,8 @@ impl Centre {
         follows || self.assertion(principal, now).is_some_and(|word| word.roles.any_of(needed))
     }
 
-    /// Rejects a principal that is neither `owner` nor a gateway, which may act for others.
+    /// Checks that `principal` may act as `owner`, an agent or ingress. Only `owner` itself and
+    /// gateways, which act on behalf of others, may.
     pub(crate) fn check_owner(
         &self,
         principal: &PrincipalId,
@@ -511,13 +518,15 @@ impl Centre {
         self.sites.find(id.as_str()).ok_or_else(|| unknown_object("site", id.as_str()))
     }
 
-    /// Checks that the phone's site exists, and interns the site id.
+    /// Checks that the phone's site exists, and returns the phone with its site id replaced by the
+    /// shared (interned) copy.
     pub(crate) fn find_phone(&self, phone: Phone) -> Result<Phone, Rejection> {
         let site = self.sites.get(self.find_site(&phone.site)?).id().clone();
         Ok(Phone { site, ..phone })
     }
 
-    /// Looks up a live contact, first firing any of its overdue deadlines.
+    /// Looks up an open contact, first firing its overdue deadlines. Returns `None` if the contact
+    /// is unknown or closed, or one of those deadlines closes it.
     pub(crate) fn find_contact(&mut self, id: &ContactId) -> Option<Slot<Contact>> {
         // Usually already found while decoding the command.
         let subject = self.last_contact.filter(|subject| {
@@ -551,7 +560,8 @@ impl Centre {
         self.record_agent_state(agent, &what);
     }
 
-    /// Returns the attended time `duration` from now.
+    /// Returns the deadline that is `duration` from now in attended time, which is log time
+    /// excluding periods without a quorum.
     pub(crate) fn attended_time_after(&self, duration: Millis) -> crate::time::AttendedTime {
         self.clocks.attended().plus(duration)
     }
@@ -562,11 +572,11 @@ pub(crate) fn unknown_object(kind: &'static str, id: &str) -> Rejection {
     Rejection::Unknown { kind, id: id.into() }
 }
 
-/// Redacts a command for the audit log.
+/// Removes secrets from a command before it is written to the audit log.
 ///
-/// The audit log can prove the erasure of a known customer, but omits the key that would allow
-/// guessing customer ids. It also omits password hashes and webhook secrets, and redacts webhook
-/// URLs.
+/// A customer erasure keeps its hashed customer ids, which can prove the erasure of a known
+/// customer, but loses the hash key, which would allow guessing ids. Password hashes and webhook
+/// secrets are removed, and webhook URLs are redacted.
 fn redact_for_audit(mut command: Command, level: u32) -> Command {
     match &mut command {
         Command::Cluster(ClusterCommand::Erase { key, contacts, .. }) => {

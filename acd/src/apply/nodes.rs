@@ -63,7 +63,7 @@ impl Centre {
     }
 
     /// Returns the site of `node`, or a rejection if the node cannot host agent sessions and
-    /// ingress streams.
+    /// ingress streams because it is unknown, a witness or being retired.
     pub(crate) fn find_host_site(&self, node: NodeId) -> Result<Slot<Site>, Rejection> {
         let site = self.find_node_site(node)?;
         let member = self.nodes.get(&node);
@@ -82,7 +82,8 @@ impl Centre {
         self.mark_streams_lost(node);
     }
 
-    /// Marks the sessions of the agents matching `predicate` as lost, in agent sequence order.
+    /// Marks the sessions of the agents that match `predicate` as lost, in the order in which the
+    /// agents were added to the roster.
     pub(crate) fn mark_sessions_lost(&mut self, predicate: impl Fn(&Agent) -> bool) {
         let mut agents: Vec<Slot<Agent>> = self.agents.slots().collect();
         agents.retain(|slot| predicate(self.agents.get(*slot)));

@@ -9,11 +9,11 @@ use crate::rejection::Rejection;
 use crate::text::Notes;
 
 impl Centre {
-    /// Sets a contact's notes.
+    /// Sets the notes that the agent with offer `token` has written on a contact.
     ///
-    /// The current agent replaces the whole text. An agent who has transferred the contact may not
-    /// have seen later notes, so only the new part of their text is added. Notes on a closed
-    /// contact go only to the records.
+    /// The contact's current agent replaces the whole text. An agent who has transferred the
+    /// contact may not have seen later notes, so only the new part of their text is added. Notes on
+    /// a closed contact are only emitted for its stored record.
     pub(crate) fn set_notes(
         &mut self,
         id: &ContactId,

@@ -66,8 +66,8 @@ impl Centre {
         Some((plan, dialled.into_iter().chain(attributes).collect()))
     }
 
-    /// Returns the values in a contact's `attributes` that may be the customer's phone number, each
-    /// with the kind of its source.
+    /// Returns the values in a contact's `attributes` that may be the customer's phone number. Each
+    /// is tagged as coming from the telephone system or from free text.
     fn candidate_numbers<'a>(
         &'a self,
         channel: Channel,
@@ -91,8 +91,9 @@ impl Centre {
         own.or(self.settings_options.numbers.as_ref())
     }
 
-    /// Returns the E.164 form of a phone number in the current command, or `None` if the number is
-    /// left unchanged.
+    /// Returns the E.164 form of the phone number `written`, or `None` if it is to be left
+    /// unchanged. Uses the result that the receiving node attached to the current command if there
+    /// is one, and otherwise applies `plan`.
     pub(super) fn complete_number(&self, plan: &NumberPlan, written: &str) -> Option<String> {
         match self.entry.numbers.iter().find(|number| number.written.as_str() == written) {
             Some(completed) => completed.full.as_ref().map(|full| full.as_str().into()),
@@ -112,8 +113,8 @@ impl Centre {
         full.and_then(|full| PhoneNumber::new(&full).ok()).unwrap_or(number)
     }
 
-    /// Expands the phone numbers in a new contact's attributes to E.164, so that every format
-    /// identifies the same customer.
+    /// Expands the phone numbers in a new contact's attributes to E.164, so that different formats
+    /// of one number identify the same customer.
     pub(super) fn complete_numbers(&self, contact: &mut Contact) {
         let Some(plan) = self.number_plan_at(Some(contact.site)) else { return };
         let address = number_attribute(contact.channel);

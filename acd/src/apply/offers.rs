@@ -64,8 +64,9 @@ impl Centre {
         self.ring(slot, with, true);
     }
 
-    /// Ends an agent's engagement with a contact that stays open. The calling function must requeue
-    /// or otherwise continue the contact.
+    /// Takes a contact that stays open away from its agent, and records the offer in the contact's
+    /// past offers with reason `end`. The calling function must then requeue, reschedule or offer
+    /// the contact.
     pub(crate) fn end_offer(&mut self, slot: Slot<Contact>, engagement: Engagement, end: OfferEnd) {
         let queue = self.contacts.get(slot).queue;
         // The agent must not get the same contact straight back.
@@ -91,7 +92,8 @@ impl Centre {
         self.end_last_offer(slot, engagement, end);
     }
 
-    /// Ends an offer without recording it as a past offer, for a contact that is closed immediately
+    /// Takes a contact away from the agent that it was offered to, without adding the offer to the
+    /// contact's past offers. Used directly only for a contact that is closed immediately
     /// afterwards.
     pub(crate) fn end_last_offer(
         &mut self,
@@ -129,7 +131,8 @@ impl Centre {
         self.on_customer_disconnected(slot);
     }
 
-    /// Removes a contact from an agent's work.
+    /// Removes a contact from its agent's list of offers and contacts, freeing the capacity that it
+    /// occupied.
     pub(crate) fn release(&mut self, slot: Slot<Contact>, engagement: Engagement) {
         // The channel still gives the right medium, because it changes only while no agent has the
         // contact.
@@ -142,7 +145,8 @@ impl Centre {
         self.on_contact_released(engagement.agent);
     }
 
-    /// Updates an agent's idle order and pending state after a contact is released.
+    /// Updates an agent who has just finished with a contact: moves them to the back of the
+    /// longest-idle order and, if they are now free, applies any pending not-ready request.
     pub(crate) fn on_contact_released(&mut self, slot: Slot<Agent>) {
         self.become_idle(slot);
         let agent = self.agents.get(slot);
@@ -163,8 +167,9 @@ impl Centre {
         MissedOffer { medium, ring_again: medium == Medium::Voice && of_queue.ring_again }
     }
 
-    /// Applies RONA. A missed call makes the agent not ready unless the queue sets `ring_again`;
-    /// for any other medium, only that medium is closed.
+    /// Updates an agent who missed an offer (RONA). A missed call makes the agent not ready unless
+    /// the queue sets `ring_again`. A missed contact in any other medium stops offers in that
+    /// medium only.
     pub(crate) fn apply_rona(&mut self, slot: Slot<Agent>, missed: MissedOffer) {
         let MissedOffer { medium, ring_again } = missed;
         if ring_again {

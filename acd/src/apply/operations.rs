@@ -59,7 +59,7 @@ impl Centre {
         }
     }
 
-    /// Checks the elevation (write access) that a request names, if any.
+    /// Checks that the elevation (time-limited write access) named in `request`, if any, is valid.
     ///
     /// # Errors
     ///
@@ -85,8 +85,9 @@ impl Centre {
         Err(Rejection::NotElevated { why })
     }
 
-    /// Drops the request's elevation below the feature level that introduced elevations, so that
-    /// binaries without the field reach the same state.
+    /// Removes the elevation (time-limited write access) from a request if the cluster's feature
+    /// level predates elevations, so that older binaries, which lack the field, reach the same
+    /// state.
     pub(crate) fn strip_unsupported_elevation(&self, request: Request) -> Request {
         let elevation = request.elevation.filter(|_| self.supports_level(ELEVATION_LEVEL));
         Request { elevation, ..request }
@@ -171,8 +172,8 @@ impl Centre {
         Ok(())
     }
 
-    /// Makes `principal` the alarm's owner. A `note` replaces the handover note; `None` keeps the
-    /// existing one.
+    /// Acknowledges an alarm, which makes `principal` its owner. A `note` replaces the alarm's
+    /// handover note; `None` keeps the existing one.
     fn acknowledge_alarm(
         &mut self,
         id: &AlarmId,

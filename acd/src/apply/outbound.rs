@@ -38,7 +38,8 @@ pub(crate) struct OutboundCallRequest {
 }
 
 impl OutboundCallRequest {
-    /// Computes the fingerprint that distinguishes a retry from a different call with the same id.
+    /// Computes the fingerprint that distinguishes a retry of this request from a different
+    /// outbound call with the same contact id.
     fn fingerprint(&self) -> u64 {
         let mut out = Digest::default();
         out.str("call").str(self.agent.as_str()).str(self.queue.as_str());
@@ -102,8 +103,8 @@ impl Centre {
         Ok(reply)
     }
 
-    /// Checks that an agent, ready or not, can take a call now. Returns the site whose connector
-    /// rings the agent's phone.
+    /// Checks that an agent can place an outbound call now, whether or not they are ready. Returns
+    /// the site whose connector rings the agent's phone.
     fn check_agent_can_call(
         &self,
         slot: Slot<Agent>,
@@ -127,8 +128,8 @@ impl Centre {
         }
     }
 
-    /// Returns an attached connector of `site`: `preferred` if it qualifies, otherwise the first by
-    /// name.
+    /// Returns a connector of `site` that is connected to the cluster: `preferred` if it is one,
+    /// otherwise the one with the lowest id. Fails if there is none.
     pub(crate) fn connector_at(
         &self,
         site: &str,
@@ -139,21 +140,22 @@ impl Centre {
         found.cloned().ok_or_else(|| Rejection::NoConnector { site: site.into() })
     }
 
-    /// Returns the attached connectors and their sites.
+    /// Returns the Asterisk connectors that are connected to the cluster, each with its site.
     pub(crate) fn connectors(&self) -> impl Iterator<Item = (&PrincipalId, &SiteId)> {
         let attached = self.ingresses.iter().filter(|(_, nodes)| !nodes.is_empty());
         attached.filter_map(|(id, _)| Some((id, self.site_of_connector(id)?)))
     }
 
-    /// Returns the previously attached connectors that are now detached, and their sites.
+    /// Returns the Asterisk connectors that were connected to the cluster but no longer are, each
+    /// with its site.
     #[doc(alias = "detached_connectors")]
     pub fn gone_connectors(&self) -> impl Iterator<Item = (&PrincipalId, &SiteId)> {
         let gone = self.ingresses.iter().filter(|(_, nodes)| nodes.is_empty());
         gone.filter_map(|(id, _)| Some((id, self.site_of_connector(id)?)))
     }
 
-    /// Returns the site of a connector, which is an ingress that also acts for agents. Returns
-    /// `None` for any other principal.
+    /// Returns the site of principal `id` if it is a connector: an ingress for a PBX, which also
+    /// has the gateway role so that it can act for agents. Returns `None` for any other principal.
     pub fn site_of_connector(&self, id: &PrincipalId) -> Option<&SiteId> {
         let principal = self.principals.by_key(id.as_str())?;
         let is_connector =

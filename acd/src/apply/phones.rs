@@ -67,8 +67,11 @@ impl Centre {
 
     // -- Ringing ----------------------------------------------------------------------------------
 
-    /// Asks the ingress to ring the agent's phone: on offer for a phone-only agent, otherwise on
-    /// accept.
+    /// Asks the contact's ingress to ring the agent's phone.
+    ///
+    /// Called with `answer_accepts` set when the call is offered, and with it unset when the call
+    /// is accepted. A phone-only agent is rung in the first case, and any other agent in the
+    /// second.
     pub(crate) fn ring(
         &mut self,
         slot: Slot<Contact>,
@@ -91,7 +94,8 @@ impl Centre {
 
     // -- Non-ACD calls ----------------------------------------------------------------------------
 
-    /// Makes the agent not ready for the duration of a non-ACD call.
+    /// Marks an agent's phone as busy with a non-ACD call (one that the contact centre did not
+    /// route), and makes a ready agent not ready until that call ends.
     pub(crate) fn begin_other_call(&mut self, slot: Slot<Agent>) {
         let agent = self.agents.get_mut(slot);
         agent.phone_in_use = true;
@@ -102,8 +106,8 @@ impl Centre {
         }
     }
 
-    /// Ends a non-ACD call on an agent's phone. An agent who is not ready for another reason stays
-    /// not ready.
+    /// Records that a non-ACD call on an agent's phone has ended, and makes the agent ready again
+    /// unless they are not ready for another reason.
     pub(crate) fn end_other_call(&mut self, slot: Slot<Agent>) {
         let other_call = Some(NotReadyReason::OtherCall);
         let agent = self.agents.get_mut(slot);
@@ -132,7 +136,8 @@ impl Centre {
         self.not_ready_reasons(slot).contains(&Some(&NotReadyReason::OtherCall))
     }
 
-    /// Returns an agent's current and pending not-ready reasons.
+    /// Returns an agent's current not-ready reason, and the reason that is pending until they
+    /// finish their contacts, in that order.
     pub(crate) fn not_ready_reasons(&self, slot: Slot<Agent>) -> [Option<&NotReadyReason>; 2] {
         let agent = self.agents.get(slot);
         let now = match &agent.presence {
@@ -145,8 +150,9 @@ impl Centre {
 
     /// Returns whether the agent's phone is in a non-ACD call.
     ///
-    /// Always `false` if the phone's connector is gone or the phone is external. No connector would
-    /// report the end of the call, so the agent's own status applies.
+    /// Always `false` if the phone is an external number or its site's connector is disconnected.
+    /// No connector would report the end of the call then, so the status that the agent sets
+    /// applies.
     pub(crate) fn is_on_other_call(&self, slot: Slot<Agent>) -> bool {
         let agent = self.agents.get(slot);
         if self.supports_level(level::BUSY_PHONES)
@@ -162,7 +168,9 @@ impl Centre {
 
     // -- Supervisors --------------------------------------------------------------------------------
 
-    /// Asks the ingress to let a supervisor monitor, whisper or barge. Changes no state.
+    /// Emits an event that asks the contact's ingress to connect a supervisor's `phone` to the
+    /// call, to monitor, whisper or barge according to `mode`. Requires a `reason`. Changes no
+    /// state.
     pub(crate) fn monitor(
         &mut self,
         principal: &PrincipalId,
@@ -187,10 +195,11 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Requests that a connector play a recording on `phone`.
+    /// Asks a connector to play a contact's call recording on `phone`.
     ///
-    /// The contact may have left the state long ago. The receiving node has resolved the
-    /// `recording` reference, whose prefix before the colon names the site that holds the files.
+    /// The contact may have closed long ago, so the node that received the request has already
+    /// looked up the `recording` reference. Its prefix before the colon names the site that holds
+    /// the files.
     pub(crate) fn play_recording(
         &mut self,
         principal: &PrincipalId,

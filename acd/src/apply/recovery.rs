@@ -16,8 +16,8 @@ use crate::reply::Reply;
 use crate::site::{Node, NodeHome, NodeRole};
 use crate::table::Slot;
 
-/// The feature level that introduced recovery, and the minimum level afterwards. See
-/// `Command::since` for the reason.
+/// The feature level that introduced disaster recovery. Recovering a cluster at a lower level
+/// raises it to this one; `Command::since` explains why.
 const RECOVERY_FEATURE_LEVEL: u32 = level::BACKUPS;
 
 impl Centre {
@@ -39,10 +39,12 @@ impl Centre {
         self.last_seq.0 = self.last_seq.0.saturating_add(NUMBERS_LEFT_OUT);
     }
 
-    /// Closes the live contacts that match `is_erased` without a record before a backup is
-    /// restored, because their customers have since been erased.
+    /// Closes the open contacts that match `is_erased`, without emitting records or events. Used
+    /// while restoring a backup, for contacts whose customers' data was erased after the backup was
+    /// taken.
     ///
-    /// This is not a command because the new epoch's log must not mention them either.
+    /// This is not a command because the restored cluster's log must not mention those contacts
+    /// either.
     #[doc(alias = "discard_contacts")]
     pub fn leave_out(&mut self, is_erased: impl Fn(&Contact) -> bool) {
         let mut contacts: Vec<Slot<Contact>> = self.contacts.slots().collect();
@@ -69,9 +71,11 @@ impl Centre {
         self.events = events;
     }
 
-    /// Returns whether `principal` is the new first node of a recovery, which is not yet a member.
+    /// Returns whether `command` is a recovery sent by the first node of the restored cluster. That
+    /// node is not yet a member, so it has no role that would authorise the command.
     ///
-    /// Only the cluster's CA issues node certificates, and never for an unassigned id.
+    /// This is safe because only the cluster's CA issues node certificates, and never for an
+    /// unassigned id.
     pub(super) fn is_recovery_node(&self, principal: &PrincipalId, command: &Command) -> bool {
         match command {
             Command::Cluster(ClusterCommand::Recovered { node, .. }) => {

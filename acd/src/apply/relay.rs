@@ -13,8 +13,10 @@ use crate::site::{NodeRole, Site};
 use crate::table::Slot;
 
 impl Centre {
-    /// Returns whether `node` relays ingress streams for `site`: the site is lost but not drained,
-    /// and the node is a witness or at another site that is out of service.
+    /// Returns whether `node` accepts the event streams of ingresses at `site` on that site's
+    /// behalf during a partial partition. This requires that `site` is lost but not drained, and
+    /// that the node is at another site and is either a witness or at a site that is out of
+    /// service.
     pub fn relays_streams(&self, node: NodeId, site: &SiteId) -> bool {
         let Some(relay) = self.nodes.get(&node).filter(|relay| !relay.leaving) else {
             return false;
@@ -25,18 +27,22 @@ impl Centre {
             && self.site(site).is_some_and(|site| site.can_be_relayed(self.feature_level))
     }
 
-    /// Returns whether `node` relays agent sessions for `site`.
+    /// Returns whether `node` hosts agent sessions on behalf of the lost site `site` during a
+    /// partial partition.
     ///
     /// The node must be relaying the site's ingress streams (`Self::relays_streams`), and one of
-    /// the site's connectors must be attached, which shows that the site is partitioned rather than
-    /// down. The agents of a site that is down work elsewhere.
+    /// the site's connectors must be connected, which shows that the site is partitioned rather
+    /// than down. The agents of a site that is down work elsewhere.
     pub fn relays_sessions(&self, node: NodeId, site: &SiteId) -> bool {
         let mut attached = self.ingresses.iter().filter(|(_, nodes)| !nodes.is_empty());
         self.relays_streams(node, site) && attached.any(|(id, _)| self.is_connector_of(id, site))
     }
 
-    /// Returns the site for which `node` relays a login, if any. An agent works at the site of the
-    /// principal that logs the agent in, or else at the phone's site, or else at the home site.
+    /// Returns the lost site on whose behalf `node` would host an agent's new session, or `None`
+    /// for an ordinary login.
+    ///
+    /// The agent is taken to work at the site of the `principal` that logs them in, or else at
+    /// their phone's site, or else at their home site.
     pub(super) fn relayed_site(
         &self,
         principal: &PrincipalId,
@@ -49,8 +55,9 @@ impl Centre {
         self.sites.find(site.as_str()).filter(|_| self.relays_sessions(node, site))
     }
 
-    /// Returns whether a session can receive offers. At a lost site only a relayed session can,
-    /// since the site's own nodes lag behind the log.
+    /// Returns whether an agent with this session can receive offers, given the state of the
+    /// session's site. At a lost site, this requires a session relayed by another site's node,
+    /// since the lost site's own nodes lag behind the log.
     pub(crate) fn session_takes_offers(&self, session: Session) -> bool {
         let site = self.sites.get(session.site);
         let is_relayed =

@@ -16,8 +16,9 @@ use crate::site::Site;
 use crate::table::Slot;
 
 impl Centre {
-    /// Rebuilds the matcher's classes for the agents and waiting contacts of a site. Contacts keep
-    /// their queue positions and timers.
+    /// Recomputes the routing classes (groups that are interchangeable for matching) of a site's
+    /// agents and waiting contacts, after a change in whether the site's agents are restricted to
+    /// local contacts. Contacts keep their queue positions and timers.
     pub(crate) fn reclassify_site(&mut self, site: Slot<Site>) {
         let agents = &self.agents;
         let at_site = agents.slots().filter(|agent| {
@@ -41,8 +42,9 @@ impl Centre {
         }
     }
 
-    /// Applies local-only routing to the sites that are already returning or lost when the feature
-    /// level is raised.
+    /// Restricts the agents of sites that are lost or returning to service to those sites' own
+    /// contacts. Called when the feature level is raised, for sites that are already in such a
+    /// state.
     pub(crate) fn reclassify_returning_sites(&mut self) {
         let mut sites: Vec<_> = self.sites.slots().collect();
         sites.retain(|site| self.sites.get(*site).is_local_only(self.feature_level));

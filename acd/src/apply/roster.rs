@@ -26,7 +26,8 @@ impl Centre {
         self.emit_revised(ObjectKind::Agent, id.as_str(), revision)
     }
 
-    /// Creates or updates an agent without emitting its revision.
+    /// Creates or updates an agent's roster entry. The calling function must emit the event for the
+    /// new revision.
     pub(crate) fn configure_agent(
         &mut self,
         config: AgentConfig,
@@ -74,7 +75,8 @@ impl Centre {
         self.emit_revised(ObjectKind::Agent, id.as_str(), revision)
     }
 
-    /// Checks that the queues exist, and interns their ids.
+    /// Checks that the queues in an agent's assignments exist, and replaces their ids with the
+    /// shared (interned) copies.
     fn check_assignments(&self, queues: &mut [Assignment]) -> Result<(), Rejection> {
         for assignment in queues {
             let slot = self.find_queue(&assignment.queue)?;
@@ -167,7 +169,8 @@ impl Centre {
         self.reclassify(slot);
     }
 
-    /// Reassigns an agent from a deleted queue to its successor, keeping the better grade.
+    /// Reassigns an agent from deleted queue `from` to its successor `to`. An agent who served both
+    /// keeps the better of their two grades (priorities for the queue).
     pub(crate) fn replace_assignment(&mut self, slot: Slot<Agent>, from: &QueueId, to: &QueueId) {
         let agent = self.agents.get(slot);
         let serves = |queues: &[Assignment]| queues.iter().any(|a| a.queue == *from);

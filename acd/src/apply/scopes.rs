@@ -13,11 +13,12 @@ use crate::roles::{CUSTOMER_ACTION_ROLES, Roles, UNSCOPED_ROLES};
 use crate::scope::Scope;
 
 impl Centre {
-    /// Returns the scope that restricts a principal and its API keys in operations that need one of
-    /// the `needed` roles.
+    /// Returns the scope (queues, sites and teams) that restricts a principal and its API keys in
+    /// operations that need one of the `needed` roles.
     ///
-    /// Returns `None` if the principal is unrestricted or has none of these roles. A principal's
-    /// own scope applies to all its roles, regardless of groups.
+    /// Returns `None` if the principal is unrestricted or has none of these roles. A scope
+    /// configured on the principal itself applies to all its roles and overrides the scopes of its
+    /// identity provider groups.
     #[doc(alias = "scope_of")]
     pub fn limit_of(&self, principal: &PrincipalId, needed: Roles) -> Option<Cow<'_, Scope>> {
         let manual = self.manual_principal(principal);
@@ -32,13 +33,15 @@ impl Centre {
         (!self.has_any_role(principal, UNSCOPED_ROLES)).then_some(scope)
     }
 
-    /// Returns whether a live contact is within `scope`.
+    /// Returns whether an open contact is within a principal's access `scope`, judged by the
+    /// contact's queue and current agent.
     pub fn covers(&self, scope: &Scope, contact: &Contact) -> bool {
         let with = contact.stage.engagement().map(|with| self.agents.get(with.agent));
         scope.has_contact(self.queues.get(contact.queue).id(), with)
     }
 
-    /// Rejects a command outside the scope of a principal that has the required role.
+    /// Rejects a command whose target is outside the principal's access scope. The principal's role
+    /// must already have been checked.
     ///
     /// Scopes never restrict what principals do as an agent, as an ingress for their own contacts,
     /// or for themselves.
@@ -78,10 +81,11 @@ impl Centre {
         }
     }
 
-    /// Returns whether `scope` covers a command's subject.
+    /// Returns whether the contact, agent or queue that a command targets is within `scope`.
     ///
-    /// An unknown subject passes, and the command itself reports it. Most closed contacts are no
-    /// longer in the state; the node has checked their records.
+    /// An unknown contact or agent passes, so that the command's handler can report it. Closed
+    /// contacts pass too: the node that received the command has checked the scope against their
+    /// stored records.
     fn covers_subject(&self, scope: &Scope, subject: Subject<'_>) -> bool {
         match subject {
             Subject::Contact(id) => {
@@ -126,9 +130,11 @@ impl Centre {
     }
 }
 
-/// Returns whether a supervisor with `scope` may make this change to an agent's queues and home
-/// site. A supervisor who leads the agent may remove the agent from any queue; other supervisors
-/// may change only the queues in their scope.
+/// Returns whether a supervisor with `scope` may change an agent's queues from `from` to `to`, and
+/// their home site from `home` to `new_home`.
+///
+/// A supervisor who manages the agent (`leads_agent`) may remove the agent from any queue. Other
+/// supervisors may change only the queues in their scope, and not the home site.
 fn may_move(
     scope: &Scope,
     agent: &Agent,

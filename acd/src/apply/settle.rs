@@ -16,13 +16,13 @@ use crate::timers::DeadlineOwner;
 impl Centre {
     /// Offers waiting contacts to agents until no further match is possible.
     ///
-    /// Newly available agents come first, longest idle first. While such an agent has a matching
-    /// contact, the best contact is offered to its own best agent, who may be a different one. Then
-    /// each contact that began waiting or changed its demand is offered to its best agent, in queue
-    /// order.
+    /// Newly available agents are processed first, longest idle first. While such an agent could
+    /// take a waiting contact, the best of those contacts is offered to the agent who suits it
+    /// best, who may be someone else. Then each contact that began waiting or whose routing
+    /// requirements changed is offered to its best agent, in queue order.
     ///
-    /// Between commands no waiting contact matches any available agent, so only what changed needs
-    /// to be examined.
+    /// Between commands no waiting contact matches any available agent, so only the agents and
+    /// contacts that changed need to be examined.
     pub(crate) fn settle(&mut self) {
         let mut gained = core::mem::take(&mut self.gained);
         self.refresh_touched(&mut gained);
@@ -79,8 +79,8 @@ impl Centre {
         }
     }
 
-    /// Updates the matcher for each changed agent, in the order of their sequence numbers, and adds
-    /// those who became available to `gained`.
+    /// Updates the matcher for each agent whose state has changed, in the order in which the agents
+    /// were added to the roster. Appends those who became available to `gained`.
     fn refresh_touched(&mut self, gained: &mut Vec<Slot<Agent>>) {
         while !self.touched.is_empty() {
             let mut touched = core::mem::take(&mut self.touched);
@@ -102,7 +102,8 @@ impl Centre {
         }
     }
 
-    /// Updates the matcher for one agent. Returns whether the agent gained availability.
+    /// Updates an agent's availability in the matcher, and also their routing class if `reclassify`
+    /// is set. Returns whether the agent became available in any medium.
     pub(crate) fn refresh(&mut self, slot: Slot<Agent>, reclassify: bool) -> bool {
         self.update_phone_taken(slot);
         if self.agents.get(slot).live_session().is_none() {
@@ -121,8 +122,8 @@ impl Centre {
         gained
     }
 
-    /// Updates an agent's open media and rank in the matcher. Returns whether any medium is newly
-    /// open.
+    /// Updates the matcher with the media in which an agent can take a contact and with the agent's
+    /// rank for selection. Returns whether the agent became available in any medium.
     pub(crate) fn update_availability(&mut self, slot: Slot<Agent>) -> bool {
         let agent = self.agents.get(slot);
         let Some(session) = agent.live_session() else { return false };
@@ -144,10 +145,12 @@ impl Centre {
         SupplyKey::of(agent, site, local_only, &self.queues, &self.skills)
     }
 
-    /// Re-evaluates the contacts that are waiting specifically for this agent, skipping reachable
-    /// contacts whose medium is in `except`.
+    /// Re-evaluates the contacts that are waiting for `agent` as their preferred agent, so that
+    /// none keeps waiting for an agent who has logged out, is unreachable or no longer takes its
+    /// medium.
     ///
-    /// No contact may wait for an agent who is gone, is unreachable or no longer takes its medium.
+    /// Skips contacts whose medium is in `except`, provided that they can still be bridged to the
+    /// agent.
     fn release_waiting_contacts(&mut self, agent: Slot<Agent>, except: Media) {
         for contact in self.matcher.waiting_for(agent) {
             let waiting = self.contacts.get(contact);
@@ -175,8 +178,8 @@ impl Centre {
         self.drains_to_check = sites; // Reuse the allocation; the loop adds no sites.
     }
 
-    /// Sets a site's state and emits the event. The calling function updates the affected agents
-    /// and contacts.
+    /// Sets a site's service state and emits an event for the change. The calling function must
+    /// update the affected agents and contacts.
     pub(crate) fn set_site_state(&mut self, slot: Slot<crate::site::Site>, state: SiteState) {
         let site = self.sites.get_mut(slot);
         site.state = state;
@@ -189,8 +192,8 @@ impl Centre {
         self.touched.push((agent, false));
     }
 
-    /// Schedules a matcher update for an agent whose supply class, availability or rank may have
-    /// changed.
+    /// Schedules a matcher update for an agent whose supply class (their group of agents that are
+    /// interchangeable for routing), availability or rank may have changed.
     pub(crate) fn reclassify(&mut self, agent: Slot<Agent>) {
         self.touched.push((agent, true));
     }
@@ -225,8 +228,9 @@ impl Centre {
         });
     }
 
-    /// Updates the state hash with the oldest changed entities of each table that has more than
-    /// `Entity::UNHASHED_MAX` unhashed changes.
+    /// Limits the backlog of changes that are not yet included in the state hash. In each table
+    /// with more than `Entity::UNHASHED_MAX` changed entities, hashes those that changed longest
+    /// ago.
     pub(crate) fn hash_changed(&mut self) {
         // These tables have no timers. Changes to the others were collected with their timers after
         // each command.
@@ -254,8 +258,8 @@ impl Centre {
     }
 }
 
-/// Computes a connected agent's open media and rank. With `by_load`, agents with fewer contacts
-/// rank first.
+/// Computes the media in which a connected agent can take a contact, and the values that rank the
+/// agent for selection. If `by_load` is set, agents with fewer contacts rank first.
 pub(crate) fn availability(agent: &Agent, takes_offers: bool, by_load: bool) -> Availability {
     let load = agent.load().into_iter().fold(0, u8::saturating_add);
     Availability {

@@ -79,7 +79,8 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Ends a session of the principal.
+    /// Ends one of the principal's sign-in sessions, identified by its public key. Fails if the
+    /// principal has no such session.
     pub(super) fn sign_out(&mut self, principal: &PrincipalId, session: &PublicKey) -> Outcome {
         let is_theirs =
             |slot: &Slot<SignInSession>| self.sign_ins.get(*slot).principal == *principal;

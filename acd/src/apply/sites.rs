@@ -148,8 +148,9 @@ impl Centre {
         gone.map(|(id, _)| id.clone()).collect()
     }
 
-    /// Ends the calls of the disconnected connectors at a site that was declared lost, once the
-    /// grace period has elapsed. Returns whether it had elapsed.
+    /// Ends the callback attempts of the disconnected connectors at a site that an operator
+    /// declared lost, once the grace period for those connectors to reconnect has elapsed. Returns
+    /// whether it had elapsed.
     fn end_lost_site_calls(&mut self, slot: Slot<Site>) -> bool {
         let site = self.sites.get(slot);
         if site.calls_over.is_none_or(|at| at > self.clocks.now) {
@@ -165,7 +166,8 @@ impl Centre {
         true
     }
 
-    /// Checks a site's revision and state before an operator action.
+    /// Looks up a site for an operator's action, such as a drain. Fails if `expected` is not the
+    /// site's current revision or `allowed` rejects the site's state.
     fn check_site_change(
         &self,
         id: &SiteId,
@@ -190,8 +192,9 @@ impl Centre {
         Reply::Revised { revision }
     }
 
-    /// Records that the leader lost or regained contact with a site. `unreachable` is stored in
-    /// every site state, but only a site in state `from` moves to `to`.
+    /// Records that the leader's failure detector has lost or regained its connection to a site.
+    /// The `unreachable` flag is always stored, but the site moves to state `to` only if it is
+    /// currently in state `from`.
     fn record_site_reachability(
         &mut self,
         id: &SiteId,
@@ -245,8 +248,9 @@ impl Centre {
         }
     }
 
-    /// Increments the revisions of all other sites when one goes out of service, because actions
-    /// planned for them assumed that site's capacity.
+    /// Increments the revisions of all other sites when one site goes out of service. This makes
+    /// pending operator actions on those sites, such as drains, fail their revision check, since
+    /// they were planned with that site's capacity in mind.
     fn bump_other_site_revisions(&mut self, out_of_service: Slot<Site>) {
         let mut others: Vec<Slot<Site>> =
             self.sites.slots().filter(|slot| *slot != out_of_service).collect();
@@ -256,7 +260,8 @@ impl Centre {
         }
     }
 
-    /// Lets contacts waiting for local agents at an out-of-service site spill to other sites.
+    /// Makes the contacts that were waiting only for agents at `site` eligible for agents at other
+    /// sites, because `site` has gone out of service.
     fn spill_from(&mut self, site: Slot<Site>) {
         let mut contacts: Vec<Slot<Contact>> = self.contacts.slots().collect();
         contacts.retain(|slot| {
@@ -271,8 +276,8 @@ impl Centre {
         }
     }
 
-    /// Marks a site as lost, along with its sessions and streams. The site may still serve its own
-    /// callers as an island.
+    /// Marks a site as lost, along with its agents' sessions and the ingress streams to its nodes.
+    /// The site may only be partitioned, and may still serve its own callers in island mode.
     fn on_site_lost(&mut self, slot: Slot<Site>) {
         let (is_island, now) = (self.island.is_some(), self.clocks.now);
         let site = self.sites.get_mut(slot);
@@ -294,7 +299,9 @@ impl Centre {
         }
     }
 
-    /// Handles a lost site that has reconnected and caught up with the log.
+    /// Moves a lost site that has reconnected and caught up with the log out of the lost state. It
+    /// becomes active or returning according to its return mode, or draining if a drain is still in
+    /// effect.
     fn on_site_caught_up(&mut self, id: &SiteId) -> Outcome {
         let slot = self.find_site(id)?;
         let site = self.sites.get(slot);
@@ -324,8 +331,9 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Handles a site's timer: a link retry, the end of its calls, its return to service, or its
-    /// drain's deadline or expiry.
+    /// Handles whichever of a site's timers is due: retrying a failed voice link, ending callback
+    /// attempts after the site was declared lost, returning the site to service, or a drain's
+    /// deadline or expiry.
     pub(crate) fn on_site_timer(&mut self, slot: Slot<Site>) {
         if self.retry_failed_links(slot) || self.end_lost_site_calls(slot) {
             return;
@@ -364,10 +372,12 @@ impl Centre {
         }
     }
 
-    /// Applies a drain's deadline, once.
+    /// Handles the work that remains at a draining site when the drain's deadline is reached. Runs
+    /// once per drain.
     ///
-    /// Open offers are requeued. With `callback`, contacts waiting at the site become callbacks;
-    /// with `force`, conversations are disconnected.
+    /// Contacts that are on offer to the site's agents are requeued. If `drain.callback` is set,
+    /// contacts waiting at the site become callbacks. If `drain.force` is set, conversations are
+    /// disconnected.
     fn on_drain_deadline(&mut self, site: Slot<Site>, drain: Drain) {
         self.sites.get_mut(site).drain = Some(Drain { deadline_passed: true, ..drain });
         let mut contacts: Vec<Slot<Contact>> = self.contacts.slots().collect();

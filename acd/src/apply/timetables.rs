@@ -33,16 +33,17 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Marks a timetable as outdated because its opening hours or reporting days were changed
-    /// without their recurrence rules.
+    /// Marks the recurrence rules of `calendar`, or those of the reporting days for `None`, as
+    /// outdated, so that the leader stops extending them. Used when the opening hours or days were
+    /// changed without updating their rules.
     pub(crate) fn mark_timetable_outdated(&mut self, calendar: Option<CalendarId>) {
         if let Some(timetable) = self.timetables.get_mut(&calendar) {
             timetable.outdated = true;
         }
     }
 
-    /// Returns whether the leader still extends the timetable of `calendar`, or that of the
-    /// reporting days for `None`.
+    /// Returns whether `calendar` has up-to-date recurrence rules from which the leader generates
+    /// future opening hours. `None` selects the rules for reporting days instead.
     fn is_extended(&self, calendar: Option<CalendarId>) -> bool {
         self.timetables.get(&calendar).is_some_and(|timetable| !timetable.outdated)
     }

@@ -126,9 +126,12 @@ impl Centre {
         }
     }
 
-    /// Hands the customer to `colleague` when the agent leaves a conference. If `colleague` is
-    /// `None`, the customer is left to their own site, which may be serving the call in island
-    /// mode.
+    /// Takes an agent off a call that continues without them, and records any disposition in the
+    /// agent's `command`.
+    ///
+    /// The customer is transferred to the consulted agent of consultation `colleague`. If that is
+    /// `None`, the customer is left to their own partitioned site, which may be serving the call in
+    /// island mode.
     pub(crate) fn leave_conference(
         &mut self,
         slot: Slot<Contact>,
@@ -151,8 +154,8 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Takes a contact from the transferring agent and assigns it to queue `to`, without making it
-    /// wait yet.
+    /// Takes a contact from the transferring agent, starts that agent's wrap-up and assigns the
+    /// contact to queue `to`. The calling function must then requeue or offer the contact.
     pub(super) fn detach_for_transfer(
         &mut self,
         slot: Slot<Contact>,
@@ -189,8 +192,8 @@ impl Centre {
         }
     }
 
-    /// Returns whether a text contact has lost its agent and can be given to another. Consultations
-    /// are never reassigned.
+    /// Returns whether the agent of a text contact, such as a chat, has disconnected and the
+    /// contact can be given to another agent. Consultations are never reassigned.
     pub(crate) fn can_reassign(&self, slot: Slot<Contact>, engagement: Engagement) -> bool {
         let contact = self.contacts.get(slot);
         self.supports_level(level::REQUEUE_ABANDONED_WORK)
@@ -201,8 +204,11 @@ impl Centre {
                 || self.takeover_consultation(slot).is_some())
     }
 
-    /// Transfers a lost agent's contact to the colleague in the conference, or else back to its
-    /// queue. As after any transfer, the agent's later input still counts.
+    /// Takes a text contact from its disconnected agent and transfers it to the consulted agent in
+    /// its conference, or else back to its queue.
+    ///
+    /// As after any transfer, a disposition or notes that the disconnected agent submits later are
+    /// still recorded for the contact.
     pub(crate) fn reassign_from_lost_agent(&mut self, slot: Slot<Contact>, engagement: Engagement) {
         if let Some(colleague) = self.takeover_consultation(slot) {
             return self.complete_consult_transfer(slot, engagement, colleague);
@@ -212,8 +218,8 @@ impl Centre {
         self.return_to_queue(slot);
     }
 
-    /// Returns whether an agent could take the contact now, or is being offered a consultation
-    /// about it.
+    /// Returns whether `agent`, the target of a transfer, could take the contact immediately. The
+    /// agent must be available, or be receiving an offer of a consultation about that contact.
     fn can_take_transfer(&self, agent: &AgentId, contact: Slot<Contact>) -> bool {
         let contact = self.contacts.get(contact);
         let Some(slot) = self.agents.find(agent.as_str()) else { return false };
@@ -228,7 +234,9 @@ impl Centre {
 
     // -- Consultative transfer --------------------------------------------------------------------
 
-    /// Returns the contact's connected consultation with the transfer target, if there is one.
+    /// Returns the contact's answered consultation with the target of a transfer, if there is one.
+    /// The target is `agent` if given, and otherwise any agent who was consulted through queue
+    /// `to`.
     fn connected_consultation(
         &self,
         slot: Slot<Contact>,
@@ -260,8 +268,9 @@ impl Centre {
         })
     }
 
-    /// Completes a consultative transfer as an already accepted offer, so that the customer is
-    /// requeued if bridging fails.
+    /// Transfers a contact to the agent who answered consultation `consult`, and closes that
+    /// consultation. The contact reaches that agent as an already accepted offer, so that the
+    /// customer is requeued if bridging fails.
     fn complete_consult_transfer(
         &mut self,
         slot: Slot<Contact>,
@@ -292,8 +301,9 @@ impl Centre {
         self.agents.get(agent).wrap_up_for(self.queues.get(queue))
     }
 
-    /// Starts a transferring agent's wrap-up, if the queue has one and the agent is logged in. The
-    /// wrap-up replaces the contact in the agent's load.
+    /// Starts the wrap-up of an agent who is transferring a contact out of queue `from`, if a
+    /// wrap-up time applies and the agent is connected. The wrap-up occupies the capacity that the
+    /// contact did.
     fn begin_wrap_up(&mut self, slot: Slot<Contact>, engagement: Engagement, from: Slot<Queue>) {
         let queue = &self.queues.get(from).config;
         let agent_is_there = self.agents.get(engagement.agent).live_session().is_some();
@@ -323,7 +333,8 @@ impl Centre {
         self.emit_contact_event(slot, ContactEvent::WrapUpStarted { agent });
     }
 
-    /// Ends the wrap-up of a transferred contact.
+    /// Ends an agent's wrap-up of the contact that they handled under offer `token` and then
+    /// transferred.
     pub(crate) fn end_wrap_up(&mut self, slot: Slot<Agent>, token: OfferToken) {
         let found = self.agents.get(slot).passed_on.iter().position(|p| p.token == token);
         let Some(at) = found else { return };
@@ -347,7 +358,9 @@ impl Centre {
         self.on_contact_released(slot);
     }
 
-    /// Adds a wrap-up directly to the interval statistics because its contact has already closed.
+    /// Adds the time that an agent `spent` wrapping up a transferred contact directly to the
+    /// interval statistics. Used when that contact has already closed, so that its record cannot
+    /// carry the time.
     fn add_wrap_up_stats(&mut self, agent: &AgentId, transferred: &TransferWrapUp, spent: Millis) {
         let TransferWrapUp { contact, token, queue, site, medium, outgoing, .. } = transferred;
         let closed = self.closed.find(contact).filter(|closed| closed.seq.0 < token.0);
@@ -386,8 +399,9 @@ impl Centre {
         }
     }
 
-    /// Applies an agent's wrap-up command for a transferred contact. Returns `None` for any other
-    /// command.
+    /// Applies a command, such as setting a disposition or completing wrap-up, from an agent who is
+    /// wrapping up a contact that they transferred. Returns `None` if the command is not for such a
+    /// wrap-up.
     pub(crate) fn apply_wrap_up_command(
         &mut self,
         principal: &PrincipalId,
@@ -433,8 +447,11 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Records the disposition and notes that the last agent enters for a closed contact. A retry
-    /// cannot be told from new input here; the records distinguish them.
+    /// Records the disposition and notes that a contact's last agent submits after the contact has
+    /// closed.
+    ///
+    /// The state machine no longer has the earlier values, so it cannot recognise a retry. That is
+    /// left to the stored contact records.
     pub(crate) fn record_input_after_close(
         &mut self,
         command: &WorkCommand,
@@ -446,8 +463,9 @@ impl Centre {
         }
     }
 
-    /// Records an agent's disposition and notes for a transferred contact, leaving omitted fields
-    /// unchanged. Input for a closed contact goes only to the records.
+    /// Records an agent's disposition and notes for a contact that they have transferred or that
+    /// has closed, leaving omitted fields unchanged. For a closed contact, the values are only
+    /// emitted for its stored record.
     fn record_agent_input(
         &mut self,
         id: &ContactId,
@@ -472,7 +490,8 @@ impl Centre {
         Ok(())
     }
 
-    /// Returns the contact that an agent has or had under `token`, or `None` if it is closed.
+    /// Looks up the open contact `id` that an agent has or had under offer `token`. Returns `None`
+    /// if that contact has closed, even if a newer contact has reused its id.
     pub(super) fn contact_for_token(
         &self,
         id: &ContactId,
@@ -483,7 +502,9 @@ impl Centre {
         (self.contacts.get(slot).seq.0 <= token.0).then_some(slot)
     }
 
-    /// Returns a transferring agent's segment of a contact, or `None` if the contact is closed.
+    /// Returns the disposition, notes and wrap-up time that contact `id` keeps for the agent who
+    /// handled it under offer `token` and then transferred it. Returns `None` if the contact is
+    /// closed.
     fn transferred_segment(
         &mut self,
         id: &ContactId,

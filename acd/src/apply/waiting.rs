@@ -50,7 +50,8 @@ impl Centre {
         self.to_match.push(slot);
     }
 
-    /// Removes a waiting contact from the matcher.
+    /// Removes a waiting contact from the matcher so that it is no longer offered to agents, and
+    /// cancels its re-evaluation timer.
     pub(crate) fn stop_waiting(&mut self, slot: Slot<Contact>) {
         let contact = self.contacts.get(slot);
         self.matcher.remove_contact(slot, contact.place());
@@ -65,8 +66,9 @@ impl Centre {
         self.start_waiting(slot);
     }
 
-    /// Requeues a contact at its position after an offer ends or a scheduled or stranded contact
-    /// resumes, unless its maximum wait has expired.
+    /// Requeues a contact at its original position, for example after an offer has ended, a
+    /// callback has become due or its ingress has reconnected. If its maximum wait has expired, the
+    /// queue's overflow rule applies instead.
     pub(crate) fn return_to_queue(&mut self, slot: Slot<Contact>) {
         self.unmark_kept_for_island(slot);
         let contact = self.contacts.get_mut(slot);
@@ -94,7 +96,8 @@ impl Centre {
         if self.lacks_ingress(slot) { self.strand(slot) } else { self.start_waiting(slot) }
     }
 
-    /// Returns whether the contact needs an ingress that is gone.
+    /// Returns whether the contact's channel needs a connected ingress and the contact's ingress is
+    /// disconnected.
     pub(crate) fn lacks_ingress(&self, slot: Slot<Contact>) -> bool {
         let contact = self.contacts.get(slot);
         contact.channel.needs_ingress() && self.is_ingress_detached(&contact.ingress)
@@ -106,12 +109,12 @@ impl Centre {
         DemandKey::of(contact, queue, site, self.feature_level)
     }
 
-    /// Advances a contact to the latest routing step that is due. Steps are timed from entry into
-    /// the queue, including time spent in offers.
+    /// Advances a waiting contact to the latest routing step (a widening of the eligible agents)
+    /// that is due. Steps are timed from entry into the queue, including time spent in offers.
     ///
-    /// Only a step moves a contact forward, always with an event, and nothing moves it back. Steps
-    /// restart in another queue while the effective arrival is kept, so head starts accumulate
-    /// across queues.
+    /// A step's head start is the only thing that improves a waiting contact's queue position. It
+    /// always emits an event, and is never undone. In another queue the steps restart but the
+    /// effective arrival time is kept, so head starts accumulate across queues.
     fn advance_step(&mut self, slot: Slot<Contact>) {
         let contact = self.contacts.get(slot);
         let next = usize::from(contact.step) + 1;
@@ -141,8 +144,8 @@ impl Centre {
         }
     }
 
-    /// In a local-first queue, lets a contact spill to other sites after `spill_after`, or
-    /// immediately if its own site is out of service.
+    /// In a local-first queue, makes a contact eligible for agents at other sites once it has
+    /// waited for the queue's `spill_after`, or immediately if its own site is out of service.
     fn spill_if_due(&mut self, slot: Slot<Contact>) {
         let contact = self.contacts.get(slot);
         let SitePolicy::LocalFirst { spill_after } =
@@ -158,10 +161,11 @@ impl Centre {
         }
     }
 
-    /// Returns the preferred agent to wait for, or drops the preference.
+    /// Returns the contact's preferred agent if the contact should wait for that agent. Otherwise
+    /// clears the preference and returns `None`.
     ///
-    /// A busy agent is waited for until the preference expires. An available agent is chosen even
-    /// after that.
+    /// The contact waits for a busy agent until the preference expires. An available agent is
+    /// chosen even after that.
     fn agent_to_wait_for(&mut self, slot: Slot<Contact>) -> Option<Slot<crate::agent::Agent>> {
         let contact = self.contacts.get(slot);
         let Preferred { agent: id, until } = contact.preferred.as_deref()?.clone();
@@ -191,8 +195,8 @@ impl Centre {
         session.is_some_and(|s| self.session_takes_offers(s)) && agent.open_media().contains(medium)
     }
 
-    /// Returns the media for which a contact may wait for this agent: those that the agent, whether
-    /// available or busy, is on duty for.
+    /// Returns the media in which a contact may wait for this agent as its preferred agent. These
+    /// are the media that the agent is on duty for, whether currently available or busy.
     pub(crate) fn media_waited_for(&self, agent: Slot<crate::agent::Agent>) -> Media {
         let agent = self.agents.get(agent);
         let is_present = agent
@@ -201,8 +205,10 @@ impl Centre {
         if is_present { agent.media_on_duty() } else { Media::NONE }
     }
 
-    /// Returns when to next re-evaluate a waiting contact: at its next step, spill-over, end of
-    /// agent preference or cool-down, or at closing time for a callback.
+    /// Returns the next time at which a waiting contact's eligible agents may change. This is the
+    /// earliest of its next routing step, its spill-over to other sites, the end of its wait for a
+    /// preferred agent, the end of an agent's exclusion after a failed offer and, for a callback,
+    /// its queue's closing time.
     fn next_review(&self, contact: &Contact) -> Option<LogTime> {
         let config = &self.queues.get(contact.queue).config;
         let step = config.steps.get(usize::from(contact.step) + 1);
@@ -235,14 +241,17 @@ impl Centre {
         self.contacts.get_mut(slot).preferred = Some(Box::new(Preferred { agent, until }));
     }
 
-    /// Returns the wait deadline for a contact that enters `queue` now.
+    /// Returns the time at which a contact that enters `queue` now would reach the maximum wait.
+    /// Callbacks, and contacts in queues without a maximum, get the longest supported duration.
     pub(crate) fn wait_deadline(&self, queue: Slot<Queue>, channel: Channel) -> AttendedTime {
         let longest = self.queues.get(queue).config.wait_max;
         let none = longest == Millis::ZERO || channel == Channel::Callback;
         self.attended_time_after(if none { limits::DURATION_MAX } else { longest })
     }
 
-    /// Handles a contact that has reached its queue's maximum wait.
+    /// Applies the queue's overflow rule to a contact that has reached the maximum wait: moves it
+    /// to another queue, converts it to a callback or closes it. `in_place` states whether the
+    /// contact must first be removed from the matcher.
     pub(crate) fn on_max_wait(&mut self, slot: Slot<Contact>, in_place: bool) {
         if in_place {
             self.stop_waiting(slot);
@@ -290,7 +299,9 @@ impl Centre {
         }
     }
 
-    /// Moves a dequeued contact to another queue. Steps restart, and the effective arrival is kept.
+    /// Moves a contact that has been taken out of its queue to queue `to`, and counts this as an
+    /// overflow. Its routing steps restart, but it keeps the effective arrival time that determines
+    /// its queue position.
     pub(crate) fn enter_queue(
         &mut self,
         slot: Slot<Contact>,
@@ -377,7 +388,8 @@ impl Centre {
         self.on_customer_disconnected(slot);
     }
 
-    /// Returns whether an ingress had streams and has none now.
+    /// Returns whether an ingress is disconnected: it once had an event stream to a node and now
+    /// has none.
     pub(crate) fn is_ingress_detached(&self, ingress: &PrincipalId) -> bool {
         self.ingresses.get(ingress).is_some_and(|nodes| nodes.is_empty())
     }

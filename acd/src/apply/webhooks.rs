@@ -58,8 +58,9 @@ impl Centre {
         self.emit_deleted(ObjectKind::Webhook, id.as_str())
     }
 
-    /// Takes or renews a gateway's lease on a webhook and records its delivery progress. Only the
-    /// current sender may report progress, since any other's is stale.
+    /// Takes or renews the lease that makes gateway `sender` the only one to deliver a webhook's
+    /// events, and records its delivery `progress`. Only the current leaseholder may report
+    /// progress, since any other gateway's progress is out of date.
     pub(super) fn report_webhook(
         &mut self,
         id: &WebhookId,

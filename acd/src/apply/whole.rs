@@ -51,8 +51,8 @@ impl Centre {
         }
     }
 
-    /// Requires the admin role to change a queue's CRM integration, because it sends customer data
-    /// outside the contact centre.
+    /// Rejects a command that sets or changes a queue's CRM integration unless `principal` is an
+    /// admin, because the integration sends customer data outside the contact centre.
     pub(crate) fn check_crm(
         &mut self,
         principal: &PrincipalId,

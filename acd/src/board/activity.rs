@@ -26,14 +26,15 @@ pub enum AgentActivity {
     Ready,
     /// Idle and not available for offers.
     NotReady,
-    /// The session is lost, with or without contacts.
+    /// The agent's session has lost its connection. Applies even if the agent still has contacts.
     Unreachable,
     /// Not logged in.
     Offline,
 }
 
 impl AgentActivity {
-    /// All activities, in priority order.
+    /// All agent activities, in the order of precedence that applies to an agent with several
+    /// contacts.
     pub const ALL: [Self; 10] = [
         Self::Talking,
         Self::Writing,
@@ -63,7 +64,8 @@ impl AgentActivity {
         }
     }
 
-    /// Returns the activity of a contact's agent and its start time.
+    /// Returns the activity that a contact implies for its agent, and the time at which that
+    /// activity began. Returns `None` if the contact has no agent.
     pub(super) fn with(contact: &Contact) -> Option<(Self, LogTime)> {
         match contact.stage {
             Stage::Scheduled { .. } | Stage::Queued | Stage::Stranded { .. } => None,

@@ -36,7 +36,8 @@ impl AgentStateCounts {
         self.sessions() + self.unreachable + self.offline
     }
 
-    /// Counts an agent. `in_service` is the result of [`Agent::is_in_service`].
+    /// Adds an agent to the count for their current state. `in_service` is the result of
+    /// [`Agent::is_in_service`].
     pub(crate) fn add(&mut self, agent: &Agent, in_service: bool) {
         let count = match (&agent.presence, agent.is_busy()) {
             (Presence::Offline, _) => &mut self.offline,
@@ -62,7 +63,8 @@ pub struct BusyAgentCounts {
 }
 
 impl BusyAgentCounts {
-    /// Counts an agent with this activity, unless the agent is not busy.
+    /// Adds one agent to the count for `activity`. Does nothing if the activity is ready, not
+    /// ready, unreachable or offline.
     pub(super) fn add(&mut self, activity: AgentActivity) {
         let count = match activity {
             AgentActivity::Talking | AgentActivity::Writing | AgentActivity::OnHold => {
@@ -79,12 +81,13 @@ impl BusyAgentCounts {
     }
 }
 
-/// An offer or a contact of an agent.
+/// A contact that an agent is being offered, is handling or is wrapping up, as listed in the
+/// agent's dashboard row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Work<'a> {
     /// Id of the contact.
     pub contact: &'a ContactId,
-    /// The name of the contact's stage.
+    /// The name of the contact's current stage, such as `offered` or `wrap-up`.
     pub stage: &'static str,
     /// The queue that the contact is in, or was answered from.
     pub queue: &'a QueueId,
@@ -95,7 +98,8 @@ pub struct Work<'a> {
 pub struct AgentRow<'a> {
     /// The agent that the row describes.
     pub agent: &'a Agent,
-    /// Offers and contacts, in arrival order.
+    /// The contacts that the agent is being offered, is handling or is wrapping up, in the order in
+    /// which they were offered.
     pub work: Vec<Work<'a>>,
     /// The agent's counters for the current interval, the previous interval and the day.
     pub metrics: Block<AgentCounters>,
@@ -104,7 +108,8 @@ pub struct AgentRow<'a> {
 }
 
 impl Board {
-    /// Counts the agents of each queue. Scans all agents once.
+    /// Returns, for each queue, the number of agents who serve it in each state. Scans all agents
+    /// once.
     pub(crate) fn agents_by_queue(&self) -> BTreeMap<&QueueId, AgentStateCounts> {
         let queues = self.queues.iter().map(|queue| (queue.id(), AgentStateCounts::default()));
         let mut staff: BTreeMap<_, _> = queues.collect();

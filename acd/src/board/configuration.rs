@@ -54,7 +54,8 @@ pub struct Configuration {
 }
 
 impl Centre {
-    /// Takes a snapshot of the configuration between two log entries.
+    /// Takes an immutable snapshot of the contact centre's configuration. Call this between log
+    /// entries, not while one is being applied.
     pub fn configuration(&self) -> Configuration {
         Configuration {
             version: self.feature_level,
@@ -78,11 +79,11 @@ impl Configuration {
         self.version
     }
 
-    /// Iterates over all objects with their revisions, grouped by kind in dependency order and
-    /// sorted by id.
+    /// Iterates over all configuration objects with their revisions, grouped by kind in dependency
+    /// order and sorted by id.
     ///
-    /// Only the configuration of queues and agents is retained, so a slow consumer does not pin
-    /// pages that change with every command.
+    /// The iterator copies the configuration of queues and agents and releases their runtime state,
+    /// so a slow consumer does not pin copy-on-write pages that change with every command.
     #[doc(alias = "full_objects")]
     pub fn wholes(self) -> impl Iterator<Item = (Object, Revision)> + Send + 'static {
         let Self { sites, skills, calendars, queues, agents, principals, .. } = self;
@@ -145,12 +146,15 @@ fn by_id<T: Entity>(table: &Fork<T>) -> Vec<Slot<T>> {
     slots
 }
 
-/// Maps a table's entities in id order, eagerly. For tables that change constantly.
+/// Applies `object` to each entity of a table snapshot in id order, and collects the results
+/// immediately. Used for tables that change constantly, so that their copy-on-write pages are not
+/// kept alive.
 fn map_eagerly<T: Entity, O>(table: &Fork<T>, object: impl Fn(&T) -> O) -> Vec<O> {
     by_id(table).into_iter().map(|slot| object(table.get(slot))).collect()
 }
 
-/// Maps a table's entities in id order, lazily. For tables that rarely change.
+/// Returns an iterator that applies `object` to each entity of a table snapshot in id order. It
+/// keeps the snapshot alive, so it is used only for tables that rarely change.
 fn map_lazily<T: Entity, O>(table: Fork<T>, object: impl Fn(&T) -> O) -> impl Iterator<Item = O> {
     by_id(&table).into_iter().map(move |slot| object(table.get(slot)))
 }

@@ -15,8 +15,8 @@ use crate::queue::Queue;
 pub struct PastVisibility(Option<BTreeSet<QueueId>>);
 
 impl PastVisibility {
-    /// Returns whether the agent may see a customer's earlier contacts in `queue`. Contacts of a
-    /// deleted queue are not visible.
+    /// Returns whether the agent may see a customer's earlier contacts in `queue`. Unless all
+    /// queues are visible, the contacts of a deleted queue are hidden.
     pub fn has(&self, queue: &QueueId) -> bool {
         self.0.as_ref().is_none_or(|queues| queues.contains(queue))
     }
@@ -26,9 +26,10 @@ impl Board {
     /// Returns the queues in which `agent` may see a customer's earlier contacts.
     ///
     /// `current` is the contact that the agent is handling or consulted about, or `None` after a
-    /// transfer. Its queue counts as one that the agent serves, because agents also get contacts
-    /// from other queues. This does not apply to a preferred agent or an outbound call, where the
-    /// agent may have chosen the queue.
+    /// transfer. The agent is treated as serving that contact's queue, because routing can offer
+    /// agents contacts from queues that are not their own. This does not apply if the agent got the
+    /// contact as its preferred agent or placed it as an outbound call, since the agent may then
+    /// have chosen the queue.
     #[doc(alias = "past_visibility")]
     pub fn past_seen(&self, agent: &Agent, current: Option<&Contact>) -> PastVisibility {
         if self.rules < level::HISTORY_VISIBILITY {

@@ -27,7 +27,8 @@ pub struct Identities {
 }
 
 impl Centre {
-    /// Takes a snapshot of the principals between two log entries.
+    /// Takes an immutable snapshot of the principals and their credentials. Call this between log
+    /// entries, not while one is being applied.
     pub fn identities(&self) -> Identities {
         Identities {
             subjects: self.subjects.fork(),

@@ -83,7 +83,8 @@ pub struct Board {
 }
 
 impl Centre {
-    /// Takes a dashboard snapshot between two log entries.
+    /// Takes an immutable snapshot of the contact centre for dashboards. Call this between log
+    /// entries, not while one is being applied.
     #[doc(alias = "dashboard_snapshot")]
     pub fn board(&self) -> Board {
         Board {
@@ -101,12 +102,14 @@ impl Centre {
         }
     }
 
-    /// Returns an agent's slot, valid in a snapshot taken now.
+    /// Returns the table slot of agent `id`, for looking the agent up in a `Board` snapshot taken
+    /// before the state next changes.
     pub fn agent_slot(&self, id: &AgentId) -> Option<Slot<Agent>> {
         self.agents.find(id.as_str())
     }
 
-    /// Returns a live contact's slot, valid in a snapshot taken now.
+    /// Returns the table slot of open contact `id`, for looking the contact up in a `Board`
+    /// snapshot taken before the state next changes.
     pub fn contact_slot(&self, id: &ContactId) -> Option<Slot<Contact>> {
         self.contacts.find(id.as_str())
     }
@@ -144,8 +147,8 @@ impl Board {
         self.contacts.iter()
     }
 
-    /// Iterates over the live contacts that count as customers. Excludes consultations and calls
-    /// that an island may be serving.
+    /// Iterates over the open contacts that queue statistics count as customers. Excludes
+    /// consultations, and calls that a partitioned site may be serving in island mode.
     pub fn customers(&self) -> impl Iterator<Item = &Contact> {
         self.contacts().filter(|contact| contact.is_customer(self.rules) && !contact.is_kept())
     }
@@ -186,13 +189,15 @@ impl Board {
         agent.session.map_or(agent.home_site(), |session| self.site(session.site).id())
     }
 
-    /// Returns whether a contact is within `scope`.
+    /// Returns whether a contact is within a principal's access `scope`, judged by the contact's
+    /// queue and current agent.
     pub fn covers(&self, scope: &Scope, contact: &Contact) -> bool {
         let with = contact.stage.engagement().map(|with| self.agent(with.agent));
         scope.has_contact(self.queue(contact.queue).id(), with)
     }
 
-    /// Returns the agent that has the contact, if any.
+    /// Returns the agent who is being offered the contact, is handling it or is wrapping it up, if
+    /// any.
     pub fn with(&self, contact: &Contact) -> Option<AssignedAgent> {
         let with = contact.stage.engagement()?;
         Some(AssignedAgent {

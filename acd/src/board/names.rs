@@ -12,8 +12,8 @@ use super::Board;
 impl Board {
     /// Returns the display names of the agents in `ids`, in the same order.
     ///
-    /// An unknown id is returned unchanged, and an ambiguous name is followed by the id. Scans all
-    /// agents twice.
+    /// An unknown id is returned unchanged. A name that several agents share is followed by the id
+    /// in parentheses. Scans all agents twice.
     pub fn names_of_agents(&self, ids: &[String]) -> Vec<String> {
         resolve_names(ids, &|| {
             Box::new(self.agents().map(|agent| (agent.id().as_str(), agent.name().as_str())))
@@ -21,7 +21,7 @@ impl Board {
     }
 
     /// Returns the display names of the queues in `ids`, in the same order. An unknown id is
-    /// returned unchanged, and an ambiguous name is followed by the id.
+    /// returned unchanged. A name that several queues share is followed by the id in parentheses.
     pub fn names_of_queues(&self, ids: &[String]) -> Vec<String> {
         resolve_names(ids, &|| {
             Box::new(self.queues.iter().map(|it| (it.id().as_str(), it.config.name.as_str())))
@@ -29,7 +29,7 @@ impl Board {
     }
 
     /// Returns the display names of the sites in `ids`, in the same order. An unknown id is
-    /// returned unchanged, and an ambiguous name is followed by the id.
+    /// returned unchanged. A name that several sites share is followed by the id in parentheses.
     pub fn names_of_sites(&self, ids: &[String]) -> Vec<String> {
         resolve_names(ids, &|| {
             Box::new(self.sites.iter().map(|it| (it.id().as_str(), it.config.name.as_str())))
@@ -37,10 +37,12 @@ impl Board {
     }
 }
 
-/// An iterator over `(id, name)` pairs.
+/// An iterator over the ids and display names of agents, queues or sites, as `(id, name)` pairs.
 type IdNamePairs<'a> = Box<dyn Iterator<Item = (&'a str, &'a str)> + 'a>;
 
-/// Resolves `ids` to names. `all` yields every existing id with its name.
+/// Returns the display name of each id in `ids`. `all` yields every existing id with its name. An
+/// unknown id is returned unchanged, and a name that is not unique is followed by the id in
+/// parentheses.
 fn resolve_names<'a>(ids: &[String], all: &dyn Fn() -> IdNamePairs<'a>) -> Vec<String> {
     if ids.is_empty() {
         return Vec::new();

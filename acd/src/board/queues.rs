@@ -16,11 +16,12 @@ use crate::time::{LogTime, Millis};
 /// A queue's row in a dashboard snapshot.
 #[derive(Clone, Debug)]
 pub struct QueueRow<'a> {
-    /// The queue's state.
+    /// The queue that the row describes, with its configuration and runtime state.
     pub queue: &'a Queue,
     /// Whether the queue is within its opening hours and not manually closed.
     pub is_open: bool,
-    /// Time at which the queue reopens, as far as its calendar extends. `None` if it is open.
+    /// The time at which the closed queue reopens, as far as its calendar shows. `None` if the
+    /// queue is open.
     pub opens: Option<LogTime>,
     /// The number of contacts waiting in the queue.
     pub waiting: u32,
@@ -30,11 +31,13 @@ pub struct QueueRow<'a> {
     pub connected: u32,
     /// The number of waiting contacts whose ingress is disconnected.
     pub stranded: u32,
-    /// Waiting customers that no agent on duty can take now or soon.
+    /// The number of customers waiting in the queue whom no agent on duty can take now or within a
+    /// minute.
     pub unserved: u32,
-    /// The longest current wait.
+    /// The longest time that a contact now waiting has spent in the queue, or `None` if no contact
+    /// is waiting.
     pub oldest_wait: Option<Millis>,
-    /// The agents who serve the queue.
+    /// The number of agents who serve the queue, by state.
     pub agents: AgentStateCounts,
     /// The queue's counters for the current interval, the previous interval and the day.
     pub metrics: Block<QueueCounters>,
@@ -47,19 +50,21 @@ pub struct QueueRow<'a> {
 /// A queue's recent service statistics.
 #[derive(Clone, Debug)]
 pub struct RecentQueueStats<'a> {
-    /// The queue's state.
+    /// The queue that these statistics describe, with its configuration and runtime state.
     pub queue: &'a Queue,
-    /// Counters for the current and previous intervals.
+    /// The sum of the queue's counters for the current and the previous statistics interval.
     pub counted: QueueCounters,
     /// The counters from which the current service level is computed: those of the current
     /// interval, plus those of the previous one until the sample is large enough. See
     /// [`QueueCounters::lately`].
     pub now: QueueCounters,
-    /// Today's counters.
+    /// The queue's counters for the current day.
     pub today: QueueCounters,
-    /// The longest current wait.
+    /// The longest time that a contact now waiting has spent in the queue, or `None` if no contact
+    /// is waiting.
     pub longest_wait: Option<Millis>,
-    /// Waiting customers that no agent on duty can take now or soon.
+    /// The number of customers waiting in the queue whom no agent on duty can take now or within a
+    /// minute.
     pub unserved: u32,
 }
 
@@ -162,8 +167,9 @@ impl Board {
         lately.collect()
     }
 
-    /// Returns the calendars in use whose opening hours run out within `within`, sorted by id.
-    /// Their queues count as open after that.
+    /// Returns the ids of the calendars that a queue uses and whose list of opening hours runs out
+    /// within `within`, in sorted order. Once a calendar has run out, its queues are treated as
+    /// always open.
     #[doc(alias = "expiring_calendars")]
     pub fn calendars_that_end(&self, within: Millis) -> Vec<&CalendarId> {
         let is_used = |id: &CalendarId| {

@@ -17,20 +17,23 @@ use crate::time::Millis;
 /// A site's row in a dashboard snapshot.
 #[derive(Clone, Debug)]
 pub struct SiteRow<'a> {
-    /// The site's state.
+    /// The site that the row describes, with its configuration and service state.
     pub site: &'a Site,
     /// The site's nodes, sorted by id.
     pub nodes: Vec<NodeId>,
-    /// Agents working at the site. Offline agents count at their home site.
+    /// The number of agents working at the site, by state. Offline agents are counted at their home
+    /// site.
     pub agents: AgentStateCounts,
-    /// Busy agents by activity.
+    /// The number of busy agents at the site, by activity.
     pub busy: BusyAgentCounts,
-    /// Waiting or stranded contacts whose media is at the site.
+    /// The number of waiting contacts whose media is at the site, including those whose ingress is
+    /// disconnected.
     pub waiting: u32,
     /// Number of contacts that are offered to or handled by agents at the site.
     pub engaged: u32,
-    /// Number of offered or handled contacts whose media is at this site, grouped by their agent's
-    /// site, in descending order.
+    /// Where this site's contacts are being handled: for each site whose agents are offered or
+    /// handling contacts with media at this site, the number of such contacts. Sorted by that
+    /// number, largest first.
     pub carried_by: Vec<(&'a SiteId, u32)>,
     /// The site's contact counters for the current interval, the previous interval and the day.
     pub metrics: Block<QueueCounters>,
@@ -56,8 +59,9 @@ impl Board {
         self.site_rows_within(&Scope::default())
     }
 
-    /// Returns the rows of all sites, counting only agents and contacts within `scope`. Counters
-    /// cannot be filtered, so they are omitted for sites outside the scope.
+    /// Returns the dashboard rows of all sites, counting only the agents and contacts within
+    /// `scope`. A site's cumulative `metrics` cannot be filtered, so they are left at zero for
+    /// sites outside the scope.
     pub fn site_rows_within(&self, scope: &Scope) -> Vec<SiteRow<'_>> {
         let mut counts = vec![SiteAccumulator::default(); self.sites.slots_max()];
         // Keyed by media site, then by agent site.

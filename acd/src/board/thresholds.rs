@@ -11,21 +11,24 @@ use crate::time::{LogTime, Millis};
 /// A conversation is flagged as long once it lasts this multiple of its queue's average handling
 /// time today.
 const LONG_AHT_FACTOR: u64 = 3;
-/// The longest hold that customers usually tolerate.
+/// The hold time after which an agent's activity is flagged as unusually long. Customers do not
+/// usually tolerate a longer hold.
 const HOLD_MAX: Millis = Millis::minutes(2);
-/// The longest usual break, which is a meal break.
+/// The not-ready time after which an agent's activity is flagged as unusually long. It allows for a
+/// meal break, the longest usual break.
 const BREAK_MAX: Millis = Millis::hours(1);
 
-/// The limits and averages against which an agent's work in a queue is measured.
+/// A queue's time limits and daily counters, from which the thresholds for flagging an agent's
+/// activity as unusually long are derived.
 #[derive(Clone, Copy, Debug)]
 pub struct ActivityBaseline {
-    /// The offer timeout, or 0 for no limit.
+    /// The time that an agent has to accept an offer from the queue, or 0 for no limit.
     pub ring: Millis,
-    /// The connect timeout, or 0 for no limit.
+    /// The time allowed for connecting an accepted call to its agent, or 0 for no limit.
     pub connect: Millis,
-    /// The wrap-up time, or 0 for no limit.
+    /// The time that the agent has to wrap up a contact from the queue, or 0 for no limit.
     pub wrap_up: Millis,
-    /// The queue's counters for today.
+    /// The queue's counters for today, which give its average handling time.
     pub today: QueueCounters,
 }
 

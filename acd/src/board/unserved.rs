@@ -30,17 +30,20 @@ use crate::queue::Queue;
 use crate::table::{Find, Index, Slot};
 use crate::time::{LogTime, Millis};
 
-/// Look-ahead for counting unserved contacts: routing steps, cool-down ends and overflows due
+/// How far ahead to look when deciding whether any agent on duty can take a waiting contact.
+/// Routing steps, overflows and the ends of agents' exclusions after failed offers that are due
 /// within this time are treated as having happened.
 const LOOKAHEAD: Millis = Millis::minutes(1);
 /// The number of candidate agents to find for each set of routing requirements: one more than a
 /// contact can exclude because of its past offers.
 const CANDIDATES_MAX: usize = PAST_OFFERS_MAX + 1;
 
-/// A class of equally eligible agents on duty, with the media that each takes.
+/// A group of on-duty agents who are interchangeable for routing: their shared routing properties,
+/// and each agent with the media that they take.
 type AgentClass = (SupplyKey, Vec<(Slot<Agent>, Media)>);
 
-/// Missed calls in `ring_again` queues, as the agent and the end time of the offer.
+/// The calls that agents missed in queues with `ring_again`, where missing a call leaves the agent
+/// ready. Each entry is the agent and the time at which the missed offer ended.
 type MissedCalls<'a> = BTreeSet<(&'a AgentId, LogTime)>;
 
 /// The agents on duty, with a cache of the candidate agents for each set of routing requirements.
@@ -52,8 +55,8 @@ struct OnDutyAgents<'a> {
 }
 
 impl Board {
-    /// Counts unserved customers per queue slot. The agent `assume_ready`, if any, is treated as
-    /// ready.
+    /// Counts the waiting customers whom no agent on duty can take now or within a minute. The
+    /// result is indexed by queue slot. The agent `assume_ready`, if any, is treated as ready.
     pub(super) fn unserved(&self, assume_ready: Option<&AgentId>) -> Vec<u32> {
         let mut unserved = vec![0; self.queues.slots_max()];
         let in_vain = self.missed_calls();
@@ -66,8 +69,8 @@ impl Board {
         unserved
     }
 
-    /// Returns the queues with unserved customers that this agent could take if ready. Empty if the
-    /// agent is on duty or disconnected.
+    /// Returns the queues with waiting customers whom no agent on duty can take, but whom this
+    /// agent could take if ready. Empty if the agent is already on duty or is disconnected.
     #[doc(alias = "unserved_queues")]
     pub fn missed_by(&self, agent: &Agent) -> Vec<&QueueId> {
         if agent.live_session().is_none() || agent.media_on_duty() == agent.media_when_ready() {
@@ -82,11 +85,12 @@ impl Board {
         missed.map(|slot| self.queue(slot).id()).collect()
     }
 
-    /// Returns whether a contact needs an agent now.
+    /// Returns whether a contact is waiting for an agent in real time, and so counts as unserved if
+    /// no agent on duty can take it. E-mails and messages never count.
     ///
-    /// A contact with a preferred agent does not, because it waits only while that agent is on
-    /// duty. A ringing call counts as waiting if its agent missed the last call or has declined
-    /// this one before.
+    /// A contact with a preferred agent does not count, because it waits only while that agent is
+    /// on duty. A call that is on offer still counts if its agent missed their last call or has
+    /// declined this call before.
     fn needs_agent(&self, contact: &Contact, missed_calls: &MissedCalls<'_>) -> bool {
         let is_urgent = !matches!(contact.channel, Channel::Email | Channel::Message);
         let waits = match contact.stage {
@@ -122,7 +126,8 @@ impl Board {
         past.map(|past| (&past.agent, past.ended)).collect()
     }
 
-    /// Returns whether an agent is still ready after missing the last call.
+    /// Returns whether an agent missed the last call offered to them but stayed ready, because that
+    /// call's queue sets `ring_again`.
     fn has_missed_last_call(&self, agent: &Agent, missed_calls: &MissedCalls<'_>) -> bool {
         missed_calls.contains(&(agent.id(), agent.idle_since))
             && matches!(
@@ -171,8 +176,8 @@ impl<'a> OnDutyAgents<'a> {
         Self { board, queues, classes, found: BTreeMap::new() }
     }
 
-    /// Returns whether an agent on duty can take the contact now or soon, in its queue or its
-    /// overflow queue.
+    /// Returns whether an agent on duty can take the contact now or within a minute, in its queue
+    /// or its overflow queue.
     fn can_serve(&mut self, contact: &Contact) -> bool {
         let waited =
             Millis(self.board.now.since(contact.entered_queue).0.saturating_add(LOOKAHEAD.0));
@@ -198,8 +203,8 @@ impl<'a> OnDutyAgents<'a> {
         demand
     }
 
-    /// Returns a contact's routing requirements in the overflow queue, if it overflows after
-    /// waiting for `waited`.
+    /// Returns the routing requirements that a contact would have in its overflow queue. Returns
+    /// `None` if a wait of `waited` would not move the contact to another queue.
     fn overflow_demand(
         &self,
         contact: &Contact,
@@ -221,7 +226,9 @@ impl<'a> OnDutyAgents<'a> {
         queue.config.channels.contains(channel).then_some(demand)
     }
 
-    /// Returns whether an agent on duty matches `demand` and will not be excluded by the contact.
+    /// Returns whether any agent on duty meets the routing requirements in `demand` and could be
+    /// offered `contact`. Agents who have declined the contact, or are still excluded after a
+    /// failed offer of it, do not count.
     fn has_candidate(&mut self, contact: &Contact, demand: DemandKey) -> bool {
         let Self { board, queues, classes, found } = self;
         let medium = demand.channel.medium();
@@ -251,7 +258,8 @@ fn has_declined(agent: &Agent, contact: &Contact) -> bool {
     declined().any(|past| past.agent == *agent.id()) || declined().count() == PAST_OFFERS_MAX
 }
 
-/// Returns the first `CANDIDATES_MAX` agents that match `demand`.
+/// Returns up to `CANDIDATES_MAX` agents from `classes` who take `medium` and meet the routing
+/// requirements in `demand`.
 fn find_candidates(demand: &Demand, medium: Medium, classes: &[AgentClass]) -> Vec<Slot<Agent>> {
     let fit = classes.iter().filter(|(supply, _)| demand.fit(supply).is_some());
     let agents = fit.flat_map(|(_, agents)| agents);

@@ -30,7 +30,8 @@ pub struct StateToHash {
     queues: PartialHashSum<Queue>,
     sites: PartialHashSum<Site>,
     stats: Arc<IntervalStats>,
-    /// Hash of the state that is not in the forked tables.
+    /// The sum of the hashes of all state other than contacts, agents, queues, sites and interval
+    /// statistics, computed at the time of the fork.
     rest: u128,
     // Resolve the ids that go into the hashes of contacts and agents.
     all_queues: Fork<Queue>,
@@ -39,7 +40,7 @@ pub struct StateToHash {
 }
 
 impl StateToHash {
-    /// Computes the state hash as of the fork.
+    /// Computes the hash of the contact centre's state as it was when this fork was taken.
     pub fn state_hash(&self) -> u128 {
         let Self { all_queues, all_agents, all_sites, .. } = self;
         let names = ContactNames { queues: all_queues, agents: all_agents, sites: all_sites };
@@ -55,12 +56,13 @@ impl StateToHash {
     }
 }
 
-/// How to obtain the sum of a table's hashes.
+/// How to obtain the sum of the hashes of a table's entities, which is that table's contribution to
+/// the state hash.
 #[derive(Clone, Copy)]
 enum HashMode {
-    /// Use the cached sum and hash only recent changes.
+    /// Use the table's cached sum of hashes, and hash only the entities that changed recently.
     Cached,
-    /// Hash every entity.
+    /// Hash every entity in the table from scratch, ignoring the cached sum.
     Recompute,
 }
 
@@ -81,10 +83,10 @@ impl Centre {
         self.state_to_hash().state_hash()
     }
 
-    /// Forks the state for hashing in the background.
+    /// Forks the state so that its hash can be computed on another thread.
     ///
-    /// Copies one pointer per unhashed entity and per page of agents, queues and sites, which takes
-    /// tens of microseconds.
+    /// Forking takes tens of microseconds. It copies one pointer per entity whose hash is not
+    /// cached, and one per page of the agent, queue and site tables.
     pub fn state_to_hash(&self) -> StateToHash {
         let remembered = if mutated!(self, MemoryNotInSnapshot) {
             [0, 0]
@@ -121,7 +123,8 @@ impl Centre {
         parts.into_iter().fold(self.cold_state_hash(HashMode::Recompute), u128::wrapping_add)
     }
 
-    /// Hashes the rarely modified state. `mode` selects cached or recomputed table hashes.
+    /// Returns the hash of the rarely modified state, such as skills, calendars, credentials and
+    /// settings. `mode` selects cached or recomputed table hashes.
     fn cold_state_hash(&self, mode: HashMode) -> u128 {
         let digest = &mut Digest::default();
         let tables = [
@@ -159,8 +162,8 @@ impl Centre {
             .wrapping_add(self.islands_hash())
     }
 
-    /// Returns the islands' contribution to the state hash. This is 0 if there are none, so that
-    /// the hashes of older clusters are unchanged.
+    /// Returns the contribution of the current island and of recent island merges to the state
+    /// hash. This is 0 if there are none, so that the hashes of older clusters are unchanged.
     fn islands_hash(&self) -> u128 {
         let mut digest = Digest::default();
         let own = self.island.as_ref().map_or(0, |own| own.hash(&mut digest));

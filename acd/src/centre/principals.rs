@@ -57,23 +57,26 @@ impl Centre {
         self.subjects()
     }
 
-    /// Returns whether a verified client certificate with an unknown signing time is accepted. Not
-    /// for node certificates.
+    /// Returns whether the client certificate with this principal and serial number may
+    /// authenticate, when its signing time is unknown. The caller must have verified the signature.
+    /// Does not apply to node certificates.
     #[doc(alias = "accepts_certificate")]
     pub fn admits(&self, principal: &PrincipalId, serial: u128) -> bool {
         self.admits_signed(principal, serial, LogTime(0))
     }
 
-    /// Returns whether a verified client certificate signed at `signed` is accepted. Not for node
-    /// certificates.
+    /// Returns whether the client certificate with this principal and serial number, signed at
+    /// `signed`, may authenticate. The caller must have verified the signature. Does not apply to
+    /// node certificates.
     #[doc(alias = "accepts_signed_certificate")]
     pub fn admits_signed(&self, principal: &PrincipalId, serial: u128, signed: LogTime) -> bool {
         self.subject(principal).is_none_or(|subject| subject.admits_signed(serial, signed))
             && !self.is_revoked(principal)
     }
 
-    /// Returns whether an OpenSSH certificate for `principal` that is valid from `valid_from` is
-    /// accepted. Such certificates are not registered in the state.
+    /// Returns whether an OpenSSH certificate for `principal` may authenticate. Such certificates
+    /// are not registered in the state, so one is rejected only if the principal is revoked or
+    /// `valid_from` predates a revocation.
     #[doc(alias = "accepts_ssh_certificate")]
     pub fn admits_by_ssh(&self, principal: &PrincipalId, valid_from: LogTime) -> bool {
         self.subject(principal).is_none_or(|subject| !subject.is_past(valid_from))
@@ -89,19 +92,21 @@ impl Centre {
         !self.subjects.is_empty() && self.subject(principal).is_some_and(is_revoked)
     }
 
-    /// Iterates over a principal's unexpired elevations in creation order.
+    /// Iterates over a principal's unexpired elevations (grants of time-limited write access) in
+    /// creation order.
     pub fn elevations_of(&self, principal: &PrincipalId) -> impl Iterator<Item = &Elevation> {
         let now = self.clocks.now;
         let all = self.elevations.values();
         all.filter(move |entry| entry.principal == *principal && entry.is_good(now))
     }
 
-    /// Returns the SSH keys and API keys.
+    /// Returns the registered SSH keys of users and API keys of integrations.
     pub fn ssh_keys(&self) -> &Arc<SshKeys> {
         &self.ssh_keys
     }
 
-    /// Looks up an SSH or API key whose principal may log in with it at `now`.
+    /// Returns the registration of the SSH or API key `key`, or `None` if the key is unknown, has
+    /// expired at `now` or belongs to a revoked principal.
     #[doc(alias = "authenticate_key")]
     pub fn admitted_by(&self, key: &PublicKey, now: LogTime) -> Option<&SshKey> {
         let found = self.ssh_keys.find(key).filter(|found| found.is_good(now));
@@ -113,33 +118,36 @@ impl Centre {
         self.sign_ins.iter()
     }
 
-    /// Looks up a sign-in session, even if it has expired.
+    /// Returns the sign-in session whose secret hashes to `key`, even if the session has expired.
     pub fn sign_in_session(&self, key: &PublicKey) -> Option<&SignInSession> {
         self.sign_ins.by_key(key.as_str())
     }
 
-    /// Iterates over passwords in arbitrary order.
+    /// Iterates over the users' password hashes in arbitrary order.
     pub fn passwords(&self) -> impl Iterator<Item = &Password> {
         self.passwords.iter()
     }
 
-    /// Returns a user's password, or `None` if there is none or the user is revoked.
+    /// Returns a user's password hash, or `None` if the user has no password or is revoked.
     pub fn password_of(&self, principal: &PrincipalId) -> Option<&Password> {
         let found = self.passwords.by_key(principal.as_str());
         found.filter(|found| !self.is_revoked(&found.principal))
     }
 
-    /// Iterates over invitations in arbitrary order. May include used and expired ones.
+    /// Iterates over the invitations to set a password, in arbitrary order. May include used and
+    /// expired invitations.
     pub fn invitations(&self) -> impl Iterator<Item = &Invitation> {
         self.invitations.iter()
     }
 
-    /// Looks up an invitation that is unexpired at `now`. It may already have been used.
+    /// Returns the invitation to set a password whose secret hashes to `key`, unless it has expired
+    /// at `now`. It may already have been used.
     pub fn invitation(&self, key: &PublicKey, now: LogTime) -> Option<&Invitation> {
         self.invitations.by_key(key.as_str()).filter(|found| now < found.expires)
     }
 
-    /// Iterates over IdP assertions in arbitrary order. May include expired ones.
+    /// Iterates over the IdP assertions, by which the OpenID provider confirms users' accounts, in
+    /// arbitrary order. May include expired assertions.
     pub fn assertions(&self) -> impl Iterator<Item = &IdpAssertion> {
         self.assertions.iter()
     }
@@ -150,7 +158,8 @@ impl Centre {
         self.assertions()
     }
 
-    /// Returns a user's IdP assertion if it is valid at `now`.
+    /// Returns the OpenID provider's latest confirmation of a user's account, unless it has expired
+    /// at `now`.
     pub fn assertion(&self, principal: &PrincipalId, now: LogTime) -> Option<&IdpAssertion> {
         self.assertions.by_key(principal.as_str()).filter(|found| now < found.until)
     }
@@ -161,8 +170,8 @@ impl Centre {
         self.assertion(principal, now)
     }
 
-    /// Returns the principal that owns an SSH key, API key or sign-in session valid at `now`,
-    /// together with its expiry, if any.
+    /// Returns the principal that `key` authenticates at `now`, and the time at which that access
+    /// expires, if ever. `key` identifies an SSH key, an API key or a sign-in session.
     pub fn owner_of(
         &self,
         key: &PublicKey,
@@ -183,8 +192,8 @@ impl Centre {
         (now < until && !self.is_revoked(principal)).then_some((principal, Some(until)))
     }
 
-    /// Returns the time at which a sign-in session expires. It is extended while the agent is busy,
-    /// so that no sign-in is needed during a contact.
+    /// Returns the time at which a sign-in session expires. If its user is an agent who is busy at
+    /// expiry, the session is extended, so that the agent need not sign in again during a contact.
     #[doc(alias = "session_expiry")]
     pub fn end_of(&self, session: &SignInSession, now: LogTime) -> LogTime {
         let SignInSession { principal, expires, .. } = session;

@@ -27,12 +27,12 @@ use crate::rejection::Rejection;
 use crate::text::Label;
 use crate::time::{LogTime, Millis};
 
-/// Converts a command to the stored form used in the API and the audit log.
+/// Converts a command to the protobuf message used in the API and the audit log.
 pub fn command_to_stored(command: &Command) -> v1::AnyCommand {
     command.to_stored()
 }
 
-/// Validates and converts the stored form of a command.
+/// Validates a command's protobuf message and converts it to a `Command`.
 ///
 /// # Errors
 ///
@@ -48,7 +48,8 @@ stored_messages! {
     Request { id, elevation; issued_at as issued_at_ms }
 }
 
-/// Implements the conversion of [`Command`] to a message's `oneof`.
+/// Implements the conversion between [`Command`] and a protobuf `oneof` that has one variant per
+/// command group.
 macro_rules! stored_groups {
     ($module:ident { $($group:ident),+ }) => {
         impl Stored<Option<v1::$module::Command>> for Command {
@@ -76,7 +77,8 @@ macro_rules! stored_groups {
 stored_groups!(submission { Cluster, Contact, Work, Agent, Site, Config, Identity, Drill, Duty });
 stored_groups!(any_command { Cluster, Contact, Work, Agent, Site, Config, Identity, Drill, Duty });
 
-/// Implements [`Stored`] for a command group and the message of the same name.
+/// Implements [`Stored`] to convert between a command enum, such as `WorkCommand`, and the protobuf
+/// message of the same name.
 ///
 /// The syntax is `Group in module { Variant { fields; field as other_name } }`. A field may be
 /// followed by `=> check`, as in [`stored_messages`]. A variant that wraps its own type is named
@@ -188,8 +190,8 @@ stored_messages! {
     CheckpointVote { node, hash }
 }
 
-/// Converts a stored time without a leader to a duration. Any length is accepted, so that a cluster
-/// can start even after years of downtime.
+/// Converts the decoded length of a period without a leader to `Millis`, bypassing the usual limit
+/// on durations. This lets a cluster start even after years of downtime.
 fn any_gap(time_without_leader: LogTime) -> Result<Millis, Rejection> {
     Ok(Millis(time_without_leader.0))
 }
@@ -380,8 +382,8 @@ stored_commands! {
     }
 }
 
-/// Implements the conversion of [`Object`] to the `oneof` in [`Put`], given each object's options
-/// type.
+/// Implements the conversion between a configuration [`Object`] and the protobuf `oneof` of a
+/// [`Put`] command. Each kind of object is listed with its options type.
 macro_rules! stored_objects {
     ($($object:ident with $options:ident),+ $(,)?) => {
         impl Stored<put::Object> for Object {

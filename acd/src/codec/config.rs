@@ -118,8 +118,9 @@ macro_rules! stored_small_number {
 }
 stored_small_number!(SkillLevel, Grade, Priority);
 
-/// Converts `PastFor`, the visibility of a customer's earlier contacts, to and from its stored
-/// form. As for all options, its default is stored as the protobuf default.
+/// Converts `PastFor`, which controls who sees a customer's earlier contacts, to and from its
+/// protobuf enum. As with every configuration option, the default value maps to the protobuf
+/// default.
 impl Stored<i32> for PastFor {
     fn to_stored(&self) -> i32 {
         let stored = match self {

@@ -22,8 +22,8 @@ use crate::rejection::Rejection;
 use crate::text::Label;
 use crate::time::{LogTime, Millis};
 
-/// Appends `events` in their [stored form](event_to_stored) to an encoded message, as the repeated
-/// field `field`.
+/// Appends `events`, as [protobuf messages](event_to_stored), to the encoded message in `bytes` as
+/// the repeated field number `field`.
 pub fn encode_events(events: &[Event], field: u8, bytes: &mut Vec<u8>) {
     for event in events {
         if fast_encode::event(event, field, bytes).is_none() {
@@ -32,8 +32,8 @@ pub fn encode_events(events: &[Event], field: u8, bytes: &mut Vec<u8>) {
     }
 }
 
-/// Converts an event to its stored form. A rejection in an audit entry keeps only its code and
-/// message.
+/// Converts an event to its protobuf message. If the event is an audit entry for a rejected
+/// command, only the rejection's code and message are kept.
 pub fn event_to_stored(event: &Event) -> v1::Event {
     use v1::event as wire;
     // No `..` here or below, so that a new field cannot be omitted.
@@ -241,7 +241,8 @@ pub fn event_from_stored(stored: v1::Event) -> Result<Event, Rejection> {
     })
 }
 
-/// Validates `id` for an object of `kind`.
+/// Returns `id` if it is a valid id for a configuration object of `kind`, such as a queue or an
+/// agent.
 fn object_id(kind: ObjectKind, id: String) -> Result<String, Rejection> {
     match kind {
         ObjectKind::Queue => QueueId::new(&id).map(drop),

@@ -30,7 +30,8 @@ variants! {
     Alarm { CalendarEnds, DrainExpiredUnwell, Raised, Cleared }
 }
 
-/// Lists the top-level event variants and the nested event groups.
+/// Generates test helpers that list the names of all event variants and return a given event's
+/// name. Takes the top-level variants of `Event` and its nested event enums.
 macro_rules! events {
     (
         Event { $($other:ident),+ $(,)? }
@@ -186,7 +187,8 @@ fn agent_events() -> Vec<AgentEvent> {
     samples
 }
 
-/// Returns the centre and cluster events, excluding audit events.
+/// Returns sample events about the centre or cluster as a whole, such as drills and membership
+/// changes. Audit events are excluded.
 fn centre_events() -> Vec<Event> {
     let mut samples = vec![
         Event::DrainDeadline { site: site(), withdrawn: 1, live: u32::MAX, waiting: 3 },
@@ -296,7 +298,8 @@ fn refusal(sample: &str, change: impl Fn(&mut event::Event)) -> String {
     event_from_stored(stored).unwrap_err().to_string()
 }
 
-/// Corrupts the stored form of a top-level sample event and returns the decoding error message.
+/// Applies a change to the protobuf form of a sample top-level `Event` variant, and returns the
+/// error message from decoding the result.
 macro_rules! central {
     ($sample:literal, $choice:ident, $event:ident => $change:expr) => {
         refusal($sample, |stored| {

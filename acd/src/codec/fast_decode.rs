@@ -17,8 +17,8 @@ use crate::ids::{
 use crate::rejection::Rejection;
 use crate::text::{Attributes, Label};
 
-/// A submission of one of the most common commands. It has no request id or reason, and is half the
-/// size of a [`Submission`].
+/// A submission of one of the most common commands, as produced by the fast decoder. It has no
+/// request id or audit reason, and is half the size of a [`Submission`].
 pub(crate) struct QuickSubmission {
     pub(crate) principal: PrincipalId,
     pub(crate) session: Option<SessionEpoch>,
@@ -40,10 +40,11 @@ impl From<QuickSubmission> for Submission {
     }
 }
 
-/// Decodes a submission, or returns `None` if the general decoder is needed.
+/// Decodes a submission on the fast path, or returns `None` if the general decoder is needed.
 ///
-/// `cached` is the previous submission's principal, which often repeats. `live_contact` returns the
-/// id of the live contact with the given bytes, which avoids validating and copying it again.
+/// `cached` is the previous submission's principal, which is reused if it repeats. `live_contact`
+/// looks up the bytes of a contact id among the live contacts, so that a known id is not validated
+/// and copied again.
 pub(crate) fn submission(
     bytes: &[u8],
     cached: Option<&PrincipalId>,
@@ -138,14 +139,15 @@ fn work(number: u8, contact: ContactId, fields: &mut MessageReader<'_>) -> Optio
     })
 }
 
-/// The unread remainder of an encoded message.
+/// A protobuf reader for the fast decoder, holding the unread bytes of a message.
 ///
-/// Field readers return `None` to fall back to the general decoder, and `Some(None)` if the next
-/// field is a different one. Field numbers are below 16, so every key is one byte.
+/// Methods that read a field return `None` to fall back to the general decoder, and `Some(None)` if
+/// the next field is not the requested one. Field numbers are below 16, so every tag is one byte.
 struct MessageReader<'a>(&'a [u8]);
 
 impl<'a> MessageReader<'a> {
-    /// Consumes the key of `field` if it comes next, and returns whether it did.
+    /// Consumes the protobuf tag for `field` and `wire_type` if it comes next, and returns whether
+    /// it did.
     fn consume_key(&mut self, field: u8, wire_type: u8) -> bool {
         let Some((key, rest)) = self.0.split_first() else { return false };
         let is_next = *key == field << 3 | wire_type;
@@ -155,9 +157,11 @@ impl<'a> MessageReader<'a> {
         is_next
     }
 
-    /// Consumes a varint of at most 63 bits.
+    /// Consumes a protobuf varint of at most 63 bits, or returns `None` if it is longer or
+    /// truncated.
     ///
-    /// Hand-written because `prost` allocates an error for input that only needs the fallback here.
+    /// Hand-written because `prost` allocates an error for bad input, whereas this reader only
+    /// needs to fall back to the general decoder.
     fn varint(&mut self) -> Option<u64> {
         // Most varints are one-byte lengths of short strings.
         let (first, rest) = self.0.split_first()?;
@@ -176,7 +180,8 @@ impl<'a> MessageReader<'a> {
         None
     }
 
-    /// Consumes a length-delimited value.
+    /// Consumes a length-delimited protobuf value and returns its bytes, or `None` if the input is
+    /// truncated.
     fn delimited(&mut self) -> Option<&'a [u8]> {
         let length = usize::try_from(self.varint()?).ok()?;
         let (bytes, rest) = self.0.split_at_checked(length)?;
@@ -215,7 +220,8 @@ impl<'a> MessageReader<'a> {
         parse(core::str::from_utf8(bytes).ok()?).ok().map(Some)
     }
 
-    /// Consumes the next field, whatever its number, if it is length-delimited.
+    /// Consumes the next protobuf field and returns its number and a reader for its content.
+    /// Returns `None` unless the field is length-delimited.
     fn next_field(&mut self) -> Option<(u8, MessageReader<'a>)> {
         let (key, rest) = self.0.split_first()?;
         self.0 = rest;

@@ -26,7 +26,7 @@ impl TestRng {
         (self.below(3) == 0).then(|| make(self))
     }
 
-    /// Returns a string that is usually a valid id.
+    /// Returns a random string that is usually, but not always, a valid id.
     fn text(&mut self) -> String {
         match self.below(60) {
             0 => String::new(),
@@ -37,7 +37,8 @@ impl TestRng {
         }
     }
 
-    /// Returns a number that is usually small but can have any magnitude.
+    /// Returns a random number of random bit length, so that both small and very large values
+    /// occur.
     pub(super) fn number(&mut self) -> u64 {
         let bits = self.below(64);
         self.below(u64::MAX) >> bits

@@ -20,8 +20,9 @@ use crate::record::ContactRecord;
 /// attributes.
 const RECORD_BUFFER_BYTES: usize = 256;
 
-/// Appends an event to a message as `field`. Returns `None`, leaving `bytes` unchanged, if the
-/// general encoder is needed.
+/// Appends an event to the protobuf message in `bytes` as field number `field`. Returns `None`,
+/// leaving `bytes` unchanged, if this fast path does not support the event and the general encoder
+/// is needed.
 pub(super) fn event(event: &Event, field: u8, bytes: &mut Vec<u8>) -> Option<()> {
     let Event::Contact { contact, what } = event else { return None };
     let start = bytes.len();
@@ -38,14 +39,16 @@ pub(super) fn event(event: &Event, field: u8, bytes: &mut Vec<u8>) -> Option<()>
     written
 }
 
-/// Encodes a contact record that has no history chunks.
+/// Encodes a contact record as protobuf on the fast path. The contact's history must not have been
+/// split into separately stored chunks.
 pub(super) fn record(contact: &ContactRecord) -> Vec<u8> {
     let mut bytes = Vec::with_capacity(RECORD_BUFFER_BYTES + contact.attributes.as_bytes().len());
     whole_record(contact, &mut MessageWriter(&mut bytes));
     bytes
 }
 
-/// Appends a contact record without history chunks to a message as `field`.
+/// Appends a contact record to the protobuf message in `bytes` as field number `field`. The
+/// contact's history must not have been split into separately stored chunks.
 pub(super) fn append_record(contact: &ContactRecord, field: u8, bytes: &mut Vec<u8>) {
     MessageWriter(bytes).sized_message(field, true, |record| whole_record(contact, record));
 }

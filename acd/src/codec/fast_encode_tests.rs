@@ -25,7 +25,7 @@ impl TestRng {
         parse(&format!("id-{}", "x".repeat(self.below(60) as usize))).unwrap()
     }
 
-    /// Returns one of the first `count` values of an enum.
+    /// Returns a random variant of the enum `T`, chosen among the protobuf values 1 to `count`.
     fn variant<T: Stored<i32>>(&mut self, count: u64) -> T {
         T::from_stored(1 + self.below(count) as i32, "").unwrap()
     }
@@ -106,7 +106,7 @@ impl TestRng {
         }
     }
 
-    /// Returns an event that the fast encoder supports.
+    /// Returns a random contact event of a kind that the fast encoder supports.
     fn event(&mut self) -> ContactEvent {
         let (token, agent) = (OfferToken(self.number()), self.random_id(AgentId::new));
         match self.below(7) {
@@ -143,8 +143,8 @@ impl TestRng {
     }
 }
 
-/// Encodes a node's stored event entry that contains only `events`, using the general encoder
-/// rather than the fast one.
+/// Encodes `events` as a `KeptEntry`, the message in which nodes store a log entry's events, using
+/// the general encoder rather than the fast one.
 fn encode_general_entry(events: &[Event]) -> Vec<u8> {
     let events = events.iter().map(event_to_stored).collect();
     v1::KeptEntry { events, ..v1::KeptEntry::default() }.encode_to_vec()

@@ -5,18 +5,20 @@ use alloc::vec::Vec;
 
 use super::stored::Stored;
 
-/// A message under construction. Fields are written in field-number order.
+/// A low-level writer that appends protobuf fields to a buffer. Callers write the fields in
+/// field-number order.
 pub(super) struct MessageWriter<'a>(pub(super) &'a mut Vec<u8>);
 
 impl MessageWriter<'_> {
-    /// Writes a nested message. One byte is reserved for the length prefix, and the body is shifted
-    /// if more are needed.
+    /// Writes a nested protobuf message as `field`, with `write` producing its body. One byte is
+    /// reserved for the length prefix, and the body is shifted if the prefix needs more.
     pub(super) fn message<T>(&mut self, field: u8, write: impl FnOnce(&mut Self) -> T) -> T {
         self.sized_message(field, false, write)
     }
 
-    /// Writes a nested message. With `is_long`, reserves two length bytes instead of one, for a
-    /// message that usually has 128 bytes or more.
+    /// Writes a nested protobuf message as `field`, with `write` producing its body. Set `is_long`
+    /// if the body usually has 128 bytes or more, to reserve two bytes for the length prefix
+    /// instead of one.
     pub(super) fn sized_message<T>(
         &mut self,
         field: u8,
@@ -44,8 +46,8 @@ impl MessageWriter<'_> {
         written
     }
 
-    /// Writes a varint length prefix at `offset`, where one byte is reserved, making room for any
-    /// further bytes.
+    /// Writes a nested message's `length` as a varint into the byte reserved at `offset`, shifting
+    /// the message's body if the varint needs more bytes.
     fn finish_length(&mut self, mut offset: usize, mut length: usize) {
         while length >= 0x80 {
             self.0[offset] = length as u8 | 0x80;
@@ -96,7 +98,8 @@ impl MessageWriter<'_> {
         self.number(field, ((number << 1) ^ (number >> 63)) as u64);
     }
 
-    /// Writes an enum field, whose value is never 0.
+    /// Writes `word` as a protobuf enum field. Its numeric value is never 0, so the field is never
+    /// omitted.
     pub(super) fn word(&mut self, field: u8, word: &impl Stored<i32>) {
         self.number(field, word.to_stored() as u64);
     }

@@ -58,7 +58,7 @@ pub use self::reply::{reply_from_stored, reply_to_stored};
 use self::version::VersionReaders;
 pub use self::views::*;
 
-/// The format version that this binary writes.
+/// The version of the storage format in which this binary writes log entries and records.
 ///
 /// A binary reads its own version and the previous one, through the reader tables in this module.
 /// Version 1 is the first. Version 2 will add a reader and keep that of version 1; version 3 will
@@ -72,21 +72,22 @@ const ENTRY_READERS: VersionReaders<StoredEntry> =
 /// A log entry whose submissions are still encoded.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StoredEntry {
-    /// Log time of the entry.
+    /// The log entry's timestamp.
     pub stamp: LogTime,
-    /// The submissions in application order, each decodable by [`decode_submission`]. They share
-    /// the entry's buffer.
+    /// The encoded submissions in the order in which they are applied, each decodable by
+    /// [`decode_submission`]. They are slices of the log entry's buffer, not copies.
     pub submissions: Vec<Bytes>,
 }
 
-/// Encodes one submission.
+/// Encodes a submission (a command with its sender) as protobuf, for inclusion in a log entry.
 pub fn encode_submission(submission: &Submission) -> Vec<u8> {
     v1::Submission::encode_to_vec(&submission.to_stored())
 }
 
-/// Decodes and validates one submission.
+/// Decodes and validates a submission (a command with its sender).
 ///
-/// Configuration is only parsed; the caller must call its `normalise`.
+/// A configuration object in the command is only parsed; the caller must validate it with the
+/// object's `normalise` method.
 ///
 /// # Errors
 ///
@@ -107,7 +108,8 @@ pub(crate) fn decode_submission_general(bytes: &[u8]) -> Result<Submission, Reje
     submission_from_stored(stored.map_err(|_| not_a_submission())?)
 }
 
-/// Decodes a logged submission as every node does at feature level `level`, ignoring newer fields.
+/// Decodes a submission from the log, ignoring fields introduced after feature level `level`. This
+/// makes old and new binaries decode it identically during an upgrade.
 pub(crate) fn decode_submission_at_level(
     level: u32,
     bytes: &[u8],
@@ -146,11 +148,11 @@ pub fn encode_entry(
     entry.encode_to_vec()
 }
 
-/// Decodes an entry without copying or decoding its submissions.
+/// Decodes a log entry without copying or decoding its submissions.
 ///
 /// # Errors
 ///
-/// Returns [`Rejection::Malformed`] if the bytes are not an entry of a supported version,
+/// Returns [`Rejection::Malformed`] if the bytes are not a log entry of a supported version,
 /// [`Rejection::OutOfRange`] for an invalid timestamp, and [`Rejection::LimitReached`] for too many
 /// submissions.
 pub fn decode_entry(bytes: Bytes) -> Result<StoredEntry, Rejection> {

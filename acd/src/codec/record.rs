@@ -22,11 +22,13 @@ use crate::report::{AgentTime, IntervalStats, StatsKey, Subject, Sums};
 use crate::text::{Label, Notes};
 use crate::time::{LogTime, Millis};
 
-/// Decoders for records, one per supported format version.
+/// Decoders for stored records, such as contact and audit records, one per supported format
+/// version.
 pub(super) const RECORD_READERS: VersionReaders<Record> =
     VersionReaders { what: "record", readers: &[(1, decode_record_1)] };
 
-/// Encodes a record. A rejection keeps only its code and message.
+/// Encodes a record, such as a contact or audit record, as protobuf. For an audit record of a
+/// rejected command, only the rejection's code and message are kept.
 pub fn encode_record(record: &Record) -> Vec<u8> {
     match record {
         Record::Contact(contact) if contact.passages.is_none() => fast_encode::record(contact),
@@ -34,7 +36,8 @@ pub fn encode_record(record: &Record) -> Vec<u8> {
     }
 }
 
-/// Appends a record to an encoded message as `field`, with the same bytes as [`encode_record`].
+/// Appends a record to the protobuf message in `bytes` as field number `field`. The field's content
+/// is what [`encode_record`] returns.
 pub fn append_record(record: &Record, field: u8, bytes: &mut Vec<u8>) {
     match record {
         Record::Contact(contact) if contact.passages.is_none() => {
@@ -44,7 +47,8 @@ pub fn append_record(record: &Record, field: u8, bytes: &mut Vec<u8>) {
     }
 }
 
-/// Encodes any record with the general encoder.
+/// Encodes a record of any kind through the generated protobuf types, bypassing the fast path for
+/// contact records.
 pub(super) fn encode_record_general(record: &Record) -> Vec<u8> {
     use v1::record as wire;
     let record = match record {
@@ -57,9 +61,10 @@ pub(super) fn encode_record_general(record: &Record) -> Vec<u8> {
     v1::Record { format_version: FORMAT_VERSION, record: Some(record) }.encode_to_vec()
 }
 
-/// Decodes and validates a record.
+/// Decodes and validates a record, such as a contact or audit record.
 ///
-/// A rejection is returned as [`Rejection::FirstAnswer`] with its original code and message.
+/// In an audit record of a rejected command, the rejection is decoded as [`Rejection::FirstAnswer`]
+/// with its original code and message.
 ///
 /// # Errors
 ///

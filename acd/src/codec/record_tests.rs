@@ -123,8 +123,9 @@ fn rejection_in_audit_record_keeps_code_and_message() {
     assert_eq!(encode_record(&Record::Audit(audit)), bytes);
 }
 
-/// Checks a record's encoding against fixed bytes, which exist on users' disks. If this test fails,
-/// add a format version instead of updating the constant.
+/// Checks that a contact record still encodes to fixed, expected bytes, because users have data in
+/// this format on disk. If this test fails, add a format version instead of updating the expected
+/// bytes.
 #[test]
 fn record_encoding_is_stable() {
     let record = Record::Contact(Box::new(samples::contact_records().remove(1)));
@@ -188,8 +189,8 @@ fn record_of_newer_version_is_rejected() {
 
 // -- Previous format version ----------------------------------------------------------------------
 
-/// The log entry decoders of a hypothetical next release, which reads the current format and its
-/// own, whose timestamps are in seconds.
+/// The log entry decoders of a hypothetical next release, for testing format upgrades. That release
+/// reads both the current format and a new one with timestamps in seconds.
 const NEXT_ENTRY_READERS: VersionReaders<StoredEntry> =
     VersionReaders { what: "entry", readers: &[(1, decode_entry_1), (2, decode_entry_2)] };
 

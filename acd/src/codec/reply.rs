@@ -11,7 +11,7 @@ use crate::rejection::Rejection;
 use crate::reply::{Reply, Verdict, WorkItem, WorkState};
 use crate::time::{AttendedTime, LogTime};
 
-/// Converts a reply to its stored form.
+/// Converts the reply to a command to its protobuf message.
 pub fn reply_to_stored(reply: &Reply) -> v1::Reply {
     let reply = match reply {
         Reply::Done => wire::Reply::Done(wire::Done {}),
@@ -56,7 +56,7 @@ pub fn reply_to_stored(reply: &Reply) -> v1::Reply {
     v1::Reply { reply: Some(reply) }
 }
 
-/// Validates and converts the stored form of a reply.
+/// Validates a protobuf message and converts it to the reply to a command.
 ///
 /// # Errors
 ///

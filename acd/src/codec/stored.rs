@@ -28,12 +28,14 @@ use crate::time::{AttendedTime, LogTime, Millis};
 use crate::timetable::Rules;
 use crate::webhook::WebhookSecret;
 
-/// A value with a stored form `M`, which is a message or a field.
+/// A value that converts to and from `M`, its stored form, which is a protobuf message or field
+/// type.
 pub(crate) trait Stored<M>: Sized {
-    /// Converts the value to its stored form.
+    /// Converts the value to its protobuf representation.
     fn to_stored(&self) -> M;
 
-    /// Validates and converts a stored form. `field_name` identifies the field in rejections.
+    /// Validates a protobuf value and converts it to `Self`. `field_name` names the protobuf field
+    /// in error messages.
     fn from_stored(stored: M, field_name: &'static str) -> Result<Self, Rejection>;
 }
 
@@ -41,21 +43,22 @@ pub(crate) fn malformed(what: String) -> Rejection {
     Rejection::Malformed { what }
 }
 
-/// Returns the rejection for a missing required message.
+/// Returns the decoding error for a required protobuf message field that is absent.
 pub(crate) fn missing(field_name: &str) -> Rejection {
     malformed(format!("{field_name} is missing"))
 }
 
-/// Returns the rejection for a `oneof` that is missing or unknown to this binary. The two look
-/// alike because decoders skip unknown fields.
+/// Returns the decoding error for a protobuf `oneof` that is absent or has a variant unknown to
+/// this binary. The two cases cannot be distinguished, because decoders skip unknown fields.
 pub(crate) fn missing_oneof(field_name: &str) -> Rejection {
     malformed(format!("{field_name} is missing or unknown to this version"))
 }
 
 // -- Messages -----------------------------------------------------------------------------------
 
-/// Reads one field and applies an optional check, whose parameter type determines the type that is
-/// read.
+/// Converts one protobuf field with `Stored::from_stored`, then passes the value through an
+/// optional validation function. That function's parameter type determines the type to which the
+/// field is converted.
 macro_rules! read_field {
     ($value:expr, $at:expr) => {
         $crate::codec::stored::Stored::from_stored($value, $at)?
@@ -66,10 +69,10 @@ macro_rules! read_field {
 }
 pub(crate) use read_field;
 
-/// Implements [`Stored`] for structs and the messages of the same names.
+/// Implements [`Stored`] to convert between structs and the protobuf messages of the same names.
 ///
-/// The syntax is `Struct { fields; field as other_name }`. A field may be followed by `=> check`,
-/// which is passed to [`read_field`].
+/// The syntax is `Struct { fields; field as other_name }`. A field may be followed by `=> check`, a
+/// validation function that is passed to [`read_field`].
 macro_rules! stored_messages {
     ($($type:ident {
         $($same:ident $(=> $check:path)?),* $(,)?
@@ -109,8 +112,8 @@ macro_rules! stored_messages {
 }
 pub(crate) use stored_messages;
 
-/// Implements [`Stored`] for a required message field, since protobuf treats every message field as
-/// optional.
+/// Implements [`Stored`] for `Option<Message>` so that decoding rejects `None`. Used for required
+/// message fields, since protobuf treats every message field as optional.
 macro_rules! required {
     ($($type:ident),+) => {$(
         impl $crate::codec::stored::Stored<Option<proto::stored::v1::$type>> for $type {
@@ -364,7 +367,8 @@ macro_rules! variants {
 #[cfg(test)]
 pub(crate) use variants;
 
-/// Returns the rejection for an enum value that is invalid or from a newer version.
+/// Returns the decoding error for a protobuf enum value that is invalid or comes from a newer
+/// release.
 pub(crate) fn unknown_enum_value(field_name: &str, number: i32) -> Rejection {
     malformed(format!("{field_name} is {number}, which is unknown to this version"))
 }
@@ -407,8 +411,8 @@ impl Stored<Vec<i32>> for Channels {
     }
 }
 
-/// Rejects a channel that queues cannot take, with the same error as a binary that does not know
-/// the channel.
+/// Rejects a channel that queues cannot accept, namely `Outgoing`. The error is the one that an
+/// older binary returns for an unknown channel, so that all replicas agree.
 pub(crate) fn check_inbound_channel(
     channel: Channel,
     field_name: &str,

@@ -35,8 +35,9 @@ fn every_command_has_a_sample() {
     }
 }
 
-/// Checks that submissions decode as in the previous release until the upgrade is finalised. If a
-/// message contains two commands, a decoder keeps the last one that it knows.
+/// Checks that submissions decode as in the previous release until the upgrade is finalised. In
+/// particular, if a protobuf message contains two commands, the last one known to the previous
+/// release wins.
 #[test]
 fn decoding_matches_previous_release_until_upgrade_is_finalised() {
     let samples = samples::submissions();
@@ -66,8 +67,8 @@ fn decoding_matches_previous_release_until_upgrade_is_finalised() {
     }
 }
 
-/// Checks that a field from a newer feature level is skipped whatever its content, and that a field
-/// that cannot be skipped is rejected.
+/// Checks that decoding at an older feature level skips a newer protobuf field even if its value is
+/// invalid, but rejects a field too malformed to skip, such as an unterminated group.
 #[test]
 fn newer_field_is_skipped_regardless_of_content() {
     // Invalid values of `way`: an empty label, invalid UTF-8, a varint, and a group containing a
@@ -107,8 +108,9 @@ fn entry_round_trips() {
     assert_eq!(nothing, Ok(StoredEntry { stamp: LogTime(0), submissions: vec![] }));
 }
 
-/// Checks an enqueue command's encoding against fixed bytes, which exist on users' disks. If this
-/// test fails, add a format version instead of updating the constant.
+/// Checks that an enqueue command still encodes to fixed, expected bytes, because users have data
+/// in this format on disk. If this test fails, add a format version instead of updating the
+/// expected bytes.
 #[test]
 fn enqueue_encoding_is_stable() {
     // These fields are newer than the fixture.

@@ -7,12 +7,12 @@ use bytes::Bytes;
 use super::stored::malformed;
 use crate::rejection::Rejection;
 
-/// The readers of a format's consecutive versions, oldest first. The last is the version that is
-/// written.
+/// The decoders for the supported versions of a storage format, oldest first. This binary writes
+/// the last of those versions.
 pub(super) struct VersionReaders<T: 'static> {
-    /// Name of the format, for error messages.
+    /// The name of the storage format in error messages, such as `entry`.
     pub what: &'static str,
-    /// Each supported version with its reader.
+    /// Each supported format version with the function that decodes it.
     pub readers: &'static [(u32, Reader<T>)],
 }
 
@@ -20,7 +20,8 @@ pub(super) struct VersionReaders<T: 'static> {
 pub(super) type Reader<T> = fn(Bytes) -> Result<T, Rejection>;
 
 impl<T> VersionReaders<T> {
-    /// Decodes `bytes` as `version`, or rejects an unsupported version.
+    /// Decodes `bytes` with the decoder for format version `version`, or returns an error if that
+    /// version is unsupported.
     pub fn read(&self, version: u32, bytes: Bytes) -> Result<T, Rejection> {
         match self.readers.iter().find(|(supported, _)| *supported == version) {
             Some((_, reader)) => reader(bytes),

@@ -48,15 +48,17 @@ macro_rules! shown {
 shown! {
     /// Converts a queue's configuration to its stored form.
     queue_config_to_stored(QueueConfig) -> v1::QueueConfig;
-    /// Converts an overflow rule to its stored form.
+    /// Converts a queue's overflow handling (reject, move to another queue or call back) to its
+    /// protobuf form.
     overflow_to_stored(Overflow) -> v1::Overflow;
-    /// Converts a roster entry to its stored form.
+    /// Converts an agent's roster entry to its protobuf form.
     agent_config_to_stored(AgentConfig) -> v1::AgentConfig;
     /// Converts a queue's options to their stored form, or `None` if all are default.
     queue_options_to_stored(QueueOptions) -> Option<v1::QueueOptions>;
     /// Converts an agent's options to their stored form, or `None` if all are default.
     agent_options_to_stored(AgentOptions) -> Option<v1::AgentOptions>;
-    /// Converts a `Put` command to its stored form.
+    /// Converts a `Put` command, which creates or updates a configuration object, to its protobuf
+    /// form.
     put_to_stored(Put) -> v1::config_command::Put;
     /// Converts a site's configuration to its stored form.
     site_config_to_stored(SiteConfig) -> v1::SiteConfig;
@@ -68,17 +70,18 @@ shown! {
     audit_record_to_stored(AuditRecord) -> v1::AuditRecord;
     /// Converts the audit log's replicated state to its stored form.
     audit_trail_to_stored(AuditTrail) -> v1::AuditTrail;
-    /// Converts a timetable to its stored form.
+    /// Converts a timetable (the recurrence rules for opening hours or reporting days) to its
+    /// protobuf form.
     timetable_to_stored(Timetable) -> v1::Timetable;
     /// Converts a reason or disposition code to its stored form.
     choice_to_stored(CodeEntry) -> v1::ChoiceEntry;
     /// Converts a webhook to its stored form, including its secret.
     webhook_to_stored(Webhook) -> v1::Webhook;
-    /// Converts callback rules to their stored form.
+    /// Converts a queue's callback retry policy to its protobuf form.
     callback_rules_to_stored(CallbackRules) -> v1::CallbackRules;
-    /// Converts recording rules to their stored form.
+    /// Converts a queue's call recording policy to its protobuf form.
     recording_rules_to_stored(RecordingRules) -> v1::RecordingRules;
-    /// Converts screen pop rules to their stored form.
+    /// Converts a queue's screen pop and CRM lookup configuration to its protobuf form.
     card_rules_to_stored(ScreenPopRules) -> v1::CardRules;
     /// Converts retention periods to their stored form.
     retention_to_stored(Retention) -> v1::Retention;
@@ -88,7 +91,8 @@ shown! {
     ssh_key_to_stored(SshKey) -> v1::SshKey;
     /// Converts a customer erasure to its stored form.
     erasure_to_stored(Erasure) -> v1::Erasure;
-    /// Converts a scope to its stored form.
+    /// Converts an access scope (the teams, queues and sites that a principal may view and manage)
+    /// to its protobuf form.
     scope_to_stored(Scope) -> v1::Scope;
     /// Converts a numbering plan to its stored form.
     number_plan_to_stored(NumberPlan) -> v1::NumberPlan;
@@ -104,23 +108,24 @@ shown! {
     token_to_stored(JoinToken) -> v1::JoinToken;
     /// Converts a registered client certificate to its stored form.
     certificate_to_stored(Certificate) -> v1::Certificate;
-    /// Converts a drill to its stored form.
+    /// Converts a failure drill to its protobuf form.
     drill_to_stored(Drill) -> v1::Drill;
-    /// Converts an island to its stored form.
+    /// Converts the description of an island (a site running on its own while partitioned) to its
+    /// protobuf form.
     island_to_stored(Island) -> v1::Island;
-    /// Converts an island's merge status to its stored form.
+    /// Converts the progress of an island's merge back into the cluster to its protobuf form.
     given_back_to_stored(IslandMerge) -> v1::GivenBack;
     /// Converts an alarm to its stored form.
     alarm_to_stored(Alarm) -> v1::Alarm;
-    /// Converts an elevation to its stored form.
+    /// Converts an elevation (a grant of time-limited write access) to its protobuf form.
     elevation_to_stored(Elevation) -> v1::Elevation;
-    /// Converts a drain to its stored form.
+    /// Converts a site drain (a planned removal from service) to its protobuf form.
     drain_to_stored(Drain) -> v1::Drain;
     /// Converts an agent's presence to its stored form.
     presence_to_stored(Presence) -> v1::Presence;
     /// Converts a not-ready reason to its stored form.
     not_ready_reason_to_stored(NotReadyReason) -> v1::NotReadyReason;
-    /// Converts a temporary move to its stored form.
+    /// Converts an agent's temporary reassignment to other queues to its protobuf form.
     temporary_move_to_stored(TemporaryMove) -> v1::TemporaryMove;
     /// Converts a set of media to its stored form.
     media_to_stored(Media) -> Vec<i32>;
@@ -128,13 +133,13 @@ shown! {
     channel_to_stored(Channel) -> i32;
     /// Converts a contact's outcome to its stored form.
     outcome_to_stored(Outcome) -> i32;
-    /// Converts a past offer to its stored form.
+    /// Converts an ended offer of a contact to an agent to its protobuf form.
     past_offer_to_stored(PastOffer) -> v1::PastOffer;
     /// Converts the summary of a closed contact to its stored form.
     closed_contact_to_stored(ClosedContact) -> v1::ClosedContact;
     /// Converts a contact record to its stored form.
     contact_record_to_stored(ContactRecord) -> v1::ContactRecord;
-    /// Converts a history event to its stored form.
+    /// Converts an event in a contact's history to its protobuf form.
     moment_to_stored(HistoryEntry) -> v1::Moment;
     /// Converts an amendment of a contact record to its stored form.
     amendment_to_stored(Amendment) -> v1::Amendment;
@@ -142,13 +147,16 @@ shown! {
     agent_record_to_stored(AgentRecord) -> v1::AgentRecord;
     /// Converts one period's queue or site counters to their stored form.
     queue_counters_to_stored(QueueCounters) -> v1::QueueCounters;
-    /// Converts a block of queue or site counters to its stored form.
+    /// Converts a queue's or site's counters for the current interval, the previous interval and
+    /// the day to their protobuf form.
     queue_metrics_to_stored(Block<QueueCounters>) -> v1::QueueMetrics;
     /// Converts one period's outbound call counters to their stored form.
     outgoing_counters_to_stored(OutgoingCounters) -> v1::OutgoingCounters;
-    /// Converts a block of outbound call counters to its stored form.
+    /// Converts the outbound call counters for the current interval, the previous interval and the
+    /// day to their protobuf form.
     outgoing_metrics_to_stored(Block<OutgoingCounters>) -> v1::OutgoingMetrics;
-    /// Converts a block of agent counters to its stored form.
+    /// Converts an agent's counters for the current interval, the previous interval and the day to
+    /// their protobuf form.
     agent_metrics_to_stored(Block<AgentCounters>) -> v1::AgentMetrics;
 }
 
@@ -158,7 +166,7 @@ pub fn session_to_stored(session: &Session, site: &SiteId) -> v1::Session {
     v1::Session { epoch: epoch.0, node: node.0, site: site.to_stored() }
 }
 
-/// Converts a contact's engagement with an agent to its stored form.
+/// Converts a contact's assignment to an agent to its protobuf form.
 pub fn engagement_to_stored(engagement: &AssignedAgent) -> v1::Engagement {
     let AssignedAgent { agent, site, token, offered, reason } = engagement;
     v1::Engagement {
@@ -179,7 +187,8 @@ pub fn put_from_stored(stored: v1::config_command::Put) -> Result<Put, Rejection
     Stored::from_stored(stored, "Put")
 }
 
-/// Validates and converts the stored form of a queue's screen pop rules, for ingresses.
+/// Validates and converts the protobuf form of a queue's screen pop and CRM lookup configuration.
+/// Used by ingresses.
 ///
 /// # Errors
 ///
@@ -189,7 +198,7 @@ pub fn card_rules_from_stored(stored: v1::CardRules) -> Result<ScreenPopRules, R
     Stored::from_stored(stored, "CardRules")
 }
 
-/// Validates and converts the stored form of a numbering plan, for ingresses.
+/// Validates and converts the protobuf form of a telephone numbering plan. Used by ingresses.
 ///
 /// # Errors
 ///
@@ -216,7 +225,8 @@ pub fn outcome_from_stored(stored: i32) -> Result<Outcome, Rejection> {
     Stored::from_stored(stored, "outcome")
 }
 
-/// Validates and converts the stored form of an island.
+/// Validates and converts the protobuf description of an island (a site running on its own while
+/// partitioned).
 ///
 /// # Errors
 ///
@@ -225,7 +235,8 @@ pub fn island_from_stored(stored: v1::Island) -> Result<Island, Rejection> {
     Stored::from_stored(stored, "Island")
 }
 
-/// Validates and converts the stored form of an island's merge status.
+/// Validates and converts the protobuf message that describes the progress of an island's merge
+/// back into the cluster.
 ///
 /// # Errors
 ///

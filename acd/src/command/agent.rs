@@ -8,25 +8,29 @@ use crate::text::{Attributes, Label};
 /// A command that changes an agent's session or presence.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum AgentCommand {
-    /// Opens a session on a node, taking over any existing session with its offers and contacts.
+    /// Logs an agent in by opening a session on a node. The new session replaces any existing one
+    /// and takes over its offers and contacts.
     LogIn {
         /// The agent who logs in.
         agent: AgentId,
-        /// The node that hosts the session. Its site is where the agent works.
+        /// The node that hosts the agent's session. For routing, the agent works at this node's
+        /// site.
         node: NodeId,
     },
-    /// Ends the session and requeues its offers. Live contacts must be ended first.
+    /// Ends the agent's session and requeues the contacts on offer to the agent. The agent's
+    /// conversations must be ended first.
     LogOut {
         /// The agent who logs out.
         agent: AgentId,
-        /// The session to end. A stale epoch is rejected.
+        /// The epoch (fencing number) of the agent's session to end. The command is rejected if the
+        /// epoch is stale.
         epoch: SessionEpoch,
     },
     /// Makes the agent available for offers.
     Ready {
         /// The agent who is ready.
         agent: AgentId,
-        /// The agent's current session.
+        /// The epoch (fencing number) of the agent's current session.
         epoch: SessionEpoch,
     },
     /// Makes the agent unavailable for offers. For a busy agent, takes effect once the agent is
@@ -34,25 +38,28 @@ pub enum AgentCommand {
     NotReady {
         /// The agent who is not ready.
         agent: AgentId,
-        /// The agent's current session.
+        /// The epoch (fencing number) of the agent's current session.
         epoch: SessionEpoch,
-        /// The reason, such as lunch or training.
+        /// The reason why the agent is not ready, such as lunch or training.
         reason: Label,
     },
-    /// Reopens a medium that was closed after a missed offer (RONA).
+    /// Resumes offers of one medium, such as voice, that were suspended because the agent missed an
+    /// offer (RONA).
     OpenMedium {
-        /// The agent whose medium is reopened.
+        /// The agent who is to receive offers of the medium again.
         agent: AgentId,
-        /// The agent's current session.
+        /// The epoch (fencing number) of the agent's current session.
         epoch: SessionEpoch,
-        /// The medium to reopen.
+        /// The medium, such as voice or chat, whose offers resume after the agent missed one.
         medium: Medium,
     },
-    /// Reports that a session's connection is lost. Sent by its node.
+    /// Reports that the connection of an agent's session is lost. Sent by the node that hosts the
+    /// session.
     SessionLost {
         /// The agent whose connection is lost.
         agent: AgentId,
-        /// The session that was lost. A newer session is unaffected.
+        /// The epoch of the agent's session that lost its connection. A newer session is
+        /// unaffected.
         epoch: SessionEpoch,
     },
     /// Sets an agent ready on behalf of a supervisor.
@@ -64,45 +71,51 @@ pub enum AgentCommand {
     SetNotReady {
         /// The agent who is set not ready.
         agent: AgentId,
-        /// The reason given by the supervisor.
+        /// The not-ready reason that the supervisor sets for the agent.
         reason: Label,
     },
-    /// Ends an agent's session on behalf of a supervisor. Live contacts become orphans.
+    /// Ends an agent's session on behalf of a supervisor. The agent's conversations are orphaned,
+    /// that is, left without an agent.
     ForceLogOut {
         /// The agent whose session is ended.
         agent: AgentId,
     },
-    /// Selects the phone to ring until the agent goes offline.
+    /// Selects the phone on which the agent receives calls. The selection lasts until the agent
+    /// goes offline.
     UsePhone {
         /// The agent who uses the phone.
         agent: AgentId,
-        /// The agent's current session.
+        /// The epoch (fencing number) of the agent's current session.
         epoch: SessionEpoch,
-        /// The phone, or `None` to use the roster's phone.
+        /// The phone to ring for the agent's calls, or `None` for the phone in the agent's roster
+        /// entry.
         phone: Option<Phone>,
-        /// Whether the agent is phone-only and accepts offers by answering the phone.
+        /// Whether the agent works without a desktop and accepts offers by answering the phone.
         alone: bool,
     },
     /// Reports the start or end of a non-ACD call on the agent's phone.
     PhoneInUse {
-        /// The agent whose phone is reported on.
+        /// The agent whose phone started or ended a non-ACD call.
         agent: AgentId,
-        /// Whether the phone is in use. A ready agent becomes not ready until the call ends.
+        /// Whether the agent's phone is busy with a non-ACD call. If so, a ready agent becomes not
+        /// ready until that call ends.
         in_use: bool,
     },
     /// Places an outbound call. The connector rings the agent's phone, then the customer's.
     Call {
-        /// The agent who calls.
+        /// The agent who places the outbound call.
         agent: AgentId,
-        /// The agent's current session, or `None` for any session.
+        /// The epoch (fencing number) of the agent's current session, or `None` to skip the check.
         epoch: Option<SessionEpoch>,
-        /// The id of the new contact, which is the idempotency key.
+        /// The id of the contact to create for the outbound call. It also serves as the idempotency
+        /// key.
         contact: ContactId,
-        /// The queue for which the call is made.
+        /// The queue on whose behalf the outbound call is placed.
         queue: QueueId,
-        /// The customer's number. It becomes the first attribute, `to`.
+        /// The customer's phone number to dial. It becomes the contact's first attribute, `to`.
         number: PhoneNumber,
-        /// Further attributes for the agent's desktop and the record.
+        /// Contact attributes in addition to the dialled number. They are shown on the agent's
+        /// desktop and stored in the contact's record.
         attributes: Attributes,
     },
 }

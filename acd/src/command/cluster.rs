@@ -14,7 +14,7 @@ use crate::time::{LogTime, Millis};
 /// A replica's state hash at a checkpoint.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CheckpointVote {
-    /// The replica's node.
+    /// The node whose replica reported the state hash.
     pub node: NodeId,
     /// The state hash at the checkpoint.
     pub hash: u128,
@@ -24,18 +24,19 @@ pub struct CheckpointVote {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[doc(alias = "LeaderTarget")]
 pub enum LeaderChoice {
-    /// Exactly this node.
+    /// Transfer leadership to this node.
     Node(NodeId),
-    /// A node of this site.
+    /// Transfer leadership to any node at this site.
     Site(SiteId),
-    /// Any node except this one.
+    /// Transfer leadership to any node except this one.
     NotNode(NodeId),
-    /// Any node outside this site.
+    /// Transfer leadership to any node outside this site.
     NotSite(SiteId),
 }
 
 impl LeaderChoice {
-    /// Returns whether `node` matches. `site` is the node's site, if it has one.
+    /// Returns whether `node` is an acceptable target of the leadership transfer. `site` is the
+    /// node's site, if it has one.
     pub fn is(&self, node: NodeId, site: Option<&SiteId>) -> bool {
         match self {
             Self::Node(wanted) => *wanted == node,
@@ -65,19 +66,19 @@ pub enum ClusterCommand {
     Init {
         /// The cluster's display name.
         cluster: Label,
-        /// The first site.
+        /// The new cluster's first site, which hosts node 1.
         site: SiteId,
-        /// The first administrator.
+        /// The new cluster's first administrator.
         admin: PrincipalId,
         /// Whether clients control log time ([`ClusterCommand::AdvanceTo`]), which then starts
         /// in 1970. Used for replays and tests.
         replay: bool,
-        /// The initial feature level. `None` means 1.
+        /// The new cluster's initial feature level. `None` means level 1.
         rules: Option<u32>,
     },
     /// Advances log time so that deadlines fire in an otherwise idle cluster.
     Tick,
-    /// Starts a leader's term. Must be the first command of its log entry.
+    /// Marks the start of a new leader's Raft term. Must be the first command of its log entry.
     TermStarted {
         /// The new leader.
         leader: NodeId,
@@ -85,23 +86,25 @@ pub enum ClusterCommand {
         /// entry.
         gap: Millis,
     },
-    /// Steps log time forward when it is too far behind for slewing. The step is a gap and does not
-    /// count as attended time.
+    /// Steps log time forward when it lags too far behind the leader's clock to catch up gradually.
+    /// Like a period without a quorum, the skipped time does not count as attended time.
     SetTime {
         /// The time to which log time is stepped forward.
         to: LogTime,
     },
-    /// Advances log time in a cluster whose clients control it.
+    /// Advances log time in a replay or test cluster, where clients control the clock.
     AdvanceTo {
-        /// The new time, which must not be earlier than the current one.
+        /// The new log time, which must not be earlier than the current log time.
         to: LogTime,
     },
-    /// Records the state hash at this index and compares the replicas' hashes from the previous
-    /// checkpoint.
+    /// Records the state hash at this command's log index, and compares the hashes that the
+    /// replicas reported for the previous checkpoint to detect divergence.
     Checkpoint {
-        /// Index of the checkpoint that the votes refer to, or 0 if there are no votes.
+        /// The log index of the earlier checkpoint whose state hashes are reported in `votes`, or 0
+        /// if none are reported.
         about: u64,
-        /// The state hashes that the replicas reported for that checkpoint.
+        /// The state hashes that the replicas reported for the earlier checkpoint at log index
+        /// `about`.
         votes: Vec<CheckpointVote>,
     },
     /// Finalises a rolling upgrade once every member supports the new feature level. Changes to
@@ -110,10 +113,11 @@ pub enum ClusterCommand {
         /// The feature level to raise to, one above the current level.
         to: u32,
     },
-    /// Records an operator's request for a leadership transfer. The leader logs it before the
-    /// transfer; Raft decides leadership, so only the audit log changes.
+    /// Records an operator's request for a leadership transfer in the audit log. The leader commits
+    /// this command before transferring; the command itself does not change the leader, which is up
+    /// to Raft.
     TransferLeader {
-        /// The node or nodes that should lead.
+        /// The target of the leadership transfer: a node or site to choose or to avoid.
         to: LeaderChoice,
         /// The reason for rejecting the leadership transfer, used in the error message. If `None`,
         /// the leader transfers leadership once this command is committed, unless it already
@@ -126,60 +130,66 @@ pub enum ClusterCommand {
     /// with their sessions and streams, revokes open join tokens, and skips
     /// [`crate::limits::NODES_LEFT_OUT`] node ids. Idempotent.
     Recovered {
-        /// The new epoch, a random non-zero number.
+        /// The recovered cluster's new epoch, a random non-zero number.
         epoch: u64,
-        /// The sole remaining node: an existing member, or a new node with the first id after the
-        /// skipped ones.
+        /// The only node of the recovered cluster. It is either an existing member, or a new node
+        /// with the first id after the range that a recovery skips.
         node: NodeId,
-        /// The node's site, which is created if needed.
+        /// The site of the recovered cluster's only node. The site is created if it does not exist.
         site: SiteId,
-        /// The `host:port` at which peers reach the remaining node.
+        /// The `host:port` at which peers reach the recovered cluster's only node.
         address: Address,
-        /// Random id of the remaining node's disk, regenerated each time the disk is initialised.
+        /// The random id of the disk of the recovered cluster's only node, regenerated each time
+        /// the disk is initialised.
         incarnation: u128,
         /// Whether the recovered cluster has a new CA. If so, the old CA's registered and revoked
         /// certificates are forgotten and any certificate from the new CA is accepted.
         new_authority: bool,
     },
-    /// Records a backup in the audit log. The sending node logs it on behalf of the requester
-    /// before sending any data, so the backup contains it.
+    /// Records a backup in the audit log. The node that serves the backup submits this on the
+    /// requester's behalf before sending any data, so the backup contains its own audit entry.
     BackUp {
         /// The node that sends the backup.
         node: NodeId,
         /// Whether the backup includes the encrypted CA key.
         with_authority: bool,
     },
-    /// Erases customers. Each node removes their data from its records, and their pending callbacks
-    /// are withdrawn.
+    /// Erases customers' personal data. Each node removes that data from its records, and the
+    /// customers' pending callbacks are cancelled.
     Erase {
-        /// The key for hashing customer ids, which must match the cluster's if it has one. Omitted
-        /// from the audit log.
+        /// The key with which the erased customers' ids were hashed. It must match the cluster's
+        /// erasure key, if one is already set. Omitted from the audit log.
         key: u128,
         /// Keyed hashes of the ids of the customers to erase.
         customers: Vec<u128>,
         /// References to the erased customers' recordings, which connectors delete.
         recordings: Vec<Label>,
-        /// When a single customer is erased: their live contacts, which will be anonymised, and
-        /// their recent contacts, whose recordings a partitioned ingress may report later. Omitted
-        /// from the audit log.
+        /// If a single customer is erased, that customer's live and recent contacts. Live contacts
+        /// will be anonymised; recent ones are listed because a partitioned ingress may report
+        /// their recordings later. Omitted from the audit log.
         contacts: Vec<ContactId>,
     },
-    /// Extends a calendar with opening hours that the leader computed from its timetable.
+    /// Extends a calendar with further opening hours, which the leader computed from the calendar's
+    /// recurrence rules.
     ExtendCalendar {
-        /// The calendar to extend.
+        /// The calendar whose opening hours are extended.
         calendar: CalendarId,
-        /// The calendar revision at which the timetable was read.
+        /// The calendar's revision when the leader read its recurrence rules to compute the opening
+        /// hours. The command is rejected if the revision has since changed.
         revision: Revision,
-        /// The intervals of opening hours, in order and without overlaps.
+        /// The calendar's new intervals of opening hours, in order and without overlaps. They
+        /// replace the current list.
         open: Vec<Interval>,
         /// The time up to which the list of opening hours is complete.
         covers_until: LogTime,
     },
-    /// Extends the reporting days with those that the leader computed from their timetable.
+    /// Extends the list of reporting days with further days, which the leader computed from the
+    /// configured recurrence rules.
     ExtendDays {
-        /// The settings revision at which the timetable was read.
+        /// The revision of the centre's settings when the leader read the recurrence rules to
+        /// compute the reporting days. The command is rejected if the revision has since changed.
         revision: Revision,
-        /// Start times of the reporting days, in order.
+        /// The start times of the reporting days, in order. They replace the current list.
         day_starts: Vec<LogTime>,
     },
     /// Starts an [island](crate::island) at a site that is partitioned from the quorum.
@@ -187,14 +197,15 @@ pub enum ClusterCommand {
     /// This is the first entry of the island's own log, which continues from the node's copy of the
     /// cluster state. Must be the first command of its entry. Idempotent.
     Isolated {
-        /// The island's epoch, a random non-zero number.
+        /// The epoch that identifies this period of island mode, a random non-zero number.
         epoch: u64,
-        /// The island's only node.
+        /// The single node that runs the partitioned site in island mode.
         node: NodeId,
     },
-    /// Ends an island so that it can be merged. This is the last entry of its log.
+    /// Ends island mode at a site so that its data can be merged into the cluster. This is the last
+    /// entry of the island's own log.
     EndIsland {
-        /// The island's site.
+        /// The site that leaves island mode.
         site: SiteId,
     },
     /// Merges one chunk of an island's data ([`MergeBuilder`](crate::island::MergeBuilder)) into
@@ -202,13 +213,15 @@ pub enum ClusterCommand {
     Adopt {
         /// The island being merged.
         island: Island,
-        /// The last sequence number that the island assigned.
+        /// The last sequence number that the island assigned from its own range while it was
+        /// partitioned.
         drawn: Seq,
         /// Zero-based index of this chunk of the island's data.
         part: u32,
         /// Whether this is the last chunk of the island's data.
         last: bool,
-        /// The chunk's content, as encoded `IslandItem` messages.
+        /// This chunk of the island's data to merge into the cluster, as encoded `IslandItem`
+        /// messages.
         items: Vec<Bytes>,
     },
 }

@@ -8,13 +8,14 @@ use crate::text::Label;
 /// The E.164 form of a customer's number, for cases in which libphonenumber's metadata gives a
 /// different result from [`NumberPlan::in_full`](crate::config::NumberPlan::in_full).
 ///
-/// That metadata changes between releases, so one node applies it and the log carries the result.
-/// The command itself is not rewritten: a retry stays identical whichever node receives it.
+/// That metadata changes between releases, so only the node that receives a command applies it, and
+/// the log carries the result next to the command. The command itself is not rewritten, so a retry
+/// stays identical whichever node receives it.
 #[derive(Clone, PartialEq, Eq)]
 pub struct CompletedNumber {
     /// The phone number as it appears in the command.
     pub written: Label,
-    /// The E.164 number to use instead, or `None` to keep the number as written.
+    /// The E.164 number that replaces `written`, or `None` to keep the number as written.
     pub full: Option<PhoneNumber>,
 }
 

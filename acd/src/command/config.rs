@@ -24,17 +24,19 @@ use crate::webhook::{WebhookConfig, WebhookProgress, WebhookSecret};
 /// A command that changes configuration.
 #[derive(Clone, Debug, PartialEq)]
 pub enum ConfigCommand {
-    /// Creates or updates an object with all its fields.
+    /// Creates or updates a configuration object, such as a queue or agent, setting all its fields.
     Put(Put),
-    /// Creates or updates a queue. Settings that have their own commands are left unchanged.
+    /// Creates or updates a queue. Settings that have their own commands, such as recording and
+    /// callback retries, are left unchanged.
     PutQueue {
         /// The queue's configuration, including its id.
         config: QueueConfig,
         /// The queue's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Deletes a queue. With a successor, its contacts move there first. Without one, deleting a
-    /// queue that is in use is rejected, naming an object that refers to it.
+    /// Deletes a queue, first moving its contacts to `successor` if one is given. Without a
+    /// successor, the command is rejected if the queue is in use, and the error names an object
+    /// that refers to the queue.
     DeleteQueue {
         /// The queue to delete.
         queue: QueueId,
@@ -57,7 +59,7 @@ pub enum ConfigCommand {
     },
     /// Reopens a closed queue early.
     ReopenQueue {
-        /// The queue to open.
+        /// The closed queue to reopen.
         queue: QueueId,
         /// The queue's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
@@ -80,7 +82,7 @@ pub enum ConfigCommand {
     PutSkill {
         /// Id of the new or existing skill.
         skill: SkillId,
-        /// The display name.
+        /// The skill's display name.
         name: Label,
         /// The skill's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
@@ -92,7 +94,8 @@ pub enum ConfigCommand {
         /// The skill's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Creates or updates an agent. Settings that have their own commands are left unchanged.
+    /// Creates or updates an agent's roster entry. Settings that have their own commands, such as
+    /// the phone and teams, are left unchanged.
     PutAgent {
         /// The roster entry, including the agent's id.
         config: AgentConfig,
@@ -108,20 +111,21 @@ pub enum ConfigCommand {
     },
     /// Moves an agent to other queues and optionally another home site, temporarily or permanently.
     MoveAgent {
-        /// The agent to move.
+        /// The agent to reassign to other queues.
         agent: AgentId,
-        /// The queues to serve.
+        /// The queues that the agent serves after the move, each with the agent's routing priority.
         queues: Vec<Assignment>,
-        /// The new home site, or `None` to keep the current one.
+        /// The agent's new home site, or `None` to keep the current one.
         home_site: Option<SiteId>,
-        /// Duration of the move, or `None` for a permanent move.
+        /// How long the agent's reassignment lasts, or `None` if it is permanent.
         duration: Option<Millis>,
         /// The expected revision of the agent's roster entry, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Ends a temporary move early.
+    /// Ends an agent's temporary reassignment early, restoring the queues in the agent's roster
+    /// entry.
     EndMove {
-        /// The agent who returns to the roster's queues.
+        /// The agent whose temporary reassignment ends.
         agent: AgentId,
         /// The expected revision of the agent's roster entry, or `None` to skip the check.
         expected: Option<Revision>,
@@ -130,9 +134,10 @@ pub enum ConfigCommand {
     PutPrincipal {
         /// The user or machine whose roles are set.
         principal: PrincipalId,
-        /// The complete new set of roles.
+        /// The principal's new roles, which replace all its manually assigned roles.
         roles: Roles,
-        /// For an ingress, the site of its media.
+        /// If the principal is an ingress, the site that carries the media (such as call audio) of
+        /// its contacts.
         site: Option<SiteId>,
         /// The principal's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
@@ -155,54 +160,55 @@ pub enum ConfigCommand {
     },
     /// Changes the settings of the centre.
     PutSettings {
-        /// The complete new settings.
+        /// The new centre-wide settings, which replace the current ones.
         settings: Settings,
         /// The expected revision of the settings, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Sets a queue's callback rules.
+    /// Sets a queue's retry policy for callbacks.
     PutCallbacks {
-        /// The queue whose callback rules are set.
+        /// The queue whose callback retry policy is set.
         queue: QueueId,
-        /// The new callback rules.
+        /// The new retry policy for callbacks: the number of attempts and the pause between them.
         rules: CallbackRules,
         /// The queue's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Stores the recurrence rules from which opening hours or reporting days are computed.
-    /// Changing the hours or days directly invalidates the recurrence rules.
+    /// Stores the recurrence rules from which the leader computes a calendar's opening hours or the
+    /// reporting days. Later setting hours or days that contradict the rules invalidates the rules.
     PutTimetable {
         /// The calendar that the recurrence rules apply to, or `None` for the reporting days.
         of: Option<CalendarId>,
-        /// The new recurrence rules, or `None` to remove them.
+        /// The new recurrence rules for opening hours or reporting days, or `None` to remove them.
         rules: Option<Rules>,
     },
     /// Sets the retention periods of records.
     PutRetention {
-        /// The new retention periods.
+        /// The new retention periods for contact records, audit entries and interval statistics.
         keep: Retention,
         /// Expected revision of the settings, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Sets the OpenID provider for single sign-on.
     PutProvider {
-        /// The new provider, or `None` to remove it.
+        /// The new OpenID provider for single sign-on, or `None` to remove the current one.
         provider: Option<Provider>,
         /// Expected revision of the settings, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Sets the attributes that identify a customer, in addition to `customer` and `from`.
+    /// Sets which contact attributes identify a customer, in addition to the built-in `customer`
+    /// and `from`.
     PutCustomerAttributes {
         /// The new names of the attributes that identify a customer.
         attributes: Vec<Label>,
         /// Expected revision of the settings, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Sets an agent's roster phone.
+    /// Sets the default phone in an agent's roster entry.
     PutPhone {
         /// The agent whose phone is set.
         agent: AgentId,
-        /// The new phone, or `None` to remove it.
+        /// The agent's new default phone, or `None` to remove it.
         phone: Option<Phone>,
         /// Expected revision of the roster entry, or `None` to skip the check.
         expected: Option<Revision>,
@@ -211,7 +217,7 @@ pub enum ConfigCommand {
     PutTeams {
         /// The agent whose teams are set.
         agent: AgentId,
-        /// The complete new list of teams.
+        /// The agent's new teams, which replace the current ones.
         teams: Vec<TeamId>,
         /// Expected revision of the roster entry, or `None` to skip the check.
         expected: Option<Revision>,
@@ -234,9 +240,9 @@ pub enum ConfigCommand {
     },
     /// Sets which conversations of a queue are recorded.
     PutRecording {
-        /// The queue whose recording rules are set.
+        /// The queue whose call recording policy is set.
         queue: QueueId,
-        /// The new recording rules, or `None` to disable recording.
+        /// The queue's new call recording policy, or `None` to disable recording.
         rules: Option<RecordingRules>,
         /// The queue's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
@@ -245,16 +251,18 @@ pub enum ConfigCommand {
     PutCard {
         /// The queue whose screen pop is set.
         queue: QueueId,
-        /// The new screen pop and CRM lookup rules.
+        /// The queue's new screen pop and CRM lookup configuration.
         rules: ScreenPopRules,
         /// The queue's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Creates or updates a webhook. An updated webhook keeps its cursor and gets a test event.
+    /// Creates or updates a webhook. An updated webhook keeps its position in the event stream and
+    /// is sent a test event.
     PutWebhook {
         /// The webhook's configuration, including its id.
         config: WebhookConfig,
-        /// The signing secret, or `None` to keep the current one. Omitted from the audit log.
+        /// The secret for signing the webhook's requests, or `None` to keep the current one.
+        /// Omitted from the audit log.
         secret: Option<WebhookSecret>,
         /// The webhook's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
@@ -266,14 +274,17 @@ pub enum ConfigCommand {
         /// The webhook's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Takes or renews a gateway's exclusive lease on a webhook's delivery for
+    /// Acquires or renews a gateway's exclusive lease to deliver a webhook's events, and reports
+    /// its progress. The lease lasts for
     /// [`WEBHOOK_RESERVED_FOR`](crate::limits::WEBHOOK_RESERVED_FOR). Not audited.
     ReportWebhook {
-        /// The webhook whose delivery is leased.
+        /// The webhook whose events the gateway delivers under the lease.
         webhook: WebhookId,
-        /// The gateway's name, with a number that is unique to each run of the gateway process.
+        /// The holder of the webhook's delivery lease: the gateway's name, with a number that is
+        /// unique to each run of the gateway process.
         sender: Label,
-        /// The delivery progress, or `None` when first taking the lease.
+        /// The gateway's progress in delivering the webhook's events, or `None` when it first
+        /// acquires the lease.
         progress: Option<WebhookProgress>,
     },
 }

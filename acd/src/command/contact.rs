@@ -16,31 +16,36 @@ use crate::time::{LogTime, Millis};
 pub struct Enqueue {
     /// The contact's id, which is the idempotency key.
     pub contact: ContactId,
-    /// The queue to wait in.
+    /// The queue in which the contact is to wait.
     pub queue: QueueId,
     /// The contact's channel.
     pub channel: Channel,
-    /// Priority from 0 to 9. The queue defines its effect.
+    /// The contact's priority, from 0 (normal) to 9. The queue defines how far each priority
+    /// advances a contact.
     pub priority: Priority,
-    /// The site of the contact's media, or `None` for the ingress's site.
+    /// The site that carries the contact's media, such as call audio, or `None` for the ingress's
+    /// site.
     pub site: Option<SiteId>,
-    /// Skills required in every routing step.
+    /// The skills that an agent must have to be offered the contact, in every routing step.
     pub requirements: Requirements,
-    /// The preferred agent, such as the customer's last or named agent.
+    /// The agent to whom the contact should preferably be routed, such as the one who last served
+    /// the customer.
     pub preferred: Option<AgentId>,
-    /// Maximum wait for a busy preferred agent, or `None` for the queue's `preferred_wait`.
+    /// How long the contact waits for its preferred agent while that agent is busy, or `None` for
+    /// the queue's `preferred_wait`.
     pub preferred_wait: Option<Millis>,
     /// The time at which a scheduled callback starts waiting. Only valid for callbacks.
     pub not_before: Option<LogTime>,
-    /// Attributes for the agent's desktop.
+    /// Name-value data about the contact, such as the caller's number, for the agent's desktop.
     pub attributes: Attributes,
-    /// Hash of the original request, if the ingress has added CRM data that may differ on a retry.
-    /// If `None`, a retry must be identical.
+    /// The hash of the enqueue request before the ingress added CRM data, which may differ between
+    /// attempts. It is used to recognise a retry. If `None`, a retry must be identical to the first
+    /// request.
     pub asked_for: Option<u64>,
 }
 
 impl Enqueue {
-    /// Creates a request with priority 0 and no requirements.
+    /// Creates an enqueue request with priority 0 and no required skills.
     pub fn new(contact: ContactId, queue: QueueId, channel: Channel) -> Self {
         Self {
             contact,
@@ -58,100 +63,105 @@ impl Enqueue {
     }
 }
 
-/// A contact that an ingress still holds after reattaching.
+/// A contact that an ingress still carries when it reconnects to the cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HeldContact {
-    /// Id of the contact.
+    /// The id of the contact that the reconnected ingress still carries.
     pub contact: ContactId,
-    /// The offer under which the ingress considers the contact connected, if any.
+    /// The offer token, if the ingress considers the contact connected to an agent.
     pub token: Option<OfferToken>,
 }
 
-/// An ingress report or a supervisor action on a contact.
+/// A command about a contact: an ingress's report, such as an arrival or hang-up, or a supervisor's
+/// action.
 #[derive(Clone, Debug, PartialEq)]
 pub enum ContactCommand {
     /// Enqueues a contact.
     Enqueue(Enqueue),
     /// Reports that the customer hung up, which abandons a waiting contact or ends a conversation.
     HangUp {
-        /// The customer's contact.
+        /// The contact whose customer hung up.
         contact: ContactId,
     },
     /// Reports that customer and agent are bridged.
     Bridged {
-        /// The contact that was accepted.
+        /// The contact whose customer is now bridged with the agent.
         contact: ContactId,
         /// The token of the offer that the agent accepted.
         token: OfferToken,
     },
-    /// Reports that bridging failed. The contact is requeued at its position.
+    /// Reports that the ingress could not bridge the customer and the agent. The contact is
+    /// requeued at its previous position.
     BridgeFailed {
-        /// The contact that was accepted.
+        /// The contact whose customer could not be bridged with the agent.
         contact: ContactId,
         /// The token of the offer that the agent accepted.
         token: OfferToken,
     },
     /// Converts a waiting contact to a callback, keeping its queue position.
     RequestCallback {
-        /// The waiting contact.
+        /// The waiting contact to convert to a callback.
         contact: ContactId,
-        /// The earliest time to call, or `None` to call in queue order.
+        /// The earliest time to call the customer back, or `None` to call when the contact reaches
+        /// the front of the queue.
         not_before: Option<LogTime>,
     },
-    /// Stores a reference to a recording. May arrive long after the contact has closed.
+    /// Stores a reference to a contact's call recording. The command may arrive long after the
+    /// contact has closed.
     SetRecording {
         /// The contact that was recorded.
         contact: ContactId,
-        /// The recorder's own reference to the recording.
+        /// The identifier under which the recording system stores the recording.
         reference: Label,
     },
     /// Stores a customer satisfaction (CSAT) score. May arrive long after the contact has closed.
     RecordCsat {
         /// The contact that the customer rated.
         contact: ContactId,
-        /// The score, from 0 to 100.
+        /// The customer satisfaction score, from 0 to 100.
         score: u8,
     },
     /// Reports that an ingress has opened a stream to a node.
     Attach {
         /// The ingress that opened the stream.
         ingress: PrincipalId,
-        /// The node that hosts the stream.
+        /// The node to which the ingress opened the stream.
         node: NodeId,
     },
     /// Reports that an ingress's stream to a node has closed.
     Detach {
-        /// The ingress that had the stream.
+        /// The ingress whose stream closed.
         ingress: PrincipalId,
-        /// The node that hosted the stream.
+        /// The node to which the ingress's closed stream was connected.
         node: NodeId,
     },
-    /// Reclaims the contacts that an ingress still holds after reattaching. The reply has a verdict
-    /// for each.
+    /// Reclaims the contacts that an ingress still carries after reconnecting to the cluster. The
+    /// reply gives each contact's current status.
     Reattach {
-        /// The contacts that the ingress still holds, at most
+        /// The contacts that the reconnected ingress still carries, at most
         /// [`crate::limits::REATTACH_CONTACTS_MAX`].
         contacts: Vec<HeldContact>,
     },
     /// Moves a waiting contact to another queue, keeping its arrival time. Sent by a supervisor.
     Move {
-        /// The contact to move.
+        /// The waiting contact to move to another queue.
         contact: ContactId,
         /// The destination queue.
         to: QueueId,
     },
     /// Removes an unanswered contact. Sent by a supervisor.
     Remove {
-        /// The contact to remove.
+        /// The unanswered contact to remove from its queue.
         contact: ContactId,
     },
-    /// Reports that bridging failed for a known reason.
+    /// Reports that the ingress could not bridge the customer and the agent, and gives the cause,
+    /// such as a busy line.
     BridgeFailedBecause {
-        /// The contact that was accepted.
+        /// The contact whose customer could not be bridged with the agent.
         contact: ContactId,
         /// The token of the offer that the agent accepted.
         token: OfferToken,
-        /// The reason why bridging failed.
+        /// The reason why the customer and the agent could not be bridged.
         why: BridgeFailure,
     },
     /// Cancels a callback at the customer's request.
@@ -159,40 +169,47 @@ pub enum ContactCommand {
         /// The callback to cancel.
         contact: ContactId,
     },
-    /// Lets a supervisor monitor, whisper or barge by phone. Requires a reason.
+    /// Lets a supervisor join a call by phone to monitor, whisper or barge. The submission must
+    /// give a reason for the audit log.
     Overhear {
-        /// The contact that is in conversation.
+        /// The call that the supervisor joins.
         contact: ContactId,
-        /// The supervisor's phone.
+        /// The phone on which the supervisor joins the call.
         phone: Phone,
         /// How the supervisor joins the call: monitor, whisper or barge.
         how: MonitorMode,
     },
-    /// Plays a contact's recording on a phone. Requires a reason.
+    /// Plays a contact's call recording on a user's phone. The submission must give a reason for
+    /// the audit log.
     PlayRecording {
-        /// The contact, which may be live or closed.
+        /// The contact whose recording is played. It may be live or closed.
         contact: ContactId,
         /// The recording's reference: the site, a colon, and the id used by that site's connector.
         recording: Label,
-        /// The listener's phone.
+        /// The phone to ring and play the recording on.
         phone: Phone,
     },
-    /// Reports the result of dialling a listener's phone for monitoring or playback.
+    /// Reports the result of dialling the phone of a user who asked to monitor a call or listen to
+    /// a recording.
     ListenerCalled {
-        /// The contact to listen to, which may be live or closed.
+        /// The contact whose call is to be monitored or whose recording is to be played. It may be
+        /// live or closed.
         contact: ContactId,
-        /// The listener's phone.
+        /// The phone that was dialled so that its user could monitor a call or listen to a
+        /// recording.
         phone: Phone,
-        /// The result of dialling the listener's phone.
+        /// The result of dialling the phone for call monitoring or playback: ringing, busy or
+        /// unreachable.
         outcome: ListenerPhone,
     },
-    /// Reports that a customer is on a call without waiting or talking to an agent: in an IVR menu,
-    /// in a survey or with an external party. The report is a lease of
-    /// [`OPEN_LINE_FOR`](crate::limits::OPEN_LINE_FOR).
+    /// Reports that a customer is on a call but neither queued nor talking to an agent, such as in
+    /// an IVR menu, in a survey or with an external party. The report expires after
+    /// [`OPEN_LINE_FOR`](crate::limits::OPEN_LINE_FOR) unless it is renewed.
     OnTheLine {
-        /// The call's contact, which may be live or closed, or any other id for the call.
+        /// An id for the customer's call: that of its live or closed contact, or any other id if it
+        /// has no contact.
         contact: ContactId,
-        /// The customer's number.
+        /// The phone number of the customer who is on the call.
         number: PhoneNumber,
         /// Whether the customer is still on the call.
         stays: bool,
@@ -238,7 +255,7 @@ pub enum BridgeFailure {
     CustomerBusy,
     /// The customer's number is wrong.
     CustomerWrongNumber,
-    /// No trunk channel was free.
+    /// No trunk channel was free for the call.
     NoLine,
 }
 

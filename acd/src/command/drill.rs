@@ -6,39 +6,40 @@ use crate::drill::{DrillPlan, LogCheck};
 use crate::ids::{DrillId, Revision};
 use crate::text::Label;
 
-/// A drill command, sent by an operator or the leader.
+/// A command that starts, aborts or ends a failure drill. Sent by an operator or the leader.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DrillCommand {
-    /// Starts a drill in which a site counts as lost, including to its own nodes. The reply
-    /// contains the drill's id.
+    /// Starts a drill that simulates the loss of a site. Even the site's own nodes treat it as
+    /// lost. The reply contains the drill's id.
     Start {
         /// The failure to rehearse, its duration and its stop conditions.
         plan: DrillPlan,
-        /// Expected revision of the site, or `None` to skip the check.
+        /// The expected revision of the site under test, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Starts a drill in which a site is partitioned. Its ingresses reach only its own nodes, so it
-    /// runs in island mode.
+    /// Starts a drill that simulates a network partition of a site. The site's ingresses reach only
+    /// the site's own nodes, so it runs in island mode.
     Isolate {
         /// The failure to rehearse, its duration and its stop conditions.
         plan: DrillPlan,
-        /// Expected revision of the site, or `None` to skip the check.
+        /// The expected revision of the site under test, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Ends the failure phase early. Sent by an operator, or by the leader if the drill must not
-    /// continue.
+    /// Ends a drill's simulated failure early. Sent by an operator, or by the leader if the drill
+    /// must not continue.
     Abort {
         /// The drill to abort.
         drill: DrillId,
         /// The reason for aborting the drill, for its report.
         why: Label,
     },
-    /// Finalises the report of a drill whose failure phase has ended. Sent by the leader.
+    /// Finalises the report of a drill whose simulated failure has ended. Sent by the leader.
     End {
-        /// The drill to finalise.
+        /// The failure drill whose report is finalised.
         drill: DrillId,
-        /// Comparisons of the drilled nodes' Raft logs, as of the failure, with the cluster's log.
-        /// Sorted by node; at most [`DRILL_LOGS_MAX`](crate::limits::DRILL_LOGS_MAX).
+        /// For each node that the drill cut off, a comparison of its Raft log at the time of the
+        /// failure with the cluster's log. Sorted by node; at most
+        /// [`DRILL_LOGS_MAX`](crate::limits::DRILL_LOGS_MAX).
         logs: Vec<LogCheck>,
     },
 }

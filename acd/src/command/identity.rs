@@ -29,8 +29,8 @@ pub enum IdentityCommand {
         /// registered or revoked.
         expected: Option<Revision>,
     },
-    /// Extends the validity of a registered client certificate. Sent by a node. A renewal keeps the
-    /// serial number, so revocation covers it.
+    /// Extends the validity of a registered client certificate. Sent by a node. The serial number
+    /// stays the same, so revoking it also revokes the renewed certificate.
     Renew {
         /// The certificate's subject.
         principal: PrincipalId,
@@ -43,16 +43,17 @@ pub enum IdentityCommand {
     Revoke {
         /// The certificates' subject.
         principal: PrincipalId,
-        /// The serial number to revoke, or `None` for all.
+        /// The serial number of the certificate to revoke, or `None` to revoke all of the
+        /// principal's certificates.
         serial: Option<u128>,
         /// The expected revision of the principal's certificates, which is 0 if none was ever
         /// registered or revoked.
         expected: Option<Revision>,
     },
-    /// Registers a user's SSH key or an integration's API key. An existing key gets the new owner,
-    /// name and expiry.
+    /// Registers a user's SSH key or an integration's API key. If the key is already registered,
+    /// its owner, name and expiry are replaced.
     PutSshKey {
-        /// The key's owner.
+        /// The user or integration that owns the SSH or API key.
         principal: PrincipalId,
         /// The SSH or API key to register.
         key: PublicKey,
@@ -68,11 +69,12 @@ pub enum IdentityCommand {
     },
     /// Creates a single-use invitation to choose a password.
     Invite {
-        /// The invited user.
+        /// The user who is invited to set a password.
         principal: PrincipalId,
         /// The hash of the invitation's secret. See [`PublicKey::of_invitation`].
         invitation: PublicKey,
-        /// The expiry time, clamped to [`INVITATION_MAX`](crate::limits::INVITATION_MAX) from now.
+        /// The invitation's expiry time, clamped to
+        /// [`INVITATION_MAX`](crate::limits::INVITATION_MAX) from now.
         expires: LogTime,
     },
     /// Removes a user's password and invitations.
@@ -80,15 +82,17 @@ pub enum IdentityCommand {
         /// The user whose password is removed.
         principal: PrincipalId,
     },
-    /// Stores an IdP assertion from the OpenID provider. Sent by a node.
+    /// Stores an IdP assertion, the OpenID provider's confirmation that a user's account is still
+    /// valid. Sent by a node.
     Vouch {
         /// The user whose account the OpenID provider confirmed.
         principal: PrincipalId,
-        /// The roles granted by the user's groups.
+        /// The roles that the user gets from their groups at the OpenID provider.
         roles: Roles,
-        /// Scopes that restrict some of the granted roles, at most one per group.
+        /// The access scopes that restrict some of the user's roles, at most one for each of the
+        /// user's groups at the OpenID provider.
         limits: Vec<RoleLimit>,
-        /// The time at which the provider must be queried again, clamped to
+        /// The time by which the OpenID provider must confirm the user's account again, clamped to
         /// [`VOUCHER_MAX`](crate::limits::VOUCHER_MAX) from now.
         until: LogTime,
     },

@@ -16,34 +16,39 @@ use crate::roles::Role::{
 use crate::roles::{AGENT_ACTION_ROLES, CUSTOMER_ACTION_ROLES, Roles};
 use crate::time::Millis;
 
-/// The metadata of a command, independent of its sender.
+/// The properties of a command that do not depend on its sender, such as its audit name, feature
+/// level and required roles.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CommandMetadata<'a> {
     /// The command's name in the audit log, which matches the CLI command if there is one. `None`
     /// if the command is not administrative and so not audited.
     pub name: Option<&'static str>,
-    /// The feature level that introduced the command. Below this level, all nodes reject it without
-    /// a trace, as if it were unknown.
+    /// The feature level that introduced the command. Below this level, all nodes reject the
+    /// command as if it were unknown, without recording it.
     pub since: u32,
-    /// The roles that permit the command; any one suffices. Ownership of a contact or session is
-    /// checked by the handler.
+    /// The roles that permit the command; any one suffices. The command's handler separately checks
+    /// that the sender owns the contact or session concerned.
     pub roles: Roles,
-    /// How the command applies to principals with a scope.
+    /// Whether the command is allowed for a principal whose access is restricted to certain teams,
+    /// queues or sites.
     pub limit: ScopeHandling,
     /// Who may submit the command, and through which API.
     pub sent_by: SentBy,
     /// The object that the command targets.
     pub subject: Subject<'a>,
-    /// Whether the command creates new work, which is rejected first under backpressure.
+    /// Whether the command creates a new contact. Such commands are the first to be rejected under
+    /// backpressure.
     pub is_arrival: bool,
-    /// Whether the command advances log time, in which case it must be the first of its entry.
+    /// Whether the command advances log time, in which case it must be the first command of its log
+    /// entry.
     pub moves_time: bool,
     /// Whether the elevation (time-limited write access, see [`crate::elevation`]) that the request
     /// names must be valid for the command to run.
     pub takes_elevation: bool,
 }
 
-/// How a command applies to a principal that has the required role and a scope ([`crate::scope`]).
+/// Whether a command is allowed for a principal that has the required role but is restricted to a
+/// scope of teams, queues or sites ([`crate::scope`]).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ScopeHandling {
     /// The command is always allowed, because it concerns the principal's own contacts, sessions or
@@ -60,18 +65,20 @@ pub enum ScopeHandling {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[doc(alias = "SubmissionPath")]
 pub enum SentBy {
-    /// Clients may submit the command over the command stream or through its RPC method.
+    /// Clients may submit the command either over the generic command stream or through the
+    /// command's dedicated RPC method.
     Clients,
-    /// Clients may submit the command only through its RPC method, which performs checks that the
-    /// state machine cannot.
+    /// Clients may submit the command only through its dedicated RPC method, which performs checks
+    /// that the state machine cannot. The string is the error message for any other attempt.
     Method(&'static str),
-    /// Only nodes may submit the command, on their own behalf or for a client that calls another
-    /// RPC method.
+    /// Only nodes may submit the command, on their own behalf or while serving a client's RPC. The
+    /// string is the error message for a client that submits it directly.
     Nodes(&'static str),
 }
 
 impl SentBy {
-    /// Returns why the command stream rejects the command, or `None` if it accepts it.
+    /// Returns the error message for a client that submits the command over the generic command
+    /// stream, or `None` if that is allowed.
     #[doc(alias = "stream_rejection")]
     pub fn not_streamed(self) -> Option<&'static str> {
         match self {
@@ -104,7 +111,8 @@ fn unaudited_metadata<'a>(since: u32, roles: Roles) -> CommandMetadata<'a> {
     }
 }
 
-/// Returns the metadata of a command that only nodes may submit.
+/// Returns the metadata of a command that only nodes may submit. `why` is the error message for any
+/// other sender.
 fn node_only_metadata<'a>(since: u32, why: &'static str) -> CommandMetadata<'a> {
     CommandMetadata {
         limit: ScopeHandling::Whole,
@@ -122,7 +130,8 @@ fn centre_wide_metadata<'a>(name: &'static str, since: u32, roles: &[Role]) -> C
     }
 }
 
-/// Returns the metadata of an administrative command that is allowed within a scope.
+/// Returns the metadata of an administrative command that a scoped principal may use on the queues,
+/// agents and contacts within its scope.
 fn scoped_admin_metadata<'a>(
     name: &'static str,
     since: u32,
@@ -132,7 +141,8 @@ fn scoped_admin_metadata<'a>(
 }
 
 impl<'a> CommandMetadata<'a> {
-    /// Returns whether the command is administrative, and so audited regardless of its outcome.
+    /// Returns whether the command is administrative, and so is audited whether it succeeds or is
+    /// rejected.
     pub fn is_administration(&self) -> bool {
         self.name.is_some()
     }
@@ -155,7 +165,7 @@ impl<'a> CommandMetadata<'a> {
 }
 
 impl Command {
-    /// Returns the command's metadata.
+    /// Returns the command's metadata, such as its audit name, feature level and required roles.
     pub fn metadata(&self) -> CommandMetadata<'_> {
         match self {
             Self::Cluster(command) => cluster_terms(command),
@@ -375,8 +385,8 @@ fn site_metadata(command: &SiteCommand) -> CommandMetadata<'_> {
     }
 }
 
-/// Returns the metadata of a configuration command. Scoped supervisors may close their queues and
-/// move their agents; all other configuration is centre-wide.
+/// Returns the metadata of a configuration command. Supervisors with a restricted scope may close
+/// their queues and move their agents; all other configuration requires unrestricted access.
 fn config_metadata(command: &ConfigCommand) -> CommandMetadata<'_> {
     use ConfigCommand as C;
     let steering = |name, roles| scoped_admin_metadata(name, level::BASE, roles);

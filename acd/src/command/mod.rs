@@ -44,7 +44,8 @@ use crate::ids::{PrincipalId, RequestId, Seq, SessionEpoch};
 use crate::text::Label;
 use crate::time::{LogTime, Millis};
 
-/// A command, grouped by area.
+/// A command that changes the contact centre's replicated state. Each variant is a group of related
+/// commands.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Command {
     /// A command that acts on the cluster itself, such as its log time or checkpoints. Mostly sent
@@ -64,7 +65,8 @@ pub enum Command {
     Identity(IdentityCommand),
     /// A command that starts, aborts or ends a failure drill. Sent by operators and the leader.
     Drill(DrillCommand),
-    /// A command for elevations, alarms, sign-ins or read auditing. Sent by users and nodes.
+    /// A command that grants temporary write access, manages alarms or sign-ins, or audits a read
+    /// of customer data. Sent by users and nodes.
     Duty(OperationsCommand),
 }
 
@@ -76,10 +78,10 @@ pub struct Request {
     /// Time of the client's first attempt. A request older than [`crate::limits::REQUEST_WINDOW`]
     /// is rejected because its original reply may have expired.
     pub issued_at: LogTime,
-    /// The elevation under which a console makes the request, or `None` for a client that needs
-    /// none, such as a script.
+    /// The number of the elevation (time-limited write access) under which the console makes the
+    /// request, or `None` for a client that needs none, such as a script.
     ///
-    /// The request is rejected if the elevation has expired or is not the principal's; 0 is never
+    /// The request is rejected if the elevation has expired or is not the sender's; 0 is never
     /// valid. Ignored below feature level 2.
     pub elevation: Option<Seq>,
 }
@@ -87,27 +89,27 @@ pub struct Request {
 /// A command with its sender and, for an administrative command, its request id and reason.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Submission {
-    /// The sender, as authenticated by the node.
+    /// The command's sender, as authenticated by the node that received the command.
     pub principal: PrincipalId,
-    /// For a work command, the epoch of the agent's session. A stale session is rejected. If
-    /// `None`, the client acting for the agent must itself ensure that commands from an old session
-    /// are not sent.
+    /// For an agent's command on a contact, the epoch of the agent's session. The command is
+    /// rejected if the epoch is stale. If `None`, the client acting for the agent must itself
+    /// ensure that commands from an old session are not sent.
     pub session: Option<SessionEpoch>,
     /// For an administrative command, the idempotency key.
     pub request: Option<Request>,
     /// For an administrative command, the reason to record in the audit log.
     pub reason: Option<Label>,
-    /// For administration, the sender's authentication method and address as reported by the
-    /// receiving node, for the audit log. Not part of what identifies a retry, and ignored below
+    /// For an administrative command, the sender's authentication method and network address, which
+    /// the receiving node supplies for the audit log. Ignored when detecting retries, and below
     /// feature level 4.
     pub way: Option<Label>,
-    /// For an event that an ingress reports late: how long before this command the event happened.
-    /// Ignored below feature level 5.
+    /// If an ingress reports an event late, such as a hang-up, how long before this command the
+    /// event happened. Ignored below feature level 5.
     pub age: Option<Millis>,
-    /// The command's telephone numbers that the receiving node expanded to E.164. Not part of what
-    /// identifies a retry, and ignored below feature level 5.
+    /// The command's telephone numbers that the receiving node expanded to E.164. Ignored when
+    /// detecting retries, and below feature level 5.
     pub numbers: Vec<CompletedNumber>,
-    /// The command itself.
+    /// The command to apply to the state machine.
     pub command: Command,
 }
 

@@ -8,23 +8,25 @@ use crate::ssh_key::PublicKey;
 use crate::text::Label;
 use crate::time::{LogTime, Millis};
 
-/// An operational command: elevations, alarms, sign-ins and read auditing.
+/// A command that grants temporary write access, manages alarms or sign-ins, or audits a read of
+/// customer data.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum OperationsCommand {
-    /// Grants an elevation: temporary write access, within the principal's roles, for requests that
-    /// name it. The reply contains the elevation's number.
+    /// Grants the sender an elevation: temporary write access within the sender's existing roles.
+    /// The reply contains the elevation's number, which later requests carry to use it.
     Elevate {
         /// The duration of the write access, from [`ELEVATION_MIN`](crate::limits::ELEVATION_MIN)
         /// to [`ELEVATION_MAX`](crate::limits::ELEVATION_MAX).
         duration: Millis,
     },
-    /// Ends an elevation early. Only an admin may end another principal's elevation.
+    /// Ends an elevation (temporary write access) early. Only an admin may end another principal's
+    /// elevation.
     StepDown {
         /// The number of the elevation (temporary write access) to end.
         elevation: Seq,
     },
-    /// Raises or updates an alarm. Sent by the leader. An active alarm keeps its start time,
-    /// acknowledgement and shelving.
+    /// Raises or updates an alarm. Sent by the leader. An alarm that is already active keeps its
+    /// start time and stays acknowledged or shelved.
     RaiseAlarm {
         /// The alarm's id, made of its kind and subject, such as `site-lost:lviv`.
         alarm: AlarmId,
@@ -38,22 +40,22 @@ pub enum OperationsCommand {
         /// The alarm to clear.
         alarm: AlarmId,
     },
-    /// Makes the principal the owner of an active alarm. The submission's reason becomes the
-    /// handover note.
+    /// Acknowledges an active alarm, making the sender its owner. The reason given in the
+    /// submission becomes the alarm's handover note.
     AcknowledgeAlarm {
         /// The alarm to acknowledge.
         alarm: AlarmId,
     },
     /// Hides an alarm temporarily.
     ShelveAlarm {
-        /// The alarm to shelve.
+        /// The alarm to shelve (hide temporarily).
         alarm: AlarmId,
         /// How long to shelve the alarm, from [`SHELVED_MIN`](crate::limits::SHELVED_MIN) to
         /// [`SHELVED_MAX`](crate::limits::SHELVED_MAX), or zero to unshelve it.
         duration: Millis,
     },
-    /// Records a sign-in by any method other than a certificate. The principal's actions follow in
-    /// the audit log.
+    /// Records in the audit log that a principal signed in by a method other than a client
+    /// certificate, such as a password or API key. For a user, it also opens a session.
     SignIn {
         /// The authentication method and the client's address.
         way: Label,
@@ -61,24 +63,25 @@ pub enum OperationsCommand {
         /// key.
         session: Option<NewSession>,
     },
-    /// Ends one of the principal's own sessions early.
+    /// Ends one of the sender's own sign-in sessions before it expires.
     SignOut {
-        /// The key of the session to end.
+        /// The sign-in session to end, identified by the hash of its secret.
         session: PublicKey,
     },
     /// Sets an invited user's password, replacing any previous one and invalidating the user's
     /// other invitations.
     SetPassword {
-        /// The hash of the invitation that is redeemed.
+        /// The invitation that the user redeems to set the password, identified by the hash of its
+        /// secret.
         invitation: PublicKey,
-        /// The password hash. `None` only in the audit log.
+        /// The hash of the new password. `None` only in the audit log, which omits the hash.
         password: Option<PasswordHash>,
     },
-    /// Records a read of customer data in the audit log. The node that served the read holds the
-    /// entry until there is a quorum.
+    /// Records a read of customer data in the audit log. Without a quorum, the node that served the
+    /// read buffers this command until the quorum returns.
     ///
-    /// The entry names a contact instead of the customer, so that nothing about an erased customer
-    /// remains in the audit log.
+    /// The audit entry names a contact instead of the customer, so that nothing about an erased
+    /// customer remains in the audit log.
     Read {
         /// The contact that was read, or one contact of the customer who was looked up. `None` for
         /// lists and bulk reads.
@@ -91,17 +94,20 @@ pub enum OperationsCommand {
     /// Audits a search, an opened record or an export of customer data. Replaces
     /// [`Read`](Self::Read) from feature level 5, except for event streams and status polls.
     Access {
-        /// How the customer data was read: as one record, a customer lookup, a search or an export.
+        /// How the customer data was read: by opening one contact record, looking up a customer,
+        /// searching or exporting.
         kind: AccessKind,
-        /// The contact that was opened, or the first contact of the customer who was looked up.
+        /// The contact whose record was opened, or the first contact of the customer who was looked
+        /// up.
         contact: Option<ContactId>,
-        /// The search criteria, each as `name=value`; at most [`AccessKind::CRITERIA_MAX`]. Search
-        /// terms are keyed hashes.
+        /// The criteria of the audited search, each as `name=value`; at most
+        /// [`AccessKind::CRITERIA_MAX`]. Search terms are replaced by keyed hashes.
         filter: Vec<Label>,
-        /// The number of contacts in the response.
+        /// The number of contacts that the audited search, lookup or export returned.
         count: u64,
-        /// The key used to hash the search terms, if the cluster had none yet. It becomes the key
-        /// of [erasures](crate::erasure), and is removed from the audit entry.
+        /// The key with which the search terms were hashed, if the cluster had no hashing key yet.
+        /// The cluster adopts it as its key for [erasures](crate::erasure). Omitted from the audit
+        /// entry.
         key: Option<u128>,
         /// The time at which the customer data was read.
         at: LogTime,
@@ -111,7 +117,7 @@ pub enum OperationsCommand {
 /// How customer data was read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AccessKind {
-    /// One contact was opened.
+    /// A user opened the record of one contact.
     Record,
     /// The contacts of one customer were looked up.
     Customer,
@@ -122,7 +128,7 @@ pub enum AccessKind {
 }
 
 impl AccessKind {
-    /// The maximum number of criteria in one audit entry's filter.
+    /// The maximum number of search criteria in the audit entry for one access to customer data.
     pub const CRITERIA_MAX: usize = 32;
 }
 
@@ -131,9 +137,9 @@ impl AccessKind {
 pub struct NewSession {
     /// The hash of the session secret. See [`PublicKey::of_session`].
     pub key: PublicKey,
-    /// The expiry time, clamped to [`SESSION_MAX`](crate::limits::SESSION_MAX) from now.
+    /// The session's expiry time, clamped to [`SESSION_MAX`](crate::limits::SESSION_MAX) from now.
     pub expires: LogTime,
-    /// The SSH key used to sign in, if any. The session ends with the key.
+    /// The SSH key used to sign in, if any. The session ends when that key expires or is revoked.
     pub ssh_key: Option<PublicKey>,
     /// Whether the user signed in through the OpenID provider. The session is then valid only with
     /// a current [IdP assertion](crate::voucher).

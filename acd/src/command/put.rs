@@ -5,11 +5,11 @@ use crate::config::{CodeConfig, Object};
 use crate::ids::Revision;
 use crate::level;
 
-/// Creates or updates an object with all its fields.
+/// A command that creates or updates a configuration object, setting all its fields.
 ///
-/// Two releases may apply the command in one cluster, and the older one skips unknown fields. The
-/// command therefore states its feature level, and every node rejects it until the cluster reaches
-/// that level.
+/// During an upgrade, an older binary would skip fields that it does not know. The command
+/// therefore states its feature level, and every node rejects it until the cluster reaches that
+/// level.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Put {
     /// The feature level up to which the command sets the object's fields. Fields introduced at
@@ -22,20 +22,23 @@ pub struct Put {
 }
 
 impl Put {
-    /// The feature level that introduced this command.
+    /// The feature level that introduced the `Put` command.
     pub const SINCE: u32 = level::OBJECT_PUT;
 
-    /// The latest feature level that added a field to a configuration object. If a `Put` stated a
-    /// later level, clusters at this level would reject it although they can apply it.
+    /// The latest feature level that added a field to a configuration object. A new `Put` states
+    /// this level rather than the binary's highest, so that it is not needlessly rejected by
+    /// clusters that can apply it.
     const NEWEST_FIELDS_LEVEL: u32 = level::OBJECT_PUT;
 
-    /// Creates a command that sets all fields known to this binary, without a revision check.
+    /// Creates a command that sets all of the configuration object's fields known to this binary,
+    /// without a revision check.
     pub fn new(object: impl Into<Object>) -> Self {
         Self { rules: Self::NEWEST_FIELDS_LEVEL, object: object.into(), expected: None }
     }
 
-    /// Adapts the command to a cluster at feature level `level`. If the object sets a newer field,
-    /// the cluster rejects the command instead of silently dropping the field.
+    /// Lowers the command's feature level to `level`, that of the target cluster, but not below the
+    /// level of any field that the object sets. The cluster then rejects a newer field instead of
+    /// silently dropping it.
     #[doc(alias = "for_feature_level")]
     pub fn for_rules(self, level: u32) -> Self {
         Self { rules: self.rules.min(level).max(self.object.since()), ..self }
@@ -43,7 +46,8 @@ impl Put {
 }
 
 impl Object {
-    /// Returns the command that deletes this object, or `None` for the settings.
+    /// Returns the command that deletes this configuration object, or `None` for the centre's
+    /// settings, which cannot be deleted.
     pub fn deletion(&self, expected: Option<Revision>) -> Option<Command> {
         use ConfigCommand as C;
         let command = match self {

@@ -26,28 +26,30 @@ pub enum SiteCommand {
     },
     /// Adds a node to the cluster. The reply contains its node id.
     AddNode {
-        /// The node's site.
+        /// The site of the node to add.
         site: SiteId,
     },
-    /// Issues a single-use join token. The reply contains its number.
+    /// Issues a single-use token with which a new node joins the cluster. The reply contains the
+    /// token's number.
     IssueToken {
-        /// The first 16 bytes of the SHA-256 of the token's public key.
+        /// The first 16 bytes of the SHA-256 of the join token's public key.
         hash: u128,
-        /// The node's site, which is created on joining if needed.
+        /// The site of the node that will join with the token. If the site does not exist, it is
+        /// created when the node joins.
         site: SiteId,
-        /// The role with which the node joins.
+        /// The role with which the new node joins the cluster: voter, learner or witness.
         role: NodeRole,
-        /// How long the token is valid.
+        /// How long the join token is valid.
         ttl: Millis,
     },
-    /// Issues a join token whose node replaces a member: it gets that member's site and role, and
-    /// may use its address. Redeeming the token retires the member.
+    /// Issues a join token for a node that replaces an existing member. The new node gets that
+    /// member's site and role, and may use its address. Redeeming the token retires the old member.
     IssueReplacementToken {
-        /// The first 16 bytes of the SHA-256 of the token's public key.
+        /// The first 16 bytes of the SHA-256 of the join token's public key.
         hash: u128,
-        /// The member to replace.
+        /// The cluster member that the joining node will replace.
         node: NodeId,
-        /// How long the token is valid.
+        /// How long the join token is valid.
         ttl: Millis,
     },
     /// Revokes a join token. Rejected if the token was used.
@@ -55,11 +57,12 @@ pub enum SiteCommand {
         /// The number of the join token to revoke.
         token: Seq,
     },
-    /// Redeems a join token. A retry with the same key and disk gets the same node id.
+    /// Redeems a join token to add a node to the cluster. A retry with the same node key and disk
+    /// id gets the same node id.
     RedeemToken {
-        /// The first 16 bytes of the SHA-256 of the token's public key.
+        /// The first 16 bytes of the SHA-256 of the join token's public key.
         hash: u128,
-        /// The first 16 bytes of the SHA-256 of the node's public key.
+        /// The first 16 bytes of the SHA-256 of the joining node's public key.
         key: u128,
         /// Random id of the joining node's disk, regenerated each time the disk is initialised.
         incarnation: u128,
@@ -70,18 +73,22 @@ pub enum SiteCommand {
     SetNodeRole {
         /// The node whose role changes.
         node: NodeId,
-        /// The new role. The Raft membership follows.
+        /// The node's new role: voter, learner or witness. The Raft membership is then updated to
+        /// match.
         role: NodeRole,
-        /// Whether the number of voters may decrease.
+        /// Whether the role change may reduce the number of Raft voters. If `false`, such a change
+        /// is rejected.
         fewer: bool,
         /// Expected membership revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Retires a node. It accepts no further sessions and is removed once it no longer votes.
+    /// Starts removing a node from the cluster. The node accepts no further sessions and is removed
+    /// once it is no longer a Raft voter.
     RetireNode {
-        /// The member to retire.
+        /// The node to retire from the cluster.
         node: NodeId,
-        /// Whether the number of voters may decrease.
+        /// Whether retiring the node may reduce the number of Raft voters. If `false`, such a
+        /// retirement is rejected.
         fewer: bool,
         /// Expected membership revision, or `None` to skip the check.
         expected: Option<Revision>,
@@ -93,7 +100,8 @@ pub enum SiteCommand {
         /// Expected membership revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Changes a node's address. The Raft membership follows once the node responds there.
+    /// Changes a node's address. The Raft membership is updated once the node responds at the new
+    /// address.
     MoveNode {
         /// The node whose address changes.
         node: NodeId,
@@ -104,69 +112,75 @@ pub enum SiteCommand {
     },
     /// Removes a fully retired node. Sent by the leader. The node id is never reused.
     RemoveNode {
-        /// The member that was retired.
+        /// The retired node to remove from the cluster.
         node: NodeId,
     },
-    /// Reports an unreachable node at a live site, which ends the node's sessions and streams.
+    /// Reports that a node is unreachable while its site is still up. The agent sessions and
+    /// ingress streams on that node end.
     NodeLost {
         /// The unreachable node.
         node: NodeId,
     },
-    /// Reports that all nodes of a site have been briefly unreachable, which stops new offers
-    /// there.
+    /// Reports that all nodes of a site have just become unreachable. The site becomes suspect, and
+    /// its agents get no new offers.
     Suspect {
         /// The unreachable site.
         site: SiteId,
     },
-    /// Reports that a suspect site responded before it was declared lost.
+    /// Reports that a suspect (briefly unreachable) site responded again before it was declared
+    /// lost.
     Heard {
-        /// The site that was unreachable.
+        /// The briefly unreachable site that has responded again.
         site: SiteId,
     },
-    /// Reports that a site has stayed unreachable, which makes its agents unreachable.
+    /// Reports that a site has stayed unreachable long enough to count as lost. Its agents are
+    /// marked unreachable.
     Lost {
         /// The unreachable site.
         site: SiteId,
     },
-    /// Reports that a lost site has returned and caught up.
+    /// Reports that a lost site is reachable again and has caught up with the Raft log.
     CaughtUp {
-        /// The site that was lost.
+        /// The lost site that is reachable again and has caught up with the Raft log.
         site: SiteId,
     },
-    /// Declares a site and its telephony lost. Sent by an operator.
+    /// Declares a site lost, including its telephony. Sent by an operator.
     ///
     /// Callbacks that the site's connectors were placing move to another site. From feature level
-    /// 3, the site may already be lost.
+    /// 3, the command is also accepted for a site that is already marked lost.
     DeclareLost {
         /// The site to declare lost.
         site: SiteId,
         /// The site's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Stops new work at a site and lets current work finish.
+    /// Drains a site: stops routing new contacts to it and lets its current conversations finish.
     Drain {
         /// The site to drain.
         site: SiteId,
-        /// Time from now until the site's open offers are withdrawn.
+        /// The time from now until the drain's deadline, when the offers still pending at the site
+        /// are withdrawn.
         deadline: Millis,
         /// Time from now until the drain expires and the site returns to service automatically,
         /// provided that it is healthy.
         expiry: Millis,
-        /// Whether calls and chats waiting at the site become callbacks at the deadline.
+        /// Whether calls and chats still waiting at the site become callbacks at the drain's
+        /// deadline.
         callback: bool,
-        /// Whether conversations are disconnected at the deadline.
+        /// Whether conversations still in progress at the site are disconnected at the drain's
+        /// deadline.
         force: bool,
         /// The site's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Cancels a drain.
+    /// Cancels the drain (planned removal from service) of a site.
     CancelDrain {
         /// The site that is being drained.
         site: SiteId,
         /// The site's expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Puts a drained or returning site back into service.
+    /// Returns a site to service after a drain, or after it has recovered from being lost.
     Return {
         /// The site to return to service.
         site: SiteId,

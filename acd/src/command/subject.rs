@@ -7,16 +7,17 @@ use crate::ids::{
     WebhookId,
 };
 
-/// The object that a command targets. If it names several, this is the one that changes.
+/// The object that a command targets. If the command refers to several objects, this is the one
+/// that it changes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Subject<'a> {
-    /// A contact.
+    /// The command targets this contact.
     Contact(&'a ContactId),
-    /// An agent.
+    /// The command targets this agent.
     Agent(&'a AgentId),
-    /// A queue.
+    /// The command targets this queue.
     Queue(&'a QueueId),
-    /// A site.
+    /// The command targets this site.
     Site(&'a SiteId),
     /// The id of an object other than a contact, agent, queue or site.
     Other(&'a str),

@@ -8,154 +8,160 @@ use crate::time::LogTime;
 /// Target of a transfer or a consultation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum TransferTarget {
-    /// A queue.
+    /// Transfers to or consults any eligible agent of this queue.
     Queue(QueueId),
-    /// An agent. The contact waits in its queue with this agent as its preferred agent.
+    /// Transfers to or consults a specific agent. The contact waits in its queue with this agent as
+    /// its preferred agent.
     Agent(AgentId),
-    /// An external number. Only for calls; a transfer to it ends the contact.
+    /// Transfers to or consults an external phone number. Only valid for calls; a transfer to an
+    /// external number ends the contact.
     Number(PhoneNumber),
 }
 
-/// An agent's command for a contact that the agent has or is being offered.
+/// An agent's command for a contact that the agent is handling or being offered.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum WorkCommand {
-    /// Accepts the offer.
+    /// Accepts the contact that is offered to the agent.
     Accept {
         /// The contact that is offered.
         contact: ContactId,
-        /// The offer to accept.
+        /// The fencing token of the offer to accept.
         token: OfferToken,
     },
-    /// Declines the offer.
+    /// Declines the contact that is offered to the agent.
     Decline {
         /// The contact that is offered.
         contact: ContactId,
-        /// The offer to decline.
+        /// The fencing token of the offer to decline.
         token: OfferToken,
     },
     /// Puts the customer on hold.
     Hold {
-        /// The contact in conversation.
+        /// The contact whose customer is put on hold.
         contact: ContactId,
-        /// The contact's offer token.
+        /// The fencing token of the offer that assigned the contact to the agent.
         token: OfferToken,
     },
     /// Takes the customer off hold.
     Retrieve {
-        /// The contact on hold.
+        /// The contact whose customer is taken off hold.
         contact: ContactId,
-        /// The contact's offer token.
+        /// The fencing token of the offer that assigned the contact to the agent.
         token: OfferToken,
     },
-    /// Ends the conversation and starts wrap-up, if the queue has any.
+    /// Ends the conversation and starts wrap-up, unless wrap-up is disabled.
     End {
-        /// The contact in conversation.
+        /// The contact whose conversation is ended.
         contact: ContactId,
-        /// The contact's offer token.
+        /// The fencing token of the offer that assigned the contact to the agent.
         token: OfferToken,
     },
-    /// Ends both the conversation and wrap-up.
+    /// Completes a contact, ending both its conversation and the agent's wrap-up.
     Complete {
-        /// The contact in conversation or wrap-up.
+        /// The contact to complete. It must be in conversation or wrap-up.
         contact: ContactId,
-        /// The contact's offer token.
+        /// The fencing token of the offer that assigned the contact to the agent.
         token: OfferToken,
         /// The disposition code, or `None` to keep the current one.
         disposition: Option<Label>,
-        /// Whether the issue was resolved, or `None` to keep the current value.
+        /// Whether the customer's issue was resolved, or `None` to keep the current value.
         resolved: Option<bool>,
     },
     /// Sets the disposition during the conversation or wrap-up.
     SetDisposition {
-        /// The contact in conversation or wrap-up.
+        /// The contact whose disposition is set. It must be in conversation or wrap-up.
         contact: ContactId,
-        /// The contact's offer token.
+        /// The fencing token of the offer that assigned the contact to the agent.
         token: OfferToken,
-        /// The disposition code.
+        /// The disposition (outcome code) that the agent assigns to the contact.
         disposition: Label,
         /// Whether the customer's issue was resolved.
         resolved: bool,
     },
-    /// Transfers the contact. It keeps its arrival time, and routing steps restart. If the target
-    /// is being consulted, that colleague takes over immediately.
+    /// Transfers the contact to a queue, agent or external number. The contact keeps its arrival
+    /// time, and its routing steps restart. If the agent is already consulting the transfer target,
+    /// that target takes over immediately.
     Transfer {
-        /// The contact in conversation.
+        /// The contact to transfer. It must be in conversation.
         contact: ContactId,
-        /// The contact's offer token.
+        /// The fencing token of the offer that assigned the contact to the agent.
         token: OfferToken,
         /// The destination queue, agent or number.
         to: TransferTarget,
     },
-    /// Consults a colleague or an external party through a second, linked contact.
+    /// Consults another agent or an external party. The consultation is a new contact, linked to
+    /// the customer's contact.
     Consult {
-        /// The contact in conversation.
+        /// The customer's contact that the consultation is about.
         contact: ContactId,
-        /// The contact's offer token.
+        /// The fencing token of the offer that assigned the customer's contact to the agent.
         token: OfferToken,
-        /// The id for the consultation's contact.
+        /// The id of the new contact to create for the consultation.
         consult: ContactId,
         /// The queue, agent or number to consult.
         to: TransferTarget,
     },
-    /// Starts a conference of the customer, the agent and a consulted colleague. When one agent
-    /// leaves, the other parties continue.
+    /// Starts a conference of the customer, the handling agent and the consulted agent. When one
+    /// agent leaves, the other parties continue.
     Conference {
-        /// The contact in conversation.
+        /// The contact of the customer who joins the conference.
         contact: ContactId,
-        /// The contact's offer token.
+        /// The fencing token of the offer that assigned the customer's contact to the agent.
         token: OfferToken,
-        /// The consultation's contact.
+        /// The contact of the consultation whose consulted party joins the conference.
         consult: ContactId,
     },
-    /// Mutes or unmutes the agent. Muting ends on hold, on transfer and with the conversation.
+    /// Mutes or unmutes the agent. The agent is unmuted automatically when the contact is put on
+    /// hold or transferred, or the conversation ends.
     Mute {
-        /// The contact in conversation.
+        /// The contact on which the agent is muted or unmuted.
         contact: ContactId,
-        /// The contact's offer token.
+        /// The fencing token of the offer that assigned the contact to the agent.
         token: OfferToken,
-        /// Whether the agent is muted.
+        /// `true` to mute the agent, or `false` to unmute.
         muted: bool,
     },
-    /// Starts or pauses recording, if the queue allows it. A pause ends on transfer.
+    /// Starts or pauses call recording, if the queue allows it. A pause of the recording ends when
+    /// the call is transferred.
     Record {
-        /// The call in progress.
+        /// The call whose recording is started or paused.
         contact: ContactId,
-        /// The contact's offer token.
+        /// The fencing token of the offer that assigned the contact to the agent.
         token: OfferToken,
         /// `true` to start recording the call, or `false` to pause the recording.
         on: bool,
     },
-    /// Replaces the notes during the conversation or wrap-up. They are shown to the next agent and
-    /// stored in the record.
+    /// Replaces the agent's notes on a contact during the conversation or wrap-up. The notes are
+    /// shown to the next agent after a transfer and stored in the contact's record.
     SetNotes {
-        /// The contact in conversation or wrap-up.
+        /// The contact whose notes are replaced. It must be in conversation or wrap-up.
         contact: ContactId,
-        /// The contact's offer token.
+        /// The fencing token of the offer that assigned the contact to the agent.
         token: OfferToken,
-        /// The new notes. An empty text clears them.
+        /// The agent's new notes on the contact. An empty text clears them.
         notes: Notes,
     },
-    /// Schedules a callback as a separate contact in the same queue, with this agent as its
-    /// preferred agent.
+    /// Schedules a callback to the customer of the current call. The callback is a separate contact
+    /// in the same queue, with the scheduling agent as its preferred agent.
     CallBackAt {
-        /// The call in conversation or wrap-up.
+        /// The call whose customer is to be called back. It must be in conversation or wrap-up.
         contact: ContactId,
-        /// The contact's offer token.
+        /// The fencing token of the offer that assigned the current call to the agent.
         token: OfferToken,
-        /// The id of the callback.
+        /// The id of the new contact to create for the callback.
         callback: ContactId,
         /// The time at which the customer is to be called back.
         at: LogTime,
-        /// The number to call, or `None` for the contact's number.
+        /// The phone number to call back, or `None` for the customer's number on the current call.
         number: Option<PhoneNumber>,
     },
     /// Ends the agent's consultation, or withdraws it if it is still unanswered.
     EndConsult {
-        /// The customer's contact.
+        /// The customer's contact that the consultation is about.
         contact: ContactId,
-        /// The contact's offer token.
+        /// The fencing token of the offer that assigned the customer's contact to the agent.
         token: OfferToken,
-        /// The consultation's contact.
+        /// The contact of the consultation to end.
         consult: ContactId,
     },
 }

@@ -13,12 +13,12 @@ use crate::text::Label;
 pub struct SkillLevel(u8);
 
 impl SkillLevel {
-    /// Creates a level. Returns [`Rejection::OutOfRange`] unless it is from 1 to 10.
+    /// Creates a skill level. Returns [`Rejection::OutOfRange`] unless it is from 1 to 10.
     pub fn new(level: u32) -> Result<Self, Rejection> {
         in_range("skill level", level, 1, 10).map(Self)
     }
 
-    /// Returns the level as a number.
+    /// Returns the skill level as a number from 1 to 10 (best).
     pub fn get(self) -> u8 {
         self.0
     }
@@ -34,12 +34,14 @@ impl Grade {
     #[doc(alias = "PREFERRED")]
     pub const NAMED: Self = Self(11);
 
-    /// Creates a grade. Returns [`Rejection::OutOfRange`] unless it is from 1 to 10.
+    /// Creates a grade, an agent's routing priority for a queue. Returns [`Rejection::OutOfRange`]
+    /// unless it is from 1 to 10.
     pub fn new(grade: u32) -> Result<Self, Rejection> {
         in_range("grade", grade, 1, 10).map(Self)
     }
 
-    /// Returns the grade as a number.
+    /// Returns the agent's routing priority as a number. Agents with lower numbers are offered
+    /// contacts first.
     pub fn get(self) -> u8 {
         self.0
     }
@@ -66,7 +68,7 @@ pub(crate) fn in_range(
 /// An agent's assignment to a queue.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Assignment {
-    /// The queue that is served.
+    /// The queue that the agent serves.
     pub queue: QueueId,
     /// The agent's routing priority for the queue, from 1 (first) to 10.
     pub grade: Grade,
@@ -100,7 +102,8 @@ impl Default for Capacity {
 }
 
 impl Capacity {
-    /// Returns whether an agent with `load` may take another contact of `medium`.
+    /// Returns whether an agent may take another contact of `medium`. `load` is the number of
+    /// contacts that the agent already has in each medium.
     pub fn allows(&self, medium: Medium, load: &[u8; Medium::COUNT]) -> bool {
         load[medium.index()] < self.max[medium.index()]
             && Medium::ALL.into_iter().all(|busy| {
@@ -116,28 +119,28 @@ impl Capacity {
 pub struct AgentConfig {
     /// The agent's id, which is also the principal that the agent logs in as.
     pub id: AgentId,
-    /// The display name.
+    /// The agent's display name.
     pub name: Label,
     /// The site to which the agent belongs in reports. For routing, the agent works at the site of
     /// the node that hosts their session.
     pub home_site: SiteId,
-    /// Skills, sorted by id and without duplicates.
+    /// The agent's skills with their levels, sorted by skill id and without duplicates.
     pub skills: Vec<(SkillId, SkillLevel)>,
-    /// Queues served, sorted by id and without duplicates.
+    /// The queues that the agent serves, sorted by queue id and without duplicates.
     pub queues: Vec<Assignment>,
-    /// Limits on concurrent contacts.
+    /// How many contacts of each medium the agent may handle at once.
     pub capacity: Capacity,
 }
 
 impl AgentConfig {
-    /// Creates an entry with no skills or queues and the default capacity.
+    /// Creates a roster entry for an agent with no skills or queues and the default capacity.
     pub fn new(id: AgentId, name: Label, home_site: SiteId) -> Self {
         let (skills, queues, capacity) = (Vec::new(), Vec::new(), Capacity::default());
         Self { id, name, home_site, skills, queues, capacity }
     }
 
-    /// Sorts the agent's skills and queues, and checks the limits that do not depend on other
-    /// objects.
+    /// Sorts the agent's skills and queues, and validates the id, list lengths and capacity.
+    /// References to other configuration objects are not checked.
     pub fn normalise(mut self) -> Result<Self, Rejection> {
         if self.id.as_str().starts_with("node-") {
             return Err(Rejection::ReservedName { name: self.id.as_str().into() });
@@ -172,12 +175,14 @@ pub fn normalise_teams(mut teams: Vec<TeamId>) -> Result<Vec<TeamId>, Rejection>
     Ok(teams)
 }
 
-/// Rejects a `count` above `max`.
+/// Returns `Rejection::LimitReached` if `count` exceeds `max`. `what` names the counted items in
+/// the error message.
 pub(crate) fn limit(what: &'static str, count: usize, max: usize) -> Result<(), Rejection> {
     if count > max { Err(Rejection::LimitReached { what, max: max as u64 }) } else { Ok(()) }
 }
 
-/// Rejects duplicates in a sorted list.
+/// Returns an error if a sorted list of ids contains a duplicate. `what` names the kind of id in
+/// the error message.
 pub(crate) fn check_unique<'a>(
     what: &'static str,
     sorted: impl Iterator<Item = &'a str>,

@@ -13,29 +13,30 @@ use crate::time::LogTime;
 /// A half-open time interval, `start..end`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Interval {
-    /// The start, inclusive.
+    /// The start of the interval, inclusive.
     pub start: LogTime,
-    /// The end, exclusive.
+    /// The end of the interval, exclusive.
     pub end: LogTime,
 }
 
 /// Opening hours, as a list of intervals.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Calendar {
-    /// Id that queues refer to.
+    /// The calendar's id, by which queues refer to it.
     pub id: CalendarId,
-    /// The display name.
+    /// The calendar's display name.
     pub name: Label,
-    /// Open intervals, in order, without overlaps.
+    /// The intervals of opening hours, in chronological order and without overlaps.
     pub open: Vec<Interval>,
     /// The time up to which the list of opening hours is complete; intervals are computed 400 days
     /// ahead. After this time, queues that use the calendar count as open. An alarm is raised well
-    /// in advance.
+    /// before this time.
     pub covers_until: LogTime,
 }
 
 impl Calendar {
-    /// Validates the order of the calendar's intervals and their limits.
+    /// Checks that the calendar's intervals are non-empty, in order and without overlaps, and that
+    /// there are not too many.
     pub fn normalise(self) -> Result<Self, Rejection> {
         limit("intervals of a calendar", self.open.len(), limits::CALENDAR_INTERVALS_MAX)?;
         let rising = self.open.windows(2).all(|w| w[0].end <= w[1].start);
@@ -57,19 +58,20 @@ impl Calendar {
         after > 0 && now < self.open[after - 1].end
     }
 
-    /// Returns whether both calendars have the same hours from `now` until either runs out.
+    /// Returns whether `self` and `other` have the same opening hours from `now` until the earlier
+    /// of their `covers_until` times.
     pub fn agrees_with(&self, other: &Self, now: LogTime) -> bool {
         let until = self.covers_until.min(other.covers_until);
         self.hours_between(now, until).eq(other.hours_between(now, until))
     }
 
-    /// Iterates over the open intervals, clipped to `from..until`.
+    /// Iterates over the calendar's intervals of opening hours, clipped to `from..until`.
     pub fn hours_between(&self, from: LogTime, until: LogTime) -> impl Iterator<Item = Interval> {
         let clip = move |i: &Interval| Interval { start: i.start.max(from), end: i.end.min(until) };
         self.open.iter().map(clip).filter(|i| i.start < i.end)
     }
 
-    /// Returns the earliest open instant at or after `from`.
+    /// Returns the earliest time at or after `from` at which the calendar is open.
     pub fn opens(&self, from: LogTime) -> LogTime {
         if self.is_open(from) {
             return from;

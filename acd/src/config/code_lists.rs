@@ -15,17 +15,19 @@ use crate::limits;
 use crate::rejection::Rejection;
 use crate::text::Label;
 
-/// The kind of a code list.
+/// Identifies one of the two lists of codes that agents select from: not-ready reasons or
+/// dispositions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum CodeList {
-    /// Not-ready reason codes.
+    /// The list of reason codes that agents give for a break (not-ready state).
     Breaks,
-    /// Disposition codes.
+    /// The list of disposition codes, with which agents record a contact's outcome.
     Dispositions,
 }
 
 impl CodeList {
-    /// Returns the object kind of the list's entries.
+    /// Returns the kind of configuration object that this list's codes are: `Break` or
+    /// `Disposition`.
     pub(crate) fn kind(self) -> ObjectKind {
         match self {
             Self::Breaks => ObjectKind::Break,
@@ -33,7 +35,7 @@ impl CodeList {
         }
     }
 
-    /// Returns the plural noun for the list's entries.
+    /// Returns the plural noun for this list's codes: `breaks` or `dispositions`.
     pub(crate) fn plural_noun(self) -> &'static str {
         match self {
             Self::Breaks => "breaks",
@@ -41,7 +43,7 @@ impl CodeList {
         }
     }
 
-    /// Returns the singular noun for the list's entries.
+    /// Returns the singular noun for this list's codes: `break` or `disposition`.
     pub fn word(self) -> &'static str {
         match self {
             Self::Breaks => "break",
@@ -79,29 +81,30 @@ fn is_language(text: &str) -> bool {
         })
 }
 
-/// A translated name.
+/// The display name of a reason or disposition code in one language.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Translation {
     /// The language of the translation.
     pub language: Language,
-    /// The translated name.
+    /// The display name of the reason or disposition code in `language`.
     pub name: Label,
 }
 
-/// A reason or disposition code.
+/// The configuration of a break reason code or a disposition code.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CodeConfig {
-    /// The list that contains the code.
+    /// Whether the code belongs to the list of break reasons or of dispositions.
     pub list: CodeList,
-    /// The id, which is sent and recorded when the code is selected.
+    /// The id of the reason or disposition code. Commands and records contain this id when an agent
+    /// selects the code.
     pub id: ChoiceId,
-    /// The display name.
+    /// The default display name of the reason or disposition code.
     pub name: Label,
-    /// Translations of the name, sorted by language.
+    /// Translations of the code's display name, sorted by language.
     pub names: Vec<Translation>,
     /// The DTMF digits that select the code, or `None` if phones cannot select it.
     pub key: Option<ChoiceKey>,
-    /// For a break, whether its time counts as work.
+    /// For a break reason code, whether time spent on the break counts as working time.
     pub is_work: bool,
     /// For a disposition, the queues that it applies to, sorted by id. Empty means all queues.
     pub queues: Vec<QueueId>,
@@ -134,14 +137,15 @@ impl CodeConfig {
         Ok(self)
     }
 
-    /// Returns the name in `language`, falling back to the default name.
+    /// Returns the code's display name in `language`, or its default name if there is no such
+    /// translation.
     pub fn name_in(&self, language: &str) -> &Label {
         let found = self.names.iter().find(|translation| translation.language.as_str() == language);
         found.map_or(&self.name, |translation| &translation.name)
     }
 
-    /// Returns whether the two codes have the same DTMF key in the same list and an overlapping set
-    /// of queues.
+    /// Returns whether the two codes' DTMF keys conflict: the codes have the same key, are in the
+    /// same list and apply to at least one common queue.
     pub fn shares_key_with(&self, other: &Self) -> bool {
         let is_for_all = self.queues.is_empty() || other.queues.is_empty();
         let meet = is_for_all || self.queues.iter().any(|queue| other.queues.contains(queue));
@@ -152,9 +156,9 @@ impl CodeConfig {
 /// A reason or disposition code with its revision.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CodeEntry {
-    /// The code's configuration.
+    /// The configuration of the reason or disposition code.
     pub config: CodeConfig,
-    /// Revision, incremented on each change.
+    /// The revision of the reason or disposition code, incremented on each change.
     pub revision: Revision,
     /// The optional settings of the reason or disposition code.
     pub options: ChoiceOptions,
@@ -166,7 +170,7 @@ impl CodeEntry {
         WholeChoice { config: self.config.clone(), options: self.options.clone() }
     }
 
-    /// Returns this entry's contribution to the state hash.
+    /// Returns the contribution of this reason or disposition code to the state hash.
     pub(crate) fn hash(&self, out: &mut Digest) -> u128 {
         // No `..`, so that a new field cannot be omitted.
         let Self { config, revision, options } = self;

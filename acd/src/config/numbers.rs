@@ -12,30 +12,32 @@ use crate::customer_id::{Dialling, canonical, is_withheld, plain};
 use crate::record::deduplicated;
 use crate::rejection::Rejection;
 
-/// Maximum digits in a country code.
+/// The maximum number of digits in a telephone country code.
 const COUNTRY_DIGITS_MAX: usize = 3;
 /// Maximum digits in an area code or a dialling prefix.
 const CODE_DIGITS_MAX: usize = 5;
-/// Maximum digits in a number (ITU-T E.164, 6.1).
+/// The maximum number of digits in a telephone number (ITU-T E.164, 6.1).
 const NUMBER_DIGITS_MAX: u32 = 15;
-/// The minimum number of digits for a string without a leading 0 to count as a phone number with
-/// its country code. Messenger user ids have up to 10 digits.
+/// The minimum number of digits for a customer id without a leading 0 to count as a phone number
+/// with its country code. Shorter ids may be messenger user ids, which have up to 10 digits.
 const INTERNATIONAL_DIGITS_MIN: usize = 11;
 
 /// The origin of a customer id, which determines whether bare digits are treated as a telephone
 /// number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NumberSource {
-    /// A caller id or a number to dial.
+    /// The customer id is a caller id or a number to dial, so bare digits are a telephone number.
     Telephone,
-    /// The sender of a chat or message, which may also be a messenger's user id.
+    /// The customer id is the sender of a chat or message, so bare digits may be a messenger's user
+    /// id rather than a telephone number.
     Text,
 }
 
-/// The numbering plan of a site or of the whole centre.
+/// The telephone numbering plan of a site or of the whole centre, used to expand local and national
+/// numbers to E.164.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NumberPlan {
-    /// The country code, without `+`.
+    /// The telephone country code, without `+`, such as `380`.
     pub country: String,
     /// The area code to assume for numbers without one.
     pub area: String,
@@ -43,7 +45,8 @@ pub struct NumberPlan {
     pub international: String,
     /// The national (trunk) prefix, or empty if there is none.
     pub national: String,
-    /// The length of a number without its area code, or 0 if there is no local dialling.
+    /// The number of digits in a telephone number without its area code, or 0 if there is no local
+    /// dialling.
     pub local_digits: u8,
 }
 
@@ -63,7 +66,8 @@ impl NumberPlan {
     ///
     /// # Errors
     ///
-    /// Fails if a code contains non-digits or is too long.
+    /// Fails if the country code, area code or a dialling prefix contains non-digits or is too
+    /// long.
     pub fn normalise(self) -> Result<Self, Rejection> {
         let Self { country, area, international, national, local_digits } = &self;
         let is_code =
@@ -98,11 +102,12 @@ impl NumberPlan {
     }
 }
 
-/// Returns the [canonical] customer ids under which the customer `written` may be recorded.
+/// Returns the [canonical] customer ids under which contacts of the customer `written` may have
+/// been recorded.
 ///
-/// Contacts that predate the numbering plan have numbers in national form, or without the `+` as
-/// some trunks present them. `default_plan` is the plan in which users write numbers. If it cannot
-/// expand the number, `site_plans` are used, provided that their results agree.
+/// There can be several, because contacts that predate the numbering plan have phone numbers in
+/// national form, or without the `+` as some trunks present them. `written` is expanded to E.164
+/// with `default_plan` or, failing that, with `site_plans` if they agree on the result.
 pub(crate) fn recorded_ids(
     written: &str,
     default_plan: Option<&NumberPlan>,
@@ -130,8 +135,8 @@ pub(crate) fn recorded_ids(
     deduplicated([whole.clone(), name].into_iter().chain(shown))
 }
 
-/// Returns whether `customer_id` can only be a telephone number, in dialled form or with a country
-/// code. Other digit strings may be messenger ids.
+/// Returns whether `customer_id` can only be a telephone number: it starts with 0, or has enough
+/// digits to include a country code. Other digit strings may be messenger user ids.
 fn is_unambiguous_number(customer_id: &str) -> bool {
     let are_digits = || customer_id.bytes().all(|byte| byte.is_ascii_digit());
     customer_id.starts_with('0') || customer_id.len() >= INTERNATIONAL_DIGITS_MIN && are_digits()

@@ -19,8 +19,8 @@ use crate::level;
 use crate::rejection::Rejection;
 use crate::time::Millis;
 
-/// Declares an object's options, each with its type, its feature level and its name in the stored
-/// message.
+/// Declares the struct of optional settings for a configuration object. Each field is listed with
+/// its type, the feature level that introduced it and its name in the protobuf message.
 macro_rules! options {
     ($(
         $(#[$about:meta])*
@@ -46,8 +46,8 @@ macro_rules! options {
                 since.iter().copied().max().unwrap_or(0)
             }
 
-            /// Returns these options with the fields introduced after feature level `rules` taken
-            /// from `there`, the existing options.
+            /// Merges these options with the existing ones, `there`. Fields introduced after
+            /// feature level `rules` keep their existing values; all others come from `self`.
             pub(crate) fn with_newer_fields(self, there: Self, rules: u32) -> Self {
                 Self { $($field: if $since > rules { there.$field } else { self.$field },)* }
             }
@@ -60,13 +60,15 @@ macro_rules! options {
                 })*
             }
 
-            /// Validates the options against the limits of their stored form.
+            /// Validates the options by converting them to protobuf and back, which applies the
+            /// same range checks as decoding.
             pub fn normalise(self) -> Result<Self, Rejection> {
                 // The limits are those of the stored form.
                 Self::from_stored(Stored::<v1::$message>::to_stored(&self), "")
             }
 
-            /// Encodes the non-default fields. Returns `None` if there are none.
+            /// Encodes the options as protobuf, or returns `None` if they all have their default
+            /// values.
             pub(crate) fn to_bytes(&self) -> Option<Vec<u8>> {
                 let stored: Option<v1::$message> = self.to_stored();
                 stored.map(|stored| stored.encode_to_vec())
@@ -107,9 +109,10 @@ macro_rules! options {
 options! {
     /// A queue's optional settings, added in feature level 4 or later.
     QueueOptions as QueueOptions {
-        /// Whether an agent who misses a call stays ready and is rung for the next one.
+        /// Whether an agent who misses a call stays ready and is offered the next call, instead of
+        /// having voice offers suspended (RONA).
         ring_again: bool, since(level::RONA_OPTIONS) as ring_again;
-        /// Which agents see the queue's earlier contacts in a customer's screen pop.
+        /// Which agents see a customer's earlier contacts from this queue in the screen pop.
         past_for: PastFor, since(level::HISTORY_VISIBILITY) as past_for;
     }
 
@@ -124,7 +127,7 @@ options! {
         /// Time without a quorum after which the site enters island mode, or `None` to disable
         /// island mode.
         island: Option<Millis>, since(level::ISLANDS) as island_ms;
-        /// The site's numbering plan, or `None` for the default plan.
+        /// The site's telephone numbering plan, or `None` to use the centre's default plan.
         numbers: Option<NumberPlan>, since(level::NUMBER_PLANS) as numbers;
     }
 
@@ -142,8 +145,8 @@ options! {
 
     /// Optional centre-wide settings, added in feature level 4 or later.
     SettingsOptions as SettingsOptions {
-        /// The default numbering plan, which sites may override. If `None`, numbers stay as the
-        /// ingress sent them.
+        /// The default telephone numbering plan, which sites may override. If `None`, phone numbers
+        /// stay as the ingress sent them.
         numbers: Option<NumberPlan>, since(level::NUMBER_PLANS) as numbers;
     }
 }
@@ -195,8 +198,8 @@ mod tests {
         assert_eq!(Sample::from_stored(stored, ""), Ok(sample()));
     }
 
-    /// Checks that default options encode to nothing, so that binaries with and without a field
-    /// agree.
+    /// Checks that default queue and agent options equal the protobuf defaults and so are not
+    /// encoded. Binaries that know an option then produce the same bytes as those that do not.
     #[test]
     fn defaults_match_protobuf_defaults() {
         let queue: v1::QueueOptions = QueueOptions::default().to_stored();

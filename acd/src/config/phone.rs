@@ -9,8 +9,8 @@ use crate::limits;
 use crate::rejection::Rejection;
 
 text_type!(
-    /// The name of a phone on a site's PBX, or an external number starting with `+` that is dialled
-    /// from there. 1–64 bytes of `A-Z a-z 0-9 . _ - + * #`. Cloning is cheap.
+    /// The name of a phone on a site's PBX, or an external number starting with `+` that the PBX
+    /// dials. It consists of 1–64 characters from `A-Z a-z 0-9 . _ - + * #`. Cloning is cheap.
     PhoneName,
     "phone",
     can_be_dialled
@@ -29,7 +29,8 @@ fn can_be_dialled(text: &str) -> bool {
 pub struct PhoneNumber(EcoString);
 
 impl PhoneNumber {
-    /// Parses a number. Returns [`Rejection::InvalidId`] if it is invalid.
+    /// Parses a telephone number. Returns [`Rejection::InvalidId`] unless it is 2–32 digits with an
+    /// optional leading `+`.
     pub fn new(text: &str) -> Result<Self, Rejection> {
         let digits = text.strip_prefix('+').unwrap_or(text);
         let fits = (2..=limits::PHONE_DIGITS_MAX).contains(&digits.len());
@@ -59,7 +60,7 @@ impl fmt::Display for PhoneNumber {
     }
 }
 
-/// A phone that can be rung from every site.
+/// A phone, identified by its name and the site of its PBX so that any site can ring it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Phone {
     /// The phone's name on the site's PBX.
@@ -69,7 +70,8 @@ pub struct Phone {
 }
 
 impl Phone {
-    /// Returns whether this is a public network number rather than a PBX extension.
+    /// Returns whether the phone is reached through a public telephone number rather than a PBX
+    /// extension.
     pub(crate) fn is_external(&self) -> bool {
         self.name.as_str().starts_with('+')
     }

@@ -13,38 +13,40 @@ use crate::text::Label;
 /// An OpenID provider and the mapping of its claims to users and roles.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Provider {
-    /// The display name.
+    /// The OpenID provider's display name.
     pub name: Label,
     /// The issuer URL, exactly as the provider writes it (`https://…`).
     pub issuer: Label,
-    /// The contact centre's client id at the provider.
+    /// The OAuth client id under which the contact centre is registered at the OpenID provider.
     pub client: Label,
-    /// Scopes to request in addition to `openid`.
+    /// The OAuth scopes to request in addition to `openid`.
     pub scopes: Vec<Label>,
-    /// The claim that contains the user name.
+    /// The name of the OpenID claim that contains the user name.
     pub person: Label,
-    /// The domain to strip from user names, together with its `@`.
+    /// The domain to strip from the OpenID provider's user names, if any. The `@` before it is
+    /// stripped too.
     pub domain: Option<Label>,
-    /// The claim that contains the user's groups.
+    /// The name of the OpenID claim that contains the user's groups.
     pub groups: Label,
-    /// The roles of each group, sorted by group.
+    /// The roles granted to the members of each group at the OpenID provider, sorted by group.
     pub roles: Vec<GroupRoles>,
 }
 
 /// The roles granted to the members of a group at the OpenID provider.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GroupRoles {
-    /// The group's name at the provider.
+    /// The group's name at the OpenID provider.
     pub group: Label,
     /// The roles granted to the group's members.
     pub roles: Roles,
-    /// The scope that restricts the group's roles, or `None` if they are unrestricted.
+    /// The teams, queues and sites to which the group's roles are restricted, or `None` if they are
+    /// unrestricted.
     pub scope: Option<Scope>,
 }
 
 impl GroupRoles {
-    /// Returns the roles that a group may grant: the user roles, except those that come from the
-    /// roster.
+    /// Returns the roles that a group at the OpenID provider may grant: viewer, supervisor,
+    /// operator, admin and listener. The agent role comes only from the roster.
     pub fn grantable() -> Roles {
         Roles::of(&[Role::Viewer, Role::Supervisor, Role::Operator, Role::Admin, Role::Listener])
     }
@@ -88,7 +90,7 @@ impl Provider {
         Ok(self)
     }
 
-    /// Returns the roles of a member of `groups`.
+    /// Returns all roles granted to a user who belongs to `groups` at the OpenID provider.
     pub fn roles_of<'a>(&self, groups: impl IntoIterator<Item = &'a str>) -> Roles {
         let mut held = Roles::NONE;
         for group in groups {
@@ -99,8 +101,8 @@ impl Provider {
         held
     }
 
-    /// Returns the per-group scopes of a member of `groups`. A role that any of the groups grants
-    /// without a scope is unrestricted.
+    /// Returns the access scopes that restrict the roles of a user who belongs to `groups`, at most
+    /// one per group. A role that any of the groups grants without a scope is unrestricted.
     #[doc(alias = "scopes_of")]
     pub fn limits_of(&self, groups: &[&str]) -> Vec<RoleLimit> {
         let is_theirs = |of: &&GroupRoles| groups.contains(&of.group.as_str());
@@ -116,7 +118,7 @@ impl Provider {
         matching.into_iter().filter_map(limit_of).collect()
     }
 
-    /// Returns the provider's contribution to the state hash.
+    /// Returns the contribution of the OpenID provider's configuration to the state hash.
     pub(crate) fn hash(&self, out: &mut Digest) -> u128 {
         // No `..`, so that a new field cannot be omitted.
         let Self { name, issuer, client, scopes, person, domain, groups, roles } = self;
@@ -183,7 +185,8 @@ mod tests {
         Scope { sites, ..Scope::default() }
     }
 
-    /// Returns a provider with scopes for some of its groups.
+    /// Returns a test OpenID provider with the groups in `roles`, each restricted to the access
+    /// scope at the same index in `limits`.
     fn scoped_provider(roles: &[(&str, &[Role])], limits: &[Option<Scope>]) -> Provider {
         let mut provider = provider(roles);
         for (of, scope) in provider.roles.iter_mut().zip(limits) {

@@ -27,10 +27,10 @@ impl Priority {
     }
 }
 
-/// The effect of a priority on queue position.
+/// How far a priority advances a contact in its queue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum HeadStart {
-    /// The contact is placed as if it had arrived this much earlier.
+    /// The contact is queued as if it had arrived this much earlier.
     By(Millis),
     /// A head start longer than any wait, so that the contact always precedes those without strict
     /// priority.
@@ -38,7 +38,8 @@ pub enum HeadStart {
 }
 
 impl HeadStart {
-    /// Returns the head start as a duration.
+    /// Returns the time by which a contact's arrival is backdated for queue ordering. For `Strict`,
+    /// this is longer than any wait.
     pub fn millis(self) -> Millis {
         match self {
             Self::By(millis) => millis,
@@ -50,29 +51,31 @@ impl HeadStart {
 /// A required skill with a minimum level.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Requirement {
-    /// The required skill.
+    /// The skill that an agent must have.
     pub skill: SkillId,
-    /// The minimum skill level.
+    /// The minimum level that an agent must have in the skill.
     pub level: SkillLevel,
 }
 
 /// Required skills, sorted by id and without duplicates. Clones share the list.
 pub type Requirements = Arc<[Requirement]>;
 
-/// A routing step, which defines the agents eligible for a contact after some wait. Agents who
-/// match an earlier step are preferred.
+/// A routing step, which defines the agents who are eligible for a contact once it has waited for a
+/// given time. Agents who match an earlier step are preferred.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Step {
-    /// Time from entry into the queue until the step applies. 0 for the first step, then strictly
-    /// increasing.
+    /// How long a contact must have waited in the queue before this routing step applies. It is 0
+    /// for the first step and strictly increases with each later step.
     pub after: Millis,
-    /// Required skills, in addition to the contact's own.
+    /// The skills that agents need in this routing step, in addition to those that the contact
+    /// itself requires.
     pub skills: Requirements,
-    /// Sites whose agents are eligible. Empty means all sites.
+    /// The sites whose agents are eligible in this routing step. Empty means all sites.
     pub sites: Vec<SiteId>,
-    /// Further queues whose agents are eligible.
+    /// The queues, besides the contact's own, whose agents are eligible in this routing step.
     pub extra_queues: Vec<QueueId>,
-    /// Head start that the contact gains on reaching this step.
+    /// The time by which a contact advances in the queue on reaching this routing step, as if it
+    /// had arrived that much earlier.
     pub head_start: Millis,
 }
 
@@ -88,38 +91,43 @@ impl Default for Step {
     }
 }
 
-/// How to choose among otherwise equal agents.
+/// How a queue chooses among agents who are otherwise equally suitable for a contact.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[repr(u8)]
 pub enum Strategy {
-    /// The agent who has been idle longest.
+    /// Offers the contact to the agent who has been idle longest.
     #[default]
     LongestIdle = 0,
-    /// The agent with the lowest occupancy today, as of becoming idle.
+    /// Offers the contact to the agent with the lowest occupancy today, measured when each agent
+    /// last became idle.
     LeastOccupied = 1,
-    /// The agent with the highest sum of levels in the step's skills, then the longest idle.
+    /// Offers the contact to the agent with the highest total level in the skills that the routing
+    /// step requires. Ties go to the agent who has been idle longest.
     MostSkilled = 2,
-    /// The agent whose last offer is oldest.
+    /// Offers the contact to the agent who has gone longest without an offer.
     RoundRobin = 3,
 }
 
 /// How a queue distributes contacts across sites.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum SitePolicy {
-    /// A single global queue, regardless of site.
+    /// Offers contacts to agents at any site, as a single global queue.
     #[default]
     Any,
     /// Prefers agents at the contact's own site, and uses other sites only after `spill_after`.
     LocalFirst {
-        /// Time for which the contact waits for its own site, from entry into the queue.
+        /// How long after entering the queue a contact is offered only to agents at its own site.
         spill_after: Millis,
     },
-    /// Gives each site its share of the offers while it has an available agent.
+    /// Distributes offers among the listed sites in proportion to their weights, skipping sites
+    /// that have no available agent.
     Shares(Vec<(SiteId, u32)>),
-    /// Uses the site with the most available agents for this queue, until another site has at least
-    /// `hysteresis` more. Among agents who take several contacts, only the least loaded count.
+    /// Routes contacts to the site with the most available agents for the queue, and switches only
+    /// when another site has at least `hysteresis` more. Of the agents who can handle several
+    /// contacts at once, only the least loaded count as available.
     FreeCapacity {
-        /// The lead in available agents that another site needs in order to take over.
+        /// How many more available agents another site must have than the current one before
+        /// contacts are routed there instead.
         hysteresis: u32,
     },
 }
@@ -141,9 +149,10 @@ pub enum Overflow {
 pub struct ServiceTarget {
     /// Share of contacts to answer within the threshold, from 1 to 100 %.
     pub percent: u8,
-    /// The answer time threshold.
+    /// The service-level threshold: the wait within which a contact should be answered.
     pub within: Millis,
-    /// Contacts abandoned sooner than this, such as misdials, are counted separately.
+    /// The short-abandon threshold. Contacts abandoned after a shorter wait, such as misdials, are
+    /// counted separately from other abandons.
     pub short_abandon: Millis,
 }
 
@@ -182,7 +191,8 @@ impl CallbackRules {
 /// The share of a queue's conversations to record, and the retention of recordings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RecordingRules {
-    /// Percentage of conversations to record, from 0 to 100. With 0, only agents start recordings.
+    /// The percentage of conversations to record automatically, from 0 to 100. With 0, a
+    /// conversation is recorded only if its agent starts the recording.
     pub share: u8,
     /// Retention period of recordings, at most [`limits::RECORDINGS_KEPT_MAX`].
     pub keep: Millis,
@@ -204,18 +214,19 @@ impl RecordingRules {
 /// Configuration of a queue.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct QueueConfig {
-    /// Id that contacts, agents and other queues refer to.
+    /// The queue's id, by which contacts, agents and other queues refer to it.
     pub id: QueueId,
-    /// The display name.
+    /// The queue's display name.
     pub name: Label,
     /// The channels that the queue accepts.
     pub channels: Channels,
-    /// The service level target.
+    /// The queue's service level target, such as 80 % of contacts answered within 20 s.
     pub target: ServiceTarget,
-    /// 1–8 routing steps. The first starts at 0.
+    /// The queue's 1–8 routing steps, which widen the set of eligible agents as a contact waits.
+    /// The first step applies immediately.
     pub steps: Vec<Step>,
-    /// The head start of each priority, sorted and without duplicates. Unlisted priorities get
-    /// none.
+    /// How far each priority advances a contact in the queue, sorted by priority and without
+    /// duplicates. Unlisted priorities have no effect.
     pub head_starts: Vec<(Priority, HeadStart)>,
     /// How to choose among agents who are otherwise equally suitable for a contact.
     pub strategy: Strategy,
@@ -229,22 +240,24 @@ pub struct QueueConfig {
     pub cool_down: Millis,
     /// Time after which wrap-up ends automatically. 0 disables wrap-up.
     pub wrap_up: Millis,
-    /// Maximum conversation length, after which the contact is closed as orphaned.
+    /// The maximum duration of a conversation, after which its contact is closed as orphaned.
     pub handle_max: Millis,
-    /// Maximum wait for a busy preferred agent, unless the enqueue request overrides it.
+    /// How long a contact waits for its preferred agent while that agent is busy, unless the
+    /// enqueue request overrides it.
     pub preferred_wait: Millis,
-    /// Maximum number of waiting contacts.
+    /// The maximum number of contacts that may wait in the queue.
     pub length_max: u32,
     /// The maximum time for which a contact may wait in the queue. 0 means no limit other than the
     /// largest configurable duration.
     pub wait_max: Millis,
-    /// The handling of contacts beyond `length_max` or `wait_max`.
+    /// What happens to a contact that arrives when the queue has reached `length_max`, or that
+    /// waits longer than `wait_max`.
     pub overflow: Overflow,
     /// The handling of contacts that arrive while the queue is closed.
     pub closed: Overflow,
-    /// The opening hours, or `None` if the queue is always open.
+    /// The calendar of the queue's opening hours, or `None` if the queue is always open.
     pub calendar: Option<CalendarId>,
-    /// Whether desktops accept offers automatically.
+    /// Whether agents' desktops accept this queue's offers automatically.
     pub auto_answer: bool,
 }
 
@@ -283,8 +296,8 @@ impl QueueConfig {
         }
     }
 
-    /// Sorts the lists in the queue's configuration and checks the limits that do not depend on
-    /// other objects.
+    /// Sorts the lists in the queue's configuration and validates its values. References to other
+    /// configuration objects are not checked.
     pub fn normalise(mut self) -> Result<Self, Rejection> {
         if self.channels.is_empty() || self.channels.0 >= 1 << 5 {
             return Err(Rejection::InvalidConfig { what: "a queue takes at least one channel" });
@@ -371,7 +384,8 @@ impl QueueConfig {
         }
     }
 
-    /// Returns the head start that `priority` gives in this queue.
+    /// Returns the time by which `priority` advances a contact in this queue, as if the contact had
+    /// arrived that much earlier.
     pub fn head_start(&self, priority: Priority) -> Millis {
         let found = self.head_starts.iter().find(|(p, _)| *p == priority);
         found.map_or(Millis::ZERO, |(_, head_start)| head_start.millis())
@@ -391,7 +405,7 @@ pub(crate) fn normalise_requirements(list: Requirements) -> Result<Requirements,
     Ok(Requirements::from(sorted))
 }
 
-/// Rejects a duration above the configurable maximum.
+/// Rejects a configured duration that exceeds `limits::DURATION_MAX`.
 pub(crate) fn check_duration(duration: Millis) -> Result<(), Rejection> {
     if duration > limits::DURATION_MAX {
         return Err(Rejection::OutOfRange {
@@ -404,7 +418,7 @@ pub(crate) fn check_duration(duration: Millis) -> Result<(), Rejection> {
     Ok(())
 }
 
-/// Rejects a timeout that is zero or above the configurable maximum.
+/// Rejects a configured timeout that is zero or exceeds `limits::DURATION_MAX`.
 pub(crate) fn check_timeout(duration: Millis) -> Result<(), Rejection> {
     if duration == Millis::ZERO {
         return Err(Rejection::OutOfRange {

@@ -8,16 +8,19 @@ use crate::time::Millis;
 /// indefinitely.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Retention {
-    /// Retention of contact records and their amendments.
+    /// How long contact records and their later amendments are kept, or `None` to keep them
+    /// indefinitely.
     pub contacts: Option<Millis>,
-    /// Retention of audit entries.
+    /// How long audit entries are kept, or `None` to keep them indefinitely.
     pub audit: Option<Millis>,
-    /// Retention of interval statistics and agent state records. Must be at least that of contacts.
+    /// How long interval statistics and agent state records are kept, or `None` to keep them
+    /// indefinitely. Must be at least as long as for contact records.
     pub counters: Option<Millis>,
 }
 
 impl Retention {
-    /// Validates the retention periods against their limits.
+    /// Checks that each retention period is in range, and that interval statistics are kept at
+    /// least as long as contact records.
     pub fn normalise(self) -> Result<Self, Rejection> {
         let (min, max) = (Millis::days(1), limits::RECORDS_KEPT_MAX);
         for period in [self.contacts, self.audit, self.counters].into_iter().flatten() {

@@ -17,16 +17,16 @@ use crate::rejection::Rejection;
 use crate::text::Attributes;
 use crate::time::Millis;
 
-/// Which agents see a queue's earlier contacts and their notes in a customer's screen pop.
+/// Which agents see a customer's earlier contacts from a queue, and their notes, in the screen pop.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[doc(alias = "PastContactVisibility")]
 pub enum PastFor {
-    /// Only agents who serve the queue see its earlier contacts.
+    /// Only agents who serve the queue see a customer's earlier contacts from it.
     #[default]
     Queue,
-    /// All agents see the queue's earlier contacts.
+    /// All agents see a customer's earlier contacts from the queue.
     Everybody,
-    /// No agent sees the queue's earlier contacts.
+    /// No agent sees a customer's earlier contacts from the queue.
     Nobody,
 }
 
@@ -39,15 +39,15 @@ pub struct ScreenPopRules {
     pub look_up: Option<LookUp>,
 }
 
-/// A CRM page about a customer.
+/// The CRM page about a customer that is shown to an agent as a screen pop.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[doc(alias = "ScreenPopPage")]
 pub struct CardPage {
-    /// The URL template.
+    /// The URL template of the CRM page, with placeholders for contact attributes.
     pub url: CardUrl,
-    /// Whether the page is embedded in a frame, in addition to the link.
+    /// Whether the agent workspace embeds the CRM page in a frame, in addition to linking to it.
     pub framed: bool,
-    /// Whether agents open the page manually. Otherwise it opens automatically.
+    /// Whether agents open the CRM page manually. Otherwise it opens automatically.
     pub by_hand: bool,
 }
 
@@ -57,9 +57,10 @@ pub struct CardPage {
 pub struct LookUp {
     /// The URL of the CRM's customer lookup endpoint.
     pub url: WebUrl,
-    /// The response timeout, at most [`limits::LOOK_UP_WITHIN_MAX`].
+    /// How long to wait for the CRM's response, at most [`limits::LOOK_UP_WITHIN_MAX`].
     pub within: Millis,
-    /// Allowed private network addresses. Only these may be queried over plain HTTP.
+    /// The private network addresses at which the CRM may be queried. Plain HTTP is allowed only to
+    /// these addresses.
     pub addresses: Vec<IpAddr>,
 }
 
@@ -93,7 +94,7 @@ impl ScreenPopRules {
     }
 }
 
-/// A URL whose host is a name or an IPv4 address. Cloning is cheap.
+/// An HTTP or HTTPS URL whose host is a DNS name or an IPv4 address. Cloning is cheap.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WebUrl(EcoString);
 
@@ -110,15 +111,16 @@ impl WebUrl {
         &self.0
     }
 
-    /// Returns the URL reduced to its origin. For many services the rest of the URL is a secret
-    /// that grants access.
+    /// Returns the URL reduced to its origin (scheme, host and port). This hides the path and
+    /// query, which for many services contain an access secret.
     #[doc(alias = "origin")]
     pub fn server(&self) -> Self {
         Self(EcoString::from(origin(&self.0)))
     }
 
-    /// Returns the URL's origin with a 16-bit hash in place of the path and query. The hash shows
-    /// whether they changed, but is too short to recover them by brute force.
+    /// Returns a redacted URL: the origin followed by a 16-bit hash of the path and query, which
+    /// may contain a secret. The hash shows whether they changed, but is too short to recover them
+    /// by brute force.
     #[doc(alias = "redacted")]
     pub fn veiled(&self) -> Self {
         let server = origin(&self.0);
@@ -179,7 +181,8 @@ impl CardUrl {
         origin(&self.0)
     }
 
-    /// Fills in the template for a contact, percent-encoding the values.
+    /// Returns the screen pop URL for a contact, replacing the template's placeholders with
+    /// percent-encoded values.
     ///
     /// `{from}` is the customer's number, even for an outbound call. Returns `None` if the values
     /// would cause path traversal or make the URL too long.
@@ -256,7 +259,7 @@ fn is_secure_transport(scheme: &str, server: &str) -> bool {
     scheme == "https" || host == "localhost" || host.parse().is_ok_and(is_loopback)
 }
 
-/// Returns whether the path has a dot segment, such as `/../`.
+/// Returns whether the URL's path has a `.` or `..` segment, even a percent-encoded one.
 fn has_dot_segment(url: &str) -> bool {
     let path = split_url(url).map_or("", |(_, _, path)| path);
     let path = path.split(['?', '#']).next().unwrap_or_default();
@@ -266,8 +269,8 @@ fn has_dot_segment(url: &str) -> bool {
     })
 }
 
-/// Substitutes encoded values for the placeholders. Returns `None` if a value is missing, a brace
-/// is unclosed or the result is too long.
+/// Replaces each `{name}` in a URL template with the percent-encoded result of `value(name)`.
+/// Returns `None` if a value is missing, a brace is unclosed or the URL is too long.
 fn fill_template(template: &str, value: impl Fn(&str) -> Option<String>) -> Option<String> {
     let mut url = String::with_capacity(template.len());
     let mut rest = template;
@@ -284,7 +287,8 @@ fn fill_template(template: &str, value: impl Fn(&str) -> Option<String>) -> Opti
     Some(url)
 }
 
-/// Percent-encodes all but the unreserved characters (RFC 3986, section 2.3).
+/// Appends `value` to `url`, percent-encoding all but the unreserved characters (RFC 3986, section
+/// 2.3).
 fn percent_encode(value: &str, url: &mut String) {
     const HEX_DIGITS: &[u8; 16] = b"0123456789ABCDEF";
     for byte in value.bytes() {

@@ -9,22 +9,22 @@ use crate::rejection::Rejection;
 use crate::text::Label;
 use crate::time::{LogTime, Millis};
 
-/// Settings of the whole centre.
+/// The settings that apply to the whole contact centre, such as timeouts and reporting days.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Settings {
     /// Time for which an agent whose session is lost stays `Unreachable` before going `Offline`.
     pub unreachable_for: Millis,
-    /// Time for which a conversation continues without its agent or ingress before it is closed. A
-    /// text contact whose agent is gone is requeued instead.
+    /// How long a conversation continues after losing its agent or ingress before it is closed. A
+    /// text contact, such as a chat, that has lost its agent is requeued instead of closed.
     pub orphan_after: Millis,
     /// The time for which a call or chat whose ingress is disconnected keeps its queue position.
     pub stranded_for: Millis,
     /// The time for which a callback whose ingress is disconnected keeps its queue position.
     pub stranded_callback_for: Millis,
-    /// How long before a calendar's opening hours run out an alarm is raised.
+    /// How far in advance an alarm warns that a calendar's list of opening hours will run out.
     pub calendar_alarm_before: Millis,
-    /// Start times of reporting days in order, compiled by the proposer from the centre's time
-    /// zone. Days outside the list are 24 hours long.
+    /// The start times of reporting days, in order. They are computed from the centre's time zone
+    /// before being written to the log. Days outside the list are assumed to be 24 hours long.
     pub day_starts: Vec<LogTime>,
 }
 
@@ -61,8 +61,8 @@ impl Settings {
         Ok(self)
     }
 
-    /// Returns whether both settings have the same reporting days from `now` until either list
-    /// ends.
+    /// Returns whether `self` and `other` list the same reporting days from `now` until the end of
+    /// the shorter list.
     pub fn has_days_of(&self, other: &Self, now: LogTime) -> bool {
         let (Some(last), Some(other_last)) = (self.day_starts.last(), other.day_starts.last())
         else {
@@ -105,13 +105,14 @@ impl Settings {
     }
 }
 
-/// Validates the attributes that identify a customer in addition to `customer` and `from`.
+/// Validates the names of the contact attributes that identify a customer, in addition to the
+/// built-in `customer` and `from`.
 ///
 /// Their order is preserved, because the first one that a contact has identifies its customer.
 ///
 /// # Errors
 ///
-/// Fails if there are too many, a duplicate, or an invalid attribute name.
+/// Fails if there are too many names, or one is duplicated or invalid.
 pub fn normalise_customer_attributes(attributes: Vec<Label>) -> Result<Vec<Label>, Rejection> {
     let max = limits::CUSTOMER_ATTRIBUTES_MAX;
     limit("attributes that name customers", attributes.len(), max)?;

@@ -20,24 +20,27 @@ pub enum ReturnMode {
 /// Configuration of a site.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SiteConfig {
-    /// Id that agents, nodes and contacts refer to.
+    /// The site's id, by which agents, nodes and contacts refer to it.
     pub id: SiteId,
-    /// The display name.
+    /// The site's display name.
     pub name: Label,
     /// How the site returns to service after a loss.
     pub return_mode: ReturnMode,
-    /// Leadership preference, from 0 (only as a last resort) to 100 (first choice).
+    /// How strongly this site is preferred for hosting the Raft leader, from 0 (only as a last
+    /// resort) to 100 (first choice).
     pub leader_priority: u8,
 }
 
 impl SiteConfig {
-    /// Creates a site with the defaults: return after 30 s and leader priority 50.
+    /// Creates a site configuration with the defaults: a leader priority of 50, and automatic
+    /// return to service 30 s after recovering from a loss.
     pub fn new(id: SiteId, name: Label) -> Self {
         let return_mode = ReturnMode::After(Millis::seconds(30));
         Self { id, name, return_mode, leader_priority: 50 }
     }
 
-    /// Checks those limits of the site's configuration that do not depend on other objects.
+    /// Checks that the site's leader priority and its delay before returning to service are in
+    /// range.
     pub fn normalise(self) -> Result<Self, Rejection> {
         if let ReturnMode::After(duration) = self.return_mode {
             check_duration(duration)?;

@@ -25,8 +25,8 @@ macro_rules! objects {
         )+}
 
         impl Object {
-            /// Returns the highest feature level among the object's options that are set, or 0 if
-            /// it uses only fields that exist at level 3.
+            /// Returns the feature level that the configuration object requires: the highest among
+            /// its non-default options. Returns 0 if it uses only fields that exist at level 3.
             pub fn since(&self) -> u32 {
                 match self {
                     $(Self::$name(object) => object.options.since(),)+
@@ -43,13 +43,13 @@ macro_rules! objects {
 }
 
 objects! {
-    /// A site.
+    /// The complete configuration of a site.
     Site(WholeSite),
-    /// A skill.
+    /// The complete configuration of a skill.
     Skill(WholeSkill),
     /// A calendar of opening hours.
     Calendar(WholeCalendar),
-    /// A queue.
+    /// The complete configuration of a queue.
     Queue(WholeQueue),
     /// An agent on the roster.
     Agent(WholeAgent),
@@ -57,11 +57,11 @@ objects! {
     Choice(WholeChoice),
     /// A principal with manually assigned roles.
     Principal(WholePrincipal),
-    /// The settings of the centre.
+    /// The complete centre-wide settings.
     Settings(WholeSettings),
 }
 
-/// A site with all its fields.
+/// The complete configuration of a site, as set by a `Put` command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[doc(alias = "SiteSpec")]
 pub struct WholeSite {
@@ -71,19 +71,19 @@ pub struct WholeSite {
     pub options: SiteOptions,
 }
 
-/// A skill with all its fields.
+/// The complete configuration of a skill, as set by a `Put` command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[doc(alias = "SkillSpec")]
 pub struct WholeSkill {
-    /// Id that agents and queues refer to.
+    /// The skill's id, by which agents and queues refer to it.
     pub id: SkillId,
-    /// The display name.
+    /// The skill's display name.
     pub name: Label,
     /// The skill's optional settings, added in feature level 4 or later.
     pub options: SkillOptions,
 }
 
-/// A reason or disposition code with all its fields.
+/// The complete configuration of a reason or disposition code, as set by a `Put` command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[doc(alias = "CodeSpec")]
 pub struct WholeChoice {
@@ -93,19 +93,20 @@ pub struct WholeChoice {
     pub options: ChoiceOptions,
 }
 
-/// A calendar with all its fields.
+/// The complete configuration of an opening-hours calendar, as set by a `Put` command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[doc(alias = "CalendarSpec")]
 pub struct WholeCalendar {
-    /// The opening hours.
+    /// The calendar's id, name and intervals of opening hours.
     pub config: Calendar,
-    /// The recurrence rules from which the cluster extends the opening hours, if any.
+    /// The recurrence rules from which the leader computes the calendar's future opening hours, if
+    /// any.
     pub rules: Option<Rules>,
     /// The calendar's optional settings, added in feature level 4 or later.
     pub options: CalendarOptions,
 }
 
-/// A queue with all its fields.
+/// The complete configuration of a queue, as set by a `Put` command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[doc(alias = "QueueSpec")]
 pub struct WholeQueue {
@@ -114,21 +115,22 @@ pub struct WholeQueue {
     pub config: QueueConfig,
     /// The callback retry policy.
     pub callbacks: CallbackRules,
-    /// The recording rules, or `None` to disable recording.
+    /// The queue's call recording policy, or `None` to disable recording.
     pub recording: Option<RecordingRules>,
-    /// The screen pop and CRM lookup. Only admins may set a different CRM.
+    /// The queue's screen pop and CRM lookup configuration. Only admins may point it at a different
+    /// CRM.
     pub card: ScreenPopRules,
     /// The queue's optional settings, added in feature level 4 or later.
     pub options: QueueOptions,
 }
 
-/// A roster entry with all its fields.
+/// An agent's complete roster entry, as set by a `Put` command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[doc(alias = "AgentSpec")]
 pub struct WholeAgent {
     /// The agent's basic roster configuration, without the phone, teams or options.
     pub config: AgentConfig,
-    /// The roster phone, if any.
+    /// The agent's default phone, if any.
     pub phone: Option<Phone>,
     /// The agent's teams.
     pub teams: Vec<TeamId>,
@@ -136,35 +138,41 @@ pub struct WholeAgent {
     pub options: AgentOptions,
 }
 
-/// A principal with all its manually assigned fields.
+/// The complete configuration of a principal (a user or machine), including its manually assigned
+/// roles and scope, as set by a `Put` command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[doc(alias = "PrincipalSpec")]
 pub struct WholePrincipal {
-    /// The user or machine.
+    /// The id of the user or machine.
     pub id: PrincipalId,
-    /// The manually assigned roles.
+    /// The roles assigned to the principal manually, as opposed to through the roster or an OpenID
+    /// group.
     pub roles: Roles,
-    /// For an ingress, the site of its media.
+    /// If the principal is an ingress, the site that carries the media (such as call audio) of its
+    /// contacts.
     pub site: Option<SiteId>,
-    /// The scope that restricts the principal.
+    /// The teams, queues and sites that the principal may view and manage. An empty scope is
+    /// unrestricted.
     pub scope: Scope,
     /// The principal's optional settings, added in feature level 4 or later.
     pub options: PrincipalOptions,
 }
 
-/// The settings of the centre with all their fields.
+/// The complete centre-wide settings, as set by a `Put` command.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[doc(alias = "SettingsSpec")]
 pub struct WholeSettings {
     /// The contact centre's basic settings, such as its timeouts and reporting days.
     pub config: Settings,
-    /// The recurrence rules from which the cluster extends the reporting days, if any.
+    /// The recurrence rules from which the leader computes the start times of future reporting
+    /// days, if any.
     pub days: Option<Rules>,
-    /// Retention periods of records.
+    /// How long contact records, audit entries and interval statistics are kept.
     pub keep: Retention,
     /// The OpenID provider for single sign-on, if any.
     pub provider: Option<Provider>,
-    /// Attributes that identify a customer, in addition to `customer` and `from`.
+    /// The names of the contact attributes that identify a customer, in addition to the built-in
+    /// `customer` and `from`.
     pub customer_attributes: Vec<Label>,
     /// Optional centre-wide settings, added in feature level 4 or later.
     pub options: SettingsOptions,

@@ -16,48 +16,51 @@ pub struct Details {
     pub disposition: Option<Label>,
     /// Whether the customer's issue was resolved.
     pub resolved: Option<bool>,
-    /// Reference to the recording.
+    /// The identifier of the contact's call recording, if it was recorded.
     pub recording: Option<Label>,
-    /// For a consultation, the contact that it is about.
+    /// If this contact is a consultation, the id of the contact that the consulting agent is
+    /// handling.
     pub consult_of: Option<ContactId>,
-    /// This contact's consultations, oldest first.
+    /// The ids of the consultations that agents started about this contact, oldest first.
     pub consults: Vec<ContactId>,
-    /// The callback state, if any.
+    /// If the contact is a callback, its progress, such as the number of failed attempts.
     pub callback: Option<Callback>,
-    /// The segments handled by agents who transferred the contact, in order. At most
-    /// [`limits::TRANSFERS_PER_CONTACT_MAX`].
+    /// The disposition, wrap-up time and notes of each agent who transferred the contact, oldest
+    /// first. At most [`limits::TRANSFERS_PER_CONTACT_MAX`].
     pub earlier: Vec<ContactSegment>,
     /// Whether the agent is muted.
     pub muted: bool,
-    /// For a consultation, whether the colleague is in conference with the customer.
+    /// If this contact is a consultation, whether the consulted party has joined a conference with
+    /// the customer.
     pub in_conference: bool,
     /// Whether the contact was transferred to an external number.
     pub passed_out: bool,
-    /// The current agent's notes, which the next agent continues.
+    /// The current agent's notes on the contact. After a transfer, the next agent continues editing
+    /// them.
     pub notes: Option<Notes>,
     /// The contact's original channel and site if it became a callback, or `None` if they have not
     /// changed.
     pub origin: Option<Origin>,
-    /// Additional customer ids, each as a `customer` attribute.
+    /// Additional customer ids, each stored as a `customer` attribute.
     ///
-    /// For a consultation these identify the customer concerned; otherwise they are the ids that
-    /// did not fit in the attributes. The contact's notes and recordings are erased with that
-    /// customer.
+    /// For a consultation, they identify the customer being discussed; otherwise they are the ids
+    /// that did not fit in the contact's attributes. Erasing that customer also erases this
+    /// contact's notes and recordings.
     pub about: Attributes,
-    /// The customer's hash, if the customer was erased during the contact. The record must then be
-    /// anonymised.
+    /// The keyed hash of the customer's id, if the customer's data was erased while the contact was
+    /// live. The contact's record must then be anonymised.
     pub erased: Option<u128>,
 }
 
 impl Details {
-    /// Returns the combined notes of all agents.
+    /// Returns the combined notes of all agents who have handled the contact.
     pub(crate) fn all_notes(&self) -> Notes {
         let later = self.earlier.iter().filter_map(|earlier| earlier.notes.as_ref());
         later.fold(self.notes.clone().unwrap_or_default(), |all, later| all.and(later))
     }
 
-    /// Returns the contact segment of the transferring agent whose offer is `token`, creating it if
-    /// needed.
+    /// Returns the disposition, wrap-up time and notes of the agent who handled the contact under
+    /// offer `token` and transferred it. Creates an empty segment if there is none.
     pub(crate) fn segment_mut(&mut self, token: OfferToken) -> &mut ContactSegment {
         // Tokens increase monotonically.
         let mut at = self.earlier.partition_point(|earlier| earlier.token < token);
@@ -74,7 +77,8 @@ impl Details {
         &mut self.earlier[at]
     }
 
-    /// Merges the two oldest contact segments to make room for another.
+    /// Merges the data of the two earliest agents who transferred the contact into one segment, so
+    /// that another transfer fits within the limit.
     fn merge_oldest_segments(&mut self) {
         let ContactSegment { token: _, disposition, resolved, wrap_up, notes } =
             self.earlier.remove(0);
@@ -164,41 +168,45 @@ impl Details {
 /// wrap-up time and notes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ContactSegment {
-    /// The token of this agent's offer.
+    /// The token of the offer under which the transferring agent handled the contact.
     pub token: OfferToken,
-    /// The disposition code set by this agent.
+    /// The disposition code set by the agent who transferred the contact.
     pub disposition: Option<Label>,
-    /// Whether this agent considered the issue resolved.
+    /// Whether the agent who transferred the contact considered the customer's issue resolved.
     pub resolved: Option<bool>,
-    /// Wrap-up time, set when wrap-up ends.
+    /// The time that the transferring agent spent in wrap-up. It is zero until that wrap-up ends.
     pub wrap_up: Millis,
-    /// Notes that this agent added after the transfer.
+    /// The notes that the transferring agent added after the transfer.
     pub notes: Option<Notes>,
 }
 
-/// The state of a callback.
+/// The progress of a callback contact, such as its failed attempts and whether the customer has
+/// been reached.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Callback {
-    /// Whether the callback was requested during a call, whose hang-up must not cancel it.
+    /// Whether the customer requested the callback during an inbound call. If so, hanging up that
+    /// call does not cancel the callback.
     pub had_called: bool,
-    /// Whether the callback is due but held, for example until its queue opens.
+    /// Whether the callback is due but postponed, for example until its queue opens.
     pub held: bool,
     /// The number of failed attempts to call the customer back.
     pub attempts: u8,
     /// Whether the customer was reached and is still on the line.
     pub on_the_line: bool,
-    /// Whether a call ended during a callback attempt and no cause has been reported yet.
+    /// Whether the ingress reported a hang-up during the current callback attempt, but has not yet
+    /// reported why the attempt failed.
     pub hung_up: bool,
-    /// Time until which the customer may be being dialled or talking, after an agent accepted the
-    /// callback. Zero once the ingress has reported the outcome.
+    /// The time until which the ingress may be dialling or talking to the customer, set when an
+    /// agent accepts the callback. Reset to zero once the ingress reports that the attempt
+    /// connected or failed.
     pub called_until: AttendedTime,
 }
 
 /// The original channel and site of a contact that became a callback.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Origin {
-    /// The original channel.
+    /// The contact's channel before it became a callback.
     pub channel: Channel,
-    /// The original site of the contact's media.
+    /// The site that carried the contact's media before the contact became a callback.
     pub site: SiteId,
 }

@@ -18,7 +18,8 @@ pub(super) enum Case {
     Fold,
 }
 
-/// Returns `text` in NFC, without invisible characters, and with one kind of apostrophe and space.
+/// Returns `text` in Unicode NFC, with invisible characters removed and variant apostrophes and
+/// non-breaking spaces replaced by ASCII ones. `case` selects whether to case-fold it too.
 pub(super) fn normalise(text: &str, case: Case) -> String {
     let mut points = Vec::with_capacity(text.len());
     for c in text.chars().filter(|c| !is_invisible(*c) && *c != '\u{ad}') {

@@ -5,7 +5,8 @@
 //! so they are never regenerated. CJK compatibility ideographs are omitted, and Hangul is composed
 //! arithmetically.
 
-/// Primary composites as `(composite, first, second)`, sorted by composite.
+/// The characters that Unicode NFC composes from two code points (primary composites), as
+/// `(composite, first, second)`. Sorted by composite.
 #[rustfmt::skip]
 pub(super) static COMPOSITES: &[(u32, u32, u32)] = &[
     (0xc0, 0x41, 0x300), (0xc1, 0x41, 0x301), (0xc2, 0x41, 0x302), (0xc3, 0x41, 0x303), (0xc4, 0x41, 0x308),
@@ -219,7 +220,8 @@ pub(super) static COMPOSITES: &[(u32, u32, u32)] = &[
     (0x115bb, 0x115b9, 0x115af), (0x11938, 0x11935, 0x11930),
 ];
 
-/// The second code point of every pair in [`COMPOSITES`], sorted.
+/// The code points that can compose with a preceding character in Unicode NFC, sorted. Each is the
+/// second code point of a pair in [`COMPOSITES`].
 #[rustfmt::skip]
 pub(super) static COMPOSING: &[u32] = &[
     0x300, 0x301, 0x302, 0x303, 0x304, 0x306, 0x307, 0x308, 0x309, 0x30a, 0x30b, 0x30c, 0x30f, 0x311, 0x313, 0x314,
@@ -229,7 +231,8 @@ pub(super) static COMPOSING: &[u32] = &[
     0x115af, 0x11930,
 ];
 
-/// Characters that decompose but are never composed, as `(character, first, second or 0)`, sorted.
+/// The characters that Unicode NFC decomposes but never recomposes, sorted. Each row is
+/// `(character, first, second)`, where `second` is 0 if the character decomposes to one code point.
 #[rustfmt::skip]
 pub(super) static EXCLUDED: &[(u32, u32, u32)] = &[
     (0x340, 0x300, 0), (0x341, 0x301, 0), (0x343, 0x313, 0), (0x344, 0x308, 0x301), (0x374, 0x2b9, 0), (0x37e, 0x3b, 0),
@@ -260,7 +263,8 @@ pub(super) static EXCLUDED: &[(u32, u32, u32)] = &[
     (0x1d1be, 0x1d1bc, 0x1d16e), (0x1d1bf, 0x1d1bb, 0x1d16f), (0x1d1c0, 0x1d1bc, 0x1d16f),
 ];
 
-/// Non-zero canonical combining classes as `(first, last, class)`, sorted.
+/// The ranges of code points with a non-zero Unicode canonical combining class, as
+/// `(first, last, class)`. Sorted by code point.
 #[rustfmt::skip]
 pub(super) static COMBINING_CLASSES: &[(u32, u32, u8)] = &[
     (0x300, 0x314, 230), (0x315, 0x315, 232), (0x316, 0x319, 220), (0x31a, 0x31a, 232), (0x31b, 0x31b, 216),
@@ -344,8 +348,9 @@ pub(super) static COMBINING_CLASSES: &[(u32, u32, u8)] = &[
     (0x1e944, 0x1e949, 230), (0x1e94a, 0x1e94a, 7),
 ];
 
-/// Simple case folding of non-ASCII characters without a decomposition, as
-/// `(first, last, step, folded first)`, sorted.
+/// Unicode simple case folding for non-ASCII characters without a decomposition, sorted by code
+/// point. In a row `(first, last, step, folded)`, every `step`-th code point `c` in `first..=last`
+/// folds to `folded + (c - first)`.
 #[rustfmt::skip]
 pub(super) static CASE_FOLDS: &[(u32, u32, u32, u32)] = &[
     (0xb5, 0xb5, 1, 0x3bc), (0xc6, 0xc6, 1, 0xe6), (0xd0, 0xd0, 1, 0xf0), (0xd8, 0xd8, 1, 0xf8), (0xde, 0xde, 1, 0xfe),

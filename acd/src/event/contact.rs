@@ -15,7 +15,8 @@ use crate::time::{AttendedTime, LogTime, Millis};
 #[repr(u8)]
 #[doc(alias = "SiteSelectionReason")]
 pub enum SiteChoice {
-    /// The routing policy preferred no site over another.
+    /// The agent's site played no part in the selection, because the routing policy prefers no
+    /// site.
     Any = 0,
     /// The agent is at the contact's own site.
     Local = 1,
@@ -31,19 +32,19 @@ pub enum SiteChoice {
 /// The routing criteria that selected an agent for a contact, in comparison order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct OfferReason {
-    /// Whether the agent was the contact's preferred agent.
+    /// Whether the agent was selected as the contact's preferred agent, for whom it was waiting.
     pub preferred: bool,
     /// The earliest routing step that the agent matches, counted from 0.
     pub step: u8,
-    /// The agent's grade for the queue.
+    /// The agent's grade, that is, their priority for the contact's queue, from 1 (first) to 10.
     pub grade: Grade,
     /// Why the agent's site was chosen.
     pub site: SiteChoice,
     /// The strategy applied among otherwise equal agents.
     pub strategy: Strategy,
-    /// The agent's value under the strategy: idle sequence number (longest idle), occupancy in
-    /// parts per million (least occupied), sum of skill levels (most skilled) or last offer's
-    /// sequence number (round robin).
+    /// The value by which the routing strategy ranked the selected agent: the sequence number from
+    /// when they became idle (longest idle), occupancy in parts per million (least occupied), sum
+    /// of skill levels (most skilled) or last offer's sequence number (round robin).
     pub key: u64,
 }
 
@@ -59,7 +60,7 @@ pub enum OfferEnd {
     AgentLost = 2,
     /// The ingress could not bridge customer and agent.
     BridgeFailed = 3,
-    /// The ingress did not report the bridge in time.
+    /// The ingress did not confirm in time that it had connected the customer to the agent.
     BridgeTimeout = 4,
     /// The customer abandoned the contact.
     Abandoned = 5,
@@ -75,15 +76,15 @@ pub enum OfferEnd {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[repr(u8)]
 pub enum OverflowCause {
-    /// The queue was closed.
+    /// The contact's queue was closed.
     Closed = 0,
-    /// The queue was full.
+    /// The contact's queue had reached its maximum length.
     Full = 1,
-    /// The contact reached the maximum wait.
+    /// The contact reached its queue's maximum wait.
     WaitedTooLong = 2,
     /// A supervisor moved the contact.
     Moved = 3,
-    /// The queue was deleted.
+    /// The contact's queue was deleted.
     Deleted = 4,
     /// The contact's site is being drained.
     Drained = 5,
@@ -100,24 +101,26 @@ pub enum ContactEvent {
         channel: Channel,
         /// The contact's priority when it was enqueued.
         priority: Priority,
-        /// Arrival time minus head starts, in ms of log time. May be negative with strict priority.
+        /// The contact's effective arrival time, which determines its queue position: arrival minus
+        /// head starts, in ms of log time. May be negative with strict priority.
         effective: i64,
         /// The site of the contact's media.
         site: SiteId,
         /// The ingress that enqueued and owns the contact.
         ingress: PrincipalId,
     },
-    /// The contact is waiting, or waiting again, at its queue position.
+    /// The contact started or resumed waiting in a queue.
     Queued {
         /// The queue in which the contact waits.
         queue: QueueId,
     },
-    /// The callback was scheduled.
+    /// The contact is a callback and was scheduled for a later time.
     Scheduled {
         /// Time at which the callback starts waiting in its queue.
         until: LogTime,
     },
-    /// The contact reached a new routing step.
+    /// The contact has waited long enough to reach the next routing step, which widens the set of
+    /// eligible agents.
     StepReached {
         /// The routing step reached, counted from 0.
         step: u8,
@@ -133,9 +136,9 @@ pub enum ContactEvent {
     },
     /// The contact may now be offered to agents at other sites.
     Spilled,
-    /// The contact stopped waiting for its preferred agent.
+    /// The contact stopped waiting for its preferred agent and may now be offered to other agents.
     PreferredGivenUp {
-        /// The former preferred agent.
+        /// The preferred agent for whom the contact no longer waits.
         agent: AgentId,
     },
     /// The contact was offered to an agent.
@@ -148,14 +151,16 @@ pub enum ContactEvent {
         site: SiteId,
         /// The queue in which the contact waited.
         queue: QueueId,
-        /// The deadline for answering.
+        /// The time by which the agent must answer the offer, in attended time (log time minus
+        /// periods without a quorum).
         deadline: AttendedTime,
-        /// Whether the desktop accepts automatically.
+        /// Whether the agent's desktop accepts the offer automatically.
         auto_answer: bool,
         /// The routing criteria that selected this agent.
         reason: OfferReason,
     },
-    /// An offer ended.
+    /// The contact's offer to an agent ended, for example because it was declined, missed or
+    /// withdrawn.
     OfferEnded {
         /// The offer that ended.
         token: OfferToken,
@@ -173,11 +178,11 @@ pub enum ContactEvent {
     },
     /// Customer and agent are connected, so the contact is answered.
     Connected {
-        /// The offer's token.
+        /// The fencing token of the offer that the agent answered.
         token: OfferToken,
         /// The agent who answered.
         agent: AgentId,
-        /// Time that the contact waited in this queue.
+        /// The time that the contact waited in the queue from which it was answered.
         waited: Millis,
     },
     /// The customer was put on hold.
@@ -189,8 +194,8 @@ pub enum ContactEvent {
         /// The agent in wrap-up.
         agent: AgentId,
     },
-    /// The contact was transferred, by its agent or because the agent of a text contact stayed away
-    /// too long.
+    /// The contact was transferred to a queue, either by its agent or automatically because the
+    /// agent handling a chat, e-mail or message did not reconnect in time.
     Transferred {
         /// The transferring agent.
         agent: AgentId,
@@ -215,24 +220,26 @@ pub enum ContactEvent {
     },
     /// The contact's ingress was lost. The contact keeps its queue position.
     Stranded {
-        /// The deadline for the ingress to return.
+        /// The time by which the ingress must reconnect for the contact to resume waiting.
         deadline: AttendedTime,
     },
-    /// The contact's ingress returned.
+    /// The ingress of a stranded contact reconnected, so the contact can be offered again.
     Resumed,
     /// The agent or ingress was lost during the conversation.
     Orphaned {
-        /// The deadline for the agent or ingress to return.
+        /// The time by which the lost agent or ingress must reconnect for the conversation to
+        /// continue.
         deadline: AttendedTime,
     },
     /// The agent and ingress of an orphaned conversation are both connected again.
     Adopted,
-    /// A consultation started.
+    /// The contact's agent started a consultation with another agent.
     ConsultStarted {
         /// Id of the contact that represents the consultation.
         consult: ContactId,
     },
-    /// The disposition and resolution were set.
+    /// The contact's disposition code was set, together with whether the customer's issue was
+    /// resolved.
     DispositionSet {
         /// The disposition code.
         disposition: Label,
@@ -249,14 +256,15 @@ pub enum ContactEvent {
         /// Whether the customer's issue was resolved.
         resolved: bool,
     },
-    /// A recording reference was stored.
+    /// A reference to the contact's call recording was stored.
     RecordingSet {
         /// Reference to the recording.
         reference: Label,
     },
-    /// A CSAT score arrived. The contact may have closed long ago.
+    /// A customer satisfaction (CSAT) score arrived for the contact, which may have closed long
+    /// ago.
     CsatReceived {
-        /// The score, from 0 to 100.
+        /// The customer satisfaction score, from 0 to 100.
         score: u8,
     },
     /// The contact closed. Contains the final contact record.
@@ -269,21 +277,22 @@ pub enum ContactEvent {
         agent: AgentId,
         /// The agent's phone to ring.
         phone: Phone,
-        /// Whether answering the phone accepts the offer. If not, the agent has already accepted.
+        /// Whether answering the phone accepts the offer. If `false`, the agent has already
+        /// accepted it on the desktop.
         answers: bool,
     },
-    /// A supervisor requested to monitor, whisper or barge.
+    /// A supervisor requested to join the call in monitor, whisper or barge mode.
     Overheard {
         /// The supervisor who joins the call.
         principal: PrincipalId,
-        /// The supervisor's phone.
+        /// The phone on which the monitoring supervisor joins the call.
         phone: Phone,
         /// Whether the supervisor monitors, whispers or barges.
         how: MonitorMode,
     },
-    /// A conference of the customer, the agent and a colleague started.
+    /// A conference started between the customer, the agent and the consulted agent.
     ConferenceStarted {
-        /// Id of the contact that represents the consultation with the colleague.
+        /// The id of the consultation contact whose agent joined the conference.
         consult: ContactId,
     },
     /// The agent was muted or unmuted.
@@ -291,7 +300,7 @@ pub enum ContactEvent {
         /// Whether the agent is muted.
         muted: bool,
     },
-    /// The agent requested to start or pause recording.
+    /// The agent requested to start or pause the recording of the call.
     RecordingAsked {
         /// `true` to start recording the call, or `false` to pause the recording.
         on: bool,
@@ -316,12 +325,12 @@ pub enum ContactEvent {
     },
     /// The phone of a user who requested to monitor a call or play a recording was dialled.
     ListenerCalled {
-        /// The phone that was dialled.
+        /// The phone of the user who monitors the call or listens to its recording.
         phone: Phone,
-        /// The result of dialling the phone.
+        /// The result of dialling the user who monitors the call or listens to its recording.
         outcome: ListenerPhone,
     },
-    /// An agent wrote notes. The contact may be closed.
+    /// An agent saved notes on the contact, which may already be closed.
     NotesSet {
         /// The new notes. Empty if they were cleared.
         notes: Notes,

@@ -21,11 +21,11 @@ use crate::time::{LogTime, Millis};
 pub struct HistoryChunk {
     /// Time of the contact's arrival.
     pub arrived: LogTime,
-    /// The contact's initial channel and site.
+    /// The channel and site at which the contact first arrived.
     pub origin: Origin,
     /// The contact's channel when the chunk was recorded.
     pub channel: Channel,
-    /// Whether the contact is a consultation, which reports exclude.
+    /// Whether the contact is a consultation between agents. Reports exclude consultations.
     pub is_question: bool,
     /// The number of the contact's history events in earlier chunks.
     pub earlier: u32,
@@ -72,10 +72,11 @@ impl HistoryChunk {
     }
 }
 
-/// A summary of a contact's history chunks, stored in the contact and its record.
+/// A summary of the older events of a long contact history, which were moved to separate records
+/// (history chunks). Stored in the live contact and in its final record.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ChunkSummary {
-    /// Total number of events in the chunks.
+    /// The total number of events in all of the contact's history chunks.
     pub moments: u32,
     /// The first [`limits::PASSED_MAX`] distinct queues that the contact visited.
     pub queues: Vec<QueueId>,
@@ -83,8 +84,8 @@ pub struct ChunkSummary {
     pub agents: Vec<AgentId>,
     /// The first `limits::PASSED_MAX` distinct sites of the agents to whom the contact was offered.
     pub sites: Vec<SiteId>,
-    /// The contact's state at the end of the last chunk, which reports need to interpret later
-    /// events.
+    /// The contact's state at the end of its latest history chunk, which reports need to interpret
+    /// later events.
     pub carried: CarryOver,
 }
 
@@ -140,11 +141,14 @@ pub struct CarryOver {
     pub queue: QueueId,
     /// Time at which the contact entered `queue`, relative to its arrival.
     pub entered: Millis,
-    /// Whether the contact was an outbound call that had not been transferred.
+    /// Whether the contact was an outbound call that had not been transferred as of the end of the
+    /// previous history chunk.
     pub is_call: bool,
-    /// The offer or conversation in progress.
+    /// The contact's offer or conversation that was in progress at the boundary between two history
+    /// chunks, if any.
     pub with: Option<WithAgent>,
-    /// Wrap-ups in progress after transfers.
+    /// The wrap-ups, still in progress at the boundary between two history chunks, of agents who
+    /// had transferred the contact.
     pub wrap_ups: Vec<OpenWrapUp>,
 }
 
@@ -156,30 +160,32 @@ pub struct WithAgent {
     pub agent: AgentId,
     /// The agent's site.
     pub site: SiteId,
-    /// Time at which the agent answered, relative to the contact's arrival.
+    /// The time at which the agent answered, relative to the contact's arrival, or `None` if the
+    /// offer is still unanswered.
     pub answered: Option<Millis>,
     /// The start of the current hold, relative to the contact's arrival, or `None` if the customer
     /// is not on hold.
     pub held: Option<Millis>,
-    /// Total hold time, excluding the current hold.
+    /// The total time that this agent has kept the customer on hold, excluding the current hold.
     pub hold: Millis,
     /// The end of the conversation, relative to the contact's arrival, or `None` if it has not
     /// ended.
     pub over: Option<Millis>,
 }
 
-/// An agent's wrap-up after a transfer.
+/// The unfinished wrap-up of an agent who transferred a contact, carried from one chunk of the
+/// contact's history to the next.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OpenWrapUp {
     /// The agent in wrap-up.
     pub agent: AgentId,
     /// The agent's site.
     pub site: SiteId,
-    /// The queue from which the agent had answered.
+    /// The queue from which the agent in wrap-up had answered the contact.
     pub queue: QueueId,
     /// The start of the wrap-up, relative to the contact's arrival.
     pub since: Millis,
-    /// Whether the conversation was an outbound call.
+    /// Whether the conversation that the agent is wrapping up was an outbound call.
     pub has_called: bool,
 }
 
@@ -219,7 +225,8 @@ pub(crate) struct HistorySlice<'a> {
 }
 
 impl<'a> HistorySlice<'a> {
-    /// Creates the final slice of a history: the `events` that follow the recorded `chunks`.
+    /// Creates the final slice of a contact's history. `chunks` summarises the older events that
+    /// were already recorded, and `events` are those that follow.
     pub fn of(chunks: Option<&'a ChunkSummary>, events: &'a [HistoryEntry]) -> Self {
         Self { carried: chunks.map(|chunks| &chunks.carried), events }
     }

@@ -17,12 +17,13 @@ use crate::table::Slot;
 pub(super) struct DemandClass {
     pub(super) key: DemandKey,
     pub(super) demand: Demand,
-    /// The medium and agent ordering (together, a lane) used to look up available agents for these
-    /// contacts.
+    /// The medium of these contacts and the agent ordering that their queue's strategy uses.
+    /// Selects the sorted list in which to look for an available agent.
     pub(super) lane: Lane,
     /// The waiting contacts, in queue order.
     pub(super) waiting: BTreeMap<QueuePosition, Slot<Contact>>,
-    /// The eligible classes of agents, grouped into tiers with the best fit first.
+    /// The classes of interchangeable agents who may take these contacts, grouped into tiers of
+    /// equal fit, best first.
     pub(super) tiers: TieredBits<Fit>,
 }
 
@@ -32,14 +33,15 @@ impl DemandClass {
     }
 }
 
-/// Sentinel queue position for a class without waiting contacts. Sorts after every real position.
+/// The placeholder for the queue position of the first contact in a demand class (a group of
+/// interchangeable waiting contacts) that is empty. Sorts after every real position.
 const EMPTY_HEAD: QueuePosition = QueuePosition { effective: i64::MAX, seq: Seq(u64::MAX) };
 
 /// All demand classes: groups of waiting contacts that are interchangeable for routing.
 #[derive(Clone, Default)]
 pub(super) struct DemandClasses {
     classes: ClassSlab<DemandClass>,
-    /// The class number of each waiting contact, indexed by the contact's slot.
+    /// The number of the demand class in which each contact waits, indexed by the contact's slot.
     at: Vec<Option<u32>>,
     heads: Vec<QueuePosition>,
     non_empty: [DenseBits; Medium::COUNT],
@@ -69,19 +71,19 @@ impl DemandClasses {
         number
     }
 
-    /// Removes an empty class.
+    /// Removes demand class `number`, which must have no waiting contacts, and returns its key.
     pub(super) fn remove(&mut self, number: u32) -> DemandKey {
         let class = self.classes.remove(number);
         debug_assert!(class.waiting.is_empty());
         class.key
     }
 
-    /// Iterates over the class numbers in use.
+    /// Iterates over the numbers of all existing demand classes.
     pub(super) fn numbers(&self) -> impl Iterator<Item = u32> + use<> {
         self.classes.numbers()
     }
 
-    /// Returns the class in which a contact waits.
+    /// Returns the number of the demand class in which `contact` waits, if any.
     pub(super) fn class_of(&self, contact: Slot<Contact>) -> Option<u32> {
         *self.at.get(contact.index())?
     }
@@ -100,7 +102,8 @@ impl DemandClasses {
         self.update_head(number);
     }
 
-    /// Removes a contact and returns the class that it left.
+    /// Removes a waiting contact from its demand class and returns the number of that class, or
+    /// `None` if it was in none.
     pub(super) fn remove_contact(
         &mut self,
         contact: Slot<Contact>,
@@ -125,8 +128,8 @@ impl DemandClasses {
         self.non_empty[medium.index()].set(number, head.is_some());
     }
 
-    /// Returns the class among `classes` with the earliest waiting contact in `media`, and that
-    /// contact's position.
+    /// Finds the contact with the earliest queue position among those that wait in the demand
+    /// classes `classes` and use one of `media`. Returns the number of its class and its position.
     pub(super) fn earliest_class(
         &self,
         classes: TierMembers<'_, Grade>,
@@ -136,8 +139,8 @@ impl DemandClasses {
         media.iter().filter_map(of_medium).min_by_key(|(_, place)| *place)
     }
 
-    /// Iterates over the non-empty `classes` in `media`, each with the queue position of its first
-    /// waiting contact.
+    /// Iterates over the demand classes in `classes` that have waiting contacts in one of `media`.
+    /// Yields each class's number and the queue position of its first contact.
     pub(super) fn heads<'a>(
         &'a self,
         classes: TierMembers<'a, Grade>,

@@ -25,15 +25,16 @@ pub(crate) struct SupplyKey {
     /// Whether the agents take only their own site's contacts, because the site is lost or
     /// returning to service.
     pub(crate) local_only: bool,
-    /// Queues served, sorted by slot.
+    /// The queues that the agents serve, each with the agents' grade for it, sorted by queue slot.
     pub(crate) queues: Vec<(Slot<Queue>, Grade)>,
-    /// Skills, sorted by slot.
+    /// The agents' skills, each with its level, sorted by skill slot.
     pub(crate) skills: Vec<(Slot<Skill>, SkillLevel)>,
     pub(crate) capacity: Capacity,
 }
 
 impl SupplyKey {
-    /// Builds the key of an agent who works at `site`.
+    /// Builds the key that groups `agent`, who works at `site`, with the agents who are
+    /// interchangeable with it for routing.
     pub(crate) fn of(
         agent: &Agent,
         site: Slot<Site>,
@@ -52,17 +53,19 @@ impl SupplyKey {
     }
 }
 
-/// The sites to which a contact in a local-first queue may go.
+/// The sites whose agents may be offered a contact in a local-first queue: at first only the
+/// contact's own site, and all sites once it has spilled over.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct SiteScope {
-    /// The contact's own site.
+    /// The site that hosts the contact's media, whose agents are preferred.
     pub(crate) own_site: Slot<Site>,
-    /// Whether the contact may go to other sites.
+    /// Whether the contact may now also be offered to agents at sites other than its own.
     pub(crate) spilled: bool,
 }
 
 impl SiteScope {
-    /// Returns the scope if `queue` is local-first. Other queues ignore the contact's site.
+    /// Returns this site restriction if `queue` is local-first, or `None` otherwise, because only
+    /// local-first queues consider the contact's site.
     pub(crate) fn in_queue(self, queue: &Queue) -> Option<Self> {
         matches!(queue.config.site_policy, SitePolicy::LocalFirst { .. }).then_some(self)
     }
@@ -75,14 +78,15 @@ pub(crate) struct DemandKey {
     pub(crate) channel: Channel,
     /// The routing step that the contacts have reached.
     pub(crate) step: u8,
-    /// Skills that the contacts themselves require.
+    /// The skills that the contacts require individually, in addition to those of their queue's
+    /// routing steps.
     pub(crate) requirements: Requirements,
-    /// The sites to which the contacts may go. Set only in a local-first queue.
+    /// The sites whose agents may be offered the contacts. `None` unless the queue is local-first.
     pub(crate) scope: Option<SiteScope>,
     /// Sites whose phones are unreachable from the contacts' own site.
     pub(crate) unreachable_sites: Vec<SiteId>,
-    /// The contacts' own site, if it is lost or returning to service, so that its agents take only
-    /// local contacts.
+    /// The contacts' own site if it is lost or returning to service, and otherwise `None`. The
+    /// agents of such a site may take only that site's contacts.
     pub(crate) returning: Option<Slot<Site>>,
 }
 
@@ -99,22 +103,24 @@ impl DemandKey {
     }
 }
 
-/// A routing step with its ids resolved to slots.
+/// A queue's routing step, with its skill, site and queue ids resolved to table slots.
 #[derive(Clone)]
 struct ResolvedStep {
     skills: Vec<(Slot<Skill>, SkillLevel)>,
-    /// The eligible sites. Empty means all.
+    /// The sites whose agents are eligible in this routing step. Empty means all sites.
     sites: Vec<Slot<Site>>,
     extra_queues: Vec<Slot<Queue>>,
 }
 
-/// The routing requirements of a class of waiting contacts, with ids resolved to slots.
+/// The routing requirements shared by a group of interchangeable waiting contacts, with queue, site
+/// and skill ids resolved to table slots.
 #[derive(Clone)]
 pub(crate) struct Demand {
     queue: Slot<Queue>,
-    /// The routing steps up to and including the current one.
+    /// The queue's routing steps, up to and including the step that the contacts have reached.
     steps: Vec<ResolvedStep>,
-    /// Skills and minimum levels that the contacts themselves require.
+    /// The skills and minimum levels that the contacts require individually, in addition to those
+    /// of their queue's routing steps.
     own_skills: Vec<(Slot<Skill>, SkillLevel)>,
     scope: Option<SiteScope>,
     unreachable_sites: Vec<Slot<Site>>,
@@ -131,11 +137,12 @@ pub(crate) struct Demand {
 pub(crate) struct Fit {
     /// The earliest routing step that the agent matches.
     pub(crate) step: u8,
-    /// The agent's grade for the queue.
+    /// The agent's grade, that is, their priority for the contact's queue, from 1 (first) to 10.
     pub(crate) grade: Grade,
     /// 1 if the contact is in a local-first queue and the agent is at another site, otherwise 0.
     pub(crate) remote: u8,
-    /// For most-skilled queues, [`SKILL_SUM_MAX`] minus the sum of skill levels.
+    /// [`SKILL_SUM_MAX`] minus the sum of the agent's levels in the required skills, so that more
+    /// skilled agents sort first. 0 unless the queue uses the most-skilled strategy.
     pub(crate) skill_deficit: u16,
 }
 
@@ -143,18 +150,21 @@ pub(crate) struct Fit {
 /// and 8 of the contact, each at level 10.
 pub(crate) const SKILL_SUM_MAX: u16 = 160;
 
-/// The reason why an agent is ineligible. The first applicable variant is reported.
+/// The reason why an agent is not eligible for a contact. The first applicable variant is reported.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Ineligibility {
-    /// The agent is at a returning or lost site, and the contact is at another site.
+    /// The agent's site is lost or returning to service, so the agent takes only that site's
+    /// contacts, and this contact is at another site.
     LocalOnly,
-    /// The agent is at this site, whose phones are unreachable from the contact's site.
+    /// The agent works at the given site, whose phones are unreachable from the contact's site.
     Unreachable(Slot<Site>),
-    /// The agent's site is not eligible for the contact, or not yet.
+    /// The contact's routing step or site policy does not allow agents at this agent's site, or
+    /// does not allow them yet.
     Site,
-    /// The agent serves neither the contact's queue nor one of the routing step's extra queues.
+    /// The agent serves neither the contact's queue nor any other queue whose agents the contact's
+    /// routing step makes eligible.
     Queue,
-    /// The agent lacks this skill or the required level.
+    /// The agent lacks the given skill, which the contact requires, or has it at too low a level.
     Skill(Slot<Skill>),
 }
 
@@ -249,8 +259,8 @@ impl Demand {
         }
     }
 
-    /// Returns whether the agents are restricted to their own site's contacts and these contacts
-    /// are at another site.
+    /// Returns whether the agents described by `supply` may take only their own site's contacts,
+    /// while the contacts with these requirements are at another site.
     fn is_foreign_to(&self, supply: &SupplyKey) -> bool {
         supply.local_only && self.returning != Some(supply.site)
     }
@@ -289,7 +299,9 @@ impl Demand {
     }
 }
 
-/// Returns the sum of skill levels if all requirements are met, or else the first unmet skill.
+/// Checks the skills of the agents described by `supply` against the `needed` minimum levels.
+/// Returns the sum of their levels in those skills, or else the first skill that is missing or too
+/// low.
 fn match_skills(
     needed: &[(Slot<Skill>, SkillLevel)],
     supply: &SupplyKey,

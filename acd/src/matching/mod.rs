@@ -46,7 +46,8 @@ pub(crate) use select::{AgentSelection, SiteSelectionState, named};
 pub(crate) use supply::Availability;
 use supply::SupplyClasses;
 
-/// A read-only view of the centre's state that the matcher needs in addition to its own classes.
+/// A read-only view of the contact, agent, queue, site and skill tables and the current time, which
+/// the matcher needs for routing decisions.
 #[derive(Clone, Copy)]
 pub(crate) struct MatchView<'a> {
     pub(crate) contacts: &'a Table<Contact>,
@@ -73,12 +74,14 @@ macro_rules! view {
 }
 pub(crate) use view;
 
-/// Computes a replica-local hash of a demand key.
+/// Hashes a contact's routing requirements for the matcher's lookup table. The hash is local to
+/// this replica and is not part of the replicated state.
 fn hash_of(key: &DemandKey) -> u64 {
     FixedState::with_seed(0).hash_one(key)
 }
 
-/// The numbers of the matcher's classes that became empty, oldest first and without duplicates.
+/// The numbers of the matcher's classes (groups of interchangeable agents or contacts) that became
+/// empty and are kept for reuse. Oldest first, without duplicates.
 #[derive(Clone, Default)]
 struct EmptyClasses {
     queue: VecDeque<u32>,
@@ -86,8 +89,8 @@ struct EmptyClasses {
 }
 
 impl EmptyClasses {
-    /// Records that class `number` has become empty. If there are too many empty classes, returns
-    /// the oldest as a candidate for removal.
+    /// Records that the matcher's agent or contact class `number` has become empty. If more than
+    /// `limits::EMPTY_CLASSES_KEPT` are recorded, returns the oldest as a candidate for removal.
     fn record(&mut self, number: u32) -> Option<u32> {
         let index = number as usize;
         if self.listed.len() <= index {
@@ -122,7 +125,8 @@ pub(crate) struct Matcher {
     /// the hash of their key. Most new contacts belong to an existing class.
     demand_numbers: HashTable<u32>,
     empty_demands: EmptyClasses,
-    /// Contacts that wait for a busy preferred agent instead of in a class.
+    /// The contacts that wait for a busy preferred agent, by agent and in queue order. They are not
+    /// matched with any other agent.
     for_agent: BTreeMap<Slot<Agent>, BTreeMap<QueuePosition, Slot<Contact>>>,
     waits_for: BTreeMap<Slot<Contact>, Slot<Agent>>,
 }
@@ -130,8 +134,8 @@ pub(crate) struct Matcher {
 impl Matcher {
     // -- Agents ---------------------------------------------------------------------------------
 
-    /// Puts an agent into the class of interchangeable agents for `key`. An agent who changes class
-    /// starts with no available media.
+    /// Puts `agent` into the class of interchangeable agents for `key`. An agent who changes class
+    /// is unavailable for offers until `set_availability` is called.
     pub(crate) fn classify(&mut self, agent: Slot<Agent>, key: SupplyKey) {
         if let Some(class) = self.supply.class_of(agent) {
             if self.supply.class(class).key == key {
@@ -146,7 +150,8 @@ impl Matcher {
         self.supply.join(agent, number);
     }
 
-    /// Removes an agent from its class.
+    /// Removes `agent` from its class of interchangeable agents, so that it is no longer matched
+    /// with contacts.
     pub(crate) fn declassify(&mut self, agent: Slot<Agent>) {
         if let Some(left) = self.supply.leave(agent)
             && self.supply.class(left).members.is_empty()
@@ -156,8 +161,8 @@ impl Matcher {
         }
     }
 
-    /// Updates an agent's available media and routing rank. Returns whether any medium has newly
-    /// become available.
+    /// Updates the media in which `agent` can take a contact, and the values that rank it against
+    /// other agents. Returns whether the agent became available in any additional medium.
     pub(crate) fn set_availability(
         &mut self,
         agent: Slot<Agent>,
@@ -220,7 +225,7 @@ impl Matcher {
         self.demands.class(number).key.requirements.clone()
     }
 
-    /// Makes a contact wait for one agent only.
+    /// Makes `contact` wait for its preferred `agent` only, at queue position `position`.
     pub(crate) fn enqueue_for_agent(
         &mut self,
         contact: Slot<Contact>,
@@ -231,7 +236,8 @@ impl Matcher {
         self.waits_for.insert(contact, agent);
     }
 
-    /// Removes a contact from its class or its preferred agent's list.
+    /// Removes a waiting contact from the matcher, whether it waits for any eligible agent or only
+    /// for its preferred agent.
     pub(crate) fn remove_contact(&mut self, contact: Slot<Contact>, position: QueuePosition) {
         if let Some(left) = self.demands.remove_contact(contact, position) {
             if self.demands.class(left).waiting.is_empty()
@@ -249,34 +255,37 @@ impl Matcher {
         }
     }
 
-    /// Returns the number of the demand class for `key`, if it exists.
+    /// Returns the number of the demand class (group of interchangeable waiting contacts) with
+    /// routing requirements `key`, if it exists.
     fn demand_number(&self, key: &DemandKey) -> Option<u32> {
         let is_match = |number: &u32| self.demands.class(*number).key == *key;
         self.demand_numbers.find(hash_of(key), is_match).copied()
     }
 
-    /// Returns whether any contact waits for this agent only.
+    /// Returns whether any contact is waiting for `agent` as its preferred agent.
     pub(crate) fn is_waited_for(&self, agent: Slot<Agent>) -> bool {
         self.for_agent.contains_key(&agent)
     }
 
-    /// Returns the contacts that wait for this agent, in queue order.
+    /// Returns the contacts that are waiting for `agent` as their preferred agent, in queue order.
     pub(crate) fn waiting_for(&self, agent: Slot<Agent>) -> Vec<Slot<Contact>> {
         self.for_agent.get(&agent).map(|w| w.values().copied().collect()).unwrap_or_default()
     }
 
-    /// Returns the only agent for whom this contact waits, if any.
+    /// Returns the preferred agent for whom `contact` is waiting, if any.
     pub(crate) fn waits_for(&self, contact: Slot<Contact>) -> Option<Slot<Agent>> {
         self.waits_for.get(&contact).copied()
     }
 
-    /// Returns whether the number of non-empty demand classes has reached
-    /// `limits::DEMAND_CLASSES_MAX`.
+    /// Returns whether the number of distinct sets of routing requirements among waiting contacts
+    /// has reached `limits::DEMAND_CLASSES_MAX`.
     pub(crate) fn is_full(&self) -> bool {
         self.demands.occupied >= limits::DEMAND_CLASSES_MAX
     }
 
-    /// Returns whether a contact with demand `key` would exceed the limit on distinct demands.
+    /// Returns whether adding a contact with routing requirements `key` would exceed
+    /// `limits::DEMAND_CLASSES_MAX`, the limit on distinct sets of requirements among waiting
+    /// contacts.
     pub(crate) fn is_full_for(&self, key: &DemandKey) -> bool {
         let waits = |n: u32| !self.demands.class(n).waiting.is_empty();
         self.is_full() && !self.demand_number(key).is_some_and(waits)
@@ -333,7 +342,8 @@ impl Matcher {
         Demand::compile(key, config, view.queues, view.sites, view.skills)
     }
 
-    /// Iterates over the supply classes and their logged-in agents, in arbitrary order.
+    /// Iterates over the classes of interchangeable agents in arbitrary order, yielding each
+    /// class's key and its logged-in agents.
     pub(crate) fn supply_classes(&self) -> impl Iterator<Item = (&SupplyKey, &[Slot<Agent>])> {
         let classes = self.supply.numbers().map(|number| self.supply.class(number));
         classes.map(|class| (&class.key, &*class.members))
@@ -341,7 +351,8 @@ impl Matcher {
 
     // -- Invariant checks -------------------------------------------------------------------------
 
-    /// Returns an agent's last recorded availability and rank.
+    /// Returns what the matcher last recorded for `agent`: the media in which it can take a
+    /// contact, and the values that rank it against other agents.
     pub(crate) fn availability_of(&self, agent: Slot<Agent>) -> Availability {
         self.supply.availability(agent)
     }
@@ -356,7 +367,8 @@ impl Matcher {
         Some(&self.demands.class(self.demands.class_of(contact)?).key)
     }
 
-    /// Returns the number of the matcher's waiting lists that contain `contact` at `position`.
+    /// Returns the number of the matcher's waiting lists that contain `contact` at `position`. Used
+    /// to check the invariant that a queued contact is in exactly one list.
     pub(crate) fn count_list_entries(
         &self,
         contact: Slot<Contact>,

@@ -16,16 +16,18 @@ use crate::queue::{Queue, SiteCredit};
 use crate::site::Site;
 use crate::table::Slot;
 
-/// The agent selected for a contact, and the reasons.
+/// The agent that routing selected for a contact, and the criteria behind the selection.
 #[derive(Clone, Debug)]
 pub(crate) struct AgentSelection {
     pub(crate) agent: Slot<Agent>,
     pub(crate) reason: OfferReason,
-    /// The site selection state to store in the queue.
+    /// The updated state of the queue's site policy, such as the share credits, to store in the
+    /// queue when the offer is made. `None` if there is nothing to update.
     pub(crate) site_state: Option<SiteSelectionState>,
 }
 
-/// The state that a queue keeps between site selections.
+/// The state that a queue's site policy keeps from one offer to the next: each site's credit when
+/// distributing by shares, or the current site when distributing by free capacity.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum SiteSelectionState {
     Credits(Vec<SiteCredit>),
@@ -74,8 +76,8 @@ impl Matcher {
         })
     }
 
-    /// Returns the best contact for an available agent. The agent is not necessarily the best for
-    /// that contact.
+    /// Returns the waiting contact that an available agent should take next, by the agent's grade
+    /// and then queue position. Another agent may still be a better match for that contact.
     pub(crate) fn best_contact(
         &self,
         agent: Slot<Agent>,
@@ -84,7 +86,8 @@ impl Matcher {
         self.best_contact_in_media(agent, self.supply.availability(agent).media, view)
     }
 
-    /// Returns the best contact in `media` for an agent.
+    /// Returns the waiting contact in one of `media` that `agent` should take next, by the agent's
+    /// grade and then queue position.
     pub(crate) fn best_contact_in_media(
         &self,
         agent: Slot<Agent>,
@@ -154,8 +157,9 @@ impl Matcher {
         !contact.past_offers.is_empty() && contact.excludes(view.agents.get(agent).id(), view.now)
     }
 
-    /// Returns the best available agent from the best-fitting tier of agent classes that has one,
-    /// optionally restricted to `site`.
+    /// Returns the best available agent for `contact`, with its fit and sort key, optionally
+    /// considering only agents at `site`. Agents are ranked first by their fit to the contact's
+    /// requirements, then by load and the queue's strategy.
     fn best_in_tiers(
         &self,
         class: &DemandClass,
@@ -183,8 +187,11 @@ impl Matcher {
         None
     }
 
-    /// Selects an agent for a queue that chooses the site at offer time: first the best available
-    /// step and grade, then the site, then the best agent at that site.
+    /// Selects an agent for a contact whose queue distributes contacts among sites by shares or
+    /// free capacity.
+    ///
+    /// Finds the best routing step and grade for which an agent is available, chooses among the
+    /// sites that have such agents, and takes the best agent at that site.
     fn choose_site_and_agent(
         &self,
         class: &DemandClass,
@@ -239,10 +246,11 @@ impl Matcher {
     }
 }
 
-/// Chooses a site by the queue's site policy. `candidates` are sites sorted by id, with their
-/// counts of available agents.
+/// Chooses the site that gets a queue's next contact, according to the queue's site policy.
+/// `candidates` are sites sorted by id, with their counts of available agents.
 ///
-/// Returns the chosen index, the state for the queue to store, and the rule applied.
+/// Returns the chosen site's index in `candidates`, the policy state to store in the queue, and the
+/// reason for the choice.
 fn choose_site(
     queue: &Queue,
     candidates: &[(&SiteId, u32, Slot<Site>)],

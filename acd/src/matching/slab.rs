@@ -2,8 +2,8 @@
 
 use alloc::vec::Vec;
 
-/// A slab of the matcher's classes, which reuses vacant entries first. Entry numbers are local to
-/// this replica.
+/// A slab that stores the matcher's classes (groups of interchangeable agents or contacts) by
+/// number. Freed numbers are reused first, and numbers are local to this replica.
 #[derive(Clone)]
 pub(super) struct ClassSlab<T> {
     slots: Vec<Option<T>>,
@@ -65,7 +65,8 @@ impl<T> ClassSlab<T> {
         item
     }
 
-    /// Returns a snapshot of the numbers in use.
+    /// Iterates over the numbers of the occupied slab entries. The numbers are copied, so the slab
+    /// may be modified during iteration.
     pub(super) fn numbers(&self) -> impl Iterator<Item = u32> + use<T> {
         let used = (0u32..).zip(&self.slots).filter(|(_, item)| item.is_some());
         used.map(|(number, _)| number).collect::<Vec<_>>().into_iter()

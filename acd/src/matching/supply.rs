@@ -14,7 +14,8 @@ use crate::channel::{Media, Medium};
 use crate::config::{Grade, Strategy};
 use crate::table::Slot;
 
-/// An ordering of available agents.
+/// The order in which a routing strategy ranks available agents: longest idle, least occupied or
+/// round robin.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum LaneOrder {
     Idle = 0,
@@ -25,8 +26,8 @@ pub(super) enum LaneOrder {
 const ORDERS: usize = 3;
 const LANES: usize = Medium::COUNT * ORDERS;
 
-/// A medium combined with an ordering of available agents. Each such lane has its own sorted list
-/// of agents.
+/// A medium, such as voice, combined with an order for ranking agents, such as longest idle. The
+/// matcher keeps a sorted list of available agents for each such combination in use.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Lane(u8);
 
@@ -61,32 +62,39 @@ pub(super) type LaneKey = u128;
 const LOAD_SHIFT: u32 = 120;
 const VALUE_SHIFT: u32 = 64;
 
-/// Extracts the routing strategy's value from an agent's sort key.
+/// Extracts from an agent's sort key the value by which the routing strategy ranks agents: the idle
+/// sequence number, the occupancy or the last offer's sequence number.
 pub(super) fn value(key: LaneKey) -> u64 {
     ((key & ((1 << LOAD_SHIFT) - 1)) >> VALUE_SHIFT) as u64
 }
 
-/// Extracts the agent's load from its sort key.
+/// Extracts from an agent's sort key the agent's load, which is the number of current contacts and
+/// wrap-ups.
 pub(super) fn load(key: LaneKey) -> u8 {
     (key >> LOAD_SHIFT) as u8
 }
 
-/// The available agents of one supply class for one medium and ordering, best first.
+/// The available agents of one class of interchangeable agents, for one medium, sorted best first
+/// by one routing strategy.
 type FreeAgents = BTreeMap<LaneKey, Slot<Agent>>;
 
-/// Sentinel sort key for a class without available agents. Larger than every real key.
+/// The placeholder for the sort key of the best available agent in a class of agents that has none
+/// available. Larger than every real key, so it is never selected.
 const EMPTY_KEY: LaneKey = LaneKey::MAX;
 
-/// An agent's availability and rank, as known to the matcher.
+/// The media in which an agent can take a contact, and the values by which the matcher ranks the
+/// agent against others.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Availability {
     /// Media in which the agent can take another contact now.
     pub(crate) media: Media,
-    /// Number of current contacts and wrap-ups, or 0 if load is not considered.
+    /// The number of the agent's current contacts and wrap-ups, by which routing prefers less
+    /// loaded agents. 0 if load balancing does not apply.
     pub(crate) load: u8,
-    /// The sequence number at which the agent became idle.
+    /// The sequence number assigned when the agent became idle. The agent with the lowest number
+    /// has been idle longest.
     pub(crate) idle_seq: u64,
-    /// Occupancy in parts per million, as of becoming idle.
+    /// The agent's occupancy in parts per million, as of when the agent became idle.
     pub(crate) occupancy: u32,
     /// Sequence number of the agent's last offer.
     pub(crate) last_offer: u64,
@@ -111,17 +119,20 @@ pub(super) struct SupplyClass {
     pub(super) key: SupplyKey,
     /// All agents of the class, available or not, in no particular order.
     pub(super) members: Vec<Slot<Agent>>,
-    /// A bit mask of the lanes (combinations of medium and agent ordering) for which waiting
-    /// contacts need this class's available agents to be kept sorted.
+    /// A bit mask of the lanes for which this class keeps a sorted list of its available agents. A
+    /// lane is a medium combined with an agent ordering, and its bit is set once waiting contacts
+    /// need it.
     needed_lanes: u16,
     /// Available agents, sorted separately for each lane (medium and ordering).
     free: [Option<Box<FreeAgents>>; LANES],
     /// Whether `free_count` is maintained for this class, because a queue's site policy needs the
     /// number of available agents.
     is_counted: bool,
-    /// For each medium, the number of available agents by load.
+    /// For each medium, the number of this class's available agents, indexed by how many contacts
+    /// and wrap-ups they already have.
     free_count: [Vec<u32>; Medium::COUNT],
-    /// The demand classes whose contacts these agents may take, best grade first.
+    /// The demand classes (groups of interchangeable waiting contacts) whose contacts these agents
+    /// may take, grouped by the agents' grade for them, best first.
     pub(super) demands: TieredBits<Grade>,
 }
 
@@ -150,7 +161,8 @@ impl SupplyClass {
         self.free[lane.index()].as_ref()?.first_key_value().map(|(_, agent)| *agent)
     }
 
-    /// Returns the number of agents with `load` who can take another contact of `medium`.
+    /// Returns the number of this class's agents who have `load` current contacts and wrap-ups, and
+    /// can take another contact of `medium`.
     pub(super) fn free_count(&self, medium: Medium, load: u8) -> u32 {
         self.free_count[medium.index()].get(usize::from(load)).copied().unwrap_or(0)
     }
@@ -164,16 +176,18 @@ impl SupplyClass {
     }
 }
 
-/// An agent's membership of a class.
+/// The supply class (group of interchangeable agents) to which an agent belongs, with the agent's
+/// index in it and current availability.
 #[derive(Clone, Copy)]
 struct ClassMembership {
     class: u32,
-    /// The agent's index in the class's `members`.
+    /// The agent's index in the `members` list of its `SupplyClass`.
     position: u32,
     availability: Availability,
 }
 
-/// The sort key of each supply class's best available agent in one lane (medium and ordering).
+/// For one medium and agent ordering, the sort key of the best available agent in each class of
+/// interchangeable agents. Stored contiguously, so that routing can compare classes quickly.
 #[derive(Clone, Default)]
 struct LaneHeads {
     keys: Vec<LaneKey>,
@@ -184,7 +198,7 @@ struct LaneHeads {
 #[derive(Clone, Default)]
 pub(super) struct SupplyClasses {
     classes: ClassSlab<SupplyClass>,
-    /// The class membership of each agent, indexed by the agent's slot.
+    /// The supply class to which each agent belongs, if any, indexed by the agent's slot.
     at: Vec<Option<ClassMembership>>,
     heads: [LaneHeads; LANES],
 }
@@ -210,24 +224,26 @@ impl SupplyClasses {
         number
     }
 
-    /// Removes an empty class.
+    /// Removes supply class `number`, which must have no agents, and returns its key.
     pub(super) fn remove(&mut self, number: u32) -> SupplyKey {
         let class = self.classes.remove(number);
         debug_assert!(class.members.is_empty());
         class.key
     }
 
-    /// Iterates over the class numbers in use.
+    /// Iterates over the numbers of all existing supply classes.
     pub(super) fn numbers(&self) -> impl Iterator<Item = u32> + use<> {
         self.classes.numbers()
     }
 
-    /// Returns an agent's class.
+    /// Returns the number of the supply class (group of interchangeable agents) to which `agent`
+    /// belongs, if any.
     pub(super) fn class_of(&self, agent: Slot<Agent>) -> Option<u32> {
         self.at.get(agent.index())?.map(|m| m.class)
     }
 
-    /// Returns an agent's last recorded availability and rank.
+    /// Returns what was last recorded for `agent`: the media in which it can take a contact, and
+    /// the values that rank it against other agents.
     pub(super) fn availability(&self, agent: Slot<Agent>) -> Availability {
         self.at
             .get(agent.index())
@@ -236,7 +252,8 @@ impl SupplyClasses {
             .map_or(Availability::default(), |m| m.availability)
     }
 
-    /// Adds an unclassified agent to `class`, with no available media yet.
+    /// Adds `agent`, who must not be in any supply class, to supply class `class`. The agent is
+    /// unavailable for offers until `set_availability` is called.
     pub(super) fn join(&mut self, agent: Slot<Agent>, class: u32) {
         if self.at.len() <= agent.index() {
             self.at.resize(agent.index() + 1, None);
@@ -249,7 +266,8 @@ impl SupplyClasses {
             Some(ClassMembership { class, position, availability: Availability::default() });
     }
 
-    /// Removes an agent and returns the class that it left.
+    /// Removes `agent` from its supply class and returns the number of that class, or `None` if it
+    /// was in none.
     pub(super) fn leave(&mut self, agent: Slot<Agent>) -> Option<u32> {
         self.set_availability(agent, Availability::default());
         let membership = self.at.get_mut(agent.index())?.take()?;
@@ -263,7 +281,8 @@ impl SupplyClasses {
         Some(membership.class)
     }
 
-    /// Updates an agent's availability and rank.
+    /// Updates the media in which `agent` can take a contact and the values that rank it, and moves
+    /// it accordingly in its class's sorted lists of available agents.
     pub(super) fn set_availability(&mut self, agent: Slot<Agent>, availability: Availability) {
         let Some(Some(membership)) = self.at.get_mut(agent.index()) else {
             return;
@@ -348,8 +367,9 @@ impl SupplyClasses {
         }
     }
 
-    /// Finds the first of `tiers` that has an available agent for `lane` (a medium and an agent
-    /// ordering). Returns that tier's fit, and the class and sort key of its best agent.
+    /// Finds the best available agent for `lane` (a medium and an agent ordering). `tiers` holds
+    /// the eligible agent classes, grouped by how well they fit the contact, best first. Returns
+    /// the agent's fit, class number and sort key.
     pub(super) fn best(&self, tiers: &TieredBits<Fit>, lane: Lane) -> Option<(Fit, u32, LaneKey)> {
         let heads = &self.heads[lane.index()];
         let (fit, classes) = tiers.first_intersecting(&heads.non_empty)?;

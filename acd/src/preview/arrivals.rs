@@ -13,10 +13,11 @@ use crate::config::Overflow;
 use crate::event::Event;
 use crate::ids::QueueId;
 
-/// The admission outcome for each queue and channel.
+/// For each queue and channel, what would happen to a newly arriving contact: it would be queued,
+/// become a callback or be rejected.
 pub(super) type AdmissionOutcomes = BTreeMap<QueueId, Vec<(Channel, Overflow)>>;
 
-/// The predicted handling of new arrivals in a queue.
+/// What would happen to contacts that arrive at a queue after the previewed commands.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[doc(alias = "ArrivalPrediction")]
 pub struct Newcomers {
@@ -25,13 +26,15 @@ pub struct Newcomers {
     /// The channels to which the prediction applies, or empty for all. Callbacks are considered
     /// only if the queue accepts no other channel.
     pub channels: Vec<Channel>,
-    /// How the arrivals are handled. `Overflow::Queue` may name this queue itself.
+    /// Whether the new contacts would be queued, become callbacks or be rejected. `Overflow::Queue`
+    /// names the queue itself if they would be admitted normally.
     pub fate: Overflow,
 }
 
 impl Preview {
-    /// Returns the predicted handling of new arrivals for each queue that closes, that reopens
-    /// while full or outside its hours, or whose admission changes.
+    /// Predicts what would happen to contacts that arrive after the previewed commands. Covers each
+    /// queue that would close, would reopen while full or outside its hours, or would otherwise
+    /// treat new contacts differently.
     ///
     /// A queue that closes also rejects the contacts that other queues would overflow to it.
     #[doc(alias = "arrival_predictions")]
@@ -86,7 +89,8 @@ impl Centre {
 }
 
 impl Newcomers {
-    /// Groups a queue's channels by admission outcome.
+    /// Groups a queue's channels by what would happen to a new contact on each, and returns one
+    /// prediction per group.
     fn group_by_outcome(queue: &QueueId, admissions: &[(Channel, Overflow)]) -> Vec<Self> {
         let mut all: Vec<Self> = Vec::new();
         for (channel, outcome) in admissions.iter().cloned() {

@@ -6,8 +6,8 @@ use alloc::{
 };
 use core::fmt;
 
-/// Declares the rejections. Each variant is preceded by its message template and followed by its
-/// code.
+/// Declares the `Rejection` enum and derives its error codes and message templates. In the input,
+/// each variant is preceded by its message template and followed by its code.
 macro_rules! refusals {
     (
         $(#[$about:meta])+
@@ -30,7 +30,8 @@ macro_rules! refusals {
                     $field: $type,
                 )+})?,
             )+
-            /// A rejection in serialised form, such as the stored first reply to a request.
+            /// A rejection reduced to its code and message, such as the one stored for a request
+            /// and returned again when the request is retried.
             #[error("{message}")]
             FirstAnswer {
                 /// Code of the original rejection.
@@ -47,13 +48,14 @@ macro_rules! refusals {
                 Self::sentences().find(|(known, _)| *known == code).map(|(_, sentence)| sentence)
             }
 
-            /// Returns every code that has a message template, with that template.
+            /// Returns every rejection code that has a message template, paired with that template.
             pub fn sentences() -> impl Iterator<Item = (&'static str, &'static str)> {
                 const ALL: &[(&str, &str)] = &[$(($code, $sentence)),+];
                 ALL.iter().copied().filter(|(_, sentence)| *sentence != FREE_FORM_TEMPLATE)
             }
 
-            /// Returns the stable, machine-readable code, as listed in the error reference.
+            /// Returns the rejection's stable, machine-readable code, as listed in the error
+            /// reference.
             pub fn code(&self) -> &str {
                 match self {
                     $(Self::$name { .. } => $code,)+
@@ -61,7 +63,9 @@ macro_rules! refusals {
                 }
             }
 
-            /// Returns the template values by name. Empty for a serialised or free-form rejection.
+            /// Returns the name and value of each placeholder in the rejection's message template.
+            /// Empty if the message is free-form, or if only the rejection's code and message were
+            /// stored.
             pub fn values(&self) -> Vec<(&'static str, String)> {
                 match self {
                     $(Self::$name $({ $($field),+ })? => named($sentence, &[
@@ -73,7 +77,8 @@ macro_rules! refusals {
             }
         }
 
-        /// Invokes a macro with all rejection codes, each followed by a semicolon.
+        /// Invokes the given macro with the code of every `Rejection` variant, each followed by a
+        /// semicolon.
         #[macro_export]
         macro_rules! refusal_codes {
             ($to:ident) => { $to! { $($code;)+ } };
@@ -82,7 +87,8 @@ macro_rules! refusals {
 }
 pub(super) use refusals;
 
-/// The template of rejections with a free-form message, which have no template values.
+/// The message template of rejections whose message is free-form text. Such rejections report no
+/// placeholder values.
 pub(super) const FREE_FORM_TEMPLATE: &str = "{why}";
 
 /// Returns the names and formatted values of the `fields` that the message `template` refers to.

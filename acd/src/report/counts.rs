@@ -8,7 +8,8 @@ use crate::metrics::{OutgoingCounters, QueueCounters};
 use crate::record::ContactRecord;
 use crate::time::{LogTime, Millis};
 
-/// The time, queue, site and agent to which an event is attributed.
+/// The time, queue, site and agent under which statistics count a contact's event, such as an
+/// answer or a transfer.
 #[derive(Clone, Copy)]
 pub(crate) struct Attribution<'a> {
     pub at: LogTime,
@@ -17,7 +18,7 @@ pub(crate) struct Attribution<'a> {
     pub agent: Option<&'a AgentId>,
 }
 
-/// An agent at a site.
+/// An agent and the site at which the agent was offered a contact, used to attribute statistics.
 #[derive(Clone, Copy)]
 pub(crate) struct AgentAtSite<'a> {
     pub agent: &'a AgentId,
@@ -26,7 +27,8 @@ pub(crate) struct AgentAtSite<'a> {
 
 /// An accumulator of statistics for closed contacts.
 pub(crate) trait StatsAccumulator: Sized {
-    /// Returns a queue's service level target, used when a record does not carry one.
+    /// Returns the service level target of `queue`, as a fallback for contact records that do not
+    /// store one.
     fn target(&self, queue: &QueueId) -> ServiceTarget;
 
     /// Returns whether contacts that arrived at a closed queue are counted separately.
@@ -39,10 +41,12 @@ pub(crate) trait StatsAccumulator: Sized {
         record.target(queue).unwrap_or_else(|| self.target(queue))
     }
 
-    /// Counts an event under `attribution`.
+    /// Counts an event of an inbound contact by applying `add` to the counters that `attribution`
+    /// selects.
     fn count(&mut self, attribution: Attribution<'_>, add: impl Fn(&mut QueueCounters));
 
-    /// Counts an event of an outbound call under `attribution`.
+    /// Counts an event of an outbound call by applying `add` to the counters that `attribution`
+    /// selects.
     fn count_outgoing(&mut self, attribution: Attribution<'_>, add: impl Fn(&mut OutgoingCounters));
 
     fn count_with(
@@ -66,7 +70,8 @@ pub(crate) trait StatsAccumulator: Sized {
         self.count_outgoing(attribution, add);
     }
 
-    /// Counts a closed contact, excluding its history chunks. Consultations are skipped.
+    /// Counts the events in a closed contact's record. Earlier events that were recorded as history
+    /// chunks are not included, and consultations are skipped.
     fn count_contact(&mut self, record: &ContactRecord) {
         if record.consult_of.is_some() {
             return;
@@ -103,7 +108,8 @@ pub(crate) trait StatsAccumulator: Sized {
         }
     }
 
-    /// Counts a history chunk. Consultations are skipped.
+    /// Counts the events in one chunk of a long contact history. Chunks of consultations are
+    /// skipped.
     fn count_passage(&mut self, chunk: &HistoryChunk) {
         if !chunk.is_question {
             let mut replay = HistoryReplay::before(chunk);
@@ -149,7 +155,8 @@ pub(crate) trait StatsAccumulator: Sized {
 }
 
 impl HistoryChunk {
-    /// Returns the contact's state at the end of this chunk, to be carried over to the next.
+    /// Returns the contact's queue, agent and open wrap-ups at the end of this chunk, which reports
+    /// need in order to count the next chunk.
     pub(crate) fn carry_over(&self) -> CarryOver {
         let mut replay = HistoryReplay::before(self);
         self.moments.iter().for_each(|event| replay.note(event, &mut NullAccumulator));
@@ -157,7 +164,8 @@ impl HistoryChunk {
     }
 }
 
-/// An accumulator that discards everything, for replaying a history without counting it.
+/// A statistics accumulator that discards all counts, for replaying a contact's history only to
+/// obtain its final state.
 struct NullAccumulator;
 
 impl StatsAccumulator for NullAccumulator {

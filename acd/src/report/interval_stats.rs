@@ -27,17 +27,19 @@ use crate::metrics::{Counters, OutgoingCounters, QueueCounters, interval_start};
 use crate::record::{AgentRecord, ContactRecord};
 use crate::time::{LogTime, Millis};
 
-/// Interval statistics accumulated since a given time.
+/// Contact counters and agent times per quarter hour, accumulated since a given time.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct IntervalStats {
     /// Start of accumulation, or 0 if not started. Contacts closed earlier are in an earlier
     /// `IntervalStats` or predate interval statistics.
     pub since: LogTime,
-    /// Contact counters.
+    /// Contact counters, keyed by quarter hour, channel, and queue, agent or site.
     pub rows: Counted<StatsKey, Sums>,
-    /// Completed periods that agents spent in one state, in order.
+    /// Completed periods that an agent spent in one state (ready, not ready or unreachable), in the
+    /// order added.
     pub states: Chunks<AgentRecord>,
-    /// Agent time by activity, keyed by quarter-hour start and agent.
+    /// Each agent's handling time and available time, keyed by the start of the quarter hour and
+    /// the agent's id.
     pub times: Counted<(LogTime, AgentId), AgentTime>,
 }
 
@@ -50,7 +52,8 @@ pub struct StatsKey {
     pub subject: Subject,
     /// Id of the queue, agent or site that the row is for.
     pub id: EcoString,
-    /// The contacts' channel at closing, or when a history chunk was recorded.
+    /// The channel of the contacts that the row counts. A contact counts under the channel that it
+    /// had when it closed or when its history chunk was recorded.
     pub channel: Channel,
 }
 
@@ -75,7 +78,7 @@ fn hash_time(quarter: LogTime, agent: &AgentId) -> u64 {
     xxh3_64_with_seed(agent.as_str().as_bytes(), quarter.0)
 }
 
-/// Adds one contact to an `IntervalStats`.
+/// Adds the events of one contact to the queue, agent and site rows of an `IntervalStats`.
 struct StatsAdder<'a, T> {
     stats: &'a mut IntervalStats,
     channel: Channel,
@@ -97,16 +100,19 @@ impl IntervalStats {
         self.rows.is_empty() && self.states.is_empty() && self.times.is_empty()
     }
 
-    /// Returns whether the statistics are due to be written: they are not empty, and either the
-    /// next quarter hour has begun or they have reached the size limit.
+    /// Returns whether the statistics are due to be written as a record: they are not empty, and
+    /// either the next quarter hour has begun or they have reached the size limit.
     pub(crate) fn is_due(&self, now: LogTime) -> bool {
         let is_large = self.rows.len() + self.states.len() + self.times.len() >= limits::TALLY_MAX;
         let is_later = interval_start(now) > interval_start(self.since);
         !self.is_empty() && (is_later || is_large && now > self.since)
     }
 
-    /// Splits the statistics into four possibly empty sets, so that a reader needs only one: agent
-    /// data, queue and site data, and the [late](super::LATE_AFTER) data of each.
+    /// Splits the statistics into four possibly empty sets, so that a report reads only what it
+    /// needs. In order: recent agent data, recent queue and site data, late agent data, and late
+    /// queue and site data.
+    ///
+    /// Data is [late](super::LATE_AFTER) if it is more than a day old at `written_at`.
     pub(crate) fn split(&self, written_at: LogTime) -> [Self; 4] {
         let Self { since, rows, states, times } = self;
         [(true, false), (false, false), (true, true), (false, true)].map(|(agents, late)| {
@@ -126,7 +132,8 @@ impl IntervalStats {
         })
     }
 
-    /// Returns whether any of the data is [late](super::LATE_AFTER) if written at `written_at`.
+    /// Returns whether any of these statistics are [late](super::LATE_AFTER), that is, describe a
+    /// time more than a day before `written_at`.
     pub fn is_late(&self, written_at: LogTime) -> bool {
         let rows = self.rows.iter().map(|(key, _)| key.quarter);
         let times = self.times.iter().map(|((quarter, _), _)| *quarter);
@@ -168,34 +175,37 @@ impl IntervalStats {
         }
     }
 
-    /// Adds a contact that closed before accumulation started, using the service level targets in
-    /// its record.
+    /// Adds a contact that closed before these statistics began (`since`), using the service level
+    /// targets stored in its record.
     pub(crate) fn add_earlier_contact(&mut self, record: &ContactRecord) {
         let targets = |_: &QueueId| ServiceTarget::NONE;
         StatsAdder::new(self, record.channel, targets).count_contact(record);
     }
 
-    /// Adds a history chunk that was recorded before accumulation started.
+    /// Adds the events of a contact's history chunk that was recorded before these statistics began
+    /// (`since`).
     pub(crate) fn add_earlier_chunk(&mut self, chunk: &HistoryChunk) {
         let targets = |_: &QueueId| ServiceTarget::NONE;
         StatsAdder::new(self, chunk.channel, targets).count_passage(chunk);
     }
 
-    /// Adds the agent times of `other`.
+    /// Adds each agent's handling and available time from `other` to these statistics.
     pub(crate) fn add_times(&mut self, other: &Self) {
         for (key, time) in other.times.iter() {
             self.times.of(key.hash(), |existing| existing == key, || key.clone()).merge(*time);
         }
     }
 
-    /// Adds a history chunk of a live contact at the time it is recorded.
+    /// Adds the events in a history chunk of a contact that is still open. Does nothing if the
+    /// chunk was `recorded` before these statistics began.
     #[doc(alias = "add_history_chunk")]
     pub fn add_passage(&mut self, chunk: &HistoryChunk, recorded: LogTime) {
         self.add_chunk_with(chunk, recorded, true);
     }
 
-    /// Adds a live contact's history chunk at the time it is recorded. `separates_closed` selects
-    /// whether [arrivals at a closed queue](QueueCounters::closed) are counted separately.
+    /// Adds the events in a history chunk of a contact that is still open, unless the chunk was
+    /// `recorded` before these statistics began. `separates_closed` selects whether [arrivals at a
+    /// closed queue](QueueCounters::closed) are counted separately.
     pub(crate) fn add_chunk_with(
         &mut self,
         chunk: &HistoryChunk,
@@ -246,10 +256,10 @@ impl IntervalStats {
         }
     }
 
-    /// Adds an agent's time by activity, ending at `now`.
+    /// Adds an agent's handling and available time to the quarter hour that contains `now`.
     ///
-    /// `cached_row` is the position of the agent's last row, possibly in another `IntervalStats`.
-    /// It saves a lookup while the row stays the same, and is updated otherwise.
+    /// `cached_row` caches the position of the agent's row in `times` to save a lookup. It is
+    /// corrected if it is stale, for example because it refers to another `IntervalStats`.
     pub(crate) fn add_time(
         &mut self,
         agent: &AgentId,
@@ -269,8 +279,8 @@ impl IntervalStats {
         }
     }
 
-    /// Returns the contribution to the state hash. This is 0 before accumulation starts, for hash
-    /// compatibility.
+    /// Returns these statistics' contribution to the state hash. This is 0 before accumulation
+    /// starts, so that the hash matches that of releases without interval statistics.
     pub(crate) fn hash(&self, digest: &mut Digest) -> u128 {
         if self.since == LogTime(0) {
             return 0;
@@ -301,10 +311,12 @@ impl IntervalStats {
     }
 }
 
-/// Hash domain tag for interval statistics.
+/// Tag that prefixes interval statistics in the state hash, to distinguish them from other kinds of
+/// state.
 const STATS_HASH_TAG: u8 = 16;
-/// Tag that distinguishes agent-time rows in the state hash. It takes the place of the subject
-/// (queue, agent or site) that counter rows hash.
+/// Tag that marks a row of agent times in the state hash. It is hashed in place of the `Subject`
+/// (queue, agent or site) of a row of contact counters, so that the two kinds of row cannot
+/// collide.
 const AGENT_TIME_TAG: u8 = u8::MAX;
 
 fn digest_record(out: &mut Digest, record: &AgentRecord) {

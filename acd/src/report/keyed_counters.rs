@@ -72,8 +72,8 @@ impl<K: Hashed, V> Counted<K, V> {
 }
 
 impl<K: Hashed + Clone, V: Clone + Default> Counted<K, V> {
-    /// Returns the value of the key that has `hash` and satisfies `is_match`. If the key is absent,
-    /// `make_key` creates it.
+    /// Returns a mutable reference to the value whose key has `hash` and satisfies `is_match`. If
+    /// there is none, inserts the key from `make_key` with a default value.
     pub(crate) fn of(
         &mut self,
         hash: u64,
@@ -107,7 +107,7 @@ impl<K: Hashed + Clone, V: Clone + Default> Counted<K, V> {
         self.rows.get(u64::from(position)).is_some_and(|(key, _)| is_match(key))
     }
 
-    /// Returns the value at `position`.
+    /// Returns a mutable reference to the value at `position`, as returned by `position_or_insert`.
     pub(crate) fn at(&mut self, position: u32) -> &mut V {
         let Some((_, value)) = self.rows.get_mut(u64::from(position)) else {
             unreachable!("every position must refer to an existing row");

@@ -21,7 +21,8 @@ pub(super) fn is_late(happened: LogTime, written: LogTime) -> bool {
     happened.plus(LATE_AFTER) < written
 }
 
-/// Finds the earliest time to which any event of a contact is attributed.
+/// A statistics accumulator that finds only the earliest time at which any of a contact's events is
+/// counted. Used to decide whether the contact's record is late.
 struct EarliestTime(LogTime);
 
 impl StatsAccumulator for EarliestTime {
@@ -39,7 +40,8 @@ impl StatsAccumulator for EarliestTime {
 }
 
 impl ContactRecord {
-    /// Returns whether the record is [late](LATE_AFTER) if written at `written_at`.
+    /// Returns whether the record is [late](LATE_AFTER), that is, may contain an event from more
+    /// than a day before `written_at`.
     pub fn is_late(&self, written_at: LogTime) -> bool {
         // Fast path: most records are not late.
         if !is_late(self.arrived, written_at) {
@@ -56,7 +58,8 @@ impl ContactRecord {
 }
 
 impl HistoryChunk {
-    /// Returns whether the history chunk is late if written at `written_at`.
+    /// Returns whether the history chunk is late, that is, contains an event from more than a day
+    /// before `written_at`.
     pub fn is_late(&self, written_at: LogTime) -> bool {
         let mut first = EarliestTime(written_at);
         first.count_passage(self);

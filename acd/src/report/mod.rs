@@ -70,20 +70,21 @@ pub enum Subject {
 /// The intervals, service level targets and filters of a report.
 #[derive(Clone, Debug, Default)]
 pub struct ReportSpec {
-    /// Interval length, which must divide 24 hours, or `None` for a single interval. A length of 24
-    /// hours selects reporting days, whatever their actual length. On a 25-hour day, the last
-    /// interval absorbs a remainder shorter than one interval.
+    /// Length of each report interval, which must divide 24 hours, or `None` for a single interval.
+    /// A length of 24 hours selects reporting days, whatever their actual length. On a 25-hour day,
+    /// the last interval absorbs a remainder shorter than one interval.
     pub every: Option<Millis>,
-    /// Week boundaries in ascending order; each consecutive pair forms an interval. Outside their
-    /// range, `every` applies.
+    /// Week boundaries for a weekly report, in ascending order. Each consecutive pair forms one
+    /// report interval; times outside their range are divided into intervals of length `every`.
     pub weeks: Vec<LogTime>,
-    /// Boundaries of intraday intervals in local time, in ascending order. Each consecutive pair
-    /// forms a report interval; outside their range, `every` applies.
+    /// Boundaries of report intervals shorter than a day, aligned to local time and in ascending
+    /// order. Each consecutive pair forms one interval; times outside their range are divided into
+    /// intervals of length `every`.
     pub parts: Vec<LogTime>,
     /// The centre's settings, which define reporting days.
     pub settings: Settings,
-    /// Service level targets by queue, used when a record does not carry one. Queues not listed
-    /// have been deleted and have no target.
+    /// Each queue's service level target, used for contact records that do not store one. Queues
+    /// not listed have been deleted and have no target.
     pub targets: BTreeMap<QueueId, ServiceTarget>,
     /// The channel to report on, or `None` for all channels.
     pub channel: Option<Channel>,
@@ -94,7 +95,7 @@ pub struct ReportSpec {
 pub type Scale = ReportSpec;
 
 impl ReportSpec {
-    /// Returns the interval that contains `time`.
+    /// Returns the report interval that contains `time`.
     fn interval(&self, time: LogTime) -> Range<LogTime> {
         for starts in [&self.weeks, &self.parts] {
             let next = starts.partition_point(|start| *start <= time);
@@ -131,14 +132,16 @@ pub struct Sums {
 }
 
 impl Sums {
-    /// Returns the counters of one contact record, summed over all subjects and intervals.
+    /// Returns the totals of all events in one contact record, regardless of queue, agent, site and
+    /// time.
     pub fn of(record: &ContactRecord) -> Self {
         let mut all = Self::default();
         all.count_contact(record);
         all
     }
 
-    /// Returns the counters of one history chunk, summed over all subjects and intervals.
+    /// Returns the totals of all events in one chunk of a contact's history, regardless of queue,
+    /// agent, site and time.
     #[doc(alias = "from_history_chunk")]
     pub fn of_passage(chunk: &HistoryChunk) -> Self {
         let mut all = Self::default();
@@ -161,7 +164,8 @@ impl StatsAccumulator for Sums {
     }
 }
 
-/// An agent's time by activity. As on dashboards, time is counted when the activity ends.
+/// The time that an agent spent handling contacts and being available. As on dashboards, a period
+/// is counted when it ends.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct AgentTime {
     /// Time that the agent spent handling at least one contact.
@@ -194,19 +198,21 @@ pub struct Row {
     pub contacts: QueueCounters,
     /// Outbound call counters.
     pub outgoing: OutgoingCounters,
-    /// Time that the agent was available or handling contacts.
+    /// In a report by agent, the time that the agent was available or handling contacts.
     pub ready: Millis,
-    /// Time that the agent was not ready, by reason.
+    /// In a report by agent, the time that the agent was not ready, keyed by reason code.
     pub not_ready: BTreeMap<String, Millis>,
-    /// Time that the agent's session was lost.
+    /// In a report by agent, the time that the agent was unreachable because the session had lost
+    /// its connection.
     pub unreachable: Millis,
-    /// The agent's time by activity. Available only from interval statistics, not from contact or
-    /// agent state records.
+    /// The agent's handling and available time. Filled in only from interval statistics, not from
+    /// contact or agent state records.
     pub time: AgentTime,
-    /// Repeat contacts of a queue, if [`Repeats`] has counted them.
+    /// In a report by queue, the repeat-contact and first-contact resolution counters. Zero unless
+    /// [`Repeats`] has filled them in.
     pub repeats: RepeatCounters,
-    /// The same figures for the comparison period. `None` if there is no comparison or that period
-    /// had no activity.
+    /// This row's counterpart in the earlier period with which the report is compared. `None` if
+    /// there is no comparison or that period had no activity.
     pub earlier: Option<Box<Row>>,
 }
 
@@ -248,7 +254,7 @@ impl Report {
         self.is_over_limit
     }
 
-    /// Returns the rows, keyed by interval start and subject id.
+    /// Returns the report's rows, keyed by interval start and the id of the queue, agent or site.
     pub fn rows(&self) -> &BTreeMap<(LogTime, String), Row> {
         &self.rows
     }
@@ -310,7 +316,8 @@ impl Report {
         }
     }
 
-    /// Adds an agent's time by activity, ending at `at`.
+    /// Adds an agent's handling and available time to the interval that contains `at`. Does nothing
+    /// unless the report is grouped by agent.
     pub fn add_time(&mut self, agent: &AgentId, at: LogTime, time: AgentTime) {
         if self.subject == Subject::Agent
             && let Some(row) = self.row(at, agent.as_str())
@@ -329,7 +336,8 @@ impl Report {
         Some(self.rows.entry(key).or_default())
     }
 
-    /// Returns the row for `attribution`.
+    /// Returns the report row in which an event with `attribution` is counted, creating the row if
+    /// needed. Returns `None` if the event is outside the report or the row limit is reached.
     fn row_of(&mut self, attribution: Attribution<'_>) -> Option<&mut Row> {
         let id = match self.subject {
             Subject::Queue => Some(attribution.queue.as_str()),
@@ -339,7 +347,8 @@ impl Report {
         self.row(attribution.at, id?)
     }
 
-    /// Distributes the duration of an agent state across the intervals that it spans.
+    /// Distributes the time that an agent spent in one state, such as ready, across the report
+    /// intervals that it spans.
     fn add_state(&mut self, record: &AgentRecord) {
         if self.subject != Subject::Agent {
             return;

@@ -17,32 +17,35 @@ use crate::time::LogTime;
 /// A function that selects one counter from `Sums`.
 pub type Counter = fn(&Sums) -> u32;
 
-/// Identifies one figure in a report.
+/// Identifies one figure in a report, such as a queue's abandoned calls on one day, for drilling
+/// down to the contacts behind it.
 pub struct ReportFigure {
     /// Selects the counter that the figure shows.
     pub counter: Counter,
-    /// The queue to filter by, or `None` for any.
+    /// The queue whose contacts the figure counts, or `None` for all queues.
     pub queue: Option<QueueId>,
-    /// The agent to filter by, or `None` for any agent or no agent.
+    /// The agent whose contacts the figure counts, or `None` for all contacts, including those
+    /// without an agent.
     pub agent: Option<AgentId>,
-    /// The site to filter by, or `None` for any.
+    /// The site whose contacts the figure counts, or `None` for all sites.
     pub site: Option<SiteId>,
     /// The period that the figure covers.
     pub time: Range<LogTime>,
-    /// Service level targets by queue, used when a record does not carry one. Queues not listed
-    /// have no target.
+    /// Each queue's service level target, used for contact records that do not store one. Queues
+    /// not listed have no target.
     pub targets: BTreeMap<QueueId, ServiceTarget>,
 }
 
 impl ReportFigure {
-    /// Returns whether a contact's own record contributes to this figure.
+    /// Returns whether a closed contact's record contributes to this figure. Earlier events that
+    /// were recorded as history chunks are not considered.
     pub fn counts(&self, record: &ContactRecord) -> bool {
         let mut counting = DrillDownCounter { number: self, is_counted: false };
         counting.count_contact(record);
         counting.is_counted
     }
 
-    /// Returns whether a history chunk contributes to this figure.
+    /// Returns whether any event in a chunk of a contact's history contributes to this figure.
     #[doc(alias = "counts_history_chunk")]
     pub fn counts_passage(&self, chunk: &HistoryChunk) -> bool {
         let mut counting = DrillDownCounter { number: self, is_counted: false };

@@ -23,24 +23,28 @@ use crate::metrics::{Ratio, interval_start};
 use crate::record::ContactRecord;
 use crate::time::{LogTime, Millis};
 
-/// Number of tracked customers at which those whose repeat-contact window has elapsed are first
-/// pruned.
+/// Minimum number of customers tracked by the repeat-contact detector before it prunes those whose
+/// repeat window has elapsed.
 const PRUNE_THRESHOLD: usize = 10_000;
 
 /// Repeat-contact and first-contact resolution counters for a queue.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct RepeatCounters {
-    /// Contacts from customers who were answered in the same queue within the preceding repeat
-    /// window.
+    /// Number of repeat contacts: contacts from customers who had been answered in the same queue
+    /// within the repeat window (a number of days).
     pub repeats: u32,
-    /// Answered contacts whose customer was not answered in the same queue within the preceding
-    /// repeat window. Counts only contacts whose own repeat window has elapsed.
+    /// Number of first contacts: answered contacts that do not repeat an earlier contact by the
+    /// same customer in the same queue. A contact is counted only once the window for repeating it
+    /// has elapsed.
     pub first_contacts: u32,
-    /// First contacts that had no repeat contact within the repeat window.
+    /// Number of first contacts after which the customer did not contact the same queue again
+    /// within the repeat window.
     pub resolved: u32,
-    /// First contacts whose repeat window has not elapsed yet.
+    /// Number of first contacts that are too recent to be classed as resolved or not, because the
+    /// window for a repeat contact has not elapsed.
     pub undecided: u32,
-    /// Answered contacts from unidentified customers.
+    /// Number of answered contacts whose customer is unidentified, so that repeats cannot be
+    /// detected.
     pub unknown: u32,
 }
 
@@ -66,12 +70,14 @@ impl RepeatCounters {
     }
 }
 
-/// A customer's visit to a queue: the part of a contact needed to detect repeats.
+/// A compact summary of a closed contact for detecting repeat contacts: its closing time, customer
+/// hash, channel and whether it was answered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct QueueVisit {
     /// Time at which the contact closed.
     pub at: LogTime,
-    /// The customer hash, the channel and the answered flag, packed.
+    /// Packed fields, from the most significant bit: the hash of the customer's id (0 if
+    /// unidentified), the channel, and whether the contact was answered.
     bits: u64,
 }
 
@@ -82,8 +88,8 @@ const CUSTOMER_BITS: u32 = 48;
 const CHANNEL_BITS: u32 = 6;
 
 impl QueueVisit {
-    /// Returns the visit that a contact represents in each of its queues, or `None` for a
-    /// consultation or an outbound call.
+    /// Summarises a closed contact for repeat-contact detection; the summary applies to every queue
+    /// that the contact passed through. Returns `None` for a consultation or an outbound call.
     pub fn of(record: &ContactRecord) -> Option<Self> {
         if record.consult_of.is_some() || record.channel == Channel::Outgoing {
             return None;
@@ -104,7 +110,8 @@ impl QueueVisit {
         Self { at, bits }
     }
 
-    /// Returns the customer hash, the channel and the answered flag, packed into 55 bits.
+    /// Returns the hash of the customer's id, the channel and whether the contact was answered,
+    /// packed into 55 bits for storage.
     pub fn bits(self) -> u64 {
         self.bits
     }
@@ -129,16 +136,19 @@ impl QueueVisit {
     }
 }
 
-/// Returns whether a visit at `at` is at most `window` after the answered contact at `answered`.
+/// Returns whether a contact that closed at `at` is a repeat contact, that is, at most `window`
+/// after the customer's answered contact that closed at `answered`.
 fn is_repeat(at: LogTime, answered: LogTime, window: Millis) -> bool {
     at.since(answered) <= window
 }
 
-/// A customer who was answered in a queue.
+/// The repeat-contact detector's state for one customer who was answered in the queue being
+/// analysed.
 struct AnsweredCustomer {
-    /// Closing time of the last answered contact.
+    /// Closing time of the customer's most recent answered contact in the queue.
     last: LogTime,
-    /// Closing time of the customer's first contact, as long as no repeat contact has followed it.
+    /// Closing time of the customer's first contact while that contact is counted as resolved.
+    /// Cleared when a repeat contact follows.
     resolved: Option<LogTime>,
 }
 
@@ -155,8 +165,9 @@ pub struct Repeats {
 }
 
 impl Repeats {
-    /// Creates a repeat-contact detector with the given repeat `window`. `now` is the time up to
-    /// which records exist.
+    /// Creates a repeat-contact detector for `report`. A contact is a repeat if it follows an
+    /// answered one from the same customer within `window`. `now` is the time up to which records
+    /// exist.
     pub fn new(report: &Report, window: Millis, now: LogTime) -> Self {
         Self {
             within: window,
@@ -229,8 +240,8 @@ impl Repeats {
         }
     }
 
-    /// Returns the counters for the quarter hour containing `at`. Reports and their intervals are
-    /// aligned to quarter hours.
+    /// Returns the repeat-contact counters of the quarter hour that contains `at`. This resolution
+    /// suffices because report intervals are aligned to quarter hours.
     fn counters_at(&mut self, at: LogTime) -> &mut RepeatCounters {
         self.counters.entry(interval_start(at)).or_default()
     }

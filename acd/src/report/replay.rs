@@ -24,23 +24,26 @@ struct ContactOrigin<'a> {
     site: &'a SiteId,
 }
 
-/// The source of a contact's service level targets.
+/// The contact record or history chunk from which to read the service level targets that applied to
+/// a contact.
 #[derive(Clone, Copy)]
 enum TargetSource<'a> {
     Record(&'a ContactRecord),
     Chunk(&'a HistoryChunk),
 }
 
-/// A wrap-up in progress after a transfer.
+/// The unfinished wrap-up of an agent who transferred a contact, tracked while the contact's
+/// history is replayed for a report.
 struct PendingWrapUp<'a> {
     with: AgentAtSite<'a>,
     queue: &'a QueueId,
     since: LogTime,
-    /// Whether the conversation was an outbound call.
+    /// Whether the agent is wrapping up an outbound call, whose wrap-up time goes into separate
+    /// counters.
     is_outbound: bool,
 }
 
-/// The timing of one conversation.
+/// The start, hold time and end of one conversation between an agent and a customer.
 #[derive(Clone, Copy)]
 pub(super) struct ConversationTiming {
     since: LogTime,
@@ -75,16 +78,18 @@ impl ConversationTiming {
     }
 }
 
-/// The replay state of a contact's history.
+/// The state kept while a contact's history is replayed to compute statistics: the current queue,
+/// agent and conversation.
 pub(super) struct HistoryReplay<'a> {
     origin: ContactOrigin<'a>,
     targets: TargetSource<'a>,
-    /// The contact's last agent.
+    /// The last agent named in the contact's record, to whom an external transfer is attributed if
+    /// the history names no current agent.
     last_agent: Option<AgentAtSite<'a>>,
     /// Whether the history contains all of the contact's conversations.
     pub is_complete: bool,
-    /// Whether this is an outbound call. It has separate counters and does not count as inbound
-    /// until it is transferred.
+    /// Whether the contact is currently counted as an outbound call, in separate counters. After a
+    /// transfer it is counted as inbound.
     is_outbound: bool,
     pub is_inbound: bool,
     has_begun: bool,
@@ -98,7 +103,7 @@ pub(super) struct HistoryReplay<'a> {
 }
 
 impl<'a> HistoryReplay<'a> {
-    /// Creates the state of a contact that has just arrived in its first queue.
+    /// Creates the replay state for a contact that has just arrived in its first queue.
     fn new(origin: ContactOrigin<'a>, targets: TargetSource<'a>, queue: &'a QueueId) -> Self {
         let is_outbound = origin.channel == Channel::Outgoing;
         Self {
@@ -118,7 +123,8 @@ impl<'a> HistoryReplay<'a> {
         }
     }
 
-    /// Creates the state of a closed contact before the first event in its record.
+    /// Creates the replay state for a closed contact, positioned before the first event in its
+    /// record.
     pub fn of(record: &'a ContactRecord, last_agent: Option<AgentAtSite<'a>>) -> Self {
         let (channel, site) = match &record.origin {
             Some(origin) => (origin.channel, &origin.site),
@@ -135,7 +141,7 @@ impl<'a> HistoryReplay<'a> {
         replay
     }
 
-    /// Creates the state of a contact before the first event of a history chunk.
+    /// Creates the replay state for a contact, positioned before the first event of `chunk`.
     pub fn before(chunk: &'a HistoryChunk) -> Self {
         let (channel, site) = (chunk.origin.channel, &chunk.origin.site);
         let origin = ContactOrigin { at: chunk.arrived, channel, site };
@@ -146,7 +152,8 @@ impl<'a> HistoryReplay<'a> {
         replay
     }
 
-    /// Resumes from the state carried over from an earlier chunk.
+    /// Restores the contact's queue, agent and open wrap-ups as they were at the end of the
+    /// previous history chunk.
     fn resume_from(&mut self, carried: &'a CarryOver) {
         let CarryOver { queue, entered, is_call, with, wrap_ups } = carried;
         let arrived = self.origin.at;
@@ -170,7 +177,8 @@ impl<'a> HistoryReplay<'a> {
         self.wrap_ups = wrap_ups.collect();
     }
 
-    /// Returns the state to carry over to the next chunk.
+    /// Returns the contact's current queue, agent and open wrap-ups, from which the replay of the
+    /// next history chunk resumes.
     pub fn carries_over(&self) -> CarryOver {
         let after = |time: LogTime| time.since(self.origin.at);
         let with = self.with.map(|AgentAtSite { agent, site }| WithAgent {
@@ -197,7 +205,8 @@ impl<'a> HistoryReplay<'a> {
         }
     }
 
-    /// Advances by one event and counts it.
+    /// Applies the next event of the contact's history to the replay state, and adds the event to
+    /// `counts`.
     pub fn note(&mut self, event: &'a HistoryEntry, counts: &mut impl StatsAccumulator) {
         let now = self.origin.at.plus(event.after);
         match &event.what {
@@ -325,7 +334,8 @@ impl<'a> HistoryReplay<'a> {
         }
     }
 
-    /// Counts a transfer by the current agent.
+    /// Counts the conversation that the contact's current agent ends by a transfer at `now`, and
+    /// remembers that agent for the wrap-up that may follow.
     fn count_agent_transfer(&mut self, now: LogTime, counts: &mut impl StatsAccumulator) {
         let Some((with, talk)) = self.with.zip(self.conversation).filter(|_| self.is_complete)
         else {
@@ -351,7 +361,8 @@ impl<'a> HistoryReplay<'a> {
         (self.queue, self.entered, self.has_begun) = (queue, now, true);
     }
 
-    /// Returns the service level target that applies in the current queue.
+    /// Returns the service level target of the contact's current queue: the one recorded with the
+    /// contact, or else the one that `counts` supplies.
     fn target(&self, counts: &impl StatsAccumulator) -> ServiceTarget {
         let recorded = match self.targets {
             TargetSource::Record(record) => record.target(self.queue),

@@ -26,7 +26,7 @@ use crate::table::{Fork, Table};
 use crate::text::Label;
 use crate::time::{AttendedTime, LogTime};
 
-/// The tables used to resolve an agent's references when reading a snapshot.
+/// The restored tables, used to look up the ids in a stored agent when reading a snapshot.
 #[derive(Clone, Copy)]
 pub(super) struct Tables<'a> {
     pub(super) queues: &'a Table<Queue>,

@@ -25,7 +25,8 @@ use crate::site::Site;
 use crate::table::{Fork, Table};
 use crate::time::{AttendedTime, LogTime, Millis};
 
-/// The tables used to resolve a contact's references when writing a snapshot.
+/// The queue, agent and site tables, used to turn a contact's slot references into ids when writing
+/// a snapshot.
 #[derive(Clone, Copy)]
 pub(super) struct Names<'a> {
     pub(super) queues: &'a Fork<Queue>,
@@ -33,7 +34,8 @@ pub(super) struct Names<'a> {
     pub(super) sites: &'a Fork<Site>,
 }
 
-/// The tables used to resolve a contact's references when reading a snapshot.
+/// The restored tables, used to turn the ids in a stored contact into slot references when reading
+/// a snapshot.
 #[derive(Clone, Copy)]
 pub(super) struct Tables<'a> {
     pub(super) queues: &'a Table<Queue>,
@@ -328,8 +330,9 @@ stored_words! {
     }
 }
 
-/// Parses an agent's grade (priority for a queue): a configured grade, or the special grade of
-/// explicitly named agents.
+/// Parses a stored grade (an agent's priority for a queue). Accepts the configurable grades and
+/// `Grade::NAMED`, which applies when a contact asks for a specific agent who does not serve its
+/// queue.
 fn parse_grade(grade: u32) -> Result<Grade, Rejection> {
     if grade == u32::from(Grade::NAMED.get()) { Ok(Grade::NAMED) } else { Grade::new(grade) }
 }

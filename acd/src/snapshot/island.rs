@@ -97,8 +97,8 @@ impl Centre {
         Ok(contact)
     }
 
-    /// Returns a copy of `agent` with the state reported by an island. The site of the session's
-    /// phone may no longer exist.
+    /// Returns a copy of `agent` with the session and presence that the agent had at a site in
+    /// island mode. The session's phone is dropped if that phone's site has since been deleted.
     pub(crate) fn read_island_agent(
         &self,
         agent: &Agent,

@@ -112,8 +112,8 @@ impl Stored<v1::JoinToken> for IssuedToken {
     }
 }
 
-/// Decodes the join tokens, keyed by id. Checks that token ids, and the ids of nodes that used
-/// them, have been allocated.
+/// Decodes a snapshot's join tokens, keyed by id. Rejects a token whose id is above `last_seq`, or
+/// that was used by a node whose id is above `last_node`.
 pub(super) fn read_tokens(
     stored: Vec<v1::JoinToken>,
     last_seq: Seq,

@@ -304,18 +304,20 @@ fn bad(description: impl Into<String>) -> Rejection {
 
 // -- Values without range checks ------------------------------------------------------------------
 
-/// Decodes a time computed by the state machine, which may exceed the largest valid timestamp.
+/// Decodes a stored timestamp without a range check, because times computed by the state machine
+/// may exceed the limit that applies to commands.
 fn decode_unbounded_time(ms: u64) -> Result<LogTime, Rejection> {
     Ok(LogTime(ms))
 }
 
-/// Decodes an optional time computed by the state machine, which may exceed the largest valid
-/// timestamp.
+/// Decodes an optional stored timestamp without a range check, because times computed by the state
+/// machine may exceed the limit that applies to commands.
 fn decode_optional_unbounded_time(ms: Option<u64>) -> Result<Option<LogTime>, Rejection> {
     Ok(ms.map(LogTime))
 }
 
-/// Decodes a duration accumulated by the state machine.
+/// Decodes a stored duration without a range check, because totals accumulated by the state machine
+/// may exceed the limit that applies to commands.
 fn decode_unbounded_duration(ms: u64) -> Result<Millis, Rejection> {
     Ok(Millis(ms))
 }

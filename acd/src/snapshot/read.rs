@@ -79,7 +79,8 @@ enum ItemSortKey {
     Ingress(PrincipalId),
     Subject(PrincipalId),
     Contact(Seq),
-    /// A closed contact, keyed by closing time and item number.
+    /// A snapshot item that holds a closed contact, ordered by closing time and then by position in
+    /// the snapshot.
     Closed(LogTime, u64),
     Answer(RequestId),
     Drill(DrillId),
@@ -87,9 +88,11 @@ enum ItemSortKey {
     Alarm(AlarmId),
     Timetable(Option<CalendarId>),
     Code(CodeList, ChoiceId),
-    /// A piece of the interval statistics, keyed by item number.
+    /// A snapshot item that holds some of the interval statistics, ordered by position in the
+    /// snapshot.
     Stats(u64),
-    /// A customer erasure, keyed by customer hash.
+    /// A snapshot item that records the erasure of a customer's data, ordered by the hash of the
+    /// customer's id.
     Erasure(u128),
     SshKey(PublicKey),
     SignInSession(PublicKey),
@@ -97,9 +100,11 @@ enum ItemSortKey {
     Invitation(PublicKey),
     Webhook(WebhookId),
     Assertion(PrincipalId),
-    /// An island merge, keyed by the island's epoch.
+    /// A snapshot item that holds the progress of merging a site's island-mode state into the
+    /// cluster, ordered by the island's epoch.
     Merge(u64),
-    /// A call lease, keyed by customer hash and contact id.
+    /// A snapshot item that records until when a customer is assumed to be on a call, ordered by
+    /// the hash of the customer's id and then by contact id.
     CallLease(u64, ContactId),
     Trailer,
 }
@@ -197,7 +202,8 @@ impl PartialSnapshot {
         Ok(())
     }
 
-    /// Parses the frame at the start of `bytes`. Returns `None` if the length prefix is incomplete.
+    /// Parses the length prefix of the snapshot item at the start of `bytes`. Returns `None` if the
+    /// prefix is incomplete.
     fn parse_frame(&self, bytes: &[u8]) -> Result<Option<Frame>, Rejection> {
         let mut length = 0;
         // Lengths up to 128 KiB take at most three bytes.

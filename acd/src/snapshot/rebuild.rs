@@ -18,7 +18,8 @@ use crate::rejection::Rejection;
 use crate::table::Slot;
 
 impl Centre {
-    /// Rebuilds all derived state after the tables have been read.
+    /// Rebuilds the state that snapshots do not store, such as counts, queue positions and timers,
+    /// after all tables have been restored.
     pub(super) fn rebuild(&mut self) -> Result<(), Rejection> {
         self.rebuild_counts()?;
         for slot in self.contacts.slots() {

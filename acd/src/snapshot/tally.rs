@@ -11,8 +11,8 @@ use crate::rejection::Rejection;
 use crate::report::IntervalStats;
 use crate::time::LogTime;
 
-/// Maximum number of statistics rows, agent times or agent states per snapshot item. Each takes at
-/// most 600 bytes.
+/// Maximum number of interval statistics entries (counter rows, agent times or agent states) in one
+/// snapshot item. An entry takes at most 600 bytes.
 const ITEM_ROWS_MAX: usize = 100;
 
 pub(super) fn write(stats: &IntervalStats) -> Vec<v1::Tally> {

@@ -149,9 +149,9 @@ const REACHABLE: &[(&str, &str)] = &[
     ("rejection", "not-a-replay not-first request-too-old request-from-future request-reused"),
 ];
 
-/// Seeds of random command sequences that together cover all reachable commands, events, outcomes
-/// and rejections. If they no longer do after a change to the commands, the test also tries other
-/// seeds and prints those that added coverage.
+/// Seeds of random command sequences that together exercise all reachable commands, events,
+/// outcomes and rejections. If a code change leaves gaps in that coverage, the test tries further
+/// seeds and prints those that fill them.
 const COVERAGE_SEEDS: [u64; 26] = [
     176, 115, 152, 177, 209, 43, 139, 52, 120, 154, 137, 200, 59, 175, 119, 94, 90, 57, 64, 3, 5,
     17, 23, 38, 48, 143,

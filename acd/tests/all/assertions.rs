@@ -12,7 +12,8 @@ use acd::time::{LogTime, Millis};
 
 use crate::scene::*;
 
-/// Returns an IdP assertion whose expiry exceeds the maximum that the cluster accepts.
+/// Returns a command that records an identity provider's assertion that `who` has `roles`. Its
+/// one-hour validity exceeds the maximum that the cluster accepts.
 fn assertion(s: &Scene, who: &str, roles: &[Role]) -> IdentityCommand {
     let until = LogTime(s.now).plus(Millis::hours(1));
     let (roles, limits) = (Roles::of(roles), Vec::new());
@@ -29,7 +30,8 @@ fn sign_in(s: &Scene) -> OperationsCommand {
     OperationsCommand::SignIn { way: label("Example ID from 10.0.0.5"), session: Some(session) }
 }
 
-/// Returns the current owner of the test's sign-in session.
+/// Returns the principal to whom the test's sign-in session belongs, or `None` if the session is
+/// not currently valid.
 fn owner(s: &Scene) -> Option<&PrincipalId> {
     s.centre.owner_of(&session(), LogTime(s.now)).map(|(owner, _)| owner)
 }

@@ -17,8 +17,9 @@ fn site_of(s: &Scene, id: &str) -> SiteCensus {
     census.sites.into_iter().find(|site| site.id.as_str() == id).unwrap()
 }
 
-/// Creates a test centre whose `billing` queue has an agent in each of the five states. The agent
-/// Vira is unreachable in Lviv; her home site is Dnipro.
+/// Creates a test centre whose `billing` queue has five agents: one each talking, available, not
+/// ready, unreachable and offline. The unreachable agent, Vira, logged in at Lviv, but her home
+/// site is Dnipro.
 fn five_agents() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));

@@ -116,8 +116,8 @@ fn conferenced_colleague_takes_over_text_contact_of_lost_agent() {
     assert_eq!(connected.after, transferred.after);
 }
 
-/// Creates a test centre with a contact that has been transferred once more than the limit allows,
-/// each time by an agent leaving a conference. The first agent has set a disposition.
+/// Creates a test centre with a contact that has been transferred `TRANSFERS_PER_CONTACT_MAX + 1`
+/// times, each time by its agent leaving a conference. The first agent has set a disposition.
 fn over_transfer_limit(channel: Channel) -> Scene {
     let mut s = Scene::new();
     let (channels, wrap_up) = (all_channels(), seconds(45));
@@ -156,8 +156,8 @@ fn connect_any(s: &mut Scene, id: &str) {
     }
 }
 
-/// Makes the agent who is handling the customer (Anna or Petro) start a conference with the other
-/// of the two.
+/// Makes whichever of the agents Anna and Petro is handling the customer start a conference with
+/// the other. Returns the id of the agent who was added.
 fn conference_other_agent(s: &mut Scene, consult_id: &str) -> String {
     let other = if s.with("cust").as_deref() == Some("anna") { "petro" } else { "anna" };
     s.consult("cust", consult_id, to_agent(other));

@@ -30,7 +30,7 @@ fn calendar(hours: u64) -> Calendar {
 }
 
 /// Creates a test centre with the queues `billing` and `loans`, a skill, a calendar and the agent
-/// Anna. `billing` refers to every kind of object that a queue can.
+/// Anna. The configuration of `billing` refers to the skill, the calendar, a site and `loans`.
 fn scene() -> Scene {
     let mut s = Scene::new();
     s.put_skill("french");

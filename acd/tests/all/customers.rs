@@ -16,7 +16,8 @@ fn identify_by(names: &[&str]) -> ConfigCommand {
     ConfigCommand::PutCustomerAttributes { attributes, expected: None }
 }
 
-/// Returns a call with the given attributes.
+/// Returns a request that enqueues a call in the `loans` queue, with the name-value pairs in `all`
+/// as its attributes.
 fn call_with(id: &str, all: &[(&str, &str)]) -> Enqueue {
     let add =
         |known: Attributes, (name, value): &(&str, &str)| known.with_appended(name, value).unwrap();
@@ -113,7 +114,7 @@ fn spellings_of_number_or_address_identify_same_customer() {
     }
 }
 
-/// Returns a command that sets the centre's number plan.
+/// Returns a command that sets the centre's default telephone numbering plan.
 pub(crate) fn put_number_plan(numbers: Option<NumberPlan>) -> Put {
     let mut settings = WholeSettings::default();
     settings.options.numbers = numbers;

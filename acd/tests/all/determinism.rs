@@ -156,8 +156,8 @@ fn encoded_and_decoded_log_yields_same_hash() {
     assert_eq!(replay(&log).0.state_hash(), DAY.hash);
 }
 
-/// Encoded and decoded commands must get the same reply, because nodes apply the former, whereas
-/// tools and tests apply the latter.
+/// Tests that a command gets the same reply whether it is applied as encoded bytes, as nodes do, or
+/// as a decoded value, as tools and tests do.
 #[test]
 fn encoded_and_decoded_commands_get_same_reply() {
     let (mut plain, mut encoded) = (Centre::new(), Centre::new());
@@ -181,8 +181,8 @@ fn encoded_and_decoded_commands_get_same_reply() {
     }
 }
 
-/// A due deadline fires before an encoded command for the same contact: the contact is live when
-/// the command is decoded, but closed by the time it is applied.
+/// Tests that a contact's due deadline fires before an encoded command for that contact is applied.
+/// The contact is still open when the command is decoded, but closed by the time it runs.
 #[test]
 fn deadline_precedes_encoded_command_for_same_contact() {
     let mut s = Scene::new();
@@ -242,7 +242,8 @@ fn every_change_alters_hash() {
 
 // -- Checkpoints ----------------------------------------------------------------------------------
 
-/// Applies a checkpoint command with the nodes' `votes`, and returns its log index and state hash.
+/// Applies a checkpoint command and returns its log index and state hash. `votes` lists the (node
+/// id, state hash) pairs reported for the earlier checkpoint at index `about`.
 fn checkpoint(s: &mut Scene, about: u64, votes: &[(u64, u128)]) -> (u64, u128) {
     let vote = |(node, hash): &(u64, u128)| CheckpointVote { node: NodeId(*node), hash: *hash };
     let votes = votes.iter().map(vote).collect();
@@ -253,8 +254,9 @@ fn checkpoint(s: &mut Scene, about: u64, votes: &[(u64, u128)]) -> (u64, u128) {
     }
 }
 
-/// Takes a state-hash checkpoint, reports the values that `hashes` derives from the state hash as
-/// the nodes' votes, and returns the divergence that this replica detects, if any.
+/// Takes a checkpoint and reports one state hash per node for it; `hashes` derives them from this
+/// replica's own hash. Returns the majority's hash if this replica then detects that it has
+/// diverged.
 fn reported_divergence(hashes: impl Fn(u128) -> Vec<u128>) -> Option<u128> {
     let mut s = staffed_scene();
     let (index, own) = checkpoint(&mut s, 0, &[]);

@@ -21,7 +21,8 @@ use crate::scene::*;
 
 const ANN: &str = "+380441234567";
 
-/// Creates two queues with callbacks, and connectors in Kyiv and Lviv.
+/// Creates a test centre at feature level `level`, with two queues that accept callbacks and with
+/// PBX connectors in Kyiv and Lviv.
 fn scene_at_level(level: u32) -> Scene {
     let mut s = Scene::at_level(level);
     for id in ["support", "sales"] {
@@ -41,7 +42,8 @@ fn scene() -> Scene {
     scene_at_level(acd::limits::CLUSTER_VERSION_MAX)
 }
 
-/// Enqueues a contact from `number`.
+/// Enqueues a contact from the phone number `number` in the queue `to`, through the ingress of
+/// `site`.
 fn enqueue_from(s: &mut Scene, channel: Channel, id: &str, to: &str, number: &str, site: &str) {
     let attributes = Attributes::default().with_prepended("from", number).unwrap();
     s.enqueue(Enqueue { attributes, ..on_channel(channel, id, to) }, site);
@@ -402,8 +404,8 @@ fn previous_phone_stays_busy_while_its_call_continues() {
     }
 }
 
-/// Requests monitoring of the contact with the id `talk`, then playback of a recording, both on
-/// `phone`. Returns both results.
+/// Requests live monitoring of the test call `talk`, and then playback of its recording, both on
+/// `phone`. Returns the results of the two requests.
 fn monitor_at(s: &mut Scene, phone: Phone) -> [Result<(), Rejection>; 2] {
     let (talk, how) = (contact("talk"), MonitorMode::Listen);
     let hear = ContactCommand::Overhear { contact: talk.clone(), phone: phone.clone(), how };

@@ -74,14 +74,14 @@ fn full_history(s: &Scene, id: &str) -> Vec<HistoryEntry> {
     history
 }
 
-/// Returns the per-contact records and their amendments.
+/// Returns the contact records and amendment records that the test centre has produced.
 fn contact_records(s: &Scene) -> Vec<Record> {
     let is_one = |record: &&Record| matches!(record, Record::Contact(_) | Record::Amendment(_));
     s.records.iter().filter(is_one).cloned().collect()
 }
 
-/// Asserts that reports from both the records and the interval statistics match the dashboard
-/// counters.
+/// Asserts that the report rows of `queues` match their dashboard counters, whether the report is
+/// built from contact records or from interval statistics.
 fn check_reports(s: &Scene, queues: &[&str]) {
     for records in [stats_records(s), contact_records(s)] {
         let rows = by_id(&report(s, &records, Subject::Queue, None));

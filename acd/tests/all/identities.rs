@@ -425,8 +425,8 @@ fn sign_in(number: u8, expires: LogTime, ssh_key: Option<&PublicKey>) -> Operati
     OperationsCommand::SignIn { way: label("ssh from 10.0.0.1"), session: Some(session) }
 }
 
-/// Returns the owner and expiry of the sign-in session `number`, as of `elapsed` after the test's
-/// start time (`MORNING_MS`).
+/// Returns the owner and expiry of the test sign-in session with the given `number`, or `None` if
+/// it is not valid at `elapsed` after the test's start.
 fn find_session(s: &Scene, number: u8, elapsed: Millis) -> Option<(String, Option<LogTime>)> {
     let found = s.centre.owner_of(&session(number), LogTime(MORNING_MS).plus(elapsed));
     found.map(|(principal, until)| (principal.to_string(), until))

@@ -10,8 +10,8 @@ use acd::time::Millis;
 use crate::scene::*;
 
 /// Creates a busy test centre. In Lviv, the agent Anna is talking, Anton has an offer and Olha is
-/// at lunch. In Kyiv, Boris is available for the `loans` and `billing` queues. One call waits at
-/// each site.
+/// at lunch. In Kyiv, Boris is available for the `loans` queue and Vira for `sales`. One `billing`
+/// call waits at each site.
 fn busy_centre() -> Scene {
     let mut s = Scene::new();
     for id in ["billing", "loans", "sales"] {

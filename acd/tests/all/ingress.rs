@@ -142,7 +142,8 @@ fn reattach_returns_verdict_for_each_contact() {
     );
 }
 
-/// Reattaches the ingress, which claims that its customer is talking to an agent under `token`.
+/// Reattaches Lviv's ingress, which reports that the customer of contact `c1` is talking to an
+/// agent under the offer `token`. Returns the cluster's reply.
 fn claim_conversation(s: &mut Scene, token: OfferToken) -> Reply {
     s.attach("edge-lviv", "dnipro");
     let held = HeldContact { contact: contact("c1"), token: Some(token) };

@@ -70,8 +70,8 @@ fn partition(s: &mut Scene) -> Scene {
     island
 }
 
-/// Attaches Kyiv's connector and logs in `agents` on one side of the partition, then reattaches
-/// `calls`.
+/// Connects Kyiv's clients to `s`, one side of a network partition: attaches the PBX connector,
+/// logs in `agents` and reports `calls` as still in progress. Returns the status of each call.
 fn connect_site(
     s: &mut Scene,
     agents: &[&str],
@@ -97,7 +97,8 @@ fn merge_commands(island: &Scene) -> Vec<ClusterCommand> {
     parts
 }
 
-/// Heals the partition and returns the site to service.
+/// Ends the simulated network partition between the cluster `s` and Kyiv's `island`: returns Kyiv
+/// to service and ends its island mode.
 fn heal(s: &mut Scene, island: &mut Scene) {
     s.now = s.now.max(island.now);
     island.now = s.now;

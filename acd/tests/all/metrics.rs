@@ -19,7 +19,7 @@ fn scene() -> Scene {
     s
 }
 
-/// Returns a queue's counters for the day.
+/// Returns the current reporting day's counters for the queue `id`.
 fn queue_day(s: &Scene, id: &str) -> QueueCounters {
     let queue = s.centre.queue(&queue(id)).unwrap();
     queue.metrics.at(LogTime(s.now), s.centre.settings()).today
@@ -35,7 +35,8 @@ fn agent_day(s: &Scene, id: &str) -> AgentCounters {
     agent.metrics.at(LogTime(s.now), s.centre.settings()).today
 }
 
-/// Returns the non-zero counters by name, excluding time sums and the histogram.
+/// Returns the name and value of each non-zero contact count in `c`. Time totals and the wait
+/// histogram are omitted.
 fn counts(c: &QueueCounters) -> Vec<(&'static str, u32)> {
     let all = [
         ("offered", c.offered),
@@ -284,7 +285,8 @@ fn given_up_contact_counts_as_lost_not_abandoned() {
 
 // -- Ratios through real commands -----------------------------------------------------------------
 
-/// Answers `calls` calls, each after `wait` seconds.
+/// Enqueues, answers and completes `calls` calls in turn, each after a wait of `wait` seconds.
+/// Their ids start with `prefix`.
 fn answer(s: &mut Scene, prefix: &str, calls: usize, wait: u64) {
     for n in 0..calls {
         let id = format!("{prefix}{n}");

@@ -19,7 +19,8 @@ use bytes::Bytes;
 use prost::Message;
 use xxhash_rust::xxh3::{Xxh3, xxh3_128};
 
-/// Splits a log file into the encoded entries of each cluster.
+/// Splits a test fixture file into one command log per cluster. Each encoded entry has a 4-byte
+/// length prefix, and a length of 0 starts the next log.
 fn logs(file: Vec<u8>) -> Vec<Vec<Bytes>> {
     let mut rest = Bytes::from(file);
     let mut logs = vec![Vec::new()];
@@ -36,29 +37,31 @@ fn logs(file: Vec<u8>) -> Vec<Vec<Bytes>> {
     logs
 }
 
-/// Replays feature level 1 logs of valid and hostile commands from many sites, including commands
-/// of later levels, which must have no effect.
+/// Tests that feature level 1 logs give the same results as in the release of that level. The logs
+/// hold valid and hostile commands from many sites, and commands of later levels, which must have
+/// no effect.
 #[test]
 fn level_1_logs_replay_as_released() {
     check(1);
 }
 
-/// Replays feature level 2 logs of random commands from users, ingresses, nodes and operators at
-/// three sites.
+/// Tests that feature level 2 logs give the same results as in the release of that level. The logs
+/// hold random commands from users, ingresses, nodes and operators at three sites.
 #[test]
 fn level_2_logs_replay_as_released() {
     check(2);
 }
 
-/// Replays feature level 3 logs of several clusters, covering the commands, events and rejections
-/// that existed when that level was released.
+/// Tests that feature level 3 logs give the same results as in the release of that level. The logs
+/// come from several clusters and cover that release's commands, events and rejections.
 #[test]
 fn level_3_logs_replay_as_released() {
     check(3);
 }
 
-/// Replays feature level 4 logs of randomised command sequences, and of scenarios for islands, busy
-/// phones, alarms, credentials, erasure and the audit chain.
+/// Tests that feature level 4 logs give the same results as in the release of that level. The logs
+/// hold random commands and scenarios for island mode, busy phones, alarms, credentials, erasure
+/// and the audit chain.
 #[test]
 fn level_4_logs_replay_as_released() {
     check(4);
@@ -71,10 +74,11 @@ fn check(version: u32) {
     assert_eq!(found.as_bytes(), read("expected"), "{found}");
 }
 
-/// Replays the complete log of a cluster that ran the feature level 3 release. It covers what the
-/// generated level 3 logs lack: scoped principals, an OpenID provider and screen pops.
+/// Tests that replaying the log of a real cluster that ran the feature level 3 release reaches the
+/// same state hash as that release. The log covers features missing from the generated logs: scoped
+/// principals, an OpenID provider and screen pops.
 ///
-/// The log is that of node 1 in `quorumcall/tests/released/5d74c742.tar.xz`, where `said/check-1`
+/// It is the log of node 1 in `quorumcall/tests/released/5d74c742.tar.xz`, where `said/check-1`
 /// holds the state that the released binary reached.
 #[test]
 fn level_3_cluster_reaches_released_state() {
@@ -92,7 +96,8 @@ fn level_3_cluster_reaches_released_state() {
     assert_eq!(centre.version(), 3);
 }
 
-/// Applies an entry and returns its replies and events.
+/// Decodes a log entry, applies it to `centre` at `index`, and returns the resulting replies and
+/// events.
 fn apply(
     centre: &mut Centre,
     index: u64,
@@ -108,8 +113,9 @@ fn apply(
     (answers, events)
 }
 
-/// Replays the log of a cluster that ends at feature level `level`, and returns the resulting
-/// hashes.
+/// Replays the log of a cluster that ends at feature level `level`. Returns a text listing of the
+/// state and output hashes at every 40th entry and the last, followed by the hash of the final
+/// snapshot.
 fn replay_log(log: &[Bytes], level: u32) -> String {
     let mut centre = Centre::new();
     let mut output = Xxh3::new();

@@ -46,7 +46,8 @@ fn phone_only_scene() -> Scene {
     s
 }
 
-/// Returns the phones rung for a contact, each with the event that triggered the ring.
+/// Returns each phone that was rung for contact `id` and whether it rang on offer or on acceptance,
+/// such as `201@kyiv accepted`.
 fn phones_rung(s: &Scene, id: &str) -> Vec<String> {
     let history = s.history(id);
     let mut rung = Vec::new();
@@ -399,8 +400,8 @@ fn transfer_waits_for_colleague_on_other_call() {
     assert_eq!(s.with("c1").as_deref(), Some("borys"));
 }
 
-/// Creates a test centre in which the phone of the agent Anna is busy with another call, whose end
-/// the local connector will report.
+/// Creates a test centre in which the agent Anna's phone is busy with a call that the cluster is
+/// not tracking. Kyiv's PBX connector is attached and will report when that call ends.
 fn on_another_call() -> Scene {
     let mut s = scene();
     s.grant("edge-kyiv", &[Role::Ingress, Role::Gateway], Some("kyiv"));

@@ -185,8 +185,9 @@ fn preview_counts_agents_of_affected_queues() {
     );
 }
 
-/// A preview can advance time past its commands: here, a drain's deadline is due shortly after the
-/// command, and the agent does not answer within a minute.
+/// Tests that a preview can simulate time passing after its commands. An offer is predicted to
+/// return to the queue once a drain's deadline passes, or once the agent has not answered for a
+/// minute.
 #[test]
 fn preview_can_advance_time_after_commands() {
     let mut s = Scene::new();
@@ -211,8 +212,8 @@ fn preview_can_advance_time_after_commands() {
     assert_eq!(state(predicted), queued);
 }
 
-/// A site loss strands waiting contacts, but a customer talking to an agent at another site stays
-/// connected and holds no queue position.
+/// Tests the preview of a site's loss: its waiting callers are stranded without an ingress, but a
+/// caller talking to an agent at another site stays connected.
 #[test]
 fn site_loss_strands_waiting_but_not_connected_contacts() {
     let mut s = Scene::new();

@@ -18,17 +18,18 @@ use crate::scene::*;
 
 const TARGET_S: u64 = 20;
 const HALF_HOUR_S: u64 = 1_800;
-/// A skill that no agent has. Calls that were abandoned in the recorded data set require it, so
-/// that they also go unanswered in the replay.
+/// A skill that no agent has. When real call-centre data is replayed, calls that were originally
+/// abandoned require this skill, so that they go unanswered again.
 const UNSTAFFED_SKILL: &str = "nobody";
 
-/// A call from the recorded data set that reached a queue. All times are in seconds, relative to
-/// the start of its day.
+/// A queued call from the real bank call-centre data that the test replays. Its times are in
+/// seconds, and its arrival is relative to midnight.
 struct Call {
     queue: String,
     arrived: u64,
     waited: u64,
-    /// The agent and the service time, or `None` if the call was abandoned.
+    /// The agent who answered the call and the talk time in seconds, or `None` if the call was
+    /// abandoned.
     served: Option<(String, u64)>,
 }
 
@@ -42,7 +43,8 @@ impl Call {
     }
 }
 
-/// Parses a tab-separated file of recorded calls and groups them by day.
+/// Parses a tab-separated log of a real call centre's calls and groups them by date. Calls that
+/// never reached a queue are skipped.
 fn parse_calls(file: &str) -> BTreeMap<String, Vec<Call>> {
     let mut lines = file.lines().map(|line| line.split('\t').collect::<Vec<_>>());
     let header = lines.next().expect("a header");
@@ -78,11 +80,12 @@ fn parse_calls(file: &str) -> BTreeMap<String, Vec<Call>> {
     days
 }
 
-/// Returns the agent who is to answer each recorded call in the replay, in order.
+/// Returns the agent who is to answer each of `calls` when they are replayed, or `None` for an
+/// abandoned call.
 ///
-/// In the recorded data, some agents answer a call before their previous call ends, which the
-/// centre would route differently. Each real agent is therefore split into enough virtual agents
-/// that no calls overlap.
+/// In the real call-centre data, some agents answer a call before their previous call ends, which
+/// the centre would route differently. Each real agent is therefore split into enough virtual
+/// agents that no calls overlap.
 fn assign_agents(calls: &[Call]) -> Vec<Option<String>> {
     let mut order: Vec<usize> = (0..calls.len()).collect();
     order.sort_by_key(|at| calls[*at].arrived);
@@ -102,8 +105,8 @@ fn assign_agents(calls: &[Call]) -> Vec<Option<String>> {
     agents
 }
 
-/// Replays one day of recorded calls and returns the resulting interval statistics and the day's
-/// start time.
+/// Replays one day of a real call centre's `calls` in a test centre. Returns the resulting interval
+/// statistics records and the time at which the simulated day starts.
 fn replay(calls: &[Call]) -> (Vec<Record>, LogTime) {
     enum ReplayStep {
         Arrival,

@@ -22,8 +22,8 @@ use acd::time::{LogTime, Millis};
 use crate::callbacks::{fail, request_callback};
 use crate::scene::*;
 
-/// Simulates a few hours of two queues at two sites, covering every kind of outcome. No contact is
-/// live at the end.
+/// Simulates a few hours of two queues at two sites, in which contacts are answered, transferred,
+/// abandoned and called back. Returns the test centre, with all contacts closed, and its records.
 fn busy_day() -> (Scene, Vec<Record>) {
     let mut s = Scene::new();
     let channels = all_channels();
@@ -115,7 +115,7 @@ pub fn stats_records(s: &Scene) -> Vec<Record> {
     written.chain([Record::Tally(Box::new((**s.centre.interval_stats()).clone()))]).collect()
 }
 
-/// Returns the rows of a single-interval report, keyed by id.
+/// Returns the rows of a single-interval report, keyed by the id of their queue, agent or site.
 pub fn by_id(report: &Report) -> BTreeMap<String, Row> {
     report.rows().iter().map(|((_, id), row)| (id.clone(), row.clone())).collect()
 }

@@ -114,8 +114,9 @@ fn request_from_future_is_rejected() {
     assert_eq!(answer, Err(Rejection::RequestFromFuture));
 }
 
-/// Submits enough administrative requests to fill the deduplication table at its feature level 4
-/// size. The operator Olena sends them, with request ids from 0.
+/// Submits `limits::REQUESTS_MAX` administrative requests as the operator Olena, enough to fill the
+/// request deduplication table at feature level 4. `command` builds each one from its request id,
+/// starting at 0.
 fn flood(s: &mut Scene, command: impl Fn(u64) -> Command) -> Vec<Result<Reply, Rejection>> {
     let issued_at = LogTime(s.now);
     let many = (0..limits::REQUESTS_MAX as u64).map(|number| {
@@ -341,8 +342,8 @@ fn audit_entries_lack_origin_and_link_before_level_4() {
     assert_eq!(s.centre.audit_trail(), &AuditTrail::default());
 }
 
-/// Verifies the audit `entries` against the hash chain's head in the state, and returns the
-/// violations found.
+/// Verifies that the audit log `entries` form an unbroken hash chain that ends at the latest hash
+/// stored in the centre's state. Returns the violations found.
 fn chain_breaks(s: &Scene, entries: &[AuditRecord]) -> Vec<AuditViolation> {
     let mut followed = AuditVerifier::default();
     let mut breaks: Vec<_> = entries.iter().filter_map(|entry| followed.take(entry)).collect();

@@ -22,8 +22,8 @@ use crate::scene::*;
 
 const USER_ROLES: [Role; 4] = [Viewer, Supervisor, Operator, Admin];
 
-/// Defines the authorisation table, with one row per command: a pattern, a sample, and the roles
-/// that each permit it. A command without a row fails to compile.
+/// Defines the expected permissions for the authorisation tests. Each row gives a command pattern,
+/// a sample command, and the roles that may run it. A command without a row fails to compile.
 macro_rules! table {
     ($($pattern:pat => $sample:expr => [$($role:expr),*];)*) => {
         fn allowed(command: &Command) -> Vec<Role> {

@@ -11,8 +11,8 @@ use acd::time::{LogTime, Millis};
 use crate::callbacks::{in_office, put_office_hours};
 use crate::scene::*;
 
-/// Creates a test centre in which the agent Anna is talking to a customer, so that the agent Petro
-/// will have been idle for longer.
+/// Creates a test centre in which the agent Anna is talking to a customer while the agent Petro is
+/// idle. Longest-idle routing would therefore give the next contact to Petro.
 fn scene() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));

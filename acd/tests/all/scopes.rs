@@ -37,7 +37,8 @@ fn set_ready(id: &str) -> AgentCommand {
     AgentCommand::SetReady { agent: agent(id) }
 }
 
-/// Submits an IdP assertion for the user Vira, with a role and a scope for each of her groups.
+/// Submits an identity provider's assertion for the user Vira. Each entry in `groups` grants her a
+/// role that is restricted to a scope.
 fn submit_assertion(s: &mut Scene, groups: &[(Role, Scope)]) {
     let roles = groups.iter().fold(Roles::NONE, |roles, (role, _)| roles.with(*role));
     let limit = |(role, scope): &(Role, Scope)| RoleLimit {

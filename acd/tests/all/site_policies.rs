@@ -23,7 +23,7 @@ fn staff_site(s: &mut Scene, site: &str, count: usize) {
     }
 }
 
-/// Enqueues a call and returns the site to which it is offered.
+/// Enqueues a call in Kyiv and returns the site of the agent to whom it is offered.
 fn offered_site(s: &mut Scene, id: &str) -> String {
     s.call(id, "billing", "kyiv");
     let agent = s.with(id).unwrap();

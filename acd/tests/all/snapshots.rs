@@ -46,7 +46,8 @@ fn bytes_of(centre: &Centre) -> Vec<u8> {
     encode_snapshot(&centre.snapshot())
 }
 
-/// Round-trips `centre` through a snapshot and asserts that the state is unchanged.
+/// Round-trips `centre` through a snapshot, asserts that the state is unchanged, and returns the
+/// restored copy.
 fn restored(centre: &Centre) -> Centre {
     let bytes = bytes_of(centre);
     let replica = Centre::restore(&bytes).unwrap();
@@ -58,8 +59,8 @@ fn restored(centre: &Centre) -> Centre {
     replica
 }
 
-/// Creates a scene that covers every contact stage, every agent presence and all other kinds of
-/// state.
+/// Creates a test centre with contacts in every stage, agents in every presence state, and every
+/// other kind of state that a snapshot stores.
 fn full_scene() -> Scene {
     let mut s = Scene::new();
     s.put_skill("english");
@@ -297,8 +298,8 @@ fn attributes() -> acd::text::Attributes {
     acd::text::Attributes::new(&v1::Attributes { items: vec![item] }.encode_to_vec()).unwrap()
 }
 
-/// Returns administrative requests that cover each kind of reply: done, drill started, revised,
-/// node added, time, rejected and elevated.
+/// Returns administrative commands, each with the principal that submits it. Together they produce
+/// each kind of reply: done, drill started, revised, node added, time, rejected and elevated.
 fn requests() -> Vec<(&'static str, Command)> {
     let drain: Command = SiteCommand::Drain {
         site: site("kyiv"),

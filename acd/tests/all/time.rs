@@ -106,7 +106,8 @@ fn gap_is_capped_at_time_since_last_entry() {
 
 // -- Deadlines ------------------------------------------------------------------------------------
 
-/// Creates a scene with `count` calls whose maximum wait expired one millisecond ago.
+/// Creates a test centre with `count` queued calls that exceeded their queue's maximum wait one
+/// millisecond ago.
 fn overdue_calls(count: usize) -> Scene {
     let mut s = scene();
     s.put_queue(QueueConfig { wait_max: seconds(60), ..queue_config("impatient") });

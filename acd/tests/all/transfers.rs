@@ -266,7 +266,8 @@ fn transfer_wrap_up_survives_brief_session_loss() {
     assert_eq!(s.with("next").as_deref(), Some("anna"));
 }
 
-/// Returns the command with which an agent completes a transferred contact.
+/// Returns the command with which an agent completes wrap-up of the test contact `cust`, with the
+/// disposition `code`.
 fn complete_with(code: &str, token: OfferToken, resolved: bool) -> WorkCommand {
     let (contact, disposition) = (contact("cust"), Some(label(code)));
     WorkCommand::Complete { contact, token, disposition, resolved: Some(resolved) }

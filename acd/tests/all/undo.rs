@@ -63,8 +63,8 @@ fn configuration(s: &Scene) -> String {
     all.join("\n")
 }
 
-/// Applies `action` and then its undo command from the audit log, and asserts that the
-/// configuration is unchanged.
+/// Applies `action` and then its undo command from the audit log, and asserts that the original
+/// configuration is restored.
 fn assert_undo_restores(s: &mut Scene, action: impl Into<Command>) {
     let (action, before) = (action.into(), configuration(s));
     s.apply_ok("olena", action.clone());
@@ -77,7 +77,7 @@ fn assert_undo_restores(s: &mut Scene, action: impl Into<Command>) {
     assert_eq!(before.len(), after.len());
 }
 
-/// Applies `action` and asserts that it has no undo command.
+/// Applies `action` and asserts that its audit entry has no undo command.
 fn assert_no_undo(s: &mut Scene, action: impl Into<Command>) {
     s.apply_ok("olena", action);
     assert_eq!(s.audit().pop().unwrap().inverse, None);

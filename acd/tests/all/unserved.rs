@@ -43,7 +43,8 @@ fn unserved(s: &Scene) -> u32 {
     unserved_in(&s.centre.board(), "billing")
 }
 
-/// Returns the queues with unserved contacts that the agent `id` could take if ready.
+/// Returns the queues whose waiting contacts no on-duty agent can take, but which the agent `id`
+/// could serve if ready.
 fn queues_needing(s: &Scene, id: &str) -> Vec<String> {
     let board = s.centre.board();
     let missed = board.missed_by(board.agent(s.centre.agent_slot(&agent(id)).unwrap()));

@@ -265,8 +265,8 @@ fn consultations_do_not_count_towards_queue_length_from_level_3() {
     assert_eq!(length(&s), 0);
 }
 
-/// Tests that below the newer command's feature level, a message with both a newer and an older
-/// command executes only the older command, as nodes of the previous release do.
+/// Tests a message that encodes two commands, one of which needs a higher feature level than the
+/// cluster has. Only the supported command is executed, as on nodes of the previous release.
 #[test]
 fn newer_command_in_same_message_is_ignored_before_its_level() {
     let mut s = bootstrapped(Some(3));

@@ -10,12 +10,13 @@ use acd::time::{LogTime, Millis};
 
 use crate::scene::*;
 
-/// Returns a queue with a maximum wait of one minute.
+/// Returns a queue configuration with a maximum wait of one minute, after which `overflow` applies.
 fn with_max_wait(overflow: Overflow) -> QueueConfig {
     QueueConfig { wait_max: seconds(60), overflow, ..queue_config("billing") }
 }
 
-/// Returns a queue with a maximum length of one.
+/// Returns the configuration of a queue that holds at most one waiting contact. `overflow` applies
+/// to further contacts.
 fn with_max_length(overflow: Overflow) -> QueueConfig {
     QueueConfig { length_max: 1, overflow, ..queue_config("billing") }
 }

@@ -45,13 +45,14 @@ fn scene() -> Scene {
     s
 }
 
-/// Returns the callback, recording and screen pop rules of the `billing` queue.
+/// Returns the callback, recording and screen pop settings of the `billing` queue.
 fn billing_rules(s: &Scene) -> (CallbackRules, Option<RecordingRules>, ScreenPopRules) {
     let queue = s.centre.queue(&queue("billing")).unwrap();
     (queue.callbacks, queue.recording, queue.card.clone())
 }
 
-/// Returns one configured object of each kind, in dependency order.
+/// Returns one configuration object of each kind (site, skill, queue and so on), ordered so that
+/// each follows the objects that it refers to.
 fn one_of_each() -> Vec<Object> {
     let office = CalendarId::new("office").unwrap();
     let covers_until = LogTime(MORNING_MS).plus(Millis::days(400));

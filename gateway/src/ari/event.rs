@@ -10,10 +10,12 @@ use serde::Deserialize;
 pub enum Event {
     /// A channel entered the Stasis application.
     StasisStart {
-        /// Arguments from the dial plan, or from the request that created the channel.
+        /// The Stasis application's arguments, from the dial plan or from the request that created
+        /// the channel.
         args: Vec<String>,
         channel: Channel,
-        /// The channel being replaced, when Asterisk itself performs a phone's transfer.
+        /// The channel that the new channel replaces, when Asterisk itself performs a transfer
+        /// requested by a phone.
         replace_channel: Option<Box<Channel>>,
     },
     /// A channel left the Stasis application. It may continue in the dial plan.
@@ -26,7 +28,7 @@ pub enum Event {
     },
     /// A phone started ringing or was answered.
     ChannelStateChange {
-        /// The channel, with its new state.
+        /// The channel whose state changed, with its new state.
         channel: Channel,
     },
     /// The party on a channel hung up.
@@ -39,12 +41,12 @@ pub enum Event {
         /// The Q.850 hang-up cause.
         cause: u32,
     },
-    /// A phone put the other side on hold.
+    /// A phone put the other party to its call on hold.
     ChannelHold {
         /// The channel of the phone that started the hold.
         channel: Channel,
     },
-    /// A phone took the other side off hold.
+    /// A phone took the other party to its call off hold.
     ChannelUnhold {
         /// The channel of the phone that ended the hold.
         channel: Channel,
@@ -54,7 +56,7 @@ pub enum Event {
         channel: Channel,
         /// The DTMF digit that was pressed.
         digit: String,
-        /// The duration of the tone, as reported by the phone.
+        /// The duration of the DTMF tone in milliseconds, as reported by the phone.
         #[serde(default)]
         duration_ms: u64,
     },
@@ -62,23 +64,23 @@ pub enum Event {
     ChannelTransfer {
         /// The transfer target.
         refer_to: Box<ReferTo>,
-        /// The transferring phone.
+        /// The phone that requested the transfer.
         referred_by: Box<ReferredBy>,
         /// The transfer outcome reported to the phone, or `None` for the initial request.
         #[serde(default)]
         state: Option<String>,
     },
-    /// Asterisk itself performed a phone's attended transfer, connecting the peers of the phone's
-    /// two channels.
+    /// Asterisk itself performed an attended transfer requested by a phone: it connected the
+    /// transferred party with the consulted party.
     BridgeAttendedTransfer {
         /// `Success`, or the reason why the attended transfer failed.
         result: String,
         /// The channel on which the phone requested the transfer.
         transferer_first_leg: Box<Channel>,
         transferer_second_leg: Box<Channel>,
-        /// The peer of the channel on which the phone requested the transfer.
+        /// The channel of the party being transferred.
         transferee: Option<Box<Channel>>,
-        /// The peer of the transferring phone's consultation channel.
+        /// The channel of the consulted party, who receives the transferred call.
         transfer_target: Option<Box<Channel>>,
     },
     /// Asterisk itself performed a phone's blind transfer.
@@ -87,17 +89,17 @@ pub enum Event {
         result: String,
         /// The transferring phone's channel.
         channel: Box<Channel>,
-        /// The dialled number.
+        /// The extension to which the phone transferred the call.
         exten: String,
-        /// The channel that replaces the transferring phone's channel, or `None` if its peer was
-        /// redirected instead.
+        /// The channel that replaces the transferring phone's channel, or `None` if Asterisk
+        /// redirected the transferred party's channel instead.
         replace_channel: Option<Box<Channel>>,
     },
     /// A phone or trunk stopped or resumed responding to Asterisk's probes.
     PeerStatusChange {
         endpoint: Endpoint,
     },
-    /// A playback finished.
+    /// The playback of a prompt or tone on a channel finished.
     PlaybackFinished {
         /// The finished playback.
         playback: Playback,
@@ -105,7 +107,8 @@ pub enum Event {
     RecordingFailed {
         recording: Recording,
     },
-    /// A user event. The connector sends these to itself to check that events are delivered.
+    /// An application-defined (user) event. The connector sends these to itself through Asterisk,
+    /// to check that events are delivered.
     ChannelUserevent {},
     /// Another connector took over the Stasis application. This connector receives no more events.
     ApplicationReplaced {},
@@ -115,7 +118,7 @@ pub enum Event {
         /// The id of the REST request to which this is the response.
         #[serde(default)]
         request_id: String,
-        /// The HTTP status code.
+        /// The HTTP status code of Asterisk's response.
         status_code: u16,
         /// The JSON body of the response.
         #[serde(default)]
@@ -126,7 +129,7 @@ pub enum Event {
     Other,
 }
 
-/// A channel to a phone or a caller.
+/// An Asterisk channel: one call leg between Asterisk and a phone or caller.
 #[derive(Clone, Debug, Default, Deserialize, PartialEq)]
 pub struct Channel {
     pub id: String,
@@ -138,16 +141,18 @@ pub struct Channel {
     pub state: String,
     #[serde(default)]
     pub caller: Caller,
-    /// The position in the dial plan.
+    /// The channel's current position in the dial plan.
     #[serde(default)]
     pub dialplan: Dialplan,
-    /// The variables listed under `channelvars` in `ari.conf`.
+    /// The values of the channel variables that are listed under `channelvars` in `ari.conf`, by
+    /// name.
     #[serde(default)]
     pub channelvars: BTreeMap<String, String>,
 }
 
 impl Channel {
-    /// Returns a variable's value, or `None` if it is empty, unset or not listed in `ari.conf`.
+    /// Returns the value of the channel variable `name`, or `None` if it is empty, unset or not
+    /// listed under `channelvars` in `ari.conf`.
     pub fn variable(&self, name: &str) -> Option<&str> {
         self.channelvars.get(name).map(String::as_str).filter(|value| !value.is_empty())
     }
@@ -162,7 +167,8 @@ impl Channel {
         self.state == "Ringing"
     }
 
-    /// Returns the phone's name in `pjsip.conf`, such as `anna`.
+    /// Returns the `pjsip.conf` name of the channel's phone or trunk, such as `anna`, or `None` if
+    /// this is not a PJSIP channel.
     pub fn phone(&self) -> Option<&str> {
         phone_of(&self.name)
     }
@@ -179,7 +185,8 @@ pub fn is_customer_channel(channel: &Channel) -> bool {
     channel.variable("QC_TOKEN").is_some() && !is_monitor_channel(channel)
 }
 
-/// The `QC_TOKEN` value of a channel on which another site rings a monitoring supervisor.
+/// The value of the `QC_TOKEN` channel variable that identifies a call from another site to a
+/// monitoring supervisor's phone.
 pub const MONITOR_TOKEN: &str = "listener";
 
 /// Returns whether another site is ringing a monitoring supervisor on this channel.
@@ -248,7 +255,7 @@ impl Bridge {
     }
 }
 
-/// A playback, such as an announcement.
+/// The playback of audio, such as an announcement, on an Asterisk channel.
 #[derive(Clone, Debug, Deserialize, PartialEq)]
 pub struct Playback {
     pub id: String,
@@ -263,22 +270,24 @@ pub struct Recording {
     pub cause: String,
 }
 
-/// The target of a transfer.
+/// The target of a transfer that a phone requested with SIP REFER.
 #[derive(Clone, Debug, Deserialize, PartialEq)]
 pub struct ReferTo {
-    /// The dialled destination.
+    /// The destination that the transferring phone dialled.
     #[serde(default)]
     pub requested_destination: Destination,
-    /// The phone's consultation channel, for an attended transfer.
+    /// In an attended transfer, the channel on which the transferring phone called the transfer
+    /// target.
     pub destination_channel: Option<Channel>,
-    /// The peer of the consultation channel.
+    /// In an attended transfer, the channel of the consulted party, who is the transfer target.
     pub connected_channel: Option<Channel>,
 }
 
-/// A dialled destination.
+/// The destination that a phone dialled when it requested a transfer.
 #[derive(Clone, Debug, Default, Deserialize, PartialEq)]
 pub struct Destination {
-    /// The dialled number, or the name that the phone uses for it.
+    /// The number that the transferring phone dialled, or the name that the phone uses for that
+    /// number.
     #[serde(default)]
     pub destination: String,
 }
@@ -295,11 +304,13 @@ pub struct ReferredBy {
 pub struct Transfer {
     /// The transferring phone's channel.
     pub source_channel: Channel,
-    /// The dialled number.
+    /// The number to which the phone is transferring the call.
     pub to: String,
-    /// The consulted phone, or the trunk to it.
+    /// In an attended transfer, the `pjsip.conf` name of the transfer target's phone, or of the
+    /// trunk that leads to it.
     pub consulted: Option<String>,
-    /// The transferring phone's consultation channel.
+    /// In an attended transfer, the id of the channel on which the transferring phone called the
+    /// transfer target.
     pub consult_channel: Option<String>,
 }
 
@@ -317,8 +328,9 @@ impl Transfer {
         Self { source_channel: referred_by.source_channel, to, consulted, consult_channel }
     }
 
-    /// Creates a transfer that Asterisk has already performed. `channels` holds the phone's two
-    /// channels, each with its peer. Returns `None` unless exactly one of them has a customer.
+    /// Describes an attended transfer that Asterisk has already performed. `channels` holds the
+    /// transferring phone's two channels, each with the channel to which it was connected. Returns
+    /// `None` unless exactly one of the two calls is with a customer.
     pub fn completed(channels: [(Channel, Option<Channel>); 2]) -> Option<Self> {
         let (source_channel, (consult, consulted)) = match channels {
             [(source_channel, _), other]

@@ -6,19 +6,23 @@ use std::collections::{BTreeMap, HashMap};
 pub(super) struct Lanes {
     /// Number of in-flight ARI requests per websocket.
     load: Vec<usize>,
-    /// The websocket and subject (channel or bridge) of each in-flight request, by request number.
+    /// The websocket index and subject (channel or bridge) of each in-flight ARI request, by
+    /// request number.
     in_flight: BTreeMap<u64, (usize, String)>,
-    /// The websocket and number of in-flight requests for each subject (channel or bridge).
+    /// For each channel or bridge with ARI requests in flight: the index of the websocket that
+    /// carries them, and their count.
     subjects: HashMap<String, (usize, usize)>,
 }
 
 impl Lanes {
-    /// Creates a tracker for `count` websockets, which must be at least one.
+    /// Creates a tracker of in-flight ARI requests for a pool of `count` websockets. `count` must
+    /// be at least one.
     pub fn new(count: usize) -> Self {
         Self { load: vec![0; count], in_flight: BTreeMap::new(), subjects: HashMap::new() }
     }
 
-    /// Chooses the websocket for a request. While a request about the same subject is in flight,
+    /// Returns the index of the websocket that is to carry ARI request `number`, normally the least
+    /// loaded. While a request about the same channel or bridge (`request_subject`) is in flight,
     /// its websocket is reused to preserve order.
     pub fn choose(&mut self, number: u64, request_subject: &str) -> usize {
         let lane = match self.subjects.get_mut(request_subject) {
@@ -37,7 +41,7 @@ impl Lanes {
         lane
     }
 
-    /// Marks a request as answered.
+    /// Records that ARI request `number` has received its response and is no longer in flight.
     pub fn on_response(&mut self, number: u64) {
         let Some((lane, about)) = self.in_flight.remove(&number) else { return };
         self.load[lane] -= 1;
@@ -49,7 +53,7 @@ impl Lanes {
         }
     }
 
-    /// Returns whether any request before `number` is still in flight.
+    /// Returns whether any ARI request with a sequence number below `number` is still in flight.
     pub fn has_in_flight_before(&self, number: u64) -> bool {
         self.in_flight.first_key_value().is_some_and(|(first, _)| *first < number)
     }

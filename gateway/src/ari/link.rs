@@ -51,8 +51,8 @@ const BACKOFF_MAX: Duration = Duration::from_secs(2);
 /// Maximum size of an ARI websocket message in bytes. A channel list takes 0.45 kB per channel, so
 /// this fits two channels for every contact that a cluster can hold. No other message comes close.
 const MESSAGE_BYTES_MAX: usize = 256 << 20;
-/// Capacity of the connector's event queue. When it is full, the link stops reading, applying
-/// backpressure to Asterisk.
+/// Capacity of the queue of messages from Asterisk to the connector. When it is full, the
+/// websockets are no longer read, which applies backpressure to Asterisk.
 const EVENT_QUEUE_MAX: usize = 16_384;
 
 /// Asterisk's address and credentials.
@@ -60,7 +60,8 @@ const EVENT_QUEUE_MAX: usize = 16_384;
 pub struct AriLogin {
     /// Host and port of Asterisk's HTTP server.
     pub address: String,
-    /// The path before `/events`: `/ari`, preceded by any prefix from `http.conf`.
+    /// The URL path of the ARI interface: `/ari`, preceded by any prefix from `http.conf`.
+    /// `/events` is appended to it.
     pub path: String,
     /// The ARI user name, as defined in `ari.conf`.
     pub user: String,
@@ -73,11 +74,13 @@ pub struct AriLogin {
 /// A message or connection state change from Asterisk.
 #[derive(Debug)]
 pub enum AriMessage {
-    /// The connection is up. Requests can be sent, and no events are missed from now on.
+    /// The connection to Asterisk is up. Requests can be sent, and no events are missed from now
+    /// on.
     Connected,
-    /// The connection was lost. Unanswered requests may or may not have been executed.
+    /// The connection to Asterisk was lost or could not be opened. Requests without a response may
+    /// or may not have been executed.
     Disconnected {
-        /// The reason why the connection was lost.
+        /// The reason why the connection to Asterisk was lost or could not be opened.
         why: String,
         /// Whether the connection was refused, which means that Asterisk has exited and all its
         /// calls have ended.
@@ -89,19 +92,19 @@ pub enum AriMessage {
         why: String,
     },
     Event(Box<Event>),
-    /// The response to a request.
+    /// Asterisk's response to an ARI request.
     Response {
         /// The sequence number that [`AriLink::request`] returned for the request.
         number: u64,
-        /// The HTTP status code.
+        /// The HTTP status code of Asterisk's response.
         status: u16,
-        /// The JSON body.
+        /// The JSON body of Asterisk's response.
         body: String,
     },
 }
 
 impl AriMessage {
-    /// Returns the request number if this is a response.
+    /// If this message is the response to an ARI request, returns that request's sequence number.
     pub(super) fn response_number(&self) -> Option<u64> {
         match self {
             Self::Response { number, .. } => Some(*number),
@@ -118,7 +121,8 @@ pub struct AriLink {
 }
 
 impl AriLink {
-    /// Connects, and reconnects until the link is dropped. Must be called within a tokio runtime.
+    /// Connects to Asterisk in a background task, which reconnects until the link is dropped. Must
+    /// be called within a tokio runtime.
     pub fn open(login: AriLogin) -> Self {
         Self::open_with(login, TIMEOUTS)
     }
@@ -137,8 +141,8 @@ impl AriLink {
         self.send(Some(subject.to_owned()), request)
     }
 
-    /// Like [`request`](Self::request), but waits for all earlier requests, so that the response
-    /// reflects their effects.
+    /// Sends an ARI request once all earlier requests have completed, so that its response reflects
+    /// their effects. Returns the sequence number that the response will carry.
     pub fn request_after_pending(&mut self, request: Request) -> u64 {
         self.send(None, request)
     }
@@ -150,7 +154,7 @@ impl AriLink {
         self.last_number
     }
 
-    /// Receives the next message. Cancel-safe.
+    /// Receives the next event, response or connection state change from Asterisk. Cancel-safe.
     pub async fn next(&mut self) -> AriMessage {
         match self.incoming.recv().await {
             Some(incoming) => incoming,
@@ -159,7 +163,8 @@ impl AriLink {
     }
 }
 
-/// Runs the connection, reconnecting with exponential backoff.
+/// Maintains the connection to Asterisk, reconnecting with exponential backoff. Sends the requests
+/// from `pending`, and forwards Asterisk's messages to `incoming_tx`.
 async fn serve(
     login: AriLogin,
     timeouts: AriTimeouts,
@@ -210,7 +215,7 @@ async fn serve(
     }
 }
 
-/// The reason why a connection attempt failed.
+/// The reason why an attempt to connect to Asterisk failed.
 enum ConnectError {
     /// Asterisk rejected the credentials, or the address is wrong.
     Rejected(String),
@@ -230,7 +235,8 @@ struct NewConnection {
     has_export: bool,
 }
 
-/// Opens the event websocket and the request websockets. Each step times out after `step_timeout`.
+/// Opens the websockets to Asterisk: one for events, and a pool for requests. Each step times out
+/// after `step_timeout`.
 async fn open(login: &AriLogin, step_timeout: Duration) -> Result<NewConnection, ConnectError> {
     let events = match timeout(step_timeout, connect(login, &login.application)).await {
         Ok(Ok(events)) => events,
@@ -290,8 +296,9 @@ async fn connect_lanes(login: &AriLogin, step_timeout: Duration) -> Vec<Socket> 
     lanes
 }
 
-/// Returns whether the application or module that `query` requests exists. Asterisk sends events
-/// only for an application that exists.
+/// Sends `query`, a lookup of a Stasis application or an Asterisk module, on the websocket `lane`,
+/// and returns whether the object exists. Asterisk sends events only for an application that
+/// exists.
 async fn exists(lane: &mut Socket, query: Request) -> bool {
     let encoded = Utf8Bytes::from(query.encode(0));
     if lane.send(Message::Text(encoded)).await.is_err() {

@@ -13,18 +13,19 @@ pub struct Request {
     path: String,
     query: Vec<(&'static str, String)>,
     body: Option<Value>,
-    /// The channel that this request creates or rings.
+    /// The id of the channel that this request creates or rings, if any.
     line: Option<String>,
-    /// The equivalent `EXPORT` expression, if this request sets a channel variable.
+    /// If this request sets a channel variable, the expression that does the same through
+    /// Asterisk's `EXPORT` dial plan function.
     export: Option<String>,
 }
 
-/// Lists all channels.
+/// Builds the ARI request that lists all channels.
 pub fn list_channels() -> Request {
     Request::new("GET", "channels".to_owned())
 }
 
-/// Lists all bridges.
+/// Builds the ARI request that lists all bridges.
 pub fn list_bridges() -> Request {
     Request::new("GET", "bridges".to_owned())
 }
@@ -53,7 +54,8 @@ pub fn system_info() -> Request {
 /// The dial plan function that selects whether Asterisk or the application handles a phone's
 /// transfers.
 const TRANSFER_HANDLING: &str = "PJSIP_TRANSFER_HANDLING()";
-/// The variable that holds the context for transfers performed by Asterisk.
+/// The name of the channel variable that selects the dial plan context for transfers performed by
+/// Asterisk.
 const TRANSFER_CONTEXT: &str = "TRANSFER_CONTEXT";
 
 /// Lists all device states (BLF lamps) that have been set.
@@ -61,7 +63,8 @@ pub fn list_device_states() -> Request {
     Request::new("GET", "deviceStates".to_owned())
 }
 
-/// The module that provides the `EXPORT` function.
+/// The Asterisk module that provides the `EXPORT` dial plan function, which sets variables on
+/// another channel.
 pub const EXPORT_MODULE: &str = "func_export.so";
 
 impl Request {
@@ -74,12 +77,13 @@ impl Request {
         self
     }
 
-    /// Answers a call.
+    /// Builds a request that answers the incoming call on `channel`.
     pub fn answer(channel: &str) -> Self {
         Self::new("POST", format!("channels/{}/answer", encode_segment(channel)))
     }
 
-    /// Plays music on hold. An empty `class` selects the channel's own class.
+    /// Builds a request that plays music on hold on `channel`. An empty `class` selects the
+    /// channel's own music class.
     pub fn start_music(channel: &str, class: &str) -> Self {
         let request = Self::new("POST", format!("channels/{}/moh", encode_segment(channel)));
         if class.is_empty() { request } else { request.with("mohClass", class) }
@@ -89,7 +93,8 @@ impl Request {
         Self::new("DELETE", format!("channels/{}/moh", encode_segment(channel)))
     }
 
-    /// Plays prompts in sequence. This stops any music, which does not resume.
+    /// Builds a request that plays the prompts in `media` on `channel`, under the id `playback`.
+    /// This stops any music on hold, which does not resume.
     pub fn play(channel: &str, playback: &str, media: &[String]) -> Self {
         Self::new(
             "POST",
@@ -98,13 +103,14 @@ impl Request {
         .with("media", media.join(","))
     }
 
-    /// Stops an announcement.
+    /// Builds a request that stops the announcement or tone with the id `playback`.
     pub fn stop_playing(playback: &str) -> Self {
         Self::new("DELETE", format!("playbacks/{}", encode_segment(playback)))
     }
 
-    /// Creates a channel to a phone without ringing it. The channel is in the application from the
-    /// start, so it survives the loss of the websocket. `originator` is the originating channel.
+    /// Builds a request that creates a channel to `endpoint` without ringing it. The channel is in
+    /// the Stasis `application` from the start, so it survives the loss of the websocket.
+    /// `originator` is the id of the calling party's channel.
     pub fn create(
         channel: &str,
         endpoint: &str,
@@ -129,7 +135,7 @@ impl Request {
         Self { body: Some(body), ..request }.with_channel(channel)
     }
 
-    /// Rings a phone.
+    /// Builds a request that rings the phone on a newly created `channel` for up to `ring_timeout`.
     pub fn dial(channel: &str, ring_timeout: Duration) -> Self {
         Self::new("POST", format!("channels/{}/dial", encode_segment(channel)))
             .with("timeout", ring_timeout.as_secs().to_string())
@@ -145,9 +151,9 @@ impl Request {
         Self { line: Some(channel.to_owned()), ..self }
     }
 
-    /// Returns the channel that this request creates or rings. Until the phone answers, that
-    /// channel's requests are ordered separately, so that a blocked caller channel does not delay
-    /// them.
+    /// Returns the channel that this request creates or rings. Until the phone answers, requests
+    /// for that channel are ordered separately from those for the caller's channel, so that a
+    /// blocked caller channel does not delay them.
     pub fn ringing_channel(&self) -> Option<&str> {
         self.line.as_deref()
     }
@@ -157,7 +163,8 @@ impl Request {
         self.ringing_channel().or_else(|| self.path.split('/').nth(1)).unwrap_or(&self.path)
     }
 
-    /// Hangs up with a Q.850 cause. With cause 26 the phone shows no missed call.
+    /// Builds a request that hangs up `channel` with the Q.850 `cause`. With cause 26 (answered
+    /// elsewhere), the phone shows no missed call.
     pub fn hang_up(channel: &str, cause: u32) -> Self {
         Self::new("DELETE", format!("channels/{}", encode_segment(channel)))
             .with("reason_code", cause.to_string())
@@ -177,7 +184,8 @@ impl Request {
             .with("priority", "1")
     }
 
-    /// Reports the outcome of a transfer to the phone, which otherwise shows a failure.
+    /// Builds a request that reports to the phone on `channel` whether its transfer succeeded.
+    /// Without this report, the phone shows a failure.
     pub fn report_transfer(channel: &str, is_done: bool) -> Self {
         let state = if is_done { "channel_answered" } else { "channel_declined" };
         Self::new("POST", format!("channels/{}/transfer_progress", encode_segment(channel)))
@@ -192,20 +200,21 @@ impl Request {
         Self { export: Some(format!("EXPORT({},{variable})", escape_argument(channel))), ..request }
     }
 
-    /// Returns an equivalent request that avoids the channel's thread, or `None` if this request
-    /// does not set a variable. Requires `EXPORT_MODULE`.
+    /// Converts a request that sets a channel variable into one that does so through the `EXPORT`
+    /// dial plan function. Returns `None` for other requests. Requires `EXPORT_MODULE`.
     ///
     /// A thread that sets a variable for ARI is permanently barred from functions such as `DB` and
-    /// `SHELL` (Asterisk 20.20.1, 22.10.1, 23.4.1 and later), and a caller's thread goes on to run
-    /// the dial plan. `EXPORT` can set any channel's variables, and runs on the websocket's thread
-    /// here.
+    /// `SHELL` (Asterisk 20.20.1, 22.10.1, 23.4.1 and later), and a caller's channel thread goes on
+    /// to run the dial plan. `EXPORT` can set any channel's variables, and here runs on the
+    /// websocket's thread instead.
     pub fn via_export(&self) -> Option<Self> {
         let (_, value) = self.query.iter().find(|(name, _)| *name == "value")?;
         let request = Self::new("POST", "asterisk/variable".to_owned());
         Some(request.with("variable", self.export.clone()?).with("value", value))
     }
 
-    /// Queries a module. Asterisk responds with 404 if it is not loaded.
+    /// Builds a request that looks up the Asterisk module `name`. Asterisk responds with 404 if the
+    /// module is not loaded.
     pub fn get_module(name: &str) -> Self {
         Self::new("GET", format!("asterisk/modules/{}", encode_segment(name)))
     }
@@ -217,7 +226,8 @@ impl Request {
             .with("value", value)
     }
 
-    /// Makes Asterisk itself perform the transfers of the phone on `channel`, into `context`.
+    /// Builds the requests that make Asterisk, rather than the connector, perform the transfers of
+    /// the phone on `channel`, using the dial plan `context`.
     pub fn set_native_transfers(channel: &str, context: &str) -> [Self; 2] {
         [
             Self::set_variable(channel, TRANSFER_HANDLING, "core"),
@@ -225,8 +235,8 @@ impl Request {
         ]
     }
 
-    /// Rewrites a request that would leave transfers to the application, so that Asterisk performs
-    /// them into `context`. Other requests are unchanged.
+    /// If this request leaves a phone's transfers to the connector, rewrites it so that Asterisk
+    /// performs them, using the dial plan `context`. Other requests are unchanged.
     pub fn with_native_transfers(mut self, context: &str) -> Self {
         let variables = self.body.as_mut().and_then(|body| body.get_mut("variables"));
         if let Some(variables) = variables.and_then(Value::as_object_mut)
@@ -253,36 +263,38 @@ impl Request {
             .with("variable", variable)
     }
 
-    /// Queries whether a context has an extension. The response's `value` is 1 or 0.
+    /// Builds a request that checks whether `extension` exists in the dial plan `context`. The
+    /// response's `value` is 1 or 0.
     pub fn check_extension(channel: &str, context: &str, extension: &str) -> Self {
         Self::get_variable(channel, format!("DIALPLAN_EXISTS({context},{extension},1)"))
     }
 
-    /// Queries whether the phone on `channel` has its peer on hold. The response's `value` is 1
-    /// or 0.
+    /// Builds a request that checks whether the phone on `channel` has the other party on hold. The
+    /// response's `value` is 1 or 0.
     pub fn check_hold(channel: &str) -> Self {
         Self::get_variable(channel, "CHANNEL(rtp,hold)")
     }
 
-    /// Ends a call once `time` has elapsed. The dial plan may continue at extension `T`.
+    /// Builds a request that ends the call on `channel` once `time` has elapsed. The dial plan may
+    /// continue at the timeout extension, `T`.
     pub fn end_after(channel: &str, time: Duration) -> Self {
         Self::set_variable(channel, "TIMEOUT(absolute)", &time.as_secs().to_string())
     }
 
-    /// Mutes or unmutes a phone.
+    /// Builds a request that mutes or unmutes the phone on `channel`.
     pub fn mute(channel: &str, is_muted: bool) -> Self {
         let method = if is_muted { "POST" } else { "DELETE" };
         Self::new(method, format!("channels/{}/mute", encode_segment(channel)))
             .with("direction", "in")
     }
 
-    /// Creates a bridge.
+    /// Builds a request that creates a mixing bridge with the id `bridge`.
     pub fn create_bridge(bridge: &str) -> Self {
         Self::new("POST", format!("bridges/{}", encode_segment(bridge)))
             .with("type", "mixing,dtmf_events")
     }
 
-    /// Adds channels to a bridge, either all or none.
+    /// Builds a request that adds `channels` to `bridge`. Asterisk adds either all of them or none.
     pub fn join(bridge: &str, channels: &[&str]) -> Self {
         Self::new("POST", format!("bridges/{}/addChannel", encode_segment(bridge)))
             .with("channel", channels.join(","))
@@ -304,7 +316,8 @@ impl Request {
         Self::new("DELETE", format!("bridges/{}", encode_segment(bridge)))
     }
 
-    /// Records a bridge until the bridge ends.
+    /// Builds a request that records the audio of `bridge` to the file `name` until the bridge is
+    /// destroyed.
     pub fn record(bridge: &str, name: &str) -> Self {
         Self::new("POST", format!("bridges/{}/record", encode_segment(bridge)))
             .with("name", name)
@@ -312,7 +325,7 @@ impl Request {
             .with("ifExists", "fail")
     }
 
-    /// Mutes or unmutes a live recording.
+    /// Builds a request that pauses or resumes the live recording `name`, by muting or unmuting it.
     pub fn pause_recording(name: &str, is_paused: bool) -> Self {
         let method = if is_paused { "POST" } else { "DELETE" };
         Self::new(method, format!("recordings/live/{}/mute", encode_segment(name)))
@@ -322,7 +335,7 @@ impl Request {
         Self::new("POST", format!("recordings/live/{}/stop", encode_segment(name)))
     }
 
-    /// Deletes a recording.
+    /// Builds a request that deletes the stored recording `name`.
     pub fn delete_recording(name: &str) -> Self {
         Self::new("DELETE", format!("recordings/stored/{}", encode_segment(name)))
     }
@@ -372,7 +385,8 @@ impl Request {
             .with("eventSource", source)
     }
 
-    /// Encodes the request as a JSON websocket message. The response carries the same `number`.
+    /// Encodes the request as a JSON websocket message with the request id `number`. Asterisk's
+    /// response carries the same id.
     pub fn encode(&self, number: u64) -> String {
         let query: Vec<Value> = self
             .query
@@ -393,7 +407,7 @@ impl Request {
         message.to_string()
     }
 
-    /// Returns the method and path, for logging.
+    /// Returns the request's HTTP method and path, for logging.
     pub fn describe(&self) -> String {
         format!("{} {}", self.method, self.path)
     }

@@ -22,7 +22,7 @@ use super::lanes::Lanes;
 use super::link::AriMessage;
 use super::request::Request;
 
-/// The index of the websocket that carries events.
+/// The index, among the open websockets to Asterisk, of the one that carries events.
 const EVENT_SOCKET: usize = 0;
 /// The HTTP status for an unknown user or password.
 const UNAUTHORIZED: u16 = 401;
@@ -38,22 +38,23 @@ pub(super) type Socket = WebSocketStream<TcpStream>;
 /// Timeouts for the connection to Asterisk.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct AriTimeouts {
-    /// Timeout for a connection attempt.
+    /// Timeout for an attempt to connect to Asterisk.
     pub connect: Duration,
-    /// Interval between pings.
+    /// Interval between keepalive pings on the websocket that carries Asterisk's events.
     pub ping: Duration,
-    /// Maximum silence on the event websocket, and timeout for sending on any websocket.
+    /// How long the event websocket may receive no data before Asterisk is considered hung. Also
+    /// the timeout for sending on any websocket.
     pub silence: Duration,
-    /// Timeout for Asterisk's response to a request that lists objects or checks event delivery (an
-    /// echo). Both responses queue behind all earlier events.
+    /// Timeout for Asterisk to respond to a list request (such as for all channels), or to return
+    /// the user event that checks event delivery. Both queue behind all earlier events.
     pub response: Duration,
 }
 
 /// State carried over from earlier connections to the same Asterisk.
 #[derive(Debug, Default)]
 pub(super) struct ConnectionHistory {
-    /// Whether a connection attempt timed out. A hung Asterisk processes that attempt when it
-    /// resumes, and may hand it the application.
+    /// Whether an earlier connection attempt timed out. A hung Asterisk processes that attempt when
+    /// it resumes, and may hand the Stasis application over to the stale websocket.
     pub has_timed_out: bool,
     /// Whether this Asterisk has ever returned an echo, the user event that checks event delivery.
     pub has_echoed: bool,
@@ -71,16 +72,18 @@ pub(super) struct QueuedRequest {
 /// A websocket's index and its next message, which is `None` once the websocket has closed.
 type SocketMessage = (usize, Option<Result<Message, SocketError>>);
 
-/// The open websockets: the event websocket at index 0, followed by the request websockets.
+/// The open websockets to Asterisk: the one for events at index 0, followed by those for requests.
 pub(super) struct Sockets {
     application: String,
     timeouts: AriTimeouts,
     sinks: Vec<SplitSink<Socket, Message>>,
     streams: SelectAll<BoxStream<'static, SocketMessage>>,
     lanes: Lanes,
-    /// Requests held back until all earlier ones are answered, in order.
+    /// ARI requests that are held back until all earlier requests have received a response, oldest
+    /// first.
     deferred: VecDeque<QueuedRequest>,
-    /// Unanswered list requests, with the time at which each was queued.
+    /// When each pending list request (such as for all channels) was queued, by request number.
+    /// Used to detect a hung Asterisk.
     lists: BTreeMap<u64, Instant>,
     /// When the outstanding echo, a user event that checks event delivery, was requested.
     echo: Option<Instant>,
@@ -121,8 +124,8 @@ impl Sockets {
         Self { has_export, ..self }
     }
 
-    /// Forwards requests and events until a websocket fails. Returns the reason, or `None` if the
-    /// link was dropped.
+    /// Sends `requests` to Asterisk and forwards its messages to `incoming_tx` until a websocket
+    /// fails. Returns the reason for the failure, or `None` if the `AriLink` was dropped.
     pub async fn run_loop(
         mut self,
         requests: &mut mpsc::UnboundedReceiver<QueuedRequest>,
@@ -189,7 +192,9 @@ impl Sockets {
         }
     }
 
-    /// Returns the reason if Asterisk appears hung although its websockets are open.
+    /// Returns a description of the expired timeout if Asterisk appears hung although its
+    /// websockets are open. `echoes` is whether this Asterisk is known to return the user events
+    /// that check event delivery.
     fn hang_reason(&self, last_received: Instant, echoes: bool) -> Option<String> {
         let AriTimeouts { silence, response, .. } = self.timeouts;
         let is_late =
@@ -230,8 +235,8 @@ impl Sockets {
         self.say(lane.min(self.sinks.len() - 1), &queued).await
     }
 
-    /// Sends the held-back requests that are ready. They use the event websocket, so that all
-    /// earlier events arrive first.
+    /// Sends the deferred ARI requests for which no earlier request is still in flight. They use
+    /// the event websocket, so that all earlier events arrive before their responses.
     async fn send_deferred(&mut self) -> Result<(), SocketError> {
         while self
             .deferred
@@ -252,7 +257,8 @@ impl Sockets {
         self.send(at, Message::Text(text)).await
     }
 
-    /// Sends a message, with a timeout in case Asterisk has stopped reading.
+    /// Sends `message` on the websocket at `socket_index`, with a timeout in case Asterisk has
+    /// stopped reading.
     async fn send(&mut self, socket_index: usize, message: Message) -> Result<(), SocketError> {
         match timeout(self.timeouts.silence, self.sinks[socket_index].send(message)).await {
             Ok(sent) => sent,

@@ -26,7 +26,8 @@ pub fn is_unsupported(version: &str) -> bool {
     }
 }
 
-/// Extracts the major and minor version: the first two numbers separated by a dot.
+/// Extracts the major and minor version from an Asterisk version string: the first two numbers
+/// separated by a dot.
 fn parse_release(version: &str) -> Option<(u32, u32)> {
     version.split(|c: char| !c.is_ascii_digit() && c != '.').find_map(|part| {
         let (major, rest) = part.split_once('.')?;

@@ -20,38 +20,41 @@ pub enum CallAction {
     /// Submit a command on behalf of an agent who acted on the phone, and pass the outcome to
     /// `Call::on_work_result`.
     SubmitWork(WorkCommand),
-    /// Call `Call::on_timer` after this delay.
+    /// Start a timer that invokes `Call::on_timer` after the given delay.
     SetTimer(Duration, CallTimer),
     /// Notify the phone on this channel that its transfer succeeded. The phone then hangs up.
     NotifyTransferred(String),
     /// Route the Asterisk events of the channel with this id to the call.
     OwnChannel(String),
-    /// Route the events of this consultation contact to the call.
+    /// Route the cluster's events for the consultation with this contact id to the call.
     RouteContactEvents(String),
-    /// Look up the queue position and estimated wait, for [`Call::announce`].
+    /// Look up the caller's queue position and estimated wait, and pass them to [`Call::announce`].
     LookUpEstimate,
-    /// Look up whether to dial the customer for this offer, and at which number, for
-    /// [`Call::on_callback_number`] or [`Call::drop_callback`].
+    /// Check with the cluster that the customer may still be dialled for the offer with this token,
+    /// and fetch the number. The result goes to [`Call::on_callback_number`] or
+    /// [`Call::drop_callback`].
     LookUpNumber(u64),
-    /// Look up how to handle a customer whose agent for this offer has no channel on this Asterisk.
-    /// The result goes to [`Call::on_agentless_customer`].
+    /// Look up what to do with the customer when the cluster has assigned them, under the offer
+    /// with this token, to an agent who has no channel on this Asterisk. The result goes to
+    /// [`Call::on_agentless_customer`].
     LookUpAgentlessHandling(u64),
-    /// Query whether the agent's or customer's phone on this channel has its peer on hold, for
-    /// [`Call::on_phone_hold_state`].
+    /// Query Asterisk whether the phone on this channel has the other party on hold. The result
+    /// goes to [`Call::on_phone_hold_state`].
     LookUpPhoneHold(String),
-    /// Look up the external number of this consultation, for [`Call::dial_external_party`].
+    /// Look up the external number to dial for the consultation with this contact id. The result
+    /// goes to [`Call::dial_external_party`].
     LookUpExternalNumber(String),
-    /// Pair the customer and an external party, the only two left in this bridge, so that either
-    /// hanging up ends both channels.
+    /// After an external transfer, link the channels of the customer and the external party, who
+    /// are alone in `bridge`, so that a hang-up by either ends both.
     Pair {
         bridge: String,
         /// The customer's and the external party's channels.
         channels: [String; 2],
     },
-    /// Look up whether to record this segment of the conversation. The result goes to
-    /// `Call::on_recording_decision`.
+    /// Look up whether to record a new segment of the conversation (one bridge of customer and
+    /// agent). The result goes to `Call::on_recording_decision`.
     LookUpRecording(NewPart),
-    /// The recording with this name has ended.
+    /// Notify the connector that the call recording with this name has ended.
     RecordingEnded(String),
     /// Ask the cluster for the contact's authoritative state (its verdict), which may differ from
     /// the call's state.
@@ -66,51 +69,55 @@ pub enum CallAction {
     /// Report the agent's phone as in use: the cluster no longer tracks this conversation, but it
     /// continues.
     ReportPhoneInUse,
-    /// Drop the call, which has ended.
+    /// Remove the call from the connector, because it has ended.
     DropCall,
 }
 
-/// Identifies the request that a response belongs to.
+/// The purpose of an ARI request, which tells the call how to handle Asterisk's response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RequestPurpose {
-    /// The response is not needed, since events also report when an object is gone.
+    /// The call ignores Asterisk's response to the request, since events also report when a channel
+    /// or bridge is gone.
     Ignored,
-    /// Creation of the channel to the agent's phone for this offer.
+    /// The request creates the channel to the agent's phone for the offer with this token.
     AgentChannel(u64),
-    /// Bridging of customer and agent for this offer.
+    /// The request bridges the customer and the agent for the offer with this token.
     Bridging(u64),
-    /// Creation of the customer's channel for a callback.
+    /// The request creates the channel to the customer's phone for a callback or outbound call.
     CustomerChannel,
-    /// Creation of the channel to the phone of the monitoring supervisor with this id.
+    /// The request creates the channel to the phone of the monitoring supervisor with this id.
     ListenerChannel(u32),
-    /// The start of a conversation's recording.
+    /// The request starts recording a conversation.
     Recording,
 }
 
-/// A call's timers. Each is checked when it fires, since the call may have moved on.
+/// A timer set by a call. Timers are never cancelled, so the call checks on expiry whether the
+/// timer still applies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CallTimer {
-    /// The cluster has not responded to the enqueue yet, so music should start for the caller.
+    /// Fires when the caller has heard ringback for long enough. If the cluster has not responded
+    /// to the enqueue command by then, music starts.
     EnqueuePending,
-    /// An announcement is due. The counter identifies stale timers.
+    /// Fires when the next queue announcement is due. Holds the announcement's id, so that stale
+    /// timers can be ignored.
     Announce(u32),
-    /// The phone for this offer should have started ringing.
+    /// Timeout for the agent's phone to start ringing for the offer with this token.
     NoRing(u64),
     /// Timeout for the cluster event that says which phone to ring for the offer with this token.
     NoPhoneEvent(u64),
-    /// The cluster should by now have completed the transfer requested by the phone that had this
-    /// offer.
+    /// Timeout for the cluster to complete a transfer after the transferring agent's phone has hung
+    /// up. Holds that agent's offer token.
     TransferPending(u64),
-    /// The phone that had this offer should have hung up, unless it is waiting for the outcome of
-    /// its rejected transfer.
+    /// Fires shortly after an agent's phone was notified that its transfer was rejected. If the
+    /// phone is still connected, the agent keeps the customer. Holds the agent's offer token.
     TransferRejected(u64),
-    /// The cluster should by now have reported the contact's next step after its conversation
-    /// ended.
+    /// Timeout for the cluster to report what happens to the customer after the agent has hung up.
+    /// On expiry, the customer returns to the dial plan.
     AfterConversation,
     /// Repeat the request to stop hold music for the parties to a conversation, since Asterisk may
     /// have ignored the first one.
     MusicStopped,
-    /// The agent's DTMF tone should have ended, so confirmation beeps can play. Holds the agent's
-    /// digit count, which identifies stale timers.
+    /// Fires once the agent's DTMF tone has ended, to play the beeps that confirm a record or pause
+    /// request. Holds the number of digits pressed so far, so that stale timers can be ignored.
     Beep(u32),
 }

@@ -15,12 +15,13 @@ use crate::ari::Request;
 pub struct QueueEstimate {
     /// The number of customers ahead in the queue.
     pub ahead: u32,
-    /// The estimated wait.
+    /// The customer's estimated wait for an agent, if known.
     pub wait: Option<Duration>,
 }
 
 impl Call {
-    /// Schedules the next announcement if the customer is queued and none is scheduled.
+    /// Schedules the next queue position announcement, if the customer is waiting in the queue and
+    /// none is scheduled yet.
     pub(super) fn schedule_announcement(&mut self) {
         let sound = self.line().map(|line| self.pbx.audio(&line));
         let hears_queue =
@@ -50,8 +51,9 @@ impl Call {
         }
     }
 
-    /// Plays an announcement. `estimate` is `None` if the cluster did not respond; the next
-    /// announcement tries again.
+    /// Announces the queue position, the estimated wait and any callback option to the waiting
+    /// caller. `estimate` is `None` if the cluster did not respond; the next announcement tries
+    /// again.
     pub fn announce(&mut self, estimate: Option<QueueEstimate>) {
         let mut media = estimate.map(estimate_prompts).unwrap_or_default();
         if self.offers_callback() {
@@ -72,7 +74,8 @@ impl Call {
         self.pbx.line(&line).audio = ChannelAudio::Announcement(playback);
     }
 
-    /// Handles the end of a playback. After an announcement, the music resumes.
+    /// Handles the end of a playback. After a queue announcement, the caller's music resumes; after
+    /// the beep that warns an agent of monitoring, monitoring starts.
     pub fn on_playback_finished(&mut self, playback: &str) {
         if let Some(snoop) = self.on_beep_finished(playback) {
             return self.start_monitoring(&snoop);
@@ -85,7 +88,8 @@ impl Call {
     }
 }
 
-/// Returns the stock queue prompts that announce an estimate.
+/// Returns the media URIs of Asterisk's stock prompts that announce a caller's queue position and
+/// estimated wait.
 fn estimate_prompts(estimate: QueueEstimate) -> Vec<String> {
     let sound = |name: &str| format!("sound:queue-{name}");
     let mut media = match estimate.ahead {

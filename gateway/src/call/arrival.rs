@@ -28,15 +28,16 @@ const RESERVED_VARIABLES: [&str; 4] = ["QC_CONTACT", "QC_TOKEN", "QC_OUTCOME", "
 /// connector's own attributes.
 const ATTRIBUTES_MAX: usize = 28;
 const ATTRIBUTES_BYTES_MAX: usize = 3_500;
-/// Maximum size of each attribute that the connector adds, which keeps the total below the
-/// cluster's limit of 4,096 bytes.
+/// Maximum size in bytes of each contact attribute that the connector itself adds (`from`, `to` and
+/// `name`). Keeps a contact's attributes below the cluster's limit of 4,096 bytes in total.
 const OWN_ATTRIBUTE_BYTES_MAX: usize = 180;
 /// Maximum length of a contact attribute's name, in bytes.
 const NAME_BYTES_MAX: usize = 64;
-/// The extension of calls whose trunk does not report the dialled number.
+/// The dial plan extension that Asterisk uses for a call whose trunk does not report the dialled
+/// number.
 const DEFAULT_EXTENSION: &str = "s";
-/// The caller number that replaces a provider's placeholder digits for "withheld", which agents
-/// would otherwise call back.
+/// The caller ID stored for a withheld number. It replaces the placeholder digits that some
+/// providers send, which agents would otherwise call back.
 const WITHHELD: &str = "anonymous";
 
 /// The details of an inbound call.
@@ -53,11 +54,12 @@ pub struct Arrival {
     pub name: String,
     /// The contact's routing priority, from 0 to 9.
     pub priority: u32,
-    /// Additional attributes from the IVR menu or the channel.
+    /// Additional contact attributes as name-value pairs, from the IVR menu's Stasis arguments or
+    /// the channel's `QC_…` variables.
     pub attributes: Vec<(String, String)>,
     /// The callback number stored in the cluster, if known to this connector.
     pub(super) callback: Option<String>,
-    /// The id of the next announcement, or 0 if there is none.
+    /// The id of the timer for the caller's next queue announcement, or 0 if none is scheduled.
     pub(super) announcement: u32,
 }
 
@@ -113,8 +115,9 @@ impl Arrival {
         Some(arrival)
     }
 
-    /// Returns the callback number. In order of preference: the cluster's (possibly from a CRM),
-    /// the one entered in the IVR menu (`QC_CALLBACK`), the caller's own.
+    /// Returns the number at which to call the customer back. In order of preference: the number
+    /// stored in the cluster (possibly from a CRM), the number entered in the IVR menu
+    /// (`QC_CALLBACK`), the caller ID.
     pub(super) fn callback_number(&self) -> &str {
         let requested = self.attributes.iter().find(|(name, _)| name == CALLBACK_ATTRIBUTE);
         let requested = self.callback.as_ref().or(requested.map(|(_, number)| number));
@@ -207,7 +210,8 @@ impl Call {
         }
     }
 
-    /// Handles the outcome of a contact command.
+    /// Handles the cluster's response to a contact command that this call submitted, retrying the
+    /// command after a transient error where necessary.
     pub fn on_command_result(&mut self, command: Command, result: Result<Committed, ClientError>) {
         match command {
             Command::Enqueue(_) => self.on_enqueue_result(result),
@@ -299,8 +303,9 @@ impl Call {
         }
     }
 
-    /// Returns whether the customer of `contact` is on the line without any agent. A conferenced
-    /// colleague keeps the customer after the agent leaves, even before the cluster confirms this.
+    /// Returns whether the customer of `contact` is on the line without any agent. After a
+    /// conference, the remaining colleague counts as the customer's agent, even before the cluster
+    /// confirms the transfer.
     pub(super) fn is_customer_alone(&self, contact: &str) -> bool {
         let has_agent = self.leg.is_some() || self.standby_leg.is_some();
         contact == self.contact && !has_agent && self.line().is_some()
@@ -419,7 +424,7 @@ impl Call {
     }
 }
 
-/// Returns whether the error is definitive, so that a retry would change nothing.
+/// Returns whether a cluster command failed permanently, so that retrying it would change nothing.
 fn is_final(error: &ClientError) -> bool {
     !matches!(error, ClientError::Unavailable { .. } | ClientError::Unknown { .. })
 }

@@ -36,8 +36,8 @@ impl Call {
         self.contact_state.is_enqueued() && self.line().is_some() && self.bridged_token().is_none()
     }
 
-    /// Returns whether announcements offer a callback: a key is configured, the customer can be
-    /// dialled, and the queue has not rejected a callback.
+    /// Returns whether queue announcements offer the caller a callback: a DTMF key is configured
+    /// for it, the caller can be dialled, and the queue has not rejected a callback request.
     pub(super) fn offers_callback(&self) -> bool {
         let has_key = self.context.config.waiting.callback_key.is_some();
         has_key
@@ -77,8 +77,8 @@ impl Call {
         self.leg.as_ref().filter(|_| self.kind.is_callback()).map(|leg| leg.token)
     }
 
-    /// Returns whether a callback is due but this site has no trunk. This happens when the callback
-    /// comes from another site.
+    /// Returns whether the customer awaits a callback but this site has no outbound trunk to dial
+    /// them. This happens when the callback was requested at another site.
     pub(super) fn is_trunk_missing(&self) -> bool {
         let is_callback = self.is_awaiting_callback() && self.kind.is_callback();
         is_callback && self.context.config.phones.outside.is_none()
@@ -122,8 +122,9 @@ impl Call {
         self.pbx.line(&agent).audio = ChannelAudio::Tone(tone);
     }
 
-    /// Handles the cluster's confirmation of an offer, along with the contact's number. Using the
-    /// cluster's number makes every connector dial the same one.
+    /// Handles the cluster's confirmation that the customer may be dialled for the offer `token`,
+    /// and dials. `number` is the number stored in the cluster; preferring it makes every connector
+    /// dial the same one.
     pub fn on_callback_number(&mut self, token: u64, number: Option<String>) {
         let Some(leg) = self.leg.as_mut().filter(|leg| leg.token == token) else { return };
         leg.acceptance = AcceptStage::DialAllowed;
@@ -133,7 +134,8 @@ impl Call {
         self.call_customer();
     }
 
-    /// Returns the number to dial, preferring `cluster_number`, the one stored in the cluster.
+    /// Returns the customer's number for a callback or outbound call, preferring `cluster_number`,
+    /// the one stored in the cluster.
     pub fn number_to_call(&self, cluster_number: Option<&str>) -> String {
         let cluster_number =
             cluster_number.map(|number| self.context.config.numbers.normalise_caller_id(number));
@@ -146,15 +148,16 @@ impl Call {
         self.arrival.callback = number;
     }
 
-    /// Drops the callback because the offer has ended or the cluster does not confirm it.
+    /// Abandons the attempt to dial the customer for the offer `token`, because the offer has ended
+    /// or the cluster does not confirm it.
     pub fn drop_callback(&mut self, token: u64) {
         if self.is_awaiting_callback() && self.leg.as_ref().is_some_and(|leg| leg.token == token) {
             self.on_customer_unreachable(stored::BridgeFailure::NoLine);
         }
     }
 
-    /// Drops the call for this offer because the customer is on another channel. For a callback,
-    /// this does not count as an attempt.
+    /// Abandons the attempt to dial the customer for the offer `token`, because the customer is
+    /// already in another call. For a callback, this does not count towards its attempts.
     pub fn on_customer_moved(&mut self, token: u64) {
         if self.kind.is_outbound() && self.leg.as_ref().is_some_and(|leg| leg.token == token) {
             return self.on_customer_unreachable(stored::BridgeFailure::CustomerBusy);
@@ -162,8 +165,8 @@ impl Call {
         self.drop_callback(token);
     }
 
-    /// Returns whether a called-back customer has talked to an agent without the cluster knowing.
-    /// If so, withdraws the callback so that the customer is not called again.
+    /// Withdraws the callback if the customer has already talked to an agent without the cluster
+    /// knowing, so that the customer is not called again. Returns whether it was withdrawn.
     pub(super) fn withdraw_if_served(&mut self) -> bool {
         let is_served = self.kind == CallKind::CallbackServed;
         if is_served {
@@ -173,14 +176,15 @@ impl Call {
         is_served
     }
 
-    /// Records that the cluster knows the callback was served.
+    /// Records that the cluster has confirmed that the called-back customer was connected to an
+    /// agent.
     pub(super) fn mark_served_confirmed(&mut self) {
         if self.kind == CallKind::CallbackServed {
             self.kind = CallKind::Callback;
         }
     }
 
-    /// Handles the dialled customer answering.
+    /// Records that the customer has answered a callback or outbound call.
     pub(super) fn on_customer_answered(&mut self) {
         if let Customer::Ringing { channel } = &self.customer {
             self.customer =
@@ -188,7 +192,8 @@ impl Call {
         }
     }
 
-    /// Handles a failure to reach the customer.
+    /// Handles a failed attempt to dial the customer: reports `failure` to the cluster and hangs up
+    /// the agent's leg.
     pub(super) fn on_customer_unreachable(&mut self, failure: stored::BridgeFailure) {
         self.customer = Customer::Absent;
         if let Some(leg) = self.leg.take() {

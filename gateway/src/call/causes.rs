@@ -7,12 +7,14 @@ use super::CAUSE_UNOBSERVED;
 use super::leg::{Leg, LegStage, PhoneLocation};
 use crate::ari::cause::{ANSWERED_ELSEWHERE, NO_ANSWER};
 
-/// Causes that mean a lost channel rather than a hang-up: network out of order, no circuit, media
-/// timeout, or a remote Asterisk that restarted and no longer knows the call (127).
+/// Q.850 hang-up causes that mean a lost channel rather than a deliberate hang-up: network out of
+/// order, no circuit, media timeout, or a remote Asterisk that restarted and no longer knows the
+/// call (127).
 pub(super) const CHANNEL_LOST_CAUSES: [u32; 5] = [38, 41, 42, 44, 127];
 
 impl Leg {
-    /// Returns the offer failure for the cause with which this channel ended.
+    /// Maps the Q.850 `cause` with which this leg's channel ended to the reason for the offer's
+    /// failure that is reported to the cluster.
     pub fn why(&self, cause: u32) -> stored::BridgeFailure {
         use stored::BridgeFailure as F;
         match cause {
@@ -41,8 +43,8 @@ impl Leg {
         }
     }
 
-    /// Returns the failure for an offer whose channel could not be created or whose phone does not
-    /// ring.
+    /// Returns the failure reason to report to the cluster when this leg's channel could not be
+    /// created or its phone does not ring. The reason depends on the phone's location.
     pub fn unreachable_failure(&self) -> stored::BridgeFailure {
         match self.location {
             PhoneLocation::External => stored::BridgeFailure::NoLine,
@@ -52,7 +54,8 @@ impl Leg {
     }
 }
 
-/// Returns the hang-up cause for the end of an offer. Only RONA shows as a missed call.
+/// Returns the Q.850 cause with which to stop ringing an agent's phone when its offer ends. Only
+/// RONA shows as a missed call on the phone.
 pub(super) fn hang_up_cause(end: stored::OfferEnd) -> u32 {
     match end {
         stored::OfferEnd::Rona => NO_ANSWER,
@@ -60,7 +63,8 @@ pub(super) fn hang_up_cause(end: stored::OfferEnd) -> u32 {
     }
 }
 
-/// Returns the failure for the cause with which a call to a customer ended.
+/// Maps the Q.850 `cause` of an unanswered call to a customer to the failure reason that is
+/// reported to the cluster.
 pub(super) fn customer_failure(cause: u32) -> stored::BridgeFailure {
     use stored::BridgeFailure as F;
     match cause {

@@ -10,11 +10,13 @@ use super::{Call, CallTimer, NO_RING_TIMEOUT, RequestPurpose};
 use crate::ari::Request;
 use crate::ari::cause::{ANSWERED_ELSEWHERE, NORMAL};
 
-/// Maximum ring time. Offers last at most 10 minutes.
+/// Maximum time for which an agent's phone rings for an offer. Equals the longest possible offer,
+/// 10 minutes.
 const RING_TIME_MAX: Duration = Duration::from_secs(600);
 
 impl Call {
-    /// Handles the response to a request.
+    /// Handles Asterisk's response, with the HTTP `status`, to an ARI request that this call made
+    /// for `purpose`.
     pub fn on_response(&mut self, purpose: RequestPurpose, status: u16) {
         let is_done = (200..300).contains(&status);
         match purpose {
@@ -39,8 +41,8 @@ impl Call {
         }
     }
 
-    /// Handles a channel created by this call entering the application: dials it, or hangs it up if
-    /// no longer needed.
+    /// Handles a channel created by this call entering the Stasis application: dials it, or hangs
+    /// it up if it is no longer needed.
     pub fn on_channel_started(&mut self, channel: &str) {
         if !self.owns_channel(channel) {
             return self.request(Request::hang_up(channel, ANSWERED_ELSEWHERE));
@@ -98,7 +100,8 @@ impl Call {
         self.on_phone_answered(channel);
     }
 
-    /// Handles a channel that has ended or left the application.
+    /// Handles one of the call's channels ending with the Q.850 `cause`, or leaving the Stasis
+    /// application.
     pub fn on_channel_gone(&mut self, channel: &str, cause: u32) {
         if self.customer.channel() == Some(channel) {
             self.on_customer_gone(cause);
@@ -108,9 +111,9 @@ impl Call {
         self.pbx.remove(channel);
     }
 
-    /// Handles a hang-up request or a channel leaving the application. This is the last event for a
-    /// customer's channel; for an agent's phone, the cause follows with
-    /// [`on_channel_gone`](Self::on_channel_gone).
+    /// Handles `channel` requesting a hang-up or leaving the Stasis application. A customer's
+    /// channel gets no later event, so it is treated as ended. An agent's channel is left to
+    /// [`on_channel_gone`](Self::on_channel_gone), which also receives the hang-up cause.
     pub fn left(&mut self, channel: &str) {
         if self.has_customer_channel(channel) {
             self.on_channel_gone(channel, NORMAL);

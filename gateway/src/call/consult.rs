@@ -29,7 +29,7 @@ pub(super) struct Consult {
 /// The consulted party.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum ConsultedParty {
-    /// A colleague at the site named by the latest offer.
+    /// A colleague. `site` is the site of the agent to whom the consultation was last offered.
     Colleague { site: String },
     /// An external party. `offer` is the token of the offer for which the party is dialled.
     External { offer: Option<u64> },
@@ -151,7 +151,8 @@ impl Call {
         }
     }
 
-    /// Returns the consultation and the colleague's leg for an offer.
+    /// Returns the contact id and the consulted party's leg of the consultation that was offered
+    /// under `token`, if any.
     pub(super) fn consult_for_offer(&self, token: u64) -> Option<(&String, &Leg)> {
         let mut consults = self.consults.iter();
         consults.find_map(|(contact, consult)| {
@@ -159,8 +160,8 @@ impl Call {
         })
     }
 
-    /// Like [`consult_for_offer`](Self::consult_for_offer), but removes the leg from the
-    /// consultation.
+    /// Removes the consulted party's leg from the consultation that was offered under `token`, and
+    /// returns it with the consultation's contact id.
     pub(super) fn take_consult_leg(&mut self, token: u64) -> Option<(String, Leg)> {
         self.consults.iter_mut().find_map(|(contact, consult)| {
             let leg = consult.leg.take_if(|leg| leg.token == token)?;
@@ -189,8 +190,9 @@ impl Call {
         }
     }
 
-    /// Ends all consultations when the agent loses the customer. Otherwise the cluster would count
-    /// the colleagues as busy, or ring others.
+    /// Ends all of the call's consultations once the consulting agent no longer has the customer.
+    /// Otherwise the cluster would count the consulted colleagues as busy, or offer the
+    /// consultations to other agents.
     pub(super) fn end_consultations(&mut self) {
         for (contact, consult) in std::mem::take(&mut self.consults) {
             if let Some(leg) = consult.leg {
@@ -202,8 +204,8 @@ impl Call {
 
     // -- Transfer to the consulted colleague ------------------------------------------------------
 
-    /// Keeps the consulted colleague's leg on standby during a transfer, since that colleague may
-    /// get the customer.
+    /// Keeps the consulted colleague's leg connected during a transfer, as the standby leg. If that
+    /// colleague is the transfer target, their phone need not ring again.
     pub(super) fn keep_standby_leg(&mut self) {
         let is_talking =
             |leg: &Leg| leg.stage == LegStage::Talking && leg.external_number().is_none();
@@ -219,8 +221,8 @@ impl Call {
         self.standby_leg = consult.leg.take().map(|leg| Leg { stage, ..leg });
     }
 
-    /// Hangs up the consulted colleague's standby leg, for example when the customer goes to
-    /// another agent.
+    /// Hangs up the leg that was kept connected for a consulted colleague during a transfer, for
+    /// example because the customer goes to another agent.
     pub(super) fn drop_standby_leg(&mut self) {
         if let Some(spare) = self.standby_leg.take() {
             self.hang_up_leg(spare, NORMAL);

@@ -14,7 +14,8 @@ use crate::ari::cause::NORMAL;
 /// The state of the customer's leg.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Customer {
-    /// Not on the line: the call has ended, or the customer is waiting for a callback.
+    /// The customer is not on the line: the call has ended, or the customer is waiting for a
+    /// callback.
     Absent,
     /// The customer's phone is ringing or about to ring.
     Ringing {
@@ -65,8 +66,8 @@ impl Call {
         }
     }
 
-    /// Switches to `new_channel`, which replaces the caller's channel when the caller connects the
-    /// person on whose behalf they called.
+    /// Replaces the caller's channel with `new_channel`. This happens when someone who called on a
+    /// customer's behalf transfers the call to that customer.
     pub fn replace_caller_channel(&mut self, new_channel: &str) {
         let Customer::OnLine { channel, by } = &mut self.customer else { return };
         self.pbx.replace(channel, new_channel);
@@ -82,8 +83,8 @@ impl Call {
         self.request(Request::set_variable(new_channel, "QC_CONTACT", &contact));
     }
 
-    /// Returns whether the call may be answered to play music: it is queued, or the ringback period
-    /// has passed without a response from the cluster.
+    /// Returns whether the caller's channel may be answered to play queue music: the contact is
+    /// enqueued, or the ringback period has passed without a response from the cluster.
     pub(super) fn can_play_music(&self) -> bool {
         let rings =
             || self.line().is_some_and(|line| self.pbx.audio(&line) == ChannelAudio::Ringback);
@@ -99,8 +100,9 @@ impl Call {
         self.line().is_some_and(|line| self.pbx.audio(&line) == ChannelAudio::Music)
     }
 
-    /// Renews the time limit for which the call survives without a connector. Waiting callers also
-    /// depend on the cluster, so their limit is not renewed while it is unreachable.
+    /// Renews the timeout after which Asterisk ends the customer's call if the connector has
+    /// stopped. A waiting caller also depends on the cluster, so their timeout is not renewed while
+    /// the cluster is unreachable.
     pub fn renew_time_limit(&mut self, is_cluster_reachable: bool) {
         if self.line().is_some_and(|line| self.pbx.bridge_of(&line).is_some()) {
             self.set_time_limit(UNATTENDED_TALK_MAX);
@@ -167,8 +169,8 @@ impl Call {
             && matches!(self.customer, Customer::OnLine { .. })
     }
 
-    /// Handles the cluster not reporting the next step in time after the agent's leg ended. Returns
-    /// the customer to the dial plan rather than leaving them in silence.
+    /// Handles the timeout for the cluster to report what happens to the customer after the agent's
+    /// leg has ended. Returns the customer to the dial plan rather than leaving them in silence.
     pub(super) fn on_release_timeout(&mut self) {
         if self.leg.as_ref().is_none_or(|leg| !leg.has_ended()) {
             return;
@@ -184,8 +186,8 @@ impl Call {
         self.report_hang_up();
     }
 
-    /// Starts the timeout for the cluster to report the contact's next step after its conversation
-    /// ends.
+    /// Starts the timeout for the cluster to report what happens to the customer, such as a
+    /// transfer or the end of the call, after the agent's leg has ended.
     pub(super) fn start_release_timer(&mut self) {
         self.set_timer(RELEASE_TIMEOUT, CallTimer::AfterConversation);
     }
@@ -209,10 +211,12 @@ impl Call {
 /// How long a caller hears music after the connector or the cluster stops responding. The dial plan
 /// then continues.
 pub(super) const UNATTENDED_WAIT_MAX: Duration = Duration::from_secs(600);
-/// How long a conversation survives without a connector. Matches the limit in the dial plan.
+/// How long Asterisk keeps a conversation going after the connector has stopped. Matches the call
+/// time limit in the dial plan.
 pub(super) const UNATTENDED_TALK_MAX: Duration = Duration::from_secs(43_200);
-/// The dial-plan context with one extension for each outcome.
+/// The dial plan context in which a customer's call continues after leaving the connector. It has
+/// one extension for each outcome, such as `handled` or `closed`.
 const OUTCOME_CONTEXT: &str = "quorumcall-outcome";
-/// Timeout for the cluster to report a contact's next step after its conversation ends. Long enough
-/// for a leader election.
+/// Timeout for the cluster to report what happens to the customer after the agent has hung up. Long
+/// enough for a leader election.
 const RELEASE_TIMEOUT: Duration = Duration::from_secs(2);

@@ -11,19 +11,20 @@ use super::{Call, CallAction, RequestPurpose};
 use crate::ari::Request;
 use crate::numbers::is_dialable;
 
-/// Prefix, followed by the number, that marks an external party's leg. Agent ids never contain a
-/// colon.
+/// The prefix of the pseudo agent id, `tel:NUMBER`, that identifies a leg to an external party.
+/// Real agent ids never contain a colon.
 const EXTERNAL_PREFIX: &str = "tel:";
 
 impl Leg {
-    /// Returns the number if this leg leads to an external party.
+    /// Returns the external party's phone number, or `None` if this leg leads to an agent.
     pub fn external_number(&self) -> Option<&str> {
         self.agent.strip_prefix(EXTERNAL_PREFIX)
     }
 }
 
 impl Call {
-    /// Starts an external consultation for this offer by looking up its number.
+    /// Starts a consultation with an external party, under the offer `token`, by looking up the
+    /// party's phone number.
     pub(super) fn consult_external(&mut self, consultation: &str, token: u64) {
         let party = ConsultedParty::External { offer: Some(token) };
         if std::mem::replace(&mut self.consult(consultation).party, party.clone()) != party {
@@ -31,7 +32,8 @@ impl Call {
         }
     }
 
-    /// Dials the consultation's number.
+    /// Dials the external party of `consultation` at `number`. Reports a failure to the cluster if
+    /// the number is missing or cannot be dialled.
     pub fn dial_external_party(&mut self, consultation: &str, number: Option<&str>) {
         let consult = self.consults.get(consultation).filter(|consult| consult.leg.is_none());
         let Some(ConsultedParty::External { offer: Some(token) }) =

@@ -44,7 +44,8 @@ impl Hold {
 }
 
 impl Call {
-    /// Handles a phone holding or retrieving the other party.
+    /// Handles the agent's or customer's phone on `channel` putting the other party on hold, or
+    /// taking them off hold.
     pub fn on_phone_hold(&mut self, channel: &str, is_holding: bool) {
         let is_customers = self.has_customer_channel(channel);
         let is_agents = |leg: &&mut Leg| leg.channel == channel && leg.was_connected();
@@ -71,8 +72,9 @@ impl Call {
         }));
     }
 
-    /// Returns the audio that `channel_id` should play, given the hold state of `phone`. Returns
-    /// `None`, for no change, until Asterisk has reported that state.
+    /// Returns the audio that `channel_id` should play, depending on whether the other party's
+    /// channel, `phone`, has it on hold. Returns `None`, for no change, until Asterisk has reported
+    /// that hold state.
     pub(super) fn audio_for_hold(&self, phone: &str, channel_id: &str) -> Option<ChannelAudio> {
         match self.pbx.hold_state(phone) {
             None if self.pbx.is_bridged_with(phone, channel_id) => None,
@@ -81,15 +83,15 @@ impl Call {
         }
     }
 
-    /// Schedules a second request to stop the music. Asterisk silently ignores a stop that arrives
-    /// while it is sending a frame of music (`generator_force` in `channel.c`). This affects only
-    /// bridged channels, which have their own thread.
+    /// Schedules a repeat of the request to stop hold music. Asterisk silently ignores a stop that
+    /// arrives while it is sending a frame of music (`generator_force` in `channel.c`). This
+    /// affects only bridged channels, which have their own thread.
     pub(super) fn schedule_music_stop_retry(&mut self) {
         self.set_timer(MUSIC_STOP_RETRY_DELAY, CallTimer::MusicStopped);
     }
 
-    /// Stops the customer's and the agent's music again, unless that party has since been put on
-    /// hold.
+    /// Repeats the request to stop hold music for the customer and the agent, in case Asterisk
+    /// ignored the first one. Skips a party who has since been put on hold.
     pub(super) fn retry_music_stop(&mut self) {
         let (Some(customer), Some(leg)) = (self.line(), &self.leg) else { return };
         let agent = leg.channel.clone();
@@ -102,16 +104,17 @@ impl Call {
         }
     }
 
-    /// Returns whether a party held by a phone would hear silence: the conversation is recorded and
-    /// has no other participants.
+    /// Returns whether the connector must play the music when a phone puts the other party on hold.
+    /// Asterisk plays none once the recorder has joined a two-party conversation.
     fn needs_hold_music(&self) -> bool {
         self.is_being_recorded()
             && !self.is_conference()
             && self.barging_channels().next().is_none()
     }
 
-    /// Queries the hold state of both phones in a recorded conversation. A hold may have started or
-    /// ended while no connector was running, and leftover music would mask a voice.
+    /// Queries whether the agent's and the customer's phones have each other on hold, if the
+    /// conversation is being recorded. A hold may have started or ended while no connector was
+    /// running, and leftover hold music would mask a voice.
     pub(super) fn query_phone_holds(&mut self) {
         if self.recording_name().is_none() {
             return;
@@ -133,8 +136,9 @@ impl Call {
         }
     }
 
-    /// Handles the cluster's `Held` event. After a desktop hold, the agent must no longer hear the
-    /// customer. After a phone hold, the phone may already have retrieved them.
+    /// Handles the cluster's event that the customer is on hold. If the hold came from the agent's
+    /// desktop, the customer leaves the bridge. If it came from the agent's phone, the customer
+    /// stays, since the phone may already have ended the hold.
     pub(super) fn on_held(&mut self) {
         let holds = self.phone_hold_state() == Some(true);
         self.change_hold(|hold| match hold {
@@ -144,7 +148,7 @@ impl Call {
         });
     }
 
-    /// Handles the cluster's `Retrieved` event.
+    /// Handles the cluster's event that the customer was taken off hold.
     pub(super) fn on_retrieved(&mut self) {
         let holds = self.phone_hold_state() == Some(true);
         self.change_hold(
@@ -152,8 +156,8 @@ impl Call {
         );
     }
 
-    /// Handles the rejection of a phone's hold. If the customer is on hold nevertheless, the hold
-    /// came from the desktop.
+    /// Handles the cluster's rejection of a hold that the agent's phone started. If the cluster has
+    /// the customer on hold nevertheless, that hold came from the agent's desktop.
     pub(super) fn on_hold_rejected(&mut self, token: u64) {
         let holds = self.phone_hold_state() == Some(true);
         if self.leg.as_ref().is_some_and(|leg| leg.token == token) {
@@ -184,8 +188,8 @@ impl Call {
         self.pbx.hold_state(&self.leg.as_ref()?.channel)
     }
 
-    /// If the agent is talking through `endpoint`, returns the agent's channel and whether the
-    /// cluster has the customer on hold.
+    /// If the agent is talking on the phone or trunk `endpoint`, returns the agent's channel and
+    /// whether the cluster considers the customer to be on hold.
     pub fn agent_channel_at(&self, endpoint: &str) -> Option<(&str, bool)> {
         let leg = self.leg.as_ref().filter(|leg| leg.endpoint == endpoint)?;
         let is_held = matches!(leg.hold, Hold::ByPhone | Hold::ByDesktop);

@@ -2,24 +2,28 @@
 
 use super::hold::Hold;
 
-/// The stages of a leg, in order.
+/// The stages of a call leg to an agent's phone, in chronological order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum LegStage {
-    /// The channel is being created.
+    /// Asterisk is creating the channel to the agent's phone.
     Creating,
-    /// The phone was dialled.
+    /// The agent's phone was dialled, but is not ringing yet.
     Dialled,
-    /// The phone is ringing.
+    /// The agent's phone is ringing.
     Ringing,
-    /// The phone dialled the customer itself, and hears ringback until they answer.
+    /// The agent dialled the customer from the phone, and hears ringback until the customer
+    /// answers.
     Dialling,
-    /// The phone was answered.
+    /// The agent has answered the phone, but is not bridged with anyone yet.
     Up,
     /// The agent is bridged with the customer, or a colleague with the consulting agent.
     Talking,
-    /// The agent hung up. The customer hears silence until the cluster reports the next step.
+    /// The agent hung up during the conversation. The customer hears silence until the cluster
+    /// reports whether the call ends or is transferred.
     HungUp,
-    /// The agent's leg is gone. The customer hears music until the cluster reports the next step.
+    /// The agent's channel was lost, or ended during a transfer or while the customer was not
+    /// bridged with it. The customer hears music until the cluster reports whether the call ends or
+    /// is transferred.
     Gone,
 }
 
@@ -37,18 +41,18 @@ pub(super) enum AcceptStage {
     DialAllowed,
 }
 
-/// The location of a phone.
+/// The location of an agent's phone, relative to this connector's site.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum PhoneLocation {
-    /// On this site's PBX.
+    /// The phone is on this site's PBX.
     Local,
-    /// On another site's PBX.
+    /// The phone is on another site's PBX.
     Remote,
-    /// On the public network, where ringing takes longer to start.
+    /// The phone is on the public telephone network, where ringing takes longer to start.
     External,
 }
 
-/// The state of a transfer initiated from the phone.
+/// The state of a transfer that an agent initiated from the phone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum PhoneTransfer {
     No,
@@ -56,7 +60,7 @@ pub(super) enum PhoneTransfer {
     Requested,
     /// The cluster has just rejected the transfer.
     Rejected,
-    /// The phone was notified of success, and will hang up.
+    /// The phone was notified that its transfer succeeded, and will hang up by itself.
     Notified,
 }
 
@@ -101,7 +105,7 @@ impl Leg {
         matches!(self.stage, LegStage::Dialling | LegStage::Up | LegStage::Talking)
     }
 
-    /// Returns whether the agent is on the line and has accepted the contact, so the two can be
+    /// Returns whether the agent is on the line and has accepted the offer, so that the leg can be
     /// bridged.
     pub fn is_ready(&self) -> bool {
         self.stage == LegStage::Talking || self.is_on_line() && self.has_accepted()

@@ -13,11 +13,12 @@ use super::{Call, CallAction, CallTimer};
 use crate::ari::Request;
 use crate::ari::cause::{BUSY, NORMAL};
 
-/// Timeout for the cluster to complete a phone's transfer; long enough for a leader election. If
-/// the phone has hung up and another site has the customer, that site's dial plan ends the channel
-/// after 7 s.
+/// Timeout for the cluster to complete a transfer requested by an agent's phone; long enough for a
+/// leader election. If the phone has hung up and the customer's call is on another site's PBX, that
+/// site's dial plan ends the channel after 7 s.
 pub const TRANSFER_TIMEOUT: Duration = Duration::from_secs(5);
-/// A phone that hangs up within this time of a rejected transfer did not wait for the outcome.
+/// If an agent's phone hangs up within this time after its transfer was rejected, it is assumed not
+/// to have waited for the outcome, and the customer is requeued.
 const EARLY_HANG_UP_WINDOW: Duration = Duration::from_secs(2);
 
 impl Call {
@@ -31,7 +32,8 @@ impl Call {
         }
     }
 
-    /// Reports the outcome of a transfer to the phone, if it requested one and is still connected.
+    /// Notifies the agent's phone whether the transfer that it requested succeeded. If the transfer
+    /// failed and the phone has already hung up, requeues the customer instead.
     pub fn notify_transfer_outcome(&mut self, is_done: bool) {
         let is_transferring = |leg: &&mut Leg| leg.transfer == PhoneTransfer::Requested;
         let Some(leg) = self.leg.as_mut().filter(is_transferring) else { return };
@@ -73,7 +75,8 @@ impl Call {
         })));
     }
 
-    /// Handles the timeout of a transfer whose phone has already hung up.
+    /// Handles the cluster not completing a transfer in time after the transferring agent's phone
+    /// has hung up, by requeueing the customer.
     pub(super) fn on_transfer_timeout(&mut self, token: u64) {
         if self.leg.as_ref().is_some_and(|leg| leg.token == token && leg.has_ended()) {
             self.notify_transfer_outcome(false);
@@ -92,7 +95,8 @@ impl Call {
 
     // -- Hang-up ----------------------------------------------------------------------------------
 
-    /// Ends an offer: the phone stops ringing with `cause`, and the customer returns to the queue.
+    /// Handles the end of the offer `token`: the agent's phone stops ringing with the Q.850
+    /// `cause`, and the customer returns to the queue.
     pub(super) fn on_offer_ended(&mut self, token: u64, cause: u32) {
         if self.leg.as_ref().is_some_and(|leg| leg.token == token) {
             let rings = matches!(self.customer, Customer::Ringing { .. });
@@ -150,7 +154,8 @@ impl Call {
         }
     }
 
-    /// Reports an offer whose phone was not answered.
+    /// Reports to the cluster that the agent's phone did not answer an offer: as a decline if the
+    /// phone was busy or rejected the call, and otherwise as a failure.
     pub(super) fn refuse(&mut self, contact: &str, leg: Leg, cause: u32) {
         let token = leg.token;
         // Busy or rejected on the phone counts as declining the contact.
@@ -165,7 +170,8 @@ impl Call {
         }
     }
 
-    /// Hangs up the leg of the agent who has, or was offered, the customer.
+    /// Hangs up, with the Q.850 `cause`, the leg of the agent who is handling the call or to whom
+    /// it was offered.
     pub(super) fn drop_leg(&mut self, cause: u32) {
         if let Some(leg) = self.leg.take() {
             // Cancel the callback, or the customer would answer to silence.

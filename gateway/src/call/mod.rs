@@ -83,9 +83,9 @@ const CAUSE_UNOBSERVED: u32 = 0;
 /// The state of the call's contact in the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum ContactState {
-    /// Not enqueued, as far as this connector knows.
+    /// The contact is not enqueued in the cluster, as far as this connector knows.
     NotEnqueued,
-    /// The enqueue was just submitted. The caller hears ringback.
+    /// The enqueue command was just submitted to the cluster. The caller hears ringback.
     Submitted,
     /// The cluster has not responded to the enqueue command yet. The caller hears music.
     Enqueuing,
@@ -107,7 +107,8 @@ impl ContactState {
         matches!(self, Self::Submitted | Self::Enqueuing | Self::EventsSeen)
     }
 
-    /// Returns the state after the cluster has responded to the enqueue.
+    /// Returns the state that follows this one when the enqueue command completes, before its
+    /// result is taken into account.
     fn after_response(self) -> Self {
         match self {
             Self::Submitted | Self::Enqueuing => Self::NotEnqueued,
@@ -117,14 +118,15 @@ impl ContactState {
     }
 }
 
-/// The kind of call.
+/// Whether a call is inbound, a callback or an agent's outbound call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum CallKind {
     /// An inbound call, with the customer waiting on the line.
     Inbound,
     /// The customer is to be called back.
     Callback,
-    /// A callback that has been served; not yet confirmed by the cluster.
+    /// A callback in which the customer has been connected to an agent, which the cluster has not
+    /// confirmed yet.
     CallbackServed,
     /// An agent's outbound call.
     Outbound(OutboundOrigin),
@@ -140,7 +142,7 @@ impl CallKind {
     }
 }
 
-/// The confirmation that a call awaits from the cluster.
+/// Whether, and why, a call is waiting for the cluster to confirm its contact's state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum PendingConfirmation {
     Nothing,
@@ -163,31 +165,34 @@ pub struct CallContext {
 /// One customer's call.
 pub struct Call {
     context: Arc<CallContext>,
-    /// The contact's id.
+    /// The id of this call's contact in the cluster.
     contact: String,
     arrival: Arrival,
     customer: Customer,
     contact_state: ContactState,
     pending_confirmation: PendingConfirmation,
     kind: CallKind,
-    /// The queue that rejected a callback request.
+    /// The queue that rejected this caller's callback request, if any. Announcements in that queue
+    /// no longer offer a callback.
     callback_rejected_by: Option<String>,
     /// The leg to the agent's phone, ringing or talking.
     leg: Option<Leg>,
-    /// The token, agent and site of the latest offer, for agents without a phone on the roster.
+    /// The token, agent id and agent's site of the contact's latest offer. Used to find the default
+    /// phone of an agent who has none configured.
     last_offer: Option<(u64, String, String)>,
-    /// Offers that the cluster reported during reconciliation but whose events have not arrived
-    /// yet: the contact id, by offer token.
+    /// Contact ids, by offer token, of the offers that are known from querying the cluster's state
+    /// but whose events have not arrived yet.
     expected_offers: BTreeMap<u64, String>,
-    /// Consultations, by contact id.
+    /// The agent's consultations during this call, by each consultation's own contact id.
     consults: BTreeMap<String, Consult>,
-    /// The leg of a consulted colleague who may get the customer. After a conference, that
-    /// colleague is already talking to the customer.
+    /// A leg that is connected but awaits its offer: a consulted colleague who is the likely
+    /// transfer target, or an agent dialling out from the phone. After a conference, the colleague
+    /// is already talking to the customer.
     standby_leg: Option<Leg>,
     /// The legs of the supervisors who are monitoring the call.
     monitors: Vec<Monitor>,
     recording: Recording,
-    /// The call's known state in Asterisk.
+    /// The last known state of the call's channels and bridges in Asterisk.
     pbx: PbxState,
     /// Deferred requests that hang up channels or return them to the dial plan. Sent once the
     /// channels have left their bridge.
@@ -222,7 +227,7 @@ impl Call {
         }
     }
 
-    /// Returns the contact's id.
+    /// Returns the id of this call's contact in the cluster.
     pub fn contact(&self) -> &str {
         &self.contact
     }
@@ -234,7 +239,8 @@ impl Call {
         std::mem::take(&mut self.actions)
     }
 
-    /// Flushes the pending requests, then drops the call.
+    /// Emits the call's outstanding requests to Asterisk, followed by the action that removes the
+    /// call from the connector.
     fn finish(&mut self) {
         self.reconcile();
         self.actions.push(CallAction::DropCall);
@@ -261,7 +267,8 @@ impl Call {
             .is_some_and(|leg| leg.channel == channel_id && leg.location == PhoneLocation::Remote)
     }
 
-    /// Returns whether the caller is on the line from this phone or trunk.
+    /// Returns whether the customer is on the line and called in through `endpoint`, a phone or
+    /// trunk in `pjsip.conf`.
     pub fn is_from_endpoint(&self, endpoint: &str) -> bool {
         matches!(self.customer, Customer::OnLine { .. }) && self.arrival.endpoint == endpoint
     }
@@ -291,7 +298,8 @@ impl Call {
 
     // -- Cluster events ---------------------------------------------------------------------------
 
-    /// Handles an event for this contact or one of its consultations.
+    /// Handles a cluster event for `contact`, which is this call's contact or one of its
+    /// consultations.
     pub fn happened(&mut self, contact: &str, event: Happened) {
         self.note_event(&event);
         if contact != self.contact {
@@ -340,7 +348,8 @@ impl Call {
         }
     }
 
-    /// Handles the contact being closed.
+    /// Handles the cluster closing this call's contact with `outcome`. Normally hangs up the agents
+    /// and returns the customer to the dial plan.
     fn on_closed(&mut self, outcome: stored::Outcome) {
         use stored::Outcome as O;
         // The agent or this connector was unreachable for too long, but the two are still talking.
@@ -363,8 +372,9 @@ impl Call {
         self.finish();
     }
 
-    /// Handles the start of wrap-up, after the agent or the customer has ended the conversation.
-    /// The event also follows a transfer, when the agent's leg is already gone.
+    /// Handles the cluster's event that `agent` has started wrap-up, by ending the conversation if
+    /// that agent is still connected. The event also follows a transfer, when the agent's leg is
+    /// already gone.
     fn on_wrap_up_started(&mut self, agent: &str) {
         // After a restart, the leg's agent may be unknown.
         let is_theirs = |leg: &Leg| leg.agent == agent || leg.agent.is_empty();
@@ -374,8 +384,8 @@ impl Call {
         }
     }
 
-    /// Handles a transfer. The customer hears music until the next agent, possibly the consulted
-    /// colleague, takes over.
+    /// Handles the cluster's event that the customer was transferred. The customer hears music
+    /// until the next agent, possibly the consulted colleague, takes over.
     fn on_transferred(&mut self) {
         self.notify_transfer_outcome(true);
         self.keep_standby_leg();
@@ -407,8 +417,8 @@ impl Call {
         self.return_to_dialplan("transfer");
     }
 
-    /// Like [`transfer_external`](Self::transfer_external), for a number unknown to the cluster,
-    /// which sees the agent as having ended the call.
+    /// Transfers the customer to an external `number` without reporting a transfer to the cluster,
+    /// which sees the agent as having ended the call. Used for numbers unknown to the cluster.
     pub fn transfer_external_untracked(&mut self, number: &str) {
         let Some(token) = self.leg.as_ref().map(|leg| leg.token) else { return };
         let contact = self.contact.clone();
@@ -437,7 +447,8 @@ impl Call {
         self.leg.iter().chain(&self.standby_leg).chain(asked).filter(|leg| !leg.has_ended())
     }
 
-    /// Returns the leg of each offer with its contact, which is this call's or a consultation's.
+    /// Returns the agent's leg and each consulted party's leg, each with the id of the contact that
+    /// it was offered: this call's contact, or a consultation.
     fn offers(&self) -> impl Iterator<Item = (&str, &Leg)> {
         let own = self.leg.iter().map(|leg| (self.contact.as_str(), leg));
         let asked = self.consults.iter();

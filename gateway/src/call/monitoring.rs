@@ -7,20 +7,20 @@ use super::{CAUSE_UNOBSERVED, Call, CallAction, ListenRequester, RequestPurpose}
 use crate::ari::Request;
 use crate::ari::cause::NORMAL;
 
-/// A supervisor's leg.
+/// The call leg of a supervisor who monitors, whispers or barges in on a conversation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Monitor {
-    /// The monitor's id, which is unique within the call.
+    /// The id of this monitoring supervisor's leg, unique within the call.
     id: u32,
     requester: ListenRequester,
     channel: String,
     mode: stored::Overhearing,
     /// The snoop channel that receives the conversation's audio.
     snoop: Option<String>,
-    /// The playback of the beep that the agent hears before monitoring starts.
+    /// The playback id of the warning beep that the agent hears before monitoring starts.
     beep: Option<String>,
     bridge: Option<String>,
-    /// Whether the supervisor has answered.
+    /// Whether the supervisor has answered the phone. Set only in barge mode.
     is_up: bool,
 }
 
@@ -62,7 +62,7 @@ impl Call {
         self.monitors.push(listener);
     }
 
-    /// Handles a failure to create the channel to a supervisor's phone.
+    /// Handles a failure to create the channel to a monitoring supervisor's phone.
     pub(super) fn on_monitor_dial_failed(&mut self, monitor_id: u32) {
         let found = self.monitors.iter().find(|listener| listener.id == monitor_id);
         if let Some(channel) = found.map(|listener| listener.channel.clone()) {
@@ -70,7 +70,8 @@ impl Call {
         }
     }
 
-    /// Handles a supervisor's phone starting to ring.
+    /// Handles a monitoring supervisor's phone starting to ring on `channel`, and reports this to
+    /// the cluster where needed.
     pub(super) fn on_monitor_ringing(&mut self, channel: &str) {
         let listener = self.monitors.iter_mut().find(|listener| listener.channel == channel);
         if let Some(report) = listener.and_then(|listener| listener.requester.on_ringing()) {
@@ -78,7 +79,8 @@ impl Call {
         }
     }
 
-    /// Returns whether `channel` is a supervisor's phone or snoop channel.
+    /// Returns whether `channel` leads to a monitoring supervisor's phone, or is the snoop channel
+    /// that carries the conversation to that supervisor.
     pub(super) fn is_monitor_channel(&self, channel: &str) -> bool {
         self.monitors.iter().any(|l| l.channel == channel || l.snoop.as_deref() == Some(channel))
     }
@@ -89,13 +91,14 @@ impl Call {
         barged.map(|listener| listener.channel.clone())
     }
 
-    /// Returns the bridges used for monitoring.
+    /// Returns the ids of the bridges that connect monitoring supervisors' phones to their snoop
+    /// channels.
     pub(super) fn monitor_bridges(&self) -> impl Iterator<Item = &str> {
         self.monitors.iter().filter_map(|listener| listener.bridge.as_deref())
     }
 
-    /// Handles a supervisor's channel entering the Stasis application. Returns `false` for any
-    /// other channel.
+    /// Handles a monitoring supervisor's phone channel or snoop channel entering the Stasis
+    /// application. Returns `false` for any other channel.
     pub(super) fn on_monitor_started(&mut self, channel: &str) -> bool {
         let is_this = |l: &&Monitor| l.channel == channel || l.snoop.as_deref() == Some(channel);
         let Some(listener) = self.monitors.iter().find(is_this).cloned() else { return false };
@@ -122,7 +125,8 @@ impl Call {
         self.monitors.iter_mut().find(|listener| listener.snoop.as_deref() == Some(snoop))
     }
 
-    /// Handles the end of the agent's warning beep, and returns the snoop channel that played it.
+    /// If `playback` is the beep that warns the agent of monitoring, records that it has ended and
+    /// returns the snoop channel that played it.
     pub(super) fn on_beep_finished(&mut self, playback: &str) -> Option<String> {
         let is_this = |listener: &&mut Monitor| listener.beep.as_deref() == Some(playback);
         let listener = self.monitors.iter_mut().find(is_this)?;
@@ -130,8 +134,9 @@ impl Call {
         listener.snoop.clone()
     }
 
-    /// Bridges a supervisor's phone with the snoop channel. Must not be called while a tone plays
-    /// on that channel, since Asterisk would block until it ends.
+    /// Bridges a monitoring supervisor's phone with `snoop`, the channel that carries the
+    /// conversation's audio. Must not be called while a tone plays on `snoop`, since Asterisk would
+    /// block until the tone ends.
     pub(super) fn start_monitoring(&mut self, snoop: &str) {
         let Some(Monitor { channel: phone, mode, .. }) = self.listener_by_bridge(snoop).cloned()
         else {
@@ -153,7 +158,8 @@ impl Call {
         }
     }
 
-    /// Handles a supervisor answering. Returns `false` if `channel` is not a supervisor's.
+    /// Handles a monitoring supervisor answering the phone. Returns `false` if `channel` does not
+    /// lead to such a supervisor.
     pub(super) fn on_monitor_answered(&mut self, channel: &str) -> bool {
         let Some(at) = self.monitors.iter().position(|l| l.channel == channel) else {
             return false;
@@ -183,7 +189,8 @@ impl Call {
         true
     }
 
-    /// Handles the end of a supervisor's channel. Returns `false` for any other channel.
+    /// Handles the end of a monitoring supervisor's phone channel or snoop channel. Returns `false`
+    /// for any other channel.
     pub(super) fn on_monitor_gone(&mut self, channel: &str, cause: u32) -> bool {
         let is_this = |l: &Monitor| l.channel == channel || l.snoop.as_deref() == Some(channel);
         let Some(at) = self.monitors.iter().position(is_this) else { return false };

@@ -66,7 +66,8 @@ impl Call {
         self.report_hang_up();
     }
 
-    /// Returns whether the dialling phone hung up before the customer was called.
+    /// Returns whether the agent dialled this outbound call from the phone, but hung up before the
+    /// customer was called.
     pub(super) fn is_outbound_abandoned(&self) -> bool {
         let is_waited_for = self.leg.is_some() || self.standby_leg.is_some();
         self.kind == CallKind::Outbound(OutboundOrigin::Phone)
@@ -84,7 +85,8 @@ impl Call {
     }
 }
 
-/// Returns the Q.850 cause that shows a failure on the dialling phone.
+/// Returns the Q.850 hang-up cause that shows on the agent's phone why the customer could not be
+/// reached.
 pub(super) fn hang_up_cause(failure: stored::BridgeFailure) -> u32 {
     match failure {
         stored::BridgeFailure::CustomerBusy => BUSY,

@@ -13,9 +13,9 @@ impl Call {
         legs.map(|leg| [&leg.channel, &leg.endpoint, &leg.agent].map(String::clone)).collect()
     }
 
-    /// Returns whether `channel_id` keeps its phone's agent busy without the cluster's knowledge:
-    /// in a conversation that the cluster no longer tracks, as a supervisor, or as an internal
-    /// caller.
+    /// Returns whether `channel_id` occupies an agent's phone without the cluster's knowledge. This
+    /// is so for a conversation that the cluster no longer tracks, a monitoring supervisor's
+    /// channel, and a call to a queue from an internal phone.
     pub fn is_other_call(&self, channel_id: &str) -> bool {
         self.contact_state == ContactState::Untracked
             && self.legs().any(|leg| leg.channel == channel_id)
@@ -36,8 +36,8 @@ impl Call {
         matches!(self.customer, Customer::OnLine { by: CustomerOrigin::Inbound, .. })
     }
 
-    /// Returns the channel, contact and offer token of each leg that is ringing, or about to ring,
-    /// a phone at this site.
+    /// Returns the channel id, contact id and offer token of each leg that is ringing, or about to
+    /// ring, `phone` at this site.
     pub fn ringing_legs(&self, phone: &str) -> impl Iterator<Item = (&str, &str, u64)> {
         let is_at = move |leg: &Leg| leg.location == PhoneLocation::Local && leg.endpoint == phone;
         let offers =
@@ -52,7 +52,8 @@ impl Call {
     }
 
     /// Returns whether `agent`, at another site, is in a conversation that the cluster no longer
-    /// tracks or may have dropped. A remote leg does not carry the phone's name.
+    /// tracks or may have dropped. Matches by agent id, because a leg to another site records the
+    /// trunk rather than the phone.
     pub fn is_untracked_remote(&self, agent: &str) -> bool {
         self.has_untracked_conversation(|leg| {
             leg.location == PhoneLocation::Remote && leg.agent == agent
@@ -71,7 +72,8 @@ impl Call {
         self.agent_channel_at(&leg.endpoint).map(|_| leg.endpoint.as_str())
     }
 
-    /// Returns the current agent and offer token.
+    /// Returns the id and offer token of the agent who is handling this call or being rung for it,
+    /// if any.
     pub fn agent(&self) -> Option<(&str, u64)> {
         self.leg.as_ref().map(|leg| (leg.agent.as_str(), leg.token))
     }
@@ -81,7 +83,8 @@ impl Call {
         self.legs().any(|leg| leg.agent == agent) || self.uses_phone(phone)
     }
 
-    /// Returns whether `agent` is already on the line, and can get the customer without being rung.
+    /// Returns whether `agent` is already connected to this call, typically as a consulted
+    /// colleague, so that a transfer to them need not ring their phone.
     pub fn has_standby_leg(&self, agent: &str) -> bool {
         self.standby_leg.as_ref().is_some_and(|spare| spare.agent == agent)
     }

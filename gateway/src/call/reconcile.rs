@@ -38,7 +38,8 @@ pub(super) enum ConsultAudio {
 impl Call {
     // -- Desired state ----------------------------------------------------------------------------
 
-    /// Returns the channels that should hear each other: the customer's, then the agents'.
+    /// Returns the ids of the channels that should be bridged together: the customer's first,
+    /// unless the customer is on hold or waiting, then those of the agent and consulted parties.
     fn talking_channels(&self) -> Vec<String> {
         // A colleague left with the customer after a conference stays until another agent accepts.
         let is_next = |leg: &&Leg| leg.is_ready() || leg.is_on_line() && self.standby_leg.is_none();
@@ -52,7 +53,8 @@ impl Call {
     }
 
     /// Returns whether the customer should be in the conversation's bridge. After the agent hangs
-    /// up, the customer stays until the cluster reports the next step.
+    /// up, the customer stays there until the cluster reports whether the call ends or is
+    /// transferred.
     fn is_customer_talking(&self) -> bool {
         let is_ready = |leg: &Leg| leg.is_ready() || leg.stage == LegStage::HungUp;
         let Some(leg) = self.leg.as_ref().filter(|leg| is_ready(leg)) else {
@@ -101,7 +103,8 @@ impl Call {
 
     // -- Reconciliation ---------------------------------------------------------------------------
 
-    /// Emits the requests that bring Asterisk to the desired state.
+    /// Emits the ARI requests that bring the call's bridges and audio in Asterisk into line with
+    /// the call's state.
     pub(super) fn reconcile(&mut self) {
         let (room, made_before) = (self.talking_channels(), self.id_counter);
         let sounds = self.desired_audio(&room);
@@ -132,9 +135,9 @@ impl Call {
 
     /// Bridges `talking_channels` together.
     ///
-    /// Each pair gets a new bridge, since each bridge is recorded to its own file. Old bridges are
-    /// destroyed last, so that Asterisk moves the channels itself. Otherwise it would report a
-    /// channel as being in the new bridge while still leaving the old one.
+    /// Each new pair of parties gets a new bridge, since each bridge is recorded to its own file.
+    /// Old bridges are destroyed last, so that Asterisk moves the channels itself. Otherwise it
+    /// would report a channel as being in the new bridge while still leaving the old one.
     fn bridge_channels(&mut self, talking_channels: &[String]) {
         if self.recording_name().is_some()
             && self.line().is_none_or(|line| !talking_channels.contains(&line))
@@ -182,8 +185,9 @@ impl Call {
         }
     }
 
-    /// Adds channels to a bridge, either all or none. If this connects an agent for the first time,
-    /// the outcome is reported to the cluster.
+    /// Adds `channel_ids` to `bridge`, either all or none, and returns the ARI request's purpose.
+    /// If this connects an agent for the first time, the cluster is later notified whether bridging
+    /// succeeded.
     fn join(&mut self, bridge: &str, channel_ids: &[String]) -> RequestPurpose {
         let is_new =
             |leg: &&mut Leg| leg.stage < LegStage::Talking && channel_ids.contains(&leg.channel);
@@ -239,8 +243,9 @@ impl Call {
 
     // -- Observed state ---------------------------------------------------------------------------
 
-    /// Updates bridge membership from Asterisk's inventory, which does not show which channels play
-    /// music.
+    /// Updates the call's bridge membership from `inventory`, Asterisk's list of channels and
+    /// bridges. The list does not show which channels play music, so waiting parties' audio is set
+    /// to unknown.
     pub(super) fn sync_bridges(&mut self, inventory: &Inventory) {
         let own: Vec<_> =
             self.expected_channels().into_iter().chain(self.barging_channels()).collect();
@@ -267,8 +272,8 @@ impl Call {
             if is_up { ChannelAudio::Unknown } else { ChannelAudio::Ringback };
     }
 
-    /// Resets agents who should be in the conversation's bridge but whose join request was lost, so
-    /// that they are bridged as if for the first time.
+    /// Marks an agent's leg as not yet bridged if the request to add it to the conversation's
+    /// bridge was lost, so that it is bridged again as if for the first time.
     pub(super) fn reset_lost_joins(&mut self) {
         let room = self.talking_channels();
         let previous = std::mem::take(&mut self.pbx);

@@ -14,11 +14,13 @@ use proto::stored::v1::contact_command::{Command, SetRecording};
 use super::{Call, CallAction, CallTimer, RequestPurpose};
 use crate::ari::Request;
 
-/// Number of recent DTMF digits kept per agent. Key sequences are shorter than this.
+/// Number of an agent's most recent DTMF digits that are kept to match the record and pause key
+/// sequences, which are shorter than this.
 const DTMF_DIGITS_MAX: usize = 8;
 /// The beep that the agent hears: once when recording starts, twice when it stops.
 const BEEP: &str = "sound:beep";
-/// Minimum time that confirmation beeps wait for the last DTMF tone to end.
+/// Minimum time to wait for an agent's DTMF tone to end before playing the beeps that confirm a
+/// record or pause request.
 ///
 /// Asterisk may report a digit before it has forwarded the end of the tone: it stretches short
 /// tones to 80 ms, and plays out digits that arrived in a single message (`__ast_read` in
@@ -29,8 +31,8 @@ const DTMF_DURATION_MAX: Duration = Duration::from_secs(2);
 /// Extra delay before the beeps that confirm an agent's record or pause request, to allow for a
 /// loaded Asterisk.
 const BEEP_DELAY: Duration = Duration::from_millis(70);
-/// The flag, in the saved recording state's channel variable, that shows that the agent requested
-/// recording.
+/// The flag in the `QC_RECORDING` channel variable that tells a restarted connector that the agent
+/// requested recording.
 const RECORDING_REQUESTED_FLAG: &str = "wanted";
 const PAUSED: &str = "paused";
 
@@ -48,9 +50,11 @@ pub(super) struct Recording {
     is_paused: bool,
     /// Whether the agent's request to record or pause awaits its confirmation beep.
     awaits_beep: bool,
-    /// The agent's most recent DTMF digits.
+    /// The agent's most recent DTMF digits, which are matched against the record and pause key
+    /// sequences.
     digits: String,
-    /// The total number of digits that the agent has pressed.
+    /// The total number of DTMF digits that the agent has pressed. Used to recognise a confirmation
+    /// beep timer that a later digit has made stale.
     digit_count: u32,
     /// The duration of the agent's last DTMF digit.
     digit_duration: Duration,
@@ -93,7 +97,7 @@ enum RecorderState {
 pub struct NewPart {
     /// The queue whose recording settings apply.
     pub queue: String,
-    /// The bridge of customer and agent.
+    /// The id of the bridge in which the customer and the agent are talking.
     pub bridge: String,
     /// The name prefix of the call's earlier recording files, if any.
     pub prefix: Option<String>,
@@ -118,7 +122,7 @@ impl Call {
         self.active_part().map(|part| part.name.clone())
     }
 
-    /// Returns whether the recorder has joined the conversation.
+    /// Returns whether Asterisk has confirmed that it is recording the current conversation.
     pub(super) fn is_being_recorded(&self) -> bool {
         self.active_part().is_some_and(|part| part.recorder == RecorderState::Running)
     }
@@ -139,7 +143,8 @@ impl Call {
         }
     }
 
-    /// Repeats the record request, which may have been lost while Asterisk was unreachable.
+    /// Repeats the request to record the conversation, which may have been lost while Asterisk was
+    /// unreachable.
     pub(super) fn resend_record_request(&mut self) {
         match (self.recording_name(), self.talk_bridge().map(str::to_owned)) {
             // Asterisk responds with 409 if the recording is already running.
@@ -179,8 +184,8 @@ impl Call {
         self.save_recording_state();
     }
 
-    /// Stores the latest recording's name and the agent's record and pause requests in a channel
-    /// variable, for the next connector.
+    /// Stores the latest recording's name and the agent's record and pause requests in a variable
+    /// on the agent's channel, so that a restarted connector can recover them.
     fn save_recording_state(&mut self) {
         let Some(phone) = self.leg.as_ref().map(|leg| leg.channel.clone()) else { return };
         let choices = [
@@ -194,7 +199,8 @@ impl Call {
         self.request(Request::set_variable(&phone, "QC_RECORDING", &saved));
     }
 
-    /// Handles the response to a record request.
+    /// Handles Asterisk's response, with the HTTP `status`, to the request to start recording the
+    /// conversation.
     pub(super) fn on_record_response(&mut self, status: u16) {
         // 409 means that a previous connector started the recording.
         if !(200..300).contains(&status) && status != 409 {
@@ -220,7 +226,8 @@ impl Call {
         }
     }
 
-    /// Resumes recording from the state that a previous connector stored.
+    /// Resumes recording after a connector restart. `saved` is the recording state that the
+    /// previous connector stored in the `QC_RECORDING` channel variable.
     pub(super) fn recover_recording(&mut self, saved: Option<&str>) {
         if let Some(saved) = saved {
             self.restore_recording(saved);
@@ -252,7 +259,8 @@ impl Call {
         });
     }
 
-    /// Stops recording during a hold, when the agent is alone.
+    /// Stops the recording in progress when the customer leaves the agent's bridge, such as during
+    /// a hold.
     pub(super) fn stop_recording(&mut self) {
         if let Some(end) =
             self.recording.current_part.as_ref().map(|part| Request::end_recording(&part.name))
@@ -262,8 +270,8 @@ impl Call {
         }
     }
 
-    /// Reports the end of the recording in progress. Asterisk sends no events for a recording once
-    /// its bridge is destroyed.
+    /// Notifies the connector that the recording in progress has ended. Asterisk sends no events
+    /// for a recording once its bridge is destroyed.
     fn report_part_end(&mut self) {
         if let Some(ActivePart { name, .. }) = self.recording.current_part.take() {
             self.actions.push(CallAction::RecordingEnded(name));
@@ -277,7 +285,8 @@ impl Call {
         self.recording = Recording { last_part, ..Recording::default() };
     }
 
-    /// Handles a DTMF digit from the current agent.
+    /// Handles a DTMF digit from the current agent, which may complete the key sequence that starts
+    /// or pauses recording.
     pub(super) fn on_agent_dtmf(&mut self, digit: &str, duration: Duration) {
         self.recording.digit_count = self.recording.digit_count.wrapping_add(1);
         self.recording.digit_duration = duration;
@@ -300,7 +309,7 @@ impl Call {
         }
     }
 
-    /// Handles a request from the agent workspace to record or pause.
+    /// Handles a request from the agent workspace to start or pause the call's recording.
     pub(super) fn on_record_request(&mut self, should_record: bool) {
         if should_record { self.resume_recording(true) } else { self.pause_recording() }
     }
@@ -332,7 +341,8 @@ impl Call {
         }
     }
 
-    /// Confirms the agent's pending record or pause request, if any, with beeps.
+    /// Confirms the agent's pending record or pause request, if any: with one beep if the call is
+    /// now being recorded, and with two if not.
     fn beep(&mut self, is_recorded: bool) {
         if std::mem::take(&mut self.recording.awaits_beep) {
             self.recording.pending_beeps = if is_recorded { 1 } else { 2 };
@@ -348,7 +358,8 @@ impl Call {
         }
     }
 
-    /// Plays the pending beeps, unless the agent has pressed another key since the timer was set.
+    /// Plays the beeps that confirm the agent's record or pause request. Does nothing if the agent
+    /// has pressed another key since the timer was set at `digit_count` digits.
     pub(super) fn play_pending_beeps(&mut self, digit_count: u32) {
         if digit_count != self.recording.digit_count || self.recording.pending_beeps == 0 {
             return;

@@ -7,44 +7,50 @@ use proto::stored::v1::contact_command::{Command, ListenerCalled};
 use crate::ari::MONITOR_TOKEN;
 use crate::ari::cause::BUSY;
 
-/// A user who has asked to listen to a contact or its recording.
+/// A supervisor who has asked to monitor a call, or to hear its recording, by phone. Tracks whether
+/// the result of ringing that phone has been reported to the cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ListenRequester {
     contact: String,
     phone: stored::Phone,
-    /// Whether the listener's phone is on another site's PBX.
+    /// Whether the phone of the supervisor who asked to monitor a call or hear a recording is on
+    /// another site's PBX.
     is_remote: bool,
     awaited_report: PhoneReport,
 }
 
-/// Which outcomes of ringing a listener's phone may still need reporting to the cluster.
+/// Which results of ringing a supervisor's phone for monitoring or playback (ringing, busy or
+/// unreachable) must still be reported to the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum PhoneReport {
-    /// Every outcome must be reported, because the listener's phone has not rung yet.
+    /// The supervisor's phone has not rung yet, so any result (ringing, busy or unreachable) must
+    /// be reported to the cluster.
     Any,
-    /// Only a busy outcome must be reported: the listener's phone rings at another site, whose
-    /// connector may still find it in use.
+    /// The supervisor's phone is ringing at another site, whose connector may still find it in use.
+    /// Only a busy result must still be reported to the cluster.
     Busy,
     Nothing,
 }
 
 impl ListenRequester {
-    /// Creates the state of a listen request, as seen by the connector at `site`.
+    /// Creates the state for a supervisor's request to monitor `contact`, or hear its recording, on
+    /// `phone`. `site` is this connector's site.
     pub fn new(contact: &str, phone: stored::Phone, site: &str) -> Self {
         let is_remote = phone.site != site && !phone.name.starts_with('+');
         Self { contact: contact.to_owned(), phone, is_remote, awaited_report: PhoneReport::Any }
     }
 
-    /// Returns the variables for the channel to the listener's phone, which displays `caller_id`.
+    /// Returns the channel variables for the call to the supervisor's phone, which displays
+    /// `caller_id`.
     pub fn variables(&self, caller_id: String) -> Vec<(&'static str, String)> {
         let header = ("PJSIP_HEADER(add,X-QC-Token)", MONITOR_TOKEN.to_owned());
         let header = Some(header).filter(|_| self.is_remote);
         [("CONNECTEDLINE(all)", caller_id)].into_iter().chain(header).collect()
     }
 
-    /// Handles the phone ringing and returns the report to submit. Returns `None` if an outcome was
-    /// already reported, or if the phone is at another site, where the call may still be rejected
-    /// and success needs no report.
+    /// Handles the supervisor's phone starting to ring, and returns the command that reports this
+    /// to the cluster. Returns `None` if a result was already reported, or if the phone is at
+    /// another site, where the call may still be rejected and success needs no report.
     pub fn on_ringing(&mut self) -> Option<Command> {
         if !self.is_remote {
             return self.report(stored::ListenerPhone::Rings);
@@ -55,7 +61,8 @@ impl ListenRequester {
         None
     }
 
-    /// Returns the command that reports `outcome`, or `None` if an outcome was already reported.
+    /// Returns the command that reports to the cluster whether the supervisor's phone rings, is
+    /// busy or is unreachable. Returns `None` if a result was already reported.
     pub fn report(&mut self, outcome: stored::ListenerPhone) -> Option<Command> {
         if std::mem::replace(&mut self.awaited_report, PhoneReport::Nothing) == PhoneReport::Nothing
         {
@@ -65,8 +72,8 @@ impl ListenRequester {
         Some(Command::ListenerCalled(ListenerCalled { contact, phone, outcome: outcome.into() }))
     }
 
-    /// Handles the end of the phone's channel. Returns the failure to report, or `None` if the
-    /// phone rang.
+    /// Handles the end of the channel to the supervisor's phone. Returns the command that reports
+    /// the phone as busy or unreachable to the cluster, or `None` if the phone rang.
     pub fn on_channel_ended(&mut self, cause: u32) -> Option<Command> {
         match (cause, self.awaited_report) {
             (BUSY, _) => self.report(stored::ListenerPhone::Busy),

@@ -21,7 +21,7 @@ use crate::ari::{Bridge, Channel};
 /// A snapshot of Asterisk's channels and bridges.
 #[derive(Debug, Default)]
 pub struct Inventory {
-    /// Channels by id.
+    /// All of Asterisk's channels, by id.
     pub channels: BTreeMap<String, Channel>,
     pub bridges: Vec<Bridge>,
 }
@@ -33,7 +33,8 @@ impl Inventory {
 }
 
 impl Call {
-    /// Restores a call from a previous connector. Returns `None` if `channel` is not a customer's.
+    /// Rebuilds a call from the customer's `channel` after a connector restart. Returns `None` if
+    /// `channel` is not a customer's.
     pub fn restore(
         context: Arc<CallContext>,
         channel: &Channel,
@@ -121,8 +122,8 @@ impl Call {
         call
     }
 
-    /// Restores a call whose customer is yet to be dialled and whose agent's phone is already
-    /// ringing or answered.
+    /// Rebuilds a callback or outbound call after a connector restart, when the agent's phone is
+    /// already ringing or answered but the customer is yet to be dialled.
     pub fn recover_with_caller(
         context: Arc<CallContext>,
         agent_channel: &Channel,
@@ -143,8 +144,8 @@ impl Call {
         Some(call)
     }
 
-    /// Adopts the leg's queue, since the customer may have moved from the one named in the dial
-    /// plan.
+    /// Sets the call's queue to the one recorded on the agent's recovered leg, since the customer
+    /// may have moved from the queue named in the dial plan.
     fn adopt_queue(&mut self, phone: &RecoveredLeg) {
         if !phone.queue.is_empty() {
             self.arrival.queue.clone_from(&phone.queue);
@@ -191,7 +192,8 @@ impl Call {
         })
     }
 
-    /// Returns the channels that should exist, for comparison with Asterisk's inventory.
+    /// Returns the ids of the customer's and agents' channels that this call expects to exist, for
+    /// comparison with Asterisk's channel list.
     pub fn expected_channels(&self) -> Vec<String> {
         let legs = self.legs().map(|leg| leg.channel.clone());
         legs.chain(self.customer.channel().map(str::to_owned)).collect()
@@ -208,8 +210,9 @@ impl Call {
             || self.is_monitor_channel(channel)
     }
 
-    /// Applies missed events by comparing with Asterisk's inventory. `channel_ids` are the channels
-    /// that the call had when the inventory was requested.
+    /// Makes up for missed Asterisk events by comparing the call with `inventory`, Asterisk's list
+    /// of channels and bridges. `channel_ids` are the channels that the call had when the list was
+    /// requested.
     pub fn catch_up(&mut self, channel_ids: &[String], inventory: &Inventory) {
         for line in channel_ids {
             match inventory.channels.get(line) {
@@ -223,7 +226,8 @@ impl Call {
         }
     }
 
-    /// Repeats requests that were lost with the connection to Asterisk.
+    /// Repeats the call's bridging and recording requests, which may have been lost with the
+    /// connection to Asterisk.
     fn resend_lost_requests(&mut self, inventory: &Inventory) {
         self.sync_bridges(inventory);
         self.reset_lost_joins();
@@ -238,8 +242,9 @@ impl Call {
         }
     }
 
-    /// Starts the no-ring timer for an undialled leg. A channel is dialled when Asterisk reports
-    /// it, so the phone never rings if that event was lost.
+    /// Starts the ring timeout for the leg on `channel_id` if it has not been dialled yet. A
+    /// channel is dialled only when Asterisk reports its creation, so the phone never rings if that
+    /// event was lost.
     fn check_dialled(&mut self, channel_id: &str) {
         let is_made = |leg: &&mut Leg| {
             leg.stage == LegStage::Creating && leg.location != PhoneLocation::External
@@ -258,12 +263,13 @@ impl Call {
 
 /// An agent's leg, as recovered from its channel's arguments and variables.
 struct RecoveredLeg {
-    /// The contact that the leg currently serves.
+    /// The id of the contact that the agent's leg currently serves.
     contact: String,
     token: u64,
     /// The agent's id, or empty if unknown.
     agent: String,
-    /// For a consultation, the customer's contact.
+    /// If the leg serves a consultation, the id of the customer's contact that the consultation is
+    /// about.
     parent_contact: Option<String>,
     /// The contact's queue, or empty if the connector that created the channel did not record it.
     queue: String,

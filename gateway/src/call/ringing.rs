@@ -56,8 +56,8 @@ impl Call {
         self.leg = self.create_leg(&contact, token, agent, phone, accept_on_answer);
     }
 
-    /// Creates the leg to a phone. If there is no route to it, reports the failure and returns
-    /// `None`.
+    /// Creates the leg that rings `agent` on `phone` for the offer `token`. If there is no route to
+    /// the phone, reports the failure to the cluster and returns `None`.
     pub(super) fn create_leg(
         &mut self,
         contact: &str,
@@ -121,8 +121,8 @@ impl Call {
         Some(Leg { acceptance, location, endpoint, ..Leg::new(token, agent, &channel) })
     }
 
-    /// Returns the default phone for an agent with none on the roster: named after the agent, at
-    /// the agent's site. Returns `None` if this offer already has a leg.
+    /// Returns the phone to ring for an agent who has none configured: the one named after the
+    /// agent, at the agent's site. Returns `None` if the offer `token` already has a leg.
     pub fn default_phone(&self, token: u64, agent: &str) -> Option<stored::Phone> {
         if self.leg.as_ref().is_some_and(|leg| leg.token == token) {
             return None;
@@ -134,7 +134,7 @@ impl Call {
         Some(stored::Phone { name: agent.to_owned(), site })
     }
 
-    /// Handles the cluster's confirmation that the agent has accepted.
+    /// Handles the cluster's confirmation that `agent` has accepted the offer `token`.
     pub(super) fn on_accepted(&mut self, token: u64, agent: &str) {
         if let Some(phone) = self.default_phone(token, agent) {
             self.ring(token, agent, &phone, false);
@@ -149,7 +149,8 @@ impl Call {
         self.call_customer();
     }
 
-    /// Handles a phone being answered.
+    /// Handles an agent or consulted colleague answering the phone on `channel`. This accepts the
+    /// offer, unless it was already accepted on the desktop.
     pub(super) fn on_phone_answered(&mut self, channel: &str) {
         let Some((contact, leg)) = self.offers().find(|(_, leg)| leg.channel == channel) else {
             return;
@@ -165,7 +166,8 @@ impl Call {
         }
     }
 
-    /// Handles the outcome of bridging the parties of an offer.
+    /// Reports to the cluster whether Asterisk succeeded (`is_done`) in bridging the parties of the
+    /// offer `token`.
     pub(super) fn on_bridged(&mut self, token: u64, is_done: bool) {
         let is_own = self.leg.as_ref().is_some_and(|leg| leg.token == token);
         let contact = match self.consult_for_offer(token) {

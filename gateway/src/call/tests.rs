@@ -135,15 +135,16 @@ impl Scenario {
         })
     }
 
-    /// Returns whether the last `POST` adds channels to a bridge, with no audio started afterwards.
+    /// Takes the call's pending actions, and returns whether the last `POST` request to Asterisk
+    /// among them adds channels to a bridge, so that no audio starts afterwards.
     fn ends_bridged(&mut self) -> bool {
         let wants = self.take_actions();
         wants.iter().rfind(|want| want.starts_with("POST")).is_some_and(|w| w == "POST addChannel")
     }
 
-    /// Takes the pending actions in short form: a request's last path segment, or a command's name.
-    /// Requests to Asterisk are sorted first, since commands to the cluster are independent of
-    /// them.
+    /// Takes the call's pending actions and returns each in short form: an ARI request's last path
+    /// segment, or a cluster command's name. The ARI requests come first, since commands to the
+    /// cluster are independent of them.
     fn take_actions(&mut self) -> Vec<String> {
         let mut actions = self.call.take_actions();
         actions.sort_by_key(|action| match action {
@@ -200,7 +201,8 @@ impl Scenario {
     }
 }
 
-/// Returns the call's time limit in seconds, if this request sets it.
+/// Returns the time limit in seconds that the ARI `request` sets on a call, or `None` if it sets
+/// none.
 fn limit(request: &Request) -> Option<u64> {
     let message: serde_json::Value = serde_json::from_str(&request.encode(0)).ok()?;
     let query = &message["query_strings"];

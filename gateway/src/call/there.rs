@@ -13,37 +13,41 @@ use crate::ari::Bridge;
 pub(super) enum ChannelAudio {
     #[default]
     Silence,
-    /// Ringback, because the call has not been answered yet.
+    /// The caller hears ringback, because Asterisk has not answered the channel yet.
     Ringback,
-    /// A tone, with its playback id.
+    /// A tone, such as the ringback that an agent hears while the customer is dialled. Holds the
+    /// playback id.
     Tone(String),
-    /// Queue music.
+    /// The music that plays while a party waits in a queue or is on hold from the desktop.
     Music,
     /// An announcement, with its playback id. Queue music follows.
     Announcement(String),
-    /// Music for a phone hold in a recorded conversation.
+    /// Hold music that the connector plays when a phone holds a recorded conversation, in which
+    /// case Asterisk plays none itself.
     HoldMusic,
     /// The channel may be playing music; Asterisk's channel list does not show this.
     Unknown,
 }
 
-/// The known state of a channel.
+/// The last known state of one of a call's Asterisk channels: its audio, hold state and time limit.
 #[derive(Debug, Default)]
 pub(super) struct ChannelState {
     pub audio: ChannelAudio,
     /// Whether the phone has the other party on hold, or `None` if Asterisk has not reported this
     /// since the connector last connected.
     pub is_holding: Option<bool>,
-    /// The time limit last set for the call, or `None` if the dial plan's limit applies.
+    /// The timeout last set on the channel, after which Asterisk ends the call, or `None` if the
+    /// dial plan's timeout applies.
     pub time_limit: Option<Duration>,
 }
 
-/// The channels and bridges of a call.
+/// The last known state of a call's channels and bridges in Asterisk.
 #[derive(Debug, Default)]
 pub(super) struct PbxState {
     pub bridges: Vec<Bridge>,
     channels: BTreeMap<String, ChannelState>,
-    /// Whether Asterisk was unreachable and may have missed the latest requests.
+    /// Whether this state may be wrong because Asterisk was unreachable and may have missed the
+    /// call's latest requests.
     pub is_uncertain: bool,
 }
 
@@ -75,7 +79,8 @@ impl PbxState {
         self.bridge_of(channel).is_none_or(|bridge| bridge.channels.len() < 2)
     }
 
-    /// Removes a channel that has ended or is about to.
+    /// Forgets `channel`, which has ended or is about to, and removes it from the recorded bridge
+    /// membership.
     pub fn remove(&mut self, channel: &str) {
         self.channels.remove(channel);
         for bridge in &mut self.bridges {

@@ -73,9 +73,9 @@ impl Call {
         }
     }
 
-    /// Handles a customer whom the cluster has assigned under this offer, but whose agent has no
-    /// channel on this Asterisk. `transfer_target` is `None` if the phone has yet to ring or the
-    /// agent has hung up.
+    /// Handles a customer whom the cluster has assigned under the offer `token` to an agent who has
+    /// no channel on this Asterisk. Transfers the customer to `transfer_target`, which is `None` if
+    /// the agent's phone has yet to ring or the agent simply hung up.
     pub fn on_agentless_customer(&mut self, token: u64, transfer_target: Option<Target>) {
         if self.leg.as_ref().is_some_and(|leg| leg.token != token) {
             return; // The customer has since been offered to another agent, who may be talking.
@@ -160,8 +160,9 @@ impl Call {
         }
     }
 
-    /// Waits for the event of an offer that the cluster reported during reconciliation. The event
-    /// may follow shortly, or may have gone to a connector that did not handle it.
+    /// Starts a timeout for the event of the offer `token`, which is so far known only from
+    /// querying the cluster's state. The event may follow shortly, or may have gone to a connector
+    /// that did not handle it.
     pub(super) fn await_offer_event(&mut self, token: u64, contact: String) {
         self.expected_offers.insert(token, contact);
         self.set_timer(LATE_EVENT_TIMEOUT, CallTimer::NoPhoneEvent(token));
@@ -176,7 +177,8 @@ impl Call {
         };
     }
 
-    /// Fails an offer whose event never arrived.
+    /// Reports the offer `token` as failed if the cluster event that says which phone to ring has
+    /// still not arrived.
     pub(super) fn on_offer_event_timeout(&mut self, token: u64) {
         let Some(contact) = self.expected_offers.remove(&token) else { return };
         match contact == self.contact && self.is_awaiting_callback() {

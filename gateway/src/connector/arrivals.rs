@@ -69,8 +69,8 @@ impl Connector {
     }
 }
 
-/// Returns the contact id for a call that re-enters a queue: the channel id plus a visit number.
-/// Reusing the old id would only replay the closed contact's responses.
+/// Returns the contact id for a call that re-enters a queue: the channel id plus a visit number. If
+/// the old id were reused, the cluster would only repeat its responses for the closed contact.
 fn next_contact_id(channel: &str, previous_contact: &str) -> String {
     let visit = previous_contact
         .strip_prefix(channel)

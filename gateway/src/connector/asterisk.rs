@@ -13,7 +13,8 @@ use crate::call::{Call, RequestPurpose};
 use crate::config::ConnectorConfig;
 use crate::error::GatewayError;
 
-/// Once Asterisk has been unreachable for this long, its callers are no longer offered.
+/// Once Asterisk has been unreachable for this long, its waiting callers are no longer offered to
+/// agents.
 const UNREACHABLE_TIMEOUT: Duration = Duration::from_secs(1);
 /// Once connections have been refused for this long, Asterisk is considered to have exited. If only
 /// its HTTP server restarts, it returns sooner and its calls survive.
@@ -34,7 +35,8 @@ const FILTERED_EVENTS: [&str; 9] = [
 
 /// The state of the connection to Asterisk.
 pub(super) enum AsteriskState {
-    /// Asterisk has never accepted the login. The address may be wrong.
+    /// Asterisk has not accepted a connection since the connector started. The configured address
+    /// may be wrong.
     NeverConnected {
         /// Whether Asterisk is known to be unreachable.
         is_unreachable: bool,
@@ -50,7 +52,8 @@ pub(super) enum AsteriskState {
 pub(super) struct Asterisk {
     pub link: AriLink,
     pub state: AsteriskState,
-    /// Requests whose responses a call is waiting for.
+    /// The contact id and purpose of each ARI request whose response a call is waiting for, by
+    /// request number.
     pub pending: HashMap<u64, (String, RequestPurpose)>,
     pub queries: PendingQueries,
     pub transfer_fault: TransferFault,
@@ -68,7 +71,8 @@ impl Asterisk {
         }
     }
 
-    /// Discards the pending requests, which will not be answered after a reconnection.
+    /// Discards the pending ARI requests, which get no response once the connection to Asterisk has
+    /// been lost.
     fn on_asterisk_lost(&mut self) {
         self.pending.clear();
         self.queries.on_asterisk_lost();

@@ -21,12 +21,13 @@ use super::remote::Conversation;
 use crate::ari::cause::BUSY;
 use crate::ari::{Channel, Request, is_monitor_channel};
 
-/// Timeout for each request to the cluster about a phone that is ringing while in another call. The
-/// phone keeps ringing meanwhile.
+/// Timeout for each request that the connector makes to the cluster when it finds a local phone
+/// ringing although already in a call. The phone keeps ringing meanwhile.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(1);
 
 impl Connector {
-    /// Checks whether a ringing phone is already in a call.
+    /// If another site is ringing a local phone on `ringing_channel`, checks whether that phone is
+    /// already in a call, and if so rejects the new call as busy.
     pub(super) fn check_phone_busy(&mut self, ringing_channel: &Channel) {
         let Some(phone) = ringing_channel
             .phone()
@@ -48,7 +49,8 @@ impl Connector {
         }
     }
 
-    /// Checks the other channels that ring the phone whose agent is in a call on `channel_id`.
+    /// If `channel_id` makes a local phone busy, stops any offers, monitoring or playback calls
+    /// from ringing that phone.
     pub(super) fn check_ringing_channels(&mut self, channel_id: &str) {
         let Some(phone) = self.phones.other_calls.busy_phone_on(channel_id) else { return };
         self.phones.remote.ringing_channels(phone).for_each(|(channel_id, conversation)| {
@@ -99,9 +101,9 @@ impl Connector {
         });
     }
 
-    /// Hangs up a channel to a phone that is in another call, unless the agent has answered or that
-    /// call has ended. The cluster is notified of the end of that call even if the phone is no
-    /// longer ringing.
+    /// Stops the offer of `contact` from ringing `phone` on `channel_id` if the phone is still busy
+    /// with a different call and the agent has not answered. Also updates the cluster if the
+    /// phone's busy state differs from what was reported (`is_reported`).
     pub(super) fn refuse(
         &mut self,
         channel_id: &str,

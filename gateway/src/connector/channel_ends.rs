@@ -16,27 +16,31 @@ use super::{Connector, Scheduled};
 use crate::ari::cause::NORMAL;
 use crate::ari::{Channel, is_customer_channel};
 
-/// Maximum time from the end of a hold until Asterisk reports an attended transfer. Asterisk itself
-/// needs 0.5 s.
+/// Maximum time between Asterisk taking a customer off hold for an attended transfer and its report
+/// of that transfer. Asterisk itself needs 0.5 s.
 const TRANSFER_REPORT_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// A channel recently taken off hold.
+/// The state of an agent's channel whose phone has just ended a hold, which may be the first step
+/// of an attended transfer.
 #[derive(Debug)]
 struct OffHold {
     since: Instant,
-    /// Whether the channel has ended and the event is being withheld from its call.
+    /// Whether the agent's channel has ended, and its call has not been notified yet because a
+    /// transfer may have been the cause.
     has_ended: bool,
 }
 
-/// Tracks channels that Asterisk may be about to connect in a transfer, so that their ends are not
-/// mistaken for hang-ups.
+/// Tracks agents' channels that Asterisk may be about to connect in an attended transfer. If one of
+/// them ends, the event is delayed, so that a failed transfer is not mistaken for the agent hanging
+/// up.
 #[derive(Debug, Default)]
 pub(super) struct ChannelEnds {
     channels: HashMap<String, OffHold>,
 }
 
 impl ChannelEnds {
-    /// Records the end of a hold.
+    /// Records that the phone on `channel_id` has ended a hold, which may be the first step of an
+    /// attended transfer.
     fn record_unhold(&mut self, channel_id: &str, now: Instant) {
         self.channels.retain(|_, channel_id| {
             channel_id.has_ended || now < channel_id.since + TRANSFER_REPORT_TIMEOUT
@@ -46,7 +50,8 @@ impl ChannelEnds {
         }
     }
 
-    /// Records the end of a channel. Returns the time until which to withhold the event, if any.
+    /// Records that `channel_id` has ended. If an attended transfer may have been the cause,
+    /// returns the time until which to delay notifying the channel's call.
     fn withhold(&mut self, channel_id: &str, now: Instant) -> Option<Instant> {
         let channel_id = self.channels.get_mut(channel_id)?;
         let until = channel_id.since + TRANSFER_REPORT_TIMEOUT;
@@ -54,33 +59,38 @@ impl ChannelEnds {
         channel_id.has_ended.then_some(until)
     }
 
-    /// Returns whether the end of a channel is being withheld from its call.
+    /// Returns whether `channel_id` has ended, but notifying its call is being delayed in case an
+    /// attended transfer was the cause.
     pub fn is_withheld(&self, channel_id: &str) -> bool {
         self.channels.get(channel_id).is_some_and(|channel_id| channel_id.has_ended)
     }
 
-    /// Stops tracking a channel. Returns `true` if its end was being withheld.
+    /// Stops watching `channel_id` for an attended transfer. Returns `true` if the channel has
+    /// ended and its call has yet to be notified.
     fn release(&mut self, channel_id: &str) -> bool {
         self.channels.remove(channel_id).is_some_and(|channel_id| channel_id.has_ended)
     }
 }
 
 impl Connector {
-    /// Treats every agent channel in `channels` as just taken off hold, since that event may have
-    /// been missed while Asterisk was unreachable.
+    /// Treats every agent's channel in `channels` as having just ended a hold, and so as possibly
+    /// starting an attended transfer. The unhold event may have been missed while Asterisk was
+    /// unreachable.
     pub(super) fn assume_unheld<'a>(&mut self, channels: impl Iterator<Item = &'a Channel>) {
         channels.filter(|line| is_customer_channel(line)).for_each(|line| self.on_unhold(line));
     }
 
-    /// Handles the end of a hold.
+    /// Records that the phone on `agent_channel` has ended a hold, if that may be the first step of
+    /// an attended transfer.
     pub(super) fn on_unhold(&mut self, agent_channel: &Channel) {
         if self.can_be_joined(agent_channel) {
             self.transfers.channel_ends.record_unhold(&agent_channel.id, Instant::now());
         }
     }
 
-    /// Returns whether the channel's phone may have a second channel, which a transfer could
-    /// connect it to. Assumed for a phone at another site, where only that site's connector knows.
+    /// Returns whether the phone on `agent_channel` may have a second call, to which it could
+    /// transfer the customer. This is assumed for a phone at another site, since only that site's
+    /// connector sees its calls.
     fn can_be_joined(&self, agent_channel: &Channel) -> bool {
         let call = self.call_for_channel(&agent_channel.id);
         let (Some(call), Some(phone)) = (call, agent_channel.phone()) else { return false };
@@ -89,7 +99,9 @@ impl Connector {
             || self.calls.values().any(|call| call.is_from_endpoint(phone))
     }
 
-    /// Handles the end of a channel.
+    /// Notifies the owning call that `channel_id` has ended with the Q.850 `cause`. The
+    /// notification is delayed if what looks like an agent's hang-up may be a failed attended
+    /// transfer.
     pub(super) fn on_channel_ended(&mut self, channel_id: &str, cause: u32) {
         let call = self.call_for_channel(channel_id);
         let looks_like_goodbye =
@@ -106,8 +118,8 @@ impl Connector {
         }
     }
 
-    /// Delivers a withheld channel end to its call, once the transfer is known or has been ruled
-    /// out.
+    /// Notifies the owning call that `channel_id` has ended, if that notification was delayed to
+    /// await Asterisk's report of an attended transfer.
     pub(super) fn deliver_withheld_end(&mut self, channel_id: &str) {
         if self.transfers.channel_ends.release(channel_id) {
             self.dispatch_channel_end(channel_id, NORMAL);

@@ -82,8 +82,9 @@ impl Connector {
         }
     }
 
-    /// Returns whether `command` is an enqueue to which the cluster did not respond. Callers who
-    /// have since hung up are included, since they belong in the reports.
+    /// Returns whether `command` is an enqueue to which the cluster did not respond, for a call
+    /// that the connector still tracks. This includes callers who have since hung up, since they
+    /// must be counted in the statistics.
     fn is_unanswered_enqueue(
         &self,
         command: &Command,
@@ -159,7 +160,8 @@ impl Connector {
         }
     }
 
-    /// Hangs up contacts that are live in the cluster but no longer have a call here.
+    /// Reports a hang-up for each of `contacts`, which are live in the cluster, that no longer has
+    /// a call on this connector.
     pub(super) fn hang_up_lost(&mut self, contacts: Vec<String>) {
         for contact in contacts {
             let is_here = self.calls.get(&contact).is_some_and(|call| !call.is_awaiting_callback());

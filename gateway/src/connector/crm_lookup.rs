@@ -14,10 +14,11 @@ use crate::config::ConnectorConfig;
 use crate::contact::{CALLBACK_ATTRIBUTE, decode_attributes};
 use crate::crm::{Crm, EnrichedContact};
 
-/// Callers that the cluster has not accepted yet.
+/// The state of the CRM lookups that are made for new callers before they are enqueued.
 pub(super) struct NewCallers {
     crm: Arc<Crm>,
-    /// The original enqueue of each contact that the CRM has enriched, by contact id.
+    /// The enqueue commands as they were before the CRM lookup added its data, by contact id. Used
+    /// as a fallback if the cluster rejects that data.
     originals: HashMap<String, Enqueue>,
 }
 

@@ -16,13 +16,16 @@ use super::{Connector, Scheduled};
 use crate::ari::{Channel, Request};
 use crate::call::TRANSFER_TIMEOUT;
 
-/// A hang-up within this time of a transfer request is attributed to the transfer, even a rejected
-/// one, since Asterisk does not report the outcome to these phones.
+/// If a phone hangs up within this time of requesting a transfer, the hang-up is attributed to the
+/// transfer, even a rejected one. Applies when another site hosts the customer, in which case
+/// Asterisk does not notify the phone of the result.
 const TRANSFER_HANG_UP_WINDOW: Duration = Duration::from_secs(5);
-/// Time allowed for Asterisk to take the customer off hold after the phone hangs up. Until then it
-/// cannot send a cause to the other site.
+/// Delay between a transferring phone's hang-up and hanging up the channel to the site that hosts
+/// its customer. Asterisk must first take the customer off hold, or it cannot send the hang-up
+/// cause to that site.
 const UNHOLD_DELAY: Duration = Duration::from_secs(1);
-/// The Q.850 cause that makes the other site's connector requeue the customer.
+/// The Q.850 hang-up cause (network out of order) that makes the connector at the customer's site
+/// requeue the customer.
 const REQUEUE_CAUSE: u32 = 38;
 
 /// A transfer requested by a phone.
@@ -36,7 +39,8 @@ struct RequestedTransfer {
 enum HangUpStage {
     /// The transfer is pending, and the transferring phone is still connected.
     Connected,
-    /// The transfer is pending, and the phone has hung up. Holds the channel to the other site.
+    /// The transfer is pending, and the transferring phone has hung up. Holds the id of the channel
+    /// to the site that hosts the customer.
     HungUp(String),
     Rejected,
 }
@@ -46,20 +50,23 @@ enum HangUpStage {
 enum ChannelAction {
     /// End the conversation, since the phone's hang-up was not part of a pending transfer.
     EndConversation,
-    /// Keep the channel, since the phone's transfer is pending in the cluster.
+    /// Keep the channel to the customer's site up, since the transfer that the phone requested is
+    /// pending in the cluster.
     Wait,
-    /// The transfer was rejected, and the customer needs another agent.
+    /// Have the customer's site requeue the customer, since the phone hung up and its transfer was
+    /// rejected.
     NeedsAgent,
 }
 
-/// Recent transfers by local phones whose customers are hosted by another site.
+/// Tracks recent transfer requests by local phones whose customers are hosted by another site, so
+/// that a phone that hangs up straight afterwards does not end the customer's call.
 #[derive(Debug, Default)]
 pub(super) struct EarlyHangUps {
     transfers: HashMap<Conversation, RequestedTransfer>,
 }
 
 impl EarlyHangUps {
-    /// Records a phone's transfer request.
+    /// Records that the local agent's phone in `conversation` has requested a transfer.
     pub fn asks(&mut self, conversation: Conversation, now: Instant) {
         // Older transfers have been decided.
         self.transfers
@@ -68,8 +75,8 @@ impl EarlyHangUps {
             .insert(conversation, RequestedTransfer { at: now, stage: HangUpStage::Connected });
     }
 
-    /// Records that a transfer was rejected. Returns the inter-site channel if the phone has
-    /// already hung up.
+    /// Records that the transfer requested in `conversation` was rejected. If the agent's phone has
+    /// already hung up, returns the id of the channel to the site that hosts the customer.
     fn refused(&mut self, conversation: &Conversation) -> Option<String> {
         let requested = self.transfers.get_mut(conversation)?;
         match std::mem::replace(&mut requested.stage, HangUpStage::Rejected) {
@@ -78,7 +85,8 @@ impl EarlyHangUps {
         }
     }
 
-    /// Decides what to do with a channel whose phone has hung up.
+    /// Decides what to do with `channel_id`, the channel to the site that hosts the customer, after
+    /// the local agent's phone in `conversation` has hung up.
     fn on_hang_up(
         &mut self,
         conversation: &Conversation,
@@ -101,7 +109,9 @@ impl EarlyHangUps {
 }
 
 impl Connector {
-    /// Handles the inter-site channel of a local phone that has hung up.
+    /// Handles a local agent's phone hanging up on a customer hosted by another site. Ends
+    /// `inter_site_channel`, the channel to that site, unless the phone has just requested a
+    /// transfer.
     pub(super) fn on_local_phone_gone(&mut self, inter_site_channel: &Channel) {
         let now = Instant::now();
         let conversation = Conversation::of(inter_site_channel);
@@ -135,8 +145,8 @@ impl Connector {
         self.timeline.schedule(Instant::now() + UNHOLD_DELAY, Scheduled::HangUpUnattended(line));
     }
 
-    /// Hangs up a channel so that the other site requeues the customer. The channel may have ended
-    /// already.
+    /// Hangs up `channel_id`, a channel to the site that hosts a customer, with the cause that
+    /// makes that site requeue the customer. The channel may have ended already.
     pub(super) fn hang_up_for_requeue(&mut self, channel_id: &str) {
         self.request(Request::hang_up(channel_id, REQUEUE_CAUSE));
     }

@@ -22,7 +22,8 @@ use crate::nodes::NodeAddress;
 use crate::phone_agents::KeypadRequest;
 use crate::recordings::RetentionPeriods;
 
-/// The result of a background request.
+/// The result that one of the connector's background tasks, such as a query to the cluster,
+/// delivers to its event loop.
 pub(super) enum BackgroundResult {
     /// The outcome of a command submitted on an agent's behalf.
     Work {
@@ -31,30 +32,34 @@ pub(super) enum BackgroundResult {
         happened: Instant,
         result: Result<Committed, ClientError>,
     },
-    /// A new caller, after the CRM lookup.
+    /// A new caller's enqueue command, with any data that the CRM lookup added.
     CrmLookup(Box<EnrichedContact>),
     /// A customer's queue position and estimated wait.
     Estimate { contact: String, estimate: Option<QueueEstimate> },
-    /// Confirmation that the customer may be dialled for this offer, with the number.
+    /// The cluster has confirmed that the customer may be dialled for the offer `token`. `number`
+    /// is the customer's number as stored in the cluster.
     DialAllowed { contact: String, token: u64, number: Option<String> },
-    /// The customer must not be dialled for this offer.
+    /// The customer must not be dialled for the offer `token`, because the offer has ended or the
+    /// cluster could not confirm it.
     DialDenied { contact: String, token: u64 },
     /// What to do with a customer whose agent has no channel on this Asterisk.
     Orphan { contact: String, token: u64, action: OrphanAction },
     /// The transfer target for a customer whose agent has no channel on this Asterisk, if the agent
     /// was transferring them.
     TransferTarget { contact: String, token: u64, to: Option<Target> },
-    /// The value of the variable, on the customer's channel, that describes another call (such as a
-    /// consultation) on the agent's phone.
+    /// A description (`saved`) of a second call, such as a consultation, that an agent's phone has
+    /// on the channel `line`. It is to be stored in a variable on the `customer` channel, for
+    /// recovery after a restart.
     SecondCall { line: String, customer: String, saved: String },
-    /// Whether the phone on this channel has the other party on hold.
+    /// Asterisk's response on whether the phone on the channel `phone` has the other party on hold.
     PhoneHold { contact: String, phone: String, is_holding: bool },
     /// The number of a consulted external party.
     ExternalNumber { contact: String, consultation: String, number: Option<String> },
     /// The recording name prefix for a segment of a conversation, or `None` if that segment is not
     /// to be recorded.
     RecordingDecision { contact: String, part: NewPart, prefix: Option<String> },
-    /// The recording files to play on this channel.
+    /// The files of a call recording, to be played in order on the channel `line` to the user who
+    /// requested it.
     PlaybackParts { line: String, parts: Vec<String> },
     /// An outbound call that an agent dialled on the phone.
     AgentDialled(super::dial::DialledCall),
@@ -64,42 +69,50 @@ pub(super) enum BackgroundResult {
     Nodes(Vec<NodeAddress>),
     /// The names of recordings to delete because their customers' data has been erased.
     ErasedRecordings(Vec<String>),
-    /// The retention periods of recordings.
+    /// How long call recordings are kept, as configured in the cluster.
     Retention(RetentionPeriods),
-    /// Recordings past their retention period.
+    /// The names of the call recordings that are past their retention period and are to be deleted.
     ExpiredRecordings(Vec<String>),
-    /// Contacts that the cluster attributes to this connector.
+    /// The ids of the live contacts that the cluster attributes to this connector. Those without a
+    /// call here are reported as hung up.
     ClusterCalls(Vec<String>),
-    /// A feature code that an agent dialled on this phone and channel.
+    /// The request that `agent` made by dialling a feature code on `phone`. `line` is the channel
+    /// that awaits confirmation, if any.
     FeatureCode { agent: String, phone: String, line: Option<String>, request: KeypadRequest },
-    /// The outcome of the feature code dialled on this channel.
+    /// Whether the feature code that an agent dialled on the channel `line` succeeded.
     FeatureCodeOutcome { line: String, succeeded: bool },
-    /// Agents at this site who are not ready because their phones were in another call.
+    /// The agents at this site, with their phones, whom the cluster considers not ready because
+    /// they are in a call that it did not route.
     OnOtherCalls(Vec<(String, proto::stored::v1::Phone)>),
     /// Agents at this site's phones who can receive offers.
     ReadyAgents(Vec<(String, proto::stored::v1::Phone)>),
-    /// The phone for this offer is in another call, and the cluster has been notified.
+    /// The agent's phone for the offer `token` is busy with a different call. The cluster has been
+    /// notified of this, and the offer can now be reported as failed.
     OfferPhoneBusy { contact: String, token: u64 },
-    /// The phone that another site rings on this channel is in another call. `is_reported` is
-    /// whether the cluster was notified in time.
+    /// `phone`, which is ringing for `contact` on the channel `line`, is already busy with a
+    /// different call. `is_reported` is whether the cluster was notified of this before the
+    /// timeout.
     PhoneBusy { line: String, phone: String, contact: String, is_reported: bool },
     /// The cluster has confirmed that, in `epoch`, it tracks this conversation hosted by another
     /// site.
     RemoteCallKnown { conversation: super::remote::Conversation, epoch: Option<u64> },
-    /// The cluster does not know yet that this conversation has ended.
+    /// A conversation hosted by another site has ended on the local phone, but may still be open in
+    /// the cluster, so it must be checked again.
     RemoteCallStillOpen(super::remote::EndedConversation),
-    /// A local phone's channel has ended and the cluster has stranded the contact. The agent may
-    /// still count as busy.
+    /// A conversation has ended on a local phone, and the cluster has already taken the contact
+    /// from the agent because the caller's site is partitioned. The agent may still count as busy.
     RemoteCallStranded,
     /// The cluster may still have conversations that ended when Asterisk exited.
     StaleCallsRemain,
-    /// The channels of customers held at a phone or trunk that has been offline since `since`.
+    /// The channels of the customers whose agents have them on hold through `endpoint`, a phone or
+    /// trunk that has been offline since `since`.
     OnHold { endpoint: String, since: Instant, channels: Vec<String> },
-    /// The outcome of a phone's transfer.
+    /// The result of a transfer that an agent requested from the phone.
     Transfer(super::transfers::TransferOutcome),
 }
 
-/// The channel through which background requests report to the connector.
+/// The queue through which the connector's background tasks deliver their results to its event
+/// loop.
 pub(super) struct BackgroundRequests {
     pub sender: UnboundedSender<BackgroundResult>,
     pub receiver: UnboundedReceiver<BackgroundResult>,
@@ -114,7 +127,8 @@ impl Default for BackgroundRequests {
 }
 
 impl Connector {
-    /// Runs a request in a background task.
+    /// Runs `task` in the background, and delivers its result, if any, to the connector's event
+    /// loop.
     pub(super) fn spawn_request(
         &self,
         task: impl Future<Output = Option<BackgroundResult>> + Send + 'static,
@@ -219,7 +233,8 @@ impl Connector {
         }
     }
 
-    /// Submits a command on an agent's behalf.
+    /// Submits `command` to the cluster in the background on an agent's behalf. The result goes to
+    /// the call for `contact`.
     pub(super) fn submit_for_agent(&self, contact: &str, command: WorkCommand) {
         let (client, contact) = (self.cluster.client.clone(), contact.to_owned());
         let mut side = self.sides.current.clone();
@@ -291,8 +306,8 @@ pub(super) async fn send_work_command(
     send_with_age(channel, command, Instant::now()).await
 }
 
-/// Sends a command on an agent's behalf to one node, with the age of the event that the command
-/// reports.
+/// Sends `command` to one node on an agent's behalf. The request's metadata carries the time
+/// elapsed since `occurred_at`, when the agent acted.
 async fn send_with_age(
     channel: tonic::transport::Channel,
     command: WorkCommand,

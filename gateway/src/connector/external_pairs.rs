@@ -14,7 +14,8 @@ const PAIR_BRIDGE_PREFIX: &str = "qc-pair-";
 /// Pairs of a customer's and an external party's channel, where the end of either hangs up both.
 #[derive(Debug, Default)]
 pub(super) struct ChannelPairs {
-    /// Maps each channel to its peer and their bridge.
+    /// For each channel of a customer or external party: the id of the other party's channel, and
+    /// the id of their bridge.
     peers: HashMap<String, (String, String)>,
 }
 
@@ -32,17 +33,19 @@ impl ChannelPairs {
         self.peers.values().any(|(_, existing)| existing == bridge)
     }
 
-    /// Returns the bridge ids, once per channel.
+    /// Returns the ids of the bridges that connect a customer with an external party. Each id
+    /// appears twice, once per channel.
     pub fn bridges(&self) -> Vec<String> {
         self.peers.values().map(|(_, bridge)| bridge.clone()).collect()
     }
 
-    /// Removes the pairs in these bridges.
+    /// Stops tracking the customer and external party channels in the bridges `bridge_ids`.
     fn remove_bridges(&mut self, bridge_ids: &[String]) {
         self.peers.retain(|_, (_, bridge)| !bridge_ids.contains(bridge));
     }
 
-    /// Removes the pair of an ended channel, and returns the peer and the bridge.
+    /// Stops tracking the pair of customer and external party to which `channel_id` belongs.
+    /// Returns the other party's channel id and their bridge id.
     fn remove_pair(&mut self, channel_id: &str) -> Option<(String, String)> {
         let (other, bridge) = self.peers.remove(channel_id)?;
         self.peers.remove(&other);
@@ -51,7 +54,8 @@ impl ChannelPairs {
 }
 
 impl Connector {
-    /// Handles the end of a channel by hanging up its peer.
+    /// If `channel_id` is one side of a call between a customer and an external party, hangs up the
+    /// other side and destroys their bridge.
     pub(super) fn on_pair_channel_ended(&mut self, channel_id: &str) {
         if let Some((other, bridge)) = self.unowned.pairs.remove_pair(channel_id) {
             self.request(Request::hang_up(&other, NORMAL));
@@ -59,9 +63,9 @@ impl Connector {
         }
     }
 
-    /// Adopts the existing bridges that pair a customer with an external party, and ends those that
-    /// lost a channel without an event. `known` holds the paired bridges at the time of the
-    /// inventory request; pairs created since then are kept.
+    /// Tracks the `existing` bridges that connect a customer with an external party, and hangs up
+    /// any party left alone in one. `known` lists the bridges that were tracked when Asterisk's
+    /// bridge list was requested; pairs created since then are kept.
     pub(super) fn reconcile_pairs(&mut self, known: &[String], existing: &[Bridge]) {
         self.unowned.pairs.remove_bridges(known);
         for Bridge { id, channels, .. } in

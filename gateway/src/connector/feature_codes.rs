@@ -20,12 +20,14 @@ const TONE_DURATION: Duration = Duration::from_millis(700);
 /// The media URI of the tone that confirms a feature code.
 const CONFIRMATION_TONE: &str = "tone:440/400";
 
-/// The request behind an agent's feature code.
+/// The action that an agent requests by dialling a feature code, before any break reason or
+/// disposition has been looked up.
 enum FeatureCode {
     Resolved(KeypadRequest),
-    /// A break, with its code and the fallback reason from `gateway.toml`.
+    /// Start a break. Holds the dialled reason code, and the reason from `gateway.toml` to use if
+    /// the cluster does not define that code.
     Break(String, Option<String>),
-    /// The end of wrap-up, with a disposition code.
+    /// End wrap-up. Holds the dialled disposition code.
     EndWrapUp(String),
 }
 
@@ -150,7 +152,8 @@ impl Connector {
         }
     }
 
-    /// Confirms a feature code with a tone, or rejects it with busy.
+    /// Responds to the feature code dialled on `channel_id`: plays a confirmation tone if it
+    /// `succeeded`, and otherwise hangs up as busy.
     pub(super) fn answer_feature_code(&mut self, channel_id: String, succeeded: bool) {
         if !self.unowned.feature_codes.contains(&channel_id) {
             return; // The phone has hung up.

@@ -19,14 +19,15 @@ use crate::error::GatewayError;
 use crate::island::{SharedSide, connection_params};
 use crate::nodes::{NodeAddress, connect, discover, query_cluster};
 
-/// Number of sites that the connector keeps a stream to, so that losing one causes no interruption.
+/// Number of sites to which the connector keeps a stream to a cluster node, so that losing one site
+/// causes no interruption.
 const STREAM_SITES: usize = 2;
 
 /// The connector's access to the cluster, or to its site's island. Shared with background requests.
 #[derive(Clone)]
 pub(super) struct ClusterAccess {
     identity: Arc<Identity>,
-    /// The name of the connector's principal.
+    /// The name of the principal as which the connector authenticates to the cluster.
     pub name: String,
     /// The nodes of the cluster.
     nodes: Vec<NodeAddress>,
@@ -71,8 +72,8 @@ impl ClusterAccess {
         Ok(())
     }
 
-    /// Switches to the cluster's current list of nodes. Returns `false` if the previous list is
-    /// kept.
+    /// Replaces the list of cluster nodes to connect to with `nodes`. Returns `false` if the
+    /// previous list is kept, for example because it is unchanged or the site is in island mode.
     fn update_nodes(&mut self, site: &str, nodes: Vec<NodeAddress>) -> bool {
         let are_same =
             nodes.iter().collect::<BTreeSet<_>>() == self.nodes.iter().collect::<BTreeSet<_>>();
@@ -91,7 +92,8 @@ impl ClusterAccess {
         true
     }
 
-    /// Opens streams to the known nodes.
+    /// Opens the ingress streams, which carry contact commands and events, to the known cluster
+    /// nodes.
     pub fn open_streams(&self, timeout: Duration, sides: &SharedSide) -> Ingress {
         Ingress::new(&self.name, self.endpoints.clone(), STREAM_SITES, timeout)
             .with_placement(sides.placement.clone())
@@ -135,7 +137,8 @@ impl Connector {
         }
     }
 
-    /// Opens streams to the known nodes, claiming all current calls.
+    /// Opens ingress streams to the known cluster nodes, and registers all current calls and
+    /// consultations on them as held by this connector.
     pub(super) fn open_ingress_streams(&self) -> Ingress {
         let mut streams =
             self.cluster.open_streams(self.context.config.waiting.cluster_timeout, &self.sides);
@@ -152,7 +155,8 @@ impl Connector {
         }
     }
 
-    /// Switches to the replacement cluster streams once one of them is attached.
+    /// Handles an update from the streams that were opened after the cluster's node list changed.
+    /// Once one of them is attached, they replace the current streams.
     pub(super) fn on_successor_event(&mut self, update: IngressUpdate) {
         let IngressUpdate::Attached { .. } = update else { return };
         let Some(mut streams) = self.streams.successor.take() else { return };

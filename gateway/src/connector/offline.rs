@@ -44,13 +44,15 @@ struct OfflineEndpoint {
     /// Whether Asterisk reported the endpoint going offline, as opposed to it being offline already
     /// when the connector connected.
     is_reported: bool,
-    /// The time that the endpoint takes to miss one more of Asterisk's probes.
+    /// How long it takes Asterisk to probe the endpoint again and time out: the probe interval plus
+    /// the probe timeout.
     probe_period: Duration,
-    /// The channels of the customers on hold at the last check.
+    /// The channels of the customers whom this endpoint's agents had on hold at the last check.
     on_hold: Vec<String>,
 }
 
-/// The offline phones and trunks.
+/// Tracks the phones and trunks that Asterisk considers offline, so that customers whom they have
+/// on hold can be requeued.
 #[derive(Debug, Default)]
 pub(super) struct OfflineEndpoints {
     endpoints: HashMap<String, OfflineEndpoint>,
@@ -62,7 +64,7 @@ pub(super) struct OfflineEndpoints {
 }
 
 impl OfflineEndpoints {
-    /// Records an endpoint as offline. Returns `false` if it already was.
+    /// Records the phone or trunk `endpoint` as offline. Returns `false` if it already was.
     fn mark_offline(&mut self, endpoint: &str, is_reported: bool, now: Instant) -> bool {
         // Events may arrive twice. The first one counts.
         if self.endpoints.contains_key(endpoint) {
@@ -80,9 +82,9 @@ impl OfflineEndpoints {
         self.endpoints.remove(endpoint);
     }
 
-    /// Applies the AOR settings of an endpoint that has been offline since `since`. Returns `false`
-    /// if it has come back or Asterisk never probes it. An endpoint without an AOR also shows as
-    /// offline, but can be dialled by URI.
+    /// Sets the probe period of `endpoint`, offline since `since`, from its address-of-record (AOR)
+    /// settings. Returns `false` if the endpoint is back online or Asterisk never probes it. An
+    /// endpoint without an AOR also shows as offline, but can be dialled by URI.
     fn apply_aor_settings(&mut self, endpoint: &str, since: Instant, aor_settings: &str) -> bool {
         let Some(silence) = self.offline_since(endpoint, since) else { return false };
         match probe_period(aor_settings) {
@@ -110,24 +112,24 @@ impl OfflineEndpoints {
 }
 
 impl OfflineEndpoint {
-    /// Records the channels now on hold, and returns those that were also on hold at the last
-    /// check.
+    /// Records the channels of the customers whom this offline endpoint now has on hold, and
+    /// returns those that were also on hold at the previous check.
     fn update_held(&mut self, on_hold: Vec<String>) -> Vec<String> {
         let before = std::mem::replace(&mut self.on_hold, on_hold);
         before.into_iter().filter(|line| self.on_hold.contains(line)).collect()
     }
 }
 
-/// Returns the offline endpoints in a list of states. Endpoints without channels have no held
-/// customers and are omitted.
+/// Returns the names of the offline phones and trunks in `states`, Asterisk's JSON list of
+/// endpoints. Endpoints without channels have no customers on hold and are omitted.
 fn offline_endpoints(states: &str) -> Vec<String> {
     let all: Vec<Endpoint> = serde_json::from_str(states).unwrap_or_default();
     let offline = all.into_iter().filter(|one| one.is_offline() && !one.channel_ids.is_empty());
     offline.map(|one| one.resource).collect()
 }
 
-/// Returns the time it takes to miss one more probe, given an endpoint's AOR settings, or `None` if
-/// there is no such AOR.
+/// Returns the interval plus the timeout of Asterisk's probes of a phone or trunk, given its
+/// address-of-record (AOR) settings as JSON. Returns `None` if it has no AOR.
 fn probe_period(aor_settings: &str) -> Option<Duration> {
     let settings: Vec<Value> = serde_json::from_str(aor_settings).ok()?;
     let time = |name: &str| {
@@ -141,13 +143,14 @@ fn probe_period(aor_settings: &str) -> Option<Duration> {
 }
 
 impl Connector {
-    /// Requests the states of all phones and trunks.
+    /// Requests from Asterisk the online state of all phones and trunks.
     pub(super) fn request_endpoint_states(&mut self) {
         self.phones.offline.states_request =
             Some(self.asterisk.link.request_after_pending(list_endpoints()));
     }
 
-    /// Handles the list of endpoint states. Returns `false` for any other response.
+    /// Handles Asterisk's response that lists which phones and trunks are online. Returns `false`
+    /// if `number` belongs to a different request.
     pub(super) fn on_endpoint_states(&mut self, number: u64, body: &str) -> bool {
         if self.phones.offline.states_request != Some(number) {
             return false;
@@ -158,7 +161,7 @@ impl Connector {
         true
     }
 
-    /// Handles a state change of a phone or trunk.
+    /// Handles a phone or trunk going offline or coming back online.
     pub(super) fn on_endpoint_changed(&mut self, endpoint: &Endpoint) {
         match endpoint.is_offline() {
             true => self.on_endpoint_offline(&endpoint.resource, true),
@@ -174,7 +177,8 @@ impl Connector {
         }
     }
 
-    /// Handles an endpoint's probe settings. Returns `false` for any other response.
+    /// Handles Asterisk's response that says how often it probes an offline phone or trunk. Returns
+    /// `false` if `number` belongs to a different request.
     pub(super) fn on_probe_settings(&mut self, number: u64, body: &str) -> bool {
         let Some((endpoint, since)) = self.phones.offline.requests.remove(&number) else {
             return false;
@@ -208,8 +212,9 @@ impl Connector {
         });
     }
 
-    /// Ends the conversations of an offline endpoint that missed a probe while their customers were
-    /// on hold.
+    /// Hangs up each of `channel_ids` whose customer the offline `endpoint` also had on hold at the
+    /// previous check, so that the customer is requeued. By then the endpoint has missed a second
+    /// probe from Asterisk.
     pub(super) fn end_offline_holds(
         &mut self,
         endpoint: &str,

@@ -32,7 +32,7 @@ pub(super) struct CustomerChannels {
 #[derive(Debug)]
 struct OpenChannel {
     number: String,
-    /// The channel's current or last contact.
+    /// The id of the current or most recent contact of the customer on this channel, if any.
     contact: Option<String>,
     /// The report to the cluster that the customer is still connected, which must be withdrawn when
     /// the channel ends.
@@ -58,7 +58,8 @@ impl CustomerChannels {
         );
     }
 
-    /// Returns the command that reports the customer as still on this channel.
+    /// Returns the cluster command that reports the customer as still connected on `channel`, so
+    /// that no site dials them. Returns `None` if the channel is not tracked.
     fn report_still_connected(&mut self, channel: &str) -> Option<OnTheLine> {
         let OpenChannel { number, contact, report } = self.channels.get_mut(channel)?;
         let contact = contact.as_deref().unwrap_or(channel).to_owned();
@@ -69,7 +70,8 @@ impl CustomerChannels {
         )
     }
 
-    /// Removes a channel. Returns the command that reports its end, if it had been reported.
+    /// Stops tracking a customer's `channel`. If the cluster was notified that the customer is
+    /// connected on it, returns the command that withdraws that report.
     fn remove(&mut self, channel: &str) -> Option<OnTheLine> {
         let (channel, line) = self.channels.remove_entry(channel)?;
         self.ended.insert(channel);
@@ -78,8 +80,8 @@ impl CustomerChannels {
 }
 
 impl Connector {
-    /// Tracks a channel if a customer may be on it. Asterisk reports the end of PJSIP channels
-    /// only.
+    /// Tracks `channel` if a customer may be on it, so that the customer is not dialled while
+    /// connected. Only PJSIP channels are tracked, since Asterisk reports the end of no others.
     pub(super) fn track_customer_channel(&mut self, channel: &Channel) {
         let number = self.context.config.numbers.normalise_caller_id(&channel.caller.number);
         // Channels to agents at other sites carry the customer's number, even before the customer
@@ -92,8 +94,9 @@ impl Connector {
         }
     }
 
-    /// Handles a channel that continues in the dial plan or ends. It may have ended already, since
-    /// each event arrives twice.
+    /// Handles a customer's channel leaving the Stasis application, by scheduling a check of
+    /// whether it is still up in the dial plan. The channel may have ended already, since each
+    /// event arrives twice.
     pub(super) fn on_stasis_end(&mut self, channel: &Channel) {
         if self.customer_channels.channels.contains_key(&channel.id) {
             self.track_customer_channel(channel);
@@ -101,7 +104,8 @@ impl Connector {
         }
     }
 
-    /// Schedules a check of a channel that its call may have handed off.
+    /// Schedules a check of whether a customer's `channel` is still up after leaving its call, for
+    /// example for a survey or an external transfer.
     pub(super) fn schedule_channel_check(&mut self, channel: &str) {
         if self.customer_channels.channels.contains_key(channel) {
             self.timeline.schedule(
@@ -120,8 +124,9 @@ impl Connector {
         }
     }
 
-    /// Returns whether `number` is on a local channel without a contact, and if so notifies the
-    /// cluster.
+    /// Returns whether the customer with the phone `number` is connected to this PBX without an
+    /// active contact, such as in an IVR menu. If so, notifies the cluster, so that no site dials
+    /// them.
     pub(super) fn report_if_connected(&mut self, number: &str) -> bool {
         let lines =
             self.customer_channels.channels.iter().filter(|(_, line)| line.number == number);

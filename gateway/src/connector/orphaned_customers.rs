@@ -20,21 +20,22 @@ use super::errands::BackgroundResult;
 use crate::ari::{Channel, Request, is_customer_channel, phone_of};
 use crate::call::{Call, Inventory};
 
-/// The variable on the customer's channel that stores another call on the agent's phone, such as a
-/// consultation. `7,202,borys` means that the agent of offer 7 dialled 202 and the phone `borys`
-/// answered. The last two fields are empty if the other call was inbound.
+/// The name of the variable on the customer's channel that describes a second call on the agent's
+/// phone, such as a consultation. `7,202,borys` means that the agent with offer token 7 dialled 202
+/// and the phone `borys` answered. The last two fields are empty if the second call was inbound.
 const SECOND_CALL_VARIABLE: &str = "QC_ASKED";
-/// The Asterisk variable that holds the peer of a dialled call.
+/// The Asterisk channel variable that holds the name of the channel that answered a dialled call.
 const DIALLED_PEER_VARIABLE: &str = "DIALEDPEERNAME";
-/// The application that Asterisk shows on a called phone's channel.
+/// The dial plan application name that Asterisk shows on the channel of a phone that is receiving a
+/// call, rather than placing one.
 const DIALLED_APPLICATION: &str = "AppDial";
 
 /// A second call on an agent's phone, besides the one with the customer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct SecondCall {
-    /// The dialled number.
+    /// The number that the agent dialled for the second call, or empty if that call was inbound.
     to: String,
-    /// The phone or trunk that answered.
+    /// The phone or trunk that answered the agent's second call, if known.
     answered_by: Option<String>,
 }
 
@@ -54,12 +55,14 @@ impl SecondCall {
 /// event.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum OrphanAction {
-    /// The conversation is over, or the phone has yet to ring.
+    /// Do not transfer or requeue the customer: the conversation is over, or the agent's phone has
+    /// yet to ring.
     End,
     /// The customer was on hold, and returns to the queue with this id.
     Requeue(String),
-    /// The agent was transferring the customer to the party on the phone's other call. The string
-    /// is the id of the fallback queue.
+    /// The agent was transferring the customer to the party in a second call on the agent's phone,
+    /// so complete that transfer. The string is the id of the queue to use if that party cannot be
+    /// identified.
     Transfer(SecondCall, String),
 }
 
@@ -149,7 +152,8 @@ impl Connector {
         }
     }
 
-    /// Looks up what to do with a customer whose agent has no channel.
+    /// Looks up in the background whether to end, requeue or transfer the call of `contact`, whose
+    /// agent for the offer `token` has no channel on this Asterisk.
     pub(super) fn look_up_agentless_handling(&mut self, contact: &str, token: u64) {
         let line = self.calls.get(contact).and_then(Call::line);
         let saved = line.map(|line| {

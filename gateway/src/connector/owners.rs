@@ -5,7 +5,7 @@ use std::collections::{HashMap, HashSet};
 use super::external_pairs::ChannelPairs;
 use super::recording_playback::PlaybackChannels;
 
-/// Maps each channel and playback to the contact of its call.
+/// Maps the id of each Asterisk channel and playback to the contact id of the call that owns it.
 #[derive(Debug, Default)]
 pub(super) struct ChannelOwners {
     contacts: HashMap<String, String>,
@@ -24,8 +24,8 @@ impl ChannelOwners {
         self.contacts.remove(id);
     }
 
-    /// Removes the entries whose call has ended and whose channel no longer exists. Asterisk does
-    /// not report the end of every channel, and reports none while unreachable.
+    /// Forgets the owner of each channel that no longer exists and whose call has ended. Asterisk
+    /// does not report the end of every channel, and reports none while unreachable.
     pub fn prune(&mut self, is_call: impl Fn(&str) -> bool, exists: impl Fn(&str) -> bool) {
         self.contacts.retain(|id, contact| is_call(contact) || exists(id));
     }
@@ -34,8 +34,8 @@ impl ChannelOwners {
 /// Channels in the Stasis application that belong to no call.
 #[derive(Default)]
 pub(super) struct UnownedChannels {
-    /// Channels on which an agent has dialled a feature code or a number, until the request is
-    /// answered.
+    /// The ids of the channels on which an agent has dialled a feature code or an outbound number,
+    /// while that request is being processed.
     pub feature_codes: HashSet<String>,
     pub playbacks: PlaybackChannels,
     pub pairs: ChannelPairs,
@@ -48,8 +48,9 @@ impl UnownedChannels {
             || self.pairs.has_channel(line)
     }
 
-    /// Resets the state after Asterisk was unreachable, when hang-up requests may have been lost.
-    /// Reconciliation ends the remaining channels.
+    /// Forgets the feature code and playback channels after Asterisk was unreachable, since the
+    /// requests to hang them up may have been lost. The next reconciliation with Asterisk hangs up
+    /// those that remain.
     pub fn on_asterisk_lost(&mut self) {
         self.feature_codes.clear();
         self.playbacks.on_asterisk_lost();

@@ -26,15 +26,16 @@ use crate::elsewhere::OtherCalls;
 use crate::island::SharedSide;
 use crate::phone_agents::{PhoneAgentEvent, PhoneAgents};
 
-/// Minimum duration for another call on a phone to make its agent unavailable. Shorter calls, such
-/// as feature codes and wrong numbers, are ignored.
+/// How long a call that the cluster did not route must last on an agent's phone to make the agent
+/// unavailable. Shorter calls, such as feature codes and wrong numbers, are ignored.
 const BUSY_CALL_MIN: Duration = Duration::from_secs(1);
 
 /// The state of this site's phones, apart from the connector's own calls.
 pub(super) struct SitePhones {
     pub other_calls: OtherCalls,
     pub remote: RemoteCalls,
-    /// The tokens of offers whose phone is not, or no longer, rung because it is in another call.
+    /// The tokens of the offers for which the agent's phone must not be rung, because it is already
+    /// busy with a different call.
     pub busy_offers: HashSet<u64>,
     pub offline: OfflineEndpoints,
     pub agents: PhoneAgents,
@@ -56,7 +57,8 @@ impl SitePhones {
         }
     }
 
-    /// Resets the state that depends on events lost while Asterisk was unreachable.
+    /// Resets the event subscriptions and the set of offline phones, which may be out of date after
+    /// Asterisk was unreachable.
     pub fn on_asterisk_lost(&mut self) {
         self.remote.on_asterisk_lost();
         self.offline.on_asterisk_lost();
@@ -64,7 +66,8 @@ impl SitePhones {
 }
 
 impl Connector {
-    /// Tracks a phone's channel, which may belong to this connector or to another site's.
+    /// Tracks a local phone's `channel`, either as part of a conversation hosted by another site or
+    /// as a call that the cluster did not route, which makes the phone busy.
     pub(super) fn track_phone_channel(&mut self, channel: &Channel) {
         let Some(phone) = channel.phone() else { return };
         let is_ours = self.is_hosted_here(channel);
@@ -102,15 +105,16 @@ impl Connector {
         self.check_ringing_channels(channel_id);
     }
 
-    /// Returns whether this connector hosts the channel.
+    /// Returns whether `channel` is controlled by this connector, rather than by another site's
+    /// connector or the dial plan.
     pub(super) fn is_hosted_here(&self, channel: &Channel) -> bool {
         let application = format!("{},", self.context.config.asterisk.application);
         self.owners.get(&channel.id).is_some()
             || channel.dialplan.app_data.starts_with(&application)
     }
 
-    /// Returns whether a channel hosted by this connector counts as another call for its phone's
-    /// agent.
+    /// Returns whether `channel_id`, which this connector controls, occupies an agent's phone
+    /// without the cluster's knowledge, for example for monitoring or the playback of a recording.
     pub(super) fn is_other_call(&self, channel_id: &str) -> bool {
         let call = self.call_for_channel(channel_id);
         call.map_or_else(
@@ -135,8 +139,8 @@ impl Connector {
         }
     }
 
-    /// Stops counting a channel as another call on an agent's phone, because it has ended or turns
-    /// out to be the connector's own.
+    /// Stops counting `channel` as an unrouted call that makes an agent's phone busy, because it
+    /// has ended or turns out to belong to a contact.
     pub(super) fn untrack_phone_channel(&mut self, channel: &str) {
         if let Some(agent) = self.phones.other_calls.sole_agent(channel) {
             self.release_external_agent(agent.to_owned());
@@ -146,8 +150,8 @@ impl Connector {
         }
     }
 
-    /// Releases an agent whose conversation on an external phone has ended, since nothing else
-    /// observes that phone.
+    /// Reports `agent` as no longer on the phone if the agent works on an external number. Called
+    /// when their conversation ends, since no connector otherwise observes that phone.
     fn release_external_agent(&self, agent: String) {
         let cluster = self.cluster.clone();
         self.spawn_request(async move {
@@ -158,7 +162,8 @@ impl Connector {
         });
     }
 
-    /// Reports in the background whether an agent's phone is in another call.
+    /// Reports to the cluster in the background whether the agent's `phone` is busy with a call
+    /// that the cluster did not route.
     pub(super) fn spawn_phone_report(&self, phone: String, in_use: bool) {
         let report = self.report_phone_in_use(phone, in_use);
         self.spawn_request(async move {
@@ -167,8 +172,8 @@ impl Connector {
         });
     }
 
-    /// Returns a future that reports to the cluster whether an agent's phone is in another call,
-    /// and completes once the report has been submitted.
+    /// Returns a future that reports to the cluster whether the agent's `phone` is busy with a call
+    /// that the cluster did not route. The future completes once the report has been submitted.
     pub(super) fn report_phone_in_use(
         &self,
         phone: String,
@@ -183,8 +188,9 @@ impl Connector {
         }
     }
 
-    /// Checks the phones of agents who have just become ready. The phone may already have been in a
-    /// call at login, or the cluster may have been unreachable when the call started.
+    /// Reports each of the ready `agents` as busy if their phone is in a call unknown to the
+    /// cluster. The phone may already have been in that call at login, or the cluster may have been
+    /// unreachable when the call started.
     pub(super) fn check_ready(&self, agents: Vec<(String, stored::Phone)>) {
         for (agent, phone) in agents {
             if self.phones.other_calls.is_busy(&phone.name) {
@@ -205,8 +211,9 @@ impl Connector {
         });
     }
 
-    /// Returns whether a phone must not be rung because this connector sees it in another call. For
-    /// an offer, also reports the phone as in use and then returns the contact to the cluster.
+    /// Returns whether the phone that `event` would ring for `contact` is already busy with a
+    /// different call, and so must not be rung. For an offer, also reports the phone as in use and
+    /// then fails the offer.
     pub(super) fn reject_if_busy(&mut self, contact: &str, event: &Happened) -> bool {
         let (token, agent, phone) = match event {
             Happened::Ring(Ring { token, agent, phone: Some(phone), .. }) => {
@@ -283,8 +290,8 @@ impl Connector {
         self.phones.other_calls.is_busy(phone) || self.calls.values().any(is_in)
     }
 
-    /// Returns whether a local phone is in a call. Monitoring and playback do not count, so a new
-    /// request still rings the phone.
+    /// Returns whether the local `phone` is in a call. A monitoring session or the playback of a
+    /// recording does not count, so that a new request for either still rings the phone.
     pub(super) fn is_in_call(&self, phone: &str) -> bool {
         // For the connector's own channels, the calls determine who is talking.
         self.calls.values().any(|call| call.uses_phone(phone))
@@ -296,16 +303,16 @@ impl Connector {
                 .all(|line| self.is_local_or_monitoring(line))
     }
 
-    /// Returns whether a phone's other call is hosted by this connector, or monitors a call at
-    /// another site.
+    /// Returns whether `channel_id`, a channel on a local phone, is controlled by this connector or
+    /// is a supervisor's channel for monitoring a call at another site.
     fn is_local_or_monitoring(&self, channel_id: &str) -> bool {
         self.owners.get(channel_id).is_some()
             || self.unowned.playbacks.contains(channel_id)
             || self.phones.other_calls.is_monitoring(channel_id)
     }
 
-    /// Returns the channels ringing a local phone for monitoring or playback, the only purposes for
-    /// which the connector rings a phone in another call.
+    /// Returns the channels that are ringing the local `phone` so that a supervisor can monitor a
+    /// call or hear a recording.
     pub(super) fn ringing_listener_channels(&self, phone: &str) -> Vec<String> {
         let lines = self.phones.other_calls.ringing_channels(phone);
         lines.filter(|line| self.is_local_or_monitoring(line)).map(str::to_owned).collect()
@@ -322,8 +329,9 @@ impl Connector {
         in_use
     }
 
-    /// Checks for agents whose phone state in the cluster may be stale. Runs after either
-    /// connection is lost, and once a minute.
+    /// Compares the cluster's view of which local agents are busy on the phone with the phones'
+    /// actual state, and corrects it. Runs after the connection to Asterisk or the cluster was
+    /// lost, and once a minute.
     pub(super) fn reconcile_phone_states(&self) {
         let site = self.context.config.site.as_str().to_owned();
         let (cluster, site_name) = (self.cluster.clone(), site.clone());
@@ -337,7 +345,7 @@ impl Connector {
         });
     }
 
-    /// Looks up the agent at a local phone. Yields `None` if there is none.
+    /// Looks up the id of the agent who uses the local `phone`. Yields `None` if there is none.
     pub(super) fn agent_of(
         &self,
         phone: &str,
@@ -354,8 +362,9 @@ impl Connector {
         }
     }
 
-    /// Makes agents ready again whose other call has ended. The connector may have restarted in the
-    /// meantime, or the cluster may have missed the end.
+    /// Reports as free each of `agents` whom the cluster considers busy with an unrouted call, but
+    /// whose phone is idle. The end of that call may have been missed by the cluster, or during a
+    /// connector restart.
     pub(super) fn release_idle_phones(&self, agents: Vec<(String, stored::Phone)>) {
         // An agent on an external phone may be talking over another site's trunk, whose connector
         // reports the end. Check these agents only at start-up, since the previous local connector
@@ -375,7 +384,7 @@ impl Connector {
 }
 
 impl ClusterAccess {
-    /// Submits an agent command.
+    /// Submits a command about an agent to the cluster, as the connector's principal.
     pub async fn submit(&self, command: Command) -> Result<Committed, ClientError> {
         let command = stored::AgentCommand { command: Some(command) };
         let submission = stored::Submission {
@@ -386,7 +395,8 @@ impl ClusterAccess {
         self.client.submit(submission.encode_to_vec().into()).await
     }
 
-    /// Reports whether an agent's phone is in another call.
+    /// Reports to the cluster whether the phone of `agent` is busy with a call that the cluster did
+    /// not route.
     pub async fn report_other_call(&self, agent: String, in_use: bool) {
         let command = Command::PhoneInUse(PhoneInUse { agent: agent.clone(), in_use });
         match self.submit(command).await {

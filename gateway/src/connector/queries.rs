@@ -11,7 +11,7 @@ use crate::ari::Request;
 /// The queries to Asterisk that are awaiting a response.
 #[derive(Debug, Default)]
 pub(super) struct PendingQueries {
-    /// Response senders, by request number.
+    /// The senders that deliver Asterisk's responses to the waiting futures, by ARI request number.
     open: HashMap<u64, oneshot::Sender<QueryResponse>>,
 }
 
@@ -19,7 +19,7 @@ pub(super) struct PendingQueries {
 #[derive(Debug)]
 struct QueryResponse {
     is_found: bool,
-    /// The value returned, if the query read a variable.
+    /// The variable's value, if the query read a channel variable or dial plan function.
     value: Option<String>,
 }
 
@@ -30,8 +30,8 @@ impl QueryResponse {
 }
 
 impl PendingQueries {
-    /// Returns a future for the response to request `number`, which yields `None` if there will be
-    /// no response.
+    /// Returns a future for Asterisk's response to ARI request `number`. The future yields `None`
+    /// if the connection is lost first.
     fn register(
         &mut self,
         number: u64,
@@ -41,7 +41,8 @@ impl PendingQueries {
         async move { receiver.await.ok() }
     }
 
-    /// Delivers a response to its pending query. Returns `false` if there is no such query.
+    /// Delivers Asterisk's response to ARI request `number` to the future that awaits it. Returns
+    /// `false` if that request is not a pending query.
     pub fn deliver(&mut self, number: u64, status: u16, body: &str) -> bool {
         let Some(sender) = self.open.remove(&number) else { return false };
         let response: Value = serde_json::from_str(body).unwrap_or_default();
@@ -51,14 +52,16 @@ impl PendingQueries {
         true
     }
 
-    /// Cancels the pending queries, which will not be answered after a reconnection.
+    /// Cancels the pending queries, which get no response once the connection to Asterisk has been
+    /// lost.
     pub fn on_asterisk_lost(&mut self) {
         self.open.clear();
     }
 }
 
 impl Connector {
-    /// Queries whether something exists in Asterisk. No response counts as `false`.
+    /// Sends `request`, a yes-or-no query to Asterisk such as whether a phone or extension exists.
+    /// Yields `false` if the connection is lost first.
     pub(super) fn query_exists(
         &mut self,
         subject: &str,
@@ -68,7 +71,8 @@ impl Connector {
         async move { answer.await.unwrap_or(false) }
     }
 
-    /// Sends a yes-or-no query. Yields `None` if the connection is lost first.
+    /// Sends `request`, a yes-or-no query to Asterisk. Yields `true` if Asterisk responds with 200
+    /// and no value of `0`, and `None` if the connection is lost first.
     pub(super) fn query_bool(
         &mut self,
         subject: &str,
@@ -78,7 +82,8 @@ impl Connector {
         async move { Some(response.await?.is_true()) }
     }
 
-    /// Reads a variable. Yields `None` if it is empty or the connection is lost first.
+    /// Sends `request`, which reads a channel variable from Asterisk, and yields the value. Yields
+    /// `None` if the value is empty or the connection is lost first.
     pub(super) fn read_variable(
         &mut self,
         subject: &str,

@@ -14,7 +14,8 @@ use crate::ari::{
 use crate::call::{Call, CallAction, Inventory};
 use crate::phone_agents::{KeypadRequest, Lamp};
 
-/// The first Stasis argument of channels that connectors create.
+/// The values of the first Stasis argument that identify a channel as created or set up by a
+/// connector.
 const OWN_CHANNEL_KINDS: [&str; 6] = ["agent", "customer", "dial", "listener", "player", "snoop"];
 
 /// The state of the periodic reconciliation of the connector's calls with Asterisk's channels and
@@ -24,10 +25,10 @@ pub(super) struct Reconciliation {
     request: Option<InventoryRequest>,
     /// When Asterisk's lists of channels and bridges were last requested.
     requested_at: Option<Instant>,
-    /// When the cluster last responded with a quorum.
+    /// When the cluster last gave a response that showed it to have a quorum.
     quorum_seen_at: Option<Instant>,
     reason: ReconcileReason,
-    /// The number of completed reconciliations.
+    /// The number of completed reconciliations of the connector's calls with Asterisk's channels.
     completed: u32,
 }
 
@@ -42,26 +43,26 @@ struct InventoryRequest {
     received_bridges: Option<Vec<Bridge>>,
 }
 
-/// The connector's state when the inventory was requested. Anything newer may be missing from the
-/// response.
+/// The channels and bridges that the connector knew of when it requested Asterisk's lists of them.
+/// Only these count as ended if absent from the lists, since newer ones may not be listed yet.
 #[derive(Default)]
 struct StateAtRequest {
-    /// The channels of each call.
+    /// The channel ids of each call, by contact id.
     call_channels: BTreeMap<String, Vec<String>>,
-    /// The channels of phones in other calls.
+    /// The ids of the channels on which local phones are in calls that the cluster did not route.
     other_calls: Vec<String>,
     /// The channels that other sites have opened to local phones.
     remote: Vec<String>,
-    /// The bridges of customers left with an external party.
+    /// The ids of the bridges that connect a customer with an external party after a transfer.
     pairs: Vec<String>,
-    /// The channels of customers.
+    /// The ids of the tracked customer channels, including those that belong to no call.
     customers: Vec<String>,
 }
 
-/// The reason for the next reconciliation.
+/// The reason for the next reconciliation of the connector's calls with Asterisk's channels.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 enum ReconcileReason {
-    /// The regular interval has elapsed.
+    /// The periodic reconciliation with Asterisk is due.
     #[default]
     Interval,
     /// Asterisk was unreachable, and events were lost.
@@ -80,8 +81,8 @@ impl Reconciliation {
         self.completed == 1
     }
 
-    /// Returns whether a reconciliation is due. Each connection restarts the interval, superseding
-    /// earlier timers.
+    /// Returns whether the periodic reconciliation with Asterisk is due. Each new connection to
+    /// Asterisk restarts the interval, superseding earlier timers.
     pub fn is_due(&self, now: Instant) -> bool {
         self.requested_at.is_none_or(|requested_at| now >= requested_at + RECONCILE_INTERVAL)
     }
@@ -108,8 +109,9 @@ impl Reconciliation {
 }
 
 impl Connector {
-    /// Requests Asterisk's inventory, ordered after all pending channel creations. Channels
-    /// requested later are not treated as missing.
+    /// Starts reconciling the connector's calls with Asterisk by requesting its lists of channels
+    /// and bridges. The requests wait for all pending channel creations; channels created later are
+    /// not treated as missing.
     pub(super) fn reconcile(&mut self) {
         let now = Instant::now();
         self.timeline.schedule(now + RECONCILE_INTERVAL, Scheduled::Reconciliation);
@@ -135,7 +137,8 @@ impl Connector {
         });
     }
 
-    /// Handles a response to the inventory requests. Returns `false` for any other response.
+    /// Handles Asterisk's response that lists its channels, bridges or device states for
+    /// reconciliation. Returns `false` if `number` belongs to a different request.
     pub(super) fn on_inventory_response(&mut self, number: u64, status: u16, body: &str) -> bool {
         let Some(request) = &mut self.reconciliation.request else { return false };
         if number == request.bridges {
@@ -263,7 +266,8 @@ impl Connector {
         self.find_lost_calls();
     }
 
-    /// Resumes a call of a previous connector.
+    /// Takes over `call`, which was recovered from the channels that a previous connector left in
+    /// Asterisk.
     fn resume_call(&mut self, call: Call) {
         let contact = call.contact().to_owned();
         tracing::info!(contact, "resumed existing call");
@@ -301,8 +305,9 @@ impl Connector {
         self.find_phone_agents();
     }
 
-    /// Looks for a previous connector's phone-only agents during the first few minutes. The loss of
-    /// their sessions may be detected late, and on an island not until it starts.
+    /// During the first few minutes after start-up, resumes the sessions of phone-only agents that
+    /// a previous connector held. This is repeated because the cluster may detect the loss of those
+    /// sessions late, and an island does so only once it has started.
     fn find_phone_agents(&self) {
         if self.reconciliation.completed > 2 {
             return;

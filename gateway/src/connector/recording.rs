@@ -12,10 +12,12 @@ use crate::call::NewPart;
 use crate::config::ConnectorConfig;
 use crate::recordings::{Archive, is_sampled, name_prefix};
 
-/// Interval between reviews of all recording files, of which a network share may hold 100,000.
+/// Interval between scans of all recording files for copying and retention. A network share may
+/// hold 100,000 such files.
 const REVIEW_INTERVAL: Duration = Duration::from_secs(600);
 
-/// Opens the archive, which copies recordings and reports those due for deletion.
+/// Opens the recording archive, which copies call recordings and reports to `sender` those that are
+/// due for deletion.
 pub(super) fn open_archive(
     config: &ConnectorConfig,
     sender: UnboundedSender<BackgroundResult>,

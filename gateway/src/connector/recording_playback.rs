@@ -12,23 +12,27 @@ use crate::ari::cause::NORMAL;
 use crate::ari::{Channel, Request};
 use crate::call::ListenRequester;
 
-/// The channels that play recordings to listeners' phones.
+/// The channels on which call recordings are played to the phones of the supervisors who requested
+/// them.
 #[derive(Default)]
 pub(super) struct PlaybackChannels {
     requests: HashMap<String, PlaybackRequest>,
-    /// The ids of playback channels being created, by request number.
+    /// The ids of the recording playback channels that Asterisk is still creating, by ARI request
+    /// number.
     creating: HashMap<u64, String>,
     id_counter: u32,
 }
 
 struct PlaybackRequest {
-    /// The recording to play. Empty once playback has started.
+    /// The name pattern of the files of the call recording to play. Empty once playback has
+    /// started.
     recording: String,
     requester: ListenRequester,
 }
 
 impl PlaybackChannels {
-    /// Registers a playback and returns the id of its channel.
+    /// Registers a request to play `recording` to a supervisor's phone, and returns the id for the
+    /// channel to that phone. `started_at`, the connector's start time, keeps the id unique.
     fn add(&mut self, started_at: u32, recording: String, requester: ListenRequester) -> String {
         self.id_counter += 1;
         // The start time keeps the id distinct from those of previous connectors.
@@ -50,7 +54,7 @@ impl PlaybackChannels {
 }
 
 impl Connector {
-    /// Rings the phone of a user who has requested a recording.
+    /// Rings the phone of a user who has asked to hear the recording of `contact`.
     pub(super) fn play_recording(&mut self, contact: &str, played: RecordingPlayed) {
         let Some(phone) = played.phone else { return };
         let config = &self.context.config;
@@ -79,8 +83,9 @@ impl Connector {
         self.unowned.playbacks.creating.insert(number, line);
     }
 
-    /// Handles the response to creating a playback channel, and reports a failure to the listener.
-    /// Returns `false` for any other response.
+    /// Handles Asterisk's response to creating the channel that plays a recording to a supervisor.
+    /// If creation failed, reports the supervisor's phone as unreachable to the cluster. Returns
+    /// `false` if `number` belongs to a different request.
     pub(super) fn on_player_response(&mut self, number: u64, status: u16) -> bool {
         let Some(line) = self.unowned.playbacks.creating.remove(&number) else { return false };
         if !(200..300).contains(&status)
@@ -91,14 +96,16 @@ impl Connector {
         true
     }
 
-    /// Handles a listener's phone starting to ring.
+    /// Handles a supervisor's phone starting to ring for the playback of a recording, and reports
+    /// this to the cluster where needed.
     pub(super) fn on_player_ringing(&mut self, channel_id: &str) {
         let player = self.unowned.playbacks.requests.get_mut(channel_id);
         let report = player.and_then(|wanted| wanted.requester.on_ringing());
         self.submit_phone_report(report);
     }
 
-    /// Handles the end of a listener's channel.
+    /// Handles the end of a channel for playing a recording to a supervisor. If the phone was busy
+    /// or never rang, reports this to the cluster.
     pub(super) fn on_player_ended(&mut self, channel_id: &str, cause: u32) {
         let player = self.unowned.playbacks.requests.remove(channel_id);
         self.submit_phone_report(
@@ -106,14 +113,16 @@ impl Connector {
         );
     }
 
-    /// Submits the report on a listener's phone, if any.
+    /// Submits `report`, if any, which tells the cluster whether a supervisor's phone rang for
+    /// monitoring or playback, was busy or was unreachable.
     pub(super) fn submit_phone_report(&mut self, report: Option<Command>) {
         if let Some(report) = report {
             self.submit(report);
         }
     }
 
-    /// Rings a listener's phone once its playback channel exists.
+    /// Rings the phone of a supervisor who has asked to hear a recording, now that Asterisk has
+    /// created `channel` for it.
     pub(super) fn on_player_started(&mut self, channel: &Channel) {
         let ring_for = self.context.config.phones.agent_ring_timeout;
         self.request(match self.unowned.playbacks.contains(&channel.id) {
@@ -123,7 +132,8 @@ impl Connector {
         });
     }
 
-    /// Looks up the recording's files once the listener answers the phone.
+    /// Looks up a call recording's files once the supervisor who asked to hear it answers the phone
+    /// on `channel_id`.
     pub(super) fn on_player_answered(&mut self, channel_id: &str) {
         let Some(wanted) = self.unowned.playbacks.requests.get_mut(channel_id) else { return };
         let place = std::mem::take(&mut wanted.recording);
@@ -151,7 +161,8 @@ impl Connector {
         self.request(Request::play(channel_id, channel_id, &media));
     }
 
-    /// Hangs up after a playback, whose id is that of its channel.
+    /// Hangs up the supervisor's phone once a call recording has finished playing. `playback` is
+    /// the id of both the playback and its channel.
     pub(super) fn on_recording_played(&mut self, playback: &str) {
         if self.unowned.playbacks.contains(playback) {
             self.request(Request::hang_up(playback, NORMAL));

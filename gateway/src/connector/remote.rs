@@ -25,8 +25,8 @@ use super::{Connector, Scheduled};
 use crate::ari::Channel;
 use crate::call::Call;
 
-/// Time allowed for the connector at the hosting site to report the end of a channel, and the
-/// interval between further checks.
+/// After a conversation hosted by another site ends on a local phone, the time allowed for that
+/// site's connector to report the end to the cluster. Also the interval between further checks.
 const REMOTE_REPORT_TIMEOUT: Duration = Duration::from_secs(2);
 /// Time allowed for the cluster to detect the loss of another site's connector. Nodes detect a
 /// power failure of its machine after 20 s.
@@ -50,14 +50,15 @@ impl Conversation {
     }
 }
 
-/// A conversation whose last local channel has ended.
+/// A conversation, hosted by another site, whose channels on this site's PBX have all ended.
 #[derive(Clone, Debug)]
 pub(super) struct EndedConversation {
     conversation: Conversation,
     at: Instant,
 }
 
-/// The cluster's view of a conversation whose last local channel has ended.
+/// The cluster's view of a conversation, hosted by another site, whose channels on this site's PBX
+/// have all ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum RemoteCallState {
     /// The contact is no longer assigned to the agent.
@@ -65,7 +66,8 @@ enum RemoteCallState {
     /// The caller's site is partitioned. The cluster has taken the contact from the agent, and may
     /// count the phone as in use.
     Stranded,
-    /// The hosting connector will end the conversation.
+    /// The contact is still assigned to the agent, and the connector at the caller's site is
+    /// expected to report the end of the conversation.
     Hosted,
     /// The contact is still assigned to the agent with this id, but the hosting connector or the
     /// agent's session is gone.
@@ -97,7 +99,8 @@ impl RemoteCallState {
     }
 }
 
-/// Returns whether the latest offer ended with a connect timeout.
+/// Returns whether the latest offer in a contact's `history` ended because the parties were not
+/// bridged in time.
 fn has_timed_out(history: &[stored::Moment]) -> bool {
     let end = history.iter().rev().find_map(|entry| match entry.what {
         Some(What::OfferEnded(end)) => Some(end),
@@ -110,8 +113,8 @@ fn has_timed_out(history: &[stored::Moment]) -> bool {
 #[derive(Debug, Default)]
 pub(super) struct RemoteCalls {
     channels: HashMap<String, RemoteCallChannel>,
-    /// Conversations for which the connector has subscribed to more Asterisk events than channel
-    /// state changes.
+    /// The conversations for which the connector has subscribed to all of a channel's Asterisk
+    /// events. Attended transfers are reported only to such subscribers.
     subscribed: HashSet<Conversation>,
     cluster: ClusterConnection,
 }
@@ -121,7 +124,8 @@ pub(super) struct RemoteCalls {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum ClusterConnection {
     Connected(Option<u64>),
-    /// Disconnected. The cluster may start a new epoch, which other connectors may see first.
+    /// The connector is disconnected from the cluster. Holds the last known epoch; the cluster may
+    /// have started a new one, which other connectors may see first.
     Disconnected(Option<u64>),
 }
 
@@ -139,8 +143,8 @@ struct RemoteCallChannel {
     /// The name of the channel's PJSIP endpoint, which is a phone or a trunk.
     endpoint: String,
     is_up: bool,
-    /// The epoch in which the channel was first seen. In a later epoch the cluster may not know of
-    /// the conversation.
+    /// The cluster's epoch when the channel was first seen or its conversation was last confirmed.
+    /// In a later epoch, after a recovery or restore, the cluster may not know of the conversation.
     epoch: Option<u64>,
 }
 
@@ -161,7 +165,8 @@ impl RemoteCalls {
         self.subscribed.insert(conversation)
     }
 
-    /// Handles the end of a channel. Returns its conversation if this was the last local channel.
+    /// Stops tracking `channel_id`, which has ended. Returns its conversation if that has no
+    /// channels left on this site's PBX.
     pub fn on_channel_ended(&mut self, channel_id: &str) -> Option<Conversation> {
         let RemoteCallChannel { conversation, .. } = self.channels.remove(channel_id)?;
         if self.channels.values().any(|other| other.conversation == conversation) {
@@ -171,17 +176,20 @@ impl RemoteCalls {
         Some(conversation)
     }
 
-    /// Returns whether `phone` has any channel to another site.
+    /// Returns whether the local `phone` is ringing or talking in a conversation hosted by another
+    /// site.
     pub fn has_phone(&self, phone: &str) -> bool {
         self.channels.values().any(|line| line.endpoint == phone)
     }
 
-    /// Returns whether a channel is ringing, rather than answered or ended.
+    /// Returns whether `channel_id` belongs to a conversation hosted by another site and is still
+    /// ringing, rather than answered or ended.
     pub fn is_ringing(&self, channel_id: &str) -> bool {
         self.channels.get(channel_id).is_some_and(|channel_id| !channel_id.is_up)
     }
 
-    /// Returns the channels that are ringing `phone`.
+    /// Returns the channels on which other sites are ringing the local `phone`, each with its
+    /// conversation.
     pub fn ringing_channels(&self, phone: &str) -> impl Iterator<Item = (&str, &Conversation)> {
         let lines =
             self.channels.iter().filter(move |(_, line)| line.endpoint == phone && !line.is_up);
@@ -215,7 +223,8 @@ impl RemoteCalls {
         self.cluster != ClusterConnection::Connected(line.epoch)
     }
 
-    /// Returns the conversations on `phone` that the cluster may not know of.
+    /// Returns the conversations on `phone`, hosted by other sites, that the cluster may not know
+    /// of, because it is unreachable or has since started a new epoch.
     pub fn unconfirmed(&self, phone: &str) -> impl Iterator<Item = &Conversation> {
         let lines = self.channels.values().filter(move |line| line.endpoint == phone);
         lines.filter(|line| self.is_unconfirmed(line)).map(|line| &line.conversation)
@@ -263,7 +272,8 @@ impl Connector {
         }
     }
 
-    /// Handles the end of each channel in `channel_ids` that no longer exists.
+    /// Treats as ended each of `channel_ids`, the local channels of conversations hosted by other
+    /// sites, that no longer exists in Asterisk.
     pub(super) fn reconcile_remote_channels(
         &mut self,
         channel_ids: &[String],
@@ -279,8 +289,9 @@ impl Connector {
             .schedule(Instant::now() + REMOTE_REPORT_TIMEOUT, Scheduled::CheckRemoteCall(ended));
     }
 
-    /// Ends a conversation on its agent's behalf, or hands its callback to another site, unless the
-    /// hosting connector is alive.
+    /// Checks a conversation hosted by another site that has ended on a local phone. If that site's
+    /// connector is gone, ends the conversation on the agent's behalf, or releases its callback for
+    /// another site to place.
     pub(super) fn end_remote_call(&self, ended: EndedConversation) {
         let cluster = self.cluster.clone();
         self.spawn_request(async move {
@@ -317,8 +328,8 @@ impl Connector {
         });
     }
 
-    /// Reports a ready agent as being on another call if the cluster does not know of the
-    /// conversation.
+    /// Reports the ready `agent` as busy on the phone if the cluster does not know of
+    /// `conversation`, which another site hosts on the agent's `phone`.
     pub(super) fn check_remote_call(
         &self,
         agent: String,
@@ -341,14 +352,16 @@ impl Connector {
         });
     }
 
-    /// Schedules another check for agents whose calls ended when Asterisk exited.
+    /// Schedules another attempt to end the conversations that were lost when Asterisk exited, so
+    /// that their agents are released.
     pub(super) fn schedule_agent_release(&mut self) {
         self.timeline.schedule(Instant::now() + REMOTE_REPORT_TIMEOUT, Scheduled::ReleaseAgents);
     }
 
-    /// After Asterisk has exited, ends its conversations until the cluster has none left, and hands
-    /// its callbacks to another site. Other calls under this connector's name belong to a machine
-    /// that has replaced this one.
+    /// After Asterisk has exited, ends its conversations in the cluster, retrying until none is
+    /// left, and releases its callbacks for another site to place. Conversations that the cluster
+    /// attributes to this connector's principal but that are unknown here are left alone: they
+    /// belong to a replacement machine.
     pub(super) fn release_agents_after_exit(&self) {
         let own: HashSet<String> = self.calls.keys().cloned().collect();
         let called: Vec<Conversation> = self.calls.values().filter_map(active_callback).collect();
@@ -385,15 +398,16 @@ fn active_callback(call: &Call) -> Option<Conversation> {
 }
 
 impl ClusterAccess {
-    /// Ends a conversation on its agent's behalf. The next check verifies the outcome.
+    /// Ends the conversation of `contact` in the cluster on its agent's behalf. Errors are ignored,
+    /// since the caller checks the contact again later.
     async fn end_conversation(&self, contact: String, token: u64) {
         let end = Command::End(End { contact, token });
         let _ = self.client.command(|channel| send_work_command(channel, end.clone())).await;
     }
 
-    /// Reports that a callback has lost its channel, so that another site places it. Otherwise the
-    /// cluster would wait until the conversation could no longer be in progress. Returns `false` if
-    /// the report must be repeated.
+    /// Reports to the cluster that a callback has lost its channel, so that another site places it.
+    /// Otherwise the cluster would wait for as long as the conversation might still be in progress.
+    /// Returns `false` if the report must be repeated.
     async fn release_callback(&self, Conversation { contact, token }: Conversation) -> bool {
         let why = stored::BridgeFailure::NoLine.into();
         let failed = BridgeFailedBecause { contact, token, why };
@@ -505,7 +519,8 @@ mod tests {
         assert_eq!(in_doubt(&remote_state), ["marko"]);
     }
 
-    /// Returns the status of a callback assigned to Lena under offer 7, which may have ended.
+    /// Returns the status of a test callback at `stage`, assigned to the agent Lena under offer
+    /// token 7. `ended` is how the offer ended, if it has.
     fn callback(stage: &str, ended: Option<stored::OfferEnd>) -> ContactStatus {
         let with = stored::Engagement { token: 7, agent: "lena".into(), ..Default::default() };
         let end = |end: stored::OfferEnd| Some(What::OfferEnded(end.into()));

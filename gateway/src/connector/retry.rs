@@ -5,8 +5,8 @@
 
 use tokio::time::Instant;
 
-/// The command whose response is being handled, with the time of the event that it reports, which a
-/// retry keeps.
+/// The command whose response from the cluster is being handled, with the time of the event that it
+/// reports, such as a hang-up. If the command is retried, it keeps that original time.
 #[derive(Debug)]
 pub(super) struct Retry<C>(Option<(C, Instant)>);
 
@@ -23,8 +23,8 @@ impl<C> From<Option<(C, Instant)>> for Retry<C> {
 }
 
 impl<C: PartialEq> Retry<C> {
-    /// Returns the time of the event that a command reports: the original time for a retry, and
-    /// otherwise now.
+    /// Returns when the event that `command` reports to the cluster, such as a hang-up, occurred:
+    /// the original time if the command is being retried, and otherwise now.
     pub fn event_time(&self, command: &C) -> Instant {
         let retried = self.0.as_ref().filter(|(answered, _)| answered == command);
         retried.map_or_else(Instant::now, |(_, happened)| *happened)

@@ -8,17 +8,20 @@ use tokio::time::Instant;
 
 use super::retry::Retry;
 
-/// The connector's streams to the cluster, with their delivery position and in-flight commands.
+/// The connector's streams to the cluster, with the log index of the last event received and the
+/// commands that await a response.
 pub(super) struct Streams {
     pub current: Ingress,
     /// Streams to a new set of nodes, which replace the current streams once they are open.
     pub successor: Option<Ingress>,
     delivered: DeliveredIndexes,
-    /// In-flight commands by tag, each with the time of its event.
+    /// The commands that await the cluster's response, by correlation tag. Each has the time of the
+    /// event that it reports, such as a hang-up.
     in_flight: BTreeMap<u64, (Command, Instant)>,
     retry: Retry<Command>,
-    /// The times of hang-ups that the cluster has not confirmed, by contact. A hang-up that
-    /// overtakes its caller's arrival is rejected, and reported again after the arrival.
+    /// When each caller hung up, by contact id, until the cluster confirms the hang-up. A hang-up
+    /// that reaches the cluster before the caller's enqueue command is rejected, and is later
+    /// reported again with this original time.
     hang_ups: BTreeMap<String, Instant>,
 }
 
@@ -49,45 +52,50 @@ impl Streams {
     }
 
     /// Records that the cluster has responded to the command with `tag`. If the command is resent
-    /// before [`end_retry`](Self::end_retry), it keeps its original event time.
+    /// before [`end_retry`](Self::end_retry), it keeps the original time of the event that it
+    /// reports.
     pub fn mark_answered(&mut self, tag: u64) {
         self.retry = self.in_flight.remove(&tag).into();
     }
 
-    /// Marks the last response as handled, so that an identical command counts as a new event.
+    /// Marks the cluster's latest response as handled. An identical command submitted afterwards
+    /// gets a new timestamp, rather than being treated as a retry.
     pub fn end_retry(&mut self) {
         self.retry = Retry::default();
     }
 
-    /// Discards the time of a contact's hang-up.
+    /// Discards the stored time at which the caller of `contact` hung up, once the hang-up no
+    /// longer needs to be reported to the cluster.
     pub fn forget_hang_up(&mut self, contact: &str) {
         self.hang_ups.remove(contact);
     }
 
-    /// Records that a stream is attached, and returns the cluster's epoch.
+    /// Records that a stream has attached to a cluster node, and returns the cluster's epoch.
     pub fn on_attached(&mut self) -> Option<u64> {
         self.delivered.set_epoch(self.current.epoch());
         self.delivered.epoch
     }
 
-    /// Records the delivery of an event with this log index.
+    /// Records that the current streams have delivered the cluster event at Raft log `index`.
     pub fn mark_delivered(&mut self, index: u64) {
         self.delivered.current = index;
     }
 
-    /// Returns whether the streams in use before the last handover already delivered this log
-    /// index.
+    /// Returns whether the cluster event at Raft log `index` is a duplicate, already delivered by
+    /// the streams that the current ones replaced.
     pub fn is_repeated(&self, index: u64) -> bool {
         index < self.delivered.previous
     }
 
-    /// Hands over to `streams`, which continue from the current position.
+    /// Replaces the current streams to the cluster with `streams`, remembering the last delivered
+    /// log index so that duplicate events can be skipped.
     pub fn hand_over(&mut self, streams: Ingress) {
         self.delivered.previous = self.delivered.current;
         self.replace(streams);
     }
 
-    /// Replaces the streams and resends the in-flight commands, which are idempotent.
+    /// Replaces the streams to the cluster with `streams`, and resends the commands that await a
+    /// response, which are idempotent.
     pub fn replace(&mut self, streams: Ingress) {
         self.current = streams;
         for (command, happened) in std::mem::take(&mut self.in_flight).into_values() {
@@ -96,20 +104,22 @@ impl Streams {
     }
 }
 
-/// The log indexes up to which events have been delivered.
+/// The Raft log indexes up to which the connector's current and previous streams have delivered
+/// cluster events. Used to skip duplicates after the streams are replaced.
 #[derive(Debug, Default)]
 struct DeliveredIndexes {
-    /// The epoch that the indexes belong to.
+    /// The cluster epoch to which the log indexes belong. A recovery or restore starts a new epoch.
     epoch: Option<u64>,
-    /// The last index delivered by the current streams.
+    /// The log index of the last cluster event delivered by the current streams.
     current: u64,
-    /// The last index delivered by the previous streams.
+    /// The log index of the last cluster event delivered by the streams that the current ones
+    /// replaced.
     previous: u64,
 }
 
 impl DeliveredIndexes {
-    /// Resets the indexes if the epoch has changed, since the log may be shorter after a recovery
-    /// or restore.
+    /// Resets the delivered log indexes if the cluster's epoch has changed, since the log may be
+    /// shorter after a recovery or restore.
     fn set_epoch(&mut self, epoch: Option<u64>) {
         if epoch.is_some() && self.epoch != epoch {
             *self = Self { epoch, ..Self::default() };

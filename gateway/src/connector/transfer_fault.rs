@@ -70,7 +70,9 @@ impl Connector {
             TransferFault::Checking(self.asterisk.link.request("version", system_info()));
     }
 
-    /// Handles the version response. Returns `false` for any other response.
+    /// Handles Asterisk's response that gives its version, and decides whether to work around the
+    /// transfer crash bug (asterisk/asterisk#2021). Returns `false` if `number` belongs to a
+    /// different request.
     pub(super) fn on_version_response(&mut self, number: u64, body: &str) -> bool {
         if self.asterisk.transfer_fault != TransferFault::Checking(number) {
             return false;
@@ -163,9 +165,10 @@ impl Connector {
         }
     }
 
-    /// Handles a channel that Asterisk sent to this application for a transfer. Either it leads to
-    /// another site whose customer a local phone is transferring, or it stands in for a phone whose
-    /// customer is local and ends with its other half.
+    /// Handles a channel that Asterisk sent to the Stasis application while performing a phone's
+    /// blind transfer. If the channel leads to another site that hosts the customer, submits the
+    /// transfer. Otherwise the customer is local, and the channel is a stand-in for the phone that
+    /// ends without further action.
     pub(super) fn on_channel_transferred(&mut self, transferred_channel: &Channel) {
         if is_customer_channel(transferred_channel) {
             let (source_channel, to) =

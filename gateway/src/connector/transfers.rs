@@ -37,35 +37,41 @@ use crate::numbers::{is_dialable, is_keypad_number};
 
 /// The window for deduplicating transfer events, since Asterisk reports each transfer twice.
 const DUPLICATE_EVENT_WINDOW: Duration = Duration::from_millis(500);
-/// Time allowed for a phone to hang up and for Asterisk to end a call.
+/// How long a transfer waits for the phone's consultation channel to end after hanging it up. The
+/// transfer then proceeds regardless.
 const CALL_END_TIMEOUT: Duration = Duration::from_secs(2);
-/// Time allowed for a phone to hang up after being notified of its transfer's outcome.
+/// How long a phone has to hang up after being notified that its transfer succeeded. The connector
+/// then hangs up the channel itself.
 pub(super) const HANG_UP_TIMEOUT: Duration = Duration::from_millis(500);
-/// Time allowed for phone-only agents to be restored after the connector starts. Shorter than the
-/// transfer timeout.
+/// How long a transfer waits, just after the connector has started, for the session of a phone-only
+/// target agent to be restored. Shorter than the transfer timeout.
 const AGENT_RESTORE_TIMEOUT: Duration = Duration::from_secs(3);
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
-/// Time allowed for Asterisk to join a phone's two channels.
+/// How long Asterisk has to join the two calls on a transferring phone, before the connector hangs
+/// up the channel that the transfer makes redundant.
 const JOIN_TIMEOUT: Duration = Duration::from_millis(500);
 
-/// The outcome of a phone's transfer.
+/// The outcome of a call transfer that an agent requested from the phone (SIP REFER).
 pub(super) struct TransferOutcome {
-    /// The agent's channel.
+    /// The id of the transferring agent's Asterisk channel.
     agent_channel: String,
-    /// The call's contact, or `None` if another site hosts the call.
+    /// The contact id of the transferred call, or `None` if another site hosts the call.
     call: Option<String>,
-    /// The contact and offer being transferred.
+    /// The contact id and offer token of the conversation being transferred.
     conversation: Conversation,
-    /// An external number that the cluster does not handle, or `None` if the cluster knows the
-    /// target.
+    /// The dialled number, if the connector must transfer the call to it without the cluster.
+    /// `None` if the cluster handles the transfer, or the transfer failed.
     to: Option<String>,
-    /// The phone's consultation channel.
+    /// The channel on which the agent consulted the transfer target, or `None` for a blind
+    /// transfer.
     consult_channel: Option<String>,
-    /// Whether the cluster accepted the transfer.
+    /// Whether the transfer may proceed: the cluster accepted it, or the target is a number that
+    /// the connector dials itself.
     is_accepted: bool,
 }
 
-/// A transfer requested by a phone.
+/// A call transfer that an agent's phone has requested, kept so that Asterisk's duplicate reports
+/// of it can be recognised.
 #[derive(Debug)]
 struct PendingTransfer {
     to: String,
@@ -78,35 +84,40 @@ enum TransferStage {
     Requested,
     /// The transfer was rejected; the phone may request it again.
     Rejected,
-    /// The channel has ended. Asterisk then reports again any transfer whose phone was not
-    /// notified.
+    /// The transferring phone's channel has ended. All further transfer reports for it are
+    /// duplicates: Asterisk repeats a report if the phone was never notified of the outcome.
     ChannelEnded,
 }
 
-/// The transfers in progress.
+/// The call transfers in progress that were requested from agents' phones (SIP REFER).
 #[derive(Debug, Default)]
 pub(super) struct Transfers {
-    /// Transfers by the phone's channel, for deduplicating repeated reports.
+    /// The requested transfers, keyed by the transferring phone's channel id. Used to recognise
+    /// Asterisk's duplicate reports.
     pending: HashMap<String, PendingTransfer>,
-    /// The phone's consultation channel, by the channel being transferred.
+    /// For each attended transfer, maps the id of the channel being transferred to the id of the
+    /// same phone's consultation channel.
     consult_channels: HashMap<String, String>,
-    /// Maps each consultation channel to the phone channel that is notified of its transfer once
-    /// the consultation channel has ended.
+    /// Maps the id of a consultation channel to the id of the transferring phone's channel. The
+    /// phone is notified that its transfer succeeded only after the consultation channel has ended.
     to_notify: HashMap<String, String>,
     /// The channels of phones that were notified of their transfer's outcome and have not hung up
     /// yet.
     notified: HashSet<String>,
-    /// Consultation channels whose end a transfer is waiting for.
+    /// Senders that wake a waiting transfer when its consultation channel ends, keyed by that
+    /// channel's id.
     end_waiters: HashMap<String, oneshot::Sender<()>>,
-    /// The channels of callers on whose behalf a phone called a queue, by that phone's channel.
+    /// Tracks phones that called a queue on another person's behalf and then transferred that
+    /// person into the call. Maps the phone's channel id to that person's channel id.
     connected: HashMap<String, String>,
     pub early_hang_ups: EarlyHangUps,
     pub channel_ends: ChannelEnds,
 }
 
 impl Transfers {
-    /// Registers a transfer. Returns `false` for a duplicate: Asterisk reports each one for the
-    /// application and for the phone, milliseconds apart.
+    /// Registers a phone's transfer to `destination`. Returns `false` for a duplicate: Asterisk
+    /// reports each transfer twice, milliseconds apart, once for the ARI application and once for
+    /// the phone.
     fn begin(
         &mut self,
         phone_channel: &str,
@@ -143,8 +154,8 @@ impl Transfers {
         Some(second)
     }
 
-    /// Handles the end of a consultation channel, and returns the phone channel that was waiting
-    /// for it.
+    /// Handles the end of a consultation channel. Returns the channel of the transferring phone, if
+    /// notifying it of the transfer's success was deferred until now.
     fn on_consult_channel_ended(&mut self, consult_channel: &str) -> Option<String> {
         self.consult_channels.retain(|_, channel| channel != consult_channel);
         self.to_notify.remove(consult_channel)
@@ -167,7 +178,8 @@ impl Transfers {
         }
     }
 
-    /// Records that a phone's channel is about to end.
+    /// Records that a phone's channel is about to end, so that further reports of its transfer are
+    /// ignored as duplicates.
     pub fn on_hang_up(&mut self, channel_id: &str) {
         if let Some(pending) = self.pending.get_mut(channel_id) {
             pending.stage = TransferStage::ChannelEnded;
@@ -205,12 +217,12 @@ impl Connector {
         }
     }
 
-    /// Handles Asterisk replacing a phone's channel with `replacement`, which leads to the peer of
-    /// the phone's second channel. Asterisk reports the transfer afterwards, if `replacement` still
-    /// exists.
+    /// Handles an attended transfer in which Asterisk replaces the phone's channel `channel_id`
+    /// with `replacement`, which leads to the other party of the phone's second call. Asterisk
+    /// reports the transfer afterwards, if `replacement` still exists.
     ///
-    /// If the phone called a queue on another person's behalf, that person becomes the caller. An
-    /// agent's customer is transferred instead.
+    /// If the phone had called a queue on another person's behalf, that person becomes the
+    /// contact's caller. If the phone is an agent's, the agent's customer is transferred.
     pub(super) fn on_channel_replaced(&mut self, channel_id: &str, replacement: &Channel) {
         let call = self.call_for_channel(channel_id);
         if call.is_some_and(|call| call.has_customer_channel(channel_id))
@@ -226,9 +238,9 @@ impl Connector {
             .schedule(Instant::now() + JOIN_TIMEOUT, Scheduled::HangUp(replacement.id.clone()));
     }
 
-    /// Handles a transfer that Asterisk performed, or failed to perform, itself. After a failure
-    /// any of the channels may have ended, and only the cluster can still connect customer and
-    /// colleague.
+    /// Handles an attended transfer that Asterisk attempted itself, and submits it to the cluster.
+    /// `is_done` is whether Asterisk succeeded. After a failure any of the channels may have ended,
+    /// and only the cluster can still connect the customer to the transfer target.
     pub(super) fn on_native_transfer(&mut self, mut transfer: Transfer, is_done: bool) {
         tracing::debug!(
             line = transfer.source_channel.id,
@@ -325,8 +337,9 @@ impl Connector {
         }
     }
 
-    /// Resolves a dialled number to a queue, or to the agent at that phone at any site. `consulted`
-    /// is the consulted endpoint, if any.
+    /// Resolves a number dialled for a transfer to a queue, or to the agent at that phone at any
+    /// site. Yields `None` if it is neither. In an attended transfer, `consulted` is the phone or
+    /// trunk that the consultation call reached.
     pub(super) fn resolve_target(
         &mut self,
         dialled: &str,
@@ -376,7 +389,9 @@ impl Connector {
         }
     }
 
-    /// Completes a transfer once the cluster has decided, or if it concerns only this site.
+    /// Applies the outcome of a phone's transfer. On success, hangs up the consultation channel and
+    /// dials any external number that the cluster does not handle. On failure, the agent keeps the
+    /// customer and may retry.
     pub(super) fn complete_transfer(&mut self, outcome: TransferOutcome) {
         let TransferOutcome { agent_channel, call, conversation, to, consult_channel, is_accepted } =
             outcome;
@@ -414,7 +429,8 @@ impl Connector {
         }
     }
 
-    /// Handles the end of a channel that may be involved in a transfer.
+    /// Handles the end of any Asterisk channel: resumes a transfer that was waiting for it, and
+    /// schedules the removal of a transfer requested on it.
     pub(super) fn on_transfer_channel_ended(&mut self, channel_id: &str) {
         self.on_consult_channel_ended(channel_id);
         if self.transfers.on_channel_ended(channel_id) {

@@ -36,10 +36,11 @@ use crate::outbound::{OutboundClient, Post, Secret};
 
 /// Maximum concurrent CRM lookups. Further contacts proceed without one.
 const LOOKUPS_MAX: usize = 256;
-/// Maximum size of a CRM response: 4,096 bytes of attributes, each possibly escaped as `\u0000`,
-/// plus some margin.
+/// Maximum size of a CRM lookup response, sized for 4,096 bytes of contact attributes, each byte
+/// possibly escaped as `\u0000`, plus a margin.
 const RESPONSE_BYTES_MAX: usize = 32 << 10;
-/// How long a contact waits for its queue's CRM settings just after the gateway has started.
+/// How long a new contact waits for the queues' CRM settings to be loaded, just after the gateway
+/// has started. The contact then proceeds without a CRM lookup.
 const RULES_TIMEOUT: Duration = Duration::from_millis(300);
 /// Minimum interval between log warnings about failed CRM lookups, since an unreachable CRM fails
 /// for every contact.
@@ -56,9 +57,10 @@ pub(crate) struct Crm {
     outbound: OutboundClient,
     /// The secret that signs lookups, or `None` to leave them unsigned.
     secret: Option<Secret>,
-    /// The local numbering plan.
+    /// The telephone numbering plan of this gateway's site, from `gateway.toml`.
     pub numbers: NumberPlan,
-    /// The centre's numbering plans by site. The empty name is the default.
+    /// The telephone numbering plans configured in the cluster, by site id. The plan under the
+    /// empty key applies to sites without their own.
     number_plans: Mutex<BTreeMap<String, centre::NumberPlan>>,
     /// The cluster's feature level, which determines how the cluster normalises telephone numbers.
     feature_level: AtomicU32,
@@ -69,18 +71,20 @@ pub(crate) struct Crm {
     last_warning: Mutex<Option<Instant>>,
 }
 
-/// A contact after its CRM lookup.
+/// A new contact's enqueue command, with any priority, skills, preferred agent and attributes that
+/// the CRM lookup added.
 #[derive(Debug)]
 pub(crate) struct EnrichedContact {
     pub contact: stored::Enqueue,
-    /// The contact without the CRM's additions, as a fallback if the cluster rejects it. `None` if
-    /// nothing was added.
+    /// The enqueue command without the CRM's additions, used as a fallback if the cluster rejects
+    /// the enriched command. `None` if the CRM added nothing.
     pub original: Option<stored::Enqueue>,
 }
 
 impl EnrichedContact {
-    /// Returns the contact to retry after a rejection, without the CRM's agent or skill that the
-    /// cluster does not know. For any other rejection, all of the CRM's additions are dropped.
+    /// Returns the contact to enqueue again after the cluster rejected it with the message
+    /// `rejection`. If the message names an unknown agent or skill that the CRM added, only that is
+    /// removed. Otherwise all of the CRM's additions are dropped.
     pub fn fallback_after_rejection(self, rejection: &str) -> Self {
         let Self { mut contact, original } = self;
         let Some(original) = original else { return Self { contact, original: None } };
@@ -161,8 +165,8 @@ impl Crm {
         *self.number_plans.lock().unwrap_or_else(PoisonError::into_inner) = plans.collect();
     }
 
-    /// Returns a customer's number as the centre will normalise it, or `None` to leave it
-    /// unchanged.
+    /// Returns a customer's telephone number as the cluster will normalise it for a contact at
+    /// `site`, or `None` to leave it unchanged.
     fn normalise_number(
         &self,
         number: &str,
@@ -196,7 +200,8 @@ impl Crm {
         self.rules.borrow().as_ref().is_none_or(has_lookup)
     }
 
-    /// Returns the origins of screen pops shown in frames, such as `https://crm.example`.
+    /// Returns the origins, such as `https://crm.example`, of the CRM pages (screen pops) that the
+    /// agent workspace shows in a frame.
     pub fn frame_origins(&self) -> BTreeSet<String> {
         let rules = self.rules.borrow().clone().unwrap_or_default();
         let pages = rules.values().filter_map(|of| of.page.as_ref());
@@ -228,7 +233,9 @@ impl Crm {
         self.wait_for_rules().await?.get(queue)?.look_up.clone()
     }
 
-    /// Looks up the customer of a new contact, within the queue's timeout.
+    /// Looks up a new contact's customer in the queue's CRM, and applies the returned priority,
+    /// skills, preferred agent and attributes. If the lookup fails or times out, the contact
+    /// proceeds without them.
     pub async fn enrich(&self, enqueue: stored::Enqueue) -> EnrichedContact {
         let id = ContactId::new(&enqueue.contact).ok();
         let (Some(look_up), Some(id)) = (self.lookup_rules(&enqueue.queue).await, id) else {
@@ -255,8 +262,8 @@ impl Crm {
         }
     }
 
-    /// Sends the lookup and returns the response body, or `None` if the CRM does not know the
-    /// customer.
+    /// Sends a customer lookup to the CRM. Returns the response body, or `None` if the CRM does not
+    /// know the customer.
     async fn send_lookup(
         &self,
         look_up: &LookUp,
@@ -285,8 +292,8 @@ impl Crm {
         }
     }
 
-    /// Builds the lookup request. Numbers are normalised as they will be on the contact, so that
-    /// the CRM sees one number per customer.
+    /// Builds the JSON body of a CRM lookup. Telephone numbers are normalised as the cluster will
+    /// store them, so that the CRM sees one number per customer.
     fn lookup_request(&self, enqueue: &stored::Enqueue) -> serde_json::Value {
         let mut attributes = decode_attributes(&enqueue.attributes);
         let is_call =
@@ -319,8 +326,8 @@ impl Crm {
     }
 }
 
-/// Returns a hash, the same on every gateway, that distinguishes a retry from a different contact
-/// with the same id.
+/// Returns a hash of an enqueue command that is the same on every gateway. The cluster uses it to
+/// distinguish a retry from a different contact with the same id.
 pub(crate) fn fingerprint(enqueue: &stored::Enqueue) -> u64 {
     let hash = digest(&SHA256, &enqueue.encode_to_vec());
     // Nodes decode numbers of up to 63 bits faster.

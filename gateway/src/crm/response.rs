@@ -15,7 +15,8 @@ use crate::numbers::NumberPlan;
 
 /// The skill level required when a CRM response lists a skill without a level.
 const DEFAULT_SKILL_LEVEL: u64 = 1;
-/// Attributes that come from the trunk, which a CRM may not override.
+/// The contact attributes that the telephone trunk supplies (calling and called number), which a
+/// CRM response may not override.
 const TRUNK_ATTRIBUTES: [&str; 2] = ["from", "to"];
 
 /// Applies a CRM response to a contact. Also returns a description of each invalid field.
@@ -67,7 +68,8 @@ fn number<T>(value: &Value, parse: fn(u32) -> Result<T, Rejection>) -> Result<T,
     parse(number).map_err(|error| error.to_string())
 }
 
-/// Adds skill requirements. If a skill is already required, the higher level applies.
+/// Adds the skills and levels from a CRM response to a contact's requirements, `needed`. If a skill
+/// is already required, the higher level applies. Invalid entries are described in `faults`.
 fn add_skills(
     levels: impl Iterator<Item = (String, Value)>,
     needed: &mut Vec<stored::Requirement>,

@@ -24,13 +24,14 @@ const REQUEST_REUSED: &str = "request-reused";
 const DEADLINE_PARAMETER: &str = "\";until=";
 
 /// The idempotency key and deadline that an HTTP request shares with its retries. The default value
-/// is not idempotent.
+/// has neither, so the request is never treated as a retry.
 #[derive(Default)]
 pub(super) struct Idempotency {
-    /// The `Idempotency-Key` with the method, URI and body, or `None` if the request has no key.
+    /// The `Idempotency-Key` header concatenated with the request's method, URI and body, or `None`
+    /// if the request has no such header.
     fingerprint: Option<String>,
-    /// The log time from which the change must no longer be made, or `None` if there is no
-    /// deadline.
+    /// The log time, in milliseconds, after which the request must no longer be executed, or `None`
+    /// if there is no deadline.
     deadline_ms: Option<u64>,
 }
 
@@ -44,7 +45,8 @@ impl Idempotency {
         Ok(Self { fingerprint, deadline_ms })
     }
 
-    /// Derives the request id that all retries share, or `None` if there is no idempotency key.
+    /// Derives the cluster request id from the idempotency key and the credentials `owner`, so that
+    /// all retries share one id. Returns `None` if there is no idempotency key.
     fn id(&self, owner: &Bearer) -> Option<Bytes> {
         let derived = owner.derive(self.fingerprint.as_ref()?);
         // The derived value is always hexadecimal.
@@ -59,8 +61,8 @@ pub(super) struct CommittedChange {
     pub is_repeat: bool,
 }
 
-/// Returns the error for a request that missed its deadline, delayed by the network, a browser or a
-/// suspended machine.
+/// Returns the `too-late` error for a request that reached the gateway after its deadline, for
+/// example because the client's machine was suspended.
 pub(super) fn deadline_exceeded() -> ClientError {
     let (code, message) =
         ("too-late".to_owned(), "the request arrived too late and was not executed".to_owned());
@@ -68,7 +70,9 @@ pub(super) fn deadline_exceeded() -> ClientError {
 }
 
 impl RequestContext {
-    /// Submits a change, unless an earlier attempt has made it or its deadline has passed.
+    /// Submits an administrative command to the cluster, with `reason` for the audit log. If an
+    /// earlier attempt with the same idempotency key was committed, returns that outcome instead.
+    /// Otherwise fails if the request's deadline has passed.
     pub async fn commit(
         &self,
         idempotency: &Idempotency,

@@ -37,7 +37,8 @@ pub(super) enum Wanted {
 }
 
 impl Wanted {
-    /// Returns the command that puts `agent` into this state. The agent sees `reason`.
+    /// Returns the command that makes `agent` ready, not ready or logged out, as a supervisor
+    /// requested. `reason` is shown to an agent who is made not ready.
     pub fn command(self, agent: String, reason: String) -> Command {
         match self {
             Self::Ready => Command::SetReady(SetReady { agent }),

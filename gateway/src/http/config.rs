@@ -16,11 +16,12 @@ pub struct HttpConfig {
     pub listen: SocketAddr,
     /// The certificate for HTTPS, or `None` for plain HTTP on loopback.
     pub tls: Option<TlsFiles>,
-    /// The addresses of the web app for agents and supervisors, or `None` if it is disabled.
+    /// The web app's origins and cookie domain, or `None` if the web app for agents and supervisors
+    /// is disabled.
     pub pages: Option<WebAppConfig>,
     /// The secret that signs CRM lookups, or `None` to leave them unsigned.
     pub lookup_secret: Option<Secret>,
-    /// The local numbering plan.
+    /// The telephone numbering plan of this gateway's site, used to normalise customers' numbers.
     pub numbers: NumberPlan,
 }
 
@@ -33,7 +34,7 @@ pub struct TlsFiles {
     pub key: PathBuf,
 }
 
-/// The unvalidated `[http]` section.
+/// The unvalidated `[http]` section of `gateway.toml`.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct HttpToml {

@@ -35,11 +35,13 @@ use crate::numbers::NumberPlan;
 
 /// The skill level required when a new contact lists a skill without a level.
 const DEFAULT_SKILL_LEVEL: u32 = 1;
-/// Attributes that hold a customer's phone number. `customer` is excluded, since it may be an id.
+/// The contact attributes that hold a customer's phone number and are normalised. The `customer`
+/// attribute is excluded, since it may hold a customer id.
 const NUMBER_ATTRIBUTES: [&str; 2] = ["from", CALLBACK_ATTRIBUTE];
-/// The window within which a repeated `PUT` of a contact counts as a retry after a lost response. A
-/// later repeat means that the customer has written again. Longer than any request to the cluster,
-/// so that a first attempt is never mistaken for a new message.
+/// How long after a contact was enqueued an identical `PUT` counts as a retry after a lost
+/// response. A later `PUT` is taken as a new message from the customer. The window exceeds the
+/// timeout of RPCs to the cluster, so that a slow first attempt is never mistaken for a new
+/// message.
 const RETRY_WINDOW: Duration = Duration::from_secs(60);
 const _: () = assert!(CALL_TIMEOUT.as_secs() < RETRY_WINDOW.as_secs());
 
@@ -140,11 +142,11 @@ impl PutIn {
     }
 }
 
-/// The cluster's reply to an enqueue.
+/// The cluster's reply to a command that enqueues a contact.
 struct EnqueueReply {
     reply: Reply,
-    /// The time since the original enqueue, if this is a replayed reply for a contact that has
-    /// closed.
+    /// If the request repeated the enqueue of a contact that has since closed, the time since the
+    /// original enqueue. Otherwise `None`.
     replay_age: Option<Duration>,
 }
 
@@ -187,9 +189,9 @@ impl NewContact {
 }
 
 impl RequestContext {
-    /// Creates a contact under the client's id. An identical request is either a retry or a new
-    /// message from the customer. The latter is rejected once the contact has closed, since no
-    /// agent would receive it.
+    /// Creates a contact with the id that the API client chose. Repeating the request is
+    /// idempotent. However, if the contact has closed and `RETRY_WINDOW` has passed, the repeat is
+    /// taken as a new customer message and rejected, since no agent would receive it.
     pub async fn put_contact(
         &self,
         crm: &Crm,
@@ -203,8 +205,8 @@ impl RequestContext {
         Ok(json_with_status(StatusCode::OK, &PutIn::of(id, &enqueued)))
     }
 
-    /// Creates a contact under an id derived from the `Idempotency-Key`. The same key always counts
-    /// as a retry.
+    /// Creates a contact with an id derived from the `Idempotency-Key` header. A later request with
+    /// the same key always counts as a retry.
     pub async fn add_contact(
         &self,
         crm: &Crm,
@@ -282,7 +284,8 @@ impl RequestContext {
         }
     }
 
-    /// Withdraws a contact, or ends its conversation.
+    /// Withdraws a waiting contact on behalf of an API client, or ends the conversation if an agent
+    /// already has the contact.
     pub async fn withdraw_contact(&self, id: &str) -> Result<Response<Body>, Problem> {
         let sent = self.client.command(|channel| {
             let request = self.key.request(HangUp { contact: id.to_owned() });
@@ -344,7 +347,7 @@ impl RequestContext {
         Ok(ok(&views::as_of(shown, found.freshness.as_ref())))
     }
 
-    /// Lists the records of a closed contact.
+    /// Responds with the stored history records of the contact `id` and their later amendments.
     pub async fn list_records(&self, id: &str) -> Result<Response<Body>, Problem> {
         let found = self.look_up_contact(id).await?;
         if !is_found(&found) {
@@ -375,9 +378,9 @@ impl RequestContext {
     }
 }
 
-/// Normalises the customer's numbers to the form used by trunks and agents, so that each customer
-/// has one identity. A client may act for any site, so a number without an area code is left
-/// unchanged.
+/// Normalises the customer's telephone numbers in a contact's attributes to E.164, so that each
+/// customer has one identity on all channels. An API client may act for any site, so a number whose
+/// area code cannot be determined is left unchanged.
 fn normalise_numbers(enqueue: stored::Enqueue, numbers: &NumberPlan) -> stored::Enqueue {
     let site = enqueue.site.as_deref().unwrap_or_default();
     let mut all = stored::Attributes::decode(&*enqueue.attributes).unwrap_or_default();
@@ -397,8 +400,8 @@ fn normalise_numbers(enqueue: stored::Enqueue, numbers: &NumberPlan) -> stored::
     stored::Enqueue { asked_for, attributes: all.encode_to_vec().into(), ..enqueue }
 }
 
-/// Returns the time since the original enqueue if the response's metadata shows that the contact
-/// had already closed, otherwise `None`.
+/// Reads the gRPC metadata of an enqueue response. If the request repeated the enqueue of a contact
+/// that has since closed, returns the time since the original enqueue.
 fn age_if_closed(metadata: &MetadataMap) -> Option<Duration> {
     let age = metadata.get(CONTACT_OVER)?.to_str().ok()?;
     age.parse().ok().map(Duration::from_millis)

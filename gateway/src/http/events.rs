@@ -21,10 +21,12 @@ use serde::{Serialize, Serializer};
 use super::problem::Problem;
 use super::views::{self, Record, Time, format_time, word};
 
-/// The event kinds that a client receives by default.
+/// The event kinds that an event stream carries if the client sets no filter, each with its name in
+/// the `about` query parameter.
 const DEFAULT_KINDS: [(&str, Kind); 2] = [("contact", Kind::Contact), ("agent", Kind::Agent)];
 
-/// A client's event subscription.
+/// An API client's subscription to the event stream: the log position to resume after, and the
+/// event kinds to send.
 pub(super) struct Subscription {
     pub after: Option<api::Token>,
     pub kinds: Vec<Kind>,
@@ -147,8 +149,8 @@ fn event_types() -> Vec<String> {
 }
 
 impl<'a> CloudEvent<'a> {
-    /// Creates an event. `kind` omits the `quorumcall.` prefix, and `time_ms` is in Unix
-    /// milliseconds.
+    /// Creates a CloudEvent. `kind` is the event type without the `quorumcall.` prefix, and
+    /// `time_ms` is in Unix milliseconds.
     pub fn new(
         (source, id): (&'a str, String),
         (kind, subject): (&'a str, &'a str),
@@ -173,7 +175,8 @@ impl<'a> CloudEvent<'a> {
     }
 }
 
-/// Returns the public events of a log entry, each paired with its CloudEvent.
+/// Returns the events of a log entry that are exposed to API clients, each paired with its
+/// CloudEvent representation.
 pub(super) fn cloud_events<'a>(
     watch_entry: &'a WatchEntry,
     token: api::Token,
@@ -199,13 +202,13 @@ pub(super) fn cloud_events<'a>(
     events.collect()
 }
 
-/// Formats a `checkpoint` message, which advances the client's `Last-Event-ID` while no event
-/// concerns it.
+/// Formats a server-sent `checkpoint` message, which advances the client's `Last-Event-ID` when
+/// there are no events to send.
 ///
-/// Some libraries, such as Node's `eventsource`, ignore an `id` without data. The event name keeps
-/// the message from `onmessage` handlers, and the data is a CloudEvent for clients that decode
-/// every message. No space follows `data:`, so scripts that select the lines beginning with
-/// `data: ` see only contacts' and agents' events.
+/// The message has data because some libraries, such as Node's `eventsource`, otherwise ignore its
+/// `id`. The data is a CloudEvent, for clients that decode every message. The event name keeps the
+/// message from `onmessage` handlers. No space follows `data:`, so scripts that select lines
+/// beginning with `data: ` see only contact and agent events.
 pub(super) fn checkpoint(token: api::Token, source: &str) -> String {
     let position = format_event_id(token);
     let event = serde_json::json!({
@@ -220,8 +223,8 @@ pub(super) fn checkpoint(token: api::Token, source: &str) -> String {
     format!("event: checkpoint\nid: {position}\ndata:{event}\n\n")
 }
 
-/// Formats the events of a log entry, or a checkpoint for an entry without events. Returns `None`
-/// if none of its events is public.
+/// Formats a log entry's events as server-sent events, or a checkpoint if the entry has no events.
+/// Returns `None` if it has only events that are not exposed to API clients.
 pub(super) fn format_entry(
     watch_entry: &WatchEntry,
     token: api::Token,
@@ -240,7 +243,8 @@ pub(super) fn format_entry(
     Some(events.concat())
 }
 
-/// Returns an event's type, subject and data, or `None` if the event is not public.
+/// Returns an event's CloudEvent type, subject and data, or `None` if the event is not exposed to
+/// API clients.
 fn describe_event(event: &stored::Event) -> Option<(&'static str, &str, Data<'_>)> {
     match event.event.as_ref()? {
         stored::event::Event::Contact(about) => {

@@ -15,7 +15,7 @@ use super::problem::Problem;
 /// section 8.1).
 const BOM: &[u8] = "\u{feff}".as_bytes();
 
-/// Returns a header's value, if present.
+/// Returns the value of the header `name`, if present. Fails if the value is not ASCII.
 pub(super) fn text<'a>(headers: &'a HeaderMap, name: &str) -> Result<Option<&'a str>, Problem> {
     let text = headers.get(name).map(|value| value.to_str()).transpose();
     text.map_err(|_| Problem::bad_request(format!("header {name} contains non-ASCII characters")))
@@ -33,14 +33,14 @@ pub(super) fn api_key(headers: &HeaderMap) -> Result<ApiKey, Problem> {
     key.ok_or_else(|| refused("key-not-good", "malformed API key: API keys begin with qc_"))
 }
 
-/// Returns a request's idempotency key (draft-ietf-httpapi-idempotency-key-header), quoted or not.
-/// Requests with the same key count as one.
+/// Returns a request's `Idempotency-Key` header (draft-ietf-httpapi-idempotency-key-header) without
+/// any surrounding quotes. Requests with the same key are executed only once.
 pub(super) fn idempotency_key(headers: &HeaderMap) -> Result<Option<&str>, Problem> {
     let key = text(headers, "idempotency-key")?.map(|key| key.trim().trim_matches('"'));
     Ok(key.filter(|key| !key.is_empty()))
 }
 
-/// Parses a timestamp into log time.
+/// Parses an RFC 3339 timestamp into log time (milliseconds since the Unix epoch).
 pub(super) fn parse_time(text: &str) -> Result<u64, Problem> {
     let at = text.parse::<Timestamp>().map_err(|_| {
         Problem::bad_request(format!(

@@ -33,7 +33,8 @@ use super::watch_source::{WatchAttempt, WatchSource};
 const KEEP_ALIVE_INTERVAL: Duration = Duration::from_secs(1);
 /// The keep-alive: an SSE comment, which clients ignore.
 const KEEP_ALIVE: &str = ":\n\n";
-/// Timeout for starting a watch on any node. Long enough for the loss of a site and an election.
+/// Overall timeout, across all nodes, for opening the event watch behind a client's event stream.
+/// Long enough for the loss of a site and a leader election.
 const WATCH_START_TIMEOUT: Duration = Duration::from_secs(15);
 /// Delay before retrying to open an event watch, after every node has failed.
 const RETRY_DELAY: Duration = Duration::from_millis(200);
@@ -41,8 +42,8 @@ const RETRY_DELAY: Duration = Duration::from_millis(200);
 const QUEUED_MAX: usize = 16;
 /// Timeout for queueing a server-sent event while the client's queue is full.
 const SEND_TIMEOUT: Duration = Duration::from_secs(10);
-/// The lifetime of an event stream. Clients reconnect automatically, which revalidates their API
-/// key.
+/// Maximum lifetime of a server-sent event stream. Clients then reconnect automatically, which
+/// revalidates their API key.
 const STREAM_LIFETIME: Duration = Duration::from_secs(3_600);
 
 struct EventFeed {
@@ -79,7 +80,8 @@ pub(super) async fn open(
     Ok(event_stream(events))
 }
 
-/// Starts a watch on the first node that can serve it, retrying through an election.
+/// Opens an event watch after the cursor `after` on the first node that can serve it. Retries for
+/// up to `WATCH_START_TIMEOUT`, to outlast a leader election.
 async fn start_watch(source: &WatchSource, after: Option<api::Token>) -> Result<Watch, Problem> {
     let until = Instant::now() + WATCH_START_TIMEOUT;
     loop {
@@ -99,8 +101,9 @@ async fn start_watch(source: &WatchSource, after: Option<api::Token>) -> Result<
 }
 
 impl EventFeed {
-    /// Sends events until the lifetime expires, no node can continue, or the client is too slow.
-    /// The client then reconnects.
+    /// Sends `first_message` and then events to the client, until the stream's lifetime expires, no
+    /// node can serve the watch, or the client is too slow. The client is then expected to
+    /// reconnect.
     async fn run(mut self, first_message: String) {
         let mut text = Some(first_message);
         while let Some(next) = text {
@@ -112,7 +115,8 @@ impl EventFeed {
         }
     }
 
-    /// Returns the next message, or `None` if the stream has ended.
+    /// Returns the next server-sent event message or keep-alive for the client, or `None` if the
+    /// stream has ended.
     async fn next(&mut self) -> Option<String> {
         while Instant::now() < self.deadline {
             match timeout_at(self.keep_alive_at, self.watch.next()).await {
@@ -155,7 +159,8 @@ impl EventFeed {
     }
 }
 
-/// Queues a message. Returns `None` if the client has disconnected or is too slow.
+/// Queues a server-sent event message for the client. Returns `None` if the client has
+/// disconnected, or its queue stays full for `SEND_TIMEOUT`.
 async fn send(sender: &mpsc::Sender<String>, text: String) -> Option<()> {
     timeout(SEND_TIMEOUT, sender.send(text)).await.ok()?.ok()
 }

@@ -14,39 +14,44 @@ use super::problem::Problem;
 /// Maximum number of concurrent HTTP connections, sized for 2,500 agent workspaces with two or
 /// three connections each.
 pub(super) const CONNECTIONS_MAX: usize = 8_192;
-/// Maximum concurrent unauthenticated connections.
+/// Maximum number of concurrent HTTP connections that have not yet presented a valid API key or
+/// session.
 pub(super) const UNAUTHENTICATED_MAX: usize = 4_096;
-/// Maximum number of unauthenticated connections per source address, which a whole office may
-/// share. Four addresses that each hold this many idle connections lock out all new clients.
+/// Maximum number of unauthenticated HTTP connections per source address. It is high because a
+/// whole office may share one address. As a result, four addresses at this limit exhaust
+/// `UNAUTHENTICATED_MAX` and lock out all new clients.
 pub(super) const UNAUTHENTICATED_PER_ADDRESS_MAX: usize = 1_024;
-/// Maximum size of a request head, and of a single write.
+/// Maximum size of an HTTP request head (request line and headers). Also limits each connection's
+/// write buffer.
 pub(super) const HEAD_BYTES_MAX: usize = 16 << 10;
 /// Maximum number of request headers.
 pub(super) const HEADERS_MAX: usize = 64;
-/// Timeout for receiving a request head, which is also the idle timeout.
+/// Timeout for receiving an HTTP request's headers. Also serves as the idle timeout between
+/// requests on a connection.
 pub(super) const HEAD_TIMEOUT: Duration = Duration::from_secs(30);
 /// Maximum size of a request body, sized for 4,096 bytes of contact attributes, each byte possibly
 /// escaped as `\u0000`, plus a margin.
 pub(super) const BODY_BYTES_MAX: usize = 32 << 10;
 /// Timeout for receiving an HTTP request body.
 pub(super) const BODY_TIMEOUT: Duration = Duration::from_secs(10);
-/// Timeout for the client to accept any written bytes.
+/// How long a write to an HTTP client may make no progress before the connection is closed.
 pub(super) const WRITE_TIMEOUT: Duration = Duration::from_secs(30);
-/// Timeout for TCP acknowledgements. Detects a sleeping or disconnected machine, whose agent should
-/// soon stop getting offers.
+/// How long data sent to an HTTP client may remain unacknowledged (`TCP_USER_TIMEOUT`). Detects an
+/// agent's sleeping or disconnected computer, so that the agent soon stops getting offers.
 pub(super) const TCP_ACK_TIMEOUT: Duration = Duration::from_secs(10);
-/// Maximum lifetime of an HTTP connection. A request in progress gets the same time again to
-/// finish.
+/// Maximum lifetime of an HTTP connection. A request still in progress at that point gets a grace
+/// period of the same length.
 pub(super) const CONNECTION_TIMEOUT: Duration = Duration::from_secs(2 * 3_600);
 /// Maximum number of concurrent event streams per API key.
 pub(super) const STREAMS_PER_KEY_MAX: usize = 8;
-/// Maximum concurrent event streams in total. A node accepts 256 concurrent gRPC calls per
-/// connection.
+/// Maximum number of concurrent API event streams on this gateway. They share one node connection,
+/// on which the node accepts 256 concurrent gRPC calls.
 pub(super) const STREAMS_MAX: usize = 200;
 /// Maximum number of concurrent agent workspace streams: one for each of 2,500 agents, plus
 /// headroom for failover from a lost site and for streams about to end.
 pub(super) const WORKSPACES_MAX: usize = 4_000;
-/// Maximum workspace streams per session. A new stream ends the earlier ones.
+/// Maximum number of concurrent agent workspace event streams per sign-in session. More than one
+/// can overlap briefly, but each new stream ends the earlier ones.
 pub(super) const WORKSPACES_PER_SESSION_MAX: usize = 4;
 
 /// Maximum number of concurrent HTTP read requests, which leaves CPU time for contact and agent
@@ -63,13 +68,16 @@ pub(super) const SIGN_IN_PERMIT_TIMEOUT: Duration = Duration::from_secs(30);
 pub(super) const RENEWALS_MAX: usize = 64;
 /// How long a session's revalidation with the OpenID provider waits for a concurrency permit.
 pub(super) const RENEWAL_PERMIT_TIMEOUT: Duration = Duration::from_secs(5);
-/// Maximum concurrent lookups of sessions that are new to this gateway. When a site is lost, all
-/// its users arrive at once; the limit shields the leader from forged secrets.
+/// Maximum number of concurrent cluster lookups of sign-in sessions that this gateway has not
+/// validated yet. This replaces a rate limit, since all users of a lost site fail over at once. It
+/// still protects the leader from floods of forged session secrets.
 pub(super) const SESSION_LOOKUPS_MAX: usize = 64;
-/// How long a session lookup waits for a concurrency permit.
+/// How long a request with a sign-in session that this gateway has not validated yet waits for a
+/// permit to look the session up.
 pub(super) const SESSION_LOOKUP_WAIT: Duration = Duration::from_secs(5);
-/// Maximum number of concurrent report requests. A large report holds its permit until it is nearly
-/// sent. A report can have 100,000 rows, which take 100 MB, or twice that with a comparison period.
+/// Maximum number of concurrent report requests, which bounds memory use. A report can have 100,000
+/// rows, which take 100 MB in total, or 200 MB with a comparison period. A large report holds its
+/// permit until it is nearly sent.
 pub(super) const REPORTS_MAX: usize = 2;
 /// Timeout for downloading a report: enough for 100 MB at 3 Mbit/s, or 200 MB at 6 Mbit/s.
 pub(super) const REPORT_DOWNLOAD_TIMEOUT: Duration = Duration::from_secs(300);
@@ -82,9 +90,10 @@ const REQUEST_COST: Duration = Duration::from_millis(10);
 /// all such keys together to 20 requests per second. Each such request costs the leader a lookup,
 /// even for a forged key.
 const UNKNOWN_KEY_COST: Duration = Duration::from_millis(50);
-/// The token bucket cost of an invalid key or session, which limits each source address to 50 per
-/// second. Beyond that, requests are rejected without querying the leader. An office whose sessions
-/// expired overnight sends one or two per open page.
+/// The token bucket cost of a request with an invalid API key or session, which limits each source
+/// address to 50 such requests per second. Further ones are rejected without querying the leader.
+/// The limit allows for an office whose sessions expired overnight, where each open page sends one
+/// or two such requests.
 const REJECTION_COST: Duration = Duration::from_millis(20);
 /// The rate limiter's burst allowance, as time. It equals 200 requests per API key, 40 requests for
 /// all unvalidated keys together, and 100 authentication failures per address.
@@ -93,8 +102,9 @@ const BURST: Duration = Duration::from_secs(2);
 /// rate limiter tracks.
 const KEYS_MAX: usize = 16_384;
 
-/// The capacity class of a request. Each class has its own per-key bucket and node connections, so
-/// that reports cannot starve contacts or agents.
+/// Whether an HTTP request is a read or a write, for rate limiting. Each class has its own token
+/// bucket per key and its own node connections, so that reports cannot starve contact or agent
+/// commands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum RequestClass {
     Reads,
@@ -102,7 +112,8 @@ pub(super) enum RequestClass {
     Writes,
 }
 
-/// A token bucket, stored as the time until which past requests have consumed it.
+/// A token bucket for rate limiting (generic cell rate algorithm), stored as the time at which it
+/// will have fully refilled.
 #[derive(Clone, Copy)]
 struct TokenBucket(Instant);
 
@@ -111,7 +122,8 @@ impl TokenBucket {
         Self(Instant::now())
     }
 
-    /// Returns the bucket after a request, or the wait until the request would fit.
+    /// Returns the bucket's state after charging a request of the given `cost`, without modifying
+    /// it. If the burst allowance would be exceeded, returns the time to wait as the error.
     fn charged(self, cost: Duration) -> Result<Self, Duration> {
         let now = Instant::now();
         let next = now.max(self.0) + cost;
@@ -121,7 +133,8 @@ impl TokenBucket {
         }
     }
 
-    /// Charges a request, or returns the wait until it would fit.
+    /// Charges a request of the given `cost` to the bucket. If the burst allowance would be
+    /// exceeded, charges nothing and returns the time to wait as the error.
     fn take(&mut self, cost: Duration) -> Result<(), Duration> {
         *self = self.charged(cost)?;
         Ok(())
@@ -131,10 +144,12 @@ impl TokenBucket {
 pub(super) struct RateLimiter(Mutex<UsageState>);
 
 struct UsageState {
-    /// The read and write buckets of each validated key.
+    /// The token buckets, one for reads and one for writes, of each API key or session that the
+    /// cluster has accepted.
     accepted: HashMap<PublicKey, [TokenBucket; 2]>,
     unknown_keys: TokenBucket,
-    /// The bucket of each address that has sent an invalid key or session.
+    /// The token bucket that limits authentication failures, for each source address that has sent
+    /// an invalid API key or session.
     rejected: HashMap<IpAddr, TokenBucket>,
 }
 
@@ -187,12 +202,14 @@ impl RateLimiter {
         })
     }
 
-    /// Returns whether a key has been validated on this gateway.
+    /// Returns whether this gateway has recorded that the cluster accepts the API key or session
+    /// `key`.
     pub fn is_validated(&self, key: &PublicKey) -> bool {
         self.lock_state().accepted.contains_key(key)
     }
 
-    /// Records that the cluster has accepted a key.
+    /// Records that the cluster has accepted an API key or session, which gives it its own token
+    /// buckets.
     pub fn mark_validated(&self, key: &PublicKey) {
         let UsageState { accepted, .. } = &mut *self.lock_state();
         if accepted.contains_key(key) {
@@ -207,7 +224,8 @@ impl RateLimiter {
         }
     }
 
-    /// Records that the cluster has rejected a key sent from this address.
+    /// Records that the cluster has rejected an API key or session: forgets that it was valid, and
+    /// charges an authentication failure to the address `source`.
     pub fn refuse(&self, key: &PublicKey, source: IpAddr) {
         let UsageState { accepted, rejected, .. } = &mut *self.lock_state();
         accepted.remove(key);

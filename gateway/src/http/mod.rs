@@ -88,10 +88,12 @@ use crate::outbound::Secret;
 /// Backoff after a failed `accept`, for example when out of file descriptors.
 const ACCEPT_BACKOFF: Duration = Duration::from_millis(100);
 
-/// Returns the Markdown help page for an error code, or `None` if the code is unknown.
+/// A function that returns the Markdown help page for an error code, or `None` if the code is
+/// unknown.
 pub type HelpPageFn = fn(&str) -> Option<&'static str>;
 
-/// An HTTP server that is bound to its address.
+/// The gateway's HTTP server for the REST API and the web app, bound to its address and ready to
+/// run.
 pub struct HttpServer {
     listener: TcpListener,
     server: Arc<Server>,
@@ -104,7 +106,8 @@ struct Server {
     unauthenticated: Arc<Permits<IpAddr>>,
     /// Permits that limit concurrent API event streams, per key and in total.
     streams: Arc<Permits<PublicKey>>,
-    /// Permits for agent workspace streams.
+    /// Permits that limit concurrent agent workspace event streams, per sign-in session and in
+    /// total.
     workspace_streams: Arc<Permits<PublicKey>>,
     reads: Arc<Semaphore>,
     reports: Arc<Semaphore>,
@@ -121,10 +124,11 @@ struct Server {
     help_page: HelpPageFn,
 }
 
-/// The remote peer of a connection.
+/// The client of an HTTP connection: its IP address and whether it has authenticated.
 struct RemotePeer {
     address: IpAddr,
-    /// Counts the connection against its address until it has authenticated.
+    /// The permit that counts this connection towards its source address's limit of unauthenticated
+    /// connections. `None` once the client has authenticated.
     unauthenticated_permit: Mutex<Option<Permit<IpAddr>>>,
 }
 
@@ -133,7 +137,8 @@ impl RemotePeer {
         connection_limit_key(self.address)
     }
 
-    /// Marks the connection as authenticated.
+    /// Marks the connection as authenticated, so that it no longer counts towards the limits on
+    /// unauthenticated connections.
     fn mark_authenticated(&self) {
         // Poisoning is harmless: the value is replaced as a whole.
         *self.unauthenticated_permit.lock().unwrap_or_else(PoisonError::into_inner) = None;
@@ -141,9 +146,9 @@ impl RemotePeer {
 }
 
 impl HttpServer {
-    /// Binds the listener and discovers the cluster's nodes, preferring those at `site`. Like the
-    /// site's phones, web app users are routed to the cluster or the site's island according to
-    /// `side`.
+    /// Binds the listener and discovers the cluster's nodes, preferring those at `site`. `side`
+    /// selects whether web app users' requests go to the cluster or, in island mode, to the site's
+    /// island.
     ///
     /// # Errors
     ///
@@ -184,8 +189,8 @@ impl HttpServer {
         self.listener.local_addr()
     }
 
-    /// Serves requests until `stop` completes. Clients left without a response retry, here or at
-    /// another gateway.
+    /// Serves HTTP requests until `stop` completes. Requests still in progress are then aborted,
+    /// and their clients must retry on this or another gateway.
     pub async fn run(self, stop: impl Future<Output = ()>) {
         let Self { listener, server } = self;
         let mut stop = pin!(stop);
@@ -325,8 +330,8 @@ impl Server {
     }
 }
 
-/// Returns the key by which connections are counted: the IPv4 address, or the IPv6 /64 that a
-/// single customer holds (RFC 6177).
+/// Returns the address under which a client's connections are counted for per-address limits: its
+/// IPv4 address, or its IPv6 /64 prefix, since one subscriber holds a whole /64 (RFC 6177).
 fn connection_limit_key(address: IpAddr) -> IpAddr {
     match address.to_canonical() {
         IpAddr::V6(address) => Ipv6Addr::from_bits(address.to_bits() & (!0 << 64)).into(),

@@ -22,11 +22,12 @@ use crate::nodes::{
     CALL_TIMEOUT, ClusterView, NodeAddress, Outages, connect, discover, query_cluster,
 };
 
-/// Polling interval for the cluster's nodes and sites, the same as a wallboard's.
+/// The interval at which the gateway polls the cluster for its node list and site outages.
+/// Wallboards poll at the same rate.
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
-/// The feature level that introduces API keys. An older node would ignore the key and respond with
-/// the gateway's own privileges. Once this level is active, such a node stops and can neither start
-/// nor join.
+/// The feature level that the cluster must have reached before the gateway forwards requests with
+/// API keys. An older node would ignore the key and respond with the gateway's own privileges. Once
+/// this level is active, older nodes stop and can neither start nor join.
 const API_KEYS_FEATURE_LEVEL: u32 = level::API_KEYS;
 /// Timeout for RPCs made on behalf of web app users in island mode. It is short because the
 /// island's node is local, and stops responding once island mode has ended.
@@ -43,7 +44,8 @@ pub(super) struct Nodes {
     /// The CloudEvents `source` attribute, which identifies the cluster.
     source: String,
     connections: RwLock<Connections>,
-    /// The connections for web app users in island mode, and the island to which they connect.
+    /// The cached connections that web app users use in island mode, with the island that they lead
+    /// to. `None` outside island mode.
     island: Mutex<Option<(Side, Connections)>>,
     lanes: Mutex<Vec<Weak<SessionLane>>>,
     /// The highest active feature level seen so far, or 0 if none has been seen.
@@ -51,8 +53,9 @@ pub(super) struct Nodes {
     outages: watch::Sender<Outages>,
 }
 
-/// Separate connections for reads, commands and events. A slow client's events fill their
-/// connection's flow-control window, and nodes limit the concurrent calls per connection.
+/// Separate gRPC clients for reads, commands and event watches. They are separate because a slow
+/// consumer's events fill a connection's flow-control window, and because nodes limit the
+/// concurrent calls per connection.
 struct Connections {
     nodes: Vec<NodeAddress>,
     reads: Client,
@@ -78,7 +81,7 @@ impl Connections {
         Self { reads, commands, ..self }
     }
 
-    /// Returns the connection for reads or for commands.
+    /// Returns the gRPC client for reads or for commands, according to `class`.
     fn client(&self, class: RequestClass) -> Client {
         match class {
             RequestClass::Reads => self.reads.clone(),
@@ -87,7 +90,7 @@ impl Connections {
     }
 }
 
-/// A set of connections shared by a group of agent sessions.
+/// A set of node connections shared by up to `SESSIONS_PER_LANE_MAX` agent sessions.
 pub(super) struct SessionLane {
     pub endpoints: Vec<Endpoint>,
     pub placement: watch::Receiver<Placement>,
@@ -95,7 +98,8 @@ pub(super) struct SessionLane {
 }
 
 impl SessionLane {
-    /// Returns whether both sets of connections have the same node addresses.
+    /// Returns whether `self` and `other` connect to the same node addresses, and to the same
+    /// cluster or island.
     pub fn has_same_nodes(&self, other: &Self) -> bool {
         let addresses = |lane: &Self| {
             lane.endpoints.iter().map(|node| node.address.clone()).collect::<BTreeSet<_>>()
@@ -167,14 +171,15 @@ impl Nodes {
         }
     }
 
-    /// Routes web app users to the cluster or an island according to `side`, for a site that may
-    /// enter island mode.
+    /// Sets the channel that selects whether web app users' requests go to the cluster or, in
+    /// island mode, to the site's island.
     #[cfg(test)]
     pub fn with_side(self, side: watch::Receiver<Side>) -> Self {
         Self { side, ..self }
     }
 
-    /// Returns the cluster connection for reads or for commands.
+    /// Returns the gRPC client for reads or for commands, according to `class`. It addresses the
+    /// cluster even in island mode.
     pub fn client(&self, class: RequestClass) -> Client {
         // Poisoning is harmless: the value is replaced as a whole.
         self.connections.read().unwrap_or_else(PoisonError::into_inner).client(class)
@@ -195,7 +200,8 @@ impl Nodes {
         }
     }
 
-    /// Connects to the island. Returns `None` if users should use the cluster.
+    /// Connects to the node that hosts the island in `side`. Returns `None` if `side` is the
+    /// cluster or the connections cannot be set up.
     fn connect_island(&self, side: &Side) -> Option<Connections> {
         if *side == Side::Cluster {
             return None;
@@ -219,13 +225,14 @@ impl Nodes {
         side
     }
 
-    /// Returns the connection for events.
+    /// Returns the gRPC client reserved for event watches.
     pub fn events(&self) -> Client {
         self.connections.read().unwrap_or_else(PoisonError::into_inner).events.clone()
     }
 
-    /// Returns connections for one more agent session. They are shared for as long as any session
-    /// holds them.
+    /// Returns node connections for a new agent session, reusing a set that is below
+    /// `SESSIONS_PER_LANE_MAX` sessions if there is one. A set stays open while any session holds
+    /// it.
     pub fn acquire_session_lane(&self) -> Result<Arc<SessionLane>, ClientError> {
         // Poisoning is harmless: every change leaves the list valid.
         let mut lanes = self.lanes.lock().unwrap_or_else(PoisonError::into_inner);
@@ -244,7 +251,7 @@ impl Nodes {
         Ok(lane)
     }
 
-    /// Returns this gateway's principal.
+    /// Returns the name of the principal as which this gateway authenticates to the cluster.
     pub fn principal(&self) -> &str {
         self.identity.principal.as_str()
     }
@@ -274,7 +281,8 @@ impl Nodes {
         self.outages.subscribe()
     }
 
-    /// Checks that every node enforces API keys.
+    /// Checks that the cluster's feature level guarantees that every node authorises requests by
+    /// their API key.
     ///
     /// # Errors
     ///
@@ -307,7 +315,8 @@ impl Nodes {
         members.all(|(_, address)| down.contains(address))
     }
 
-    /// Keeps the lists of nodes and outages up to date. Never returns.
+    /// Polls the cluster to keep the node connections, site outages and feature level up to date.
+    /// Never returns.
     pub async fn poll_cluster(&self) {
         loop {
             tokio::time::sleep(POLL_INTERVAL).await;

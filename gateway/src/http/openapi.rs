@@ -11,7 +11,8 @@ use super::events::CloudEvent;
 use super::problem::Told;
 use super::routes::{ApiOperation, Handler, Route};
 
-/// The serialised document, with the line breaks of doc comments removed from descriptions.
+/// The OpenAPI document as JSON. Line breaks that its descriptions inherit from doc comments are
+/// replaced by spaces.
 static DOCUMENT: LazyLock<String> = LazyLock::new(|| document().to_string().replace(r"\n", " "));
 
 const API_DESCRIPTION: &str = "HTTP API of a multi-site contact centre. If a request gets no response, or status 503 or \
@@ -132,7 +133,7 @@ fn operation(route: &Route, taken: &mut SchemaGenerator, answered: &mut SchemaGe
     operation
 }
 
-/// Returns a route's path, query and header parameters.
+/// Returns the OpenAPI parameter objects for a route's path, query and header parameters.
 fn parameters(route: &Route) -> Vec<Value> {
     let text = || json!({ "type": "string" });
     let in_path = route.path.split(['{', '}']).skip(1).step_by(2).map(|name| {
@@ -186,7 +187,7 @@ mod tests {
     /// backward compatibility checks.
     const RELEASED: &str = include_str!("openapi/released.json");
 
-    /// Returns the elements of an array, or a single value on its own.
+    /// Returns the elements of a JSON array. Any other value is returned as a one-element list.
     fn as_list(value: Option<&Value>) -> Vec<&Value> {
         match value {
             Some(Value::Array(all)) => all.iter().collect(),

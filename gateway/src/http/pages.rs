@@ -17,7 +17,7 @@ use super::workspace::WebAppConfig;
 /// The web app's static files by path, gzip-compressed by `build.rs`. None of them is confidential.
 pub(super) const FILES: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/files.rs"));
 
-/// Returns a file's content type.
+/// Returns the `Content-Type` of a static file, based on the extension of `path`.
 fn content_type(path: &str) -> &'static str {
     match path.rsplit_once('.') {
         Some((_, "css")) => "text/css; charset=utf-8",
@@ -28,7 +28,7 @@ fn content_type(path: &str) -> &'static str {
     }
 }
 
-/// Decompresses a file.
+/// Decompresses an embedded, gzip-compressed static file of the web app.
 fn text(compressed: &[u8]) -> Vec<u8> {
     let mut text = Vec::new();
     // Cannot fail: the build script compressed the file.
@@ -46,18 +46,20 @@ fn accepts_gzip(headers: &HeaderMap) -> bool {
     })
 }
 
-/// The path of the agent workspace, which shows screen pops in a frame or a window.
+/// The URL path of the agent workspace page. It gets relaxed security headers, because it shows CRM
+/// pages (screen pops) in a frame or a separate window.
 const WORKSPACE_PATH: &str = "/";
-/// The header that isolates a page from other sites' windows, whichever opened the other.
+/// The name of the HTTP header that isolates a page from cross-origin windows that it opens or that
+/// opened it.
 const OPENER_POLICY: &str = "cross-origin-opener-policy";
 
-/// The static file server.
+/// Serves the web app's static files, which are embedded in the binary.
 pub(super) struct StaticFiles {
     /// The web app's content security policy.
     csp: String,
     /// Headers sent with every file, besides the content security policy.
     headers: HeaderMap,
-    /// Contents and ETag, by path.
+    /// The gzip-compressed contents and the ETag of each static file, by URL path.
     files: HashMap<&'static str, (&'static [u8], HeaderValue)>,
 }
 
@@ -149,7 +151,8 @@ mod tests {
 
     use super::*;
 
-    /// Returns a file's text and its compressed size.
+    /// Returns the decompressed text of the embedded static file at `path`, and its compressed size
+    /// in bytes.
     fn text_and_compressed_size(path: &str) -> (String, usize) {
         let found = FILES.iter().find(|(cached, _)| *cached == path);
         let (_, file) = found.unwrap_or_else(|| panic!("there is no {path}"));

@@ -72,8 +72,8 @@ impl PreviewAction {
 }
 
 impl RequestContext {
-    /// Previews an action's effect on customers, queues and agents. An invalid action gets the same
-    /// rejection as the real one.
+    /// Predicts a supervisor action's effect on contacts, queues and agents without executing it.
+    /// An invalid action is rejected exactly as it would be if executed.
     pub async fn preview(&self, action: PreviewAction) -> Result<Response<Body>, Problem> {
         let commands = vec![stored::AnyCommand { command: Some(action.into_command()?) }];
         let request = api::PreviewRequest { linearizable: true, commands, ..Default::default() };

@@ -25,10 +25,10 @@ pub(super) struct Problem {
     /// The error code, which is also the name of its help page.
     code: String,
     detail: String,
-    /// The node's rejection, if any, with its original code and the values that the error message
-    /// mentions.
+    /// The cluster's rejection that caused this problem, if any, with its original code and the
+    /// values that its message mentions.
     rejection: Option<Box<Refused>>,
-    /// Seconds until a retry may succeed.
+    /// The `Retry-After` header: the number of seconds until a retry may succeed.
     retry_after: Option<u64>,
     /// The `Allow` header: the methods that the path supports, if the request's method is not one
     /// of them.
@@ -61,8 +61,8 @@ impl Problem {
         Self::new(StatusCode::BAD_REQUEST, "bad-request", detail)
     }
 
-    /// Creates the problem for a missing idempotency key, without which a retry is
-    /// indistinguishable from a new contact.
+    /// Creates the 400 problem for a request that creates a contact without an `Idempotency-Key`.
+    /// Without the key, a retry is indistinguishable from a new contact.
     pub fn no_idempotency_key() -> Self {
         let why = "send a unique `Idempotency-Key` and reuse it on retries, or enqueue the \
                    contact under your own ID: PUT /v1/contacts/ID";
@@ -117,7 +117,8 @@ impl Problem {
         Self::new(StatusCode::UNAUTHORIZED, "not-signed-in", "sign in")
     }
 
-    /// Adapts the problem for a web app user, who has a session rather than an API key.
+    /// Adapts the problem for a web app user: a 401 about an invalid API key becomes a prompt to
+    /// sign in. Other problems are unchanged.
     pub fn for_user(self) -> Self {
         if self.status == StatusCode::UNAUTHORIZED { Self::not_signed_in() } else { self }
     }
@@ -136,8 +137,8 @@ impl Problem {
         Self { detail, ..self }
     }
 
-    /// Returns whether this problem shows the request's key to be valid or invalid, or `None` if it
-    /// shows neither.
+    /// Returns what this error implies about the request's API key or session: `Some(true)` if a
+    /// node authenticated it, `Some(false)` if it is invalid, or `None` if unknown.
     pub fn key_validity(&self) -> Option<bool> {
         match self.status {
             StatusCode::UNAUTHORIZED => Some(false),

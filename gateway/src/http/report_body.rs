@@ -20,7 +20,8 @@ const SMALL_BODY_BYTES_MAX: usize = 1 << 20;
 pub(super) struct ReportBody {
     rest: Bytes,
     permit: Option<OwnedSemaphorePermit>,
-    /// The download deadline, after which the rest of the body is discarded.
+    /// The deadline for the client to download the report, after which the rest of the body is
+    /// discarded.
     deadline: Instant,
 }
 

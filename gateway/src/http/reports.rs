@@ -25,8 +25,8 @@ use super::request_context::RequestContext;
 use super::responses::{Body, ok};
 use super::views::{self, Attributes, Time, decode_attributes, never_null, without_nulls};
 
-/// Timeout for a report, across all nodes. A node computes one report at a time, which can take
-/// seconds.
+/// Timeout for generating a historical report, including retries on other nodes. A node computes
+/// one report at a time, which can take seconds.
 const REPORT_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Statistics for a period.
@@ -85,7 +85,8 @@ impl ClosedContact {
 }
 
 impl RequestContext {
-    /// Returns contact statistics per queue, agent or site.
+    /// Responds with a historical report of contact statistics, grouped by `subject`: queue, agent
+    /// or site.
     pub async fn get_report(
         &self,
         subject: api::ReportSubject,
@@ -136,7 +137,8 @@ impl RequestContext {
         Ok(ok(&views::as_of(list, page.freshness.as_ref())))
     }
 
-    /// Resolves a period to log time in milliseconds, using the centre's clock and time zone.
+    /// Resolves a report period to its start and optional end as log time in milliseconds, using
+    /// the cluster's clock and reporting time zone.
     async fn resolve_period(&self, period: Period) -> Result<(u64, Option<u64>), Problem> {
         let answer = self.get_cluster().await?;
         let now_ms = answer.freshness.map_or(0, |freshness| freshness.now_ms);

@@ -159,7 +159,8 @@ impl Server {
         acquire_permit(&self.session_lookups, limits::SESSION_LOOKUP_WAIT, why).await.map(Some)
     }
 
-    /// Records whether a response shows the key or session to be valid.
+    /// Records whether `response` shows the request's API key or session to be valid or invalid,
+    /// for the rate limiter and the connection limits.
     pub(super) fn record_auth_result(
         &self,
         key: &PublicKey,
@@ -267,7 +268,8 @@ impl Server {
         }
     }
 
-    /// Returns an error code's help page, to which a problem's `type` links.
+    /// Responds with the Markdown help page for an error code. The `type` field of an error
+    /// response (RFC 9457) links to this page.
     fn help_page(&self, code: &str) -> Result<Response<Body>, Problem> {
         let page = (self.help_page)(code);
         let page =

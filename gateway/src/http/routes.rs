@@ -15,7 +15,7 @@ pub use self::api::ROUTES;
 use super::limits::RequestClass;
 use super::problem::Problem;
 
-/// An HTTP method and path.
+/// An HTTP route: its method and path, its handler and its OpenAPI description.
 #[derive(Debug)]
 pub struct Route {
     /// The HTTP method, such as `GET`.
@@ -28,17 +28,18 @@ pub struct Route {
     /// The allowed query parameters.
     pub parameters: &'static [Parameter],
     pub(super) handler: Handler,
-    /// The route's OpenAPI description. The web app's own routes are not documented.
+    /// The route's OpenAPI operation id, summary and description. Empty for routes that only the
+    /// web app uses.
     pub(super) docs: RouteDocs,
     /// The schema of the request body.
     pub(super) request_schema: Option<SchemaOf>,
     /// The schema of the response body.
     pub(super) response_schema: Option<SchemaOf>,
-    /// The success statuses, with their descriptions.
+    /// The HTTP status codes that the route returns on success, each with its OpenAPI description.
     pub(super) statuses: &'static [(u16, &'static str)],
 }
 
-/// Generates the schema of a type.
+/// A function that generates the JSON schema of a request or response body.
 pub(super) type SchemaOf = fn(&mut SchemaGenerator) -> Schema;
 
 /// A route's OpenAPI operation id, summary and description, which names the required roles.
@@ -49,10 +50,10 @@ pub(super) struct RouteDocs {
     pub description: &'static str,
 }
 
-/// A query parameter.
+/// A query parameter that a route accepts, with its OpenAPI description and schema.
 #[derive(Clone, Copy, Debug)]
 pub struct Parameter {
-    /// The parameter's name.
+    /// The parameter's name in the URL query string.
     pub name: &'static str,
     pub(super) description: &'static str,
     pub(super) schema: fn() -> Value,
@@ -69,16 +70,17 @@ pub(super) enum Handler {
     OpenApi,
     /// Serves an error's help page.
     ErrorHelp,
-    /// Calls the cluster on behalf of a key's or session's owner.
+    /// Runs a public API operation on the cluster, on behalf of the owner of the request's API key
+    /// or session.
     Api(ApiOperation),
     /// Calls the cluster for a wallboard, which may authenticate with its own API key instead of a
     /// user session.
     Wallboard(ApiOperation),
-    /// Serves a request of the web app.
+    /// Runs an operation that only the web app uses, such as signing in or an agent action.
     WebApp(WebAppOperation),
 }
 
-/// A public API operation.
+/// An operation of the public REST API, to which a route dispatches.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum ApiOperation {
     ListContacts,
@@ -106,7 +108,8 @@ pub(super) enum ApiOperation {
     Watch,
 }
 
-/// A supervisor action, not available to API keys.
+/// An HTTP operation with which a supervisor manages agents, contacts or queues. It requires a
+/// signed-in user; API keys are rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum SupervisorAction {
     SetAgentState,
@@ -119,7 +122,8 @@ pub(super) enum SupervisorAction {
     ReopenQueue,
 }
 
-/// A web app operation.
+/// An HTTP operation that only the web app uses, such as signing in. It is not part of the public
+/// API.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum WebAppOperation {
     SignIn,
@@ -162,7 +166,8 @@ pub(super) enum UserOperation {
     GetNames,
     GetPhone,
     GetCallbacks,
-    /// Turns the current browser into a wallboard.
+    /// Creates a wallboard API key and stores it in a cookie, which turns the requesting browser
+    /// into a wallboard.
     CreateWallboard,
     Preview,
 }
@@ -199,7 +204,8 @@ const fn wallboard_route(path: &'static str, calls: &'static str, what: ApiOpera
     route("GET", path, Some(calls), Handler::Wallboard(what))
 }
 
-/// Creates an undocumented parameter that only the web app sends.
+/// Declares a query parameter that only the web app sends, and that therefore has no OpenAPI
+/// description.
 pub(super) const fn internal_parameter(name: &'static str) -> Parameter {
     text(name, "")
 }
@@ -387,7 +393,8 @@ impl Route {
         matches!(self.handler, Handler::WebApp(_) | Handler::Api(ApiOperation::Supervisor(_)))
     }
 
-    /// Returns whether the route accepts user sessions. Only API clients may create contacts.
+    /// Returns whether a session cookie may authenticate a request to this route. Routes that
+    /// create or withdraw contacts accept only API keys.
     pub(super) fn accepts_sessions(&self) -> bool {
         let is_administration = matches!(
             self.handler,
@@ -396,9 +403,9 @@ impl Route {
         self.method == "GET" || self.requires_session() || is_administration
     }
 
-    /// Returns the route's methods. HEAD is GET without the body (RFC 9110, section 9.3.2). The web
-    /// app's own routes exclude it, since some have side effects, such as starting an agent's
-    /// session.
+    /// Returns the HTTP methods that the route accepts. A GET route also accepts HEAD (RFC 9110,
+    /// section 9.3.2), unless only the web app uses it: some of those have side effects, such as
+    /// starting an agent's session.
     fn methods(&self) -> &[&'static str] {
         match self.method {
             "GET" if !matches!(self.handler, Handler::WebApp(_)) => &["GET", "HEAD"],
@@ -406,8 +413,8 @@ impl Route {
         }
     }
 
-    /// Matches `path`. Returns its path parameter (empty if the route has none), or `None` if it
-    /// does not match.
+    /// Matches a request's `path` against the route. Returns the value of the path parameter (empty
+    /// if the route has none), or `None` if the path does not match.
     fn match_path(&self, path: &str) -> Option<String> {
         let (mut wanted, mut given) = (self.path.split('/'), path.split('/'));
         let mut name = String::new();

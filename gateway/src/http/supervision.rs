@@ -21,7 +21,7 @@ use super::responses::{Body, DONE, ok};
 use super::routes::SupervisorAction;
 use super::views::Grade;
 
-/// An agent's grade for each queue.
+/// An agent's grade (routing priority, from 1, first, to 10) in each queue, by queue id.
 pub(super) type Grades = BTreeMap<String, Grade>;
 
 /// A move of an agent to other queues.
@@ -166,7 +166,8 @@ impl RequestContext {
         self.submit_change(idempotency, reason, wrap_config_command(Command::EndMove(end))).await
     }
 
-    /// Submits a change whose response carries no data.
+    /// Commits a supervisor's command idempotently, with `reason` for the audit log, and responds
+    /// with a bare acknowledgement.
     pub async fn submit_change(
         &self,
         idempotency: &Idempotency,
@@ -177,7 +178,8 @@ impl RequestContext {
         Ok(ok(&DONE))
     }
 
-    /// Rings a supervisor's phone to monitor a conversation.
+    /// Rings a supervisor's phone and joins it to the conversation of `contact`, in monitor,
+    /// whisper or barge mode.
     async fn monitor(
         &self,
         contact: &str,

@@ -17,7 +17,8 @@ use super::*;
 
 const KEY: &str = "Authorization: Bearer qc_aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa\r\n";
 
-/// Creates an identity for a cluster that does not exist.
+/// Creates a gateway identity, stored in `dir`, for a fictitious cluster whose only node is at
+/// `endpoint`.
 pub(super) fn identity(dir: &Path, endpoint: SocketAddr) -> Identity {
     let mut parameters = CertificateParams::default();
     let name = format!("spiffe://{:032x}.quorumcall.internal/principal/gateway", 7);
@@ -31,7 +32,7 @@ pub(super) fn identity(dir: &Path, endpoint: SocketAddr) -> Identity {
     Identity::load(&path).expect("an identity")
 }
 
-/// A gateway whose node accepts connections but never responds.
+/// A test gateway whose only cluster node accepts connections but never responds.
 struct IsolatedGateway {
     address: SocketAddr,
     _unresponsive: TcpListener,
@@ -55,7 +56,8 @@ impl IsolatedGateway {
         Self { address, _unresponsive: unresponsive }
     }
 
-    /// Sends a request and returns the raw response.
+    /// Sends an HTTP request to the test gateway and returns the raw response. `request` is the
+    /// method and path.
     async fn request(&self, request: &str, headers: &str, body: &str) -> String {
         let length = body.len();
         let request = format!(

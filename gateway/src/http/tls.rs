@@ -13,8 +13,9 @@ use rustls::version::TLS13;
 
 use super::config::TlsFiles;
 
-/// The modification and status-change times of the certificate and key files, in seconds and
-/// nanoseconds. The status-change time shows when a file has become readable.
+/// The modification time (mtime) and status-change time (ctime) of the certificate file and the key
+/// file, each as seconds and nanoseconds. The ctime is included to detect a permission change that
+/// makes a file readable.
 type FileTimestamps = [Option<[i64; 4]>; 2];
 
 pub(super) struct Certificates {

@@ -42,7 +42,8 @@ pub(super) fn now_ms() -> u64 {
 #[schemars(inline, extend("format" = "date-time"))]
 pub(super) struct Time(String);
 
-/// Formats a log time. Returns `None` if it is out of range.
+/// Formats a log time (milliseconds since the Unix epoch) in RFC 3339. Returns `None` if it is out
+/// of range.
 pub(super) fn format_time(ms: u64) -> Option<Time> {
     let ms = i64::try_from(ms).ok()?;
     Timestamp::from_millisecond(ms).ok().map(|time| Time(time.to_string()))
@@ -75,7 +76,8 @@ impl<T: JsonSchema> JsonSchema for AsOf<T> {
         T::schema_name()
     }
 
-    /// Returns the response's schema, which may be a reference, with `as_of` added.
+    /// Returns the JSON schema of the wrapped response type `T`, which may be a `$ref`, with the
+    /// `as_of` property added.
     fn json_schema(generator: &mut SchemaGenerator) -> Schema {
         let mut as_of = generator.subschema_for::<Option<Time>>();
         as_of.insert("description".to_owned(), json!("The time at which this data was current."));
@@ -91,8 +93,9 @@ pub(super) fn as_of<T>(response: T, freshness: Option<&api::Freshness>) -> AsOf<
     AsOf { answer: response, as_of: freshness.and_then(|freshness| format_time(freshness.now_ms)) }
 }
 
-/// Merges the variants of a schema into one object with all their fields, so that clients need not
-/// distinguish them.
+/// Flattens the `anyOf` variants of a JSON schema into one object with all their fields, so that
+/// API clients need not distinguish the variants. Only fields that every variant requires stay
+/// required.
 fn merge_variants(schema: &mut Schema) {
     let forms = schema.remove("anyOf");
     let forms = forms.as_ref().and_then(Value::as_array).map_or(&[][..], Vec::as_slice);

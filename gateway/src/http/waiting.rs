@@ -48,7 +48,8 @@ pub(super) struct Closure {
 }
 
 impl Closure {
-    /// Converts the request into a command that closes `queue`, and the reason for the audit log.
+    /// Converts a supervisor's request into the command that closes `queue`. Also returns the
+    /// reason for the audit log.
     fn into_command(
         self,
         queue: &str,
@@ -76,7 +77,8 @@ impl RequestContext {
         self.submit_change(once, reason, wrap_contact_command(command)).await
     }
 
-    /// Removes a waiting contact.
+    /// Removes a waiting contact from its queue on behalf of a supervisor, who must give a reason
+    /// for the audit log.
     pub async fn remove_contact(
         &self,
         id: &str,
@@ -102,7 +104,7 @@ impl RequestContext {
         self.submit_change(once, reason, wrap_config_command(command)).await
     }
 
-    /// Reopens a closed queue.
+    /// Reopens a temporarily closed queue early, on behalf of a supervisor.
     pub async fn reopen_queue(
         &self,
         id: &str,

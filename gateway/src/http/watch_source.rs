@@ -16,7 +16,8 @@ use super::nodes::Nodes;
 /// Timeout for one node to start an event watch.
 const NODE_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// The parameters of a watch: the nodes, the caller and the event kinds.
+/// The parameters for opening an event watch: the nodes to try, the credentials to use and the
+/// event kinds to receive.
 pub(super) struct WatchSource {
     pub nodes: Arc<Nodes>,
     /// The credentials on whose behalf the watch runs, or `None` for the gateway's own identity.
@@ -24,7 +25,7 @@ pub(super) struct WatchSource {
     pub kinds: Vec<Kind>,
 }
 
-/// The result of requesting a watch from each node.
+/// The result of trying each node once to open an event watch.
 pub(super) enum WatchAttempt {
     Established(Box<Watch>),
     /// No node retains the events after the requested cursor. Holds the earliest cursor from which

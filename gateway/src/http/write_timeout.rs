@@ -13,7 +13,8 @@ use tokio::time::{Sleep, sleep};
 pub(super) struct WriteTimeout<S> {
     stream: S,
     timeout: Duration,
-    /// The deadline of the pending write, if any.
+    /// The timer that fails the currently blocked write when it expires, or `None` if no write is
+    /// blocked.
     deadline: Option<Pin<Box<Sleep>>>,
 }
 

@@ -7,14 +7,17 @@ use super::PostError;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum AddressScope {
     Public,
-    /// Loopback and private networks.
+    /// Loopback and private network addresses, which outbound requests may reach only if they are
+    /// allowlisted.
     Private,
-    /// Addresses that are never a legitimate server: multicast, documentation and link-local. Cloud
-    /// metadata services issue credentials on link-local addresses.
+    /// Addresses that outbound requests may never reach, such as multicast, documentation and
+    /// link-local ranges. Link-local is blocked because cloud metadata services issue credentials
+    /// there.
     Special,
 }
 
-/// Checks that requests to `address` are permitted.
+/// Checks that an outbound request may connect to `address`. Private addresses and plain HTTP
+/// require an entry in `private_allowlist`; special-purpose addresses are always rejected.
 pub(super) fn check_address(
     address: IpAddr,
     private_allowlist: &[IpAddr],

@@ -25,14 +25,17 @@ use tokio_rustls::TlsConnector;
 
 use super::{Post, PostError, PostResponse, address_filter};
 
-/// The maximum number of resolved addresses to try concurrently.
+/// The maximum number of an external server's resolved IP addresses to which connections are
+/// attempted concurrently.
 const ADDRESSES_MAX: usize = 4;
-/// The maximum size of a response head, in bytes.
+/// The maximum size, in bytes, of the status line and headers in a response from an external
+/// server.
 const HEAD_BYTES_MAX: usize = 16 << 10;
 /// The maximum number of bytes drained from an ignored response body to make the connection
 /// reusable.
 const DRAIN_BYTES_MAX: usize = 64 << 10;
-/// The timeout for draining an ignored response body.
+/// The timeout for reading and discarding an unneeded HTTP response body, which is done so that the
+/// connection can be reused.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(1);
 /// Paths of the system CA bundle on Debian, Red Hat, Alpine and macOS, and SUSE.
 const CA_BUNDLE_PATHS: [&str; 4] = [
@@ -42,7 +45,7 @@ const CA_BUNDLE_PATHS: [&str; 4] = [
     "/etc/ssl/ca-bundle.pem",
 ];
 
-/// The scheme, host and port of a URL.
+/// An external HTTP server, identified by the scheme, host and port of a URL.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct RemoteServer {
     pub is_https: bool,
@@ -71,7 +74,8 @@ pub(super) struct Connection {
 }
 
 impl Connection {
-    /// Connects to `server` at one of its permitted addresses.
+    /// Resolves the host name of `server` and connects to one of its IP addresses that the address
+    /// filter permits.
     pub async fn open(
         server: &RemoteServer,
         private_allowlist: &[IpAddr],
@@ -115,7 +119,7 @@ impl Connection {
         !self.sender.is_closed()
     }
 
-    /// Sends a request and reads the response.
+    /// Sends `post` as an HTTP `POST` request on this connection and reads the response.
     pub async fn send(
         &mut self,
         server: &RemoteServer,

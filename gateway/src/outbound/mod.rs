@@ -31,26 +31,29 @@ use tokio_rustls::TlsConnector;
 use self::connection::{Connection, RemoteServer};
 pub use self::signature::Secret;
 
-/// The maximum number of idle connections per server. A new connection costs three round trips, and
-/// a CRM may be far away.
+/// The maximum number of idle connections pooled per external server. Pooling saves the three round
+/// trips of a new connection, which matters for a distant CRM.
 const IDLE_CONNECTIONS_MAX: usize = 16;
-/// The idle timeout of pooled connections, shorter than that of most servers.
+/// How long an outbound connection may stay idle in the pool. Shorter than the idle timeout of most
+/// HTTP servers.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(30);
-/// The maximum lifetime of a connection, so that DNS changes take effect.
+/// The maximum lifetime of a pooled connection to an external server, so that DNS changes take
+/// effect.
 const CONNECTION_LIFETIME: Duration = Duration::from_secs(600);
-/// The maximum number of concurrent connection attempts per server. Each occupies one of the
-/// runtime's 512 blocking threads while DNS is unresponsive.
+/// The maximum number of concurrent connection attempts per external server. While DNS is
+/// unresponsive, each attempt occupies one of the runtime's 512 blocking threads.
 const CONNECTING_MAX: usize = 64;
 /// The timeout for connecting to an external server. It may exceed a request's own timeout, so that
 /// a slow connection to a distant server can still complete and enter the pool.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(15);
 
-/// A `POST` request with a JSON body.
+/// An outbound HTTP `POST` request with a JSON body, sent to a CRM or a webhook receiver.
 #[derive(Clone, Copy)]
 pub(crate) struct Post<'a> {
     /// The request URL.
     pub url: &'a str,
-    /// The allowlist of private addresses. Plain HTTP is permitted only to these.
+    /// The private IP addresses to which this request may connect. Plain HTTP is permitted only to
+    /// these addresses.
     pub private_allowlist: &'a [IpAddr],
     /// Additional headers, which may override `content-type`.
     pub headers: &'a HeaderMap,
@@ -62,14 +65,15 @@ pub(crate) struct Post<'a> {
     pub response_bytes_max: Option<usize>,
 }
 
-/// A response with any status code.
+/// The status code and body of an external server's response to a `POST` request. The status may be
+/// an error.
 #[derive(Debug)]
 pub(crate) struct PostResponse {
     pub status: StatusCode,
     pub body: Bytes,
 }
 
-/// The reason a request produced no response.
+/// The reason why an outbound `POST` request produced no usable response.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum PostError {
     #[error("no response before the timeout")]
@@ -109,11 +113,13 @@ pub(crate) fn reload_trust_store() {
     }
 }
 
-/// An HTTP client for external servers.
+/// An HTTP client with connection pooling, for requests to external servers such as CRMs and
+/// webhook receivers.
 pub(crate) struct OutboundClient {
     tls: Result<TlsConnector, rustls::Error>,
     pool: Arc<Pool>,
-    /// Permits for connection attempts, per server, so that an unresponsive server delays no other.
+    /// Semaphores that limit concurrent connection attempts. There is one per server, so that an
+    /// unresponsive server does not delay connections to other servers.
     connect_permits: Mutex<HashMap<RemoteServer, Arc<Semaphore>>>,
 }
 
@@ -131,8 +137,8 @@ impl OutboundClient {
         }
     }
 
-    /// Sends a request. The server may receive it twice if it closes a pooled connection at the
-    /// same moment.
+    /// Sends a `POST` request and returns the response. The request is retried if a pooled
+    /// connection breaks, so the server may receive it twice.
     pub async fn post(&self, post: Post<'_>) -> Result<PostResponse, PostError> {
         let url: Uri = post.url.parse().map_err(|_| PostError::InvalidUrl)?;
         let server = RemoteServer::of(&url).ok_or(PostError::InvalidUrl)?;
@@ -172,7 +178,8 @@ impl OutboundClient {
         Ok(answer)
     }
 
-    /// Opens a connection. If the request is cancelled first, the connection goes into the pool.
+    /// Opens a new connection to `server`. If the returned future is dropped, the attempt continues
+    /// in the background and the connection goes into the pool.
     async fn open(
         &self,
         server: &RemoteServer,
@@ -205,7 +212,8 @@ impl OutboundClient {
         turns.or_insert_with(|| Arc::new(Semaphore::new(CONNECTING_MAX))).clone()
     }
 
-    /// Warms the pool with a connection for the next request.
+    /// Opens a pooled connection to the server of `url` in advance, unless there is a usable one,
+    /// so that the next request need not wait for a handshake.
     pub async fn warm_up(&self, url: &str, private_allowlist: &[IpAddr]) {
         let Some(server) = url.parse::<Uri>().ok().and_then(|url| RemoteServer::of(&url)) else {
             return;

@@ -26,7 +26,9 @@ impl Secret {
         (24..=64).contains(&bytes.len()).then_some(Self(bytes))
     }
 
-    /// Returns the signature headers for a request. `id` must be ASCII, and the same for retries.
+    /// Returns the Standard Webhooks headers (`webhook-id`, `webhook-timestamp` and
+    /// `webhook-signature`) for a request with this `body`. The message `id` must be ASCII, and the
+    /// same for retries.
     pub(crate) fn sign(&self, id: &str, timestamp: SystemTime, body: &[u8]) -> HeaderMap {
         let seconds =
             timestamp.duration_since(UNIX_EPOCH).unwrap_or_default().as_secs().to_string();

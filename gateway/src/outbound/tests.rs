@@ -17,11 +17,12 @@ use tokio_rustls::TlsAcceptor;
 
 use super::*;
 
-/// A timeout that no successful operation reaches.
+/// The timeout for steps in these tests, long enough that only a failing test reaches it.
 const TEST_TIMEOUT: Duration = Duration::from_secs(10);
 const LOOPBACK: [IpAddr; 1] = [IpAddr::V4(Ipv4Addr::LOCALHOST)];
 
-/// A mock server.
+/// A local HTTP server that stands in for a CRM or another external server in tests, and records
+/// the requests it receives.
 pub(crate) struct MockServer {
     pub address: SocketAddr,
     traffic: Arc<Traffic>,
@@ -30,7 +31,8 @@ pub(crate) struct MockServer {
 #[derive(Default)]
 struct Traffic {
     connections: AtomicUsize,
-    /// Heads and bodies of requests.
+    /// The head (request line and headers) and body of each HTTP request that the mock server has
+    /// received.
     requests: Mutex<Vec<(String, String)>>,
 }
 
@@ -39,7 +41,8 @@ struct Traffic {
 pub(crate) enum MockBehaviour {
     /// Responds with the given HTTP status and body.
     Respond(u16, String),
-    /// Responds, then closes the connection without notice.
+    /// Responds to the request, then closes the connection without announcing it in a
+    /// `Connection: close` header.
     RespondAndClose,
     Stall,
 }
@@ -86,7 +89,8 @@ impl MockServer {
     }
 }
 
-/// Serves requests until the connection closes.
+/// Serves the mock server's HTTP requests on one connection according to `behaviour`, recording
+/// them in `traffic`, until the connection closes.
 async fn serve_connection(
     stream: impl AsyncRead + AsyncWrite + Unpin,
     traffic: &Traffic,

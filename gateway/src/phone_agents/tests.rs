@@ -6,7 +6,8 @@ fn at(phone: &str) -> stored::Phone {
     stored::Phone { name: phone.into(), site: "kyiv".into() }
 }
 
-/// Returns a session on phone 201 with no replies yet, and its event receiver.
+/// Returns a new phone-only agent session on phone 201, which has had no reply from the cluster
+/// yet, and the receiver of its events.
 fn session() -> (PhoneSession, mpsc::UnboundedReceiver<PhoneAgentEvent>) {
     let (news, events) = mpsc::unbounded_channel();
     let (endpoints, placement) = (watch::channel(Vec::new()).1, watch::Sender::default());

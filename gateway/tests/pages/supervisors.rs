@@ -42,8 +42,9 @@ fn assignments(id: &str) -> Vec<Assignment> {
     vec![Assignment { queue: queue(id), grade: Grade::new(1).expect("a grade") }]
 }
 
-/// Builds a centre in which Anna serves billing in Kyiv in the evening and is temporarily
-/// reassigned to sales in Lviv, Borys serves loans in Lviv, and Vera supervises.
+/// Builds the test centre. Agent Anna is in the evening team and serves billing in Kyiv, but is
+/// temporarily reassigned to sales in Lviv. Agent Borys serves loans in Lviv, and Vera is a
+/// supervisor.
 fn centre() -> Centre {
     let init = ClusterCommand::Init {
         cluster: label("test"),
@@ -120,7 +121,8 @@ fn subsets(names: &[&'static str]) -> Vec<Vec<&'static str>> {
     choices
 }
 
-/// Returns what a supervisor with this scope may change.
+/// Returns, as JSON, the queues, sites, agents and contacts that the nodes allow a supervisor with
+/// `scope` to manage.
 fn allowed_changes(scope: &Scope, agents: &[&Agent]) -> Value {
     let queues: Vec<&str> = QUEUES.into_iter().filter(|id| scope.has_queue(&queue(id))).collect();
     let sites: Vec<&str> = SITES.into_iter().filter(|id| scope.has_site(&site(id))).collect();

@@ -173,7 +173,8 @@ fn sample_objects(populated: bool) -> [Object; 8] {
     ]
 }
 
-/// Returns screen pop rules with either a framed page or a CRM lookup.
+/// Returns a sample screen pop configuration, with an embedded CRM page if `is_page` is set and
+/// with a CRM lookup otherwise.
 fn screen_pop(is_page: bool) -> ScreenPopRules {
     let url = CardUrl::new("https://crm.example/?phone={from}").unwrap();
     let page = is_page.then_some(CardPage { url, framed: true, by_hand: true });
@@ -209,7 +210,8 @@ fn webhook_progress() -> WebhookProgress {
     }
 }
 
-/// Returns a fully populated break reason code, or a disposition code.
+/// Returns a fully populated sample break reason code if `is_break` is set, and a sample
+/// disposition code otherwise.
 fn code(is_break: bool) -> CodeConfig {
     let names = ["en", "uk"]
         .map(|language| Translation { language: Language::new(language).unwrap(), name: label() });

@@ -30,7 +30,8 @@ use crate::time::Millis;
 
 macro_rules! groups {
     ($($group:ident($inner:ident)),+ $(,)?) => {
-        /// Returns the names of all commands. A new command fails a test until it has a sample.
+        /// Returns the names of all command variants. A test uses the list to check that every
+        /// command has a sample.
         pub(super) fn variants() -> Vec<&'static str> {
             [$($inner::VARIANTS),+].concat()
         }
@@ -80,7 +81,8 @@ pub(super) fn enqueue() -> Submission {
     }
 }
 
-/// Returns all sample commands, each with and without a request and reason.
+/// Returns submissions of all sample commands, each both with and without a request id and audit
+/// reason.
 pub(super) fn submissions() -> Vec<Submission> {
     let mut commands: Vec<Command> = Vec::new();
     commands.extend(cluster().into_iter().map(Command::from));

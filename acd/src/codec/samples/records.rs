@@ -127,7 +127,7 @@ fn history_events() -> Vec<HistoryEntry> {
     (0_u64..).zip(all).map(after).collect()
 }
 
-/// Returns a minimal history chunk and a fully populated one.
+/// Returns two sample chunks of a long contact history, one minimal and one fully populated.
 pub(crate) fn history_chunks() -> Vec<HistoryChunk> {
     let first = HistoryChunk {
         arrived: TIMESTAMP,

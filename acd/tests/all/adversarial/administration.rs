@@ -101,7 +101,7 @@ pub fn site(world: &Driver, rng: &mut TestRng) -> Submission {
     by(OPERATOR, command)
 }
 
-/// Generates a drill command.
+/// Generates a random command that starts, aborts or ends a site-failure drill.
 pub fn drill_command(world: &Driver, rng: &mut TestRng) -> Submission {
     let last = world.model.drills.last();
     let id = |rng: &mut TestRng| match last {
@@ -217,8 +217,9 @@ pub fn config(world: &Driver, rng: &mut TestRng) -> Submission {
     if rng.percent(25) { to_full_put(rng, submission) } else { submission }
 }
 
-/// Converts a command that creates or updates an object into a `Put` of the object with all its
-/// fields. Any other command is returned unchanged.
+/// Converts a command that creates or updates a configuration object, such as a queue, into the
+/// generic `Put` command, which sets all of the object's fields. Any other command is returned
+/// unchanged.
 fn to_full_put(rng: &mut TestRng, submission: Submission) -> Submission {
     let put = |object: Object, expected| Put { expected, ..Put::new(object) }.into();
     let command = match submission.command {

@@ -78,8 +78,8 @@ pub fn enqueue(world: &mut Driver, rng: &mut TestRng) -> Submission {
     by(&who, ContactCommand::Enqueue(command))
 }
 
-/// Generates commands that schedule more simultaneous callbacks than one log entry can fire, plus a
-/// later deadline on every queue, agent and site.
+/// Generates commands that make more callbacks due at `not_before` than the state machine fires
+/// deadlines in one log entry. They also set a later deadline on every queue, agent and site.
 pub fn deadline_burst(world: &mut Driver, not_before: LogTime) -> Vec<Submission> {
     let mut queues = world.model.queues.values().map(|q| &q.config);
     let queue = queues.find(|q| q.channels.contains(Channel::Callback)).map(|q| q.id.clone());
@@ -219,7 +219,8 @@ pub fn streams(world: &Driver, rng: &mut TestRng) -> Submission {
     }
 }
 
-/// Returns a duration that is usually valid and occasionally too long.
+/// Returns a random duration for a command: usually a few seconds, but occasionally above the
+/// allowed maximum.
 pub fn random_duration(rng: &mut TestRng) -> Millis {
     if rng.percent(97) { rng.seconds(&[1, 10, 40]) } else { Millis(401 * 86_400_000) }
 }

@@ -38,8 +38,8 @@ pub fn submit_random_entry(world: &mut Driver, seed: u64) -> Result<(), String> 
     world.apply_entry(entry).map(|_| ())
 }
 
-/// Submits a large log entry after a gap of `delay_ms`, in which more deadlines may have become due
-/// than one entry can fire.
+/// Advances the clock by `delay_ms` and submits one log entry of 100 random commands. By then, more
+/// deadlines may be due than one entry can fire.
 pub fn submit_after_gap(
     world: &mut Driver,
     rng: &mut TestRng,
@@ -98,7 +98,8 @@ fn command(world: &mut Driver, rng: &mut TestRng) -> Submission {
     }
 }
 
-/// Randomly perturbs a submission with a wrong principal, a repeated request or a reason.
+/// Randomly varies a submission: occasionally replaces its principal, or adds an audit reason and a
+/// request id that may duplicate an earlier one.
 fn perturb(submission: &mut Submission, world: &Driver, rng: &mut TestRng) {
     if rng.percent(3) {
         submission.principal = random_principal(rng);
@@ -143,8 +144,8 @@ pub fn leader_principal(world: &Driver) -> String {
     format!("node-{}", first.map_or(1, |node| node.0))
 }
 
-/// Returns a contact that satisfies `predicate`, or occasionally any live, closed or unknown
-/// contact.
+/// Returns the id of a random contact that satisfies `predicate` or, occasionally, of any live,
+/// closed or unknown contact.
 pub fn random_contact(
     world: &Driver,
     rng: &mut TestRng,
@@ -376,7 +377,8 @@ fn outbound_call(
     by(who, command)
 }
 
-/// Generates a supervisor command on a contact.
+/// Generates a random supervisor command that monitors, moves or removes a contact, or plays back
+/// its recording.
 fn supervisor_command(world: &Driver, rng: &mut TestRng) -> Submission {
     if rng.percent(15) {
         let contact = random_contact(world, rng, Contact::is_talking);
@@ -401,7 +403,8 @@ fn supervisor_command(world: &Driver, rng: &mut TestRng) -> Submission {
     by(OPERATOR, ContactCommand::Remove { contact })
 }
 
-/// Generates a single-node recovery, usually from an existing node and sometimes from a new one.
+/// Generates a disaster recovery command that leaves one node as the cluster's only member. The
+/// node is usually an existing member and sometimes a new one.
 fn recovery_command(world: &Driver, rng: &mut TestRng) -> Submission {
     let next = NodeId(world.model.last_node + 1_001);
     let node = match rng.below(20) {

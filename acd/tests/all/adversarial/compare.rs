@@ -22,8 +22,8 @@ fn check_eq<T: PartialEq + Debug>(what: &str, is: T, should: T) -> CheckResult {
     Err(format!("{what}:\n  centre {is:?}\n  model  {should:?}"))
 }
 
-/// Checks that replies are equal and that rejections have the same code. Hashes are ignored,
-/// because the model has none.
+/// Checks that the state machine and the reference model gave a command the same reply or the same
+/// rejection code. Checkpoint hashes are ignored, because the model computes none.
 pub fn compare_outcomes(actual: &Outcome, expected: &Outcome) -> CheckResult {
     match (actual, expected) {
         (Ok(Reply::Checkpoint { .. }), Ok(Reply::Checkpoint { .. })) => Ok(()),
@@ -33,8 +33,8 @@ pub fn compare_outcomes(actual: &Outcome, expected: &Outcome) -> CheckResult {
     }
 }
 
-/// Formats an event without the parts that the model cannot know: hashes, undo commands, audit
-/// links and rejection messages.
+/// Formats an event for comparison with the reference model, omitting what the model cannot
+/// predict: hashes, undo commands, audit chain links and rejection messages.
 fn comparable(event: &Event) -> String {
     match event {
         Event::Checkpoint { index, .. } => format!("Checkpoint {index}"),

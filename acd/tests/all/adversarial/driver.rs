@@ -14,10 +14,11 @@ use super::compare;
 use super::coverage::Coverage;
 use crate::model::{Model, Outcome};
 
-/// Number of log entries between two restores of the centre from a snapshot.
+/// Number of log entries after which the test replaces the state machine with a copy restored from
+/// its own snapshot.
 const RESTORE_INTERVAL: u64 = 7;
 
-/// Number of most recent log entries printed when a random sequence fails.
+/// Number of most recent log entries printed when a randomised test fails.
 const TRACE_ENTRIES_SHOWN: usize = 40;
 
 pub struct Driver {
@@ -28,13 +29,13 @@ pub struct Driver {
     pub index: u64,
     /// The timestamp of the next log entry.
     pub timestamp: LogTime,
-    /// Approximate time between log entries, in ms.
+    /// Approximate simulated time between generated log entries, in ms.
     pub pace: u64,
     /// All commands submitted so far, kept so that the test can retry them.
     pub past_submissions: Vec<Submission>,
-    /// Tokens of all past offers.
+    /// The contact id and token of every offer made so far.
     pub tokens: Vec<(ContactId, OfferToken)>,
-    /// Number of contact ids allocated.
+    /// Number of contact ids that the test has generated so far.
     pub contact_count: u64,
     pub coverage: Coverage,
     /// The log entries applied so far, kept for failure reports.
@@ -115,9 +116,10 @@ impl Driver {
         Ok(outcomes)
     }
 
-    /// Every `RESTORE_INTERVAL` entries, compares the centre with its replica and replaces the
-    /// centre with a copy restored from a snapshot, which must behave identically from then on. The
-    /// replica is never replaced. Both are checked in full.
+    /// Every `RESTORE_INTERVAL` log entries, checks that the centre under test and its replica have
+    /// the same state hash, then replaces the centre with a copy restored from its snapshot. The
+    /// replica is never replaced, so it exposes any later difference. The invariants of both are
+    /// checked.
     fn restore_if_due(&mut self) -> Result<(), String> {
         if !self.index.is_multiple_of(RESTORE_INTERVAL) {
             return Ok(());

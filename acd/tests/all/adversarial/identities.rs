@@ -13,8 +13,8 @@ use super::driver::Driver;
 use super::initial_state::{GATEWAY, OPERATOR, by, ingress_name, principal};
 use super::rng::TestRng;
 
-/// Generates an invitation or a password deletion. `serial` and `expires`, which are already
-/// random, serve as the source of randomness.
+/// Generates a command that invites a user to set a password, or deletes a password. The random
+/// values `serial` and `expires` decide which, so that no further random numbers are drawn.
 fn password_command(
     world: &Driver,
     who: PrincipalId,

@@ -21,7 +21,7 @@ pub fn by(who: &str, command: impl Into<Command>) -> Submission {
     Submission::new(principal(who), command.into())
 }
 
-/// Returns the name of a site's ingress.
+/// Returns the principal name of the test ingress at `site`, such as `edge-kyiv`.
 pub fn ingress_name(site: &str) -> String {
     format!("edge-{site}")
 }

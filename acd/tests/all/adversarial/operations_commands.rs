@@ -21,8 +21,8 @@ pub fn random_elevation(world: &Driver, rng: &mut TestRng) -> Seq {
     some.copied().unwrap_or(Seq(rng.below(2) * rng.below(400)))
 }
 
-/// Generates a sign-in with or without a session. The already drawn `duration` serves as the source
-/// of randomness.
+/// Generates a sign-in command, which usually opens a session that lasts for `duration`. Its other
+/// fields are derived from the random `duration`, so that no further random numbers are drawn.
 fn sign_in(world: &Driver, duration: Millis) -> OperationsCommand {
     let chance = duration.0;
     let session = NewSession {

@@ -9,8 +9,8 @@ use super::configs::{self, QUEUES, label};
 use super::driver::Driver;
 use super::initial_state::{GATEWAY, OPERATOR, by};
 
-/// Generates a webhook command from `seed` alone, so that it does not affect the sequence's other
-/// random draws.
+/// Generates a random webhook command from `seed` alone, so that it does not disturb the random
+/// number generator used for the test's other commands.
 pub fn webhook_command(world: &Driver, mut seed: u64) -> Submission {
     let mut below = |limit| {
         let drawn = seed % limit;

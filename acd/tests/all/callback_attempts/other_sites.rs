@@ -205,10 +205,10 @@ fn late_no_line_report_triggers_prompt_retry() {
     assert_eq!(s.state("now"), "offered");
 }
 
-/// Test cases for a callback whose connector is lost after an agent accepts it, as (seconds since
-/// acceptance, expected stage). The three times fall within the connect timeout, within the retry
-/// pause, and after both, when the callback is held back only because the call may still be in
-/// progress.
+/// Test cases for a callback whose PBX connector is lost after an agent accepts it, as (seconds
+/// since acceptance, expected contact stage). The first time is within the connect timeout and the
+/// second within the pause before a retry. At the third, the callback is delayed only because the
+/// original call may still be in progress.
 const LOST_SINCE: [(u64, &str); 3] = [(10, "accepted"), (60, "scheduled"), (31 * 60, "stranded")];
 
 #[test]

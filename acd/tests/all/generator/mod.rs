@@ -63,7 +63,8 @@ impl CommandGenerator {
         format!("a{}", self.below(AGENTS))
     }
 
-    /// Returns the id of a recent contact, which usually exists.
+    /// Returns the id of one of the 25 most recently generated contacts, which usually still
+    /// exists.
     fn contact_name(&mut self) -> String {
         let recent = self.contacts.min(25);
         let back = self.below(recent.max(1));
@@ -153,7 +154,8 @@ impl CommandGenerator {
         config
     }
 
-    /// Returns a random submission.
+    /// Returns a random command with its sender, usually one that is valid in the current state of
+    /// `centre`.
     pub fn submission(&mut self, centre: &Centre) -> Submission {
         let (who, command) = match self.below(100) {
             0..25 => return self.enqueue(),

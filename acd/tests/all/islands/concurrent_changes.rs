@@ -58,7 +58,8 @@ fn contact_closed_meanwhile_only_receives_amendments() {
     check_time(&s).expect("only the island counts the time of its agents");
 }
 
-/// Recovers the cluster with `node` as its only member and leader.
+/// Simulates a disaster recovery with `node` as the cluster's only member, which becomes leader at
+/// time `then`, in ms.
 fn recover(s: &mut Scene, node: NodeId, then: u64) {
     s.centre.leave_out_numbers();
     let recovered = ClusterCommand::Recovered {

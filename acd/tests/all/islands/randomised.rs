@@ -33,7 +33,7 @@ impl Side {
         Self { site: "kyiv", agents: &["anna", "borys"], queue: "billing", calls: 0 };
     const LVIV: Self = Self { site: "lviv", agents: &["lesia"], queue: "sales", calls: 0 };
 
-    /// Returns the ids of this site's calls that are in one of `stages`.
+    /// Returns the sorted ids of the calls from this side's site whose stage is one of `stages`.
     fn calls_in(&self, s: &Scene, stages: &[&str]) -> Vec<String> {
         let ingress = format!("edge-{}", self.site);
         let calls = s.centre.tables().contacts();
@@ -75,8 +75,9 @@ impl Side {
     }
 }
 
-/// Returns the snapshot items that a merge of Kyiv's island must not affect. Omits Kyiv's calls and
-/// agents, closed contacts, statistics, merge progress and cluster-wide data.
+/// Returns the snapshot items that must not change when Kyiv's island-mode state is merged into the
+/// cluster. Omits Kyiv's calls and agents, closed contacts, statistics, merge progress and
+/// cluster-wide data.
 fn unrelated_items(s: &Scene) -> Vec<Item> {
     let mut bytes = Vec::new();
     s.centre.snapshot().write(&mut |chunk| bytes.extend_from_slice(chunk));
@@ -115,8 +116,8 @@ fn occurrences(s: &Scene) -> BTreeMap<String, u32> {
     places
 }
 
-/// Checks that the agent time in the interval statistics does not exceed the time elapsed in the
-/// test.
+/// Checks that no agent's handling and available time in the interval statistics adds up to more
+/// than the test's elapsed time.
 pub(super) fn check_time(s: &Scene) -> Result<(), String> {
     let recorded = s.records.iter().filter_map(|record| match record {
         Record::Tally(stats) => Some(&**stats),
@@ -134,8 +135,9 @@ pub(super) fn check_time(s: &Scene) -> Result<(), String> {
     }
 }
 
-/// Runs one random partition scenario after applying `change` to the state machine. An error
-/// describes the violated invariant.
+/// Runs one random scenario in which Kyiv is partitioned, works in island mode and is merged back.
+/// `change` modifies the state machine just before the partition. An error describes the violated
+/// invariant.
 fn run_scenario(seed: u64, change: impl FnOnce(&mut acd::Centre)) -> Result<(), String> {
     let (mut chance, mut kyiv, mut lviv) = (CommandGenerator::new(seed), Side::KYIV, Side::LVIV);
     let mut s = centre();

@@ -236,8 +236,8 @@ impl Model {
         self.lose_work(id, self.has_phone_left(id));
     }
 
-    /// Handles the loss of `site` for its agents who were already unreachable: releases the calls
-    /// that had stayed connected to their phones.
+    /// Handles the loss of `site` for agents there who had already lost their sessions. Their calls
+    /// had been kept because their phones were still connected; they are now released.
     pub fn lose_phones(&mut self, site: &SiteId) {
         for id in self.agents_by_seq() {
             let agent = &self.agents[&id];

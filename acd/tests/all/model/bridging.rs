@@ -14,7 +14,7 @@ use super::metrics::count_answered;
 use super::{Model, Outcome};
 
 impl Model {
-    /// Connects the customer and the agent.
+    /// Marks an accepted contact as connected to its agent, and counts it as answered.
     pub fn connect(&mut self, id: &ContactId) {
         let now = self.now;
         let contact = self.c(id).clone();
@@ -62,8 +62,9 @@ impl Model {
         Ok(Reply::Done)
     }
 
-    /// Adjusts the reported reason for a bridge failure if the agent's phone is not at `works_at`,
-    /// the agent's own site, because the failure then says nothing about that site.
+    /// Returns the reason to record for a failure to connect a call to `agent`. "Site unreachable"
+    /// becomes "phone off" if the agent's phone is not at the agent's login site `works_at`,
+    /// because the failure then says nothing about that site.
     fn adjust_failure(
         &self,
         agent: &AgentId,

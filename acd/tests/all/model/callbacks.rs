@@ -57,8 +57,8 @@ impl Model {
         instants.into_iter().filter(is_open).min().expect("every queue opens")
     }
 
-    /// Returns the end of the current opening hours of a callback's queue, or `None` if the contact
-    /// is not a pending callback or the queue is outside its hours.
+    /// Returns the time at which a pending callback's queue next closes. Returns `None` if
+    /// `contact` is not a pending callback or its queue is already outside its opening hours.
     pub fn closing_time(&self, contact: &Contact) -> Option<LogTime> {
         let queue = &contact.queue;
         if self.feature_level < 3
@@ -100,7 +100,9 @@ impl Model {
         }
     }
 
-    /// Migrates callbacks that predate feature level 3.
+    /// Converts existing callbacks when the cluster is upgraded to feature level 3: records whether
+    /// each customer is connected, applies opening hours, and requeues stranded callbacks whose
+    /// ingress is connected.
     pub fn migrate_callbacks(&mut self) {
         let callbacks = self.contacts.values_mut().filter(|c| c.channel == Channel::Callback);
         callbacks.for_each(|contact| {
@@ -154,7 +156,8 @@ impl Model {
         Ok(Reply::Done)
     }
 
-    /// Schedules a callback that an agent promises to the current customer.
+    /// Schedules a callback at `at` that the agent handling contact `id` has promised to its
+    /// customer. `callback` is the new contact's id.
     pub fn schedule_agent_callback(
         &mut self,
         id: &ContactId,
@@ -216,7 +219,8 @@ impl Model {
         Ok(reply)
     }
 
-    /// Resumes callbacks when an ingress that can make calls is attached.
+    /// Requeues the callbacks that were waiting for `ingress` to reconnect. If `ingress` is a PBX
+    /// connector, it also takes over callbacks that disconnected ingresses have left behind.
     pub fn resume_callbacks(&mut self, ingress: &PrincipalId) {
         if self.feature_level < 3 {
             return;
@@ -247,7 +251,8 @@ impl Model {
         }
     }
 
-    /// Reschedules to an earlier time the callbacks that `connector` was dialling when it was lost.
+    /// Brings forward to one minute from now the retry of each callback that `connector` was
+    /// dialling when it disconnected. Called when the connector reattaches.
     fn expedite_callbacks(&mut self, connector: &PrincipalId) {
         let soon = self.now.plus(limits::NO_LINE_FOR);
         let waits = |c: &Contact| {
@@ -277,7 +282,8 @@ impl Model {
         is_callback && self.attended() < contact.wait_deadline
     }
 
-    /// Applies an operator's assurance that these connectors have no calls in progress.
+    /// Handles an operator's confirmation that the lost PBX `connectors` have no calls in progress.
+    /// The callbacks that they were dialling are rescheduled, on another connector if possible.
     pub fn release_calls(&mut self, connectors: &[PrincipalId]) {
         let may_talk = |c: &Contact| {
             let called_until = c.callback.unwrap_or_default().called_until;
@@ -306,8 +312,9 @@ impl Model {
         }
     }
 
-    /// Assigns a callback to the next connector, round-robin by name. Skips connectors at
-    /// out-of-service sites unless no other connector exists.
+    /// Reassigns a callback to the next attached PBX connector, round-robin by name, and returns
+    /// whether it was reassigned. Connectors at out-of-service sites are used only if there is no
+    /// other.
     pub fn assign_next_connector(&mut self, id: &ContactId) -> bool {
         let own = self.c(id).ingress.clone();
         if !self.is_replaceable(&own) {
@@ -330,7 +337,8 @@ impl Model {
         (contact.ingress, contact.site) = (to, site);
     }
 
-    /// Counts a failed callback attempt.
+    /// Counts a failed attempt to call a customer back. Schedules a retry, or closes the callback
+    /// as unreached if the queue allows no more attempts.
     pub fn count_failed_attempt(&mut self, id: &ContactId) {
         self.end_offer(id, OfferEnd::BridgeFailed);
         let CallbackRules { attempts, pause } = self.queues[&self.c(id).queue].callbacks;
@@ -360,7 +368,8 @@ impl Model {
 
     // -- Admission --------------------------------------------------------------------------------
 
-    /// Returns a queue's admission decision for a contact that is not yet waiting.
+    /// Decides whether `queue` admits a new contact on `channel` or, being closed or full,
+    /// redirects it, converts it to a callback or rejects it.
     pub fn admit(&self, queue: &QueueId, channel: Channel) -> Admission {
         let Some(why) = self.rejection_cause(queue) else { return Admission::Admitted };
         let config = &self.queues[queue].config;
@@ -384,8 +393,9 @@ impl Model {
         }
     }
 
-    /// Returns a queue's admission decision for a contact coming from another queue, which is
-    /// admitted even if the queue is full.
+    /// Decides whether the queue `to` admits a contact that is moved from the queue `from`. A full
+    /// queue admits it; a closed queue applies its out-of-hours rule, but never redirects back to
+    /// `from`.
     pub fn admit_from(&self, from: &QueueId, to: &QueueId, channel: Channel) -> Admission {
         let is_closed = self.rejection_cause(to) == Some(RejectReason::Closed);
         if self.feature_level < 3 || !is_closed {
@@ -415,7 +425,8 @@ impl Model {
         }
     }
 
-    /// Moves an unanswered contact, in any stage, to the queue `to`.
+    /// Moves an unanswered contact to the queue `to` as `admission` directs, withdrawing any
+    /// pending offer.
     pub fn move_unanswered(
         &mut self,
         id: &ContactId,
@@ -442,8 +453,8 @@ impl Model {
         }
     }
 
-    /// Limits the waiting time of a contact that was admitted to a closed queue because it is
-    /// addressed to one specific agent.
+    /// Shortens the maximum wait of a contact that was transferred to a specific agent in a closed
+    /// queue, to the preferred-agent wait plus one offer timeout. E-mails and messages are exempt.
     pub fn limit_wait(&mut self, id: &ContactId) {
         let queue = self.c(id).queue.clone();
         let is_written = matches!(self.c(id).channel, Channel::Email | Channel::Message);

@@ -154,7 +154,8 @@ impl Model {
         self.close_unanswered(id, outcome);
     }
 
-    /// Adds a contact's handling, including `wrap_up` time, to the statistics.
+    /// Counts a contact as handled by its current agent, adding its talk, hold and `wrap_up` time
+    /// to the statistics.
     pub fn count_handled(&mut self, id: &ContactId, wrap_up: Millis) {
         if self.c(id).is_outbound() && !self.c(id).is_external_consultation() {
             let contact = self.c(id).clone();

@@ -107,8 +107,8 @@ impl Model {
         }
     }
 
-    /// Returns the id of the consultation with the first colleague in a conference who could take
-    /// over the customer.
+    /// Returns the consultation whose agent would take over contact `id` if the current agent left
+    /// the conference: the first one with an agent who has a connected session.
     pub fn successor_leg(&self, id: &ContactId) -> Option<ContactId> {
         self.conference_legs(id).into_iter().find(|consult| {
             let with = self.c(consult).with.as_ref().expect("an agent");
@@ -117,8 +117,9 @@ impl Model {
         })
     }
 
-    /// Removes the agent from a conference and leaves the customer with a connected colleague.
-    /// Returns `None` if there is no such colleague.
+    /// Handles an `End` or `Complete` command during a conference by transferring the customer to a
+    /// consulted agent. Returns `None` for any other command, or if no consulted agent can take
+    /// over.
     pub fn leave_conference(&mut self, id: &ContactId, command: &WorkCommand) -> Option<Outcome> {
         let (disposition, resolved, wraps_up) = match command {
             WorkCommand::End { .. } => (None, None, true),

@@ -20,8 +20,8 @@ use acd::time::Millis;
 use super::entities::{Agent, CalendarEntry, Presence, Principal, TemporaryMove};
 use super::{Model, Outcome, unknown_object};
 
-/// Checks that a configured object is at the `expected` revision, if one is given. A missing object
-/// has revision 0.
+/// Checks that the configuration object `id`, such as a queue, is at the `expected` revision, if
+/// one is given. A missing object has revision 0.
 pub fn check_revision(
     id: &str,
     expected: Option<Revision>,
@@ -296,8 +296,8 @@ impl Model {
         Ok(provider)
     }
 
-    /// Applies a `Put` command, which atomically sets all fields of a configured object. It is
-    /// otherwise equivalent to the separate commands for those fields.
+    /// Applies a `Put` command, which atomically sets all fields of a configuration object, such as
+    /// a queue or agent. The effect is that of the separate commands for those fields.
     fn put_object(&mut self, Put { rules: _, object, expected }: Put) -> Outcome {
         use ConfigCommand as C;
         match object {

@@ -238,7 +238,8 @@ impl Model {
         (self.length_of(id) >= queue.config.length_max).then_some(RejectReason::Full)
     }
 
-    /// Returns the reply to a repeated enqueue, or an error if the id belongs to another contact.
+    /// Detects a retry of the `request` that created contact `id`, and returns the original reply.
+    /// Returns `None` if the id is unused, and an error if a different request used it.
     pub fn retry_reply(
         &self,
         id: &ContactId,
@@ -349,7 +350,8 @@ impl Model {
         Reply::Enqueued { seq, arrived: self.now }
     }
 
-    /// Copies the configured customer attributes into the standard `customer` attribute.
+    /// Copies the values of the attributes that are configured to identify customers, such as an
+    /// account number, into the contact's standard `customer` attribute.
     fn copy_customer_identifiers(&self, contact: &mut Contact) {
         for attribute in &self.customer_attributes {
             let Some(value) = contact.attributes.value(attribute.as_str()) else { continue };
@@ -371,15 +373,17 @@ impl Model {
         self.emit_contact_event(id, ContactEvent::Scheduled { until });
     }
 
-    /// Returns whether `who` is a connector reporting on a callback that another connector owns.
+    /// Returns whether contact `id` is a callback and `who` is a PBX connector other than the one
+    /// that owns it.
     fn is_called_by_another(&self, who: &PrincipalId, id: &ContactId) -> bool {
         let is_connector = self.feature_level >= 3 && self.connector_site(who).is_some();
         let contact = self.c(id);
         is_connector && contact.channel == Channel::Callback && contact.ingress != *who
     }
 
-    /// Returns whether `who` is reporting on the latest attempt of a callback that belongs to
-    /// another connector, which is still attached and can report the attempt itself.
+    /// Returns whether `token` identifies the latest attempt of a callback, and `who` is a PBX
+    /// connector that does not own that callback. Returns `false` if the owning connector is
+    /// disconnected and so cannot report the attempt itself.
     pub fn is_foreign_report(&self, who: &PrincipalId, id: &ContactId, token: OfferToken) -> bool {
         let contact = self.c(id);
         let latest = match contact.stage {

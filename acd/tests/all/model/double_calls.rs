@@ -36,7 +36,8 @@ fn names(contact: &Contact) -> Vec<String> {
     names
 }
 
-/// Returns whether the customer is waiting or talking on a call, or is being dialled.
+/// Returns whether `contact` occupies its customer's phone: the customer is waiting, talking or
+/// being dialled.
 fn is_on_call(contact: &Contact) -> bool {
     let is_over = matches!(contact.stage, Stage::WrapUp { .. });
     contact.stage == Stage::Accepted || contact.queueing_channel() != Channel::Callback && !is_over
@@ -62,7 +63,8 @@ impl Model {
             })
     }
 
-    /// Holds back a callback, instead of offering it, if its customer is on another call.
+    /// Defers the pending callback `id` if its customer is currently on a different call, and
+    /// returns whether it was deferred.
     pub fn hold_if_on_call(&mut self, id: &ContactId) -> bool {
         let is_called = self.feature_level >= 4 && is_pending_callback(self.c(id));
         let waits = is_called && self.is_on_another_call(id);
@@ -82,8 +84,8 @@ impl Model {
         self.schedule(id, self.now.plus(after));
     }
 
-    /// Releases the callbacks that were held back while the customer was on a call. Called whenever
-    /// the customer may have hung up.
+    /// Resumes the callbacks that were deferred because their customer was on the call `customer`.
+    /// Called whenever that call may have ended.
     pub fn release_callbacks(&mut self, customer: &Contact) {
         if self.feature_level < 4 {
             return;
@@ -110,7 +112,8 @@ impl Model {
         self.release_callbacks(&customer);
     }
 
-    /// Holds back the callbacks of a customer who has just been connected on another call.
+    /// Defers the pending callbacks to the customer who has just been connected on contact `id`, so
+    /// that the customer is not dialled during that call.
     pub fn on_customer_connected(&mut self, id: &ContactId) {
         if self.feature_level < 4 || !is_on_call(self.c(id)) {
             return;
@@ -147,8 +150,8 @@ impl Model {
         }
     }
 
-    /// Delays a customer's callbacks by `after`, for use when the end of the customer's current
-    /// call will not be reported.
+    /// Postpones the pending callbacks to the customer of contact `id` until at least `after` from
+    /// now. Used when the end of that contact's call will not be reported.
     pub fn delay_callbacks(&mut self, id: &ContactId, after: Millis) {
         if self.feature_level < 4 {
             return;
@@ -187,7 +190,8 @@ impl Model {
         }
     }
 
-    /// Returns whether another agent has a call on this agent's phone.
+    /// Returns whether the phone of agent `id` is occupied by a call of another agent who shares
+    /// it.
     pub fn is_phone_taken(&self, id: &AgentId) -> bool {
         self.feature_level >= 4
             && self.contacts.values().any(|contact| {
@@ -198,13 +202,15 @@ impl Model {
             })
     }
 
-    /// Returns whether `agent` may have a call on the phone of `other`.
+    /// Returns whether `agent` is a different agent from `other` and may be using `other`'s phone,
+    /// as either the current or the previous phone.
     fn shares_phone(&self, agent: &AgentId, other: &AgentId) -> bool {
         let phone = self.own_phone(other).map(phone_key);
         agent != other && phone.is_some_and(|phone| self.phones_of(agent).contains(&phone))
     }
 
-    /// Returns the phones on which an agent may have a call.
+    /// Returns the phones on which an agent may have a call: the current phone, and the previous
+    /// one if the agent changed phones during a call.
     fn phones_of(&self, id: &AgentId) -> Vec<(PhoneName, Option<SiteId>)> {
         let left = self.agents[id].previous_phone.clone();
         self.own_phone(id).into_iter().chain(left).map(phone_key).collect()
@@ -238,20 +244,21 @@ impl Model {
         }
     }
 
-    /// Returns whether the agent's phone may have rung for an offer. It cannot have if its
-    /// connector reports another call on it.
+    /// Returns whether the agent's phone may have rung for an offer. It cannot have if the PBX
+    /// connector has reported it busy with a call that the cluster is not tracking.
     pub fn was_rung(&self, id: &AgentId) -> bool {
         let agent = &self.agents[id];
         self.feature_level < 4 || !agent.phone_in_use || agent.pending.is_none()
     }
 
-    /// Returns whether a connector of `site` has ever attached.
+    /// Returns whether a PBX connector at `site` has ever connected to the cluster.
     fn had_connector(&self, site: &SiteId) -> bool {
         self.ingresses.keys().any(|name| self.connector_site(name).as_ref() == Some(site))
     }
 
-    /// Handles a conversation that the cluster has stopped tracking but that may still be in
-    /// progress.
+    /// Handles a call that the cluster has stopped tracking but that may still be in progress.
+    /// Postpones callbacks to its customer, and marks the agent's phone as in use if it is external
+    /// or its site has had a connector.
     pub fn on_conversation_lost(&mut self, id: &ContactId) {
         let contact = self.c(id).clone();
         let agent = contact.with.clone().expect("an agent").agent;

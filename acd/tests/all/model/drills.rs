@@ -56,7 +56,7 @@ impl Model {
         }
     }
 
-    /// Rejects the command if a drill is running.
+    /// Returns a rejection if a failure drill is running.
     pub fn check_no_drill(&self) -> Result<(), Rejection> {
         match self.drills.iter().find(|d| d.ended.is_none()) {
             Some(drill) => Err(Rejection::DrillRunning { drill: drill.id }),
@@ -64,7 +64,7 @@ impl Model {
         }
     }
 
-    /// Rejects the command during a drill's simulated failure.
+    /// Returns a rejection if a drill is currently simulating a site failure.
     pub fn check_no_simulated_failure(&self) -> Result<(), Rejection> {
         let fails = |d: &&Drill| d.ended.is_none() && d.aborted.is_none() && self.now < d.until;
         match self.drills.iter().find(fails) {
@@ -144,7 +144,8 @@ impl Model {
         }
     }
 
-    /// Returns whether losing `site` would leave an affected queue overloaded or unstaffed.
+    /// Returns whether losing `site` would leave `queue` overloaded or without agents. Always
+    /// `false` if the site has no agents or conversations for that queue.
     fn would_overload(&self, queue: &Queue, site: &SiteId) -> bool {
         let id = &queue.config.id;
         let has_session = |a: &&Agent| a.session.is_some() && a.presence != Presence::Offline;
@@ -254,7 +255,8 @@ impl Model {
         }
     }
 
-    /// Updates the running drill from the events starting at index `since`.
+    /// Updates the running drill's measurements from the model's emitted events, starting at
+    /// position `since` in the event list.
     pub fn measure_drill(&mut self, since: usize) {
         let Some(at) = self.drills.iter().position(|d| d.ended.is_none()) else { return };
         let mut drill = self.drills[at].clone();

@@ -101,16 +101,18 @@ pub struct Contact {
     pub notes: Option<Notes>,
     pub origin: Option<Origin>,
     pub about: Attributes,
-    /// The hash of the customer's id, if the customer was erased after the contact arrived.
+    /// The hash of the customer's id, if the customer's personal data was erased after the contact
+    /// arrived.
     pub erased: Option<u128>,
     /// The contact's complete event history.
     pub history: Vec<HistoryEntry>,
-    /// Number of history events already recorded in chunks.
+    /// Number of events at the start of `history` that have already been written out as history
+    /// chunk records.
     pub recorded: usize,
 }
 
 impl Contact {
-    /// Returns the merged notes of all agents.
+    /// Returns the notes of all agents who have handled this contact, merged into one text.
     pub fn all_notes(&self) -> Notes {
         let mut all = self.notes.clone().unwrap_or_default();
         for later in self.earlier.iter().filter_map(|earlier| earlier.notes.as_ref()) {
@@ -119,7 +121,8 @@ impl Contact {
         all
     }
 
-    /// Returns all of the customer's identifiers, for use in a consultation.
+    /// Returns the identifiers of this contact's customer as `customer` attributes, to be attached
+    /// to a consultation about the contact.
     pub fn named(&self) -> Attributes {
         if self.consult_of.is_some() {
             return self.about.clone();
@@ -162,7 +165,8 @@ impl Contact {
         if on_the_line { Channel::Voice } else { self.channel }
     }
 
-    /// Returns the retry time of a callback whose latest attempt has not been reported yet.
+    /// Returns the scheduled retry time if this is a callback whose latest dial attempt has no
+    /// reported result, so that the call may still be in progress.
     pub fn unreported_retry_time(&self) -> Option<LogTime> {
         let callback = self.callback.filter(|callback| !callback.held)?;
         match self.stage {
@@ -222,7 +226,8 @@ pub struct TemporaryMove {
     pub until: LogTime,
 }
 
-/// The attributes that determine which contacts an agent may take, regardless of load.
+/// The properties of an agent that determine which contacts the agent may take, regardless of
+/// current load.
 #[derive(Clone, PartialEq)]
 pub struct Eligibility {
     pub site: SiteId,
@@ -258,7 +263,8 @@ pub struct Agent {
     pub previous_phone: Option<Phone>,
     pub teams: Vec<TeamId>,
     pub options: AgentOptions,
-    /// The agent's eligibility and available media at the end of the last matching pass.
+    /// Which contacts the agent could take, and for which media the agent had free capacity, when
+    /// contacts were last matched to agents. Used to detect that the agent has become available.
     pub last_matched: Option<(Eligibility, Media)>,
 }
 
@@ -318,7 +324,9 @@ impl Agent {
         self.config.skills.iter().find(|(s, _)| s == skill).map(|(_, level)| *level)
     }
 
-    /// Returns whether a contact that prefers this agent keeps waiting while the agent is busy.
+    /// Returns whether a contact of `medium` that prefers this agent should keep waiting for the
+    /// agent. The agent must take that medium and be ready, or be not ready only because the phone
+    /// is in use.
     pub fn can_be_waited_for(&self, medium: Medium) -> bool {
         let passes = |reason: &NotReadyReason| *reason == NotReadyReason::OtherCall;
         let is_ready = match &self.presence {
@@ -349,7 +357,8 @@ pub struct Queue {
 }
 
 impl Queue {
-    /// Creates a queue with default rules and counters.
+    /// Creates a queue with default callback, recording and screen pop settings and zeroed
+    /// counters.
     pub fn new(config: QueueConfig, seq: u64) -> Self {
         Self {
             config,
@@ -391,7 +400,8 @@ pub struct Node {
 }
 
 impl Node {
-    /// Returns the node's intended peer address, if the state has it.
+    /// Returns the address at which peers should reach the node, or `None` for a bootstrap node
+    /// whose address has never been changed.
     pub fn address(&self) -> Option<&Address> {
         let joined_at = self.home.as_ref().map(|home| &home.address);
         self.moved_to.as_ref().or(joined_at)

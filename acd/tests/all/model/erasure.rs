@@ -38,7 +38,8 @@ impl Model {
         Ok(Reply::Done)
     }
 
-    /// Lists recordings and contacts of an erased customer for deletion, newest first.
+    /// Adds `recordings` and `contacts` to the front of the lists of data to delete for the erased
+    /// customer `customer_hash`. `index` is the log index of the erasure.
     fn list_for_deletion(
         &mut self,
         customer_hash: u128,

@@ -50,7 +50,8 @@ impl Model {
         Ok(reply)
     }
 
-    /// Removes the agent from a conference, leaving the customer with the external party.
+    /// Records an external transfer of contact `id` to the external party in its conference, if
+    /// there is one. Called when the agent leaves the conference.
     pub fn leave_to_external(&mut self, id: &ContactId) {
         let number = self.conference_legs(id).into_iter().find_map(|consult| {
             match &self.c(&consult).request {
@@ -63,7 +64,8 @@ impl Model {
         }
     }
 
-    /// Ends the external consultations of a contact that its agent no longer has.
+    /// Ends all consultations with external parties about contact `id`. Called when the consulting
+    /// agent no longer handles that contact.
     pub fn end_external_consultations(&mut self, id: &ContactId) {
         for consult in self.c(id).consults.clone() {
             if self.contacts.get(&consult).is_some_and(Contact::is_external_consultation) {

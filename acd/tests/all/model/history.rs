@@ -20,8 +20,8 @@ impl Model {
         self.append_history_from(id, (self.c(id).queue.clone(), since), what);
     }
 
-    /// Appends an event to a contact's history. If the history is empty, `first` gives the initial
-    /// queue and the time of entering it.
+    /// Appends `event` to a contact's history. An empty history first gets an `Enqueued` event for
+    /// the queue and time since arrival in `first`.
     fn append_history_from(
         &mut self,
         id: &ContactId,
@@ -71,7 +71,8 @@ impl Model {
         }
     }
 
-    /// Updates an agent's state record after an agent event.
+    /// Tracks the periods that an agent spends ready, not ready or unreachable. If `event` changed
+    /// the agent's state or site, ends the current period and starts the next.
     pub fn record_state(&mut self, id: &AgentId, event: &AgentEvent) {
         if self.feature_level < 3 {
             return;
@@ -134,7 +135,8 @@ impl Model {
 }
 
 impl Contact {
-    /// Computes the summary of the recorded history chunks from scratch.
+    /// Computes from scratch the summary (queues, agents, sites and final state) of the history
+    /// events already written out as chunks. Returns `None` if there are none.
     pub fn chunk_summary(&self) -> Option<ChunkSummary> {
         let history = &self.history[..self.recorded];
         let carried = CarryOver {
@@ -167,7 +169,8 @@ impl Contact {
         came_as == Channel::Outgoing && !history.iter().any(is_transfer)
     }
 
-    /// Returns the wrap-ups after transfers that are still in progress at the end of `history`.
+    /// Returns the wrap-ups of agents who transferred this contact and have not finished by the end
+    /// of `history`.
     fn wrap_ups(&self, history: &[HistoryEntry]) -> Vec<OpenWrapUp> {
         let mut open: Vec<OpenWrapUp> = Vec::new();
         for (at, event) in history.iter().enumerate() {
@@ -194,7 +197,8 @@ fn is(history: &[HistoryEntry], at: usize, plain: SimpleEvent) -> bool {
     history.get(at).is_some_and(|event| event.what == HistoryEvent::Plain(plain))
 }
 
-/// Returns whether the event starts a wait in a queue.
+/// Returns whether a contact's history event starts a wait in a queue: an enqueue, overflow or
+/// transfer, or a callback becoming due.
 fn is_queue_entry(event: &HistoryEntry) -> bool {
     match event.what {
         HistoryEvent::Enqueued(_)
@@ -245,7 +249,7 @@ fn final_engagement(history: &[HistoryEntry]) -> Option<WithAgent> {
     Some(WithAgent { agent, site, answered, held, hold, over })
 }
 
-/// Returns the first `limits::PASSED_MAX` distinct items.
+/// Returns the distinct `items` in order of first occurrence, at most `limits::PASSED_MAX` of them.
 fn first_distinct<T: PartialEq>(items: impl Iterator<Item = T>) -> Vec<T> {
     let mut first = Vec::new();
     for one in items {

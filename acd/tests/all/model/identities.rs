@@ -236,7 +236,8 @@ impl Model {
         }
     }
 
-    /// Invalidates a principal's certificates, and returns whether any may have been valid.
+    /// Invalidates all certificates issued to `who` so far, and returns whether any may have been
+    /// valid.
     fn end_certificates(&mut self, who: &PrincipalId) -> bool {
         let before = self.subject_or_new(who);
         let barred = is_revoked(&before, false);
@@ -254,9 +255,9 @@ impl Model {
         invalidates_any(&before, &after)
     }
 
-    /// Returns the signing time up to which certificates count as already issued, for revoking all
-    /// of them. It is unbounded in a replay cluster, whose log time is not comparable with signing
-    /// times.
+    /// Returns the cut-off for revoking all of a principal's certificates: those signed before this
+    /// time become invalid. It is unbounded in a replay cluster, whose simulated clock is not
+    /// comparable with signing times.
     fn signed_until_now(&self) -> LogTime {
         match (self.replay, self.feature_level) {
             (true, _) => LogTime(u64::MAX),
@@ -276,8 +277,8 @@ impl Model {
         })
     }
 
-    /// Removes a principal's remaining credentials and sessions, and returns whether there were
-    /// any.
+    /// Removes a principal's IdP assertion, keys, sign-in sessions, password and invitations.
+    /// Returns whether there were any, not counting the assertion.
     fn drop_credentials(&mut self, who: &PrincipalId) -> bool {
         self.assertions.remove(who);
         let existing = self.ssh_keys.len() + self.sign_ins.len();

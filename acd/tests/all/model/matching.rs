@@ -13,7 +13,8 @@ use acd::ids::{AgentId, ContactId, QueueId, SiteId};
 use super::Model;
 use super::entities::{Agent, Contact, Eligibility, Stage};
 
-/// How well an agent fits a contact; smaller is better.
+/// How well an agent matches a waiting contact, by routing step, grade, site and skill. A smaller
+/// value is a better match.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Fit {
     step: usize,
@@ -24,12 +25,14 @@ struct Fit {
     skill: i32,
 }
 
-/// An available agent for a contact.
+/// An available agent who is eligible for the contact being routed, with the values by which such
+/// agents are ranked.
 #[derive(Clone)]
 struct Candidate {
     fit: Fit,
-    /// The agent's routing rank, smaller is better: current load, then the routing strategy's
-    /// value, then the time since which the agent has been idle.
+    /// The agent's rank among equally qualified agents; smaller is better. Compares the number of
+    /// current contacts, then the queue strategy's metric (such as occupancy), then the order of
+    /// becoming idle.
     key: (u8, u64, u64),
     agent: AgentId,
     site: SiteId,
@@ -85,8 +88,9 @@ impl Model {
         self.offer(contact, &agent, reason);
     }
 
-    /// Returns the agents who gained capacity since the last matching pass, longest idle first.
-    /// Also clears contacts' preferences for agents who are absent.
+    /// Returns the agents who have gained free capacity since contacts were last matched, longest
+    /// idle first. Contacts that were waiting for a preferred agent who is now absent are opened to
+    /// other agents.
     fn take_newly_available(&mut self) -> Vec<AgentId> {
         self.release_previous_phones();
         for agent in self.agents_by_seq() {
@@ -117,7 +121,8 @@ impl Model {
         freed.into_iter().map(|(_, id)| id).collect()
     }
 
-    /// Returns whether a site's agents take only the site's own contacts.
+    /// Returns whether the agents at `site` may be offered only contacts from that same site,
+    /// because it is returning to service, or is lost but can be relayed.
     pub fn is_local_only(&self, site: &SiteId) -> bool {
         self.feature_level >= 5 && matches!(self.sites[site].state, SiteState::Returning { .. })
             || self.can_be_relayed(site)
@@ -261,8 +266,9 @@ impl Model {
         best.map(|(_, contact)| contact)
     }
 
-    /// Returns the best agent for a waiting contact, by preference, earliest step, grade, site and
-    /// strategy.
+    /// Returns the best available agent for a waiting contact, the reason for the choice, and the
+    /// site policy's updated state. The contact's preferred agent comes first; otherwise agents
+    /// rank by routing step, grade, site and the queue's strategy.
     fn best_agent(&self, contact: &ContactId) -> Option<(AgentId, OfferReason, SitePolicyState)> {
         let contact = self.c(contact);
         let medium = contact.channel.medium();
@@ -297,7 +303,9 @@ impl Model {
         Some((best.agent, reason, memory))
     }
 
-    /// Chooses the site for an offer if the queue's policy selects one.
+    /// Applies the queue's site policy to choose the site whose `candidates` get the offer. Returns
+    /// the site (`None` if the policy does not choose one), the reason and the policy's updated
+    /// state.
     fn choose_site(
         &self,
         queue: &QueueId,

@@ -363,8 +363,9 @@ impl Model {
         Ok(Reply::Revised { revision: Revision(self.members_revision) })
     }
 
-    /// Rejects a membership change that leaves no voter, or fewer voters unless `allow_fewer` is
-    /// set.
+    /// Checks a membership change that replaces `node` with `changed`, or removes it if `changed`
+    /// is `None`. Rejects the change if it leaves no voter, or if it reduces the number of voters
+    /// and `allow_fewer` is not set.
     fn check_voters(
         &self,
         node: NodeId,

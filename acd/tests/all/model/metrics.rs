@@ -14,7 +14,7 @@ const DAY: u64 = 24 * 3_600 * 1_000;
 const BUCKETS: [u64; 11] =
     [5_000, 10_000, 15_000, 20_000, 30_000, 45_000, 60_000, 120_000, 300_000, 600_000, 1_800_000];
 
-/// Why a wait ended, other than by an answer or abandonment.
+/// Why a contact's wait in a queue ended, other than by an answer or abandonment.
 #[derive(Clone, Copy)]
 pub enum WaitEnd {
     Overflowed,
@@ -58,7 +58,8 @@ pub fn count<C: Copy + Default>(
     add(&mut block.today);
 }
 
-/// Returns the counters of the current and the previous interval.
+/// Returns the counters of the 15-minute interval that contains `now` and of the interval before
+/// it.
 pub fn recent<C: Copy + Default>(block: &Block<C>, now: LogTime, settings: &Settings) -> [C; 2] {
     let mut block = *block;
     roll(&mut block, now, settings);

@@ -77,7 +77,8 @@ use entities::{
 
 pub type Outcome = Result<Reply, Rejection>;
 
-/// Erased customers by hash, each with the erasing entry's index, recordings and contacts.
+/// The customers whose data was erased, keyed by the hash of their id. Each value holds the
+/// erasure's log index and the recordings and contacts to delete.
 type Erased = BTreeMap<u128, (u64, Vec<Label>, Vec<ContactId>)>;
 
 #[derive(Default)]
@@ -104,11 +105,12 @@ pub struct Model {
     pub nodes: BTreeMap<NodeId, Node>,
     pub members_revision: u64,
     pub tokens: Vec<JoinToken>,
-    /// The member that each node replacement token replaces, by token id.
+    /// For each join token that was issued to replace a node, the node that it replaces. Keyed by
+    /// token id.
     pub replacements: BTreeMap<u64, NodeId>,
-    /// Epoch and time of the last recovery.
+    /// The cluster epoch that the last disaster recovery started, and the time of that recovery.
     pub recovery: Option<(u64, LogTime)>,
-    /// The last 32 drills.
+    /// The 32 most recent failure drills.
     pub drills: Vec<Drill>,
     /// Total number of drills so far.
     pub drill_count: u64,
@@ -117,14 +119,16 @@ pub struct Model {
     pub elevations: Vec<Elevation>,
     /// Alarms, in the order raised.
     pub alarms: Vec<Alarm>,
-    /// Timetable rules, each with whether it is still in force.
+    /// The schedules that generate each calendar's opening hours or, under the key `None`, the
+    /// reporting days. The flag is `false` once a schedule is outdated.
     pub timetables: BTreeMap<Option<CalendarId>, (Rules, bool)>,
     /// Break reason and disposition codes, each with its revision.
     pub codes: BTreeMap<(CodeList, ChoiceId), (CodeConfig, u64)>,
-    /// The key used to hash customer identifiers, and the erased customers.
+    /// The secret key with which customer ids are hashed, and the customers whose data has been
+    /// erased.
     pub erased: (Option<u128>, Erased),
     pub ssh_keys: BTreeMap<PublicKey, SshKey>,
-    /// Sign-in sessions.
+    /// Users' sign-in sessions, keyed by the hash of the session secret.
     pub sign_ins: BTreeMap<PublicKey, SignInSession>,
     pub passwords: BTreeMap<PrincipalId, Password>,
     pub invitations: BTreeMap<PublicKey, Invitation>,
@@ -147,11 +151,12 @@ pub struct Model {
     previous: LogTime,
     commands: u32,
     fired: bool,
-    /// The agent whose state a supervisor is currently setting, and that supervisor.
+    /// While a supervisor's command to change an agent's state is being applied, the agent and the
+    /// supervisor.
     state_setter: Option<(AgentId, PrincipalId)>,
     pub events: Vec<Event>,
-    /// Contacts that need matching, because they started waiting or their routing requirements
-    /// changed.
+    /// Contacts for which an agent must be sought, because they started waiting or their routing
+    /// requirements changed.
     to_match: Vec<ContactId>,
 }
 

@@ -82,7 +82,8 @@ impl Model {
         self.on_possible_hang_up(id);
     }
 
-    /// Removes a contact from its agent.
+    /// Unassigns a contact from its agent, freeing the agent's capacity, and resets the contact's
+    /// stage to queued.
     pub fn release(&mut self, id: &ContactId) {
         let agent = self.c(id).with.clone().expect("the contact has an agent").agent;
         self.account_time(&agent);
@@ -133,7 +134,8 @@ impl Model {
         (agent.idle, agent.idle_since, agent.occupancy_ppm) = (idle, now, occupancy);
     }
 
-    /// Adds the time elapsed since the last update to the agent's time counters.
+    /// Adds the time since the agent's activity was last accounted to the agent's handling,
+    /// available or working-break time.
     pub fn account_time(&mut self, agent: &AgentId) {
         let now = self.now;
         let busy = self.is_busy(agent);

@@ -209,8 +209,8 @@ impl Model {
         self.sign_ins.retain(|key, _| !over.contains(key));
     }
 
-    /// Returns whether a session is valid. An agent's session is extended by up to 12 hours while
-    /// the agent has a contact.
+    /// Returns whether a sign-in session is valid at `now`. An agent's session is extended by up to
+    /// 12 hours while the agent has a contact.
     fn is_signed_in(&self, session: &SignInSession, now: LogTime) -> bool {
         let agent = AgentId::new(session.principal.as_str()).ok();
         let agent = agent.filter(|agent| self.agents.contains_key(agent));
@@ -218,7 +218,8 @@ impl Model {
         session.expires > now || is_extended && agent.is_some_and(|agent| self.is_busy(&agent))
     }
 
-    /// Makes room for a critical alarm by dropping the newest non-critical one.
+    /// Makes room in the full alarm list for a new `critical` alarm by clearing the newest
+    /// non-critical one. Fails if the new alarm is not critical or all existing alarms are.
     fn make_room_for_alarm(&mut self, critical: bool) -> Result<(), Rejection> {
         let mut least: Vec<_> = self.alarms.iter().filter(|existing| !existing.critical).collect();
         least.sort_by_key(|existing| (existing.since, existing.id.clone()));

@@ -85,8 +85,8 @@ impl Model {
         Ok(reply)
     }
 
-    /// Returns an attached connector of `site`: `who` if it qualifies, otherwise the first one
-    /// found.
+    /// Returns a connected PBX connector at `site`, preferring `who` if it is one. Fails if the
+    /// site has none.
     pub fn connector_at(&self, site: &str, who: &PrincipalId) -> Result<PrincipalId, Rejection> {
         let mut found = Vec::new();
         for (id, nodes) in &self.ingresses {
@@ -101,7 +101,8 @@ impl Model {
         }
     }
 
-    /// Returns the site of a connector, that is, an ingress that also has the gateway role.
+    /// Returns the site of `id` if it is a PBX connector, that is, a principal with both the
+    /// ingress and gateway roles.
     pub fn connector_site(&self, id: &PrincipalId) -> Option<SiteId> {
         let principal = self.principals.get(id)?;
         let mut roles = [Role::Ingress, Role::Gateway].into_iter();

@@ -53,7 +53,8 @@ impl Model {
         Ok(Reply::Done)
     }
 
-    /// Returns the agent's explicitly set phone, if any.
+    /// Returns the phone chosen for the agent's session or, failing that, the one in the agent's
+    /// configuration.
     pub fn phone_of(&self, id: &AgentId) -> Option<Phone> {
         let agent = &self.agents[id];
         let own =
@@ -61,8 +62,8 @@ impl Model {
         own.or(agent.phone.clone())
     }
 
-    /// Returns the agent's phone, defaulting to the one named after the agent at the session's
-    /// site.
+    /// Returns the agent's phone. If none is set, returns the phone whose name is the agent's id,
+    /// at the site where the agent is logged in.
     pub fn own_phone(&self, id: &AgentId) -> Option<Phone> {
         let by_name = || {
             let site = self.agents[id].session.as_ref()?.site.clone();
@@ -107,8 +108,8 @@ impl Model {
         })
     }
 
-    /// Returns whether the agent's phone is busy with another call whose end a connector will
-    /// report.
+    /// Returns whether the agent's phone is busy with a call that the cluster is not tracking, and
+    /// a connected PBX connector will report when that call ends.
     pub fn is_on_other_call(&self, id: &AgentId) -> bool {
         let phone = self.phone_of(id);
         if self.feature_level >= 4
@@ -127,12 +128,13 @@ impl Model {
     }
 
     /// Returns whether the agent is, or is about to become, not ready because the agent's phone is
-    /// busy with another call.
+    /// busy with a call that the cluster is not tracking.
     pub fn is_away_for_call(&self, id: &AgentId) -> bool {
         self.not_ready_reasons(id).contains(&NotReadyReason::OtherCall)
     }
 
-    /// Returns the agent's current and pending not-ready reasons.
+    /// Returns the reason for which the agent is not ready, if any, followed by the reason that
+    /// will apply once the agent's contacts end, if any.
     pub fn not_ready_reasons(&self, id: &AgentId) -> Vec<NotReadyReason> {
         let agent = &self.agents[id];
         let now = match agent.presence.clone() {
@@ -147,8 +149,9 @@ impl Model {
         self.agents[id].session_phone.as_ref().is_some_and(|session_phone| session_phone.alone)
     }
 
-    /// Rings the agent's phone for a contact. Called both when the contact is offered and when it
-    /// is accepted, but rings at only one of those two points.
+    /// Rings the agent's phone for a voice contact. Called both on offer and on acceptance
+    /// (`is_accepted`): a phone-only agent is rung on offer, and an agent with a desktop on
+    /// acceptance.
     pub fn ring(&mut self, id: &ContactId, is_accepted: bool) {
         let contact = self.c(id);
         let with = contact.with.clone().expect("an offer");

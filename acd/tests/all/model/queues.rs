@@ -164,7 +164,8 @@ impl Model {
         self.emit_deleted(ObjectKind::Queue, id.as_str())
     }
 
-    /// Redirects the contacts, agents and queues that refer to queue `id` to its successor `to`.
+    /// Redirects the contacts, agents and queues that refer to the queue `id`, which is being
+    /// deleted, to its replacement `to`.
     fn redirect_to_successor(&mut self, id: &QueueId, to: &QueueId) -> Result<(), Rejection> {
         let taken = self.find_queue(to)?.config.clone();
         if id == to {

@@ -144,7 +144,8 @@ impl Model {
         gone.cloned().collect()
     }
 
-    /// Checks an operator's command against the site's revision and state.
+    /// Checks the preconditions of an operator's command on a site: the site is at the `expected`
+    /// revision, if given, and its state satisfies `allowed`.
     fn check_site_state(
         &self,
         id: &SiteId,
@@ -237,7 +238,8 @@ impl Model {
         self.events.push(Event::Site { site: id.clone(), state });
     }
 
-    /// Sets a site's state and releases the contacts that were restricted to it.
+    /// Sets a site's state. If this takes the site out of service, contacts that were waiting only
+    /// for its agents may be offered at other sites.
     fn enter_state(&mut self, id: &SiteId, state: SiteState) {
         let site = &self.sites[id];
         let was_out = is_out_of_service(site.state);
@@ -413,8 +415,8 @@ impl Model {
     }
 }
 
-/// Returns whether a site's agents are out of service. A suspect site is not, because it may
-/// recover.
+/// Returns whether a site in `state` is out of service. A suspect site, which has only just stopped
+/// responding, is still in service because it may recover.
 pub fn is_out_of_service(state: SiteState) -> bool {
     match state {
         SiteState::Active | SiteState::Suspect => false,

@@ -23,7 +23,9 @@ impl Model {
         self.check_owner(who, ingress.as_str())
     }
 
-    /// Returns whether `node` is a relay for the lost site `site`.
+    /// Returns whether `node` may host the agent sessions and ingress streams of the lost site
+    /// `site`. The node must be at another site, and be a witness or at a site that is out of
+    /// service.
     pub fn is_relay(&self, node: NodeId, site: &SiteId) -> bool {
         let Some(node) = self.nodes.get(&node) else { return false };
         let is_idle =
@@ -119,7 +121,8 @@ impl Model {
         }
     }
 
-    /// Returns whether a connected ingress will report the end of the conversation.
+    /// Returns whether contact `id` is a call whose ingress is still connected and will therefore
+    /// report when the conversation ends.
     fn has_live_ingress(&self, id: &ContactId) -> bool {
         let contact = self.c(id);
         self.feature_level >= 3
@@ -167,9 +170,9 @@ impl Model {
         }
     }
 
-    /// Returns whether the offer `token` ended only for lack of a bridge report (agent lost,
-    /// ingress lost or bridge timeout), with no transfer since, so that the customer may still be
-    /// talking to that agent.
+    /// Returns whether the customer may still be talking to the agent of the past offer `token`.
+    /// This holds if the offer ended only because the connection was never confirmed (agent lost,
+    /// ingress lost or bridge timeout) and the contact has not been transferred since.
     fn is_bridged_unreported(&self, id: &ContactId, token: Option<OfferToken>) -> bool {
         let past = &self.c(id).past_offers;
         let Some(at) = past.iter().position(|o| Some(o.token) == token) else { return false };

@@ -21,7 +21,8 @@ use acd::time::{LogTime, Millis};
 use super::entities::{Presence, Principal, Stage};
 use super::{Model, Outcome, unknown_object};
 
-/// The owner of a deadline. Simultaneous deadlines fire in this order.
+/// The entity to which a deadline belongs. Simultaneous deadlines fire in the order of the
+/// variants.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum DeadlineOwner {
     Site(u64, SiteId),
@@ -31,18 +32,21 @@ enum DeadlineOwner {
     Contact(u64, ContactId),
 }
 
-/// A deadline, ordered by its fields in declaration order.
+/// A pending timer in the reference model. Timers fire in order of due time, then clock, then
+/// owning entity.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Deadline {
     due: LogTime,
-    /// Whether the deadline is in log time rather than attended time. `false` sorts first, so
-    /// attended-time deadlines fire first.
+    /// Whether the deadline is in log time rather than attended time, which excludes periods
+    /// without a quorum. On a tie, attended-time deadlines fire first, because `false` sorts first.
     on_log_clock: bool,
     owner: DeadlineOwner,
 }
 
 impl Model {
-    /// Calls `visit` for each deadline with its due time, whether it is in log time, and its owner.
+    /// Calls `visit` for every pending deadline. Its arguments are the due time in log time,
+    /// whether the deadline runs on the log clock rather than the attended clock, and a function
+    /// that returns the owning entity.
     fn for_each_deadline(&self, mut visit: impl FnMut(LogTime, bool, &dyn Fn() -> DeadlineOwner)) {
         for site in self.sites.values() {
             let owner = || DeadlineOwner::Site(site.seq, site.config.id.clone());
@@ -156,8 +160,9 @@ impl Model {
         self.fire_overdue(|owner| matches!(owner, DeadlineOwner::Agent(_, agent) if agent == id));
     }
 
-    /// Fires the overdue deadlines of a command's agent, queue or site. A contact's overdue
-    /// deadlines fire when it is looked up.
+    /// Fires the overdue deadlines of the agent, queue or site that `command` acts on, before the
+    /// command is applied. A contact's overdue deadlines instead fire when the contact is looked
+    /// up.
     pub fn fire_overdue_subject(&mut self, command: &Command) {
         use ConfigCommand as C;
         let agent = |id: &AgentId| Some(id.as_str().to_owned());
@@ -455,7 +460,8 @@ impl Model {
         Ok(())
     }
 
-    /// Adds a period without a leader, capped at the time since the last log entry.
+    /// Adds `gap` to the total time that the cluster has spent without a leader. `gap` is capped at
+    /// the time since the previous log entry.
     fn add_gap(&mut self, gap: Millis) {
         self.gaps.0 += gap.0.min(self.now.0 - self.previous.0);
     }

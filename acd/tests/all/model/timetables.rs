@@ -19,7 +19,8 @@ impl Model {
         Some(LogTime(covers_until.0.saturating_sub(early).max(self.now.0 + 1)))
     }
 
-    /// Returns whether two calendars agree over the period that both cover.
+    /// Returns whether two calendars have the same opening hours from now until the end of the
+    /// period that both cover.
     pub fn has_same_hours(&self, one: &Calendar, other: &Calendar) -> bool {
         let until = one.covers_until.min(other.covers_until);
         let changes = one.open.iter().chain(&other.open).flat_map(|open| [open.start, open.end]);
@@ -41,7 +42,8 @@ impl Model {
         days[0] == days[1]
     }
 
-    /// Marks a timetable as outdated, so that its rules must be set again.
+    /// Marks the schedule of `calendar`, or of the reporting days if `None`, as outdated. The
+    /// leader stops generating hours or days from it until an operator sets it again.
     pub fn mark_outdated(&mut self, calendar: Option<CalendarId>) {
         self.timetables.entry(calendar).and_modify(|(_, holds)| *holds = false);
     }

@@ -92,7 +92,8 @@ impl Model {
             && self.can_reach(contact, agent)
     }
 
-    /// Moves a contact from its agent to a queue.
+    /// Transfers a contact from its agent to the queue `to`, and starts that agent's wrap-up if one
+    /// applies.
     fn transfer_to_queue(&mut self, id: &ContactId, to: &QueueId) {
         let from = self.c(id).queue.clone();
         let with = self.c(id).with.clone().expect("an agent");
@@ -142,8 +143,9 @@ impl Model {
         }
     }
 
-    /// Reassigns a text contact whose agent is lost to the colleague in its conference, or else
-    /// returns it to its queue. Returns whether the contact was reassigned or requeued.
+    /// Reassigns a text contact, such as a chat, whose agent has lost the session. A consulted
+    /// agent in its conference takes over; otherwise the contact returns to its queue. Returns
+    /// whether either happened.
     pub fn reassign(&mut self, id: &ContactId) -> bool {
         let contact = self.c(id);
         let agent = &contact.with.as_ref().expect("an agent").agent;
@@ -167,8 +169,8 @@ impl Model {
         true
     }
 
-    /// Returns the segment of a transferred contact that an earlier agent handled under offer
-    /// `token`.
+    /// Returns the disposition, wrap-up time and notes of the agent who handled the contact under
+    /// offer `token` before transferring it, creating an empty entry if needed.
     fn transferred_segment(
         &mut self,
         id: &ContactId,
@@ -206,8 +208,9 @@ impl Model {
         self.emit_disposition(id, disposition, resolution);
     }
 
-    /// Sets a contact's notes. The current agent replaces them, whereas an earlier agent adds to
-    /// them.
+    /// Sets the notes on a contact for the agent identified by the offer `token`. The current
+    /// agent's text replaces the notes; from an agent who has transferred the contact, only new
+    /// lines are added.
     pub fn set_notes(
         &mut self,
         id: &ContactId,
@@ -257,7 +260,8 @@ impl Model {
         self.emit_contact_event(id, what);
     }
 
-    /// Returns the connected consultation with the transfer target, if any.
+    /// Returns the ongoing consultation about contact `id` with the transfer target, if any. The
+    /// target is `agent` if given, otherwise any agent consulted through `queue`.
     fn find_consultation(
         &self,
         id: &ContactId,

@@ -18,7 +18,8 @@ use super::outbound::with_callback;
 use super::sites::is_out_of_service;
 
 impl Model {
-    /// Queues a contact with its current routing requirements.
+    /// Puts a contact into the queued stage and updates which agents are eligible for it: its
+    /// routing step, whether other sites may take it, and its preferred agent.
     pub fn start_waiting(&mut self, id: &ContactId) {
         if self.hold_if_closed(id) {
             return;
@@ -81,7 +82,8 @@ impl Model {
         self.to_match.push(id.clone());
     }
 
-    /// Returns whether a contact may keep waiting for this agent, who may be busy.
+    /// Returns whether `contact` may keep waiting for its preferred `agent`, who may be busy but
+    /// must be logged in, ready and allowed to take it.
     pub fn can_wait_for(&self, agent: &AgentId, contact: &ContactId) -> bool {
         let contact = self.c(contact);
         self.agents.get(agent).is_some_and(|a| {
@@ -158,7 +160,8 @@ impl Model {
         self.attended_in(if unlimited { limits::DURATION_MAX } else { longest })
     }
 
-    /// Overflows a contact to another queue.
+    /// Moves a waiting contact to the queue `to`, and counts it as overflowed in the queue that it
+    /// leaves.
     pub fn overflow_to(&mut self, id: &ContactId, to: &QueueId, cause: OverflowCause) {
         let from = self.c(id).queue.clone();
         let waited = self.now.since(self.c(id).entered_queue);
@@ -175,8 +178,8 @@ impl Model {
         self.emit_contact_event(id, ContactEvent::Overflowed { from, to: to.clone(), cause });
     }
 
-    /// Moves a contact to a queue. Its steps and waiting time restart, but it keeps its queue
-    /// position.
+    /// Moves a contact to the queue `to`. Its routing steps and waiting time restart, but it keeps
+    /// the effective arrival time that determines its queue position.
     pub fn enter_queue(&mut self, id: &ContactId, to: &QueueId) {
         let deadline = self.wait_deadline(to, self.c(id).queueing_channel());
         let now = self.now;
@@ -229,7 +232,7 @@ impl Model {
         self.on_possible_hang_up(id);
     }
 
-    /// Returns whether an ingress once had streams and now has none.
+    /// Returns whether `ingress` has disconnected: it once had a stream to a node and now has none.
     pub fn is_ingress_lost(&self, ingress: &PrincipalId) -> bool {
         self.ingresses.get(ingress).is_some_and(|nodes| nodes.is_empty())
     }

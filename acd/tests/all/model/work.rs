@@ -143,7 +143,8 @@ impl Model {
         Ok(())
     }
 
-    /// Accepts an offer.
+    /// Accepts the offer of contact `id` for its agent. A call then waits for the ingress to bridge
+    /// it; other contacts connect immediately.
     pub fn accept(&mut self, id: &ContactId) {
         let contact = self.c(id);
         if !contact.channel.needs_bridging() {
@@ -173,8 +174,9 @@ impl Model {
         );
     }
 
-    /// Returns the original reply to a retried agent command whose first attempt closed the contact
-    /// or led to its closing.
+    /// Handles an agent's command on a contact that has already closed. A retry gets its original
+    /// reply, and a late disposition or note from the last agent is still recorded. Other commands
+    /// are rejected as stale.
     fn retry_of_closed(
         &mut self,
         who: &PrincipalId,
@@ -228,7 +230,9 @@ impl Model {
         }
     }
 
-    /// Returns the original reply to a retried agent command whose first attempt ended an offer.
+    /// Handles an agent's command whose offer has already ended. A retry gets its original reply,
+    /// and an agent who transferred the contact may still set a disposition or notes. Other
+    /// commands are rejected.
     fn retry_of_past_offer(
         &mut self,
         who: &PrincipalId,

@@ -107,7 +107,8 @@ pub fn requires(list: &[(&str, u32)]) -> Requirements {
     list.iter().map(each).collect::<Vec<_>>().into()
 }
 
-/// Returns the configuration of an agent at site `home` who serves the given queues.
+/// Returns the configuration of an agent with the home site `home`, who serves `queues`, given as
+/// (queue id, grade) pairs.
 pub fn roster_entry(id: &str, home: &str, queues: &[(&str, u32)]) -> AgentConfig {
     let assigned = |(q, g): &(&str, u32)| Assignment { queue: queue(q), grade: grade(*g) };
     let queues = queues.iter().map(assigned).collect();
@@ -134,7 +135,7 @@ pub fn all_channels() -> Channels {
     Channels::of(&Channel::ALL)
 }
 
-/// Returns a routing step that starts after `after` seconds.
+/// Returns a default routing step that applies once a contact has waited `after` seconds.
 pub fn step_at(after: u64) -> Step {
     Step { after: seconds(after), ..Step::default() }
 }
@@ -173,8 +174,8 @@ pub fn to_agent(id: &str) -> TransferTarget {
     TransferTarget::Agent(agent(id))
 }
 
-/// Number of initial log entries of a test that are each followed by a full invariant check, which
-/// is much slower than the commands.
+/// Number of log entries at the start of a test after each of which all invariants are checked.
+/// Later, only every eighth entry is checked, because the check is much slower than the commands.
 const FULLY_CHECKED_ENTRIES: u64 = 100;
 
 /// A test fixture: a contact centre and its simulated clock.
@@ -182,11 +183,13 @@ pub struct Scene {
     pub centre: Centre,
     pub now: u64,
     pub index: u64,
-    /// All emitted events.
+    /// All events that the test centre has emitted so far.
     pub events: Vec<Event>,
-    /// All submissions by timestamp, for replay.
+    /// All log entries applied so far, each as its timestamp and submitted commands, so that a test
+    /// can replay them.
     pub log: Vec<(LogTime, Vec<Submission>)>,
-    /// All records produced.
+    /// All records (of contacts, agent states, statistics and audit entries) that the test centre
+    /// has produced so far.
     pub records: Vec<Record>,
 }
 
@@ -355,7 +358,8 @@ impl Scene {
         self.apply_ok("node-1", ContactCommand::Detach { ingress, node });
     }
 
-    /// Reports the contacts that a reattached ingress still holds.
+    /// Sends the ids of the `contacts` whose customers are still connected to `ingress`, as an
+    /// ingress does after reconnecting. Returns the cluster's status for each.
     pub fn reattach(&mut self, ingress: &str, contacts: &[&str]) -> Vec<Verdict> {
         let held = |id: &&str| HeldContact { contact: contact(id), token: None };
         let contacts = contacts.iter().map(held).collect();
@@ -367,7 +371,7 @@ impl Scene {
 
     // -- Agents -------------------------------------------------------------------------------------
 
-    /// Returns the node of a site created by [`Scene::new`].
+    /// Returns the id of the node at `site`, one of the three sites that [`Scene::new`] creates.
     pub fn node_of(site: &str) -> NodeId {
         NodeId(match site {
             "kyiv" => 1,
@@ -506,13 +510,15 @@ impl Scene {
         self.work(id, |contact, token| WorkCommand::Consult { contact, token, consult, to });
     }
 
-    /// Accepts and bridges a contact.
+    /// Accepts the offer of contact `id` as its agent, then reports as its ingress that the call is
+    /// connected.
     pub fn connect(&mut self, id: &str) {
         self.accept(id);
         self.bridge(id);
     }
 
-    /// Accepts a contact on a channel that needs no bridging.
+    /// Accepts the offer of a text contact, such as a chat, and asserts that it is connected
+    /// immediately.
     pub fn connect_chat(&mut self, id: &str) {
         self.accept(id);
         assert_eq!(self.state(id), "connected");
@@ -557,7 +563,7 @@ impl Scene {
         history
     }
 
-    /// Returns the outcomes of a contact's unsuccessful offers, in order.
+    /// Returns how each ended offer of contact `id` ended, such as declined or missed, in order.
     pub fn offer_ends(&self, id: &str) -> Vec<OfferEnd> {
         let end = |what: &ContactEvent| match what {
             ContactEvent::OfferEnded { end, .. } => Some(*end),
@@ -575,7 +581,7 @@ impl Scene {
         self.history(id).into_iter().filter_map(to).collect()
     }
 
-    /// Returns the routing reason of the contact's last offer.
+    /// Returns the reason why routing chose the agent for the last offer of contact `id`.
     pub fn reason(&self, id: &str) -> OfferReason {
         let reason = |what: &ContactEvent| match what {
             ContactEvent::Offered { reason, .. } => Some(*reason),

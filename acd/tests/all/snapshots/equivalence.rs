@@ -90,7 +90,8 @@ fn restored_centre_behaves_like_original() {
     assert_eq!(met.len(), 8 + 4 + 6, "{met:?}");
 }
 
-/// Structural sharing between a clone and its original must not be observable.
+/// Tests that a cloned centre behaves like its original, although the two share their internal data
+/// structures.
 #[test]
 fn clone_behaves_like_original() {
     for seed in 0..5 {

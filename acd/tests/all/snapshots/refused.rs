@@ -21,7 +21,7 @@ fn refused(bytes: &[u8]) -> String {
     }
 }
 
-/// Creates a small scene with one live and one closed call.
+/// Creates a small test centre with one live and one closed call.
 fn small_scene() -> Scene {
     let mut s = Scene::new();
     s.put_queue(queue_config("billing"));
@@ -32,7 +32,7 @@ fn small_scene() -> Scene {
     s
 }
 
-/// A snapshot that contains every kind of state.
+/// The encoded snapshot of a test centre that contains every kind of state.
 static FULL_SNAPSHOT: LazyLock<Vec<u8>> = LazyLock::new(|| bytes_of(&full_scene().centre));
 
 #[test]
@@ -87,8 +87,8 @@ fn items(bytes: &[u8]) -> Vec<v1::SnapshotItem> {
     items
 }
 
-/// Modifies a snapshot's items with `change`, keeping its trailer valid, and returns the error from
-/// restoring it.
+/// Applies `change` to the items of a valid snapshot, keeps the snapshot's trailer valid, and
+/// returns the error message from the failed restore.
 fn refusal(change: impl FnOnce(&mut Vec<v1::SnapshotItem>)) -> String {
     use v1::snapshot_item::Item;
     let mut items = items(&FULL_SNAPSHOT);

@@ -32,8 +32,8 @@ fn login(address: String) -> AriLogin {
     }
 }
 
-/// Starts a mock Asterisk that responds to all call requests. `serve_events` handles each event
-/// websocket.
+/// Starts a mock Asterisk that responds to all call-control requests, and returns its address and
+/// credentials. `serve_events` handles each event websocket.
 async fn mock_asterisk<S>(serve_events: impl Fn(Socket) -> S + Send + 'static) -> AriLogin
 where
     S: Future<Output = ()> + Send + 'static,
@@ -55,14 +55,14 @@ where
     login(address.to_string())
 }
 
-/// Responds to the requests whose path `should_respond` accepts. Echo requests also get an echo
-/// event.
+/// Acts as a mock Asterisk on `socket`, responding to the requests whose path `should_respond`
+/// accepts. Requests that check event delivery (echoes) also get their user event.
 async fn respond(socket: Socket, should_respond: impl Fn(&str) -> bool) {
     respond_with(socket, move |path| should_respond(path).then(String::new)).await;
 }
 
-/// Responds to each request with the result of `body` for its path, or not at all if that is
-/// `None`.
+/// Acts as a mock Asterisk on `socket`, responding to each request with the result of `body` for
+/// its path, or not at all if that is `None`.
 async fn respond_with(mut socket: Socket, body: impl Fn(&str) -> Option<String>) {
     while let Some(Ok(message)) = socket.next().await {
         let Message::Text(text) = message else { continue };
@@ -90,7 +90,8 @@ async fn take_over(socket: &mut Socket) {
     socket.send(Message::text(replaced)).await.expect("the link listens");
 }
 
-/// Waits until the connection has opened and been lost, and returns the reason.
+/// Waits until `link` has connected to the mock Asterisk and then disconnected, and returns the
+/// reason for the disconnection.
 async fn wait_disconnected(link: &mut AriLink) -> String {
     let lost = async {
         while !matches!(link.next().await, AriMessage::Connected) {}

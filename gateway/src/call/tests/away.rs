@@ -3,7 +3,8 @@
 use super::restart::{bridge, line};
 use super::*;
 
-/// Simulates a reconnection that finds Asterisk with these channels and bridges.
+/// Simulates `call` losing its connection to Asterisk and finding `channels` and `bridges` there
+/// after reconnecting.
 fn reconnect(call: &mut Call, channels: &[(&str, &str)], bridges: Vec<crate::ari::Bridge>) {
     call.on_asterisk_lost();
     let lines = call.expected_channels();

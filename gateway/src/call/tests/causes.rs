@@ -47,8 +47,8 @@ fn ringing_stops_when_agent_is_in_another_call() {
     assert_eq!(scenario.call.fail_busy_offer("qc-7"), None);
 }
 
-/// Returns the report to the cluster when the channel to `phone` ends with `cause`, or cannot be
-/// created.
+/// Returns the failure that a call reports to the cluster when its channel to an agent's `phone` at
+/// `site` ends with the Q.850 `cause`, or cannot be created if `cause` is `None`.
 fn reported_failure(phone: &str, site: &str, cause: Option<u32>) -> String {
     let mut scenario = Scenario::waiting();
     let phone = Some(stored::Phone { name: phone.into(), site: site.into() });

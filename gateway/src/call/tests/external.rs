@@ -4,7 +4,7 @@ use super::*;
 
 const BANK: &str = "+380447654321";
 
-/// Creates a call in which Anna consults the bank about the customer.
+/// Creates a call in which the agent Anna consults an external party, a bank, about the customer.
 fn consulting_bank() -> Scenario {
     let mut scenario = Scenario::talking();
     scenario.apply_event(Happened::ConsultStarted("question".into()));

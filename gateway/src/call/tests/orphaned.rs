@@ -53,7 +53,7 @@ fn talking_customer_is_not_enqueued_again() {
     assert_eq!(scenario.take_actions(), ["tell enqueue"]);
 }
 
-/// Returns whether the only action is to enqueue the caller as a new contact.
+/// Returns whether the call's only pending action is to enqueue the caller as a new contact.
 fn re_enqueues(scenario: &mut Scenario) -> bool {
     let actions = scenario.call.take_actions();
     matches!(&actions[..], [CallAction::Reenqueue { line, arrival }] if line == CALLER && arrival.queue == "support")

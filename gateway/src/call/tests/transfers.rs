@@ -24,7 +24,8 @@ fn phone_may_hang_up_before_transfer_completes() {
     assert!(scenario.take_actions().is_empty());
 }
 
-/// The actions that requeue the customer with music.
+/// The actions, in short form, that a call is expected to emit when it requeues the customer and
+/// starts music.
 const REQUEUE_ACTIONS: [&str; 4] =
     ["DELETE qc-talk-pbx1-1.0-2", "POST moh", "wake announce", "work something else"];
 

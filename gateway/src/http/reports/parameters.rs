@@ -19,11 +19,14 @@ const DAY: Millis = Millis::days(1);
 const WEEK: Millis = Millis::days(7);
 /// Maximum number of closed contacts per page of results.
 pub(in crate::http) const CONTACTS_MAX: u32 = 1_000;
-/// The default window for repeat contacts, in days.
+/// The default number of days after an answered contact within which the same customer's next
+/// contact counts as a repeat contact in reports.
 pub(in crate::http) const REPEAT_DAYS: u32 = 7;
-/// The longest repeat window that nodes accept, in days.
+/// The maximum `repeat_days` that nodes accept: the number of days within which a customer's next
+/// contact counts as a repeat contact in reports.
 pub(in crate::http) const REPEAT_DAYS_MAX: u32 = 31;
-/// Maximum days between a report and its comparison period.
+/// The maximum `compare_days`: the number of days by which a report's comparison period precedes
+/// the reported period.
 pub(in crate::http) const COMPARE_DAYS_MAX: u32 = 400;
 
 /// A time given in a report's query parameters.
@@ -35,7 +38,8 @@ enum QueryTime {
 }
 
 impl QueryTime {
-    /// Parses the parameter `name`, if present.
+    /// Parses the query parameter `name`, if present, as an RFC 3339 timestamp or a date such as
+    /// `2026-12-21`.
     fn parse(query: &Query, name: &str) -> Result<Option<Self>, Problem> {
         let Some(text) = query.text(name) else { return Ok(None) };
         let time = text.parse::<Timestamp>().map(Self::At);
@@ -71,7 +75,8 @@ impl Period {
         Ok(Self { from: QueryTime::parse(query, "from")?, to: QueryTime::parse(query, "to")? })
     }
 
-    /// Returns the start and end as log time in milliseconds, resolving days in `zone`.
+    /// Returns the period's start and optional end as log time in milliseconds. Dates are
+    /// interpreted in the time zone `zone`.
     pub fn range(self, zone: &TimeZone, now: Timestamp) -> Result<(u64, Option<u64>), Problem> {
         let today = || QueryTime::Day(zone.to_datetime(now).date());
         let from = self.from.unwrap_or_else(today).ms(zone);
@@ -89,7 +94,7 @@ fn invalid_parameter(name: &str, text: &str, form: &str) -> Problem {
     Problem::bad_request(format!("invalid value {text:?} for parameter {name:?}: expected {form}"))
 }
 
-/// Parses an interval length into milliseconds.
+/// Parses a report's grouping interval, such as `15m`, `1h`, `day` or `week`, into milliseconds.
 fn parse_interval(text: &str) -> Result<u64, Problem> {
     let number = |unit: char| text.strip_suffix(unit)?.parse::<u32>().ok().map(u64::from);
     let length = match text {
@@ -154,7 +159,8 @@ fn parse_id<T>(
     }
 }
 
-/// Builds the report request for a query, without its period.
+/// Builds the RPC request for a historical report from the HTTP query parameters. The period is
+/// left unset, for the caller to fill in.
 pub(super) fn report_request(
     subject: api::ReportSubject,
     query: &Query,
@@ -169,7 +175,8 @@ pub(super) fn report_request(
     })
 }
 
-/// Builds the closed-contact request for a query, without its period.
+/// Builds the RPC request that lists closed contacts from the HTTP query parameters. The period is
+/// left unset, for the caller to fill in.
 pub(super) fn records_request(query: &Query) -> Result<api::ListRecordsRequest, Problem> {
     let page_size = query.number::<u32>("limit")?;
     if page_size > CONTACTS_MAX {
@@ -205,7 +212,8 @@ mod tests {
     use super::*;
     use crate::http::routes::internal_parameter;
 
-    /// Resolves a query's period at 14:00 on 2026-12-21 in Kyiv.
+    /// Resolves the `from` and `to` parameters in `query` to a report period, as if the current
+    /// time were 14:00 on 2026-12-21 in Kyiv.
     fn resolve_period(query: &str) -> Result<(u64, Option<u64>), Problem> {
         let query =
             Query::parse(Some(query), &["from", "to"].map(internal_parameter)).expect("parameters");

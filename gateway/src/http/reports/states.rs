@@ -50,8 +50,8 @@ struct AgentState {
 }
 
 impl AgentState {
-    /// Converts an agent state record, counting only the time that falls within `period` (log time
-    /// in milliseconds).
+    /// Converts a stored agent state record into its JSON view. `counted_ms` covers only the time
+    /// within `period` (log time in milliseconds). If `is_ongoing`, the view has no end time.
     fn of(record: &stored::AgentRecord, period: &Range<u64>, is_ongoing: bool) -> Self {
         let (state, why) = match record.state.as_ref().and_then(|state| state.state.as_ref()) {
             Some(State::Ready(_)) => ("ready", None),
@@ -76,7 +76,8 @@ impl AgentState {
 }
 
 impl RequestContext {
-    /// Lists an agent's states, oldest first.
+    /// Responds with the history of an agent's presence states (ready, not ready, unreachable) in
+    /// the requested period, oldest first.
     pub async fn list_agent_states(
         &self,
         id: &str,

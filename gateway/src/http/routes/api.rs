@@ -35,7 +35,7 @@ const CLOSE_ROLES: &str = "Requires the supervisor or operator role and a user s
      the audit log.";
 const WEBHOOK_READER_ROLES: &str = "Requires one of these roles: operator, admin, gateway.";
 
-/// Response statuses, with their descriptions.
+/// A route's HTTP success status codes, each with its OpenAPI description.
 type Statuses = &'static [(u16, &'static str)];
 
 const LIVE_STATUSES: Statuses = &[(200, "The current state, as of the time in `as_of`.")];

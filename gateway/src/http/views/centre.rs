@@ -182,7 +182,8 @@ pub(in crate::http) struct Site {
     now: live::Site,
 }
 
-/// Returns the service level of a 15-minute interval, or `None` if no contact finished waiting.
+/// Returns a queue's service level from the counters of one 15-minute interval, or `None` if no
+/// contact finished waiting in that interval.
 pub(in crate::http) fn service_level(counters: stored::QueueCounters) -> Option<f64> {
     share(QueueCounters::of(Some(counters)).sums().service_level().negative)
 }
@@ -212,7 +213,8 @@ pub(in crate::http) fn queue(queue: &api::QueueStatus) -> Queue {
     }
 }
 
-/// Returns the kind and text of a not-ready reason.
+/// Splits an agent's not-ready reason into its kind and its optional text, as shown in the HTTP
+/// API.
 pub(in crate::http) fn reason_kind_and_text(
     reason: &stored::NotReadyReason,
 ) -> (ReasonKind, Option<&str>) {
@@ -220,7 +222,7 @@ pub(in crate::http) fn reason_kind_and_text(
     (ReasonKind(kind), text)
 }
 
-/// Returns the list view of an agent.
+/// Returns the JSON summary of an agent, as shown in agent lists.
 pub(in crate::http) fn agent(agent: &api::AgentStatus) -> Agent {
     let config = agent.config.clone().unwrap_or_default();
     let presence = agent.presence.as_ref().and_then(|presence| presence.presence.as_ref());
@@ -254,20 +256,22 @@ pub(in crate::http) fn agent(agent: &api::AgentStatus) -> Agent {
     }
 }
 
-/// Returns the agent's grade for each queue.
+/// Converts an agent's queue assignments into a map from queue id to grade (the agent's routing
+/// priority in that queue).
 fn queue_grades(queues: &[stored::Assignment]) -> BTreeMap<String, Grade> {
     queues.iter().map(|served| (served.queue.clone(), Grade(served.grade))).collect()
 }
 
-/// Returns the detailed view of an agent, with the data needed to plan moves.
+/// Returns the detailed JSON view of an agent. It adds the configuration revision and the usual
+/// queues, which a supervisor needs in order to reassign the agent.
 pub(in crate::http) fn agent_detail(status: &api::AgentStatus) -> Agent {
     let usual = status.config.as_ref().map_or(&[][..], |config| &config.queues[..]);
     let details = Details { revision: status.revision, usual_queues: queue_grades(usual) };
     Agent { details: Some(details), ..agent(status) }
 }
 
-/// Returns the views of the alarms that are not shelved. `drill` is the site isolated by a drill,
-/// with the drill's id.
+/// Returns the JSON views of the alarms that are not shelved (temporarily suppressed). During a
+/// failure drill, `drill` holds the isolated site and the drill's id.
 pub(in crate::http) fn alarm_views(
     alarms: &[stored::Alarm],
     drill: Option<(&str, u64)>,
@@ -296,7 +300,8 @@ pub(in crate::http) fn alarm_views(
     open.map(alarm).collect()
 }
 
-/// Returns the view of a site, given the active alarms.
+/// Returns the JSON view of a site. `alarms` are the cluster's active alarms, which are searched
+/// for the site's `site-lost` alarm.
 pub(in crate::http) fn site(site: &api::SiteStatus, alarms: &[stored::Alarm]) -> Site {
     let lost = format!("site-lost:{}", site.id);
     let lost = alarms.iter().find(|alarm| alarm.id == lost);

@@ -166,11 +166,12 @@ pub(in crate::http) struct Later {
     passed_out_to: Option<String>,
 }
 
-/// The name of the JSON field for first-contact resolution. It is always present alongside a
-/// disposition, even if null.
+/// The name of the JSON field that says whether the customer's issue was resolved. Unlike other
+/// null fields, it is kept when null if the object has a disposition.
 const RESOLVED: &str = "resolved";
 
-/// Serialises history entries or amendments, omitting null fields.
+/// Serialises a contact's history entries or amendments as a JSON array, omitting null fields. A
+/// null `resolved` is kept if the entry has a disposition.
 pub(in crate::http) fn without_nulls<T: Serialize, S: Serializer>(
     entries: &[T],
     serializer: S,
@@ -198,12 +199,12 @@ pub(in crate::http) fn never_null(schema: &mut Schema) {
     one["required"] = always.into();
 }
 
-/// Returns the list view of a live contact.
+/// Returns the JSON summary of a live contact, as shown in contact lists.
 pub(in crate::http) fn contact(contact: &api::ContactStatus) -> Contact {
     Contact::Live(live_contact(contact, None))
 }
 
-/// Returns the detailed view of a live contact.
+/// Returns the detailed JSON view of a live contact, including the agents' notes.
 pub(in crate::http) fn contact_detail(contact: &api::ContactStatus) -> Contact {
     let notes = Some(contact.notes.clone()).filter(|notes| !notes.is_empty());
     Contact::Live(live_contact(contact, Some(Details { ahead: contact.ahead, notes })))
@@ -224,7 +225,7 @@ fn live_contact(contact: &api::ContactStatus, details: Option<Details>) -> Live 
     }
 }
 
-/// Returns the view of a recently closed contact.
+/// Returns the JSON view of a recently closed contact for which no full record is available.
 pub(in crate::http) fn closed(contact: &stored::ClosedContact) -> Contact {
     Contact::Closed(Closed {
         contact: contact.id.clone(),
@@ -238,13 +239,13 @@ pub(in crate::http) fn closed(contact: &stored::ClosedContact) -> Contact {
     })
 }
 
-/// Returns the view of a closed contact from its record.
+/// Returns the JSON view of a closed contact from its full stored record.
 pub(in crate::http) fn closed_contact(record: &stored::ContactRecord) -> Contact {
     Contact::Recorded { state: "closed".to_owned(), record: full_record(record) }
 }
 
-/// Returns a contact's offer, with the same field names as its event, or `None` if the contact has
-/// no agent.
+/// Returns the JSON view of a contact's offer to an agent, or `None` if the contact has no agent.
+/// Field names match the `contact.offered` event.
 pub(in crate::http) fn offer_view(contact: &api::ContactStatus) -> Option<Offer> {
     let with = contact.with.as_ref()?;
     Some(Offer {
@@ -257,7 +258,7 @@ pub(in crate::http) fn offer_view(contact: &api::ContactStatus) -> Option<Offer>
     })
 }
 
-/// Returns the summary view of a contact record, as sent in events.
+/// Returns the JSON summary of a closed contact's record, as sent in `contact.closed` events.
 pub(in crate::http) fn record_view(record: &stored::ContactRecord) -> Record {
     Record {
         contact: record.contact.clone(),

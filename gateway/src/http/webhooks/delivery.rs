@@ -40,8 +40,8 @@ const DELIVERY_TIMEOUT_MS: u64 = 3 * DAY_MS;
 /// How long the cluster keeps the record of a webhook's undelivered events after the receiver has
 /// been notified of the gap, in milliseconds.
 const MISSED_RETENTION_MS: u64 = DAY_MS;
-/// Maximum age at which a webhook event is sent without first checking whether its customer's data
-/// has been erased.
+/// Maximum age, in milliseconds, at which a webhook event with customer data is sent without first
+/// checking whether that customer has been erased.
 const FRESH_AGE_MS_MAX: u64 = 1_000;
 /// Interval at which expired webhook events are dropped, and at which the notice that tells the
 /// receiver about dropped events is retried.
@@ -49,12 +49,13 @@ const EXPIRY_INTERVAL: Duration = Duration::from_secs(60);
 
 /// A webhook message that has been sent and awaits the receiver's response.
 enum InFlightMessage {
-    /// The oldest undelivered event of the contact or agent with this id.
+    /// The oldest undelivered event of a contact or agent. Holds the contact's or agent's id.
     Event(String),
     /// A notice to the receiver that the events in this time range were dropped without being
     /// delivered.
     Missed(stored::MissedEvents),
-    /// A test event, sent once for each revision of the webhook.
+    /// A `webhook.test` event, which checks the receiver once after the webhook is registered or
+    /// changed.
     Test,
 }
 
@@ -69,7 +70,8 @@ pub(super) struct Delivery {
     revision: u64,
     lanes: Lanes,
     in_flight: FuturesUnordered<BoxFuture<'static, DeliveryResult>>,
-    /// The position up to which the log has been read, and its log time.
+    /// The cursor of the last cluster log entry read for this webhook, and that entry's log time in
+    /// milliseconds.
     read_position: (api::Token, u64),
     progress: stored::WebhookProgress,
     published: watch::Sender<stored::WebhookProgress>,
@@ -77,7 +79,8 @@ pub(super) struct Delivery {
 }
 
 impl Delivery {
-    /// Creates a webhook delivery that publishes its progress to `published`.
+    /// Creates the delivery task for `webhook`, resuming from its stored cursor. The task publishes
+    /// its progress to `published`, from where it is reported to the cluster.
     pub fn new(
         nodes: Arc<Nodes>,
         receiver: WebhookReceiver,
@@ -159,7 +162,8 @@ impl Delivery {
         }));
     }
 
-    /// Returns the message id and the body of an event about the webhook itself.
+    /// Returns the message id and the JSON body of a CloudEvent about the webhook itself, such as a
+    /// test event or a notice of dropped events.
     fn meta_event(&self, id: &str, kind: &str, data: Data<'_>) -> (String, Bytes) {
         let (source, webhook) = (&self.source, &self.webhook);
         let event = CloudEvent::new((source, id.to_owned()), (kind, webhook), now_ms(), data);
@@ -205,7 +209,7 @@ impl Delivery {
     }
 
     /// Records that the event at log time `at_ms` was dropped, and schedules an immediate notice to
-    /// the webhook receiver.
+    /// the webhook receiver. Does nothing if `at_ms` is `None`.
     fn record_missed_event(&mut self, at_ms: Option<u64>) {
         let Some(at_ms) = at_ms else { return };
         self.record_missed_range(at_ms, at_ms);
@@ -221,7 +225,8 @@ impl Delivery {
         read.events.into_iter().for_each(|letter| self.lanes.push(letter));
     }
 
-    /// Handles the receiver's response.
+    /// Handles the result of sending the message `sent` to the webhook receiver: completes it or
+    /// schedules a retry, and records any failure in the webhook's progress.
     fn on_response(&mut self, sent: InFlightMessage, result: Result<(), DeliveryError>) {
         let failure = result.err().map(|rejection| match rejection {
             DeliveryError::Gone => {
@@ -253,7 +258,8 @@ impl Delivery {
         }
     }
 
-    /// Publishes the progress, up to the first undelivered event.
+    /// Publishes the webhook's delivery progress, for reporting to the cluster. The cursor stops
+    /// just before the oldest undelivered event, so that another gateway can resume from it.
     fn publish_progress(&mut self) {
         let oldest = self.lanes.oldest().map(|letter| (letter.after, letter.stamp_ms));
         let (api::Token { epoch, index }, upto_ms) = oldest.unwrap_or(self.read_position);
@@ -268,8 +274,9 @@ impl Delivery {
     }
 }
 
-/// Returns whether a closed contact's record still exists. It is gone once the customer is erased
-/// or its retention has expired.
+/// Returns whether the cluster still has the record of the closed contact with id `contact` and
+/// sequence number `seq`. A record is deleted when its customer is erased or its retention period
+/// expires.
 async fn is_recorded(nodes: &Nodes, contact: &str, seq: u64) -> Result<bool, String> {
     let client = nodes.client(RequestClass::Reads);
     // A lagging node may not know of an erasure.
@@ -284,7 +291,8 @@ async fn is_recorded(nodes: &Nodes, contact: &str, seq: u64) -> Result<bool, Str
     }
 }
 
-/// Truncates and sanitises a failure reason into a label that the cluster accepts.
+/// Truncates a webhook failure message and replaces its control characters, so that the cluster
+/// accepts it in a progress report.
 pub(super) fn sanitise_label(reason: &str) -> String {
     let mut ends = (0..=LABEL_BYTES_MAX).rev();
     let end = ends.find(|end| reason.is_char_boundary(*end)).unwrap_or_default();

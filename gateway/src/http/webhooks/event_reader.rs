@@ -19,28 +19,32 @@ use crate::http::events::cloud_events;
 use crate::http::limits::RequestClass;
 use crate::http::watch_source::{WatchAttempt, WatchSource};
 
-/// How long the event reader waits for room in the channel to the webhook delivery. Meanwhile,
-/// unread events fill the node connection that all clients share.
+/// How long the event reader waits for room in the channel to the webhook's delivery task before it
+/// closes its event watch. An unread watch would block the node connection that all event streams
+/// share.
 const SEND_TIMEOUT: Duration = Duration::from_secs(1);
 /// Delay before the nodes are tried again for an event watch.
 const RETRY_DELAY: Duration = Duration::from_millis(500);
 
-/// The events of one log entry.
+/// The events that one cluster log entry yields for a webhook, as passed from the event reader to
+/// the delivery task.
 pub(super) struct EntryEvents {
     pub token: api::Token,
-    /// The entry's log time.
+    /// The log entry's timestamp, as log time in milliseconds.
     pub stamp_ms: u64,
     /// The log entry's events that match the webhook's filters.
     pub events: Vec<PendingEvent>,
-    /// Whether earlier events for this receiver are no longer retained.
+    /// Whether events just before this log entry were skipped because no node retains them any
+    /// longer.
     pub has_gap: bool,
 }
 
 pub(super) struct Reader {
     source: WatchSource,
-    /// The event types to send. Empty for all.
+    /// The event types that the webhook subscribes to. Empty means all types.
     event_types: Vec<String>,
-    /// The queues whose contacts' events are sent. Empty for all queues.
+    /// The ids of the queues whose contact events the webhook subscribes to. Empty means all
+    /// queues.
     queues: BTreeSet<String>,
     /// Whether each contact, by id, is or was in a queue that the webhook subscribes to.
     in_scope: HashMap<String, bool>,
@@ -81,8 +85,9 @@ impl Reader {
         }
     }
 
-    /// Forwards events from one node's watch to `entries`. Returns the cursor of the last log entry
-    /// forwarded, or `None` if the channel is closed.
+    /// Forwards log entries from one node's watch to `entries`, until the watch fails or the
+    /// channel stays full. Returns the cursor of the last entry forwarded, or `None` if the channel
+    /// is closed. `has_gap` is passed on with the first entry and then cleared.
     async fn forward_events(
         &mut self,
         mut watch: Watch,
@@ -173,8 +178,8 @@ impl Reader {
         Ok(is_in)
     }
 
-    /// Returns whether a contact that predates this gateway's webhook lease is, or was, in a queue
-    /// that the webhook subscribes to.
+    /// Queries the cluster for whether `contact` is, or was, in a queue that the webhook subscribes
+    /// to. Needed for contacts that were enqueued before this reader started.
     async fn query_contact_in_queues(&self, contact: &str) -> Result<bool, ClientError> {
         let client = self.source.nodes.client(RequestClass::Reads);
         let request = api::GetContactRequest { linearizable: false, contact: contact.to_owned() };
@@ -219,7 +224,8 @@ fn queues_of(event: &stored::contact_event::Event) -> Vec<&str> {
     }
 }
 
-/// Returns all queues that a contact has been in.
+/// Returns the ids of all queues that a contact has been in: those in its `history`, followed by
+/// `last_queue`.
 fn visited_queues<'a>(last_queue: &'a str, history: &'a [stored::Moment]) -> Vec<&'a str> {
     use stored::moment::What;
     let before = history.iter().filter_map(|entry| match &entry.what {

@@ -21,7 +21,8 @@ use hyper::body::Bytes;
 use proto::api::v1::Token;
 use tokio::time::Instant;
 
-/// Maximum in-flight events per receiver.
+/// Maximum number of events sent to one webhook receiver that may await its response at the same
+/// time.
 const IN_FLIGHT_MAX: usize = 16;
 /// Maximum total size of a webhook's undelivered events. The event reader pauses until there is
 /// room.
@@ -31,9 +32,9 @@ const EVENT_OVERHEAD_BYTES: usize = 300;
 /// Number of distinct contacts or agents whose events are rejected in a row before the webhook
 /// receiver is considered down.
 const DOWN_THRESHOLD: usize = 3;
-/// Number of rejections after which a webhook event is dropped as a poison message. Each rejection
-/// must follow the acceptance of other events, and together they must span `POISON_BACKOFF_PERIODS`
-/// maximum backoffs (one hour).
+/// Number of rejections after which a webhook event is dropped as a poison message. A rejection
+/// counts only if the receiver has accepted other events since the previous one. The counted
+/// rejections must also span `POISON_BACKOFF_PERIODS` maximum backoffs (one hour).
 ///
 /// Time while the receiver is down does not count, since on recovery it may be overloaded and
 /// reject some events while accepting others.
@@ -43,16 +44,16 @@ const POISON_BACKOFF_PERIODS: u32 = 6;
 /// The exponential backoff between webhook delivery attempts.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Backoff {
-    /// The initial backoff, which triples with each retry. Also the probe interval while the
-    /// receiver is down.
+    /// The delay before the first retry of a webhook event; each further retry triples it. Also the
+    /// interval between probes while the webhook receiver is down.
     pub initial: Duration,
-    /// The upper limit of the delay between attempts.
+    /// The maximum delay between attempts to deliver a webhook event.
     pub max: Duration,
 }
 
 impl Default for Backoff {
-    /// Returns a backoff of 5 s, 15 s, 45 s, 2 min, 7 min, then 10 min, so that a repaired receiver
-    /// catches up soon.
+    /// Returns the backoff for webhook retries: about 5 s, 15 s, 45 s, 2 min, 7 min, then every 10
+    /// min. The low cap lets a repaired receiver catch up soon.
     fn default() -> Self {
         Self { initial: Duration::from_secs(5), max: Duration::from_secs(600) }
     }
@@ -65,14 +66,16 @@ impl Backoff {
     }
 }
 
-/// An event to be delivered.
+/// A contact or agent event that awaits delivery to a webhook receiver.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct PendingEvent {
     /// The id of the contact or agent that the event concerns.
     pub subject: String,
-    /// The message id, which is the same on every attempt.
+    /// The `webhook-id` header, which is the same on every delivery attempt so that the receiver
+    /// can deduplicate.
     pub id: String,
-    /// The cursor just before this event.
+    /// The cursor just before this event's log entry. Reading the log from there yields the event
+    /// again.
     pub after: Token,
     /// The timestamp of the event's log entry, in log time.
     pub stamp_ms: u64,
@@ -84,39 +87,41 @@ pub(super) struct PendingEvent {
 
 #[derive(Default)]
 struct SubjectLane {
-    /// The undelivered events of one contact or agent, with their sequence numbers. The first may
-    /// be in flight.
+    /// The undelivered webhook events of one contact or agent, oldest first, each with its position
+    /// in the webhook's overall event order. Only the first may be in flight.
     events: VecDeque<(u64, PendingEvent)>,
     is_in_flight: bool,
     /// The number of failed attempts to deliver the oldest queued event.
     attempts: u32,
-    /// The time of the last failed attempt.
+    /// When delivery of the oldest queued event last failed, or `None` if it has not failed.
     rejected_at: Option<Instant>,
-    /// The time of the next attempt, or `None` for immediately.
+    /// When delivery of the oldest queued event may be attempted again, or `None` for immediately.
     due: Option<Instant>,
-    /// The number of attempts that failed although the receiver had accepted other events in the
-    /// meantime.
+    /// The number of failed attempts to deliver the oldest queued event, counting only those before
+    /// which the receiver had accepted other events. Used to detect a poison message.
     isolated_failures: u32,
-    /// The total backoff that preceded the attempts counted in `isolated_failures`.
+    /// The total backoff that preceded the delivery attempts counted in `isolated_failures`. An
+    /// event is dropped as a poison message only once this is long enough.
     isolated_backoff: Duration,
-    /// The total number of events that the webhook receiver had accepted when it last rejected this
-    /// subject's event.
+    /// The total number of events that the webhook receiver had accepted when it last rejected an
+    /// event of this contact or agent. A higher total later shows that the receiver is accepting
+    /// other events.
     accepted_at_rejection: u64,
 }
 
 pub(super) struct Lanes {
     backoff: Backoff,
     lanes: HashMap<String, SubjectLane>,
-    /// The subject (contact or agent) of each lane, keyed by the sequence number of its oldest
-    /// event.
+    /// The ids of the contacts and agents with undelivered events, keyed by the sequence number of
+    /// each one's oldest event. Determines the sending order.
     order: BTreeMap<u64, String>,
     next_number: u64,
     bytes: usize,
     in_flight: usize,
-    /// The number of events that the receiver has accepted.
+    /// The total number of events that the webhook receiver has accepted.
     accepted: u64,
-    /// The contacts and agents whose events were rejected since the receiver last accepted one, up
-    /// to `DOWN_THRESHOLD`.
+    /// The ids of the contacts and agents whose events the webhook receiver has rejected since it
+    /// last accepted an event. At `DOWN_THRESHOLD` entries, the receiver is considered down.
     rejected: Vec<String>,
     /// When the webhook receiver last rejected an event.
     rejected_at: Option<Instant>,
@@ -153,7 +158,7 @@ impl Lanes {
         self.bytes >= BYTES_MAX
     }
 
-    /// Returns the number of undelivered events.
+    /// Returns the number of webhook events that are queued or in flight.
     pub fn undelivered_count(&self) -> usize {
         self.lanes.values().map(|lane| lane.events.len()).sum()
     }
@@ -173,7 +178,8 @@ impl Lanes {
         self.rejected.len() >= DOWN_THRESHOLD
     }
 
-    /// Returns the next event to send, or `None` if none is due or the in-flight limit is reached.
+    /// Returns the next webhook event to send and marks it as in flight. Returns `None` if no event
+    /// is due or the in-flight limit is reached.
     pub fn next(&mut self, now: Instant) -> Option<PendingEvent> {
         if !self.has_room() || self.next_probe().is_some_and(|until| now < until) {
             return None;
@@ -195,8 +201,8 @@ impl Lanes {
         Some(letter.clone())
     }
 
-    /// Returns when an event may next be due, or `None` if that depends on a response or a new
-    /// event.
+    /// Returns when a waiting webhook event next becomes due for a retry. Returns `None` if there
+    /// is no timer to wait for, as when sending depends on the receiver's response or a new event.
     pub fn next_due(&self) -> Option<Instant> {
         let pause = self.next_probe();
         let waiting = self.lanes.values().filter(|lane| !lane.is_in_flight && self.has_room());
@@ -213,7 +219,8 @@ impl Lanes {
         self.rejected_at.filter(|_| self.is_down()).map(|at| at + self.backoff.initial)
     }
 
-    /// Records that the receiver accepted the in-flight event of `subject`.
+    /// Records that the webhook receiver accepted the in-flight event of `subject` (a contact or
+    /// agent id), and removes that event from the queue.
     pub fn on_accepted(&mut self, subject: &str) {
         self.in_flight = self.in_flight.saturating_sub(1);
         if self.is_down() {
@@ -225,8 +232,9 @@ impl Lanes {
         self.drop_first(subject);
     }
 
-    /// Records that the receiver rejected the in-flight event of `subject`. Returns the event's log
-    /// time if it is dropped.
+    /// Records that the webhook receiver rejected the in-flight event of `subject` (a contact or
+    /// agent id), and schedules a retry. If the event is instead dropped as a poison message,
+    /// returns its log time.
     pub fn refused(&mut self, subject: &str, now: Instant) -> Option<u64> {
         self.in_flight = self.in_flight.saturating_sub(1);
         self.rejected_at = Some(now);
@@ -254,8 +262,8 @@ impl Lanes {
         Some(stamp_ms)
     }
 
-    /// Drops the events older than `before_ms` that are not in flight. Returns the log times of the
-    /// first and last one.
+    /// Drops the queued webhook events older than the log time `before_ms`, except those in flight.
+    /// Returns the log times of the oldest and newest event dropped, if any.
     pub fn drop_expired(&mut self, before_ms: u64) -> Option<(u64, u64)> {
         let mut given_up: Option<(u64, u64)> = None;
         let subjects: Vec<String> = self.order.values().cloned().collect();

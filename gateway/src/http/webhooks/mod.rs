@@ -43,19 +43,21 @@ use super::nodes::Nodes;
 use super::watch_source::WatchSource;
 use crate::outbound::OutboundClient;
 
-/// Polling interval for the cluster's webhooks.
+/// The interval at which the gateway polls the cluster for the list of registered webhooks.
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
 /// Interval at which a gateway that is not permitted to send webhooks polls the cluster for them.
 const DENIED_POLL_INTERVAL: Duration = Duration::from_secs(60);
-/// Minimum interval between a webhook's progress reports, each of which is a log entry.
+/// Minimum interval between reports of a webhook's delivery progress to the cluster. Each report
+/// adds an entry to the replicated log.
 const REPORT_INTERVAL: Duration = Duration::from_secs(1);
-/// Maximum interval between a webhook's progress reports, which renew its lease. The lease lasts
-/// several times as long.
+/// How long the gateway waits for a webhook's delivery progress to change before reporting it to
+/// the cluster anyway. Each report renews the gateway's lease on the webhook, which lasts several
+/// times this interval.
 const RENEW_INTERVAL: Duration = Duration::from_secs(5);
 /// Capacity, in log entries, of the channel from a webhook's event reader to its delivery task.
 const READ_CHANNEL_CAPACITY: usize = 64;
 
-/// Sends the events of this gateway's webhooks.
+/// Acquires leases on webhooks for this gateway and delivers their events.
 struct WebhookSender {
     nodes: Arc<Nodes>,
     /// The name under which this sender holds webhook leases in the cluster. It changes on each
@@ -142,8 +144,8 @@ impl WebhookSender {
         }
     }
 
-    /// Acquires a webhook's lease and sends its events, until the lease is lost or the cluster
-    /// stops responding.
+    /// Acquires the lease on webhook `id`, which makes this gateway its only sender, and delivers
+    /// its events until the lease is lost or the cluster stops responding.
     async fn hold_lease(&self, id: &str) {
         let start = Instant::now();
         if let Err(error) = self.report(id, None).await {
@@ -195,8 +197,9 @@ impl WebhookSender {
         tokio::join!(reading, delivery.run(read));
     }
 
-    /// Reports a webhook's progress, which renews its lease. Returns the reason once the lease is
-    /// lost.
+    /// Reports a webhook's delivery progress to the cluster periodically, which renews this
+    /// gateway's lease on it. Returns only when delivery must stop, with the reason. `renewed` is
+    /// when the lease was last renewed.
     async fn renew_lease(
         &self,
         id: &str,

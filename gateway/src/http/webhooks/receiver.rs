@@ -13,10 +13,11 @@ use ring::digest::{SHA256, digest};
 
 use crate::outbound::{OutboundClient, Post, Secret};
 
-/// Timeout for a receiver's response. Standard Webhooks suggests 15 to 30 s.
+/// Timeout for a webhook receiver to respond to an event. The Standard Webhooks specification
+/// suggests 15 to 30 s.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(15);
 
-/// The reason why a receiver did not accept an event.
+/// The reason why a webhook receiver did not accept an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum DeliveryError {
     /// The receiver responded with 410 Gone and wants no more events.
@@ -34,7 +35,7 @@ pub(super) struct WebhookReceiver {
 }
 
 impl WebhookReceiver {
-    /// Creates the receiver of a webhook.
+    /// Creates the client that posts signed events to a webhook's URL.
     ///
     /// # Errors
     ///
@@ -73,8 +74,8 @@ impl WebhookReceiver {
     }
 }
 
-/// Returns an event's `webhook-id` header. It contains no full stop, which separates it from the
-/// timestamp in the signed content.
+/// Derives the `webhook-id` header from the CloudEvent id `event`. The result contains no full
+/// stop, because the signed content uses that character to separate the id from the timestamp.
 pub(super) fn message_id(event: &str) -> String {
     format!("msg_{}", HEXLOWER.encode(&digest(&SHA256, event.as_bytes()).as_ref()[..16]))
 }

@@ -128,7 +128,8 @@ impl RequestContext {
         Ok(ok(&views::as_of(webhook_view(webhook, now_ms), freshness)))
     }
 
-    /// Registers or updates a webhook. An update keeps the secret unless a new one is requested.
+    /// Registers or updates a webhook. An update keeps the signing secret unless the request asks
+    /// for a new one.
     pub async fn put_webhook(
         &self,
         id: &str,
@@ -153,7 +154,8 @@ impl RequestContext {
         Ok(registration_response(id, &change, secret.as_deref()))
     }
 
-    /// Deletes a webhook.
+    /// Deletes the webhook `id`, with `reason` for the audit log. Responds with 404 if there is no
+    /// such webhook.
     pub async fn delete_webhook(
         &self,
         id: &str,

@@ -28,7 +28,7 @@ const SECRET: &str = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw";
 const BACKOFF: Backoff =
     Backoff { initial: Duration::from_millis(5), max: Duration::from_millis(20) };
 
-/// A received event, awaiting its response.
+/// A webhook request that the mock receiver has received, and to which the test has yet to respond.
 struct ReceivedPost {
     head: Parts,
     body: Bytes,
@@ -36,7 +36,8 @@ struct ReceivedPost {
 }
 
 impl ReceivedPost {
-    /// Responds with `status` and returns the event's id.
+    /// Responds to the webhook request with `status`, and returns the id of the event that it
+    /// carried.
     fn respond(self, status: StatusCode) -> String {
         let event: Value = serde_json::from_slice(&self.body).expect("JSON");
         self.responder.send(status).expect("the gateway is waiting");
@@ -63,7 +64,7 @@ impl MockReceiver {
         Self(posted)
     }
 
-    /// Returns the next event, after verifying its signature.
+    /// Waits for the next webhook request and returns it, after verifying its signature.
     async fn next(&mut self) -> ReceivedPost {
         let post = self.0.recv().await.expect("the receiver is running");
         let header = |name: &str| post.head.headers[name].to_str().expect("ASCII");
@@ -75,7 +76,7 @@ impl MockReceiver {
         post
     }
 
-    /// Accepts the next `count` events and returns their ids.
+    /// Responds to the next `count` webhook requests with 204, and returns their event ids.
     async fn accept(&mut self, count: usize) -> Vec<String> {
         let mut ids = Vec::new();
         for _ in 0..count {
@@ -152,7 +153,7 @@ impl Fixture {
         Self { reads, progress, _delivery: tasks }
     }
 
-    /// Supplies a log entry with one event.
+    /// Passes the delivery task a log entry at `index` that contains one event with the given `id`.
     async fn supply_event(&self, index: u64, id: &str) {
         self.supply_entry(index, vec![pending_event(index, id)], false).await;
     }
@@ -163,7 +164,8 @@ impl Fixture {
         assert!(self.reads.send(read).await.is_ok(), "the delivery task is running");
     }
 
-    /// Waits until the reported progress satisfies `predicate`.
+    /// Waits until the webhook's published delivery progress satisfies `predicate`, and returns
+    /// that progress.
     async fn wait_for_progress(
         &mut self,
         predicate: impl FnMut(&stored::WebhookProgress) -> bool,
@@ -172,7 +174,8 @@ impl Fixture {
     }
 }
 
-/// Creates an event. The id `a1` stands for the first event of contact `a`.
+/// Creates a webhook event for the log entry at `index`. The first letter of `id` names the
+/// contact: `a1` is the first event of contact `a`.
 fn pending_event(index: u64, id: &str) -> PendingEvent {
     PendingEvent {
         subject: id[..1].to_owned(),
@@ -191,7 +194,7 @@ fn unused_nodes(address: SocketAddr) -> Arc<Nodes> {
     Arc::new(Nodes::without_discovery(identity(dir.path(), address), Duration::from_secs(10), 3))
 }
 
-/// Starts a receiver and a webhook that may send to it.
+/// Starts a mock webhook receiver and a delivery task that sends to it.
 async fn fixture() -> (Fixture, MockReceiver) {
     fixture_with(Arc::new(OutboundClient::new())).await
 }
@@ -214,7 +217,8 @@ fn reserved_port() -> (TcpSocket, SocketAddr) {
     (socket, address)
 }
 
-/// Returns whether each contact's events are in order.
+/// Returns whether the event ids are in order within each contact. An id such as `a2` denotes the
+/// second event of contact `a`.
 fn are_in_order(ids: &[String]) -> bool {
     let of =
         |contact: char| ids.iter().filter(move |id| id.starts_with(contact)).collect::<Vec<_>>();

@@ -20,7 +20,8 @@ use crate::http::problem::Problem;
 use crate::http::views::now_ms;
 use crate::numbers::NumberPlan;
 
-/// An action with its optional deadline.
+/// An agent action sent by the workspace, with an optional deadline after which it must not be
+/// executed.
 #[derive(Debug, Deserialize)]
 pub(super) struct TimedAction {
     /// The action's deadline in RFC 3339 format, or `None` if the action never expires.
@@ -34,8 +35,9 @@ impl TimedAction {
         serde_json::from_slice(body).map_err(|error| Problem::bad_request(error.to_string()))
     }
 
-    /// Returns the action's deadline, or an error if it has passed. Browsers, networks and
-    /// suspended computers can delay requests.
+    /// Returns the deadline for executing the agent action, or `None` if it has none. Fails if the
+    /// deadline has passed, for example because the request was delayed by the network or a
+    /// suspended computer.
     pub fn deadline(&self) -> Result<Option<Instant>, Problem> {
         let Some(until) = &self.until else { return Ok(None) };
         let left = parse_time(until)?.saturating_sub(now_ms());
@@ -58,9 +60,11 @@ pub(super) enum AgentAction {
     },
     LogOut,
     UsePhone {
-        /// The site of the phone, or `None` for the agent's home site.
+        /// The site of the phone on which the agent wants to take calls, or `None` for the agent's
+        /// home site.
         site: Option<String>,
-        /// The phone to use, or `None` for the agent's phone in the roster.
+        /// The name of the phone on which the agent wants to take calls, or `None` for the agent's
+        /// phone on the roster.
         phone: Option<String>,
         #[serde(default)]
         alone: bool,
@@ -141,11 +145,11 @@ pub(super) enum AgentAction {
     CallBackAt {
         contact: String,
         token: u64,
-        /// The id of the callback.
+        /// The contact id to give to the callback that the agent is scheduling.
         callback: String,
-        /// The time of the callback, in RFC 3339 format.
+        /// When the customer is to be called back, in RFC 3339 format.
         at: String,
-        /// The number to call back, or `None` for the contact's own number.
+        /// The number to call back, or `None` for the customer's number on the current contact.
         number: Option<String>,
     },
 }
@@ -171,8 +175,8 @@ impl Target {
 }
 
 impl AgentAction {
-    /// Returns whether the action depends on the agent's site: it has a phone without a site, or a
-    /// number without a country code.
+    /// Returns whether the agent's site is needed to interpret the action, because the action names
+    /// a phone without a site, or a telephone number without a country code.
     pub fn depends_on_site(&self) -> bool {
         match self {
             Self::UsePhone { site, phone, .. } => site.is_none() && phone.is_some(),
@@ -183,9 +187,9 @@ impl AgentAction {
         }
     }
 
-    /// Converts the action into a desktop request. `home_site` is the agent's home site and
-    /// `numbers` this gateway's numbering plan. `other_site` is the site that dials for the agent,
-    /// if it is not the gateway's.
+    /// Converts the action into a request for the agent's session on the node. `home_site` is the
+    /// agent's home site, and `numbers` is this gateway's numbering plan. `other_site` is the site
+    /// whose PBX places the agent's calls, or `None` if that is the gateway's site.
     pub fn into_request(
         self,
         home_site: &str,
@@ -259,7 +263,8 @@ impl AgentAction {
     }
 }
 
-/// Normalises the number for a scheduled callback.
+/// Normalises the telephone number for a callback that an agent schedules from `other_site`, or
+/// from this site if `None`. Fails with 422 if the number cannot be called back.
 fn normalise_callback_number(
     number: &str,
     numbers: &NumberPlan,

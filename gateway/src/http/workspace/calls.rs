@@ -52,9 +52,9 @@ pub(super) async fn sign_in_with_invitation(
     sent.await.map_err(|status| refused(&status, "invitation-over", message))
 }
 
-/// Tries the nodes in turn until one gives a definitive response. A rate-limit error is definitive,
-/// so that trying another node cannot bypass the limit. The call also fails if no node implements
-/// it.
+/// Sends a sign-in RPC to each node in turn, until one succeeds or returns an error that another
+/// node would not resolve. A rate-limit error is returned at once, so that trying another node
+/// cannot bypass the limit. Also fails if no node implements the RPC, or after `OVERALL_TIMEOUT`.
 async fn call_until_definitive<T, F>(
     client: &Client,
     request: impl Fn(Channel) -> F,
@@ -88,8 +88,8 @@ where
     }
 }
 
-/// Returns whether an RPC that failed with `code` should be retried on another node. An older node
-/// may not implement the RPC.
+/// Returns whether an RPC that failed with `code` should be retried on another node. This includes
+/// `Unimplemented`, since the failing node may run an older release.
 pub(super) fn should_fail_over(code: Code) -> bool {
     matches!(
         code,
@@ -124,7 +124,8 @@ fn refused(status: &Status, code: &str, message: &str) -> Problem {
     }
 }
 
-/// Returns the epoch of an agent's current session, if any.
+/// Returns the epoch (fencing number) of an agent's current session, or `None` if the agent has no
+/// session.
 pub(super) async fn session_epoch_of(
     client: &Client,
     agent: &str,
@@ -160,7 +161,8 @@ pub(super) async fn home_and_queues_of(
     Ok((home_site, queues.into_iter().chain(now).map(|served| served.queue).collect()))
 }
 
-/// Returns whether a queue accepts callbacks. Reads with the gateway's own identity.
+/// Returns whether `queue` accepts callback contacts. The cluster is queried with the gateway's own
+/// identity rather than the user's session.
 pub(super) async fn accepts_callbacks(client: &Client, queue: &str) -> Result<bool, ClientError> {
     let request = api::ListQueuesRequest { linearizable: false, queue: Some(queue.to_owned()) };
     let queues = client.ask(request).await?.queues;

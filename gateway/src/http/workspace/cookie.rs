@@ -20,9 +20,10 @@ struct CookieSpec {
     name: &'static str,
     path: &'static str,
     same_site: &'static str,
-    /// Whether the cookie is shared by the gateways of all sites.
+    /// Whether the cookie is set for the gateways' common domain, so that browsers send it to every
+    /// site's gateway.
     is_shared: bool,
-    /// The lifetime in seconds, or `None` for a session cookie.
+    /// The cookie's lifetime in seconds, or `None` if it expires when the browser closes.
     max_age_s: Option<u64>,
 }
 
@@ -54,8 +55,8 @@ const REFRESH_TOKEN_PARTS: [CookieSpec; 3] = [
     CookieSpec { name: "qc_renewal_2", ..REFRESH_TOKEN },
     CookieSpec { name: "qc_renewal_3", ..REFRESH_TOKEN },
 ];
-/// The suffix of a refresh token cookie whose value continues in the next cookie. Within a token,
-/// this character is percent-encoded.
+/// The suffix that marks a refresh token cookie whose value continues in the next cookie. It cannot
+/// occur in the value itself, where `~` is percent-encoded.
 const CONTINUATION_MARK: &str = "~";
 /// The cookie that holds the state of an OpenID sign-in. It is `SameSite=Lax`, because the browser
 /// returns from the provider's site.
@@ -207,8 +208,9 @@ fn domain<'a>(pages: &'a WebAppConfig, kind: &CookieSpec) -> Option<&'a str> {
     pages.domain().filter(|_| kind.is_shared)
 }
 
-/// Returns a cookie's name with its prefix (RFC 6265bis, 4.1.3). A network attacker cannot set a
-/// prefixed cookie, and with `__Host-` neither can another server.
+/// Returns a cookie's name with the `__Host-` or `__Secure-` prefix when the web app uses HTTPS
+/// (RFC 6265bis, 4.1.3). Either prefix stops a network attacker from setting the cookie; `__Host-`
+/// also stops other servers in the domain.
 fn prefixed_name(web_app: &WebAppConfig, spec: &CookieSpec) -> String {
     let prefix = match web_app.is_https() {
         false => "",

@@ -8,9 +8,10 @@
 /// recent are kept.
 const USERS_MAX: usize = 16;
 
-/// Returns the id by which nodes recognise the browser with the device cookie `cookie`, or `None`
-/// if `user` has not signed in with it before. `derive` is this gateway's keyed derivation
-/// function.
+/// Returns the id by which nodes recognise a browser in which `user` has signed in before, or
+/// `None` if the device cookie `cookie` does not list `user`. Nodes count wrong passwords from such
+/// browsers separately, so that an attacker cannot lock the user out. `derive` is this gateway's
+/// keyed derivation function.
 pub(super) fn browser_id(
     cookie: Option<&str>,
     user: &str,

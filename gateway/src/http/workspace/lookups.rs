@@ -80,7 +80,8 @@ impl RequestContext {
         Ok(ok(&lists))
     }
 
-    /// Resolves ids to display names. Each query parameter is a comma-separated list of ids.
+    /// Responds with the display names of agents, queues and sites. The query parameters `agents`,
+    /// `queues` and `sites` are comma-separated lists of ids.
     pub(super) async fn get_names(&self, query: &Query) -> Result<Response<Body>, Problem> {
         let ids = |kind: &str| {
             let ids = query.text(kind).unwrap_or_default().split(',');
@@ -91,7 +92,8 @@ impl RequestContext {
         Ok(ok(&names_json(&request, self.query(request.clone()).await?)))
     }
 
-    /// Returns the agent's current phone, in the form that the workspace uses to change it.
+    /// Responds with the name and site of the signed-in agent's phone, and whether the agent is
+    /// phone-only. The fields match those of the action that changes the phone.
     pub(super) async fn get_phone(&self) -> Result<Response<Body>, Problem> {
         let (phone, is_phone_only) = phone_of(&self.client, &self.agent().await?).await?;
         let (name, site) = phone.map(|phone| (phone.name, phone.site)).unzip();
@@ -140,7 +142,8 @@ fn returned_json(returned: &api::Returned) -> Value {
     })
 }
 
-/// Serialises one of the customer's earlier contacts.
+/// Serialises one of a customer's earlier contacts, for the history shown to the agent with an
+/// offer.
 fn past_contact_json(past: &Past) -> Value {
     json!({
         "arrived_at": format_time(past.arrived_ms),
@@ -218,8 +221,8 @@ mod tests {
         assert_eq!(screen_pop_json(&pages, &api::Card::default())["why"], "next");
     }
 
-    /// Checks that responses stay compatible with the older web app of commit 5d74c742, which fails
-    /// over to this gateway when its own site is down.
+    /// Checks that responses stay compatible with the older web app of commit 5d74c742. A page
+    /// served by an older gateway may fail over to this one.
     #[test]
     fn pages_of_5d74c742_find_all_that_they_know() {
         let pages = WebAppConfig::of("https://kyiv.desk.example", &[]).expect("good");

@@ -50,7 +50,7 @@ use super::routes::{Route, UserOperation, WebAppOperation};
 use super::views::{format_time, word};
 use super::{RemotePeer, Server};
 
-/// The body of a password sign-in.
+/// The JSON body of a request to sign in with a user name and password.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct PasswordSignIn {
@@ -58,7 +58,8 @@ struct PasswordSignIn {
     password: String,
 }
 
-/// The body of a sign-in by invitation, with the user's chosen password.
+/// The JSON body of a request to sign in with an invitation, including the password that the user
+/// has chosen.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct InvitationSignIn {
@@ -66,7 +67,8 @@ struct InvitationSignIn {
     password: String,
 }
 
-/// The API key from a wallboard's URL: `/wall#key=qc_…`.
+/// The JSON body of a wallboard's sign-in request. It holds the API key from the wallboard's URL,
+/// `/wall#key=qc_…`.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct WallboardKey {
@@ -74,7 +76,8 @@ struct WallboardKey {
 }
 
 impl Server {
-    /// Serves a web app request whose origin has been checked.
+    /// Serves a request to a route that only the web app uses. The request must already have passed
+    /// any CSRF check on its origin.
     pub(super) async fn serve_web_app(
         &self,
         web_app: &WebAppConfig,
@@ -170,7 +173,8 @@ impl Server {
         answer.map_err(Problem::for_user)
     }
 
-    /// Returns the connection for users' commands.
+    /// Returns the gRPC client for web app users' commands. In island mode it addresses the island
+    /// rather than the cluster.
     fn command_client(&self) -> Client {
         self.nodes.client_for_users(RequestClass::Writes)
     }
@@ -197,7 +201,8 @@ impl Server {
         Ok(response)
     }
 
-    /// Sets the session cookie and marks the session as validated.
+    /// Completes a sign-in: adds the session cookie to `cookies`, records the session as valid in
+    /// the rate limiter, and returns the user.
     fn start_session(
         &self,
         web_app: &WebAppConfig,
@@ -239,8 +244,9 @@ impl Server {
         Ok(response)
     }
 
-    /// Validates a wallboard's key. An invalid key is removed from the browser, so that a user can
-    /// sign in there instead.
+    /// Responds with the viewer identity of a wallboard that has the API key `key`, and renews the
+    /// key's cookie. If the key is invalid, the cookie is removed, so that a user can sign in on
+    /// that browser instead.
     async fn serve_wallboard(
         &self,
         web_app: &WebAppConfig,
@@ -262,8 +268,8 @@ impl Server {
         }
     }
 
-    /// Checks that a wallboard's API key is valid and has read access, and responds as for a user
-    /// with the viewer role.
+    /// Checks that a wallboard's API key is valid and has read access. On success, responds with
+    /// the JSON of an anonymous user who has the viewer role.
     async fn authenticate_wallboard(
         &self,
         web_app: &WebAppConfig,
@@ -284,8 +290,8 @@ impl Server {
         answer
     }
 
-    /// Opens the event stream of an agent's session. A reconnecting workspace passes its previous
-    /// session.
+    /// Opens the server-sent event stream of the signed-in agent's session. A reconnecting
+    /// workspace passes the epoch of its previous session in the `session` query parameter.
     async fn stream_events(
         &self,
         secret: &SessionSecret,
@@ -309,7 +315,8 @@ impl Server {
         Ok(page_stream.respond(permit))
     }
 
-    /// Performs an agent action.
+    /// Parses an agent action, such as accept, hold or transfer, from `body` and submits it on the
+    /// agent's session. Fails if the agent has no session on this gateway.
     async fn perform_action(
         &self,
         key: &PublicKey,
@@ -366,7 +373,7 @@ fn signed_out_response(web_app: &WebAppConfig) -> Response<Body> {
     response
 }
 
-/// Parses a body that contains a secret, which the error must not quote.
+/// Parses a JSON request body that may contain a password or key. The error never quotes the body.
 fn parse<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
     let invalid = |_| {
         Problem::bad_request("the body must be a JSON object of strings, as sent by the web app")

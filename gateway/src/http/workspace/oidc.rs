@@ -36,7 +36,8 @@ use crate::http::{RemotePeer, Server};
 const CALLBACK_PATH: &str = "/seat/oidc/back";
 /// The path that signs a browser out at the OpenID provider.
 pub(super) const SIGN_OUT_PATH: &str = "/seat/oidc/leave";
-/// The pages on which users sign in.
+/// The paths of the web app pages on which users sign in. An OpenID sign-in may redirect back only
+/// to these.
 const SIGN_IN_PAGES: [&str; 3] = ["/", "/floor", "/wall"];
 /// Maximum length of the URL fragment that is preserved across an OpenID sign-in.
 const FRAGMENT_BYTES_MAX: usize = 500;
@@ -44,7 +45,8 @@ const FRAGMENT_BYTES_MAX: usize = 500;
 const SIGN_OUT_URL_TIMEOUT: Duration = Duration::from_secs(5);
 
 impl Server {
-    /// Lists the sign-in methods other than passwords.
+    /// Responds with the name of the OpenID provider that users can sign in with instead of a
+    /// password, or null if none is configured.
     pub(super) async fn list_sign_in_methods(&self) -> Result<Response<Body>, Problem> {
         let why = "this gateway is handling too many reads: retry shortly";
         let _turn = acquire_permit(&self.reads, limits::READ_PERMIT_TIMEOUT, why).await?;
@@ -201,7 +203,8 @@ impl Server {
         talked
     }
 
-    /// Sets the session and refresh token cookies.
+    /// Completes an OpenID sign-in or renewal: adds the session and refresh token cookies to
+    /// `cookies`, and returns the user.
     fn set_session_cookies(
         &self,
         web_app: &WebAppConfig,
@@ -225,14 +228,16 @@ fn random_secret() -> String {
     BASE64URL_NOPAD.encode(&rand::random::<[u8; 32]>())
 }
 
-/// Returns `text` if it is the path of a web app page with an optional fragment, otherwise `/`.
+/// Validates the page to return to after an OpenID sign-in. Returns `text` if it is the path of a
+/// web app page with an optional fragment, and otherwise `/`.
 fn sanitise_return_path(text: &str) -> &str {
     let (page, rest) = text.split_at(text.find('#').unwrap_or(text.len()));
     let is_plain = rest.len() <= FRAGMENT_BYTES_MAX && rest.bytes().all(|b| b.is_ascii_graphic());
     if is_plain && SIGN_IN_PAGES.contains(&page) { text } else { SIGN_IN_PAGES[0] }
 }
 
-/// Returns the URL of the page that explains why sign-in failed.
+/// Returns the URL to redirect to after a failed OpenID sign-in: the page in `return_path`, with a
+/// fragment that tells the web app why the sign-in failed.
 fn sign_in_error_url(return_path: &str, error: &Status) -> String {
     let page = return_path.split('#').next().unwrap_or_default();
     let error = match error.code() {

@@ -19,8 +19,8 @@ use serde::Deserialize;
 use crate::http::problem::Problem;
 use crate::http::responses::{Body, no_content};
 
-/// Minimum number of labels in the gateways' common domain. Browsers reject cookies for a bare
-/// `example`.
+/// Minimum number of DNS labels in the parent domain that all gateways share. Browsers reject
+/// cookies set for a single-label domain such as `example`.
 const DOMAIN_LABELS_MIN: usize = 2;
 /// How long a browser may cache a CORS preflight response, in seconds.
 const PREFLIGHT_MAX_AGE_S: &str = "7200";
@@ -47,7 +47,7 @@ pub(crate) struct RawPagesConfig {
     client_secret_file: Option<PathBuf>,
 }
 
-/// A scheme, host and port, normalised as browsers do.
+/// A web origin: scheme, host and port, normalised as browsers do.
 struct Origin {
     is_https: bool,
     host: String,
@@ -89,7 +89,7 @@ impl Origin {
         ipv6(&self.host).is_some() || self.host.parse::<Ipv4Addr>().is_ok()
     }
 
-    /// Returns whether the host is the browser's own machine.
+    /// Returns whether the origin's host is `localhost` or a loopback address.
     fn is_loopback(&self) -> bool {
         self.host == "localhost"
             || self.host.parse::<Ipv4Addr>().is_ok_and(|address| address.is_loopback())
@@ -151,7 +151,8 @@ impl RawPagesConfig {
     }
 }
 
-/// Returns the longest domain common to all origins, or `None` if they have the same host name.
+/// Returns the longest parent domain common to all origins, for use as the session cookie's domain,
+/// or `None` if they all have the same host name. Fails if they share no suitable domain.
 fn common_domain(origins: &[Origin]) -> Result<Option<String>, String> {
     let Some((first, others)) = origins.split_first() else { return Ok(None) };
     if others.iter().all(|other| other.host == first.host) {
@@ -264,7 +265,8 @@ impl WebAppConfig {
         self.gateways.iter().skip(1).any(|other| other.as_bytes() == origin.as_bytes())
     }
 
-    /// Answers a CORS preflight from another site's gateway. Returns `None` for any other origin.
+    /// Responds to a CORS preflight request from a page served by another site's gateway. Returns
+    /// `None` for any other origin.
     pub(in crate::http) fn preflight(
         &self,
         origin: Option<&HeaderValue>,

@@ -50,32 +50,38 @@ const LINGER: Duration = Duration::from_secs(10);
 /// The interval between keep-alives on a workspace's event stream. A workspace fails over after
 /// three missed keep-alives.
 const KEEP_ALIVE_INTERVAL: Duration = Duration::from_millis(500);
-/// The period during which the gateway may open an agent session. It starts when a workspace
-/// connects, or when a check finds that the agent has no newer session elsewhere.
+/// How long the gateway may keep trying to open an agent session without checking whether the agent
+/// has a newer one on another gateway. The period starts when a workspace connects, or when such a
+/// check finds no newer session.
 const SESSION_OPEN_WINDOW: Duration = Duration::from_secs(5);
-/// Timeout for checking whether an agent has a newer session elsewhere.
+/// Timeout for querying the cluster for whether an agent has opened a newer session through another
+/// gateway.
 const SESSION_CHECK_TIMEOUT: Duration = Duration::from_secs(2);
-/// Timeout in island mode for checking whether an agent has a newer session elsewhere. No other
-/// node can respond until the site switches back to the cluster, which it does within this time.
+/// Timeout in island mode for checking whether an agent has a newer session elsewhere. If the
+/// island's node does not respond, no other node is available until the gateway switches back to
+/// the cluster, so the timeout is long enough for that switch.
 const ISLAND_CHECK_TIMEOUT: Duration = Duration::from_secs(90);
 /// Timeout for an agent action, long enough for a leader election.
 const ACTION_TIMEOUT: Duration = Duration::from_secs(5);
 /// Maximum number of workspace requests queued for one agent session.
 const REQUESTS_MAX: usize = 32;
-/// Maximum attempts to connect a workspace to its agent session, which may be ending at the same
-/// moment.
+/// Maximum number of attempts to connect a workspace to its agent's session task. An attempt fails
+/// if the task is just ending; the next one spawns a new task.
 const ATTEMPTS_MAX: usize = 3;
 
 type Outcome = Result<Committed, ClientError>;
 
-/// A workspace's request to its session.
+/// A request from an agent's workspace (the web app page) to the gateway task that holds the
+/// agent's session.
 enum WorkspaceRequest {
-    /// Connects a workspace. Holds the epoch of its previous session, or `None` if the page is
-    /// freshly loaded.
+    /// Connects a workspace and replies with its event stream. Holds the epoch of the workspace's
+    /// previous agent session, or `None` if the page is freshly loaded.
     Connect(Option<u64>, oneshot::Sender<WorkspaceStream>),
-    /// Performs an action, unless its deadline passes first.
+    /// Submits an agent action to the cluster and replies with the outcome. The action is cancelled
+    /// if its optional deadline passes first.
     PerformAction(Box<Request>, Option<Instant>, oneshot::Sender<Outcome>),
-    /// Logs the agent out as part of signing out.
+    /// Logs the agent out of routing because the user is signing out of the web app, and replies
+    /// with the outcome.
     SignOut(oneshot::Sender<Outcome>),
 }
 
@@ -112,7 +118,8 @@ impl WorkspaceSessions {
         Err(Problem::unavailable())
     }
 
-    /// Returns the sender of an agent's session task, spawning a new task if none is running.
+    /// Returns the request channel to the task that holds `agent`'s session, spawning the task if
+    /// none is running for the sign-in session `secret`.
     fn session_sender(
         self: &Arc<Self>,
         nodes: &Arc<Nodes>,
@@ -153,7 +160,8 @@ impl WorkspaceSessions {
         .await
     }
 
-    /// Logs the agent out as part of signing out. Returns `None` if there is no session.
+    /// Logs the agent out of routing because the user is signing out of the web app. Returns `None`
+    /// if the sign-in session `key` has no agent session on this gateway.
     pub(super) async fn sign_out(&self, key: &PublicKey) -> Option<Outcome> {
         self.send_request(key, WorkspaceRequest::SignOut).await
     }
@@ -172,32 +180,37 @@ impl WorkspaceSessions {
     }
 }
 
-/// The state published to a session's workspaces.
+/// The latest status of an agent session, as published to the event streams of the agent's
+/// workspaces.
 #[derive(Clone)]
 struct PublishedState {
-    /// The id of the most recently connected workspace's event stream. All other streams end.
+    /// The id of the most recently connected workspace's event stream. A stream with any other id
+    /// has been superseded and ends.
     stream_id: u64,
     status: SessionStatus,
 }
 
 #[derive(Clone)]
 enum SessionStatus {
-    /// The session is being opened.
+    /// The gateway is opening the agent's session on a node, and has no state to send yet.
     Opening,
     State(Bytes),
-    /// The session failed and no node has opened a new one. The workspace fails over.
+    /// The agent's session was disconnected and could not be reopened on any node. The workspace
+    /// then fails over to another site's gateway.
     Broken,
-    /// The session has ended. `by` is the user who logged the agent out.
+    /// The agent's session has ended for the reason `why`. `by` is the user who logged the agent
+    /// out, if any.
     Ended {
         why: &'static str,
         by: Option<String>,
     },
 }
 
-/// An agent action that awaits its outcome.
+/// An agent action that has been submitted to the cluster and awaits the reply.
 struct PendingAction {
     reply: oneshot::Sender<Outcome>,
-    /// The action's deadline, or `None` to use the desktop client's timeout.
+    /// When the action is cancelled if the cluster has not replied, or `None` to rely on the
+    /// default `ACTION_TIMEOUT`.
     deadline: Option<Instant>,
 }
 
@@ -213,20 +226,25 @@ struct WorkspaceSession {
     node_site: Option<String>,
     outages: watch::Receiver<Outages>,
     side: watch::Receiver<Side>,
-    /// The epoch of the latest session.
+    /// The epoch (fencing number) of the agent's latest session that this gateway knows of. A
+    /// higher epoch in the cluster means that the agent has logged in elsewhere.
     epoch: u64,
-    /// Whether no agent session is open and the gateway is not yet allowed to open a new one.
+    /// Whether the agent's session is disconnected and must not be reopened yet, because the agent
+    /// may have a newer session on another gateway.
     is_broken: bool,
-    /// The pending check for a newer session elsewhere. Yields `true` if the agent has none, or
-    /// `None` if no node responds.
+    /// The pending query for whether the agent has a newer session on another gateway. Yields
+    /// `Some(true)` if there is none, `Some(false)` if there is one, or `None` if no node responds.
     takeover_check: Option<BoxFuture<'static, Option<bool>>>,
-    /// Pending actions, by tag.
+    /// The agent actions that await the cluster's reply, keyed by the tag that matches a reply to
+    /// its request.
     pending_actions: HashMap<u64, PendingAction>,
-    /// Whether the agent is being logged out as part of signing out.
+    /// Whether the pending agent logout was caused by the user signing out of the web app.
+    /// Determines the end reason sent to the workspace.
     is_signing_out: bool,
     pages: u64,
     published: watch::Sender<PublishedState>,
-    /// The end of the period during which the gateway may open a new agent session.
+    /// Until when the gateway may reopen the agent's session without first checking for a newer
+    /// session on another gateway.
     open_deadline: Instant,
     /// When the session ends unless a workspace connects, or `None` while one is connected.
     linger_deadline: Option<Instant>,
@@ -336,9 +354,9 @@ impl WorkspaceSession {
         }
     }
 
-    /// Switches to the cluster's current nodes, since all old ones may be gone. Does nothing while
-    /// actions are pending, or if the nodes are unchanged, so that the desktop client keeps its
-    /// record of unresponsive nodes.
+    /// Recreates the agent's session client with the cluster's current nodes, since all previous
+    /// nodes may have been removed. Does nothing while actions are pending. Also does nothing if
+    /// the nodes are unchanged, so that the client keeps its record of unresponsive nodes.
     fn switch_nodes(&mut self) {
         if self.desktop.pending() == 0
             && let Ok(lane) = self.nodes.acquire_session_lane()
@@ -349,8 +367,8 @@ impl WorkspaceSession {
         }
     }
 
-    /// Switches to an island or back to the cluster. The workspace keeps its last state until a
-    /// session opens there.
+    /// Moves the agent's session to the site's island or back to the cluster, when island mode
+    /// starts or ends. The workspace keeps showing its last state until the new session opens.
     fn switch_side(&mut self) {
         let Ok(lane) = self.nodes.acquire_session_lane() else { return };
         self.desktop.switch_endpoints(lane.endpoints.clone());
@@ -371,8 +389,8 @@ impl WorkspaceSession {
         self.pending_actions.insert(tag, pending);
     }
 
-    /// Cancels actions past their deadline, even while no session is open. Returns the next
-    /// deadline.
+    /// Cancels the pending agent actions whose deadline has passed, even while no session is open.
+    /// Returns the earliest remaining deadline.
     fn cancel_expired(&mut self, now: Instant) -> Option<Instant> {
         let is_late = |pending: &PendingAction| pending.deadline.is_some_and(|ends| ends <= now);
         for (tag, pending) in self.pending_actions.extract_if(|_, pending| is_late(pending)) {
@@ -384,7 +402,8 @@ impl WorkspaceSession {
         self.pending_actions.values().filter_map(|pending| pending.deadline).min()
     }
 
-    /// Publishes the agent's current state and the site outages.
+    /// Publishes the agent's presence and contacts, along with any site outages, to the workspace's
+    /// event stream.
     fn publish_state(&self) {
         self.notify_workspaces(match &self.state {
             Some(state) => {
@@ -404,7 +423,8 @@ impl WorkspaceSession {
 
     // -- The cluster ----------------------------------------------------------------------------------
 
-    /// Handles a desktop event. Returns `false` if the session has ended.
+    /// Handles an update from the agent's session on the node, such as a changed contact or a reply
+    /// to an action. Returns `false` if the session has ended.
     fn on_desktop_event(&mut self, update: DesktopUpdate) -> bool {
         match update {
             DesktopUpdate::Opened { all, endpoint, .. } => {
@@ -481,8 +501,9 @@ impl WorkspaceSession {
         self.takeover_check = Some(check.boxed());
     }
 
-    /// Opens a new session unless the agent has one elsewhere. Returns `false` if this session has
-    /// ended.
+    /// Handles the result of checking whether the agent has a newer session on another gateway. If
+    /// `is_free` is `Some(true)`, there is none, and the session is reopened for a connected
+    /// workspace. Returns `false` if a newer session has superseded this one.
     fn on_takeover_checked(&mut self, is_free: Option<bool>) -> bool {
         self.takeover_check = None;
         match is_free {
@@ -519,16 +540,17 @@ fn end_reason(why: Why, signs_out: bool) -> &'static str {
     }
 }
 
-/// Formats a server-sent event. Compact JSON contains no line breaks.
+/// Formats a server-sent event named `name` with `data` as its payload. One `data:` line is enough,
+/// since compact JSON contains no line breaks.
 fn event(name: &str, data: &Value) -> Bytes {
     Bytes::from(format!("event: {name}\ndata: {data}\n\n"))
 }
 
-/// The event stream of one workspace.
+/// The server-sent event stream that carries an agent's state to one workspace (a web app page).
 pub(in crate::http) struct WorkspaceStream {
     published: watch::Receiver<PublishedState>,
     stream_id: u64,
-    /// When the next keep-alive is due.
+    /// When the next keep-alive is due on the workspace's event stream.
     keep_alive_at: Instant,
     is_first: bool,
     has_ended: bool,
@@ -543,7 +565,8 @@ impl WorkspaceStream {
         }))
     }
 
-    /// Returns the next event, or `None` if the stream has ended.
+    /// Returns the next server-sent event for the workspace, such as a state update or a
+    /// keep-alive, or `None` if the stream has ended.
     async fn next(&mut self) -> Option<Bytes> {
         if self.is_first {
             self.is_first = false;

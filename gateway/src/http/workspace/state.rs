@@ -11,16 +11,19 @@ use tokio::time::Instant;
 use crate::http::views::{channel, decode_attributes, format_time, reason_kind_and_text, word};
 
 pub(super) struct WorkspaceState {
-    /// The session's epoch.
+    /// The epoch (fencing number) of the agent's session, which the workspace sends back when it
+    /// reconnects.
     epoch: u64,
     status: Standing,
     contacts: Vec<HeldItem>,
 }
 
-/// An offer or contact that the agent holds.
+/// A contact that is offered to the agent or that the agent is handling, with the deadline of its
+/// current stage.
 struct HeldItem {
     item: Item,
-    /// When the offer's or contact's current stage times out.
+    /// When the contact's current stage, such as the offer or wrap-up, times out. `None` if the
+    /// stage has no time limit.
     deadline: Option<Instant>,
 }
 
@@ -121,7 +124,8 @@ fn stage_label(stage: Stage) -> String {
     word(stage.as_str_name(), "STAGE")
 }
 
-/// Serialises a consultation, which may not have been offered to an agent yet.
+/// Serialises an agent's consultation for the workspace. Its `state` is null until the consultation
+/// has been offered to another agent.
 fn consult_json(consult: &Consult) -> Value {
     let is_with_somebody = consult.stage() != Stage::Unspecified;
     json!({
@@ -179,8 +183,8 @@ mod tests {
         assert_eq!(state.json()["contacts"][0]["ends_in_ms"], 0);
     }
 
-    /// Checks that the agent state stays compatible with the older web app of commit 5d74c742,
-    /// which fails over to this gateway when its own site is down.
+    /// Checks that the serialised agent state stays compatible with the older web app of commit
+    /// 5d74c742. A page served by an older gateway may fail over to this one.
     #[test]
     fn pages_of_5d74c742_find_all_that_they_know() {
         let consulting =

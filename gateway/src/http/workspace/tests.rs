@@ -27,11 +27,11 @@ use crate::http::{HttpServer, Server};
 use crate::numbers::NumberPlan;
 use crate::outbound::tests::{MockBehaviour, MockServer};
 
-/// The web app's configured origin.
+/// The web app origin configured for the gateway under test.
 const OWN_ORIGIN: &str = "http://127.0.0.1:8080";
 /// The origin of another site's gateway.
 const OTHER_ORIGIN: &str = "http://127.0.0.1:8081";
-/// A timeout that should never expire.
+/// The timeout for steps in these tests, long enough that only a failing test reaches it.
 const TEST_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// A gateway with the web app enabled, connected to a mock node.
@@ -40,7 +40,8 @@ struct Gateway {
     node: MockNode,
 }
 
-/// A response head, with a body that may still be streaming.
+/// An HTTP response from the gateway under test: its status and headers, and a body that may still
+/// be streaming.
 struct TestResponse {
     status: u16,
     headers: Vec<(String, String)>,
@@ -59,7 +60,8 @@ impl TestResponse {
         serde_json::from_slice(&body).expect("JSON")
     }
 
-    /// Returns the next event other than a keep-alive, or `None` if the stream has ended.
+    /// Returns the name and JSON data of the next server-sent event other than a keep-alive, or
+    /// `None` if the stream has ended.
     async fn next_event(&mut self) -> Option<(String, Value)> {
         let next = async {
             let mut name = String::new();
@@ -85,14 +87,15 @@ impl Gateway {
         Self::with_screen_pops(Vec::new()).await
     }
 
-    /// Starts a gateway for a centre whose queues have these screen pop and lookup rules.
+    /// Starts a test gateway whose mock node reports `screen_pops` as the queues' screen pop and
+    /// CRM lookup settings.
     async fn with_screen_pops(screen_pops: Vec<Card>) -> Self {
         let (node, identity) = MockNode::start().await;
         node.configure(screen_pops);
         Self::with_node(node, Nodes::without_discovery(identity, TEST_TIMEOUT, 3)).await
     }
 
-    /// Starts a gateway that reaches `node` through `nodes`.
+    /// Starts a test gateway that uses the connections `nodes` to reach the mock node `node`.
     async fn with_node(node: MockNode, nodes: Nodes) -> Self {
         let nodes = Arc::new(nodes);
         let pages = WebAppConfig::of(OWN_ORIGIN, &[OTHER_ORIGIN]).expect("good");
@@ -106,7 +109,8 @@ impl Gateway {
         Self { address, node }
     }
 
-    /// Sends a request with these headers and reads the response head.
+    /// Sends an HTTP request to the test gateway, and returns once the response headers have
+    /// arrived. `request` is the method and path.
     async fn send(&self, request: &str, headers: &str, body: &str) -> TestResponse {
         let length = body.len();
         let request = format!(
@@ -131,7 +135,7 @@ impl Gateway {
         TestResponse { status, headers: headers.collect(), body }
     }
 
-    /// Sends a same-origin request as a user with this role.
+    /// Sends a same-origin HTTP request with the session cookie of the test user who has `role`.
     async fn request_as(&self, role: &str, request: &str, body: &str) -> TestResponse {
         let cookie = format!("Cookie: qc_session={}\r\nOrigin: {OWN_ORIGIN}\r\n", secret(role));
         self.send(request, &cookie, body).await

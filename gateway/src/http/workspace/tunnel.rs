@@ -25,8 +25,8 @@ use super::calls::should_fail_over;
 const NODE_TIMEOUT: Duration = Duration::from_secs(3);
 /// Timeout for connecting to the OpenID provider.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(4);
-/// Overall timeout for an exchange tunnelled to the OpenID provider. Nodes time out slightly
-/// earlier.
+/// Timeout for one node's whole exchange with the OpenID provider through the gateway's tunnel. The
+/// node's own timeout is slightly shorter.
 const CALL_TIMEOUT: Duration = Duration::from_secs(16);
 /// Maximum number of chunks from the OpenID provider that are buffered for the node.
 const CHUNKS_MAX: usize = 8;
@@ -39,8 +39,9 @@ enum RelayInput {
     Provider(usize),
 }
 
-/// Runs an OpenID request on each node in turn, but stops once one has contacted the provider,
-/// whose codes and tokens are often single-use.
+/// Has a node perform an OpenID request through the gateway's tunnel, trying each node in turn.
+/// Does not fail over once a node has contacted the provider, since authorisation codes and refresh
+/// tokens are often single-use.
 pub(super) async fn relay_via_nodes(client: &Client, request: &Wanted) -> Result<Said, Status> {
     let mut last = Status::unavailable("no node is reachable");
     for (address, channel) in client.nodes_to_ask() {
@@ -60,7 +61,9 @@ pub(super) async fn relay_via_nodes(client: &Client, request: &Wanted) -> Result
     Err(last)
 }
 
-/// Relays bytes between a node and the OpenID provider until the node has a result.
+/// Sends an OpenID request to one node, and relays bytes between that node and the OpenID provider
+/// until the node returns its result. Sets `has_contacted_provider` once the node requests a
+/// connection to the provider.
 async fn relay(
     channel: Channel,
     request: Wanted,

@@ -19,7 +19,8 @@ use crate::http::request_context::RequestContext;
 const WALLBOARD_PRINCIPAL: &str = "wallboards";
 
 impl RequestContext {
-    /// Creates a key for the wallboard at `address`, valid until revoked.
+    /// Creates an API key for a wallboard, valid until revoked. The browser's IP `address` is used
+    /// only in the key's name.
     pub(super) async fn create_wallboard_key(&self, address: IpAddr) -> Result<ApiKey, Problem> {
         self.check_wallboard_principal().await?;
         // Each wallboard gets its own key, so no request is a retry.
@@ -45,8 +46,8 @@ impl RequestContext {
         Ok(key)
     }
 
-    /// Fails if the `wallboards` principal already exists with other roles, which would be
-    /// overwritten.
+    /// Fails if the `wallboards` principal, which owns all wallboard keys, already has a role other
+    /// than wallboard. Creating a wallboard key would overwrite that role.
     async fn check_wallboard_principal(&self) -> Result<(), Problem> {
         let request = api::ListIdentitiesRequest {
             linearizable: true,

@@ -49,19 +49,19 @@ use crate::http::responses::Body;
 use crate::http::views::now_ms;
 
 const CLUSTER: &str = "00000000000000000000000000000007";
-/// The password of every user.
+/// The password that the mock node accepts for every test user.
 pub const PASSWORD: &str = "correct horse battery";
 
-/// The roles that may call each method, as enforced by the node's own tests. Any one role is
-/// enough.
+/// The table of the roles that may call each RPC method; any one listed role is enough. The real
+/// node's tests check the same table, so the mock node authorises as a real one does.
 const PERMISSIONS: &str = include_str!("../../../../../test-support/permissions");
 
-/// Returns the session secret of the user named after `role`.
+/// Returns the session secret that the mock node accepts for the test user who has `role`.
 pub fn secret(role: &str) -> String {
     format!("qs_{role:a<32}")
 }
 
-/// Returns an API key with this role.
+/// Returns an API key that the mock node accepts as having `role`.
 pub fn key(role: &str) -> String {
     format!("qc_{role:a<32}")
 }
@@ -71,48 +71,56 @@ pub struct MockNode(Arc<Mutex<MockState>>);
 
 #[derive(Default)]
 struct MockState {
-    /// The RPC methods called, each with the id of the island that it addressed, or `None` if it
-    /// addressed the cluster node itself.
+    /// The RPC methods called on the mock node, each with the epoch of the island that the call
+    /// addressed, or `None` if it addressed the cluster.
     calls: BTreeSet<(Option<u64>, String)>,
-    /// The user-only RPCs that arrived without a session.
+    /// The RPC methods that require a user's session or an API key but were called with neither.
     without_session: BTreeSet<String>,
-    /// The most recently opened desktop stream.
+    /// The sender of events on the agent session stream that was most recently opened on the mock
+    /// node.
     desktop: Option<UnboundedSender<api::DesktopEvent>>,
-    /// Whether the node is partitioned from its peers.
+    /// Whether the mock node simulates a network partition by failing every RPC with `Unavailable`.
     is_partitioned: bool,
-    /// The number of desktop streams opened.
+    /// The number of agent session streams that have been opened on the mock node.
     opened: usize,
     /// The epoch of a session that the mock node reports agents as having on another gateway, if
     /// any.
     other_session: Option<u64>,
-    /// The phone that an agent last selected.
+    /// The last request with which an agent selected a phone for calls. The mock node reports that
+    /// phone in `GetAgent` responses.
     phone: UsePhone,
     /// The numbers that agents have dialled or scheduled callbacks to.
     dialled: Vec<String>,
-    /// Supervisors' contact commands, with their reasons.
+    /// The commands on contacts, such as move or remove, that supervisors sent to the mock node,
+    /// each with its audit log reason.
     supervisor_commands: Vec<(Steered, Option<String>)>,
-    /// The queues' screen pop and lookup rules.
+    /// The queues' screen pop and CRM lookup settings, which the mock node returns from `GetRules`.
     screen_pops: Vec<Card>,
-    /// The priorities of contacts enqueued by API clients, including rejected ones.
+    /// The priority in each enqueue request that the mock node has received, including rejected
+    /// requests.
     priorities: Vec<u32>,
-    /// The browser ids that the gateway sent with password sign-ins.
+    /// The browser id in each password sign-in that the mock node received. `None` if the device
+    /// cookie did not list the user.
     browsers: Vec<Option<String>>,
-    /// Configuration changes, by request id.
+    /// The configuration changes that the mock node has accepted, by request id.
     changes: BTreeMap<Bytes, Change>,
     /// The roles of the principal that owns the wallboard keys.
     wallboard_roles: Vec<i32>,
-    /// The log time to report, if any.
+    /// The log time, in milliseconds, that the mock node reports in `GetOutcome` responses, or
+    /// `None` to report no time.
     now_ms: Option<u64>,
     /// Whether configuration changes fail for lack of a leader.
     has_no_leader: bool,
-    /// The events served to watches that the gateway opens with its own identity, one per log
-    /// entry, starting with the first.
+    /// The events that the mock node streams to watches opened with the gateway's own identity.
+    /// Each event forms one log entry, starting at index 1.
     happened: Vec<stored::Event>,
-    /// The number of watches opened with the gateway's own identity that have been closed.
+    /// The number of event watches that the gateway opened with its own identity and has since
+    /// closed.
     closed_watches: usize,
     /// The `GetContact` responses for closed contacts, by contact id.
     closed_contacts: BTreeMap<String, api::GetContactResponse>,
-    /// The original enqueue command of a contact that the mock node treats as still live.
+    /// The enqueue command of a contact that the mock node treats as still live. A different
+    /// command with the same contact id is rejected.
     enqueued: Option<stored::Enqueue>,
     /// If set, every API enqueue is treated as a retry for a closed contact that was first enqueued
     /// this many milliseconds ago. If `None`, contacts are new.
@@ -173,17 +181,19 @@ impl MockNode {
         access(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
-    /// Returns the calls that should have carried a session but did not.
+    /// Returns the RPC methods that require a user's session or an API key but were called with
+    /// neither.
     pub fn calls_without_session(&self) -> BTreeSet<String> {
         self.with_state(|seen| seen.without_session.clone())
     }
 
-    /// Returns whether `method` was called on `island`, or on the node itself if `None`.
+    /// Returns whether the RPC `method` was called on the island with epoch `island`, or on the
+    /// cluster if `island` is `None`.
     pub fn was_called(&self, island: Option<u64>, method: &str) -> bool {
         self.with_state(|seen| seen.calls.contains(&(island, method.to_owned())))
     }
 
-    /// Returns the number of desktop streams opened.
+    /// Returns the number of agent session streams that have been opened on the mock node.
     pub fn opened_stream_count(&self) -> usize {
         self.with_state(|seen| seen.opened)
     }
@@ -198,17 +208,18 @@ impl MockNode {
         self.with_state(|seen| seen.dialled.clone())
     }
 
-    /// Returns supervisors' contact commands, with their reasons.
+    /// Returns the commands on contacts, such as move or remove, that supervisors have sent, each
+    /// with its audit log reason.
     pub fn supervisor_commands(&self) -> Vec<(Steered, Option<String>)> {
         self.with_state(|seen| seen.supervisor_commands.clone())
     }
 
-    /// Partitions the node from its peers.
+    /// Simulates a network partition: every later RPC fails with `Unavailable`.
     pub fn partition(&self) {
         self.with_state(|seen| seen.is_partitioned = true);
     }
 
-    /// Sets the log time reported with request outcomes.
+    /// Sets the log time, in milliseconds, that the mock node reports in `GetOutcome` responses.
     pub fn set_time(&self, now_ms: u64) {
         self.with_state(|seen| seen.now_ms = Some(now_ms));
     }
@@ -218,7 +229,8 @@ impl MockNode {
         self.with_state(|seen| seen.has_no_leader = true);
     }
 
-    /// Makes agents appear logged in elsewhere with this session epoch.
+    /// Makes the mock node report every agent as having a session with this `epoch`, as if logged
+    /// in through another gateway.
     pub fn log_in_elsewhere(&self, epoch: u64) {
         self.with_state(|seen| seen.other_session = Some(epoch));
     }
@@ -227,17 +239,18 @@ impl MockNode {
         self.with_state(|seen| seen.screen_pops = cards);
     }
 
-    /// Returns the priorities of contacts enqueued by API clients, including rejected ones.
+    /// Returns the priority in each enqueue request received, including rejected requests.
     pub fn priorities(&self) -> Vec<u32> {
         self.with_state(|seen| seen.priorities.clone())
     }
 
-    /// Returns the browser ids that the gateway sent with password sign-ins.
+    /// Returns the browser id in each password sign-in received. An entry is `None` if the device
+    /// cookie did not list the user.
     pub fn browsers(&self) -> Vec<Option<String>> {
         self.with_state(|seen| seen.browsers.clone())
     }
 
-    /// Returns the configuration changes, in no particular order.
+    /// Returns the configuration changes that the mock node has accepted, in no particular order.
     pub fn changes(&self) -> Vec<Change> {
         self.with_state(|seen| seen.changes.values().cloned().collect())
     }
@@ -262,7 +275,8 @@ impl MockNode {
         self.with_state(|seen| seen.closed_contacts.insert(contact.to_owned(), existing));
     }
 
-    /// Marks a contact as already enqueued.
+    /// Makes the mock node treat the contact in `new` as already enqueued, so that it rejects a
+    /// different command with the same contact id.
     pub fn set_enqueued(&self, new: stored::Enqueue) {
         self.with_state(|seen| seen.enqueued = Some(new));
     }
@@ -279,7 +293,7 @@ impl MockNode {
         self.with_state(|seen| seen.closed_watches)
     }
 
-    /// Sends an event to the agent's desktop.
+    /// Sends `event` to the gateway on the most recently opened agent session stream.
     pub fn send_event(&self, event: Event) {
         let desktop = self.with_state(|seen| seen.desktop.clone()).expect("a desktop");
         desktop
@@ -465,7 +479,8 @@ impl MockNode {
         reply(&revised_reply())
     }
 
-    /// Handles contact commands from API clients. Anna is the only agent.
+    /// Handles a `Contacts` RPC from an API client. Only `Enqueue` can succeed, and it is rejected
+    /// if it prefers any agent other than `anna`.
     async fn handle_contact_command(&self, method: &str, mut messages: Messages) -> Response<Body> {
         if method != "Contacts/Enqueue" {
             return reply(&refused("invalid-id"));
@@ -498,7 +513,8 @@ impl MockNode {
         })
     }
 
-    /// Simulates an agent session that starts empty and executes its requests.
+    /// Simulates an agent's session stream. The agent starts with no contacts, and every request
+    /// except `NotReady` succeeds.
     fn open_session(&self, mut messages: Messages) -> Response<Body> {
         let (sender, told) = unbounded_channel();
         self.with_state(|seen| {
@@ -543,7 +559,7 @@ impl MockNode {
     }
 }
 
-/// Creates the identity of a gateway that trusts a node with this certificate.
+/// Creates a gateway identity that connects to `node_address` and trusts the PEM certificate `ca`.
 fn identity(node_address: &str, ca: &str) -> Identity {
     let dir = tempfile::tempdir().expect("a folder");
     let name = format!("spiffe://{CLUSTER}.quorumcall.internal/principal/gateway");

@@ -81,7 +81,8 @@ const EXPECTED_ACCESS: &str = "
     PUT    /v1/webhooks/{webhook}         admin
     DELETE /v1/webhooks/{webhook}         admin
 ";
-/// The test users, each named after its role. `nobody` has an expired session.
+/// The names of the test users, each of whom is named after their role. The user `nobody` has an
+/// expired session.
 const USERS: [&str; 7] =
     ["viewer", "supervisor", "operator", "admin", "agent", "listener", "nobody"];
 

@@ -31,8 +31,9 @@ pub(super) fn person(role: &str) -> api::Person {
     }
 }
 
-/// Acts as the OpenID relying party. The authorisation code is the port of the mock provider, which
-/// supplies the user's name. The refresh token `disabled` is rejected.
+/// Simulates a node's side of an OpenID exchange. The authorisation code is read as the port of the
+/// mock provider, which is contacted through the gateway's tunnel and supplies the user's name.
+/// Renewal with the refresh token `disabled` is rejected.
 pub(super) fn query_provider(mut messages: Messages) -> Response<Body> {
     let (sender, receiver) = unbounded_channel();
     tokio::spawn(async move {
@@ -81,7 +82,8 @@ pub(super) fn query_provider(mut messages: Messages) -> Response<Body> {
     grpc(StreamBody::new(frames).boxed_unsync())
 }
 
-/// Handles a password sign-in. A wrong password for the user `hasty` is throttled.
+/// Handles a password sign-in on the mock node. For the user `hasty`, a wrong password yields a
+/// rate-limit error instead of an authentication error.
 pub(super) fn password_sign_in(request: &api::WithPasswordRequest) -> Response<Body> {
     let name = &request.principal;
     match request.password.as_str() {

@@ -15,7 +15,7 @@ use tonic::Code;
 
 use crate::http::responses::{Body, whole};
 
-/// The message stream of a request.
+/// A reader of the gRPC messages in the body of a request to the mock node.
 pub(super) struct Messages {
     body: Incoming,
     buffer: Vec<u8>,
@@ -80,7 +80,7 @@ pub(super) fn ok_reply() -> api::Answer {
     committed(stored::reply::Reply::Done(stored::reply::Done {}))
 }
 
-/// Returns a response that reports a committed change with revision 1.
+/// Returns the mock node's reply to a configuration change: committed, with revision 1.
 pub(super) fn revised_reply() -> api::Answer {
     committed(stored::reply::Reply::Revised(1))
 }
