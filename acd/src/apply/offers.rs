@@ -2,7 +2,7 @@
 
 use alloc::sync::Arc;
 
-use crate::agent::Agent;
+use crate::agent::{Agent, Presence};
 use crate::centre::Centre;
 use crate::channel::Medium;
 use crate::contact::{Contact, Engagement, PastOffer, Stage};
@@ -78,9 +78,16 @@ impl Centre {
                 | OfferEnd::BridgeTimeout
                 | OfferEnd::Transferred
         );
+        // An agent whose phone is in another call is not at fault, and gets no offers until it ends.
+        let agent = self.agents.get(engagement.agent);
+        let was_phone_busy = self.supports_level(level::BUSY_PHONE_REOFFER)
+            && end == OfferEnd::BridgeFailed
+            && agent.presence == Presence::Ready
+            && agent.pending == Some(NotReadyReason::OtherCall);
         let now = self.clocks.now;
         let cool_down = self.queues.get(queue).config.cool_down;
-        let excluded_until = (excludes && cool_down.0 > 0).then(|| now.plus(cool_down));
+        let excluded_until =
+            (excludes && !was_phone_busy && cool_down.0 > 0).then(|| now.plus(cool_down));
         let Engagement { token, offered, reason, agent, site: _ } = engagement;
         let agent = self.agents.get(agent).id().clone();
         let past = PastOffer { token, agent, offered, ended: now, end, reason, excluded_until };

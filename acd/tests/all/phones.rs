@@ -342,6 +342,20 @@ fn offer_failing_on_busy_phone_does_not_penalise_agent() {
 }
 
 #[test]
+fn contact_is_offered_again_without_cool_down_when_other_call_ends() {
+    let mut s = phone_only_scene();
+    s.put_queue(QueueConfig { cool_down: seconds(60), ..queue_config("billing") });
+    s.call("c1", "billing", "kyiv");
+    s.apply_ok("desk", in_use("anna", true));
+    fail(&mut s, "c1", BridgeFailure::NoLine);
+    assert_eq!(s.state("c1"), "queued");
+    s.apply_ok("desk", in_use("anna", false));
+    assert_eq!(s.state("c1"), "offered");
+    fail(&mut s, "c1", BridgeFailure::NoLine);
+    assert_eq!(s.state("c1"), "queued", "any other failure starts the cool-down");
+}
+
+#[test]
 fn other_call_state_is_deferred_while_agent_is_busy() {
     let mut s = scene();
     s.call("c1", "billing", "kyiv");

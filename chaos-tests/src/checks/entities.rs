@@ -58,6 +58,9 @@ pub(crate) struct PastOffer {
     pub(crate) offer: AgentOffer,
     pub(crate) end: OfferEnd,
     pub(crate) excluded_until: LogTime,
+    /// Whether the exclusion may not apply, because the agent's phone may have been in another
+    /// call.
+    pub(crate) may_be_waived: bool,
 }
 
 /// Wrap-up of a contact that its agent has transferred.

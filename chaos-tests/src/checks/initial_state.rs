@@ -68,6 +68,7 @@ fn contact_of(tables: Tables<'_>, live: &contact::Contact) -> Contact {
         offer: AgentOffer { token: past.token, agent: past.agent.clone() },
         end: past.end,
         excluded_until: past.excluded_until.unwrap_or(LogTime(0)),
+        may_be_waived: false,
     });
     // Once reached, a customer is treated as an inbound caller.
     let is_called = live.is_outgoing() && !live.stage.is_live();

@@ -290,7 +290,10 @@ impl Ledger {
                 }
                 let excluded_until = excludes.unwrap_or(LogTime(0));
                 let has_wrap_up = matches!(contact.stage, Stage::WrapUp(_));
-                contact.past_offers.push(PastOffer { offer, end: *end, excluded_until });
+                let may_be_waived = *end == OfferEnd::BridgeFailed
+                    && self.agents.get(agent).is_some_and(|agent| agent.break_pending);
+                let past = PastOffer { offer, end: *end, excluded_until, may_be_waived };
+                contact.past_offers.push(past);
                 contact.stage = Stage::Queued;
                 let medium = contact.channel.medium();
                 if has_wrap_up && *end == OfferEnd::Transferred {

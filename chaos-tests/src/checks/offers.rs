@@ -146,7 +146,9 @@ fn check_offer(
     if agent.closed_media.contains(contact.channel.medium()) {
         return refuse("the agent takes none of that medium");
     }
-    if contact.excludes(agent_id, ledger.clocks.now) {
+    let mut binding = contact.past_offers.iter().filter(|past| !past.may_be_waived);
+    if binding.any(|past| ledger.clocks.now < past.excluded_until && past.offer.agent == *agent_id)
+    {
         return refuse("the agent is in a cool-down from it");
     }
     let timeout = ledger.queues.get(queue).map(|config| config.offer_timeout.0);

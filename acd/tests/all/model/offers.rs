@@ -47,7 +47,13 @@ impl Model {
                 | OfferEnd::BridgeTimeout
                 | OfferEnd::Transferred
         );
-        let excluded_until = (personal && cool_down.0 > 0).then(|| now.plus(cool_down));
+        let agent = &self.agents[&with.agent];
+        let was_phone_busy = self.feature_level >= 5
+            && end == OfferEnd::BridgeFailed
+            && agent.presence == Presence::Ready
+            && agent.pending == Some(NotReadyReason::OtherCall);
+        let excluded_until =
+            (personal && !was_phone_busy && cool_down.0 > 0).then(|| now.plus(cool_down));
         let Engagement { token, agent, site, offered, reason } = with;
         let past = PastOffer {
             token,
