@@ -76,7 +76,13 @@ export function tell(text) {
   // Another window may be before it.
   const isSeen = !document.hidden && document.hasFocus()
   if (isSeen || !isFirst() || !('Notification' in window) || Notification.permission !== 'granted') return
-  const note = new Notification(text, {tag: 'quorumcall', icon: '/pages/icon.svg'})
+  let note
+  try {
+    note = new Notification(text, {tag: 'quorumcall', icon: '/pages/icon.svg'})
+  } catch {
+    // Chrome on Android has no such constructor. The offer must still be shown and ring.
+    return
+  }
   note.onclick = () => {
     window.focus()
     note.close()

@@ -298,8 +298,8 @@ fn offer_rings_and_notifies_in_background() {
         "window.notes = []
          window.Notification = class {
              static permission = 'granted'
-             constructor(text) { notes.push(text) }
-             close() {}
+             // Throws as Chrome on Android does, which must not stop the ringing.
+             constructor(text) { notes.push(text); throw new TypeError('Illegal constructor') }
          }
          Object.defineProperty(document, 'hidden', {get: () => true})
          true",
