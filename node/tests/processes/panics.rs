@@ -52,7 +52,7 @@ fn task_panic_exits_but_index_panic_is_contained() {
     let stderr = String::from_utf8(output.stderr).unwrap();
     assert_eq!(output.status.code(), Some(panics::EXIT_CODE), "{stderr}");
     assert!(!stderr.contains("still there"), "{stderr}");
-    let places = ["going on", "internal error", "E-FAULT"].map(|text| stderr.find(text));
+    let places = ["going on", "a simulated bug", "E-FAULT"].map(|text| stderr.find(text));
     assert!(places[0].is_some() && places.is_sorted(), "{stderr}");
 }
 
