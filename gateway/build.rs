@@ -13,10 +13,11 @@ const PAGES: &str = "pages";
 /// File extensions of the web app's assets. Other files, such as editor backups, are left out of
 /// the build.
 const ASSET_EXTENSIONS: [&str; 4] = ["css", "html", "js", "svg"];
-/// The entry scripts of the web pages. Their imports are also served separately, because cached
-/// pages of earlier releases request them.
+/// The entry scripts of the web pages, each of which is bundled with the modules that it imports.
+/// The modules are also served separately, because cached pages from earlier releases still request
+/// them.
 const ENTRY_SCRIPTS: [&str; 3] = ["agent.js", "floor.js", "wall.js"];
-/// The leading keywords of the JavaScript declarations that a bundled script may export.
+/// The keywords that may follow `export` in a JavaScript module that is to be bundled.
 const EXPORTED: [&str; 4] = ["const ", "function ", "async function ", "class "];
 
 /// The contents of the web app's asset files, by file name. Sorted so that the build is
@@ -75,8 +76,8 @@ fn url_path(name: &str) -> String {
     }
 }
 
-/// Bundles the JavaScript file `name` into one script, in which it follows all the modules that it
-/// imports.
+/// Bundles the JavaScript file `name` and its imports into one script. The imported modules come
+/// first.
 fn bundle_script(name: &str, files: &Files) -> String {
     let mut whole = "const SCRIPTS = {}\n".to_owned();
     append_script(name, files, &mut BTreeSet::new(), &mut whole);
@@ -120,7 +121,8 @@ fn append_script<'a>(
         &format!("SCRIPTS['{name}'] = await (async () => {{\n{body}return {{{exports}}}\n}})();\n");
 }
 
-/// Returns a script's lines without the comment lines, which make up a third of its size.
+/// Returns the lines of a JavaScript file, omitting comment lines. Comments make up a third of the
+/// scripts' size.
 fn strip_comments(script: &str) -> Vec<&str> {
     let (mut code, mut lines) = (Vec::new(), script.lines());
     while let Some(line) = lines.next() {

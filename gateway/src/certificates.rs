@@ -12,8 +12,8 @@ use tokio::time::{Instant, sleep};
 
 use crate::http::TlsFiles;
 
-/// The initial delay before the next certificate expiry report or renewal retry. It doubles each
-/// time, and a reload resets it.
+/// The initial backoff delay for reporting certificate expiry and for retrying a renewal. The delay
+/// doubles each time, and a certificate reload resets it.
 const INITIAL_DELAY: Duration = Duration::from_secs(1);
 /// The interval at which the gateway reports its HTTPS certificate's expiry time to the cluster's
 /// nodes.

@@ -16,7 +16,7 @@ use crate::numbers::{NumberPlan, is_keypad_number};
 use crate::outbound::Secret;
 use crate::references::References;
 
-/// Maximum size in bytes of `gateway.toml` or of a password file that it names.
+/// The maximum size in bytes of `gateway.toml`, and of each password file that it refers to.
 const FILE_BYTES_MAX: u64 = 1 << 20;
 
 /// The configuration of a site's Asterisk connector.
@@ -26,8 +26,8 @@ pub struct ConnectorConfig {
     pub site: SiteId,
     /// Asterisk's address and credentials.
     pub asterisk: AriLogin,
-    /// Whether to assume that Asterisk has the fix for its transfer bug (asterisk/asterisk#2021),
-    /// regardless of its reported version.
+    /// Whether to assume that Asterisk has the fix for its crash on phone transfers
+    /// (asterisk/asterisk#2021), regardless of its reported version.
     pub has_transfer_fix: bool,
     /// The local telephone numbering plan, used to normalise phone numbers to E.164.
     pub numbers: NumberPlan,
@@ -37,19 +37,20 @@ pub struct ConnectorConfig {
     pub waiting: WaitingConfig,
     /// Recording directories and DTMF controls.
     pub recordings: RecordingsConfig,
-    /// Queue ids, by the number that phones dial to transfer a caller to the queue.
+    /// Maps each queue's extension number to its queue id. Agents dial the extension to transfer a
+    /// caller to the queue.
     pub queues: BTreeMap<String, String>,
-    /// The reasons for an agent's break, by the DTMF code that the agent dials to select one.
+    /// Maps DTMF codes to break reasons. An agent dials the code to select the reason for a break.
     pub breaks: BTreeMap<String, String>,
-    /// The secret that signs CRM lookups, or `None` to leave them unsigned.
+    /// The secret used to sign CRM lookup requests, or `None` to leave them unsigned.
     pub lookup_secret: Option<Secret>,
 }
 
 /// The services of a site's gateway: an Asterisk connector, the HTTP API, or both.
 #[derive(Clone)]
 pub struct ServicesConfig {
-    /// The path of the identity file with which the gateway authenticates to the cluster. Its
-    /// principal needs the gateway role, and also the ingress role if the gateway runs an Asterisk
+    /// The path of the identity file that authenticates the gateway to the cluster. Its principal
+    /// needs the gateway role. It also needs the ingress role if the gateway runs an Asterisk
     /// connector.
     pub identity: PathBuf,
     /// The source address for connections to nodes, or `None` to let the system choose.
@@ -60,7 +61,7 @@ pub struct ServicesConfig {
     pub connector: Option<ConnectorConfig>,
     /// The HTTP API's configuration, or `None` if it is disabled.
     pub http: Option<HttpConfig>,
-    /// The sites and queues named in `gateway.toml`, whose existence is checked against the
+    /// The sites and queues named in `gateway.toml`. The gateway checks that they exist in the
     /// cluster.
     pub references: References,
 }
@@ -68,8 +69,8 @@ pub struct ServicesConfig {
 /// The dial strings, caller ID and ring timeouts for calls to agents' and customers' phones.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PhoneRoutes {
-    /// Dial string templates by site, such as `PJSIP/{phone}`. Other sites without an entry use a
-    /// trunk of the same name: `PJSIP/{phone}@kyiv`.
+    /// The dial string template for each site's phones, such as `PJSIP/{phone}`. A remote site
+    /// without a template is dialled through a trunk named after it, such as `PJSIP/{phone}@kyiv`.
     pub sites: BTreeMap<String, String>,
     /// The dial string template for external numbers, such as `PJSIP/{number}@trunk`, or `None` if
     /// they cannot be dialled.
@@ -96,8 +97,8 @@ pub struct WaitingConfig {
     pub callback_key: Option<String>,
     /// The name of the sound file that offers waiting callers a callback, if any.
     pub callback_prompt: Option<String>,
-    /// How long a new caller waits for the cluster to respond before the call returns to the dial
-    /// plan.
+    /// How long a new caller waits for the cluster to respond. After this timeout, the call returns
+    /// to the dial plan.
     pub cluster_timeout: Duration,
 }
 
@@ -346,8 +347,8 @@ fn read(path: &Path) -> Result<String, ConfigError> {
         .map_err(|error| ConfigError::File { path: path.to_owned(), error })
 }
 
-/// Formats a parse error with its line number, omitting the line itself, which may contain a
-/// secret.
+/// Formats a TOML parse error with its line number. The text of the line is omitted, because it may
+/// contain a secret.
 fn format_parse_error(text: &str, error: &toml::de::Error) -> String {
     let Some(span) = error.span() else { return error.message().to_owned() };
     let line = text.get(..span.start).unwrap_or(text).matches('\n').count();
@@ -363,8 +364,8 @@ fn first_line(text: &str) -> &str {
 }
 
 impl GatewayToml {
-    /// Validates the syntax of the ids and DTMF codes in `gateway.toml`, and returns the sites and
-    /// queues that it names, whose existence only the cluster can check.
+    /// Returns the sites and queues named in `gateway.toml`, so that they can be checked against
+    /// the cluster. Fails if an id or a DTMF code in the file is malformed.
     fn references(&self) -> Result<References, String> {
         let numbers = self.numbers.sites.keys().map(|site| ("numbers", site));
         let sites = numbers.chain(self.phones.sites.keys().map(|site| ("phones", site)));
@@ -505,7 +506,7 @@ impl PhoneRoutes {
         })
     }
 
-    /// Returns the site that a trunk leads to, which defaults to the trunk's name.
+    /// Returns the id of the site at the other end of a SIP trunk. Defaults to the trunk's name.
     pub fn site_of_trunk<'a>(&'a self, trunk: &'a str) -> &'a str {
         let leads_over =
             |template: &str| template.rsplit_once('@').is_some_and(|(_, by)| by == trunk);

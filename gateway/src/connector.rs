@@ -60,50 +60,51 @@ use transfers::Transfers;
 
 /// Interval at which the connector reconciles its calls with Asterisk's channels.
 const RECONCILE_INTERVAL: Duration = Duration::from_secs(60);
-/// Time allowed for Asterisk to finish writing a recording before it is copied. The next periodic
-/// review of recordings replaces a truncated copy.
+/// How long to let Asterisk finish writing a call recording before copying it. If the copy is still
+/// truncated, the next periodic scan of the recordings replaces it.
 const RECORDING_WRITE_DELAY: Duration = Duration::from_secs(2);
 
-/// A scheduled action.
+/// An action that the connector has scheduled for a later time.
 enum Scheduled {
     /// Fire a timer of the call with this contact id.
     CallTimer(String, CallTimer),
     /// Reconcile the calls with Asterisk's channels.
     Reconciliation,
-    /// Hang up the channel with this id, once its phone has had time to receive a feature code's
-    /// confirmation tone or the result of its transfer.
+    /// Hang up the channel with this id. The hang-up was delayed so that the phone could receive a
+    /// feature code's confirmation tone, or the result of its transfer.
     HangUp(String),
-    /// Close the streams to the cluster if Asterisk is still unreachable, so that its callers, who
-    /// cannot be bridged, are not offered to agents.
+    /// Close the streams to the cluster if Asterisk is still unreachable. Its callers cannot be
+    /// bridged, so they must not be offered to agents.
     CloseStreams,
-    /// Check whether the phone on this channel is still in a call that the connector does not
-    /// control, and so should be reported as in use.
+    /// Report the phone on this channel as in use if it is still in a call that the connector does
+    /// not control.
     CheckOtherCall(String),
-    /// Check whether this customer's channel is still up shortly after leaving its call, for
-    /// example for a survey in the dial plan. If so, notify the cluster, so that no site dials the
-    /// customer meanwhile.
+    /// Check whether the customer's channel with this id is still up after its call has ended, for
+    /// example in a survey. If so, notify the cluster, so that no site dials the customer
+    /// meanwhile.
     CheckHandOff(String),
-    /// Forget the transfer requested on this channel, so that its phone can retry after a
-    /// rejection, or because the channel has ended.
+    /// Forget the transfer requested on this channel. Either the transfer was rejected and the
+    /// phone may now retry, or the channel has ended.
     AllowTransferRetry(String),
-    /// Stop waiting for the end of the consultation channel that a phone opened for an attended
-    /// transfer.
+    /// Stop waiting for the consultation channel of an attended transfer to end.
     SecondCallTimeout(String),
-    /// Notify a call that its agent's channel has ended. The event was delayed in case a transfer
-    /// had caused it, but none was reported.
+    /// Notify a call that its agent's channel has ended. The notification was delayed in case a
+    /// transfer was the cause, but Asterisk reported no transfer.
     DeliverChannelEnd(String),
-    /// Check whether the cluster knows that a conversation hosted by another site has ended on the
-    /// local agent's phone, and end it on the agent's behalf if that site's connector is gone.
+    /// Check that the cluster knows that a local agent's conversation has ended. Another site hosts
+    /// the conversation. If that site's connector is gone, end the conversation on the agent's
+    /// behalf.
     CheckRemoteCall(EndedConversation),
-    /// Hang up this channel to another site, so that the site requeues its customer. The local
-    /// agent's phone hung up after requesting a transfer, which was then rejected or timed out.
+    /// Hang up this inter-site channel, so that the other site requeues its customer. The local
+    /// agent requested a transfer and hung up, but the transfer was rejected or timed out.
     HangUpUnattended(String),
-    /// Look for held customers whose agent's phone or trunk has been offline since this instant.
+    /// Check which customers are on hold at an offline phone or trunk. Holds the endpoint's name
+    /// and the time it went offline.
     CheckOfflineEndpoint(String, Instant),
     /// End the conversations that were lost when Asterisk exited, so that the cluster no longer
     /// counts their agents as busy.
     ReleaseAgents,
-    /// Review the recording files for copying and retention.
+    /// Scan the call recordings for files to copy, and for files past their retention period.
     ReviewRecordings,
     /// Refresh the CRM lookup settings of all queues from the cluster.
     ReadLookupRules,
@@ -123,8 +124,7 @@ pub struct Connector {
     /// Calls by contact id.
     calls: BTreeMap<String, Call>,
     owners: ChannelOwners,
-    /// The id of the customer's contact that each consultation is about, by the consultation's
-    /// contact id.
+    /// Maps each consultation's contact id to the contact id of the customer concerned.
     consultations: HashMap<String, String>,
     unowned: UnownedChannels,
     phones: SitePhones,

@@ -16,14 +16,14 @@ use crate::recordings::RetentionPeriods;
 
 /// How long a cached response from the cluster stays valid.
 const CACHE_TTL: Duration = Duration::from_secs(10);
-/// Maximum age of the cached centre configuration when reading the recording settings of a queue
-/// that has been looked up before. Longer than `CACHE_TTL` because a refresh is expensive: the
-/// configuration also lists every agent's phone.
+/// Cache lifetime of a queue's recording settings, once that queue has been looked up. It is longer
+/// than `CACHE_TTL` because a refresh is expensive: the same response also lists every agent's
+/// phone.
 const KNOWN_QUEUE_TTL: Duration = Duration::from_secs(60);
-/// Cache lifetime of the list of logged-in agents, which includes their phones and may be large.
+/// Cache lifetime of the list of logged-in agents and their phones. The list may be large.
 const LOGGED_IN_TTL: Duration = Duration::from_secs(1);
-/// Timeout for fetching a queue's recording settings from the cluster, during which the
-/// conversation is not recorded yet. After the timeout, the cached settings apply.
+/// Timeout for fetching a queue's recording settings from the cluster. Recording cannot start until
+/// the settings are known. After a timeout, the cached settings are used.
 const RECORDING_RULES_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// A list of agent ids, each with the agent's current phone.
@@ -32,16 +32,16 @@ pub type AgentPhones = Vec<(String, stored::Phone)>;
 /// How an agent is logged in: phone-only or on a desktop. Looked up when the agent dials a break
 /// code.
 pub enum LoginKind {
-    /// The agent is phone-only; a connector holds the session.
+    /// The agent works without a desktop. The Asterisk connector holds the agent's session.
     Phone,
     /// The agent is logged in on a desktop. Holds the session's epoch.
     Desktop(u64),
 }
 
-/// Whether the connector should dial the customer of a contact that has no customer channel, such
-/// as a callback or an outbound call.
+/// Whether the connector should dial the customer. Applies to contacts with no customer on the line
+/// yet, such as callbacks and outbound calls.
 pub enum DialDecision {
-    /// Dial the customer at this number, or `None` if it is unknown.
+    /// Dial the customer. Holds the customer's number, or `None` if the number is unknown.
     CallBack(Option<String>),
     /// Do not dial: the customer hung up without requesting a callback.
     HungUp,
@@ -52,7 +52,8 @@ pub enum DialDecision {
 
 type CachedRules = Arc<api::GetRulesResponse>;
 
-/// Partly cached lookups of agents, contacts and queues in the cluster.
+/// Looks up agents, contacts and queues in the cluster for the Asterisk connector. Some results are
+/// cached briefly.
 #[derive(Clone)]
 pub struct Directory {
     client: Client,
@@ -69,8 +70,8 @@ impl Directory {
         Self { client, rules: Arc::default(), queues: Arc::default(), logged_in: Arc::default() }
     }
 
-    /// Returns the centre's configuration for gateways, such as phones and recording settings, from
-    /// the cache if it is newer than `max_age`.
+    /// Returns the part of the centre's configuration that gateways need, such as phones and
+    /// recording settings. Uses the cached copy if it is newer than `max_age`.
     async fn rules(&self, max_age: Duration) -> Result<CachedRules, ClientError> {
         if let Some((_, rules)) = self.cached_rules().filter(|(at, _)| at.elapsed() < max_age) {
             return Ok(rules);
@@ -108,8 +109,8 @@ impl Directory {
         Ok(keep.collect())
     }
 
-    /// Returns the stored names, without the site prefix, of the call recordings at `site` that
-    /// belong to customers whose data has been erased.
+    /// Returns the names of the call recordings at `site` whose customers' data has been erased.
+    /// The names have no site prefix.
     pub async fn erased_recordings(&self, site: &str) -> Result<Vec<String>, ClientError> {
         let (mut places, mut after) = (Vec::new(), None);
         loop {
@@ -126,8 +127,8 @@ impl Directory {
         }
     }
 
-    /// Returns the entries of `list`, such as break reasons or dispositions, whose DTMF code is
-    /// `key`. Two queues may use the same key for different dispositions.
+    /// Returns the break reasons or dispositions in `list` whose DTMF code is `key`. There can be
+    /// several, because two queues may use the same code for different dispositions.
     pub async fn codes_for_key(
         &self,
         list: stored::ChoiceList,
@@ -162,9 +163,9 @@ impl Directory {
         Ok(at_phone.map(|(agent, _)| agent.clone()).collect())
     }
 
-    /// Returns the agents who must get no offers while `phone` is busy with a call outside the
-    /// contact centre: the agents logged in at the phone, and its roster owner, who may be about to
-    /// log in. An owner logged in at another phone is excluded.
+    /// Returns the agents who must get no offers while `phone` is on a non-ACD call. These are the
+    /// agents logged in at the phone, plus its owner on the roster, who may be about to log in. The
+    /// owner is excluded if logged in at another phone.
     pub async fn affected_agents(
         &self,
         phone: &str,
@@ -184,8 +185,8 @@ impl Directory {
         Ok(at_phone)
     }
 
-    /// Returns the agent to whom the roster assigns `phone` at `site`. An agent with no phone on
-    /// the roster owns the phone whose name equals the agent's id.
+    /// Returns the agent who owns `phone` at `site`, according to the roster. If the roster lists
+    /// no phone for an agent, the phone's name defaults to the agent's id.
     async fn owner_of(&self, phone: &str, site: &str) -> Result<Option<String>, ClientError> {
         let rules = self.rules(CACHE_TTL).await?;
         if let Some(owner) = owner(&rules.phones, phone, Some(site)) {
@@ -201,8 +202,9 @@ impl Directory {
         }
     }
 
-    /// Identifies a hot-desking agent from `own_phone`, the name of the agent's usual phone. A
-    /// phone at `site` takes precedence; otherwise the name must be unique across all sites.
+    /// Identifies a hot-desking agent by the name of the agent's usual phone, `own_phone`. The
+    /// phone is looked up at `site` first. If it is not found there, its name must be unique across
+    /// all sites.
     pub async fn hot_desking_agent(
         &self,
         own_phone: &str,
@@ -214,8 +216,8 @@ impl Directory {
         Ok(owner(&self.rules(CACHE_TTL).await?.phones, own_phone, None))
     }
 
-    /// Returns the agent at the phone named `phone` at a site other than `own_site`. Returns `None`
-    /// unless exactly one other site has a phone of that name.
+    /// Returns the agent who uses `phone` at a remote site. Returns `None` unless exactly one site
+    /// other than `own_site` has a phone of that name.
     pub async fn remote_agent_at(
         &self,
         phone: &str,
@@ -242,8 +244,8 @@ impl Directory {
         })
     }
 
-    /// Returns whether the cluster shows an agent at `phone` as being in any conversation, or as
-    /// having been assigned `contact`.
+    /// Returns whether an agent at `phone` is assigned `contact` or is in any conversation,
+    /// according to the cluster.
     pub async fn has_call(
         &self,
         phone: &str,
@@ -272,14 +274,13 @@ impl Directory {
         Ok(self.client.ask(request).await?.agent.unwrap_or_default())
     }
 
-    /// Returns the phone-only agents at `site` whom the cluster marks as unreachable because their
-    /// session was lost.
+    /// Returns the phone-only agents at `site` who have lost their session. The cluster lists these
+    /// agents as unreachable.
     pub async fn disconnected_agents(&self, site: &str) -> Result<AgentPhones, ClientError> {
         self.phones_of("unreachable", Some(site), |agent| agent.alone).await
     }
 
-    /// Returns the agents at `site` whom the cluster marks as not ready because their phone is busy
-    /// with a call outside the contact centre.
+    /// Returns the agents at `site` who are not ready because their phone is on a non-ACD call.
     pub async fn agents_on_other_calls(&self, site: &str) -> Result<AgentPhones, ClientError> {
         use stored::presence::Presence as P;
         let is_on_call = |agent: &api::AgentStatus| {
@@ -303,8 +304,8 @@ impl Directory {
         self.phones_of("ready", Some(site), |agent| agent.pending.is_none()).await
     }
 
-    /// Returns the agents, with their phones, who have the given `presence` and satisfy
-    /// `predicate`. If `site` is given, only agents whose phone is at that site are included.
+    /// Returns the ids and phones of the agents who are in the state `presence` and satisfy
+    /// `predicate`. If `site` is given, only phones at that site are included.
     async fn phones_of(
         &self,
         presence: &str,
@@ -347,8 +348,9 @@ impl Directory {
         }))
     }
 
-    /// Returns whether to dial the customer of a callback or outbound contact, and at which number.
-    /// If the offer token `offer` is given and is no longer current, the customer is not dialled.
+    /// Decides whether to dial the customer of a callback or outbound contact, and at which number.
+    /// `offer` optionally identifies the contact's offer to an agent. If that offer has ended, the
+    /// customer is not dialled.
     pub async fn dial_decision(
         &self,
         contact: &str,
@@ -394,8 +396,8 @@ impl Directory {
         }
     }
 
-    /// Returns the contact ids of the calls that the cluster attributes to `ingress` at `site`.
-    /// Callbacks and outbound calls are included only once connected.
+    /// Returns the contact ids of the live calls that `ingress` carries at `site`, according to the
+    /// cluster. Callbacks and outbound calls are included only once connected.
     pub async fn calls_of(&self, ingress: &str, site: &str) -> Result<Vec<String>, ClientError> {
         let is_call = |contact: &api::ContactStatus| match contact.channel() {
             stored::Channel::Voice => true,
@@ -406,8 +408,8 @@ impl Directory {
         Ok(calls.into_iter().map(|contact| contact.id).collect())
     }
 
-    /// Returns the contact id and offer token of each connected or held contact that the cluster
-    /// attributes to `ingress` at `site`.
+    /// Returns the conversations that `ingress` carries at `site`, according to the cluster. Each
+    /// is a pair of contact id and offer token. Calls on hold are included.
     pub async fn conversations_of(
         &self,
         ingress: &str,
@@ -449,15 +451,15 @@ impl Directory {
     }
 }
 
-/// Returns whether an agent's assigned contacts, `work`, include `contact` or any contact that is
-/// connected or on hold.
+/// Returns whether an agent is assigned `contact` or is in any conversation, including one on hold.
+/// `work` lists the agent's assigned contacts.
 fn has_call(work: &[api::agent_status::AgentWork], contact: &str) -> bool {
     let is_talking = |stage: &str| matches!(stage, "connected" | "held");
     work.iter().any(|work| work.contact == contact || is_talking(&work.stage))
 }
 
-/// Returns the estimated wait with `ahead` customers in front. The cluster's estimate is for a new
-/// arrival at the back of the queue, and is scaled linearly by position.
+/// Estimates the wait of a customer who has `ahead` customers in front in the queue. The cluster
+/// only estimates the wait of a new arrival, so that estimate is scaled linearly by queue position.
 fn estimated_wait(ahead: u32, queue: &api::QueueStatus) -> Option<Duration> {
     let last = queue.expected_queue_length_ms.or(queue.expected_head_of_line_ms)?;
     let wait = last.saturating_mul(u64::from(ahead) + 1) / (u64::from(queue.waiting) + 1);

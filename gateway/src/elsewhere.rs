@@ -2,8 +2,8 @@
 
 use std::collections::HashMap;
 
-/// Tracks calls on agents' phones that do not belong to a contact hosted by this connector, such as
-/// direct calls. An agent gets no offers during such a call.
+/// Tracks calls on agents' phones that this connector does not manage as contacts, such as direct
+/// calls. An agent gets no offers during such a call.
 #[derive(Debug, Default)]
 pub struct OtherCalls {
     /// The tracked phone channels, by channel id.
@@ -14,24 +14,24 @@ pub struct OtherCalls {
 struct PhoneChannel {
     /// The name of the phone on this channel, or of the trunk that leads to the phone.
     phone: String,
-    /// The agent whom the connector reported to the cluster as busy because of this channel. Set
-    /// only for a conversation that the cluster no longer tracks; otherwise `None`, and the agent
-    /// is looked up from the phone.
+    /// The agent who was reported to the cluster as busy because of this channel. It is set only if
+    /// the call is a conversation that the cluster no longer tracks. If `None`, the agent is looked
+    /// up by phone.
     agent: Option<String>,
-    /// Whether the call on this channel has lasted long enough for the phone to be reported to the
-    /// cluster as busy.
+    /// Whether this call counts as making the phone busy. Set after a short delay, so that very
+    /// short calls are not reported to the cluster.
     is_reported: bool,
     /// Whether the channel is ringing and unanswered.
     is_ringing: bool,
-    /// Whether the channel lets a supervisor monitor a conversation, or listen to a recording, at
-    /// another site.
+    /// Whether a supervisor uses this channel to monitor a call or play back a recording at another
+    /// site.
     is_monitoring: bool,
 }
 
 impl OtherCalls {
-    /// Starts tracking a channel of `phone`. Returns `true` if the channel is new. The connector
-    /// should then check, after a short delay, whether the call has lasted long enough to make the
-    /// agent unavailable.
+    /// Starts tracking an Asterisk channel of `phone`. Returns `true` if the channel was not
+    /// tracked yet. In that case, the caller should call `confirm` after a short delay to mark the
+    /// phone as busy.
     pub fn track(&mut self, channel: &str, phone: &str) -> bool {
         if self.channels.contains_key(channel) {
             return false;
@@ -54,8 +54,8 @@ impl OtherCalls {
         }
     }
 
-    /// Records which agent is on a tracked channel. Needed because the channel may lead to another
-    /// site or an external phone, where the phone name does not identify the agent.
+    /// Records which agent is on a tracked Asterisk channel. The phone name does not identify the
+    /// agent if the channel leads to another site or an external phone.
     pub fn set_agent(&mut self, channel: &str, agent: &str) {
         if let Some(line) = self.channels.get_mut(channel) {
             line.agent = Some(agent.to_owned());
@@ -83,8 +83,8 @@ impl OtherCalls {
         (lines.count() == 1).then_some(agent)
     }
 
-    /// Records that the call on `channel` has lasted long enough to make the phone's agent
-    /// unavailable. Returns the phone's name if the phone was not already busy.
+    /// Marks the phone on `channel` as busy, once its call has outlasted a short delay. Returns the
+    /// phone's name if the phone was not already busy.
     pub fn confirm(&mut self, channel: &str) -> Option<String> {
         let phone = self.channels.get(channel)?.phone.clone();
         let was_busy = self.is_busy(&phone);
@@ -100,8 +100,8 @@ impl OtherCalls {
         Some(&line.phone)
     }
 
-    /// Stops tracking a channel that has ended, or that turns out to belong to one of the
-    /// connector's contacts. Returns the phone's name if the phone is no longer busy as a result.
+    /// Stops tracking an Asterisk channel. Called when the channel hangs up or turns out to belong
+    /// to an ACD contact. Returns the phone's name if the phone is now free.
     pub fn remove(&mut self, channel: &str) -> Option<String> {
         let PhoneChannel { phone, is_reported, .. } = self.channels.remove(channel)?;
         (is_reported && !self.is_busy(&phone)).then_some(phone)

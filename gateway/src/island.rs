@@ -23,8 +23,9 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// island mode.
 const STARTUP_POLL_INTERVAL: Duration = Duration::from_millis(100);
 
-/// The choice between the cluster and the site's island (island mode), shared by all services of
-/// this gateway.
+/// Shared state that records whether the gateway is using the cluster or is in island mode. In
+/// island mode, a partitioned site serves its callers locally. All of the gateway's services follow
+/// this state.
 #[derive(Clone, Debug)]
 pub(crate) struct SharedSide {
     pub current: watch::Receiver<Side>,
@@ -42,7 +43,8 @@ impl SharedSide {
         self.is_switching.load(Ordering::Relaxed)
     }
 
-    /// Records that the cluster has just executed a command. Does nothing in island mode.
+    /// Records the current time as the last time that the cluster executed a command from this
+    /// gateway. Does nothing in island mode.
     pub fn record_executed(&self) {
         if *self.current.borrow() == Side::Cluster {
             // Poisoning is harmless: the value is replaced as a whole.
@@ -62,7 +64,7 @@ pub(crate) struct IslandMonitor {
     identity: Arc<Identity>,
     client: Client,
     site: String,
-    /// Whether the nodes of this site have been discovered.
+    /// Whether the monitor has discovered the cluster nodes at the gateway's own site.
     has_site_nodes: bool,
     polls: PollHistory,
     since: Instant,
@@ -73,11 +75,11 @@ pub(crate) struct IslandMonitor {
 }
 
 impl IslandMonitor {
-    /// Creates the monitor and waits a limited time for the site's nodes to report whether they
-    /// host an island.
+    /// Creates the monitor and determines whether the gateway starts in island mode.
     ///
-    /// The wait is needed because a node that is also starting may host an island with a previous
-    /// connector's calls. `has_asterisk` is whether the gateway is connected to an Asterisk PBX.
+    /// Waits a limited time for the site's nodes to respond. A node may still be starting, and its
+    /// island may hold calls from before the gateway restarted. `has_asterisk` is whether the
+    /// gateway is connected to an Asterisk PBX.
     pub async fn start(
         identity: Arc<Identity>,
         site: &str,
@@ -148,9 +150,10 @@ impl IslandMonitor {
         }
     }
 
-    /// Discovers the site's nodes, excluding those that have been down for a long time.
+    /// Discovers the cluster nodes at the gateway's site. Nodes that have been down for a long time
+    /// are left out.
     ///
-    /// Queries only `node`, which has just responded: during a partition, trying other nodes would
+    /// Queries only `node`, which has just responded. During a partition, trying other nodes would
     /// use up the timeout.
     async fn discover_site_nodes(&mut self, node: &str) -> Result<(), ClientError> {
         let node_client = Client::only_at(&self.identity, &[node.to_owned()], CALL_TIMEOUT)?;

@@ -10,8 +10,9 @@ use serde::Serialize;
 
 use crate::error::GatewayError;
 
-/// Timeout for discovering the cluster's nodes at startup, after which the gateway uses the nodes
-/// it already knows. Short because calls in progress may be waiting for the gateway to start.
+/// The timeout for discovering the cluster's nodes at startup. When it expires, the gateway uses
+/// the nodes that it already knows. It is short because calls in progress may be waiting for the
+/// gateway to start.
 const DISCOVERY_TIMEOUT: Duration = Duration::from_secs(3);
 /// The timeout of the gateway's RPCs to the cluster: reads, and commands sent on an agent's behalf.
 pub(crate) const CALL_TIMEOUT: Duration = Duration::from_secs(10);
@@ -28,7 +29,8 @@ pub(crate) struct ClusterView {
     pub nodes: Vec<NodeAddress>,
     /// The active feature level, or 0 if unknown.
     pub feature_level: u32,
-    /// Addresses of nodes that are down or in a lost site.
+    /// The addresses of unavailable nodes: each is either down itself or at a site that the cluster
+    /// has declared lost.
     pub down: BTreeSet<String>,
     /// Sites that are out of service. `None` if the reporting node is partitioned.
     pub outages: Option<Outages>,
@@ -46,8 +48,9 @@ pub(crate) enum Outage {
     Returning,
 }
 
-/// Discovers the cluster's nodes at startup. Returns a client, the node endpoints with those at
-/// `site` first, and the active feature level (0 if no node responded).
+/// Discovers the cluster's nodes at startup. Returns a client, the nodes' endpoints and the
+/// cluster's feature level. Endpoints at `site` come first. The feature level is 0 if no node
+/// responded.
 pub(crate) async fn discover(
     identity: &Identity,
     site: &str,

@@ -8,9 +8,9 @@ use acd::customer_id::{is_withheld, without_fillers};
 use language::numbers::{check_plan, dialled_to_e164, is_country_code, preload_metadata};
 use serde::Deserialize;
 
-/// The minimum number of digits in a number that may be called back. Shorter numbers are
-/// extensions, emergency numbers or premium services, which a caller could have the centre dial by
-/// spoofing the caller id.
+/// The minimum number of digits in a callback number. Shorter numbers are extensions, emergency
+/// numbers or premium services. Without this limit, a caller could spoof the caller id to make the
+/// contact centre dial them.
 const CALLBACK_DIGITS_MIN: usize = 7;
 /// The maximum number of digits in a telephone number (ITU-T E.164, 6.1).
 const DIGITS_MAX: usize = 15;
@@ -20,8 +20,8 @@ const DIGITS_MAX: usize = 15;
 #[derive(Clone, Debug, Default, Deserialize, PartialEq, Eq)]
 #[serde(deny_unknown_fields)]
 pub struct NumberPlan {
-    /// The site's country calling code, without `+`. If `None`, telephone numbers are not
-    /// normalised and stay as the trunk presents them.
+    /// The site's country calling code, without `+`. If `None`, telephone numbers are kept as
+    /// received from the trunk, without normalisation.
     pub country: Option<String>,
     /// The area code to add to local numbers.
     #[serde(default)]
@@ -35,8 +35,8 @@ pub struct NumberPlan {
     /// The length of a local number without its area code, or 0 if there are no local numbers.
     #[serde(default)]
     pub local_digits: u8,
-    /// The numbering plans of other sites. A site without an entry is assumed to be in the same
-    /// country.
+    /// The numbering plans of other sites, by site id. A site without an entry is assumed to be in
+    /// the same country as this site.
     #[serde(default)]
     pub sites: BTreeMap<String, NumberPlan>,
 }
@@ -50,8 +50,8 @@ fn national() -> String {
 }
 
 impl NumberPlan {
-    /// Validates the `[numbers]` section as `centre.toml` validates numbering plans. The error
-    /// names the invalid table.
+    /// Validates the numbering plans in the `[numbers]` section of `gateway.toml`. The rules are
+    /// the same as for numbering plans in `centre.toml`. The error names the invalid TOML table.
     pub(crate) fn validate_plan(&self) -> Result<(), String> {
         let check = |table: &str, plan: &Self| match plan.centre_plan() {
             Some(plan) => {
@@ -127,15 +127,15 @@ impl NumberPlan {
         )
     }
 
-    /// Normalises a customer's number entered by a person or an integration, so that it is the same
-    /// at every site.
+    /// Normalises a customer's telephone number to E.164, so that every site represents it in the
+    /// same way. The number comes from a person or an integration, rather than from caller id.
     pub fn normalise_entered(&self, number: &str) -> String {
         self.normalise_caller_id(&without_fillers(number))
     }
 
-    /// Normalises an entered telephone number using the numbering plan of the agent's site:
-    /// `other_site`, or this site if `None`. The number is left unchanged if the required country
-    /// or area code is unknown.
+    /// Normalises a telephone number that an agent has entered. Uses the numbering plan of
+    /// `other_site`, or this site's plan if that is `None`. The number is left unchanged if it
+    /// needs a country or area code that is unknown.
     pub fn normalise_for_site(&self, number: &str, other_site: Option<&str>) -> String {
         match other_site {
             None => self.normalise_entered(number),
@@ -161,11 +161,12 @@ impl NumberPlan {
         Some(self.normalise_entered(written)).filter(|number| is_callback_number(number))
     }
 
-    /// Normalises the number of a callback scheduled by an agent at `other_site`, or at this site
-    /// if `None`.
+    /// Normalises the number of a callback that an agent has scheduled. `other_site` is the agent's
+    /// site, or `None` for this site.
     ///
-    /// Returns `None` if the number is not eligible for callbacks, or if a missing country or area
-    /// code cannot be determined: any site may place the callback, and would add its own code.
+    /// Returns `None` if the number may not be called back. Also returns `None` if it lacks a
+    /// country or area code that cannot be determined. Such a number is ambiguous, because any site
+    /// may place the callback and would add its own code.
     pub fn scheduled_callback_number(
         &self,
         written: &str,

@@ -23,12 +23,13 @@ pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 /// A request that a phone-only agent makes from the keypad.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum KeypadRequest {
-    /// Make the agent ready to receive calls on the phone from which the request was made.
+    /// Makes the agent ready for calls. Calls will ring the phone that the agent dialled this
+    /// request from.
     Ready,
     /// Take a break with this reason code.
     Break(String),
-    /// End wrap-up. Holds the dispositions that match the dialled code; the one that applies to the
-    /// contact's queue is assigned.
+    /// Ends wrap-up with a disposition code dialled on the keypad. Holds all dispositions with that
+    /// code, since they can differ by queue. The one for the contact's queue is assigned.
     EndWrapUp(Vec<Disposition>),
     LogOut,
     /// Resume the agent's session after a connector restart, without changing the agent's presence.
@@ -55,8 +56,8 @@ impl Disposition {
 pub enum PhoneAgentEvent {
     /// The result of a request made from the keypad.
     Outcome {
-        /// The id of the Asterisk channel on which the agent dialled the request and is waiting for
-        /// a confirmation tone.
+        /// The id of the Asterisk channel on which the agent dialled the keypad request. The agent
+        /// is waiting on this channel for a confirmation tone.
         line: String,
         /// Whether the cluster executed the agent's keypad request.
         succeeded: bool,
@@ -85,12 +86,12 @@ pub struct Lamp {
 struct PhoneRequest {
     request: KeypadRequest,
     phone: stored::Phone,
-    /// The id of the Asterisk channel that awaits the request's result, or `None` if the connector
-    /// made the request itself.
+    /// The id of the Asterisk channel on which the agent is waiting for the result. `None` if the
+    /// request came from the connector rather than from the keypad.
     line: Option<String>,
 }
 
-/// A handle for sending keypad requests to the task that holds a phone-only agent's session.
+/// A handle for sending keypad requests to a phone-only agent's session task.
 struct SessionHandle {
     phone: String,
     requests: mpsc::UnboundedSender<PhoneRequest>,
@@ -104,8 +105,8 @@ pub struct PhoneAgents {
     placement: watch::Receiver<Placement>,
     sessions: BTreeMap<String, SessionHandle>,
     events: mpsc::UnboundedSender<PhoneAgentEvent>,
-    /// Whether each phone's agent is ready for calls, as shown on its busy lamp (BLF). Only phones
-    /// that agents log in from have a lamp.
+    /// The state of each phone's busy lamp (BLF): `true` if the phone's agent is ready for calls. A
+    /// phone has an entry only if an agent has logged in from it.
     lamps: BTreeMap<String, bool>,
 }
 
@@ -119,8 +120,8 @@ impl PhoneAgents {
         Self { endpoints, failover, placement, sessions, events, lamps }
     }
 
-    /// Sets the channel that recommends which cluster nodes the phone-only agents' sessions should
-    /// use.
+    /// Sets the source of node recommendations. Phone-only agents' sessions use them to choose
+    /// which cluster node to connect to.
     pub fn with_placement(self, placement: watch::Receiver<Placement>) -> Self {
         Self { placement, ..self }
     }
@@ -131,18 +132,18 @@ impl PhoneAgents {
         self.endpoints.send_replace(endpoints);
     }
 
-    /// Moves all sessions and their pending requests to `endpoints` immediately, on entering or
-    /// leaving island mode.
+    /// Fails all phone-only agents' sessions over to `endpoints` immediately, including their
+    /// pending requests. Called when island mode starts or ends.
     pub fn fail_over(&self, endpoints: Vec<Endpoint>) {
         self.update_endpoints(endpoints);
         self.failover.send_replace(());
     }
 
-    /// Sends a keypad request to `agent`'s session, starting a session if necessary. If `channel`
-    /// names a waiting Asterisk channel, the result is reported as
-    /// [`Outcome`](PhoneAgentEvent::Outcome).
+    /// Sends a keypad request to `agent`'s session, starting a session if necessary.
     ///
-    /// Returns `false` if the agent has no session and the request is to log out or end wrap-up.
+    /// `channel` is the Asterisk channel on which the agent is waiting, if any. The result for that
+    /// channel is reported as an [`Outcome`](PhoneAgentEvent::Outcome) event. Logging out and
+    /// ending wrap-up need an existing session; without one, this returns `false`.
     pub fn submit(
         &mut self,
         agent: &str,
@@ -207,11 +208,11 @@ impl PhoneAgents {
         self.lamps.iter().map(|(phone, is_lit)| (phone.as_str(), *is_lit))
     }
 
-    /// Returns the phones whose busy lamp (BLF) is lit in Asterisk's `lamps` although this
-    /// connector has no agent session for them.
+    /// Returns the phones with a stale busy lamp (BLF). A lamp is stale if Asterisk reports it as
+    /// lit in `lamps`, but this connector has no agent session for the phone.
     ///
-    /// Asterisk keeps lamp states even if the previous connector stopped long ago. Clearing them is
-    /// safe, since a resumed session lights its lamp again.
+    /// Asterisk keeps lamp states long after a connector has stopped. Clearing a stale lamp is
+    /// safe, since a resumed session lights it again.
     pub fn stale_lamps(&self, lamps: &[Lamp]) -> Vec<String> {
         let lit = lamps.iter().filter(|lamp| lamp.state == "INUSE");
         let phones =
@@ -219,7 +220,8 @@ impl PhoneAgents {
         phones.filter(|phone| !self.lamps.contains_key(*phone)).map(str::to_owned).collect()
     }
 
-    /// Removes an ended session, unless the agent has already started another.
+    /// Removes `agent`'s session after it has ended. Does nothing if the agent has already started
+    /// a new session.
     pub fn remove_ended(&mut self, agent: &str) {
         if self.sessions.get(agent).is_some_and(|handle| handle.requests.is_closed()) {
             self.sessions.remove(agent);
@@ -233,19 +235,22 @@ struct PhoneSession {
     endpoints: watch::Receiver<Vec<Endpoint>>,
     placement: watch::Receiver<Placement>,
     desktop: Desktop,
-    /// The queue of each contact in wrap-up, keyed by contact id and offer token.
+    /// The agent's contacts in wrap-up. Maps each contact's id and offer token to the id of its
+    /// queue.
     wrap_ups: BTreeMap<(String, u64), String>,
-    /// Whether the cluster has accepted the request to ring this phone for the agent's offers.
-    /// `None` while the request is pending.
+    /// Whether the cluster has registered this phone as the one to ring for the agent's calls.
+    /// `None` while the registration is pending.
     is_phone_registered: Option<bool>,
-    /// The agent's requests to become ready, deferred until the cluster has registered the agent's
-    /// phone. Each entry is the Asterisk channel that awaits the result, if any.
+    /// The agent's "ready" requests that are deferred until the cluster has registered the agent's
+    /// phone. Each entry is the Asterisk channel on which the agent is waiting for the result, if
+    /// any.
     deferred_ready: Vec<Option<String>>,
-    /// The Asterisk channels that await the result of a keypad request, each with the tags of its
-    /// pending cluster requests.
+    /// The Asterisk channels on which the agent is waiting for the result of a keypad request. Each
+    /// is paired with the tags (correlation ids) of its pending cluster requests.
     pending_channels: Vec<(String, BTreeSet<u64>)>,
-    /// Whether a node has ever opened this agent session. If not, a failed login ends the session
-    /// task, so that the agent is not logged in unexpectedly later.
+    /// Whether this agent session has ever been opened on a node. Until then, a failed login ends
+    /// the session task instead of being retried. A retry could log the agent in unexpectedly
+    /// later.
     was_open: bool,
     events: mpsc::UnboundedSender<PhoneAgentEvent>,
 }
@@ -275,8 +280,8 @@ impl PhoneSession {
         }
     }
 
-    /// Recreates the agent's session client if the cluster's node list has changed, since all
-    /// previous nodes may have been removed. Does nothing while requests are pending.
+    /// Recreates the agent's session client if the cluster's node list has changed. This is needed
+    /// because all of the old nodes may have been removed. Does nothing while requests are pending.
     fn switch_nodes(&mut self) {
         // An error means that the connector is shutting down.
         if self.desktop.pending() == 0 && self.endpoints.has_changed().unwrap_or(false) {
@@ -325,8 +330,8 @@ impl PhoneSession {
         self.emit(PhoneAgentEvent::Outcome { line, succeeded });
     }
 
-    /// Requests that the cluster ring this phone for the agent's offers, in phone-only mode:
-    /// answering the phone accepts an offer.
+    /// Registers this phone with the cluster as the one to ring for the agent's calls. The agent is
+    /// registered as phone-only, so answering the phone accepts the offer.
     fn register_phone(&mut self) {
         self.is_phone_registered = None;
         let phone = Some(self.phone.clone());
@@ -341,8 +346,9 @@ impl PhoneSession {
         tag
     }
 
-    /// Sends `requests` to the cluster on the agent's session. If `channel` names a waiting
-    /// Asterisk channel, their combined result is reported for it once they complete.
+    /// Sends `requests` to the cluster on the agent's session. `channel` is the Asterisk channel on
+    /// which the agent is waiting, if any. That channel gets one combined result when the requests
+    /// complete.
     fn submit_for_channel(&mut self, channel: Option<String>, requests: Vec<Request>) {
         let tags: Option<Vec<u64>> =
             requests.into_iter().map(|request| self.submit(request)).collect();
@@ -378,7 +384,9 @@ impl PhoneSession {
         }
     }
 
-    /// Makes the agent ready, first registering the phone so that offers ring it.
+    /// Makes the agent ready for calls on `phone`. If necessary, first registers the phone with the
+    /// cluster. `channel` is the Asterisk channel on which the agent is waiting for the result, if
+    /// any.
     fn make_ready(&mut self, phone: stored::Phone, channel: Option<String>) {
         self.deferred_ready.push(channel);
         if phone != self.phone {
@@ -454,8 +462,9 @@ impl PhoneSession {
         true
     }
 
-    /// Records the cluster's reply to the request `tag`. The Asterisk channel that awaits it is
-    /// notified once all of that channel's requests have succeeded, or on the first failure.
+    /// Records the cluster's reply to the request identified by `tag`. One keypad request can cause
+    /// several cluster requests. The agent's Asterisk channel gets the result when all of them have
+    /// succeeded, or as soon as one fails.
     fn on_reply(&mut self, tag: u64, succeeded: bool) {
         let Some(at) = self.pending_channels.iter().position(|(_, tags)| tags.contains(&tag))
         else {
@@ -469,9 +478,9 @@ impl PhoneSession {
         }
     }
 
-    /// Handles the cluster's reply to the request to ring this phone for the agent's offers, and
-    /// submits or fails any deferred requests to become ready. Returns `false` if the session must
-    /// end.
+    /// Handles the cluster's reply to the registration of the agent's phone. On success, submits
+    /// the agent's deferred "ready" requests. On failure, reports them as failed. Returns `false`
+    /// if the session must end.
     fn on_phone_registered(&mut self, result: Result<Committed, ClientError>) -> bool {
         self.is_phone_registered = Some(result.is_ok());
         let Err(error) = result else {

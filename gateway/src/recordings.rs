@@ -18,11 +18,11 @@ use tokio::sync::mpsc;
 
 use crate::config::RecordingsConfig;
 
-/// How long a recording file must be unmodified before it is considered finished. The retention
-/// sweep then copies it to the archive directory if it has no complete copy there.
+/// How long a call recording's file must be unmodified to count as finished. The retention sweep
+/// copies a finished recording to the archive directory, unless a complete copy is already there.
 const FINISHED_IDLE_TIME: Duration = Duration::from_secs(120);
-/// How long an empty per-day recordings directory is kept after its last modification. It is not
-/// removed sooner because more recordings may still be made on that day.
+/// How long an empty directory for one day's call recordings is kept after its last modification.
+/// The delay is needed because more calls may still be recorded on that day.
 const EMPTY_DIR_RETENTION: Duration = Duration::from_secs(2 * 86_400);
 /// The temporary file extension of a call recording while it is being copied to the archive
 /// directory.
@@ -41,8 +41,8 @@ pub fn name_prefix(contact: &str) -> String {
     format!("{}/{contact}", jiff::Timestamp::now().strftime("%Y-%m-%d"))
 }
 
-/// Returns whether a contact is among the `percent` of contacts sampled for recording. The result
-/// depends only on the id, so it is the same for every segment of the call.
+/// Returns whether `contact` is selected for call recording, given a sampling rate of `percent`.
+/// The result depends only on the contact id, so it is the same for every segment of the call.
 pub fn is_sampled(contact: &str, percent: u32) -> bool {
     // FNV-1a is stable across restarts.
     let mix = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
@@ -56,16 +56,17 @@ enum ArchiveJob {
     Delete(Vec<String>),
 }
 
-/// Copies and deletes recording files sequentially in the background, because a network mount may
-/// hang.
+/// A background worker that copies call recordings to the archive directory and deletes them. It
+/// runs one job at a time, in the background because a network mount may hang.
 pub struct Archive {
     jobs: mpsc::UnboundedSender<ArchiveJob>,
 }
 
 impl Archive {
-    /// Starts the background task that copies and deletes call recordings. After each retention
-    /// sweep or deletion, `delete_originals` receives the names of the original files to delete,
-    /// which only Asterisk may do.
+    /// Starts the background task that copies and deletes call recordings.
+    ///
+    /// Only Asterisk may delete the original files. The task therefore passes their names to
+    /// `delete_originals` after each retention sweep or deletion request.
     pub fn open(
         recordings: RecordingsConfig,
         delete_originals: impl Fn(Vec<String>) + Send + 'static,
@@ -102,7 +103,8 @@ impl Archive {
         let _ = self.jobs.send(ArchiveJob::Delete(names));
     }
 
-    /// Queues a retention sweep, which creates missing copies and deletes expired recordings.
+    /// Queues a retention sweep of the call recordings. The sweep archives recordings that have no
+    /// copy yet, and deletes expired ones.
     pub fn sweep(&self, retention: RetentionPeriods) {
         let _ = self.jobs.send(ArchiveJob::Review(retention));
     }
@@ -115,8 +117,8 @@ impl RecordingsConfig {
         find_segments(&self.folder, [stored_name])
     }
 
-    /// Deletes the archived copies of the call recordings whose names in the cluster are
-    /// `stored_names`. Returns the file names of the originals, for Asterisk to delete.
+    /// Deletes the archived copies of call recordings. `stored_names` are the recordings' names as
+    /// stored in the cluster. Returns the file names of the originals, for Asterisk to delete.
     fn delete_copies(&self, stored_names: &[String]) -> Vec<String> {
         if let Some(copies) = &self.copy_to {
             for name in find_segments(copies, stored_names.iter().map(String::as_str)) {
@@ -140,8 +142,9 @@ impl RecordingsConfig {
         }
     }
 
-    /// Creates missing copies of recordings, deletes expired copies, and returns the names of
-    /// expired originals.
+    /// Runs a retention sweep of the call recordings. Archives recordings that have no copy yet,
+    /// and deletes expired copies. Returns the names of the expired originals, for Asterisk to
+    /// delete.
     fn sweep(&self, retention: &RetentionPeriods) -> Vec<String> {
         let now = SystemTime::now();
         let mut over = Vec::new();
@@ -168,8 +171,8 @@ impl RecordingsConfig {
     }
 }
 
-/// Returns the names of the files in `dir` that hold the segments of the given call recordings, in
-/// segment order. `stored_names` are the names stored in the cluster, such as
+/// Finds the segment files of call recordings in `dir`, and returns their names in segment order.
+/// `stored_names` are the recordings' names as stored in the cluster, such as
 /// `2026-12-21/pbx1-…-*`.
 fn find_segments<'a>(dir: &Path, stored_names: impl IntoIterator<Item = &'a str>) -> Vec<String> {
     let mut days: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
@@ -226,8 +229,8 @@ impl RecordingFile {
         changed.and_then(|at| now.duration_since(at).ok()).unwrap_or_default()
     }
 
-    /// Returns whether the recording has expired. Without a retention period for its queue, it
-    /// never does.
+    /// Returns whether this call recording is older than its queue's retention period. If the queue
+    /// has no retention period, the recording never expires.
     fn is_expired(&self, retention: &RetentionPeriods, now: SystemTime) -> bool {
         let queue = self.name.rsplit_once('@').map(|(_, queue)| queue);
         queue

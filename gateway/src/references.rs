@@ -11,31 +11,31 @@ use tokio::time::sleep;
 use crate::GatewayError;
 use crate::nodes::CALL_TIMEOUT;
 
-/// The delay between attempts to check `gateway.toml` against the cluster, while the cluster is
-/// unreachable or has no quorum.
+/// The retry delay for checking that the sites and queues in `gateway.toml` exist in the cluster.
+/// The check is retried while the cluster is unreachable or has no quorum.
 const RETRY_DELAY: Duration = Duration::from_secs(5);
 
-/// The site ids, queue ids and unused tables in `gateway.toml`, which are checked and reported once
-/// the gateway is running.
+/// The parts of `gateway.toml` that are checked after startup. Its site ids and queue ids are
+/// looked up in the cluster. Sections that have no effect without `[asterisk]` cause a warning.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct References {
-    /// The site ids used as keys in `[numbers.sites]` and `[phones.sites]`.
+    /// The site ids used as keys in the `[numbers.sites]` and `[phones.sites]` sections of
+    /// `gateway.toml`.
     pub sites: BTreeSet<String>,
-    /// The queue ids used as values in `[queues]`.
+    /// The queue ids used as values in the `[queues]` section of `gateway.toml`.
     pub queues: BTreeSet<String>,
-    /// The names of the `gateway.toml` tables that contain settings but have no effect, because
-    /// `[asterisk]` is not configured.
+    /// The names of the sections in `gateway.toml` that are ignored because `[asterisk]` is not
+    /// configured.
     pub unused_tables: Vec<&'static str>,
 }
 
 impl References {
-    /// Checks the sites and queues in `gateway.toml` against the cluster, and warns of settings
-    /// that have no effect. Returns an error if the gateway's own site does not exist, and
-    /// otherwise never returns.
+    /// Checks that the sites and queues in `gateway.toml` exist in the cluster. Also warns of
+    /// settings that have no effect. Returns only if the gateway's own site does not exist.
     ///
-    /// The check runs concurrently with the services, because a gateway must also start in a
-    /// partitioned site. Unknown queues and other sites cause only warnings: deleting a remote site
-    /// must not take this site's phones down at the next restart.
+    /// The check runs alongside the gateway's services, because a gateway must be able to start in
+    /// a partitioned site. An unknown queue or remote site causes only a warning. Otherwise,
+    /// deleting a remote site would take this site's phones down at the next restart.
     pub(crate) async fn verify(&self, identity: &Identity, site: &str) -> GatewayError {
         for table in &self.unused_tables {
             tracing::warn!(table, "gateway.toml: this table has no effect without [asterisk]");

@@ -26,13 +26,13 @@ const RESTART_DELAY: Duration = Duration::from_secs(10);
 /// keeps its state there, since its files in `/etc` are read-only.
 const STATE_DIR_VARIABLE: &str = "STATE_DIRECTORY";
 
-/// Runs the gateway's services, the Asterisk connector and the HTTP server, until `stop` completes.
-/// If both are configured, one that fails is restarted.
+/// Runs the gateway's services until `stop` completes. The services are the Asterisk connector and
+/// the HTTP server. If both are configured, a failed service is restarted.
 ///
 /// # Errors
 ///
-/// Fails if the identity is unusable, the only configured service fails, or another connector takes
-/// over the Asterisk PBX.
+/// Fails if the gateway's identity file is unusable, or if the only configured service fails. Also
+/// fails if another connector takes over the Asterisk PBX.
 pub async fn serve(
     served: ServicesConfig,
     help_page: HelpPageFn,

@@ -102,7 +102,7 @@ pub fn whole() -> clap::Command {
     CommandLine::command().mut_subcommand("node", |node| {
         // List the daemon's subcommands after the operator's instead of interleaving them.
         let verbs = daemon.get_subcommands().map(|verb| verb.clone().display_order(None));
-        node.about("Manage cluster nodes; and run the node daemon").subcommands(verbs)
+        node.about("Manage cluster nodes and run the node daemon").subcommands(verbs)
     })
 }
 

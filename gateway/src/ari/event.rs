@@ -14,8 +14,8 @@ pub enum Event {
         /// the channel.
         args: Vec<String>,
         channel: Channel,
-        /// The channel that the new channel replaces, when Asterisk itself performs a transfer
-        /// requested by a phone.
+        /// The channel that the new channel replaces. Set when Asterisk handles a phone's transfer
+        /// natively.
         replace_channel: Option<Box<Channel>>,
     },
     /// A channel left the Stasis application. It may continue in the dial plan.
@@ -41,12 +41,12 @@ pub enum Event {
         /// The Q.850 hang-up cause.
         cause: u32,
     },
-    /// A phone put the other party to its call on hold.
+    /// A phone put its call on hold.
     ChannelHold {
         /// The channel of the phone that started the hold.
         channel: Channel,
     },
-    /// A phone took the other party to its call off hold.
+    /// A phone took its call off hold.
     ChannelUnhold {
         /// The channel of the phone that ended the hold.
         channel: Channel,
@@ -60,7 +60,8 @@ pub enum Event {
         #[serde(default)]
         duration_ms: u64,
     },
-    /// A phone requested a transfer (SIP REFER), which Asterisk leaves to the application.
+    /// A phone requested a transfer (SIP REFER). The Stasis application must perform it, rather
+    /// than Asterisk.
     ChannelTransfer {
         /// The transfer target.
         refer_to: Box<ReferTo>,
@@ -70,8 +71,8 @@ pub enum Event {
         #[serde(default)]
         state: Option<String>,
     },
-    /// Asterisk itself performed an attended transfer requested by a phone: it connected the
-    /// transferred party with the consulted party.
+    /// Asterisk handled a phone's attended transfer natively, by connecting the transferee to the
+    /// transfer target.
     BridgeAttendedTransfer {
         /// `Success`, or the reason why the attended transfer failed.
         result: String,
@@ -83,7 +84,7 @@ pub enum Event {
         /// The channel of the consulted party, who receives the transferred call.
         transfer_target: Option<Box<Channel>>,
     },
-    /// Asterisk itself performed a phone's blind transfer.
+    /// Asterisk handled a phone's blind transfer natively.
     BridgeBlindTransfer {
         /// `Success`, or the reason why the blind transfer failed.
         result: String,
@@ -91,11 +92,12 @@ pub enum Event {
         channel: Box<Channel>,
         /// The extension to which the phone transferred the call.
         exten: String,
-        /// The channel that replaces the transferring phone's channel, or `None` if Asterisk
-        /// redirected the transferred party's channel instead.
+        /// The channel that replaces the transferring phone's channel. `None` if Asterisk
+        /// redirected the transferee's channel instead.
         replace_channel: Option<Box<Channel>>,
     },
-    /// A phone or trunk stopped or resumed responding to Asterisk's probes.
+    /// A phone or trunk became reachable or unreachable, according to Asterisk's qualify checks
+    /// (SIP OPTIONS).
     PeerStatusChange {
         endpoint: Endpoint,
     },
@@ -107,8 +109,8 @@ pub enum Event {
     RecordingFailed {
         recording: Recording,
     },
-    /// An application-defined (user) event. The connector sends these to itself through Asterisk,
-    /// to check that events are delivered.
+    /// An ARI user event. The connector sends user events to itself through Asterisk, to check that
+    /// event delivery works.
     ChannelUserevent {},
     /// Another connector took over the Stasis application. This connector receives no more events.
     ApplicationReplaced {},
@@ -144,15 +146,15 @@ pub struct Channel {
     /// The channel's current position in the dial plan.
     #[serde(default)]
     pub dialplan: Dialplan,
-    /// The values of the channel variables that are listed under `channelvars` in `ari.conf`, by
-    /// name.
+    /// The channel's variables, by name. Asterisk includes only those listed under `channelvars` in
+    /// `ari.conf`.
     #[serde(default)]
     pub channelvars: BTreeMap<String, String>,
 }
 
 impl Channel {
-    /// Returns the value of the channel variable `name`, or `None` if it is empty, unset or not
-    /// listed under `channelvars` in `ari.conf`.
+    /// Returns the value of the channel variable `name`, or `None` if it is empty or unset. Only
+    /// variables listed under `channelvars` in `ari.conf` are available.
     pub fn variable(&self, name: &str) -> Option<&str> {
         self.channelvars.get(name).map(String::as_str).filter(|value| !value.is_empty())
     }
@@ -180,16 +182,17 @@ pub fn phone_of(channel: &str) -> Option<&str> {
     Some(phone)
 }
 
-/// Returns whether the channel connects an agent to a customer.
+/// Returns whether `channel` is an agent's leg of a customer call. Such a channel carries an offer
+/// token in its `QC_TOKEN` variable.
 pub fn is_customer_channel(channel: &Channel) -> bool {
     channel.variable("QC_TOKEN").is_some() && !is_monitor_channel(channel)
 }
 
-/// The value of the `QC_TOKEN` channel variable that identifies a call from another site to a
-/// monitoring supervisor's phone.
+/// The placeholder offer token for a call to a monitoring supervisor's phone. It appears in the
+/// `QC_TOKEN` channel variable when the call comes from another site.
 pub const MONITOR_TOKEN: &str = "listener";
 
-/// Returns whether another site is ringing a monitoring supervisor on this channel.
+/// Returns whether `channel` carries a call from another site to a monitoring supervisor's phone.
 pub fn is_monitor_channel(channel: &Channel) -> bool {
     channel.variable("QC_TOKEN") == Some(MONITOR_TOKEN)
 }
@@ -206,7 +209,8 @@ pub struct Caller {
 /// The position of a channel in the dial plan.
 #[derive(Clone, Debug, Default, Deserialize, PartialEq)]
 pub struct Dialplan {
-    /// The dial plan context. For a called phone, this is the context of its outgoing calls.
+    /// The dial plan context. On a channel that rings a phone, this is the context configured for
+    /// that phone's outgoing calls.
     #[serde(default)]
     pub context: String,
     /// The extension that was called.
@@ -286,8 +290,8 @@ pub struct ReferTo {
 /// The destination that a phone dialled when it requested a transfer.
 #[derive(Clone, Debug, Default, Deserialize, PartialEq)]
 pub struct Destination {
-    /// The number that the transferring phone dialled, or the name that the phone uses for that
-    /// number.
+    /// The transfer destination, as dialled on the transferring phone. This is a number, or the
+    /// phone's name for that number.
     #[serde(default)]
     pub destination: String,
 }
@@ -306,8 +310,8 @@ pub struct Transfer {
     pub source_channel: Channel,
     /// The number to which the phone is transferring the call.
     pub to: String,
-    /// In an attended transfer, the `pjsip.conf` name of the transfer target's phone, or of the
-    /// trunk that leads to it.
+    /// The `pjsip.conf` endpoint of the transfer target: a phone, or the trunk that leads to it.
+    /// Set only for an attended transfer.
     pub consulted: Option<String>,
     /// In an attended transfer, the id of the channel on which the transferring phone called the
     /// transfer target.
@@ -328,9 +332,10 @@ impl Transfer {
         Self { source_channel: referred_by.source_channel, to, consulted, consult_channel }
     }
 
-    /// Describes an attended transfer that Asterisk has already performed. `channels` holds the
-    /// transferring phone's two channels, each with the channel to which it was connected. Returns
-    /// `None` unless exactly one of the two calls is with a customer.
+    /// Creates the description of an attended transfer that Asterisk has already performed.
+    ///
+    /// `channels` holds the transferring phone's two channels, each paired with its bridged peer.
+    /// Returns `None` unless exactly one of the two is a customer call.
     pub fn completed(channels: [(Channel, Option<Channel>); 2]) -> Option<Self> {
         let (source_channel, (consult, consulted)) = match channels {
             [(source_channel, _), other]

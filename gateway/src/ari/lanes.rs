@@ -6,11 +6,11 @@ use std::collections::{BTreeMap, HashMap};
 pub(super) struct Lanes {
     /// Number of in-flight ARI requests per websocket.
     load: Vec<usize>,
-    /// The websocket index and subject (channel or bridge) of each in-flight ARI request, by
-    /// request number.
+    /// The in-flight ARI requests, by sequence number. Each value is the index of the request's
+    /// websocket and the id of the channel or bridge that it affects.
     in_flight: BTreeMap<u64, (usize, String)>,
-    /// For each channel or bridge with ARI requests in flight: the index of the websocket that
-    /// carries them, and their count.
+    /// The channels and bridges that have ARI requests in flight, by id. Each value is the index of
+    /// the websocket in use and the number of requests.
     subjects: HashMap<String, (usize, usize)>,
 }
 
@@ -21,9 +21,11 @@ impl Lanes {
         Self { load: vec![0; count], in_flight: BTreeMap::new(), subjects: HashMap::new() }
     }
 
-    /// Returns the index of the websocket that is to carry ARI request `number`, normally the least
-    /// loaded. While a request about the same channel or bridge (`request_subject`) is in flight,
-    /// its websocket is reused to preserve order.
+    /// Picks a websocket for ARI request `number`, and returns its index.
+    ///
+    /// Normally picks the least loaded websocket. `request_subject` is the channel or bridge that
+    /// the request affects. Concurrent requests for the same subject share a websocket, which keeps
+    /// them in order.
     pub fn choose(&mut self, number: u64, request_subject: &str) -> usize {
         let lane = match self.subjects.get_mut(request_subject) {
             Some((lane, count)) => {

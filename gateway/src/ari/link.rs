@@ -34,9 +34,9 @@ use super::sockets::{
     AriTimeouts, ConnectionHistory, QueuedRequest, Socket, Sockets, parse_message,
 };
 
-/// Number of websockets that carry ARI call-control requests in parallel. Most requests take
-/// Asterisk a millisecond, but some block on a channel. Asterisk's HTTP server allows 100 sessions
-/// (`sessionlimit`).
+/// Number of websockets in the pool for ARI call-control requests. Most requests take a
+/// millisecond, but some block on a channel and stall their websocket. The pool counts towards
+/// Asterisk's limit of 100 HTTP sessions (`sessionlimit`).
 const LANES: usize = 8;
 /// Timeouts that detect a hung Asterisk within 15 s.
 const TIMEOUTS: AriTimeouts = AriTimeouts {
@@ -48,8 +48,10 @@ const TIMEOUTS: AriTimeouts = AriTimeouts {
 /// Initial backoff between attempts to connect to Asterisk.
 const BACKOFF_MIN: Duration = Duration::from_millis(100);
 const BACKOFF_MAX: Duration = Duration::from_secs(2);
-/// Maximum size of an ARI websocket message in bytes. A channel list takes 0.45 kB per channel, so
-/// this fits two channels for every contact that a cluster can hold. No other message comes close.
+/// Maximum size of an ARI websocket message, in bytes.
+///
+/// By far the largest message is the channel list, at 0.45 kB per channel. The limit allows two
+/// channels per contact when the cluster is at full capacity.
 const MESSAGE_BYTES_MAX: usize = 256 << 20;
 /// Capacity of the queue of messages from Asterisk to the connector. When it is full, the
 /// websockets are no longer read, which applies backpressure to Asterisk.
@@ -82,8 +84,8 @@ pub enum AriMessage {
     Disconnected {
         /// The reason why the connection to Asterisk was lost or could not be opened.
         why: String,
-        /// Whether the connection was refused, which means that Asterisk has exited and all its
-        /// calls have ended.
+        /// Whether the TCP connection was refused. If so, Asterisk has exited and all its calls
+        /// have ended.
         has_exited: bool,
     },
     /// Asterisk rejected the connection because the user, password or address is wrong.
@@ -134,9 +136,10 @@ impl AriLink {
         Self { asks: request_tx, incoming, last_number: 0 }
     }
 
-    /// Sends a request and returns the number that its response will carry. Requests about the same
-    /// subject (a channel or bridge) run in order; requests about different subjects run in
-    /// parallel. A request made while disconnected gets no response.
+    /// Sends an ARI request, and returns the sequence number that its response will carry.
+    ///
+    /// `subject` is the channel or bridge that the request affects. Requests with the same subject
+    /// run in order; others run in parallel. A request made while disconnected gets no response.
     pub fn request(&mut self, subject: &str, request: Request) -> u64 {
         self.send(Some(subject.to_owned()), request)
     }
@@ -220,8 +223,8 @@ enum ConnectError {
     /// Asterisk rejected the credentials, or the address is wrong.
     Rejected(String),
     Failed(SocketError),
-    /// Asterisk unregistered the Stasis application while closing the application's previous
-    /// websocket.
+    /// Asterisk unregistered the Stasis application during the connection attempt. This happens
+    /// when it closes the application's previous websocket.
     ApplicationDropped,
     TimedOut,
 }
@@ -231,7 +234,8 @@ struct NewConnection {
     events: Socket,
     /// The pool of websockets that carries ARI call-control requests.
     lanes: Vec<Socket>,
-    /// Whether Asterisk has the dial plan function `EXPORT`.
+    /// Whether Asterisk has the `EXPORT` dial plan function, which sets variables on another
+    /// channel.
     has_export: bool,
 }
 
@@ -296,9 +300,8 @@ async fn connect_lanes(login: &AriLogin, step_timeout: Duration) -> Vec<Socket> 
     lanes
 }
 
-/// Sends `query`, a lookup of a Stasis application or an Asterisk module, on the websocket `lane`,
-/// and returns whether the object exists. Asterisk sends events only for an application that
-/// exists.
+/// Returns whether a Stasis application or an Asterisk module exists, by sending the lookup `query`
+/// on the websocket `lane`. An application must exist before Asterisk sends events to it.
 async fn exists(lane: &mut Socket, query: Request) -> bool {
     let encoded = Utf8Bytes::from(query.encode(0));
     if lane.send(Message::Text(encoded)).await.is_err() {

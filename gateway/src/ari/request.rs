@@ -15,8 +15,8 @@ pub struct Request {
     body: Option<Value>,
     /// The id of the channel that this request creates or rings, if any.
     line: Option<String>,
-    /// If this request sets a channel variable, the expression that does the same through
-    /// Asterisk's `EXPORT` dial plan function.
+    /// The `EXPORT` dial plan expression that is equivalent to this request. Present only if the
+    /// request sets a channel variable.
     export: Option<String>,
 }
 
@@ -40,8 +40,8 @@ pub fn phone(name: &str) -> Request {
     Request::new("GET", format!("endpoints/PJSIP/{}", encode_segment(name)))
 }
 
-/// Queries the address of record (`type = aor`) of a phone or trunk, which usually has the same
-/// name in `pjsip.conf`.
+/// Builds a request that reads the address of record (AOR) `name` from `pjsip.conf`. An AOR usually
+/// has the same name as its phone or trunk.
 pub fn address_of_record(name: &str) -> Request {
     Request::new("GET", format!("asterisk/config/dynamic/res_pjsip/aor/{}", encode_segment(name)))
 }
@@ -54,8 +54,8 @@ pub fn system_info() -> Request {
 /// The dial plan function that selects whether Asterisk or the application handles a phone's
 /// transfers.
 const TRANSFER_HANDLING: &str = "PJSIP_TRANSFER_HANDLING()";
-/// The name of the channel variable that selects the dial plan context for transfers performed by
-/// Asterisk.
+/// The name of the channel variable that selects the dial plan context for Asterisk's native
+/// transfers.
 const TRANSFER_CONTEXT: &str = "TRANSFER_CONTEXT";
 
 /// Lists all device states (BLF lamps) that have been set.
@@ -108,8 +108,9 @@ impl Request {
         Self::new("DELETE", format!("playbacks/{}", encode_segment(playback)))
     }
 
-    /// Builds a request that creates a channel to `endpoint` without ringing it. The channel is in
-    /// the Stasis `application` from the start, so it survives the loss of the websocket.
+    /// Builds a request that creates a channel to `endpoint` without dialling it.
+    ///
+    /// The channel starts in the Stasis `application`, so it survives the loss of the websocket.
     /// `originator` is the id of the calling party's channel.
     pub fn create(
         channel: &str,
@@ -151,9 +152,10 @@ impl Request {
         Self { line: Some(channel.to_owned()), ..self }
     }
 
-    /// Returns the channel that this request creates or rings. Until the phone answers, requests
-    /// for that channel are ordered separately from those for the caller's channel, so that a
-    /// blocked caller channel does not delay them.
+    /// Returns the channel that this request creates or rings, if any.
+    ///
+    /// Until the phone answers, its requests are queued separately from the caller's. A blocked
+    /// caller channel therefore cannot delay the ringing.
     pub fn ringing_channel(&self) -> Option<&str> {
         self.line.as_deref()
     }
@@ -170,13 +172,14 @@ impl Request {
             .with("reason_code", cause.to_string())
     }
 
-    /// Returns a call to the dial plan that it came from.
+    /// Builds a request that makes `channel` leave the Stasis application and continue in the dial
+    /// plan.
     pub fn return_to_dialplan(channel: &str) -> Self {
         Self::new("POST", format!("channels/{}/continue", encode_segment(channel)))
     }
 
-    /// Moves a channel that the connector created into the dial plan. Without a destination it
-    /// would be hung up.
+    /// Builds a request that sends `channel` to `extension` in the dial plan `context`. A channel
+    /// created by the connector needs this explicit destination, or Asterisk would hang it up.
     pub fn continue_in_dialplan(channel: &str, context: &str, extension: &str) -> Self {
         Self::return_to_dialplan(channel)
             .with("context", context)
@@ -200,13 +203,13 @@ impl Request {
         Self { export: Some(format!("EXPORT({},{variable})", escape_argument(channel))), ..request }
     }
 
-    /// Converts a request that sets a channel variable into one that does so through the `EXPORT`
-    /// dial plan function. Returns `None` for other requests. Requires `EXPORT_MODULE`.
+    /// Rewrites a request that sets a channel variable to use the `EXPORT` dial plan function.
+    /// Returns `None` for other requests. Requires `EXPORT_MODULE`.
     ///
-    /// A thread that sets a variable for ARI is permanently barred from functions such as `DB` and
-    /// `SHELL` (Asterisk 20.20.1, 22.10.1, 23.4.1 and later), and a caller's channel thread goes on
-    /// to run the dial plan. `EXPORT` can set any channel's variables, and here runs on the
-    /// websocket's thread instead.
+    /// This works around a restriction in Asterisk 20.20.1, 22.10.1, 23.4.1 and later. Once a
+    /// thread has set a variable for ARI, it may never again call functions such as `DB` and
+    /// `SHELL`. That would affect the caller's channel thread, which later runs the dial plan.
+    /// `EXPORT` sets the variable from the websocket's thread instead.
     pub fn via_export(&self) -> Option<Self> {
         let (_, value) = self.query.iter().find(|(name, _)| *name == "value")?;
         let request = Self::new("POST", "asterisk/variable".to_owned());
@@ -226,8 +229,8 @@ impl Request {
             .with("value", value)
     }
 
-    /// Builds the requests that make Asterisk, rather than the connector, perform the transfers of
-    /// the phone on `channel`, using the dial plan `context`.
+    /// Builds the requests that enable native transfers on `channel`. Asterisk then handles the
+    /// phone's transfers in the dial plan `context`, instead of passing them to the connector.
     pub fn set_native_transfers(channel: &str, context: &str) -> [Self; 2] {
         [
             Self::set_variable(channel, TRANSFER_HANDLING, "core"),
@@ -235,8 +238,9 @@ impl Request {
         ]
     }
 
-    /// If this request leaves a phone's transfers to the connector, rewrites it so that Asterisk
-    /// performs them, using the dial plan `context`. Other requests are unchanged.
+    /// Rewrites this request to use Asterisk's native transfers, in the dial plan `context`.
+    /// Affects only requests that set `PJSIP_TRANSFER_HANDLING()` to pass a phone's transfers to
+    /// the connector.
     pub fn with_native_transfers(mut self, context: &str) -> Self {
         let variables = self.body.as_mut().and_then(|body| body.get_mut("variables"));
         if let Some(variables) = variables.and_then(Value::as_object_mut)
@@ -340,8 +344,8 @@ impl Request {
         Self::new("DELETE", format!("recordings/stored/{}", encode_segment(name)))
     }
 
-    /// Creates a snoop channel that receives the audio of `channel`. If `whispers` is set,
-    /// `channel` also hears the snoop channel.
+    /// Builds a request that creates the snoop channel `snoop`, which receives the audio of
+    /// `channel`. If `whispers` is set, `channel` also hears the snoop channel.
     pub fn snoop(channel: &str, snoop: &str, application: &str, whispers: bool) -> Self {
         Self::new(
             "POST",
@@ -369,8 +373,8 @@ impl Request {
         Self::new("POST", "events/user/quorumcall-echo".to_owned()).with("application", application)
     }
 
-    /// Restricts the events sent to a Stasis application to the given `kinds`, suppressing those
-    /// that the connector does not use.
+    /// Builds a request that sets the event filter of a Stasis application. Asterisk then sends
+    /// only the event types in `kinds`.
     pub fn filter(application: &str, kinds: &[&str]) -> Self {
         let kinds: Vec<Value> = kinds.iter().map(|kind| json!({ "type": kind })).collect();
         let request =
@@ -378,8 +382,8 @@ impl Request {
         Self { body: Some(json!({ "disallowed": kinds })), ..request }
     }
 
-    /// Subscribes a Stasis application to the event `source`, so that it also receives the events
-    /// of phones whose calls are outside the application.
+    /// Builds a request that subscribes a Stasis application to the event `source`. The connector
+    /// needs this to observe phones whose calls are outside the application.
     pub fn subscribe(application: &str, source: &str) -> Self {
         Self::new("POST", format!("applications/{}/subscription", encode_segment(application)))
             .with("eventSource", source)

@@ -26,11 +26,14 @@ use super::request::Request;
 const EVENT_SOCKET: usize = 0;
 /// The HTTP status for an unknown user or password.
 const UNAUTHORIZED: u16 = 401;
-/// The request id reserved for echo requests, the user events that check event delivery from
-/// Asterisk. All other request ids start at 1.
+/// The ARI request id reserved for echo requests. An echo request asks Asterisk for a user event,
+/// to check that event delivery works. All other request ids start at 1.
 const ECHO_REQUEST_ID: u64 = 0;
-/// Time within which an Asterisk that resumes from a hang processes all pending connection
-/// attempts, any of which may take over the Stasis application.
+/// The period after connecting in which a takeover of the Stasis application may be caused by this
+/// connector itself.
+///
+/// When Asterisk recovers from a hang, it processes the connection attempts that timed out earlier.
+/// Any of them can take over the application.
 const TAKEOVER_WINDOW: Duration = Duration::from_secs(10);
 
 pub(super) type Socket = WebSocketStream<TcpStream>;
@@ -42,21 +45,23 @@ pub(super) struct AriTimeouts {
     pub connect: Duration,
     /// Interval between keepalive pings on the websocket that carries Asterisk's events.
     pub ping: Duration,
-    /// How long the event websocket may receive no data before Asterisk is considered hung. Also
-    /// the timeout for sending on any websocket.
+    /// Idle timeout of the event websocket. If no data arrives for this long, Asterisk is
+    /// considered hung. Also used as the send timeout of every websocket.
     pub silence: Duration,
-    /// Timeout for Asterisk to respond to a list request (such as for all channels), or to return
-    /// the user event that checks event delivery. Both queue behind all earlier events.
+    /// Timeout for Asterisk's slowest replies: list responses (such as the channel list), and the
+    /// user event that checks event delivery. Both are queued behind all earlier events.
     pub response: Duration,
 }
 
 /// State carried over from earlier connections to the same Asterisk.
 #[derive(Debug, Default)]
 pub(super) struct ConnectionHistory {
-    /// Whether an earlier connection attempt timed out. A hung Asterisk processes that attempt when
-    /// it resumes, and may hand the Stasis application over to the stale websocket.
+    /// Whether an earlier attempt to connect to Asterisk timed out. A hung Asterisk still processes
+    /// that attempt when it recovers. The stale websocket may then take over the Stasis
+    /// application.
     pub has_timed_out: bool,
-    /// Whether this Asterisk has ever returned an echo, the user event that checks event delivery.
+    /// Whether this Asterisk has ever passed the event delivery check, by sending back a user event
+    /// that the connector requested.
     pub has_echoed: bool,
 }
 
@@ -82,10 +87,11 @@ pub(super) struct Sockets {
     /// ARI requests that are held back until all earlier requests have received a response, oldest
     /// first.
     deferred: VecDeque<QueuedRequest>,
-    /// When each pending list request (such as for all channels) was queued, by request number.
-    /// Used to detect a hung Asterisk.
+    /// The time at which each pending ARI list request was queued, by request number. An overdue
+    /// list, such as the channel list, indicates that Asterisk has hung.
     lists: BTreeMap<u64, Instant>,
-    /// When the outstanding echo, a user event that checks event delivery, was requested.
+    /// The start time of the pending event delivery check, if any. The check asks Asterisk to send
+    /// a user event back to the connector.
     echo: Option<Instant>,
     /// Whether Asterisk has the `EXPORT` function, which sets variables without using a channel's
     /// thread.
@@ -192,9 +198,11 @@ impl Sockets {
         }
     }
 
-    /// Returns a description of the expired timeout if Asterisk appears hung although its
-    /// websockets are open. `echoes` is whether this Asterisk is known to return the user events
-    /// that check event delivery.
+    /// Checks whether Asterisk has hung with its websockets still open. If so, returns a
+    /// description of the timeout that expired.
+    ///
+    /// `echoes` is whether this Asterisk has ever passed the event delivery check, by sending back
+    /// a requested user event.
     fn hang_reason(&self, last_received: Instant, echoes: bool) -> Option<String> {
         let AriTimeouts { silence, response, .. } = self.timeouts;
         let is_late =
@@ -235,8 +243,8 @@ impl Sockets {
         self.say(lane.min(self.sinks.len() - 1), &queued).await
     }
 
-    /// Sends the deferred ARI requests for which no earlier request is still in flight. They use
-    /// the event websocket, so that all earlier events arrive before their responses.
+    /// Sends each deferred ARI request once all requests before it have completed. Deferred
+    /// requests use the event websocket, so their responses arrive after all earlier events.
     async fn send_deferred(&mut self) -> Result<(), SocketError> {
         while self
             .deferred

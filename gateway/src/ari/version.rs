@@ -1,8 +1,10 @@
 //! Parsing of Asterisk version strings from releases and distributions.
 
-/// Returns whether this Asterisk version has the fix for the transfer bug asterisk/asterisk#2021,
-/// which `connector/transfer_fault.rs` works around. Certified releases are numbered independently
-/// and source builds have no number, so both count as unfixed.
+/// Returns whether this Asterisk version fixes the transfer bug asterisk/asterisk#2021. See
+/// `connector/transfer_fault.rs` for the workaround.
+///
+/// Certified releases count as unfixed, because they are numbered independently. So do source
+/// builds, which have no version number.
 pub fn has_transfer_fix(version: &str) -> bool {
     match parse_release(version) {
         Some((20, minor)) => minor >= 21,
@@ -13,7 +15,8 @@ pub fn has_transfer_fix(version: &str) -> bool {
     }
 }
 
-/// Returns whether `version` is known to be older than the first supported release of its branch.
+/// Returns whether the Asterisk `version` is known to be too old. Each release branch has its own
+/// minimum supported version.
 pub fn is_unsupported(version: &str) -> bool {
     match parse_release(version) {
         // Certified releases are numbered independently.

@@ -17,8 +17,8 @@ pub enum CallAction {
     SendRequest(Request, RequestPurpose),
     /// Submit a contact command to the cluster and pass the outcome back to the call.
     Submit(Command),
-    /// Submit a command on behalf of an agent who acted on the phone, and pass the outcome to
-    /// `Call::on_work_result`.
+    /// Submit an agent command to the cluster, such as a decline made on the phone. The result goes
+    /// to `Call::on_work_result`.
     SubmitWork(WorkCommand),
     /// Start a timer that invokes `Call::on_timer` after the given delay.
     SetTimer(Duration, CallTimer),
@@ -30,13 +30,13 @@ pub enum CallAction {
     RouteContactEvents(String),
     /// Look up the caller's queue position and estimated wait, and pass them to [`Call::announce`].
     LookUpEstimate,
-    /// Check with the cluster that the customer may still be dialled for the offer with this token,
-    /// and fetch the number. The result goes to [`Call::on_callback_number`] or
-    /// [`Call::drop_callback`].
+    /// Ask the cluster for the customer's callback number, and for permission to dial it. Holds the
+    /// offer token. The result goes to [`Call::on_callback_number`] or [`Call::drop_callback`].
     LookUpNumber(u64),
-    /// Look up what to do with the customer when the cluster has assigned them, under the offer
-    /// with this token, to an agent who has no channel on this Asterisk. The result goes to
-    /// [`Call::on_agentless_customer`].
+    /// Look up where to transfer a customer who is left without an agent. The cluster has assigned
+    /// an agent, but that agent has no channel on this Asterisk.
+    ///
+    /// Holds the offer token. The result goes to [`Call::on_agentless_customer`].
     LookUpAgentlessHandling(u64),
     /// Query Asterisk whether the phone on this channel has the other party on hold. The result
     /// goes to [`Call::on_phone_hold_state`].
@@ -44,20 +44,20 @@ pub enum CallAction {
     /// Look up the external number to dial for the consultation with this contact id. The result
     /// goes to [`Call::dial_external_party`].
     LookUpExternalNumber(String),
-    /// After an external transfer, link the channels of the customer and the external party, who
-    /// are alone in `bridge`, so that a hang-up by either ends both.
+    /// Link the customer's channel to the external party's after an external transfer. When either
+    /// party hangs up, the connector hangs up the other. The two are alone in `bridge`.
     Pair {
         bridge: String,
         /// The customer's and the external party's channels.
         channels: [String; 2],
     },
-    /// Look up whether to record a new segment of the conversation (one bridge of customer and
-    /// agent). The result goes to `Call::on_recording_decision`.
+    /// Look up whether to record a new segment of the conversation. A segment lasts as long as one
+    /// bridge between customer and agent. The result goes to `Call::on_recording_decision`.
     LookUpRecording(NewPart),
     /// Notify the connector that the call recording with this name has ended.
     RecordingEnded(String),
-    /// Ask the cluster for the contact's authoritative state (its verdict), which may differ from
-    /// the call's state.
+    /// Ask the cluster for the contact's authoritative state, so that the call can be reconciled
+    /// with it.
     Claim,
     /// Drop the call and enqueue its caller as a new contact.
     Reenqueue {
@@ -66,8 +66,8 @@ pub enum CallAction {
         /// The details of the inbound call, as captured when it first arrived.
         arrival: Arrival,
     },
-    /// Report the agent's phone as in use: the cluster no longer tracks this conversation, but it
-    /// continues.
+    /// Report the agent's phone as in use. Needed when a conversation continues although the
+    /// cluster no longer tracks its contact.
     ReportPhoneInUse,
     /// Remove the call from the connector, because it has ended.
     DropCall,
@@ -76,8 +76,8 @@ pub enum CallAction {
 /// The purpose of an ARI request, which tells the call how to handle Asterisk's response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RequestPurpose {
-    /// The call ignores Asterisk's response to the request, since events also report when a channel
-    /// or bridge is gone.
+    /// Asterisk's response to the request is ignored. If the request failed because a channel or
+    /// bridge is gone, an event reports that too.
     Ignored,
     /// The request creates the channel to the agent's phone for the offer with this token.
     AgentChannel(u64),
@@ -95,29 +95,31 @@ pub enum RequestPurpose {
 /// timer still applies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CallTimer {
-    /// Fires when the caller has heard ringback for long enough. If the cluster has not responded
-    /// to the enqueue command by then, music starts.
+    /// Ends the initial ringback period of an inbound call. If the cluster has not yet responded to
+    /// the enqueue command, the caller then hears music.
     EnqueuePending,
     /// Fires when the next queue announcement is due. Holds the announcement's id, so that stale
     /// timers can be ignored.
     Announce(u32),
     /// Timeout for the agent's phone to start ringing for the offer with this token.
     NoRing(u64),
-    /// Timeout for the cluster event that says which phone to ring for the offer with this token.
+    /// Timeout for the cluster's `Ring` event, which names the agent's phone for an offer. Holds
+    /// the offer token.
     NoPhoneEvent(u64),
     /// Timeout for the cluster to complete a transfer after the transferring agent's phone has hung
     /// up. Holds that agent's offer token.
     TransferPending(u64),
-    /// Fires shortly after an agent's phone was notified that its transfer was rejected. If the
-    /// phone is still connected, the agent keeps the customer. Holds the agent's offer token.
+    /// Ends the grace period after a phone's transfer was rejected. If the phone is still
+    /// connected, the agent keeps the customer. Holds the agent's offer token.
     TransferRejected(u64),
-    /// Timeout for the cluster to report what happens to the customer after the agent has hung up.
-    /// On expiry, the customer returns to the dial plan.
+    /// Timeout for the cluster to report a transfer or the end of the call after the agent has hung
+    /// up. On expiry, the customer returns to the dial plan.
     AfterConversation,
     /// Repeat the request to stop hold music for the parties to a conversation, since Asterisk may
     /// have ignored the first one.
     MusicStopped,
-    /// Fires once the agent's DTMF tone has ended, to play the beeps that confirm a record or pause
-    /// request. Holds the number of digits pressed so far, so that stale timers can be ignored.
+    /// Plays the beeps that confirm an agent's request to start or pause recording. Fires after the
+    /// agent's DTMF tone has ended. Holds the number of digits pressed so far, which identifies
+    /// stale timers.
     Beep(u32),
 }

@@ -74,8 +74,8 @@ impl Call {
         self.pbx.line(&line).audio = ChannelAudio::Announcement(playback);
     }
 
-    /// Handles the end of a playback. After a queue announcement, the caller's music resumes; after
-    /// the beep that warns an agent of monitoring, monitoring starts.
+    /// Handles the end of a playback. If it was a queue announcement, the caller's music resumes.
+    /// If it was the agent's monitoring warning beep, the supervisor is connected.
     pub fn on_playback_finished(&mut self, playback: &str) {
         if let Some(snoop) = self.on_beep_finished(playback) {
             return self.start_monitoring(&snoop);
@@ -104,8 +104,10 @@ fn estimate_prompts(estimate: QueueEstimate) -> Vec<String> {
     media
 }
 
-/// Returns the media URI that speaks a number, as a single prompt where one exists. Asterisk cannot
-/// interrupt a composed number, so an answering agent and all other calls would wait for it to end.
+/// Returns the media URI that speaks `number`, preferring a single sound file.
+///
+/// Asterisk cannot interrupt a number that it composes from several files. An answering agent, and
+/// all other calls, would have to wait for it to end.
 fn number(number: u64) -> String {
     match number {
         0..=20 => format!("sound:digits/{number}"),

@@ -24,8 +24,8 @@ const RINGBACK_DURATION: Duration = Duration::from_secs(1);
 /// Channel variables reserved for the connector. All other `QC_…` variables become contact
 /// attributes.
 const RESERVED_VARIABLES: [&str; 4] = ["QC_CONTACT", "QC_TOKEN", "QC_OUTCOME", "QC_RECORDING"];
-/// Maximum number of contact attributes taken from a call: the cluster's limit, less room for the
-/// connector's own attributes.
+/// Maximum number of contact attributes taken from an inbound call. It is below the cluster's
+/// limit, to leave room for the attributes that the connector adds.
 const ATTRIBUTES_MAX: usize = 28;
 const ATTRIBUTES_BYTES_MAX: usize = 3_500;
 /// Maximum size in bytes of each contact attribute that the connector itself adds (`from`, `to` and
@@ -36,8 +36,8 @@ const NAME_BYTES_MAX: usize = 64;
 /// The dial plan extension that Asterisk uses for a call whose trunk does not report the dialled
 /// number.
 const DEFAULT_EXTENSION: &str = "s";
-/// The caller ID stored for a withheld number. It replaces the placeholder digits that some
-/// providers send, which agents would otherwise call back.
+/// The caller ID stored for a caller who withholds their number. Some providers send placeholder
+/// digits for such calls. Those are replaced so that agents do not call them back.
 const WITHHELD: &str = "anonymous";
 
 /// The details of an inbound call.
@@ -64,8 +64,9 @@ pub struct Arrival {
 }
 
 impl Arrival {
-    /// Reads the details of a channel in `Stasis(quorumcall,call,QUEUE[,NAME=VALUE…])`. Returns
-    /// `None` if the arguments name no queue.
+    /// Reads an inbound call's details from its channel and its Stasis arguments. The dial plan
+    /// passes these as `Stasis(quorumcall,call,QUEUE[,NAME=VALUE…])`. Returns `None` if the queue
+    /// is missing.
     pub fn new(context: &CallContext, args: &[String], channel: &Channel) -> Option<Self> {
         let queue = args.get(1).filter(|queue| !queue.is_empty())?.clone();
         let numbers = &context.config.numbers;
@@ -210,8 +211,8 @@ impl Call {
         }
     }
 
-    /// Handles the cluster's response to a contact command that this call submitted, retrying the
-    /// command after a transient error where necessary.
+    /// Handles the cluster's response to a contact command that this call submitted. Some commands
+    /// are retried after a transient error.
     pub fn on_command_result(&mut self, command: Command, result: Result<Committed, ClientError>) {
         match command {
             Command::Enqueue(_) => self.on_enqueue_result(result),
@@ -303,9 +304,9 @@ impl Call {
         }
     }
 
-    /// Returns whether the customer of `contact` is on the line without any agent. After a
-    /// conference, the remaining colleague counts as the customer's agent, even before the cluster
-    /// confirms the transfer.
+    /// Returns whether the customer of `contact` is on the line without an agent. A colleague who
+    /// remains after a conference counts as an agent, even if the transfer to them is still
+    /// unconfirmed.
     pub(super) fn is_customer_alone(&self, contact: &str) -> bool {
         let has_agent = self.leg.is_some() || self.standby_leg.is_some();
         contact == self.contact && !has_agent && self.line().is_some()

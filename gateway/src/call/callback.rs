@@ -36,8 +36,9 @@ impl Call {
         self.contact_state.is_enqueued() && self.line().is_some() && self.bridged_token().is_none()
     }
 
-    /// Returns whether queue announcements offer the caller a callback: a DTMF key is configured
-    /// for it, the caller can be dialled, and the queue has not rejected a callback request.
+    /// Returns whether queue announcements offer the caller a callback. This requires a configured
+    /// DTMF key and a dialable number. The offer stops once the queue has rejected the caller's
+    /// callback request.
     pub(super) fn offers_callback(&self) -> bool {
         let has_key = self.context.config.waiting.callback_key.is_some();
         has_key
@@ -72,7 +73,8 @@ impl Call {
         self.kind != CallKind::Inbound && self.customer == Customer::Absent
     }
 
-    /// Returns the token of the offer under which the customer is being called back, if any.
+    /// Returns the token of the agent's current offer if this call is a callback, and otherwise
+    /// `None`.
     pub fn callback_token(&self) -> Option<u64> {
         self.leg.as_ref().filter(|_| self.kind.is_callback()).map(|leg| leg.token)
     }
@@ -84,9 +86,10 @@ impl Call {
         is_callback && self.context.config.phones.outside.is_none()
     }
 
-    /// Dials the customer once the agent is ready and the cluster has confirmed the offer. The
-    /// confirmation guards against another connector having taken over the callback while this one
-    /// was partitioned.
+    /// Dials the customer for a callback or outbound call, once the agent is on the line.
+    ///
+    /// For a callback, the cluster must first confirm the offer. Another connector may have taken
+    /// the callback over while this one was partitioned.
     pub(super) fn call_customer(&mut self) {
         let leg = self.leg.as_ref().filter(|leg| leg.is_ready() && self.is_awaiting_callback());
         let Some(leg) = leg else { return };
@@ -122,9 +125,10 @@ impl Call {
         self.pbx.line(&agent).audio = ChannelAudio::Tone(tone);
     }
 
-    /// Handles the cluster's confirmation that the customer may be dialled for the offer `token`,
-    /// and dials. `number` is the number stored in the cluster; preferring it makes every connector
-    /// dial the same one.
+    /// Dials the customer after the cluster has confirmed the offer `token`.
+    ///
+    /// `number` is the callback number stored in the cluster. It takes precedence, so that every
+    /// connector dials the same number.
     pub fn on_callback_number(&mut self, token: u64, number: Option<String>) {
         let Some(leg) = self.leg.as_mut().filter(|leg| leg.token == token) else { return };
         leg.acceptance = AcceptStage::DialAllowed;
@@ -142,8 +146,8 @@ impl Call {
         cluster_number.unwrap_or_else(|| self.arrival.callback_number().to_owned())
     }
 
-    /// Records the callback number sent to the cluster, which may come from a CRM. `None` if the
-    /// cluster has only the caller's own number.
+    /// Stores the callback number that was sent to the cluster, such as one found in a CRM. Pass
+    /// `None` if the cluster has only the caller ID.
     pub fn set_callback_number(&mut self, number: Option<String>) {
         self.arrival.callback = number;
     }
@@ -165,8 +169,9 @@ impl Call {
         self.drop_callback(token);
     }
 
-    /// Withdraws the callback if the customer has already talked to an agent without the cluster
-    /// knowing, so that the customer is not called again. Returns whether it was withdrawn.
+    /// Withdraws the callback if the customer has already talked to an agent, and returns whether
+    /// it did so. The cluster may not know of that conversation, and would have the customer called
+    /// again.
     pub(super) fn withdraw_if_served(&mut self) -> bool {
         let is_served = self.kind == CallKind::CallbackServed;
         if is_served {
@@ -176,8 +181,7 @@ impl Call {
         is_served
     }
 
-    /// Records that the cluster has confirmed that the called-back customer was connected to an
-    /// agent.
+    /// Marks a callback's connection to an agent as confirmed by the cluster.
     pub(super) fn mark_served_confirmed(&mut self) {
         if self.kind == CallKind::CallbackServed {
             self.kind = CallKind::Callback;

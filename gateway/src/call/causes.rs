@@ -7,14 +7,15 @@ use super::CAUSE_UNOBSERVED;
 use super::leg::{Leg, LegStage, PhoneLocation};
 use crate::ari::cause::{ANSWERED_ELSEWHERE, NO_ANSWER};
 
-/// Q.850 hang-up causes that mean a lost channel rather than a deliberate hang-up: network out of
-/// order, no circuit, media timeout, or a remote Asterisk that restarted and no longer knows the
-/// call (127).
+/// Q.850 hang-up causes that indicate a lost channel rather than a deliberate hang-up.
+///
+/// They cover network failure, no available circuit and media timeout. Cause 127 comes from a
+/// remote Asterisk that has restarted and no longer knows the call.
 pub(super) const CHANNEL_LOST_CAUSES: [u32; 5] = [38, 41, 42, 44, 127];
 
 impl Leg {
-    /// Maps the Q.850 `cause` with which this leg's channel ended to the reason for the offer's
-    /// failure that is reported to the cluster.
+    /// Maps this leg's Q.850 hang-up `cause` to the offer failure reason that is reported to the
+    /// cluster.
     pub fn why(&self, cause: u32) -> stored::BridgeFailure {
         use stored::BridgeFailure as F;
         match cause {
@@ -43,8 +44,9 @@ impl Leg {
         }
     }
 
-    /// Returns the failure reason to report to the cluster when this leg's channel could not be
-    /// created or its phone does not ring. The reason depends on the phone's location.
+    /// Returns the offer failure reason for a phone that cannot be reached: its channel could not
+    /// be created, or it does not ring. The reason depends on whether the phone is local, at
+    /// another site or external.
     pub fn unreachable_failure(&self) -> stored::BridgeFailure {
         match self.location {
             PhoneLocation::External => stored::BridgeFailure::NoLine,
@@ -54,8 +56,8 @@ impl Leg {
     }
 }
 
-/// Returns the Q.850 cause with which to stop ringing an agent's phone when its offer ends. Only
-/// RONA shows as a missed call on the phone.
+/// Returns the Q.850 cause with which to stop ringing an agent's phone when the offer ends. The
+/// phone shows a missed call only if the agent did not answer in time (RONA).
 pub(super) fn hang_up_cause(end: stored::OfferEnd) -> u32 {
     match end {
         stored::OfferEnd::Rona => NO_ANSWER,

@@ -41,8 +41,8 @@ impl Call {
         }
     }
 
-    /// Handles a channel created by this call entering the Stasis application: dials it, or hangs
-    /// it up if it is no longer needed.
+    /// Handles the `StasisStart` event of a channel that this call created. Dials the channel, or
+    /// hangs it up if it is no longer needed.
     pub fn on_channel_started(&mut self, channel: &str) {
         if !self.owns_channel(channel) {
             return self.request(Request::hang_up(channel, ANSWERED_ELSEWHERE));
@@ -111,9 +111,11 @@ impl Call {
         self.pbx.remove(channel);
     }
 
-    /// Handles `channel` requesting a hang-up or leaving the Stasis application. A customer's
-    /// channel gets no later event, so it is treated as ended. An agent's channel is left to
-    /// [`on_channel_gone`](Self::on_channel_gone), which also receives the hang-up cause.
+    /// Handles a hang-up request or `StasisEnd` event for `channel`.
+    ///
+    /// A customer's channel is treated as ended, because no further event will arrive for it. An
+    /// agent's channel is handled later by [`on_channel_gone`](Self::on_channel_gone), when the
+    /// hang-up cause is known.
     pub fn left(&mut self, channel: &str) {
         if self.has_customer_channel(channel) {
             self.on_channel_gone(channel, NORMAL);

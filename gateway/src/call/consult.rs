@@ -31,7 +31,7 @@ pub(super) struct Consult {
 pub(super) enum ConsultedParty {
     /// A colleague. `site` is the site of the agent to whom the consultation was last offered.
     Colleague { site: String },
-    /// An external party. `offer` is the token of the offer for which the party is dialled.
+    /// An external party, reached by phone number. `offer` is the consultation's offer token.
     External { offer: Option<u64> },
 }
 
@@ -47,7 +47,8 @@ impl Call {
         self.consults.entry(contact).or_default();
     }
 
-    /// Restores a consultation whose colleague was rung by a previous connector.
+    /// Restores a consultation after a connector restart. `leg` is the existing leg to the
+    /// consulted colleague.
     pub(super) fn restore_consultation(&mut self, contact: &str, leg: Leg, audio: ConsultAudio) {
         self.actions.push(CallAction::RouteContactEvents(contact.to_owned()));
         let consult = Consult { leg: Some(leg), audio, ..Consult::default() };
@@ -151,8 +152,8 @@ impl Call {
         }
     }
 
-    /// Returns the contact id and the consulted party's leg of the consultation that was offered
-    /// under `token`, if any.
+    /// Finds the consultation with the offer `token`. Returns its contact id and the consulted
+    /// party's leg.
     pub(super) fn consult_for_offer(&self, token: u64) -> Option<(&String, &Leg)> {
         let mut consults = self.consults.iter();
         consults.find_map(|(contact, consult)| {
@@ -160,8 +161,8 @@ impl Call {
         })
     }
 
-    /// Removes the consulted party's leg from the consultation that was offered under `token`, and
-    /// returns it with the consultation's contact id.
+    /// Finds the consultation with the offer `token`, and removes the consulted party's leg from
+    /// it. Returns the consultation's contact id and the leg.
     pub(super) fn take_consult_leg(&mut self, token: u64) -> Option<(String, Leg)> {
         self.consults.iter_mut().find_map(|(contact, consult)| {
             let leg = consult.leg.take_if(|leg| leg.token == token)?;
@@ -169,8 +170,8 @@ impl Call {
         })
     }
 
-    /// Returns whether the colleague consulted under the offer `token` has been connected to the
-    /// agent.
+    /// Returns whether the consulted colleague has been connected to the agent. `token` is the
+    /// consultation's offer token.
     pub(super) fn asks(&self, token: u64) -> bool {
         self.consult_for_offer(token).is_some_and(|(_, leg)| leg.was_connected())
     }
@@ -190,9 +191,9 @@ impl Call {
         }
     }
 
-    /// Ends all of the call's consultations once the consulting agent no longer has the customer.
-    /// Otherwise the cluster would count the consulted colleagues as busy, or offer the
-    /// consultations to other agents.
+    /// Ends all of the call's consultations. Called when the consulting agent leaves the call.
+    /// Otherwise the cluster would keep the colleagues busy, or offer the consultations to other
+    /// agents.
     pub(super) fn end_consultations(&mut self) {
         for (contact, consult) in std::mem::take(&mut self.consults) {
             if let Some(leg) = consult.leg {
@@ -204,8 +205,8 @@ impl Call {
 
     // -- Transfer to the consulted colleague ------------------------------------------------------
 
-    /// Keeps the consulted colleague's leg connected during a transfer, as the standby leg. If that
-    /// colleague is the transfer target, their phone need not ring again.
+    /// Keeps a consulted colleague on the line during a transfer, by moving their leg to
+    /// `standby_leg`. If the colleague is the transfer target, their phone need not ring again.
     pub(super) fn keep_standby_leg(&mut self) {
         let is_talking =
             |leg: &Leg| leg.stage == LegStage::Talking && leg.external_number().is_none();
@@ -221,8 +222,8 @@ impl Call {
         self.standby_leg = consult.leg.take().map(|leg| Leg { stage, ..leg });
     }
 
-    /// Hangs up the leg that was kept connected for a consulted colleague during a transfer, for
-    /// example because the customer goes to another agent.
+    /// Hangs up on a consulted colleague who was kept on the line as a likely transfer target. This
+    /// happens, for example, when the customer is routed to a different agent.
     pub(super) fn drop_standby_leg(&mut self) {
         if let Some(spare) = self.standby_leg.take() {
             self.hang_up_leg(spare, NORMAL);

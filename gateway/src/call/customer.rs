@@ -66,8 +66,8 @@ impl Call {
         }
     }
 
-    /// Replaces the caller's channel with `new_channel`. This happens when someone who called on a
-    /// customer's behalf transfers the call to that customer.
+    /// Replaces the caller's channel with `new_channel`. This happens when a third party calls on a
+    /// customer's behalf and then transfers the call to the customer.
     pub fn replace_caller_channel(&mut self, new_channel: &str) {
         let Customer::OnLine { channel, by } = &mut self.customer else { return };
         self.pbx.replace(channel, new_channel);
@@ -83,8 +83,9 @@ impl Call {
         self.request(Request::set_variable(new_channel, "QC_CONTACT", &contact));
     }
 
-    /// Returns whether the caller's channel may be answered to play queue music: the contact is
-    /// enqueued, or the ringback period has passed without a response from the cluster.
+    /// Returns whether the caller's channel may be answered to play queue music. This is allowed
+    /// once the contact is enqueued. It is also allowed if the cluster has not responded by the end
+    /// of the ringback period.
     pub(super) fn can_play_music(&self) -> bool {
         let rings =
             || self.line().is_some_and(|line| self.pbx.audio(&line) == ChannelAudio::Ringback);
@@ -100,9 +101,11 @@ impl Call {
         self.line().is_some_and(|line| self.pbx.audio(&line) == ChannelAudio::Music)
     }
 
-    /// Renews the timeout after which Asterisk ends the customer's call if the connector has
-    /// stopped. A waiting caller also depends on the cluster, so their timeout is not renewed while
-    /// the cluster is unreachable.
+    /// Renews the absolute timeout on the customer's channel. The timeout lets Asterisk end the
+    /// call if the connector stops.
+    ///
+    /// For a waiting caller, it is renewed only while the cluster is reachable, since routing needs
+    /// the cluster.
     pub fn renew_time_limit(&mut self, is_cluster_reachable: bool) {
         if self.line().is_some_and(|line| self.pbx.bridge_of(&line).is_some()) {
             self.set_time_limit(UNATTENDED_TALK_MAX);
@@ -169,8 +172,9 @@ impl Call {
             && matches!(self.customer, Customer::OnLine { .. })
     }
 
-    /// Handles the timeout for the cluster to report what happens to the customer after the agent's
-    /// leg has ended. Returns the customer to the dial plan rather than leaving them in silence.
+    /// Returns the customer to the dial plan when the release timer expires. The agent's leg has
+    /// ended, but the cluster has not reported a transfer or the end of the call. The customer
+    /// would otherwise be left in silence.
     pub(super) fn on_release_timeout(&mut self) {
         if self.leg.as_ref().is_none_or(|leg| !leg.has_ended()) {
             return;
@@ -186,8 +190,8 @@ impl Call {
         self.report_hang_up();
     }
 
-    /// Starts the timeout for the cluster to report what happens to the customer, such as a
-    /// transfer or the end of the call, after the agent's leg has ended.
+    /// Starts the release timer after the agent's leg has ended. It limits how long the customer
+    /// waits for the cluster to report a transfer or the end of the call.
     pub(super) fn start_release_timer(&mut self) {
         self.set_timer(RELEASE_TIMEOUT, CallTimer::AfterConversation);
     }
@@ -217,6 +221,6 @@ pub(super) const UNATTENDED_TALK_MAX: Duration = Duration::from_secs(43_200);
 /// The dial plan context in which a customer's call continues after leaving the connector. It has
 /// one extension for each outcome, such as `handled` or `closed`.
 const OUTCOME_CONTEXT: &str = "quorumcall-outcome";
-/// Timeout for the cluster to report what happens to the customer after the agent has hung up. Long
-/// enough for a leader election.
+/// How long to wait, after the agent hangs up, for the cluster to report a transfer or the end of
+/// the call. Long enough for a leader election.
 const RELEASE_TIMEOUT: Duration = Duration::from_secs(2);

@@ -11,8 +11,8 @@ use super::{Call, CallAction, RequestPurpose};
 use crate::ari::Request;
 use crate::numbers::is_dialable;
 
-/// The prefix of the pseudo agent id, `tel:NUMBER`, that identifies a leg to an external party.
-/// Real agent ids never contain a colon.
+/// The prefix of an external party's pseudo agent id, `tel:NUMBER`. It cannot clash with real agent
+/// ids, which never contain a colon.
 const EXTERNAL_PREFIX: &str = "tel:";
 
 impl Leg {
@@ -23,8 +23,8 @@ impl Leg {
 }
 
 impl Call {
-    /// Starts a consultation with an external party, under the offer `token`, by looking up the
-    /// party's phone number.
+    /// Starts a consultation with an external party by looking up their phone number. `token` is
+    /// the consultation's offer token.
     pub(super) fn consult_external(&mut self, consultation: &str, token: u64) {
         let party = ConsultedParty::External { offer: Some(token) };
         if std::mem::replace(&mut self.consult(consultation).party, party.clone()) != party {

@@ -18,8 +18,8 @@ use super::there::ChannelAudio;
 use super::{Call, CallAction, CallTimer};
 use crate::ari::Request;
 
-/// Delay before a request to stop music is repeated. By then even a loaded Asterisk has finished
-/// sending its current frame of music.
+/// Delay before repeating a request to stop music on hold. Asterisk ignores the request while it is
+/// sending an audio frame. The delay lets even a loaded Asterisk finish that frame.
 const MUSIC_STOP_RETRY_DELAY: Duration = Duration::from_millis(250);
 
 /// The customer's hold state.
@@ -32,7 +32,7 @@ pub(super) enum Hold {
     ByPhone,
     /// The agent has put the customer on hold from the desktop.
     ByDesktop,
-    /// The desktop hold has ended, but the agent's phone now has the customer on hold.
+    /// The customer is still on hold on the agent's phone, after a hold from the desktop has ended.
     LeftToPhone,
 }
 
@@ -44,8 +44,8 @@ impl Hold {
 }
 
 impl Call {
-    /// Handles the agent's or customer's phone on `channel` putting the other party on hold, or
-    /// taking them off hold.
+    /// Handles a hold or unhold event from the phone on `channel`, which may be the agent's or the
+    /// customer's.
     pub fn on_phone_hold(&mut self, channel: &str, is_holding: bool) {
         let is_customers = self.has_customer_channel(channel);
         let is_agents = |leg: &&mut Leg| leg.channel == channel && leg.was_connected();
@@ -72,9 +72,9 @@ impl Call {
         }));
     }
 
-    /// Returns the audio that `channel_id` should play, depending on whether the other party's
-    /// channel, `phone`, has it on hold. Returns `None`, for no change, until Asterisk has reported
-    /// that hold state.
+    /// Returns the audio to play on `channel_id`: hold music or none. This depends on whether its
+    /// peer channel, `phone`, has put it on hold. Returns `None` to leave the audio unchanged while
+    /// that hold state is unknown.
     pub(super) fn audio_for_hold(&self, phone: &str, channel_id: &str) -> Option<ChannelAudio> {
         match self.pbx.hold_state(phone) {
             None if self.pbx.is_bridged_with(phone, channel_id) => None,
@@ -104,17 +104,19 @@ impl Call {
         }
     }
 
-    /// Returns whether the connector must play the music when a phone puts the other party on hold.
-    /// Asterisk plays none once the recorder has joined a two-party conversation.
+    /// Returns whether the connector must play music on hold itself when a phone holds the call.
+    /// Asterisk does not play it in a two-party bridge that is being recorded.
     fn needs_hold_music(&self) -> bool {
         self.is_being_recorded()
             && !self.is_conference()
             && self.barging_channels().next().is_none()
     }
 
-    /// Queries whether the agent's and the customer's phones have each other on hold, if the
-    /// conversation is being recorded. A hold may have started or ended while no connector was
-    /// running, and leftover hold music would mask a voice.
+    /// Queries Asterisk for the hold state of the agent's and the customer's phones. Applies only
+    /// to recorded calls, where the connector plays the hold music.
+    ///
+    /// A hold may have started or ended while no connector was running. Leftover music would then
+    /// mask a party's voice.
     pub(super) fn query_phone_holds(&mut self) {
         if self.recording_name().is_none() {
             return;
@@ -136,9 +138,10 @@ impl Call {
         }
     }
 
-    /// Handles the cluster's event that the customer is on hold. If the hold came from the agent's
-    /// desktop, the customer leaves the bridge. If it came from the agent's phone, the customer
-    /// stays, since the phone may already have ended the hold.
+    /// Handles the cluster's event that the customer is on hold.
+    ///
+    /// A hold from the agent's desktop removes the customer from the bridge. A hold from the
+    /// agent's phone does not, because the phone may already have resumed the call.
     pub(super) fn on_held(&mut self) {
         let holds = self.phone_hold_state() == Some(true);
         self.change_hold(|hold| match hold {
@@ -188,8 +191,8 @@ impl Call {
         self.pbx.hold_state(&self.leg.as_ref()?.channel)
     }
 
-    /// If the agent is talking on the phone or trunk `endpoint`, returns the agent's channel and
-    /// whether the cluster considers the customer to be on hold.
+    /// Returns the agent's channel if the agent is talking on `endpoint`, a phone or trunk. The
+    /// returned flag is whether the cluster has the customer on hold.
     pub fn agent_channel_at(&self, endpoint: &str) -> Option<(&str, bool)> {
         let leg = self.leg.as_ref().filter(|leg| leg.endpoint == endpoint)?;
         let is_held = matches!(leg.hold, Hold::ByPhone | Hold::ByDesktop);

@@ -21,13 +21,14 @@ pub(super) enum LegStage {
     /// The agent hung up during the conversation. The customer hears silence until the cluster
     /// reports whether the call ends or is transferred.
     HungUp,
-    /// The agent's channel was lost, or ended during a transfer or while the customer was not
-    /// bridged with it. The customer hears music until the cluster reports whether the call ends or
-    /// is transferred.
+    /// The agent's channel ended other than by a normal hang-up in conversation. It was lost, or it
+    /// ended during a transfer or while not bridged with the customer.
+    ///
+    /// The customer hears music until the cluster reports a transfer or the end of the call.
     Gone,
 }
 
-/// How far the acceptance of an offer has progressed, in order.
+/// The stages of an agent's acceptance of an offer, in chronological order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum AcceptStage {
     /// The offer has not been accepted yet; answering the phone accepts it.
@@ -36,8 +37,8 @@ pub(super) enum AcceptStage {
     Unconfirmed,
     /// The cluster has confirmed that the offer is accepted.
     Confirmed,
-    /// The cluster has confirmed both the acceptance and that the customer may be dialled for this
-    /// offer.
+    /// The cluster has confirmed the agent's acceptance, and has allowed the connector to dial the
+    /// customer.
     DialAllowed,
 }
 

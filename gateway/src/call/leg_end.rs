@@ -13,19 +13,22 @@ use super::{Call, CallAction, CallTimer};
 use crate::ari::Request;
 use crate::ari::cause::{BUSY, NORMAL};
 
-/// Timeout for the cluster to complete a transfer requested by an agent's phone; long enough for a
-/// leader election. If the phone has hung up and the customer's call is on another site's PBX, that
-/// site's dial plan ends the channel after 7 s.
+/// Timeout for the cluster to complete a transfer requested from an agent's phone. Long enough for
+/// a leader election.
+///
+/// A further limit applies if the customer's call is on another site's PBX. That site's dial plan
+/// ends the channel 7 s after the phone hangs up.
 pub const TRANSFER_TIMEOUT: Duration = Duration::from_secs(5);
-/// If an agent's phone hangs up within this time after its transfer was rejected, it is assumed not
-/// to have waited for the outcome, and the customer is requeued.
+/// The grace period after a phone's transfer is rejected. If the agent's phone hangs up within this
+/// period, the customer is requeued. The phone is assumed to have hung up without waiting for the
+/// transfer's result.
 const EARLY_HANG_UP_WINDOW: Duration = Duration::from_secs(2);
 
 impl Call {
     // -- Transfers --------------------------------------------------------------------------------------
 
-    /// Records that the agent's phone has requested a transfer, to which the cluster has yet to
-    /// respond.
+    /// Marks the agent's leg on `channel` as having a pending transfer. The phone has requested the
+    /// transfer, and the cluster has not responded yet.
     pub fn on_phone_transfer(&mut self, channel: &str) {
         if let Some(leg) = self.leg.as_mut().filter(|leg| leg.channel == channel) {
             leg.transfer = PhoneTransfer::Requested;
@@ -75,16 +78,16 @@ impl Call {
         })));
     }
 
-    /// Handles the cluster not completing a transfer in time after the transferring agent's phone
-    /// has hung up, by requeueing the customer.
+    /// Requeues the customer when a transfer times out. The transferring agent's phone has hung up,
+    /// but the cluster has not completed the transfer.
     pub(super) fn on_transfer_timeout(&mut self, token: u64) {
         if self.leg.as_ref().is_some_and(|leg| leg.token == token && leg.has_ended()) {
             self.notify_transfer_outcome(false);
         }
     }
 
-    /// Leaves the customer with the agent, whose phone stayed connected after its transfer was
-    /// rejected.
+    /// Cancels a rejected transfer, so that the conversation continues with the same agent. Called
+    /// if the agent's phone is still connected shortly after the rejection.
     pub(super) fn keep_with_agent(&mut self, token: u64) {
         let was_refused =
             |leg: &&mut Leg| leg.token == token && leg.transfer == PhoneTransfer::Rejected;
@@ -154,8 +157,8 @@ impl Call {
         }
     }
 
-    /// Reports to the cluster that the agent's phone did not answer an offer: as a decline if the
-    /// phone was busy or rejected the call, and otherwise as a failure.
+    /// Reports an unanswered offer to the cluster. If the agent's phone was busy or rejected the
+    /// call, the offer counts as declined. Any other `cause` counts as a failure.
     pub(super) fn refuse(&mut self, contact: &str, leg: Leg, cause: u32) {
         let token = leg.token;
         // Busy or rejected on the phone counts as declining the contact.
@@ -170,8 +173,7 @@ impl Call {
         }
     }
 
-    /// Hangs up, with the Q.850 `cause`, the leg of the agent who is handling the call or to whom
-    /// it was offered.
+    /// Hangs up the agent's leg, whether ringing or connected, with the Q.850 `cause`.
     pub(super) fn drop_leg(&mut self, cause: u32) {
         if let Some(leg) = self.leg.take() {
             // Cancel the callback, or the customer would answer to silence.

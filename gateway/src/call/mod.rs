@@ -76,8 +76,8 @@ pub use recording::NewPart;
 pub use requester::ListenRequester;
 pub use resume::Inventory;
 
-/// Placeholder hang-up cause for a channel that ended, or was never created, while Asterisk was
-/// unreachable.
+/// Placeholder for an unknown hang-up cause. Used when a channel ended, or failed to be created,
+/// while Asterisk was unreachable.
 const CAUSE_UNOBSERVED: u32 = 0;
 
 /// The state of the call's contact in the cluster.
@@ -107,8 +107,8 @@ impl ContactState {
         matches!(self, Self::Submitted | Self::Enqueuing | Self::EventsSeen)
     }
 
-    /// Returns the state that follows this one when the enqueue command completes, before its
-    /// result is taken into account.
+    /// Returns the contact's state once the enqueue command is no longer pending. The caller must
+    /// still apply the command's success or failure.
     fn after_response(self) -> Self {
         match self {
             Self::Submitted | Self::Enqueuing => Self::NotEnqueued,
@@ -125,8 +125,8 @@ enum CallKind {
     Inbound,
     /// The customer is to be called back.
     Callback,
-    /// A callback in which the customer has been connected to an agent, which the cluster has not
-    /// confirmed yet.
+    /// A callback whose customer has been connected to an agent. The cluster has not confirmed the
+    /// connection yet.
     CallbackServed,
     /// An agent's outbound call.
     Outbound(OutboundOrigin),
@@ -146,8 +146,8 @@ impl CallKind {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum PendingConfirmation {
     Nothing,
-    /// The call awaits the contact's authoritative state, because the cluster was unreachable and
-    /// may have closed the contact meanwhile.
+    /// The call is waiting for its contact's authoritative state from the cluster. The cluster was
+    /// unreachable, and may have closed the contact in that time.
     Verdict,
     /// The call awaits the contact's authoritative state from the cluster, because the agent hung
     /// up while no connector was running.
@@ -180,22 +180,24 @@ pub struct Call {
     /// The token, agent id and agent's site of the contact's latest offer. Used to find the default
     /// phone of an agent who has none configured.
     last_offer: Option<(u64, String, String)>,
-    /// Contact ids, by offer token, of the offers that are known from querying the cluster's state
-    /// but whose events have not arrived yet.
+    /// The offers that are waiting for their cluster event, as a map from offer token to contact
+    /// id. The connector learnt of these offers by querying the cluster's state.
     expected_offers: BTreeMap<u64, String>,
     /// The agent's consultations during this call, by each consultation's own contact id.
     consults: BTreeMap<String, Consult>,
-    /// A leg that is connected but awaits its offer: a consulted colleague who is the likely
-    /// transfer target, or an agent dialling out from the phone. After a conference, the colleague
-    /// is already talking to the customer.
+    /// A connected leg that is waiting for its offer from the cluster.
+    ///
+    /// It belongs either to an agent who is dialling out from the phone, or to a consulted
+    /// colleague who is the likely transfer target. After a conference, that colleague is already
+    /// talking to the customer.
     standby_leg: Option<Leg>,
     /// The legs of the supervisors who are monitoring the call.
     monitors: Vec<Monitor>,
     recording: Recording,
     /// The last known state of the call's channels and bridges in Asterisk.
     pbx: PbxState,
-    /// Deferred requests that hang up channels or return them to the dial plan. Sent once the
-    /// channels have left their bridge.
+    /// ARI requests that must wait until their channels have left the bridge. Each hangs up a
+    /// channel or returns it to the dial plan.
     deferred: Vec<Request>,
     /// Counter that keeps bridge and playback ids unique.
     id_counter: u32,
@@ -246,13 +248,13 @@ impl Call {
         self.actions.push(CallAction::DropCall);
     }
 
-    /// Returns the token of the offer under which customer and agent were bridged.
+    /// Returns the agent's offer token, if the agent has been bridged with the customer.
     pub fn bridged_token(&self) -> Option<u64> {
         self.leg.as_ref().filter(|leg| leg.was_connected()).map(|leg| leg.token)
     }
 
-    /// Returns whether the conversation ends when `channel_id` does: it is the connected agent's
-    /// channel, and no transfer is in progress.
+    /// Returns whether hanging up `channel_id` would end the conversation. This is true for the
+    /// connected agent's channel, unless a transfer is in progress.
     pub fn ends_with(&self, channel_id: &str) -> bool {
         let has_customer = |leg: &Leg| leg.channel == channel_id && leg.was_connected();
         let is_transferring =
@@ -372,9 +374,9 @@ impl Call {
         self.finish();
     }
 
-    /// Handles the cluster's event that `agent` has started wrap-up, by ending the conversation if
-    /// that agent is still connected. The event also follows a transfer, when the agent's leg is
-    /// already gone.
+    /// Handles the cluster's event that `agent` has started wrap-up. Ends the conversation if that
+    /// agent is still connected. After a transfer, the agent's leg is already gone when this event
+    /// arrives.
     fn on_wrap_up_started(&mut self, agent: &str) {
         // After a restart, the leg's agent may be unknown.
         let is_theirs = |leg: &Leg| leg.agent == agent || leg.agent.is_empty();
@@ -417,8 +419,8 @@ impl Call {
         self.return_to_dialplan("transfer");
     }
 
-    /// Transfers the customer to an external `number` without reporting a transfer to the cluster,
-    /// which sees the agent as having ended the call. Used for numbers unknown to the cluster.
+    /// Transfers the customer to an external `number` that is unknown to the cluster. No transfer
+    /// is reported, so the cluster sees the agent as having ended the call.
     pub fn transfer_external_untracked(&mut self, number: &str) {
         let Some(token) = self.leg.as_ref().map(|leg| leg.token) else { return };
         let contact = self.contact.clone();
@@ -447,8 +449,8 @@ impl Call {
         self.leg.iter().chain(&self.standby_leg).chain(asked).filter(|leg| !leg.has_ended())
     }
 
-    /// Returns the agent's leg and each consulted party's leg, each with the id of the contact that
-    /// it was offered: this call's contact, or a consultation.
+    /// Returns the legs of the agent and the consulted parties, each with its contact id. The
+    /// agent's leg has this call's contact id. A consulted party's leg has the consultation's.
     fn offers(&self) -> impl Iterator<Item = (&str, &Leg)> {
         let own = self.leg.iter().map(|leg| (self.contact.as_str(), leg));
         let asked = self.consults.iter();

@@ -70,8 +70,8 @@ impl Call {
         }
     }
 
-    /// Handles a monitoring supervisor's phone starting to ring on `channel`, and reports this to
-    /// the cluster where needed.
+    /// Handles a monitoring supervisor's phone starting to ring on `channel`. Reports this to the
+    /// cluster if the phone is at this site.
     pub(super) fn on_monitor_ringing(&mut self, channel: &str) {
         let listener = self.monitors.iter_mut().find(|listener| listener.channel == channel);
         if let Some(report) = listener.and_then(|listener| listener.requester.on_ringing()) {
@@ -79,8 +79,8 @@ impl Call {
         }
     }
 
-    /// Returns whether `channel` leads to a monitoring supervisor's phone, or is the snoop channel
-    /// that carries the conversation to that supervisor.
+    /// Returns whether `channel` is used for supervisor monitoring. It may be the supervisor's
+    /// phone channel or their snoop channel.
     pub(super) fn is_monitor_channel(&self, channel: &str) -> bool {
         self.monitors.iter().any(|l| l.channel == channel || l.snoop.as_deref() == Some(channel))
     }
@@ -125,8 +125,8 @@ impl Call {
         self.monitors.iter_mut().find(|listener| listener.snoop.as_deref() == Some(snoop))
     }
 
-    /// If `playback` is the beep that warns the agent of monitoring, records that it has ended and
-    /// returns the snoop channel that played it.
+    /// Handles the end of the beep that warns an agent of monitoring. Returns the snoop channel
+    /// that played it, or `None` if `playback` is not such a beep.
     pub(super) fn on_beep_finished(&mut self, playback: &str) -> Option<String> {
         let is_this = |listener: &&mut Monitor| listener.beep.as_deref() == Some(playback);
         let listener = self.monitors.iter_mut().find(is_this)?;
@@ -134,9 +134,11 @@ impl Call {
         listener.snoop.clone()
     }
 
-    /// Bridges a monitoring supervisor's phone with `snoop`, the channel that carries the
-    /// conversation's audio. Must not be called while a tone plays on `snoop`, since Asterisk would
-    /// block until the tone ends.
+    /// Bridges a monitoring supervisor's phone with the snoop channel `snoop`, so that the
+    /// supervisor hears the conversation.
+    ///
+    /// Must not be called while a tone is playing on `snoop`. Asterisk would block until the tone
+    /// ends.
     pub(super) fn start_monitoring(&mut self, snoop: &str) {
         let Some(Monitor { channel: phone, mode, .. }) = self.listener_by_bridge(snoop).cloned()
         else {

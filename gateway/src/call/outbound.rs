@@ -85,8 +85,8 @@ impl Call {
     }
 }
 
-/// Returns the Q.850 hang-up cause that shows on the agent's phone why the customer could not be
-/// reached.
+/// Maps a failure to reach the customer to a Q.850 hang-up cause. The agent's phone displays that
+/// cause.
 pub(super) fn hang_up_cause(failure: stored::BridgeFailure) -> u32 {
     match failure {
         stored::BridgeFailure::CustomerBusy => BUSY,

@@ -6,16 +6,18 @@ use super::{Call, ContactState, PendingConfirmation};
 use crate::numbers::is_callback_number;
 
 impl Call {
-    /// Returns the channel, phone and agent of each leg if the cluster no longer tracks this
-    /// conversation, and otherwise an empty list.
+    /// Returns the legs of an orphaned conversation, each as a channel id, phone name and agent id.
+    /// A conversation is orphaned when the cluster no longer tracks it. Returns an empty list for
+    /// any other call.
     pub fn orphaned_legs(&self) -> Vec<[String; 3]> {
         let legs = self.legs().filter(|_| self.contact_state == ContactState::Untracked);
         legs.map(|leg| [&leg.channel, &leg.endpoint, &leg.agent].map(String::clone)).collect()
     }
 
-    /// Returns whether `channel_id` occupies an agent's phone without the cluster's knowledge. This
-    /// is so for a conversation that the cluster no longer tracks, a monitoring supervisor's
-    /// channel, and a call to a queue from an internal phone.
+    /// Returns whether `channel_id` keeps an agent's phone busy without the cluster knowing.
+    ///
+    /// There are three cases: a conversation that the cluster no longer tracks, supervisor
+    /// monitoring, and a call from an internal phone to a queue.
     pub fn is_other_call(&self, channel_id: &str) -> bool {
         self.contact_state == ContactState::Untracked
             && self.legs().any(|leg| leg.channel == channel_id)
@@ -36,8 +38,8 @@ impl Call {
         matches!(self.customer, Customer::OnLine { by: CustomerOrigin::Inbound, .. })
     }
 
-    /// Returns the channel id, contact id and offer token of each leg that is ringing, or about to
-    /// ring, `phone` at this site.
+    /// Returns the legs that are ringing the local `phone`, or are about to. Each item is a channel
+    /// id, a contact id and an offer token.
     pub fn ringing_legs(&self, phone: &str) -> impl Iterator<Item = (&str, &str, u64)> {
         let is_at = move |leg: &Leg| leg.location == PhoneLocation::Local && leg.endpoint == phone;
         let offers =
@@ -51,9 +53,10 @@ impl Call {
         self.has_untracked_conversation(|leg| leg.endpoint == phone)
     }
 
-    /// Returns whether `agent`, at another site, is in a conversation that the cluster no longer
-    /// tracks or may have dropped. Matches by agent id, because a leg to another site records the
-    /// trunk rather than the phone.
+    /// Returns whether `agent` is talking from another site in a conversation that the cluster may
+    /// no longer track.
+    ///
+    /// Remote agents are matched by id, because their legs name only the trunk and not the phone.
     pub fn is_untracked_remote(&self, agent: &str) -> bool {
         self.has_untracked_conversation(|leg| {
             leg.location == PhoneLocation::Remote && leg.agent == agent
@@ -83,8 +86,8 @@ impl Call {
         self.legs().any(|leg| leg.agent == agent) || self.uses_phone(phone)
     }
 
-    /// Returns whether `agent` is already connected to this call, typically as a consulted
-    /// colleague, so that a transfer to them need not ring their phone.
+    /// Returns whether `agent` is already connected to this call and waiting for an offer,
+    /// typically as a consulted colleague. A transfer to that agent need not ring their phone.
     pub fn has_standby_leg(&self, agent: &str) -> bool {
         self.standby_leg.as_ref().is_some_and(|spare| spare.agent == agent)
     }

@@ -38,8 +38,9 @@ pub(super) enum ConsultAudio {
 impl Call {
     // -- Desired state ----------------------------------------------------------------------------
 
-    /// Returns the ids of the channels that should be bridged together: the customer's first,
-    /// unless the customer is on hold or waiting, then those of the agent and consulted parties.
+    /// Returns the ids of the channels that should be bridged together. The customer's channel
+    /// comes first, followed by the agent's and the consulted parties'. A customer who is on hold
+    /// or waiting is omitted.
     fn talking_channels(&self) -> Vec<String> {
         // A colleague left with the customer after a conference stays until another agent accepts.
         let is_next = |leg: &&Leg| leg.is_ready() || leg.is_on_line() && self.standby_leg.is_none();
@@ -135,9 +136,10 @@ impl Call {
 
     /// Bridges `talking_channels` together.
     ///
-    /// Each new pair of parties gets a new bridge, since each bridge is recorded to its own file.
-    /// Old bridges are destroyed last, so that Asterisk moves the channels itself. Otherwise it
-    /// would report a channel as being in the new bridge while still leaving the old one.
+    /// Each new pair of parties gets a new bridge, because each bridge is recorded to its own file.
+    ///
+    /// Old bridges are destroyed last, so that Asterisk moves the channels itself. Otherwise
+    /// Asterisk would report a channel in the new bridge before it had left the old one.
     fn bridge_channels(&mut self, talking_channels: &[String]) {
         if self.recording_name().is_some()
             && self.line().is_none_or(|line| !talking_channels.contains(&line))
@@ -185,9 +187,10 @@ impl Call {
         }
     }
 
-    /// Adds `channel_ids` to `bridge`, either all or none, and returns the ARI request's purpose.
-    /// If this connects an agent for the first time, the cluster is later notified whether bridging
-    /// succeeded.
+    /// Adds `channel_ids` to `bridge` atomically.
+    ///
+    /// Returns the purpose attached to the ARI request, which is `Bridging` if an agent is being
+    /// connected for the first time. In that case, the result is later reported to the cluster.
     fn join(&mut self, bridge: &str, channel_ids: &[String]) -> RequestPurpose {
         let is_new =
             |leg: &&mut Leg| leg.stage < LegStage::Talking && channel_ids.contains(&leg.channel);
@@ -272,8 +275,9 @@ impl Call {
             if is_up { ChannelAudio::Unknown } else { ChannelAudio::Ringback };
     }
 
-    /// Marks an agent's leg as not yet bridged if the request to add it to the conversation's
-    /// bridge was lost, so that it is bridged again as if for the first time.
+    /// Resets agent legs that are marked as talking but are missing from the conversation's bridge.
+    /// This happens when the ARI request to add them was lost. The next reconciliation bridges them
+    /// again.
     pub(super) fn reset_lost_joins(&mut self) {
         let room = self.talking_channels();
         let previous = std::mem::take(&mut self.pbx);

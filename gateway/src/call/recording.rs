@@ -14,22 +14,22 @@ use proto::stored::v1::contact_command::{Command, SetRecording};
 use super::{Call, CallAction, CallTimer, RequestPurpose};
 use crate::ari::Request;
 
-/// Number of an agent's most recent DTMF digits that are kept to match the record and pause key
-/// sequences, which are shorter than this.
+/// Maximum number of an agent's recent DTMF digits to keep. They are matched against the key
+/// sequences that start and pause recording, which are shorter than this limit.
 const DTMF_DIGITS_MAX: usize = 8;
 /// The beep that the agent hears: once when recording starts, twice when it stops.
 const BEEP: &str = "sound:beep";
-/// Minimum time to wait for an agent's DTMF tone to end before playing the beeps that confirm a
-/// record or pause request.
+/// Minimum assumed duration of an agent's DTMF tone. The beeps that confirm a recording request
+/// wait for the tone to end.
 ///
-/// Asterisk may report a digit before it has forwarded the end of the tone: it stretches short
-/// tones to 80 ms, and plays out digits that arrived in a single message (`__ast_read` in
-/// `channel.c`). Playing audio to the agent would swallow that end, and the customer would hear the
-/// tone indefinitely.
+/// Asterisk may report a digit while it is still forwarding the tone. It stretches short tones to
+/// 80 ms, and generates tones for digits that arrive as a single message (`__ast_read` in
+/// `channel.c`). A beep at that moment would suppress the end of the tone, and the customer would
+/// hear the tone indefinitely.
 const DTMF_DURATION_MIN: Duration = Duration::from_millis(80);
 const DTMF_DURATION_MAX: Duration = Duration::from_secs(2);
-/// Extra delay before the beeps that confirm an agent's record or pause request, to allow for a
-/// loaded Asterisk.
+/// Extra delay between an agent's DTMF tone and the beeps that confirm starting or pausing a
+/// recording. Allows for a loaded Asterisk.
 const BEEP_DELAY: Duration = Duration::from_millis(70);
 /// The flag in the `QC_RECORDING` channel variable that tells a restarted connector that the agent
 /// requested recording.
@@ -48,13 +48,14 @@ pub(super) struct Recording {
     is_wanted: bool,
     /// Whether the agent has paused recording, for example while taking a card number.
     is_paused: bool,
-    /// Whether the agent's request to record or pause awaits its confirmation beep.
+    /// Whether a confirmation beep is still due for the agent's request to start or pause
+    /// recording.
     awaits_beep: bool,
     /// The agent's most recent DTMF digits, which are matched against the record and pause key
     /// sequences.
     digits: String,
-    /// The total number of DTMF digits that the agent has pressed. Used to recognise a confirmation
-    /// beep timer that a later digit has made stale.
+    /// The total number of DTMF digits that the agent has pressed. The timer for the recording
+    /// confirmation beeps stores this count, and is ignored if the count has changed.
     digit_count: u32,
     /// The duration of the agent's last DTMF digit.
     digit_duration: Duration,
@@ -184,8 +185,9 @@ impl Call {
         self.save_recording_state();
     }
 
-    /// Stores the latest recording's name and the agent's record and pause requests in a variable
-    /// on the agent's channel, so that a restarted connector can recover them.
+    /// Saves the recording state in a variable on the agent's channel, so that it survives a
+    /// connector restart. The state consists of the latest recording's name and the agent's
+    /// requests to start or pause recording.
     fn save_recording_state(&mut self) {
         let Some(phone) = self.leg.as_ref().map(|leg| leg.channel.clone()) else { return };
         let choices = [
@@ -341,8 +343,8 @@ impl Call {
         }
     }
 
-    /// Confirms the agent's pending record or pause request, if any: with one beep if the call is
-    /// now being recorded, and with two if not.
+    /// Schedules the beeps that confirm the agent's pending request to start or pause recording.
+    /// One beep means that the call is being recorded, and two mean that it is not.
     fn beep(&mut self, is_recorded: bool) {
         if std::mem::take(&mut self.recording.awaits_beep) {
             self.recording.pending_beeps = if is_recorded { 1 } else { 2 };
@@ -358,8 +360,10 @@ impl Call {
         }
     }
 
-    /// Plays the beeps that confirm the agent's record or pause request. Does nothing if the agent
-    /// has pressed another key since the timer was set at `digit_count` digits.
+    /// Plays the beeps that confirm the agent's request to start or pause recording.
+    ///
+    /// `digit_count` is the number of DTMF digits pressed when the beeps were scheduled. Does
+    /// nothing if the agent has pressed another key since.
     pub(super) fn play_pending_beeps(&mut self, digit_count: u32) {
         if digit_count != self.recording.digit_count || self.recording.pending_beeps == 0 {
             return;

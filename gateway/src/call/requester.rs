@@ -7,27 +7,26 @@ use proto::stored::v1::contact_command::{Command, ListenerCalled};
 use crate::ari::MONITOR_TOKEN;
 use crate::ari::cause::BUSY;
 
-/// A supervisor who has asked to monitor a call, or to hear its recording, by phone. Tracks whether
-/// the result of ringing that phone has been reported to the cluster.
+/// A supervisor's request to monitor a call, or play its recording, on their phone. Tracks whether
+/// the connector has reported the phone's status (ringing, busy or unreachable) to the cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ListenRequester {
     contact: String,
     phone: stored::Phone,
-    /// Whether the phone of the supervisor who asked to monitor a call or hear a recording is on
-    /// another site's PBX.
+    /// Whether the requesting supervisor's phone is on another site's PBX.
     is_remote: bool,
     awaited_report: PhoneReport,
 }
 
-/// Which results of ringing a supervisor's phone for monitoring or playback (ringing, busy or
-/// unreachable) must still be reported to the cluster.
+/// The phone status that the connector may still have to report to the cluster. Applies when it
+/// rings a supervisor's phone for monitoring or playback.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum PhoneReport {
     /// The supervisor's phone has not rung yet, so any result (ringing, busy or unreachable) must
     /// be reported to the cluster.
     Any,
-    /// The supervisor's phone is ringing at another site, whose connector may still find it in use.
-    /// Only a busy result must still be reported to the cluster.
+    /// Only a busy status remains to be reported. The supervisor's phone appears to be ringing at
+    /// another site, but that site's connector may still find it in use.
     Busy,
     Nothing,
 }
@@ -48,9 +47,11 @@ impl ListenRequester {
         [("CONNECTEDLINE(all)", caller_id)].into_iter().chain(header).collect()
     }
 
-    /// Handles the supervisor's phone starting to ring, and returns the command that reports this
-    /// to the cluster. Returns `None` if a result was already reported, or if the phone is at
-    /// another site, where the call may still be rejected and success needs no report.
+    /// Handles the supervisor's phone starting to ring. Returns the command that reports this to
+    /// the cluster, unless a status was already reported.
+    ///
+    /// Returns `None` for a phone at another site. That site may still reject the call, and only
+    /// failures are reported for remote phones.
     pub fn on_ringing(&mut self) -> Option<Command> {
         if !self.is_remote {
             return self.report(stored::ListenerPhone::Rings);
@@ -72,8 +73,8 @@ impl ListenRequester {
         Some(Command::ListenerCalled(ListenerCalled { contact, phone, outcome: outcome.into() }))
     }
 
-    /// Handles the end of the channel to the supervisor's phone. Returns the command that reports
-    /// the phone as busy or unreachable to the cluster, or `None` if the phone rang.
+    /// Handles the end of the channel to the supervisor's phone, with the Q.850 `cause`. If the
+    /// phone was busy or never rang, returns the command that reports this to the cluster.
     pub fn on_channel_ended(&mut self, cause: u32) -> Option<Command> {
         match (cause, self.awaited_report) {
             (BUSY, _) => self.report(stored::ListenerPhone::Busy),

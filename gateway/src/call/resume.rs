@@ -113,8 +113,8 @@ impl Call {
         Some(call)
     }
 
-    /// Creates a call for a customer awaiting a callback, whose original call ended before this
-    /// connector started.
+    /// Recreates the call of a customer who is waiting for a callback. The customer's original call
+    /// ended before this connector started.
     pub fn restore_callback(context: Arc<CallContext>, contact: &str) -> Self {
         let mut call = Self::new(context, contact, Arrival::default(), Customer::Absent);
         (call.contact_state, call.kind) = (ContactState::In, CallKind::Callback);
@@ -122,8 +122,9 @@ impl Call {
         call
     }
 
-    /// Rebuilds a callback or outbound call after a connector restart, when the agent's phone is
-    /// already ringing or answered but the customer is yet to be dialled.
+    /// Rebuilds a callback or outbound call from the agent's channel after a connector restart.
+    /// Applies when the agent's phone is ringing or answered, but the customer has not been dialled
+    /// yet.
     pub fn recover_with_caller(
         context: Arc<CallContext>,
         agent_channel: &Channel,
@@ -144,8 +145,8 @@ impl Call {
         Some(call)
     }
 
-    /// Sets the call's queue to the one recorded on the agent's recovered leg, since the customer
-    /// may have moved from the queue named in the dial plan.
+    /// Sets the call's queue from the agent's leg that was recovered after a restart. The queue
+    /// named in the dial plan may be out of date, since the customer may have moved.
     fn adopt_queue(&mut self, phone: &RecoveredLeg) {
         if !phone.queue.is_empty() {
             self.arrival.queue.clone_from(&phone.queue);
@@ -210,9 +211,8 @@ impl Call {
             || self.is_monitor_channel(channel)
     }
 
-    /// Makes up for missed Asterisk events by comparing the call with `inventory`, Asterisk's list
-    /// of channels and bridges. `channel_ids` are the channels that the call had when the list was
-    /// requested.
+    /// Reconciles the call with Asterisk's list of channels and bridges (`inventory`), to make up
+    /// for missed events. `channel_ids` are the call's channels at the time the list was requested.
     pub fn catch_up(&mut self, channel_ids: &[String], inventory: &Inventory) {
         for line in channel_ids {
             match inventory.channels.get(line) {
@@ -242,9 +242,9 @@ impl Call {
         }
     }
 
-    /// Starts the ring timeout for the leg on `channel_id` if it has not been dialled yet. A
-    /// channel is dialled only when Asterisk reports its creation, so the phone never rings if that
-    /// event was lost.
+    /// Starts the ring timeout for the agent's leg on `channel_id` if it has not been dialled yet.
+    /// Dialling waits for Asterisk to report the channel's creation. If that event was lost, the
+    /// phone never rings.
     fn check_dialled(&mut self, channel_id: &str) {
         let is_made = |leg: &&mut Leg| {
             leg.stage == LegStage::Creating && leg.location != PhoneLocation::External
@@ -261,17 +261,16 @@ impl Call {
     }
 }
 
-/// An agent's leg, as recovered from its channel's arguments and variables.
+/// An agent's call leg, recovered from its Asterisk channel's Stasis arguments and variables.
 struct RecoveredLeg {
     /// The id of the contact that the agent's leg currently serves.
     contact: String,
     token: u64,
     /// The agent's id, or empty if unknown.
     agent: String,
-    /// If the leg serves a consultation, the id of the customer's contact that the consultation is
-    /// about.
+    /// The id of the customer's contact, if this leg belongs to a consultation about that customer.
     parent_contact: Option<String>,
-    /// The contact's queue, or empty if the connector that created the channel did not record it.
+    /// The id of the contact's queue. Empty if it was not stored on the agent's channel.
     queue: String,
     has_dialled: bool,
 }

@@ -121,8 +121,8 @@ impl Call {
         Some(Leg { acceptance, location, endpoint, ..Leg::new(token, agent, &channel) })
     }
 
-    /// Returns the phone to ring for an agent who has none configured: the one named after the
-    /// agent, at the agent's site. Returns `None` if the offer `token` already has a leg.
+    /// Returns the default phone for an agent who has none configured. It has the agent's name and
+    /// is at the agent's site. Returns `None` if the offer `token` already has a call leg.
     pub fn default_phone(&self, token: u64, agent: &str) -> Option<stored::Phone> {
         if self.leg.as_ref().is_some_and(|leg| leg.token == token) {
             return None;
@@ -149,8 +149,8 @@ impl Call {
         self.call_customer();
     }
 
-    /// Handles an agent or consulted colleague answering the phone on `channel`. This accepts the
-    /// offer, unless it was already accepted on the desktop.
+    /// Handles an agent or consulted colleague answering the phone on `channel`. Answering accepts
+    /// the offer, unless it was already accepted on the desktop.
     pub(super) fn on_phone_answered(&mut self, channel: &str) {
         let Some((contact, leg)) = self.offers().find(|(_, leg)| leg.channel == channel) else {
             return;
@@ -166,8 +166,8 @@ impl Call {
         }
     }
 
-    /// Reports to the cluster whether Asterisk succeeded (`is_done`) in bridging the parties of the
-    /// offer `token`.
+    /// Reports to the cluster whether Asterisk bridged the parties of the offer `token`. `is_done`
+    /// is `true` on success.
     pub(super) fn on_bridged(&mut self, token: u64, is_done: bool) {
         let is_own = self.leg.as_ref().is_some_and(|leg| leg.token == token);
         let contact = match self.consult_for_offer(token) {

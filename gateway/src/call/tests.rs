@@ -126,8 +126,8 @@ impl Scenario {
         digits.chars().for_each(|key| self.call.on_dtmf("qc-7", &key.to_string(), Duration::ZERO));
     }
 
-    /// Returns the new segment of the conversation for which the call requests a recording
-    /// decision, if any.
+    /// Takes the call's pending actions, and returns the conversation segment for which it requests
+    /// a recording decision, if any.
     fn take_new_part(&mut self) -> Option<NewPart> {
         self.call.take_actions().into_iter().find_map(|action| match action {
             CallAction::LookUpRecording(part) => Some(part),
@@ -135,16 +135,16 @@ impl Scenario {
         })
     }
 
-    /// Takes the call's pending actions, and returns whether the last `POST` request to Asterisk
-    /// among them adds channels to a bridge, so that no audio starts afterwards.
+    /// Takes the call's pending actions, and returns whether the last ARI `POST` request adds
+    /// channels to a bridge. If so, no music or tone starts after the parties are bridged.
     fn ends_bridged(&mut self) -> bool {
         let wants = self.take_actions();
         wants.iter().rfind(|want| want.starts_with("POST")).is_some_and(|w| w == "POST addChannel")
     }
 
-    /// Takes the call's pending actions and returns each in short form: an ARI request's last path
-    /// segment, or a cluster command's name. The ARI requests come first, since commands to the
-    /// cluster are independent of them.
+    /// Takes the call's pending actions and returns a short name for each. An ARI request is shown
+    /// with its last path segment, and a cluster command by its name. ARI requests are listed
+    /// first, since cluster commands are independent of them.
     fn take_actions(&mut self) -> Vec<String> {
         let mut actions = self.call.take_actions();
         actions.sort_by_key(|action| match action {

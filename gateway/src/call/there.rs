@@ -18,14 +18,16 @@ pub(super) enum ChannelAudio {
     /// A tone, such as the ringback that an agent hears while the customer is dialled. Holds the
     /// playback id.
     Tone(String),
-    /// The music that plays while a party waits in a queue or is on hold from the desktop.
+    /// Music on hold. It plays while a party waits in a queue, or was put on hold from the agent's
+    /// desktop.
     Music,
     /// An announcement, with its playback id. Queue music follows.
     Announcement(String),
-    /// Hold music that the connector plays when a phone holds a recorded conversation, in which
-    /// case Asterisk plays none itself.
+    /// Music on hold for a recorded conversation that a phone has put on hold. The connector starts
+    /// it, because Asterisk plays none in this case.
     HoldMusic,
-    /// The channel may be playing music; Asterisk's channel list does not show this.
+    /// The channel's audio is unknown, and may be music on hold. Asterisk's channel list does not
+    /// show what is playing.
     Unknown,
 }
 
@@ -33,11 +35,11 @@ pub(super) enum ChannelAudio {
 #[derive(Debug, Default)]
 pub(super) struct ChannelState {
     pub audio: ChannelAudio,
-    /// Whether the phone has the other party on hold, or `None` if Asterisk has not reported this
-    /// since the connector last connected.
+    /// Whether the phone has the other party on hold. `None` if Asterisk has not reported the hold
+    /// state since the connector last connected.
     pub is_holding: Option<bool>,
-    /// The timeout last set on the channel, after which Asterisk ends the call, or `None` if the
-    /// dial plan's timeout applies.
+    /// The time limit last set on the channel. Asterisk ends the call when it expires. `None` if
+    /// the dial plan's limit applies.
     pub time_limit: Option<Duration>,
 }
 
@@ -46,8 +48,8 @@ pub(super) struct ChannelState {
 pub(super) struct PbxState {
     pub bridges: Vec<Bridge>,
     channels: BTreeMap<String, ChannelState>,
-    /// Whether this state may be wrong because Asterisk was unreachable and may have missed the
-    /// call's latest requests.
+    /// Whether the stored channel and bridge state may be wrong. Asterisk was unreachable, so it
+    /// may have missed the call's latest requests.
     pub is_uncertain: bool,
 }
 

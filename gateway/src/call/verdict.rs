@@ -17,8 +17,8 @@ use super::{Arrival, Call, CallAction, CallKind, CallTimer, ContactState, Pendin
 use crate::ari::Request;
 use crate::ari::cause::ANSWERED_ELSEWHERE;
 
-/// How long after the cluster reports a contact's authoritative state the events that led to that
-/// state may still arrive.
+/// How long to wait for delayed cluster events after querying a contact's state. The query's
+/// response can overtake the events that led to that state.
 const LATE_EVENT_TIMEOUT: Duration = Duration::from_secs(1);
 
 impl Call {
@@ -73,9 +73,11 @@ impl Call {
         }
     }
 
-    /// Handles a customer whom the cluster has assigned under the offer `token` to an agent who has
-    /// no channel on this Asterisk. Transfers the customer to `transfer_target`, which is `None` if
-    /// the agent's phone has yet to ring or the agent simply hung up.
+    /// Handles a customer whose assigned agent has no channel on this Asterisk. `token` identifies
+    /// the agent's offer.
+    ///
+    /// Transfers the customer to `transfer_target`, if given. There is no target if the agent
+    /// simply hung up, or if the agent's phone has not rung yet.
     pub fn on_agentless_customer(&mut self, token: u64, transfer_target: Option<Target>) {
         if self.leg.as_ref().is_some_and(|leg| leg.token != token) {
             return; // The customer has since been offered to another agent, who may be talking.
@@ -107,8 +109,8 @@ impl Call {
         true
     }
 
-    /// Returns whether customer and agent are still talking although the contact is closed. If so,
-    /// marks the call as untracked; it continues until one of them hangs up.
+    /// Marks the call as untracked by the cluster if customer and agent are still talking after the
+    /// contact was closed. Returns `true` if so. The call continues until either party hangs up.
     pub(super) fn detach_if_talking(&mut self) -> bool {
         let (has_customer, is_conference) = (self.line().is_some(), self.is_conference());
         // In a conference, the colleague keeps talking after the agent hangs up.
@@ -160,9 +162,9 @@ impl Call {
         }
     }
 
-    /// Starts a timeout for the event of the offer `token`, which is so far known only from
-    /// querying the cluster's state. The event may follow shortly, or may have gone to a connector
-    /// that did not handle it.
+    /// Starts a timeout for the cluster event that announces the offer `token`. So far, the offer
+    /// is known only from a state query. The event may arrive shortly, or may have gone to a
+    /// connector that did not handle it.
     pub(super) fn await_offer_event(&mut self, token: u64, contact: String) {
         self.expected_offers.insert(token, contact);
         self.set_timer(LATE_EVENT_TIMEOUT, CallTimer::NoPhoneEvent(token));
@@ -177,8 +179,8 @@ impl Call {
         };
     }
 
-    /// Reports the offer `token` as failed if the cluster event that says which phone to ring has
-    /// still not arrived.
+    /// Reports the offer `token` as failed if its cluster event has still not arrived. Without that
+    /// event, the connector does not know which phone to ring.
     pub(super) fn on_offer_event_timeout(&mut self, token: u64) {
         let Some(contact) = self.expected_offers.remove(&token) else { return };
         match contact == self.contact && self.is_awaiting_callback() {

@@ -69,8 +69,9 @@ impl Connector {
     }
 }
 
-/// Returns the contact id for a call that re-enters a queue: the channel id plus a visit number. If
-/// the old id were reused, the cluster would only repeat its responses for the closed contact.
+/// Returns a new contact id for a call that re-enters a queue: the channel id plus a sequence
+/// number. The old id cannot be reused, because the cluster would only repeat its responses for the
+/// closed contact.
 fn next_contact_id(channel: &str, previous_contact: &str) -> String {
     let visit = previous_contact
         .strip_prefix(channel)

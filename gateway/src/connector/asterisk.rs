@@ -13,11 +13,10 @@ use crate::call::{Call, RequestPurpose};
 use crate::config::ConnectorConfig;
 use crate::error::GatewayError;
 
-/// Once Asterisk has been unreachable for this long, its waiting callers are no longer offered to
-/// agents.
+/// How long Asterisk may be unreachable before its waiting callers stop being offered to agents.
 const UNREACHABLE_TIMEOUT: Duration = Duration::from_secs(1);
-/// Once connections have been refused for this long, Asterisk is considered to have exited. If only
-/// its HTTP server restarts, it returns sooner and its calls survive.
+/// How long Asterisk must refuse connections before it is considered to have exited. A restart of
+/// only its HTTP server takes less time, and calls survive it.
 pub(super) const EXITED_TIMEOUT: Duration = Duration::from_secs(10);
 /// The ARI event types that are filtered out because the connector does not use them. They make up
 /// most of Asterisk's events.
@@ -52,8 +51,8 @@ pub(super) enum AsteriskState {
 pub(super) struct Asterisk {
     pub link: AriLink,
     pub state: AsteriskState,
-    /// The contact id and purpose of each ARI request whose response a call is waiting for, by
-    /// request number.
+    /// The ARI requests that calls are awaiting responses to, by request number. Each entry holds
+    /// the call's contact id and the request's purpose.
     pub pending: HashMap<u64, (String, RequestPurpose)>,
     pub queries: PendingQueries,
     pub transfer_fault: TransferFault,

@@ -21,13 +21,13 @@ use super::remote::Conversation;
 use crate::ari::cause::BUSY;
 use crate::ari::{Channel, Request, is_monitor_channel};
 
-/// Timeout for each request that the connector makes to the cluster when it finds a local phone
-/// ringing although already in a call. The phone keeps ringing meanwhile.
+/// The timeout for each cluster request made while stopping a busy phone from ringing. The phone
+/// keeps ringing during the request.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(1);
 
 impl Connector {
-    /// If another site is ringing a local phone on `ringing_channel`, checks whether that phone is
-    /// already in a call, and if so rejects the new call as busy.
+    /// Rejects a call from another site as busy if the local phone is already in a call.
+    /// `ringing_channel` is the channel that rings the phone.
     pub(super) fn check_phone_busy(&mut self, ringing_channel: &Channel) {
         let Some(phone) = ringing_channel
             .phone()
@@ -49,8 +49,8 @@ impl Connector {
         }
     }
 
-    /// If `channel_id` makes a local phone busy, stops any offers, monitoring or playback calls
-    /// from ringing that phone.
+    /// Stops a local phone from ringing once the call on `channel_id` has made it busy. Applies to
+    /// offers, supervisor monitoring and recording playback.
     pub(super) fn check_ringing_channels(&mut self, channel_id: &str) {
         let Some(phone) = self.phones.other_calls.busy_phone_on(channel_id) else { return };
         self.phones.remote.ringing_channels(phone).for_each(|(channel_id, conversation)| {
@@ -101,9 +101,11 @@ impl Connector {
         });
     }
 
-    /// Stops the offer of `contact` from ringing `phone` on `channel_id` if the phone is still busy
-    /// with a different call and the agent has not answered. Also updates the cluster if the
-    /// phone's busy state differs from what was reported (`is_reported`).
+    /// Cancels an unanswered offer if `phone` is still busy with a different call. The offer is for
+    /// `contact` and rings on `channel_id`.
+    ///
+    /// `is_reported` is whether the phone was reported to the cluster as busy. If that does not
+    /// match the phone's state, sends a correction.
     pub(super) fn refuse(
         &mut self,
         channel_id: &str,

@@ -16,31 +16,31 @@ use super::{Connector, Scheduled};
 use crate::ari::cause::NORMAL;
 use crate::ari::{Channel, is_customer_channel};
 
-/// Maximum time between Asterisk taking a customer off hold for an attended transfer and its report
-/// of that transfer. Asterisk itself needs 0.5 s.
+/// How long to wait for Asterisk to report an attended transfer after it takes the customer off
+/// hold. Asterisk itself needs 0.5 s.
 const TRANSFER_REPORT_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// The state of an agent's channel whose phone has just ended a hold, which may be the first step
-/// of an attended transfer.
+/// The state of an agent's channel just after the phone took a call off hold. This may be the first
+/// step of an attended transfer.
 #[derive(Debug)]
 struct OffHold {
     since: Instant,
-    /// Whether the agent's channel has ended, and its call has not been notified yet because a
-    /// transfer may have been the cause.
+    /// Whether the agent's channel has ended without its call being notified yet. The notification
+    /// is delayed in case a transfer was the cause.
     has_ended: bool,
 }
 
-/// Tracks agents' channels that Asterisk may be about to connect in an attended transfer. If one of
-/// them ends, the event is delayed, so that a failed transfer is not mistaken for the agent hanging
-/// up.
+/// Tracks agents' channels on which an attended transfer may be starting. If such a channel ends,
+/// its hang-up event is delayed. This keeps a failed transfer from being mistaken for the agent
+/// hanging up.
 #[derive(Debug, Default)]
 pub(super) struct ChannelEnds {
     channels: HashMap<String, OffHold>,
 }
 
 impl ChannelEnds {
-    /// Records that the phone on `channel_id` has ended a hold, which may be the first step of an
-    /// attended transfer.
+    /// Records that the phone on `channel_id` has taken a call off hold. This may be the first step
+    /// of an attended transfer.
     fn record_unhold(&mut self, channel_id: &str, now: Instant) {
         self.channels.retain(|_, channel_id| {
             channel_id.has_ended || now < channel_id.since + TRANSFER_REPORT_TIMEOUT
@@ -50,8 +50,8 @@ impl ChannelEnds {
         }
     }
 
-    /// Records that `channel_id` has ended. If an attended transfer may have been the cause,
-    /// returns the time until which to delay notifying the channel's call.
+    /// Records that `channel_id` has ended. If an attended transfer may be the cause, the hang-up
+    /// event must be delayed, and this returns the time at which to deliver it.
     fn withhold(&mut self, channel_id: &str, now: Instant) -> Option<Instant> {
         let channel_id = self.channels.get_mut(channel_id)?;
         let until = channel_id.since + TRANSFER_REPORT_TIMEOUT;
@@ -59,8 +59,8 @@ impl ChannelEnds {
         channel_id.has_ended.then_some(until)
     }
 
-    /// Returns whether `channel_id` has ended, but notifying its call is being delayed in case an
-    /// attended transfer was the cause.
+    /// Returns whether the hang-up event of `channel_id` is being delayed. It is delayed when an
+    /// attended transfer may have ended the channel.
     pub fn is_withheld(&self, channel_id: &str) -> bool {
         self.channels.get(channel_id).is_some_and(|channel_id| channel_id.has_ended)
     }
@@ -73,23 +73,23 @@ impl ChannelEnds {
 }
 
 impl Connector {
-    /// Treats every agent's channel in `channels` as having just ended a hold, and so as possibly
-    /// starting an attended transfer. The unhold event may have been missed while Asterisk was
+    /// Assumes that each agent's channel in `channels` may be starting an attended transfer. Such a
+    /// transfer begins with an unhold event, which may have been missed while Asterisk was
     /// unreachable.
     pub(super) fn assume_unheld<'a>(&mut self, channels: impl Iterator<Item = &'a Channel>) {
         channels.filter(|line| is_customer_channel(line)).for_each(|line| self.on_unhold(line));
     }
 
-    /// Records that the phone on `agent_channel` has ended a hold, if that may be the first step of
-    /// an attended transfer.
+    /// Handles the phone on `agent_channel` taking a call off hold. Records the event if it may be
+    /// the first step of an attended transfer.
     pub(super) fn on_unhold(&mut self, agent_channel: &Channel) {
         if self.can_be_joined(agent_channel) {
             self.transfers.channel_ends.record_unhold(&agent_channel.id, Instant::now());
         }
     }
 
-    /// Returns whether the phone on `agent_channel` may have a second call, to which it could
-    /// transfer the customer. This is assumed for a phone at another site, since only that site's
+    /// Returns whether the phone on `agent_channel` may have a second call, as needed for an
+    /// attended transfer. This is assumed for a phone at another site, since only that site's
     /// connector sees its calls.
     fn can_be_joined(&self, agent_channel: &Channel) -> bool {
         let call = self.call_for_channel(&agent_channel.id);
@@ -99,9 +99,8 @@ impl Connector {
             || self.calls.values().any(|call| call.is_from_endpoint(phone))
     }
 
-    /// Notifies the owning call that `channel_id` has ended with the Q.850 `cause`. The
-    /// notification is delayed if what looks like an agent's hang-up may be a failed attended
-    /// transfer.
+    /// Notifies the owning call that `channel_id` has ended with the Q.850 `cause`. An agent's
+    /// hang-up is delivered late if it may really be a failed attended transfer.
     pub(super) fn on_channel_ended(&mut self, channel_id: &str, cause: u32) {
         let call = self.call_for_channel(channel_id);
         let looks_like_goodbye =
@@ -118,8 +117,8 @@ impl Connector {
         }
     }
 
-    /// Notifies the owning call that `channel_id` has ended, if that notification was delayed to
-    /// await Asterisk's report of an attended transfer.
+    /// Delivers the delayed hang-up event of `channel_id`, if any, to the channel's call. The event
+    /// was delayed in case Asterisk reported an attended transfer.
     pub(super) fn deliver_withheld_end(&mut self, channel_id: &str) {
         if self.transfers.channel_ends.release(channel_id) {
             self.dispatch_channel_end(channel_id, NORMAL);

@@ -82,9 +82,9 @@ impl Connector {
         }
     }
 
-    /// Returns whether `command` is an enqueue to which the cluster did not respond, for a call
-    /// that the connector still tracks. This includes callers who have since hung up, since they
-    /// must be counted in the statistics.
+    /// Returns whether `command` is an enqueue that got no response from the cluster, and its call
+    /// is still tracked. This includes callers who have since hung up, since they must be counted
+    /// in the statistics.
     fn is_unanswered_enqueue(
         &self,
         command: &Command,
@@ -160,8 +160,8 @@ impl Connector {
         }
     }
 
-    /// Reports a hang-up for each of `contacts`, which are live in the cluster, that no longer has
-    /// a call on this connector.
+    /// Reports a hang-up for each of `contacts` that no longer has a call on this connector.
+    /// `contacts` are the ids that the cluster considers live.
     pub(super) fn hang_up_lost(&mut self, contacts: Vec<String>) {
         for contact in contacts {
             let is_here = self.calls.get(&contact).is_some_and(|call| !call.is_awaiting_callback());

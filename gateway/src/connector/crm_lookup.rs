@@ -17,8 +17,8 @@ use crate::crm::{Crm, EnrichedContact};
 /// The state of the CRM lookups that are made for new callers before they are enqueued.
 pub(super) struct NewCallers {
     crm: Arc<Crm>,
-    /// The enqueue commands as they were before the CRM lookup added its data, by contact id. Used
-    /// as a fallback if the cluster rejects that data.
+    /// The original enqueue commands, without the data from the CRM lookup, by contact id. They are
+    /// the fallback if the cluster rejects the CRM's data.
     originals: HashMap<String, Enqueue>,
 }
 
@@ -50,8 +50,9 @@ impl Connector {
         self.submit(Command::Enqueue(contact));
     }
 
-    /// Retries a rejected enqueue without the invalid data from the CRM lookup, such as an unknown
-    /// agent. Returns `false` if `result` is not the rejection of an enqueue that the CRM enriched.
+    /// Retries a rejected enqueue without the invalid data that the CRM lookup added, such as an
+    /// unknown agent. Returns `false` if `result` is not a rejection, or `command` is not an
+    /// enqueue with CRM data.
     pub(super) fn retry_corrected_enqueue(
         &mut self,
         command: &Command,

@@ -16,16 +16,16 @@ use super::{Connector, Scheduled};
 use crate::ari::{Channel, Request};
 use crate::call::TRANSFER_TIMEOUT;
 
-/// If a phone hangs up within this time of requesting a transfer, the hang-up is attributed to the
-/// transfer, even a rejected one. Applies when another site hosts the customer, in which case
-/// Asterisk does not notify the phone of the result.
+/// How soon after a transfer request a phone's hang-up counts as part of that transfer, even a
+/// rejected one. Applies only when another site hosts the customer. In that case, Asterisk does not
+/// notify the phone of the transfer's result.
 const TRANSFER_HANG_UP_WINDOW: Duration = Duration::from_secs(5);
-/// Delay between a transferring phone's hang-up and hanging up the channel to the site that hosts
-/// its customer. Asterisk must first take the customer off hold, or it cannot send the hang-up
-/// cause to that site.
+/// How long to keep the inter-site channel up after a transferring phone hangs up. Asterisk must
+/// first take the customer off hold. Until then, it cannot send the hang-up cause to the customer's
+/// site.
 const UNHOLD_DELAY: Duration = Duration::from_secs(1);
-/// The Q.850 hang-up cause (network out of order) that makes the connector at the customer's site
-/// requeue the customer.
+/// The Q.850 hang-up cause "network out of order". On receiving it, the connector at the customer's
+/// site requeues the customer.
 const REQUEUE_CAUSE: u32 = 38;
 
 /// A transfer requested by a phone.
@@ -53,13 +53,13 @@ enum ChannelAction {
     /// Keep the channel to the customer's site up, since the transfer that the phone requested is
     /// pending in the cluster.
     Wait,
-    /// Have the customer's site requeue the customer, since the phone hung up and its transfer was
-    /// rejected.
+    /// Make the customer's site requeue the customer. The agent's phone has hung up, and its
+    /// transfer was rejected.
     NeedsAgent,
 }
 
-/// Tracks recent transfer requests by local phones whose customers are hosted by another site, so
-/// that a phone that hangs up straight afterwards does not end the customer's call.
+/// Tracks recent transfer requests from local phones, for customers hosted by another site. A phone
+/// may hang up straight after its request, and this must not end the customer's call.
 #[derive(Debug, Default)]
 pub(super) struct EarlyHangUps {
     transfers: HashMap<Conversation, RequestedTransfer>,
@@ -85,8 +85,8 @@ impl EarlyHangUps {
         }
     }
 
-    /// Decides what to do with `channel_id`, the channel to the site that hosts the customer, after
-    /// the local agent's phone in `conversation` has hung up.
+    /// Decides what to do with the inter-site channel `channel_id` after the local agent in
+    /// `conversation` has hung up. The channel leads to the site that hosts the customer.
     fn on_hang_up(
         &mut self,
         conversation: &Conversation,
@@ -109,9 +109,8 @@ impl EarlyHangUps {
 }
 
 impl Connector {
-    /// Handles a local agent's phone hanging up on a customer hosted by another site. Ends
-    /// `inter_site_channel`, the channel to that site, unless the phone has just requested a
-    /// transfer.
+    /// Handles a local agent's hang-up in a conversation hosted by another site. Hangs up
+    /// `inter_site_channel`, unless the agent's phone has just requested a transfer.
     pub(super) fn on_local_phone_gone(&mut self, inter_site_channel: &Channel) {
         let now = Instant::now();
         let conversation = Conversation::of(inter_site_channel);
@@ -134,7 +133,8 @@ impl Connector {
         }
     }
 
-    /// Handles the rejection of a local phone's transfer of a customer hosted by another site.
+    /// Handles a rejected transfer in a conversation hosted by another site. A local agent's phone
+    /// had requested the transfer.
     pub(super) fn on_remote_transfer_rejected(&mut self, conversation: &Conversation) {
         if let Some(line) = self.transfers.early_hang_ups.refused(conversation) {
             self.schedule_requeue_hang_up(line);
@@ -145,8 +145,8 @@ impl Connector {
         self.timeline.schedule(Instant::now() + UNHOLD_DELAY, Scheduled::HangUpUnattended(line));
     }
 
-    /// Hangs up `channel_id`, a channel to the site that hosts a customer, with the cause that
-    /// makes that site requeue the customer. The channel may have ended already.
+    /// Hangs up the inter-site channel `channel_id` so that the other site requeues its customer.
+    /// The hang-up cause signals the requeue. The channel may have ended already.
     pub(super) fn hang_up_for_requeue(&mut self, channel_id: &str) {
         self.request(Request::hang_up(channel_id, REQUEUE_CAUSE));
     }

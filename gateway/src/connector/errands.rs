@@ -22,8 +22,8 @@ use crate::nodes::NodeAddress;
 use crate::phone_agents::KeypadRequest;
 use crate::recordings::RetentionPeriods;
 
-/// The result that one of the connector's background tasks, such as a query to the cluster,
-/// delivers to its event loop.
+/// The result of a background task, such as a query to the cluster. It is delivered to the
+/// connector's event loop.
 pub(super) enum BackgroundResult {
     /// The outcome of a command submitted on an agent's behalf.
     Work {
@@ -44,22 +44,23 @@ pub(super) enum BackgroundResult {
     DialDenied { contact: String, token: u64 },
     /// What to do with a customer whose agent has no channel on this Asterisk.
     Orphan { contact: String, token: u64, action: OrphanAction },
-    /// The transfer target for a customer whose agent has no channel on this Asterisk, if the agent
-    /// was transferring them.
+    /// The target of an interrupted transfer, looked up for a customer whose agent has no channel
+    /// on this Asterisk. `to` is `None` if there is no such target.
     TransferTarget { contact: String, token: u64, to: Option<Target> },
-    /// A description (`saved`) of a second call, such as a consultation, that an agent's phone has
-    /// on the channel `line`. It is to be stored in a variable on the `customer` channel, for
-    /// recovery after a restart.
+    /// The details of an agent's second call, such as a consultation, are ready to be stored.
+    /// `line` is the second call's channel. `saved` is written to a variable on the `customer`
+    /// channel, for recovery after a restart.
     SecondCall { line: String, customer: String, saved: String },
-    /// Asterisk's response on whether the phone on the channel `phone` has the other party on hold.
+    /// The hold state of a phone, as reported by Asterisk. `phone` is its channel id, and
+    /// `is_holding` is whether it has the other party on hold.
     PhoneHold { contact: String, phone: String, is_holding: bool },
     /// The number of a consulted external party.
     ExternalNumber { contact: String, consultation: String, number: Option<String> },
-    /// The recording name prefix for a segment of a conversation, or `None` if that segment is not
-    /// to be recorded.
+    /// The decision on whether to record a segment of a conversation. `prefix` is the start of the
+    /// recording's name, or `None` if the segment is not to be recorded.
     RecordingDecision { contact: String, part: NewPart, prefix: Option<String> },
-    /// The files of a call recording, to be played in order on the channel `line` to the user who
-    /// requested it.
+    /// The files of a call recording that a user has asked to hear. They are played in order on the
+    /// channel `line`.
     PlaybackParts { line: String, parts: Vec<String> },
     /// An outbound call that an agent dialled on the phone.
     AgentDialled(super::dial::DialledCall),
@@ -76,36 +77,37 @@ pub(super) enum BackgroundResult {
     /// The ids of the live contacts that the cluster attributes to this connector. Those without a
     /// call here are reported as hung up.
     ClusterCalls(Vec<String>),
-    /// The request that `agent` made by dialling a feature code on `phone`. `line` is the channel
-    /// that awaits confirmation, if any.
+    /// An agent's request, made by dialling a feature code on `phone`. `line` is the channel on
+    /// which to confirm the request, if any.
     FeatureCode { agent: String, phone: String, line: Option<String>, request: KeypadRequest },
     /// Whether the feature code that an agent dialled on the channel `line` succeeded.
     FeatureCodeOutcome { line: String, succeeded: bool },
-    /// The agents at this site, with their phones, whom the cluster considers not ready because
-    /// they are in a call that it did not route.
+    /// This site's agents that the cluster considers busy with a non-ACD call (one that it did not
+    /// route). Each agent id is paired with the agent's phone.
     OnOtherCalls(Vec<(String, proto::stored::v1::Phone)>),
-    /// Agents at this site's phones who can receive offers.
+    /// The ready agents whose phones are at this site. Each agent id is paired with the agent's
+    /// phone.
     ReadyAgents(Vec<(String, proto::stored::v1::Phone)>),
     /// The agent's phone for the offer `token` is busy with a different call. The cluster has been
     /// notified of this, and the offer can now be reported as failed.
     OfferPhoneBusy { contact: String, token: u64 },
-    /// `phone`, which is ringing for `contact` on the channel `line`, is already busy with a
-    /// different call. `is_reported` is whether the cluster was notified of this before the
-    /// timeout.
+    /// A ringing `phone` is already busy with a different call. It is ringing for `contact` on the
+    /// channel `line`. `is_reported` is whether the busy state was reported to the cluster before
+    /// the request timed out.
     PhoneBusy { line: String, phone: String, contact: String, is_reported: bool },
-    /// The cluster has confirmed that, in `epoch`, it tracks this conversation hosted by another
-    /// site.
+    /// The cluster has confirmed that it tracks `conversation`, which another site hosts. `epoch`
+    /// is the cluster epoch to which the confirmation applies.
     RemoteCallKnown { conversation: super::remote::Conversation, epoch: Option<u64> },
-    /// A conversation hosted by another site has ended on the local phone, but may still be open in
-    /// the cluster, so it must be checked again.
+    /// A conversation must be checked again, because it has ended on the local phone but may still
+    /// be open in the cluster. Another site hosts it.
     RemoteCallStillOpen(super::remote::EndedConversation),
-    /// A conversation has ended on a local phone, and the cluster has already taken the contact
-    /// from the agent because the caller's site is partitioned. The agent may still count as busy.
+    /// A local agent's conversation has ended while the caller's site is partitioned. The cluster
+    /// has already unassigned the contact, but may still count the agent as busy.
     RemoteCallStranded,
     /// The cluster may still have conversations that ended when Asterisk exited.
     StaleCallsRemain,
-    /// The channels of the customers whose agents have them on hold through `endpoint`, a phone or
-    /// trunk that has been offline since `since`.
+    /// The customers on hold at an offline phone or trunk. `channels` are their channel ids, and
+    /// `since` is when `endpoint` went offline.
     OnHold { endpoint: String, since: Instant, channels: Vec<String> },
     /// The result of a transfer that an agent requested from the phone.
     Transfer(super::transfers::TransferOutcome),

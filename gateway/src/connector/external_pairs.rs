@@ -11,11 +11,12 @@ use crate::ari::{Bridge, Request};
 /// The id prefix of bridges that connect a customer with an external party.
 const PAIR_BRIDGE_PREFIX: &str = "qc-pair-";
 
-/// Pairs of a customer's and an external party's channel, where the end of either hangs up both.
+/// Tracks calls in which a customer is bridged with an external party. When either party's channel
+/// ends, the other is hung up.
 #[derive(Debug, Default)]
 pub(super) struct ChannelPairs {
-    /// For each channel of a customer or external party: the id of the other party's channel, and
-    /// the id of their bridge.
+    /// Maps each party's channel id to the other party's channel id and their bridge id. The
+    /// parties are a customer and an external party.
     peers: HashMap<String, (String, String)>,
 }
 
@@ -44,8 +45,8 @@ impl ChannelPairs {
         self.peers.retain(|_, (_, bridge)| !bridge_ids.contains(bridge));
     }
 
-    /// Stops tracking the pair of customer and external party to which `channel_id` belongs.
-    /// Returns the other party's channel id and their bridge id.
+    /// Stops tracking the call on `channel_id` between a customer and an external party. Returns
+    /// the other party's channel id and their bridge id.
     fn remove_pair(&mut self, channel_id: &str) -> Option<(String, String)> {
         let (other, bridge) = self.peers.remove(channel_id)?;
         self.peers.remove(&other);
@@ -63,9 +64,11 @@ impl Connector {
         }
     }
 
-    /// Tracks the `existing` bridges that connect a customer with an external party, and hangs up
-    /// any party left alone in one. `known` lists the bridges that were tracked when Asterisk's
-    /// bridge list was requested; pairs created since then are kept.
+    /// Reconciles the calls between customers and external parties with Asterisk's `existing`
+    /// bridges. Hangs up any party left alone in a bridge.
+    ///
+    /// `known` lists the bridges that were tracked when Asterisk's list was requested. Newer
+    /// bridges are kept.
     pub(super) fn reconcile_pairs(&mut self, known: &[String], existing: &[Bridge]) {
         self.unowned.pairs.remove_bridges(known);
         for Bridge { id, channels, .. } in

@@ -20,12 +20,12 @@ const TONE_DURATION: Duration = Duration::from_millis(700);
 /// The media URI of the tone that confirms a feature code.
 const CONFIRMATION_TONE: &str = "tone:440/400";
 
-/// The action that an agent requests by dialling a feature code, before any break reason or
-/// disposition has been looked up.
+/// An agent's request, as dialled with a feature code. Any break reason or disposition code in it
+/// has not been resolved yet.
 enum FeatureCode {
     Resolved(KeypadRequest),
-    /// Start a break. Holds the dialled reason code, and the reason from `gateway.toml` to use if
-    /// the cluster does not define that code.
+    /// Start a break. Holds the dialled reason code and a fallback reason from `gateway.toml`. The
+    /// fallback is used if the cluster does not define the code.
     Break(String, Option<String>),
     /// End wrap-up. Holds the dialled disposition code.
     EndWrapUp(String),

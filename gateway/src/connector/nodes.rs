@@ -19,15 +19,15 @@ use crate::error::GatewayError;
 use crate::island::{SharedSide, connection_params};
 use crate::nodes::{NodeAddress, connect, discover, query_cluster};
 
-/// Number of sites to which the connector keeps a stream to a cluster node, so that losing one site
-/// causes no interruption.
+/// The number of sites to which the connector keeps a stream open. With a stream to a node at each,
+/// losing one site causes no interruption.
 const STREAM_SITES: usize = 2;
 
 /// The connector's access to the cluster, or to its site's island. Shared with background requests.
 #[derive(Clone)]
 pub(super) struct ClusterAccess {
     identity: Arc<Identity>,
-    /// The name of the principal as which the connector authenticates to the cluster.
+    /// The connector's principal name, used to authenticate to the cluster.
     pub name: String,
     /// The nodes of the cluster.
     nodes: Vec<NodeAddress>,
@@ -137,8 +137,8 @@ impl Connector {
         }
     }
 
-    /// Opens ingress streams to the known cluster nodes, and registers all current calls and
-    /// consultations on them as held by this connector.
+    /// Opens ingress streams to the known cluster nodes. Registers all current calls and
+    /// consultations on the new streams as belonging to this connector.
     pub(super) fn open_ingress_streams(&self) -> Ingress {
         let mut streams =
             self.cluster.open_streams(self.context.config.waiting.cluster_timeout, &self.sides);
@@ -155,8 +155,8 @@ impl Connector {
         }
     }
 
-    /// Handles an update from the streams that were opened after the cluster's node list changed.
-    /// Once one of them is attached, they replace the current streams.
+    /// Handles an update from the replacement streams, which are opened when the cluster's node
+    /// list changes. They take over from the current streams as soon as one attaches to a node.
     pub(super) fn on_successor_event(&mut self, update: IngressUpdate) {
         let IngressUpdate::Attached { .. } = update else { return };
         let Some(mut streams) = self.streams.successor.take() else { return };

@@ -26,13 +26,13 @@ use super::errands::BackgroundResult;
 use super::{Connector, Scheduled};
 use crate::ari::{Endpoint, Request, address_of_record, list_endpoints};
 
-/// The interval at which Asterisk is assumed to probe a phone or trunk, if it reports none or does
-/// not probe.
+/// The default for Asterisk's qualify interval (the time between SIP OPTIONS checks of a phone or
+/// trunk). Used if Asterisk reports no interval, or qualify is disabled.
 const DEFAULT_PROBE_INTERVAL: Duration = Duration::from_secs(60);
-/// The timeout assumed for Asterisk's probes of a phone or trunk, if it reports none. This is
-/// Asterisk's own default.
+/// The default for Asterisk's qualify timeout (the time a phone or trunk has to answer SIP
+/// OPTIONS). Used if Asterisk reports no timeout. This is also Asterisk's own default.
 const DEFAULT_PROBE_TIMEOUT: Duration = Duration::from_secs(3);
-/// Upper bound, in seconds, for the interval and timeout of Asterisk's probes of a phone or trunk.
+/// The upper bound, in seconds, for an endpoint's qualify interval and qualify timeout in Asterisk.
 const PROBE_S_MAX: f64 = 86_400.0;
 /// The Q.850 cause that Asterisk uses for a media timeout.
 const MEDIA_TIMEOUT_CAUSE: u32 = 44;
@@ -41,25 +41,26 @@ const MEDIA_TIMEOUT_CAUSE: u32 = 44;
 #[derive(Debug)]
 struct OfflineEndpoint {
     since: Instant,
-    /// Whether Asterisk reported the endpoint going offline, as opposed to it being offline already
-    /// when the connector connected.
+    /// Whether Asterisk reported the endpoint going offline. `false` if it was already offline when
+    /// the connector connected.
     is_reported: bool,
-    /// How long it takes Asterisk to probe the endpoint again and time out: the probe interval plus
-    /// the probe timeout.
+    /// The endpoint's qualify interval plus its qualify timeout. This is how long Asterisk's next
+    /// reachability check (SIP OPTIONS) may take to fail.
     probe_period: Duration,
-    /// The channels of the customers whom this endpoint's agents had on hold at the last check.
+    /// The channel ids of the customers who were on hold at this offline phone or trunk at the last
+    /// check.
     on_hold: Vec<String>,
 }
 
-/// Tracks the phones and trunks that Asterisk considers offline, so that customers whom they have
-/// on hold can be requeued.
+/// Tracks the phones and trunks that Asterisk considers offline. Customers left on hold by such an
+/// endpoint are requeued.
 #[derive(Debug, Default)]
 pub(super) struct OfflineEndpoints {
     endpoints: HashMap<String, OfflineEndpoint>,
     /// The id of the pending ARI request for the states of all phones and trunks.
     states_request: Option<u64>,
-    /// Pending ARI requests for an endpoint's probe settings, by request id, with the endpoint and
-    /// when it went offline.
+    /// The pending ARI requests for endpoints' qualify (SIP OPTIONS) settings, by request id. Each
+    /// entry holds the endpoint's name and the time it went offline.
     requests: HashMap<u64, (String, Instant)>,
 }
 
@@ -82,9 +83,11 @@ impl OfflineEndpoints {
         self.endpoints.remove(endpoint);
     }
 
-    /// Sets the probe period of `endpoint`, offline since `since`, from its address-of-record (AOR)
-    /// settings. Returns `false` if the endpoint is back online or Asterisk never probes it. An
-    /// endpoint without an AOR also shows as offline, but can be dialled by URI.
+    /// Stores the qualify interval and timeout of an offline `endpoint`, read from its
+    /// address-of-record (AOR) settings. `since` is when it went offline.
+    ///
+    /// Returns `false` if the endpoint is back online or Asterisk never qualifies it. An endpoint
+    /// without an AOR also shows as offline, but can be dialled by URI.
     fn apply_aor_settings(&mut self, endpoint: &str, since: Instant, aor_settings: &str) -> bool {
         let Some(silence) = self.offline_since(endpoint, since) else { return false };
         match probe_period(aor_settings) {
@@ -112,8 +115,8 @@ impl OfflineEndpoints {
 }
 
 impl OfflineEndpoint {
-    /// Records the channels of the customers whom this offline endpoint now has on hold, and
-    /// returns those that were also on hold at the previous check.
+    /// Records which customers' channels are now on hold at this offline endpoint. Returns those
+    /// that were also on hold at the previous check.
     fn update_held(&mut self, on_hold: Vec<String>) -> Vec<String> {
         let before = std::mem::replace(&mut self.on_hold, on_hold);
         before.into_iter().filter(|line| self.on_hold.contains(line)).collect()
@@ -128,8 +131,9 @@ fn offline_endpoints(states: &str) -> Vec<String> {
     offline.map(|one| one.resource).collect()
 }
 
-/// Returns the interval plus the timeout of Asterisk's probes of a phone or trunk, given its
-/// address-of-record (AOR) settings as JSON. Returns `None` if it has no AOR.
+/// Returns an endpoint's qualify interval plus its qualify timeout. `aor_settings` is its
+/// address-of-record (AOR) configuration from Asterisk, as JSON. Returns `None` if the endpoint has
+/// no AOR.
 fn probe_period(aor_settings: &str) -> Option<Duration> {
     let settings: Vec<Value> = serde_json::from_str(aor_settings).ok()?;
     let time = |name: &str| {
@@ -149,8 +153,8 @@ impl Connector {
             Some(self.asterisk.link.request_after_pending(list_endpoints()));
     }
 
-    /// Handles Asterisk's response that lists which phones and trunks are online. Returns `false`
-    /// if `number` belongs to a different request.
+    /// Handles Asterisk's response with the online state of all phones and trunks. Returns `false`
+    /// if `number` is the id of a different ARI request.
     pub(super) fn on_endpoint_states(&mut self, number: u64, body: &str) -> bool {
         if self.phones.offline.states_request != Some(number) {
             return false;
@@ -177,8 +181,8 @@ impl Connector {
         }
     }
 
-    /// Handles Asterisk's response that says how often it probes an offline phone or trunk. Returns
-    /// `false` if `number` belongs to a different request.
+    /// Handles Asterisk's response with the qualify (SIP OPTIONS) settings of an offline phone or
+    /// trunk. Returns `false` if `number` is the id of a different ARI request.
     pub(super) fn on_probe_settings(&mut self, number: u64, body: &str) -> bool {
         let Some((endpoint, since)) = self.phones.offline.requests.remove(&number) else {
             return false;
@@ -189,8 +193,9 @@ impl Connector {
         true
     }
 
-    /// Checks which customers are on hold at an endpoint that has been offline since `since`.
-    /// Asterisk knows this even if the hold started while no connector was running.
+    /// Asks Asterisk which customers are on hold at an offline phone or trunk. `since` is when the
+    /// endpoint went offline. Asterisk knows of a hold even if it started while no connector was
+    /// running.
     pub(super) fn check_offline_holds(&mut self, endpoint: String, since: Instant) {
         let Some(silence) = self.phones.offline.offline_since(&endpoint, since) else { return };
         let again = Instant::now() + silence.probe_period;
@@ -212,9 +217,9 @@ impl Connector {
         });
     }
 
-    /// Hangs up each of `channel_ids` whose customer the offline `endpoint` also had on hold at the
-    /// previous check, so that the customer is requeued. By then the endpoint has missed a second
-    /// probe from Asterisk.
+    /// Requeues the customers left on hold by the offline `endpoint`, by hanging up their
+    /// `channel_ids`. Only channels that were also on hold at the previous check are affected. By
+    /// then, the endpoint has failed a second qualify check (SIP OPTIONS).
     pub(super) fn end_offline_holds(
         &mut self,
         endpoint: &str,

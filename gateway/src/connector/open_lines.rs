@@ -14,8 +14,8 @@ use super::{Connector, Scheduled};
 use crate::ari::Channel;
 use crate::numbers::is_callback_number;
 
-/// Delay after a contact ends before a customer's channel that is still up is reported to the
-/// cluster. The dial plan usually hangs up sooner.
+/// How long to wait after a contact ends before reporting to the cluster that the customer's
+/// channel is still up. The dial plan usually hangs up sooner.
 const REPORT_DELAY: Duration = Duration::from_millis(500);
 
 /// Tracks customers' channels, including those that belong to no call, such as in an IVR menu or a
@@ -24,8 +24,8 @@ const REPORT_DELAY: Duration = Duration::from_millis(500);
 pub(super) struct CustomerChannels {
     /// The tracked customer channels, by channel id.
     channels: HashMap<String, OpenChannel>,
-    /// Channels that have ended since Asterisk's channel list was requested, and may still appear
-    /// in it.
+    /// The ids of customer channels that have ended since Asterisk's channel list was requested.
+    /// The list may still include them.
     ended: HashSet<String>,
 }
 
@@ -34,8 +34,8 @@ struct OpenChannel {
     number: String,
     /// The id of the current or most recent contact of the customer on this channel, if any.
     contact: Option<String>,
-    /// The report to the cluster that the customer is still connected, which must be withdrawn when
-    /// the channel ends.
+    /// The report sent to the cluster that the customer is still connected. It must be withdrawn
+    /// when the channel ends.
     report: Option<OnTheLine>,
 }
 
@@ -70,8 +70,8 @@ impl CustomerChannels {
         )
     }
 
-    /// Stops tracking a customer's `channel`. If the cluster was notified that the customer is
-    /// connected on it, returns the command that withdraws that report.
+    /// Stops tracking a customer's `channel`. If the customer was reported to the cluster as still
+    /// connected, returns the command that withdraws the report.
     fn remove(&mut self, channel: &str) -> Option<OnTheLine> {
         let (channel, line) = self.channels.remove_entry(channel)?;
         self.ended.insert(channel);
@@ -80,8 +80,9 @@ impl CustomerChannels {
 }
 
 impl Connector {
-    /// Tracks `channel` if a customer may be on it, so that the customer is not dialled while
-    /// connected. Only PJSIP channels are tracked, since Asterisk reports the end of no others.
+    /// Tracks `channel` if it may be a customer's, so that the customer is not dialled while
+    /// connected. Only PJSIP channels are tracked, because Asterisk does not report the end of
+    /// other channel types.
     pub(super) fn track_customer_channel(&mut self, channel: &Channel) {
         let number = self.context.config.numbers.normalise_caller_id(&channel.caller.number);
         // Channels to agents at other sites carry the customer's number, even before the customer
@@ -94,9 +95,9 @@ impl Connector {
         }
     }
 
-    /// Handles a customer's channel leaving the Stasis application, by scheduling a check of
-    /// whether it is still up in the dial plan. The channel may have ended already, since each
-    /// event arrives twice.
+    /// Handles a customer's channel leaving the Stasis application. Schedules a check of whether
+    /// the channel is still up in the dial plan. It may have ended already, since each event
+    /// arrives twice.
     pub(super) fn on_stasis_end(&mut self, channel: &Channel) {
         if self.customer_channels.channels.contains_key(&channel.id) {
             self.track_customer_channel(channel);
@@ -115,8 +116,8 @@ impl Connector {
         }
     }
 
-    /// Reports to the cluster that a customer who had a contact is still connected on `channel`,
-    /// unless an active contact already covers that channel.
+    /// Reports to the cluster that a customer is still connected on `channel` after their contact
+    /// ended. Does nothing if the channel has an active contact, or never had one.
     pub(super) fn renew_open_channel(&mut self, channel: &str) {
         let line = self.customer_channels.channels.get(channel);
         if line.is_some_and(|line| line.contact.is_some() || line.report.is_some()) {

@@ -20,9 +20,11 @@ use super::errands::BackgroundResult;
 use crate::ari::{Channel, Request, is_customer_channel, phone_of};
 use crate::call::{Call, Inventory};
 
-/// The name of the variable on the customer's channel that describes a second call on the agent's
-/// phone, such as a consultation. `7,202,borys` means that the agent with offer token 7 dialled 202
-/// and the phone `borys` answered. The last two fields are empty if the second call was inbound.
+/// The name of the channel variable that records an agent's second call, such as a consultation. It
+/// is set on the customer's channel.
+///
+/// The value `7,202,borys` means that the agent with offer token 7 dialled 202, and the phone
+/// `borys` answered. The last two fields are empty if the second call was inbound.
 const SECOND_CALL_VARIABLE: &str = "QC_ASKED";
 /// The Asterisk channel variable that holds the name of the channel that answered a dialled call.
 const DIALLED_PEER_VARIABLE: &str = "DIALEDPEERNAME";
@@ -40,8 +42,8 @@ pub(super) struct SecondCall {
 }
 
 impl SecondCall {
-    /// Parses the channel variable that stores another call on the agent's phone, such as a
-    /// consultation. Returns `None` if the agent of the offer `token` had no such call.
+    /// Parses `saved`, the channel variable that records an agent's second call, such as a
+    /// consultation. Returns `None` if it records no call for the offer `token`.
     fn parse(saved: &str, token: u64) -> Option<Self> {
         let (of, call) = saved.split_once(',')?;
         let (to, answered_by) = call.split_once(',').filter(|_| of == token.to_string())?;
@@ -51,17 +53,17 @@ impl SecondCall {
     }
 }
 
-/// What to do with a customer whose agent's channel ended without the connector receiving the
-/// event.
+/// What to do with a customer after the connector missed the end of the agent's channel.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum OrphanAction {
     /// Do not transfer or requeue the customer: the conversation is over, or the agent's phone has
     /// yet to ring.
     End,
-    /// The customer was on hold, and returns to the queue with this id.
+    /// Return the customer to the queue with this id. The customer was on hold when the agent's
+    /// channel ended.
     Requeue(String),
-    /// The agent was transferring the customer to the party in a second call on the agent's phone,
-    /// so complete that transfer. The string is the id of the queue to use if that party cannot be
+    /// Complete the attended transfer that the agent had started. Holds the agent's call to the
+    /// transfer target, and a fallback queue id. The queue is used if the target cannot be
     /// identified.
     Transfer(SecondCall, String),
 }
@@ -82,8 +84,8 @@ impl OrphanAction {
 }
 
 impl Connector {
-    /// Returns the customer's call if `phone_channel` is an additional call, such as a
-    /// consultation, on the phone of that customer's agent.
+    /// Returns the customer call that an agent is handling, given the channel of the agent's second
+    /// call (such as a consultation). Returns `None` if `phone_channel` is not such a second call.
     fn primary_call_for(&self, phone_channel: &Channel) -> Option<&Call> {
         let phone = phone_channel.phone().filter(|_| !is_customer_channel(phone_channel))?;
         let is_at = |call: &&Call| {
@@ -92,8 +94,8 @@ impl Connector {
         self.calls.values().find(is_at)
     }
 
-    /// Stores an additional answered call on an agent's phone, such as a consultation, in a
-    /// variable on the channel of the agent's customer, if there is one.
+    /// Records an agent's answered second call, such as a consultation, in a variable on the
+    /// customer's channel. Does nothing if the agent has no customer.
     pub(super) fn record_second_call(&mut self, phone_channel: &Channel) {
         let Some(call) = self.primary_call_for(phone_channel) else { return };
         let (Some(customer), Some((agent, token))) = (call.line(), call.agent()) else { return };
@@ -117,8 +119,8 @@ impl Connector {
         });
     }
 
-    /// Stores the target of an additional call on an agent's phone in a variable on the `customer`
-    /// channel, unless that call has already ended.
+    /// Writes the details of an agent's second call (`saved`) to a variable on the `customer`
+    /// channel. `channel_id` is the second call's channel. Does nothing if that call has ended.
     pub(super) fn store_second_call_target(
         &mut self,
         channel_id: &str,
@@ -131,16 +133,17 @@ impl Connector {
         }
     }
 
-    /// Clears the variable on the customer's channel that describes an additional call on the
-    /// agent's phone, once that call ends, since the agent may return to the customer.
+    /// Clears the record of an agent's second call, such as a consultation, from the customer's
+    /// channel. Called when the second call ends, since the agent may then return to the customer.
     pub(super) fn clear_second_call(&mut self, phone_channel: &Channel) {
         if let Some(customer) = self.primary_call_for(phone_channel).and_then(Call::line) {
             self.request(Request::set_variable(&customer, SECOND_CALL_VARIABLE, ""));
         }
     }
 
-    /// Clears the variables on customers' channels that describe an additional call on the agent's
-    /// phone, such as a consultation, if `inventory` shows that the call has ended.
+    /// Clears stale records of agents' second calls, such as consultations, from customers' channel
+    /// variables. A record is stale if Asterisk's channel list (`inventory`) shows that the second
+    /// call has ended.
     pub(super) fn clear_ended_second_calls(&mut self, inventory: &Inventory) {
         let others = inventory.channels.values().filter(|line| !is_customer_channel(line));
         let phones: HashSet<&str> = others.filter_map(Channel::phone).collect();
@@ -152,8 +155,9 @@ impl Connector {
         }
     }
 
-    /// Looks up in the background whether to end, requeue or transfer the call of `contact`, whose
-    /// agent for the offer `token` has no channel on this Asterisk.
+    /// Decides in the background whether to end, requeue or transfer the call of `contact`. Used
+    /// when the assigned agent has no channel on this Asterisk. `token` identifies the agent's
+    /// offer.
     pub(super) fn look_up_agentless_handling(&mut self, contact: &str, token: u64) {
         let line = self.calls.get(contact).and_then(Call::line);
         let saved = line.map(|line| {

@@ -24,8 +24,8 @@ impl ChannelOwners {
         self.contacts.remove(id);
     }
 
-    /// Forgets the owner of each channel that no longer exists and whose call has ended. Asterisk
-    /// does not report the end of every channel, and reports none while unreachable.
+    /// Removes the entries of channels that no longer exist, once their call has ended too. This is
+    /// needed because Asterisk does not report every hang-up, and reports none while unreachable.
     pub fn prune(&mut self, is_call: impl Fn(&str) -> bool, exists: impl Fn(&str) -> bool) {
         self.contacts.retain(|id, contact| is_call(contact) || exists(id));
     }
@@ -34,8 +34,8 @@ impl ChannelOwners {
 /// Channels in the Stasis application that belong to no call.
 #[derive(Default)]
 pub(super) struct UnownedChannels {
-    /// The ids of the channels on which an agent has dialled a feature code or an outbound number,
-    /// while that request is being processed.
+    /// The ids of the channels with an agent's request in progress. The request is a dialled
+    /// feature code or an outbound number.
     pub feature_codes: HashSet<String>,
     pub playbacks: PlaybackChannels,
     pub pairs: ChannelPairs,

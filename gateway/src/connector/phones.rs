@@ -26,7 +26,7 @@ use crate::elsewhere::OtherCalls;
 use crate::island::SharedSide;
 use crate::phone_agents::{PhoneAgentEvent, PhoneAgents};
 
-/// How long a call that the cluster did not route must last on an agent's phone to make the agent
+/// How long a non-ACD call (one that the cluster did not route) must last to make the agent
 /// unavailable. Shorter calls, such as feature codes and wrong numbers, are ignored.
 const BUSY_CALL_MIN: Duration = Duration::from_secs(1);
 
@@ -34,8 +34,8 @@ const BUSY_CALL_MIN: Duration = Duration::from_secs(1);
 pub(super) struct SitePhones {
     pub other_calls: OtherCalls,
     pub remote: RemoteCalls,
-    /// The tokens of the offers for which the agent's phone must not be rung, because it is already
-    /// busy with a different call.
+    /// The tokens of offers that must not ring the agent's phone, because the phone is busy with a
+    /// different call.
     pub busy_offers: HashSet<u64>,
     pub offline: OfflineEndpoints,
     pub agents: PhoneAgents,
@@ -66,8 +66,9 @@ impl SitePhones {
 }
 
 impl Connector {
-    /// Tracks a local phone's `channel`, either as part of a conversation hosted by another site or
-    /// as a call that the cluster did not route, which makes the phone busy.
+    /// Tracks a local phone's `channel`. It belongs either to a conversation hosted by another
+    /// site, or to a non-ACD call (one that the cluster did not route). A non-ACD call makes the
+    /// phone busy.
     pub(super) fn track_phone_channel(&mut self, channel: &Channel) {
         let Some(phone) = channel.phone() else { return };
         let is_ours = self.is_hosted_here(channel);
@@ -96,8 +97,8 @@ impl Connector {
         self.check_ringing_channels(&channel.id);
     }
 
-    /// Reports a phone as in use once a call on it outside the contact centre has lasted long
-    /// enough to make its agent unavailable.
+    /// Reports the phone on `channel_id` to the cluster as in use. Called once a non-ACD call has
+    /// lasted long enough to make the agent unavailable.
     pub(super) fn on_other_call_confirmed(&mut self, channel_id: &str) {
         if let Some(phone) = self.phones.other_calls.confirm(channel_id) {
             self.spawn_phone_report(phone, true);
@@ -113,8 +114,9 @@ impl Connector {
             || channel.dialplan.app_data.starts_with(&application)
     }
 
-    /// Returns whether `channel_id`, which this connector controls, occupies an agent's phone
-    /// without the cluster's knowledge, for example for monitoring or the playback of a recording.
+    /// Returns whether `channel_id` keeps an agent's phone busy without the cluster's knowledge.
+    /// Applies to this connector's own channels, such as those for monitoring or recording
+    /// playback.
     pub(super) fn is_other_call(&self, channel_id: &str) -> bool {
         let call = self.call_for_channel(channel_id);
         call.map_or_else(
@@ -139,8 +141,8 @@ impl Connector {
         }
     }
 
-    /// Stops counting `channel` as an unrouted call that makes an agent's phone busy, because it
-    /// has ended or turns out to belong to a contact.
+    /// Stops counting `channel` as a non-ACD call that makes an agent's phone busy. Called when the
+    /// channel ends, or turns out to belong to a contact.
     pub(super) fn untrack_phone_channel(&mut self, channel: &str) {
         if let Some(agent) = self.phones.other_calls.sole_agent(channel) {
             self.release_external_agent(agent.to_owned());
@@ -150,8 +152,8 @@ impl Connector {
         }
     }
 
-    /// Reports `agent` as no longer on the phone if the agent works on an external number. Called
-    /// when their conversation ends, since no connector otherwise observes that phone.
+    /// Reports the phone of `agent` as free if it is an external number. Called when the agent's
+    /// conversation ends, since no connector can otherwise observe an external phone.
     fn release_external_agent(&self, agent: String) {
         let cluster = self.cluster.clone();
         self.spawn_request(async move {
@@ -211,9 +213,9 @@ impl Connector {
         });
     }
 
-    /// Returns whether the phone that `event` would ring for `contact` is already busy with a
-    /// different call, and so must not be rung. For an offer, also reports the phone as in use and
-    /// then fails the offer.
+    /// Returns `true` if `event` would ring a phone that is already busy, in which case the phone
+    /// must not be rung. The call of `contact` itself does not count. For an offer, also reports
+    /// the phone as in use and then fails the offer.
     pub(super) fn reject_if_busy(&mut self, contact: &str, event: &Happened) -> bool {
         let (token, agent, phone) = match event {
             Happened::Ring(Ring { token, agent, phone: Some(phone), .. }) => {
@@ -303,8 +305,8 @@ impl Connector {
                 .all(|line| self.is_local_or_monitoring(line))
     }
 
-    /// Returns whether `channel_id`, a channel on a local phone, is controlled by this connector or
-    /// is a supervisor's channel for monitoring a call at another site.
+    /// Returns whether a local phone's channel is either controlled by this connector, or used by a
+    /// supervisor to monitor a call at another site.
     fn is_local_or_monitoring(&self, channel_id: &str) -> bool {
         self.owners.get(channel_id).is_some()
             || self.unowned.playbacks.contains(channel_id)
@@ -329,9 +331,9 @@ impl Connector {
         in_use
     }
 
-    /// Compares the cluster's view of which local agents are busy on the phone with the phones'
-    /// actual state, and corrects it. Runs after the connection to Asterisk or the cluster was
-    /// lost, and once a minute.
+    /// Corrects the cluster's record of which local agents are busy on the phone, using the phones'
+    /// actual state. Runs once a minute, and after the connection to Asterisk or the cluster was
+    /// lost.
     pub(super) fn reconcile_phone_states(&self) {
         let site = self.context.config.site.as_str().to_owned();
         let (cluster, site_name) = (self.cluster.clone(), site.clone());
@@ -362,8 +364,8 @@ impl Connector {
         }
     }
 
-    /// Reports as free each of `agents` whom the cluster considers busy with an unrouted call, but
-    /// whose phone is idle. The end of that call may have been missed by the cluster, or during a
+    /// Reports the idle phones of `agents` as free. The cluster considers these agents busy with a
+    /// non-ACD call. The end of that call may have been missed by the cluster, or during a
     /// connector restart.
     pub(super) fn release_idle_phones(&self, agents: Vec<(String, stored::Phone)>) {
         // An agent on an external phone may be talking over another site's trunk, whose connector

@@ -71,8 +71,8 @@ impl Connector {
         async move { answer.await.unwrap_or(false) }
     }
 
-    /// Sends `request`, a yes-or-no query to Asterisk. Yields `true` if Asterisk responds with 200
-    /// and no value of `0`, and `None` if the connection is lost first.
+    /// Sends `request`, a yes-or-no query to Asterisk. Yields `true` if the response has status
+    /// 200, unless it carries the value `0`. Yields `None` if the connection is lost first.
     pub(super) fn query_bool(
         &mut self,
         subject: &str,

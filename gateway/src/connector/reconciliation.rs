@@ -14,8 +14,8 @@ use crate::ari::{
 use crate::call::{Call, CallAction, Inventory};
 use crate::phone_agents::{KeypadRequest, Lamp};
 
-/// The values of the first Stasis argument that identify a channel as created or set up by a
-/// connector.
+/// The kinds of channel that a connector creates or sets up. The kind is passed as the channel's
+/// first Stasis argument.
 const OWN_CHANNEL_KINDS: [&str; 6] = ["agent", "customer", "dial", "listener", "player", "snoop"];
 
 /// The state of the periodic reconciliation of the connector's calls with Asterisk's channels and
@@ -25,7 +25,7 @@ pub(super) struct Reconciliation {
     request: Option<InventoryRequest>,
     /// When Asterisk's lists of channels and bridges were last requested.
     requested_at: Option<Instant>,
-    /// When the cluster last gave a response that showed it to have a quorum.
+    /// When a response from the cluster last confirmed a quorum.
     quorum_seen_at: Option<Instant>,
     reason: ReconcileReason,
     /// The number of completed reconciliations of the connector's calls with Asterisk's channels.
@@ -43,13 +43,14 @@ struct InventoryRequest {
     received_bridges: Option<Vec<Bridge>>,
 }
 
-/// The channels and bridges that the connector knew of when it requested Asterisk's lists of them.
-/// Only these count as ended if absent from the lists, since newer ones may not be listed yet.
+/// A snapshot of the connector's channels and bridges, taken when it requested Asterisk's lists. A
+/// channel or bridge missing from those lists counts as ended only if it is in this snapshot. Newer
+/// ones may not be listed yet.
 #[derive(Default)]
 struct StateAtRequest {
     /// The channel ids of each call, by contact id.
     call_channels: BTreeMap<String, Vec<String>>,
-    /// The ids of the channels on which local phones are in calls that the cluster did not route.
+    /// The channel ids of local phones' non-ACD calls (those that the cluster did not route).
     other_calls: Vec<String>,
     /// The channels that other sites have opened to local phones.
     remote: Vec<String>,
@@ -70,8 +71,8 @@ enum ReconcileReason {
 }
 
 impl Reconciliation {
-    /// Returns whether the first reconciliation has completed, which recovers the calls that
-    /// already existed in Asterisk.
+    /// Returns whether the first reconciliation with Asterisk has completed. That reconciliation
+    /// recovers the calls that existed before the connector started.
     pub fn has_recovered(&self) -> bool {
         self.completed > 0
     }
@@ -95,13 +96,13 @@ impl Reconciliation {
         self.reason = ReconcileReason::Reconnection;
     }
 
-    /// Records that the cluster has responded with a quorum.
+    /// Records that a response from the cluster has confirmed a quorum.
     pub fn note_quorum(&mut self) {
         self.quorum_seen_at = Some(Instant::now());
     }
 
     /// Records a request for Asterisk's channels and bridges. Returns `true` if the cluster has
-    /// responded with a quorum since the previous request.
+    /// confirmed a quorum since the previous request.
     fn note_request(&mut self, now: Instant) -> bool {
         let before = self.requested_at.replace(now);
         self.quorum_seen_at.is_some_and(|answered| before.is_none_or(|before| answered >= before))
@@ -109,9 +110,9 @@ impl Reconciliation {
 }
 
 impl Connector {
-    /// Starts reconciling the connector's calls with Asterisk by requesting its lists of channels
-    /// and bridges. The requests wait for all pending channel creations; channels created later are
-    /// not treated as missing.
+    /// Starts reconciling the connector's calls with Asterisk, by requesting its lists of channels
+    /// and bridges. The requests are sent after all pending channel creations have completed.
+    /// Channels created later are not treated as missing.
     pub(super) fn reconcile(&mut self) {
         let now = Instant::now();
         self.timeline.schedule(now + RECONCILE_INTERVAL, Scheduled::Reconciliation);
@@ -137,8 +138,8 @@ impl Connector {
         });
     }
 
-    /// Handles Asterisk's response that lists its channels, bridges or device states for
-    /// reconciliation. Returns `false` if `number` belongs to a different request.
+    /// Handles Asterisk's list of channels, bridges or device states, requested for reconciliation.
+    /// Returns `false` if `number` is the id of a different ARI request.
     pub(super) fn on_inventory_response(&mut self, number: u64, status: u16, body: &str) -> bool {
         let Some(request) = &mut self.reconciliation.request else { return false };
         if number == request.bridges {
@@ -279,7 +280,8 @@ impl Connector {
         }
     }
 
-    /// Returns the bridges that connectors created and no call uses any more.
+    /// Returns the ids of the bridges in `inventory` that were created by a connector but are no
+    /// longer in use.
     fn unused_bridges(&self, inventory: &[Bridge]) -> Vec<String> {
         let used: HashSet<&str> = self.calls.values().flat_map(Call::bridges).collect();
         let ids = inventory.iter().map(|bridge| &bridge.id);
@@ -305,9 +307,9 @@ impl Connector {
         self.find_phone_agents();
     }
 
-    /// During the first few minutes after start-up, resumes the sessions of phone-only agents that
-    /// a previous connector held. This is repeated because the cluster may detect the loss of those
-    /// sessions late, and an island does so only once it has started.
+    /// Resumes the sessions of phone-only agents that a previous connector held. Runs repeatedly
+    /// during the first few minutes after start-up, because the cluster may be late to detect the
+    /// lost sessions. An island detects them only once it has started.
     fn find_phone_agents(&self) {
         if self.reconciliation.completed > 2 {
             return;

@@ -16,8 +16,8 @@ use crate::recordings::{Archive, is_sampled, name_prefix};
 /// hold 100,000 such files.
 const REVIEW_INTERVAL: Duration = Duration::from_secs(600);
 
-/// Opens the recording archive, which copies call recordings and reports to `sender` those that are
-/// due for deletion.
+/// Opens the recording archive, which copies call recordings. The archive sends the names of
+/// expired recordings to `sender` for deletion.
 pub(super) fn open_archive(
     config: &ConnectorConfig,
     sender: UnboundedSender<BackgroundResult>,

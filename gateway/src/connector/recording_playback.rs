@@ -12,8 +12,7 @@ use crate::ari::cause::NORMAL;
 use crate::ari::{Channel, Request};
 use crate::call::ListenRequester;
 
-/// The channels on which call recordings are played to the phones of the supervisors who requested
-/// them.
+/// Tracks the channels that play call recordings to supervisors' phones.
 #[derive(Default)]
 pub(super) struct PlaybackChannels {
     requests: HashMap<String, PlaybackRequest>,
@@ -24,8 +23,7 @@ pub(super) struct PlaybackChannels {
 }
 
 struct PlaybackRequest {
-    /// The name pattern of the files of the call recording to play. Empty once playback has
-    /// started.
+    /// The file name pattern of the call recording to play. Empty once playback has started.
     recording: String,
     requester: ListenRequester,
 }
@@ -45,8 +43,8 @@ impl PlaybackChannels {
         self.requests.contains_key(line)
     }
 
-    /// Drops all recording playbacks after Asterisk was unreachable, since the end of a channel or
-    /// of the last file may have been missed.
+    /// Drops all recording playbacks after Asterisk was unreachable. A hang-up or the end of a
+    /// playback may have been missed.
     pub fn on_asterisk_lost(&mut self) {
         self.requests.clear();
         self.creating.clear();
@@ -83,9 +81,9 @@ impl Connector {
         self.unowned.playbacks.creating.insert(number, line);
     }
 
-    /// Handles Asterisk's response to creating the channel that plays a recording to a supervisor.
-    /// If creation failed, reports the supervisor's phone as unreachable to the cluster. Returns
-    /// `false` if `number` belongs to a different request.
+    /// Handles Asterisk's response to a request to create a recording playback channel. If creation
+    /// failed, reports the supervisor's phone to the cluster as unreachable. Returns `false` if
+    /// `number` is the id of a different ARI request.
     pub(super) fn on_player_response(&mut self, number: u64, status: u16) -> bool {
         let Some(line) = self.unowned.playbacks.creating.remove(&number) else { return false };
         if !(200..300).contains(&status)
@@ -113,16 +111,16 @@ impl Connector {
         );
     }
 
-    /// Submits `report`, if any, which tells the cluster whether a supervisor's phone rang for
-    /// monitoring or playback, was busy or was unreachable.
+    /// Submits `report`, if any, to the cluster. It gives the result of calling a supervisor's
+    /// phone for monitoring or playback: ringing, busy or unreachable.
     pub(super) fn submit_phone_report(&mut self, report: Option<Command>) {
         if let Some(report) = report {
             self.submit(report);
         }
     }
 
-    /// Rings the phone of a supervisor who has asked to hear a recording, now that Asterisk has
-    /// created `channel` for it.
+    /// Rings a supervisor's phone to play a call recording. Called once Asterisk has created the
+    /// playback `channel`.
     pub(super) fn on_player_started(&mut self, channel: &Channel) {
         let ring_for = self.context.config.phones.agent_ring_timeout;
         self.request(match self.unowned.playbacks.contains(&channel.id) {
@@ -132,8 +130,8 @@ impl Connector {
         });
     }
 
-    /// Looks up a call recording's files once the supervisor who asked to hear it answers the phone
-    /// on `channel_id`.
+    /// Handles a supervisor answering the playback call on `channel_id`, by looking up the files of
+    /// the requested recording.
     pub(super) fn on_player_answered(&mut self, channel_id: &str) {
         let Some(wanted) = self.unowned.playbacks.requests.get_mut(channel_id) else { return };
         let place = std::mem::take(&mut wanted.recording);

@@ -25,11 +25,11 @@ use super::{Connector, Scheduled};
 use crate::ari::Channel;
 use crate::call::Call;
 
-/// After a conversation hosted by another site ends on a local phone, the time allowed for that
-/// site's connector to report the end to the cluster. Also the interval between further checks.
+/// How long another site's connector has to report the end of a conversation that it hosts.
+/// Measured from the hang-up on the local phone. Also the interval between further checks.
 const REMOTE_REPORT_TIMEOUT: Duration = Duration::from_secs(2);
-/// Time allowed for the cluster to detect the loss of another site's connector. Nodes detect a
-/// power failure of its machine after 20 s.
+/// How long the cluster may take to detect the loss of another site's connector. If that
+/// connector's machine loses power, the nodes detect it after 20 s.
 const LOSS_DETECTION_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Identifies a conversation by its contact id and the token of the offer that assigned it to a
@@ -50,21 +50,22 @@ impl Conversation {
     }
 }
 
-/// A conversation, hosted by another site, whose channels on this site's PBX have all ended.
+/// A conversation that is hosted by another site and has ended locally. None of its channels remain
+/// on this site's PBX.
 #[derive(Clone, Debug)]
 pub(super) struct EndedConversation {
     conversation: Conversation,
     at: Instant,
 }
 
-/// The cluster's view of a conversation, hosted by another site, whose channels on this site's PBX
-/// have all ended.
+/// The cluster's view of a conversation that has ended on this site's PBX. Another site hosts the
+/// conversation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum RemoteCallState {
     /// The contact is no longer assigned to the agent.
     Ended,
-    /// The caller's site is partitioned. The cluster has taken the contact from the agent, and may
-    /// count the phone as in use.
+    /// The caller's site is partitioned. The cluster has unassigned the contact, but may still
+    /// count the agent's phone as in use.
     Stranded,
     /// The contact is still assigned to the agent, and the connector at the caller's site is
     /// expected to report the end of the conversation.
@@ -113,8 +114,8 @@ fn has_timed_out(history: &[stored::Moment]) -> bool {
 #[derive(Debug, Default)]
 pub(super) struct RemoteCalls {
     channels: HashMap<String, RemoteCallChannel>,
-    /// The conversations for which the connector has subscribed to all of a channel's Asterisk
-    /// events. Attended transfers are reported only to such subscribers.
+    /// The conversations for which the connector has an ARI subscription to all channel events.
+    /// Asterisk reports attended transfers only to such subscribers.
     subscribed: HashSet<Conversation>,
     cluster: ClusterConnection,
 }
@@ -124,8 +125,8 @@ pub(super) struct RemoteCalls {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum ClusterConnection {
     Connected(Option<u64>),
-    /// The connector is disconnected from the cluster. Holds the last known epoch; the cluster may
-    /// have started a new one, which other connectors may see first.
+    /// The connector is disconnected from the cluster. Holds the last known epoch. The cluster may
+    /// since have started a new epoch, and other connectors may see it first.
     Disconnected(Option<u64>),
 }
 
@@ -135,8 +136,8 @@ impl Default for ClusterConnection {
     }
 }
 
-/// One of the two channels of a conversation hosted by another site: the channel to the local
-/// agent's phone, or the trunk channel to the hosting site.
+/// A local channel of a conversation that another site hosts. Each such conversation has two: one
+/// to the local agent's phone, and one over the trunk to the hosting site.
 #[derive(Debug)]
 struct RemoteCallChannel {
     conversation: Conversation,
@@ -165,8 +166,8 @@ impl RemoteCalls {
         self.subscribed.insert(conversation)
     }
 
-    /// Stops tracking `channel_id`, which has ended. Returns its conversation if that has no
-    /// channels left on this site's PBX.
+    /// Stops tracking `channel_id`, which has ended. Returns its conversation if this was the
+    /// conversation's last channel on this site's PBX.
     pub fn on_channel_ended(&mut self, channel_id: &str) -> Option<Conversation> {
         let RemoteCallChannel { conversation, .. } = self.channels.remove(channel_id)?;
         if self.channels.values().any(|other| other.conversation == conversation) {
@@ -223,8 +224,9 @@ impl RemoteCalls {
         self.cluster != ClusterConnection::Connected(line.epoch)
     }
 
-    /// Returns the conversations on `phone`, hosted by other sites, that the cluster may not know
-    /// of, because it is unreachable or has since started a new epoch.
+    /// Returns the conversations on `phone` that the cluster may not know of. Only conversations
+    /// hosted by other sites are considered. A conversation is unconfirmed if the cluster is
+    /// unreachable, or has since started a new epoch.
     pub fn unconfirmed(&self, phone: &str) -> impl Iterator<Item = &Conversation> {
         let lines = self.channels.values().filter(move |line| line.endpoint == phone);
         lines.filter(|line| self.is_unconfirmed(line)).map(|line| &line.conversation)
@@ -272,8 +274,8 @@ impl Connector {
         }
     }
 
-    /// Treats as ended each of `channel_ids`, the local channels of conversations hosted by other
-    /// sites, that no longer exists in Asterisk.
+    /// Reconciles the local channels of conversations hosted by other sites with Asterisk. Each of
+    /// `channel_ids` that no longer exists is treated as ended.
     pub(super) fn reconcile_remote_channels(
         &mut self,
         channel_ids: &[String],
@@ -289,9 +291,9 @@ impl Connector {
             .schedule(Instant::now() + REMOTE_REPORT_TIMEOUT, Scheduled::CheckRemoteCall(ended));
     }
 
-    /// Checks a conversation hosted by another site that has ended on a local phone. If that site's
-    /// connector is gone, ends the conversation on the agent's behalf, or releases its callback for
-    /// another site to place.
+    /// Follows up on a conversation that has ended on a local phone but is hosted by another site.
+    /// If that site's connector is gone, ends the conversation on the agent's behalf. A callback is
+    /// instead released for another site to place.
     pub(super) fn end_remote_call(&self, ended: EndedConversation) {
         let cluster = self.cluster.clone();
         self.spawn_request(async move {
@@ -328,8 +330,8 @@ impl Connector {
         });
     }
 
-    /// Reports the ready `agent` as busy on the phone if the cluster does not know of
-    /// `conversation`, which another site hosts on the agent's `phone`.
+    /// Reports the ready `agent` as busy if the cluster does not know of `conversation`. The
+    /// conversation is on the agent's `phone`, and another site hosts it.
     pub(super) fn check_remote_call(
         &self,
         agent: String,
@@ -358,10 +360,11 @@ impl Connector {
         self.timeline.schedule(Instant::now() + REMOTE_REPORT_TIMEOUT, Scheduled::ReleaseAgents);
     }
 
-    /// After Asterisk has exited, ends its conversations in the cluster, retrying until none is
-    /// left, and releases its callbacks for another site to place. Conversations that the cluster
-    /// attributes to this connector's principal but that are unknown here are left alone: they
-    /// belong to a replacement machine.
+    /// Ends this connector's conversations in the cluster after Asterisk has exited, retrying until
+    /// none is left. Releases its callbacks for another site to place.
+    ///
+    /// Conversations unknown to this connector are left alone, even if they are under its
+    /// principal. They belong to a replacement machine.
     pub(super) fn release_agents_after_exit(&self) {
         let own: HashSet<String> = self.calls.keys().cloned().collect();
         let called: Vec<Conversation> = self.calls.values().filter_map(active_callback).collect();
@@ -419,9 +422,9 @@ impl ClusterAccess {
     }
 }
 
-/// Returns whether the report that a callback has lost its channel needs no retry. A `wrong-state`
-/// rejection means that the cluster has not yet detected the loss of the connector that placed the
-/// call.
+/// Returns whether `result` is final, so that the report of a callback's lost channel needs no
+/// retry. A `wrong-state` rejection is not final: the cluster has not yet detected the loss of the
+/// connector that placed the call.
 fn is_settled<T>(result: &Result<T, ClientError>) -> bool {
     match result {
         Err(ClientError::Refused { code, .. }) => code != "wrong-state",

@@ -5,8 +5,9 @@
 
 use tokio::time::Instant;
 
-/// The command whose response from the cluster is being handled, with the time of the event that it
-/// reports, such as a hang-up. If the command is retried, it keeps that original time.
+/// Preserves a command's original timestamp across a retry. Holds the command while its response
+/// from the cluster is being handled. The timestamp is when the reported event, such as a hang-up,
+/// occurred.
 #[derive(Debug)]
 pub(super) struct Retry<C>(Option<(C, Instant)>);
 
@@ -23,8 +24,8 @@ impl<C> From<Option<(C, Instant)>> for Retry<C> {
 }
 
 impl<C: PartialEq> Retry<C> {
-    /// Returns when the event that `command` reports to the cluster, such as a hang-up, occurred:
-    /// the original time if the command is being retried, and otherwise now.
+    /// Returns the timestamp for the event that `command` reports, such as a hang-up. A retried
+    /// command keeps its original timestamp. Any other command gets the current time.
     pub fn event_time(&self, command: &C) -> Instant {
         let retried = self.0.as_ref().filter(|(answered, _)| answered == command);
         retried.map_or_else(Instant::now, |(_, happened)| *happened)

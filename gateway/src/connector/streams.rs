@@ -19,9 +19,9 @@ pub(super) struct Streams {
     /// event that it reports, such as a hang-up.
     in_flight: BTreeMap<u64, (Command, Instant)>,
     retry: Retry<Command>,
-    /// When each caller hung up, by contact id, until the cluster confirms the hang-up. A hang-up
-    /// that reaches the cluster before the caller's enqueue command is rejected, and is later
-    /// reported again with this original time.
+    /// The time of each caller's hang-up, by contact id, kept until the cluster confirms it. The
+    /// cluster rejects a hang-up that arrives before the caller's enqueue command. The hang-up is
+    /// then resent with its original time.
     hang_ups: BTreeMap<String, Instant>,
 }
 
@@ -81,8 +81,8 @@ impl Streams {
         self.delivered.current = index;
     }
 
-    /// Returns whether the cluster event at Raft log `index` is a duplicate, already delivered by
-    /// the streams that the current ones replaced.
+    /// Returns whether the cluster event at Raft log `index` is a duplicate. It is if the previous
+    /// streams delivered it before they were replaced.
     pub fn is_repeated(&self, index: u64) -> bool {
         index < self.delivered.previous
     }
@@ -104,15 +104,15 @@ impl Streams {
     }
 }
 
-/// The Raft log indexes up to which the connector's current and previous streams have delivered
-/// cluster events. Used to skip duplicates after the streams are replaced.
+/// Tracks how far the connector's current and previous streams have delivered cluster events, as
+/// Raft log indexes. Used to skip duplicates after the streams are replaced.
 #[derive(Debug, Default)]
 struct DeliveredIndexes {
     /// The cluster epoch to which the log indexes belong. A recovery or restore starts a new epoch.
     epoch: Option<u64>,
     /// The log index of the last cluster event delivered by the current streams.
     current: u64,
-    /// The log index of the last cluster event delivered by the streams that the current ones
+    /// The log index of the last cluster event delivered by the previous streams, before they were
     /// replaced.
     previous: u64,
 }

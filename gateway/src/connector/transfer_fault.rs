@@ -41,8 +41,8 @@ pub(super) enum TransferFault {
     /// Asterisk's version has been requested with this request id. Until the response arrives, the
     /// transfer crash bug (asterisk/asterisk#2021) is assumed present.
     Checking(u64),
-    /// Asterisk does not have the transfer crash bug (asterisk/asterisk#2021), so it can leave
-    /// transfers to the connector.
+    /// Asterisk does not have the transfer crash bug (asterisk/asterisk#2021), so the connector can
+    /// safely handle phone transfers.
     Absent,
     /// Asterisk has the transfer crash bug (asterisk/asterisk#2021), and existing channels may
     /// still use the transfer handling that triggers it.
@@ -104,8 +104,9 @@ impl Connector {
         true
     }
 
-    /// Rewrites a request so that Asterisk performs a new channel's transfers itself, if it may
-    /// have the bug that crashes it on transfers left to the application.
+    /// Applies the workaround for Asterisk's transfer crash bug (asterisk/asterisk#2021) to
+    /// `request`, if the bug may be present. Asterisk then performs the new channel's transfers
+    /// itself. Leaving them to the Stasis application would trigger the crash.
     pub(super) fn apply_transfer_workaround(&self, request: Request) -> Request {
         match self.asterisk.transfer_fault {
             TransferFault::Absent => request,
@@ -165,10 +166,11 @@ impl Connector {
         }
     }
 
-    /// Handles a channel that Asterisk sent to the Stasis application while performing a phone's
-    /// blind transfer. If the channel leads to another site that hosts the customer, submits the
-    /// transfer. Otherwise the customer is local, and the channel is a stand-in for the phone that
-    /// ends without further action.
+    /// Handles a channel that entered the Stasis application through a phone's blind transfer.
+    ///
+    /// If another site hosts the customer, the channel leads to that site, and the transfer is
+    /// submitted to the cluster. If the customer is local, the channel is only a stand-in for the
+    /// phone, and ends without further action.
     pub(super) fn on_channel_transferred(&mut self, transferred_channel: &Channel) {
         if is_customer_channel(transferred_channel) {
             let (source_channel, to) =

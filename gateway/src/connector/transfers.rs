@@ -37,18 +37,18 @@ use crate::numbers::{is_dialable, is_keypad_number};
 
 /// The window for deduplicating transfer events, since Asterisk reports each transfer twice.
 const DUPLICATE_EVENT_WINDOW: Duration = Duration::from_millis(500);
-/// How long a transfer waits for the phone's consultation channel to end after hanging it up. The
-/// transfer then proceeds regardless.
+/// How long a transfer waits for the consultation channel to end after the connector hangs it up.
+/// The transfer then proceeds regardless.
 const CALL_END_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long a phone has to hang up after being notified that its transfer succeeded. The connector
 /// then hangs up the channel itself.
 pub(super) const HANG_UP_TIMEOUT: Duration = Duration::from_millis(500);
-/// How long a transfer waits, just after the connector has started, for the session of a phone-only
-/// target agent to be restored. Shorter than the transfer timeout.
+/// How long a transfer waits for the target agent's session to be restored. Applies to phone-only
+/// agents, just after the connector has started. Shorter than the transfer timeout.
 const AGENT_RESTORE_TIMEOUT: Duration = Duration::from_secs(3);
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
-/// How long Asterisk has to join the two calls on a transferring phone, before the connector hangs
-/// up the channel that the transfer makes redundant.
+/// How long Asterisk has to join a phone's two calls in an attended transfer. The connector then
+/// hangs up the channel that is no longer needed.
 const JOIN_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// The outcome of a call transfer that an agent requested from the phone (SIP REFER).
@@ -59,8 +59,8 @@ pub(super) struct TransferOutcome {
     call: Option<String>,
     /// The contact id and offer token of the conversation being transferred.
     conversation: Conversation,
-    /// The dialled number, if the connector must transfer the call to it without the cluster.
-    /// `None` if the cluster handles the transfer, or the transfer failed.
+    /// The dialled number, if the connector must transfer the call itself. `None` if the cluster
+    /// handles the transfer, or the transfer failed.
     to: Option<String>,
     /// The channel on which the agent consulted the transfer target, or `None` for a blind
     /// transfer.
@@ -70,8 +70,8 @@ pub(super) struct TransferOutcome {
     is_accepted: bool,
 }
 
-/// A call transfer that an agent's phone has requested, kept so that Asterisk's duplicate reports
-/// of it can be recognised.
+/// A call transfer requested by an agent's phone. It is kept to recognise Asterisk's duplicate
+/// reports of the transfer.
 #[derive(Debug)]
 struct PendingTransfer {
     to: String,
@@ -107,8 +107,9 @@ pub(super) struct Transfers {
     /// Senders that wake a waiting transfer when its consultation channel ends, keyed by that
     /// channel's id.
     end_waiters: HashMap<String, oneshot::Sender<()>>,
-    /// Tracks phones that called a queue on another person's behalf and then transferred that
-    /// person into the call. Maps the phone's channel id to that person's channel id.
+    /// Tracks callers who were transferred into a queue by a third party. The third party's phone
+    /// called the queue first, on the caller's behalf. Maps that phone's channel id to the caller's
+    /// channel id.
     connected: HashMap<String, String>,
     pub early_hang_ups: EarlyHangUps,
     pub channel_ends: ChannelEnds,
@@ -154,8 +155,8 @@ impl Transfers {
         Some(second)
     }
 
-    /// Handles the end of a consultation channel. Returns the channel of the transferring phone, if
-    /// notifying it of the transfer's success was deferred until now.
+    /// Handles the end of a consultation channel. If a transferring phone's success notification
+    /// was waiting for this, returns that phone's channel id.
     fn on_consult_channel_ended(&mut self, consult_channel: &str) -> Option<String> {
         self.consult_channels.retain(|_, channel| channel != consult_channel);
         self.to_notify.remove(consult_channel)
@@ -218,8 +219,8 @@ impl Connector {
     }
 
     /// Handles an attended transfer in which Asterisk replaces the phone's channel `channel_id`
-    /// with `replacement`, which leads to the other party of the phone's second call. Asterisk
-    /// reports the transfer afterwards, if `replacement` still exists.
+    /// with `replacement`. The replacement leads to the other party of the phone's second call.
+    /// Asterisk reports the transfer afterwards, if `replacement` still exists.
     ///
     /// If the phone had called a queue on another person's behalf, that person becomes the
     /// contact's caller. If the phone is an agent's, the agent's customer is transferred.
@@ -337,9 +338,9 @@ impl Connector {
         }
     }
 
-    /// Resolves a number dialled for a transfer to a queue, or to the agent at that phone at any
-    /// site. Yields `None` if it is neither. In an attended transfer, `consulted` is the phone or
-    /// trunk that the consultation call reached.
+    /// Resolves the number dialled for a transfer to its target. The target is a queue, or the
+    /// agent who uses that extension at any site. Yields `None` if it is neither. In an attended
+    /// transfer, `consulted` is the phone or trunk that the consultation call reached.
     pub(super) fn resolve_target(
         &mut self,
         dialled: &str,
@@ -429,8 +430,9 @@ impl Connector {
         }
     }
 
-    /// Handles the end of any Asterisk channel: resumes a transfer that was waiting for it, and
-    /// schedules the removal of a transfer requested on it.
+    /// Updates the pending transfers when an Asterisk channel ends. Resumes any transfer that was
+    /// waiting for the channel to end. If a transfer was requested on the channel, schedules its
+    /// removal.
     pub(super) fn on_transfer_channel_ended(&mut self, channel_id: &str) {
         self.on_consult_channel_ended(channel_id);
         if self.transfers.on_channel_ended(channel_id) {

@@ -34,10 +34,11 @@ use crate::contact::{CALLBACK_ATTRIBUTE, channel, decode_attributes};
 use crate::numbers::NumberPlan;
 use crate::outbound::{OutboundClient, Post, Secret};
 
-/// Maximum concurrent CRM lookups. Further contacts proceed without one.
+/// Maximum number of concurrent CRM lookups. Beyond this limit, new contacts are enqueued without a
+/// lookup.
 const LOOKUPS_MAX: usize = 256;
-/// Maximum size of a CRM lookup response, sized for 4,096 bytes of contact attributes, each byte
-/// possibly escaped as `\u0000`, plus a margin.
+/// Maximum size of a CRM lookup response. It fits 4,096 bytes of contact attributes even if JSON
+/// escapes every byte as `\u0000`.
 const RESPONSE_BYTES_MAX: usize = 32 << 10;
 /// How long a new contact waits for the queues' CRM settings to be loaded, just after the gateway
 /// has started. The contact then proceeds without a CRM lookup.
@@ -76,15 +77,15 @@ pub(crate) struct Crm {
 #[derive(Debug)]
 pub(crate) struct EnrichedContact {
     pub contact: stored::Enqueue,
-    /// The enqueue command without the CRM's additions, used as a fallback if the cluster rejects
-    /// the enriched command. `None` if the CRM added nothing.
+    /// The enqueue command as it was before the CRM lookup, or `None` if the CRM added nothing. It
+    /// is the fallback if the cluster rejects the enriched command.
     pub original: Option<stored::Enqueue>,
 }
 
 impl EnrichedContact {
-    /// Returns the contact to enqueue again after the cluster rejected it with the message
-    /// `rejection`. If the message names an unknown agent or skill that the CRM added, only that is
-    /// removed. Otherwise all of the CRM's additions are dropped.
+    /// Returns the contact to retry with after the cluster has rejected its enqueue. If the error
+    /// message `rejection` names an unknown agent or skill that the CRM added, only that agent or
+    /// skill is removed. Otherwise all of the CRM's additions are dropped.
     pub fn fallback_after_rejection(self, rejection: &str) -> Self {
         let Self { mut contact, original } = self;
         let Some(original) = original else { return Self { contact, original: None } };
@@ -165,8 +166,8 @@ impl Crm {
         *self.number_plans.lock().unwrap_or_else(PoisonError::into_inner) = plans.collect();
     }
 
-    /// Returns a customer's telephone number as the cluster will normalise it for a contact at
-    /// `site`, or `None` to leave it unchanged.
+    /// Normalises a customer's telephone number in the same way as the cluster does for contacts at
+    /// `site`. Returns `None` if the number should stay unchanged.
     fn normalise_number(
         &self,
         number: &str,
@@ -200,8 +201,8 @@ impl Crm {
         self.rules.borrow().as_ref().is_none_or(has_lookup)
     }
 
-    /// Returns the origins, such as `https://crm.example`, of the CRM pages (screen pops) that the
-    /// agent workspace shows in a frame.
+    /// Returns the origins of the CRM screen pops that the agent workspace embeds in an iframe,
+    /// such as `https://crm.example`.
     pub fn frame_origins(&self) -> BTreeSet<String> {
         let rules = self.rules.borrow().clone().unwrap_or_default();
         let pages = rules.values().filter_map(|of| of.page.as_ref());

@@ -15,8 +15,8 @@ use crate::numbers::NumberPlan;
 
 /// The skill level required when a CRM response lists a skill without a level.
 const DEFAULT_SKILL_LEVEL: u64 = 1;
-/// The contact attributes that the telephone trunk supplies (calling and called number), which a
-/// CRM response may not override.
+/// The names of the contact attributes for the calling and called number. The trunk supplies these
+/// numbers, so a CRM response may not override them.
 const TRUNK_ATTRIBUTES: [&str; 2] = ["from", "to"];
 
 /// Applies a CRM response to a contact. Also returns a description of each invalid field.

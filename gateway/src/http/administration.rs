@@ -16,15 +16,16 @@ use super::extract::idempotency_key;
 use super::problem::Problem;
 use super::request_context::RequestContext;
 
-/// The rejection code for a request id that the cluster has already seen.
+/// The error code with which the cluster rejects a duplicate request id.
 const REQUEST_REUSED: &str = "request-reused";
-/// The separator that introduces a deadline, in log time, in an `Idempotency-Key`:
-/// `"8e03978e";until=1797877800000`. Keys may have parameters (RFC 9651). Older gateways treat them
-/// as part of the key, so retries are still recognised there.
+/// The separator between an `Idempotency-Key` and its optional deadline, as in
+/// `"8e03978e";until=1797877800000`. The deadline is an RFC 9651 parameter, in milliseconds on the
+/// cluster's log clock. Older gateways treat it as part of the key, so they still recognise
+/// retries.
 const DEADLINE_PARAMETER: &str = "\";until=";
 
-/// The idempotency key and deadline that an HTTP request shares with its retries. The default value
-/// has neither, so the request is never treated as a retry.
+/// The idempotency key and deadline of an HTTP request. Retries of the request carry the same
+/// values. The default has no key and no deadline; such a request is never treated as a retry.
 #[derive(Default)]
 pub(super) struct Idempotency {
     /// The `Idempotency-Key` header concatenated with the request's method, URI and body, or `None`
@@ -45,8 +46,9 @@ impl Idempotency {
         Ok(Self { fingerprint, deadline_ms })
     }
 
-    /// Derives the cluster request id from the idempotency key and the credentials `owner`, so that
-    /// all retries share one id. Returns `None` if there is no idempotency key.
+    /// Derives a cluster request id from the idempotency key and the client's credentials, `owner`.
+    /// All retries of a request therefore get the same id. Returns `None` if there is no
+    /// idempotency key.
     fn id(&self, owner: &Bearer) -> Option<Bytes> {
         let derived = owner.derive(self.fingerprint.as_ref()?);
         // The derived value is always hexadecimal.
@@ -61,8 +63,8 @@ pub(super) struct CommittedChange {
     pub is_repeat: bool,
 }
 
-/// Returns the `too-late` error for a request that reached the gateway after its deadline, for
-/// example because the client's machine was suspended.
+/// Returns the `too-late` error for a request that arrived after its deadline. This can happen if
+/// the client's machine was suspended.
 pub(super) fn deadline_exceeded() -> ClientError {
     let (code, message) =
         ("too-late".to_owned(), "the request arrived too late and was not executed".to_owned());
@@ -70,9 +72,9 @@ pub(super) fn deadline_exceeded() -> ClientError {
 }
 
 impl RequestContext {
-    /// Submits an administrative command to the cluster, with `reason` for the audit log. If an
-    /// earlier attempt with the same idempotency key was committed, returns that outcome instead.
-    /// Otherwise fails if the request's deadline has passed.
+    /// Submits an administrative command to the cluster. `reason` goes into the audit log. A retry
+    /// of a committed command returns the original outcome. Any other request fails if its deadline
+    /// has passed.
     pub async fn commit(
         &self,
         idempotency: &Idempotency,

@@ -37,8 +37,8 @@ pub(super) enum Wanted {
 }
 
 impl Wanted {
-    /// Returns the command that makes `agent` ready, not ready or logged out, as a supervisor
-    /// requested. `reason` is shown to an agent who is made not ready.
+    /// Builds the command for a supervisor's request to make `agent` ready, not ready or logged
+    /// out. An agent who is made not ready sees `reason`.
     pub fn command(self, agent: String, reason: String) -> Command {
         match self {
             Self::Ready => Command::SetReady(SetReady { agent }),

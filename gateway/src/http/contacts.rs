@@ -38,10 +38,9 @@ const DEFAULT_SKILL_LEVEL: u32 = 1;
 /// The contact attributes that hold a customer's phone number and are normalised. The `customer`
 /// attribute is excluded, since it may hold a customer id.
 const NUMBER_ATTRIBUTES: [&str; 2] = ["from", CALLBACK_ATTRIBUTE];
-/// How long after a contact was enqueued an identical `PUT` counts as a retry after a lost
-/// response. A later `PUT` is taken as a new message from the customer. The window exceeds the
-/// timeout of RPCs to the cluster, so that a slow first attempt is never mistaken for a new
-/// message.
+/// The period after an enqueue in which an identical `PUT` of the contact counts as a retry. A
+/// later `PUT` counts as a new message from the customer. The period exceeds the cluster RPC
+/// timeout, so a slow first attempt is never mistaken for a new message.
 const RETRY_WINDOW: Duration = Duration::from_secs(60);
 const _: () = assert!(CALL_TIMEOUT.as_secs() < RETRY_WINDOW.as_secs());
 
@@ -145,8 +144,8 @@ impl PutIn {
 /// The cluster's reply to a command that enqueues a contact.
 struct EnqueueReply {
     reply: Reply,
-    /// If the request repeated the enqueue of a contact that has since closed, the time since the
-    /// original enqueue. Otherwise `None`.
+    /// The time since the contact was first enqueued. Set only if this request was a duplicate and
+    /// the contact has already closed.
     replay_age: Option<Duration>,
 }
 
@@ -189,9 +188,9 @@ impl NewContact {
 }
 
 impl RequestContext {
-    /// Creates a contact with the id that the API client chose. Repeating the request is
-    /// idempotent. However, if the contact has closed and `RETRY_WINDOW` has passed, the repeat is
-    /// taken as a new customer message and rejected, since no agent would receive it.
+    /// Creates a contact with an id chosen by the API client. Retries are idempotent. A duplicate
+    /// request is rejected if the contact has closed and `RETRY_WINDOW` has passed. Such a request
+    /// is assumed to be a new customer message, which no agent would receive.
     pub async fn put_contact(
         &self,
         crm: &Crm,
@@ -378,9 +377,9 @@ impl RequestContext {
     }
 }
 
-/// Normalises the customer's telephone numbers in a contact's attributes to E.164, so that each
-/// customer has one identity on all channels. An API client may act for any site, so a number whose
-/// area code cannot be determined is left unchanged.
+/// Normalises the customer's telephone numbers in a contact's attributes to E.164. This gives each
+/// customer one identity on all channels. A number is left unchanged if its area code cannot be
+/// determined, since an API client may act for any site.
 fn normalise_numbers(enqueue: stored::Enqueue, numbers: &NumberPlan) -> stored::Enqueue {
     let site = enqueue.site.as_deref().unwrap_or_default();
     let mut all = stored::Attributes::decode(&*enqueue.attributes).unwrap_or_default();
@@ -400,8 +399,8 @@ fn normalise_numbers(enqueue: stored::Enqueue, numbers: &NumberPlan) -> stored::
     stored::Enqueue { asked_for, attributes: all.encode_to_vec().into(), ..enqueue }
 }
 
-/// Reads the gRPC metadata of an enqueue response. If the request repeated the enqueue of a contact
-/// that has since closed, returns the time since the original enqueue.
+/// Returns the time since a contact was first enqueued, from the gRPC metadata of an enqueue
+/// response. Returns `None` unless the request was a duplicate and the contact has already closed.
 fn age_if_closed(metadata: &MetadataMap) -> Option<Duration> {
     let age = metadata.get(CONTACT_OVER)?.to_str().ok()?;
     age.parse().ok().map(Duration::from_millis)

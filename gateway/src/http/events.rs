@@ -21,8 +21,8 @@ use serde::{Serialize, Serializer};
 use super::problem::Problem;
 use super::views::{self, Record, Time, format_time, word};
 
-/// The event kinds that an event stream carries if the client sets no filter, each with its name in
-/// the `about` query parameter.
+/// The event kinds that an API event stream carries by default. Each is paired with its name in the
+/// `about` query parameter, which filters the stream.
 const DEFAULT_KINDS: [(&str, Kind); 2] = [("contact", Kind::Contact), ("agent", Kind::Agent)];
 
 /// An API client's subscription to the event stream: the log position to resume after, and the
@@ -58,7 +58,8 @@ impl Subscription {
     }
 }
 
-/// Formats a log position as used in `Last-Event-ID`.
+/// Formats a position in the cluster's log as a server-sent event id, `<epoch>-<index>`. Clients
+/// resume a stream by sending this id in `Last-Event-ID`.
 pub(super) fn format_event_id(token: api::Token) -> String {
     format!("{}-{}", token.epoch, token.index)
 }
@@ -175,8 +176,8 @@ impl<'a> CloudEvent<'a> {
     }
 }
 
-/// Returns the events of a log entry that are exposed to API clients, each paired with its
-/// CloudEvent representation.
+/// Converts the events of a log entry to CloudEvents, and returns each original with its
+/// conversion. Events that are not exposed to API clients are skipped.
 pub(super) fn cloud_events<'a>(
     watch_entry: &'a WatchEntry,
     token: api::Token,
@@ -202,13 +203,13 @@ pub(super) fn cloud_events<'a>(
     events.collect()
 }
 
-/// Formats a server-sent `checkpoint` message, which advances the client's `Last-Event-ID` when
-/// there are no events to send.
+/// Formats a server-sent `checkpoint` message. It advances the client's `Last-Event-ID` when there
+/// are no events to send.
 ///
-/// The message has data because some libraries, such as Node's `eventsource`, otherwise ignore its
-/// `id`. The data is a CloudEvent, for clients that decode every message. The event name keeps the
-/// message from `onmessage` handlers. No space follows `data:`, so scripts that select lines
-/// beginning with `data: ` see only contact and agent events.
+/// The message carries data because some libraries, such as Node's `eventsource`, otherwise ignore
+/// its `id`. The data is a CloudEvent, since some clients decode every message. The message has an
+/// event name, so `onmessage` handlers do not receive it. No space follows `data:`, so scripts that
+/// match `data: ` skip checkpoints.
 pub(super) fn checkpoint(token: api::Token, source: &str) -> String {
     let position = format_event_id(token);
     let event = serde_json::json!({
@@ -223,8 +224,8 @@ pub(super) fn checkpoint(token: api::Token, source: &str) -> String {
     format!("event: checkpoint\nid: {position}\ndata:{event}\n\n")
 }
 
-/// Formats a log entry's events as server-sent events, or a checkpoint if the entry has no events.
-/// Returns `None` if it has only events that are not exposed to API clients.
+/// Formats a log entry as server-sent events. An entry without events becomes a `checkpoint`
+/// message. Returns `None` if all of the entry's events are hidden from API clients.
 pub(super) fn format_entry(
     watch_entry: &WatchEntry,
     token: api::Token,

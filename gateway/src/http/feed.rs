@@ -33,8 +33,8 @@ use super::watch_source::{WatchAttempt, WatchSource};
 const KEEP_ALIVE_INTERVAL: Duration = Duration::from_secs(1);
 /// The keep-alive: an SSE comment, which clients ignore.
 const KEEP_ALIVE: &str = ":\n\n";
-/// Overall timeout, across all nodes, for opening the event watch behind a client's event stream.
-/// Long enough for the loss of a site and a leader election.
+/// Total timeout for subscribing to the cluster's events on behalf of an API client. It covers the
+/// attempts on all nodes, and is long enough to outlast a site failure and a leader election.
 const WATCH_START_TIMEOUT: Duration = Duration::from_secs(15);
 /// Delay before retrying to open an event watch, after every node has failed.
 const RETRY_DELAY: Duration = Duration::from_millis(200);
@@ -50,7 +50,7 @@ struct EventFeed {
     source: WatchSource,
     watch: Watch,
     client: mpsc::Sender<String>,
-    /// When the next keep-alive is due.
+    /// When the next keep-alive comment is due on the server-sent event stream.
     keep_alive_at: Instant,
     deadline: Instant,
     _permit: Permit<PublicKey>,
@@ -80,8 +80,8 @@ pub(super) async fn open(
     Ok(event_stream(events))
 }
 
-/// Opens an event watch after the cursor `after` on the first node that can serve it. Retries for
-/// up to `WATCH_START_TIMEOUT`, to outlast a leader election.
+/// Subscribes to the cluster's events after the log position `after`, on the first node that
+/// accepts the subscription. Retries for up to `WATCH_START_TIMEOUT`, to outlast a leader election.
 async fn start_watch(source: &WatchSource, after: Option<api::Token>) -> Result<Watch, Problem> {
     let until = Instant::now() + WATCH_START_TIMEOUT;
     loop {
@@ -101,9 +101,9 @@ async fn start_watch(source: &WatchSource, after: Option<api::Token>) -> Result<
 }
 
 impl EventFeed {
-    /// Sends `first_message` and then events to the client, until the stream's lifetime expires, no
-    /// node can serve the watch, or the client is too slow. The client is then expected to
-    /// reconnect.
+    /// Streams server-sent events to the client, beginning with `first_message`. Stops when the
+    /// stream's lifetime expires, no node can supply events, or the client is too slow. The client
+    /// is then expected to reconnect.
     async fn run(mut self, first_message: String) {
         let mut text = Some(first_message);
         while let Some(next) = text {
@@ -142,8 +142,8 @@ impl EventFeed {
         None
     }
 
-    /// Resumes the event watch on another node, sending keep-alives in the meantime. Returns `None`
-    /// if no node can serve it.
+    /// Resumes the subscription to the cluster's events on another node. The HTTP client receives
+    /// keep-alives in the meantime. Returns `None` if no node accepts the subscription.
     async fn fail_over(&mut self) -> Option<()> {
         let watch = {
             let mut starting = pin!(start_watch(&self.source, Some(self.watch.token())));

@@ -29,8 +29,8 @@ pub(super) const HEADERS_MAX: usize = 64;
 /// Timeout for receiving an HTTP request's headers. Also serves as the idle timeout between
 /// requests on a connection.
 pub(super) const HEAD_TIMEOUT: Duration = Duration::from_secs(30);
-/// Maximum size of a request body, sized for 4,096 bytes of contact attributes, each byte possibly
-/// escaped as `\u0000`, plus a margin.
+/// Maximum size of an HTTP request body. It fits 4,096 bytes of contact attributes even if JSON
+/// escapes every byte as `\u0000`.
 pub(super) const BODY_BYTES_MAX: usize = 32 << 10;
 /// Timeout for receiving an HTTP request body.
 pub(super) const BODY_TIMEOUT: Duration = Duration::from_secs(10);
@@ -44,11 +44,12 @@ pub(super) const TCP_ACK_TIMEOUT: Duration = Duration::from_secs(10);
 pub(super) const CONNECTION_TIMEOUT: Duration = Duration::from_secs(2 * 3_600);
 /// Maximum number of concurrent event streams per API key.
 pub(super) const STREAMS_PER_KEY_MAX: usize = 8;
-/// Maximum number of concurrent API event streams on this gateway. They share one node connection,
-/// on which the node accepts 256 concurrent gRPC calls.
+/// Maximum number of concurrent API event streams on this gateway. All streams share one connection
+/// to a node, and a node accepts 256 concurrent gRPC calls per connection.
 pub(super) const STREAMS_MAX: usize = 200;
-/// Maximum number of concurrent agent workspace streams: one for each of 2,500 agents, plus
-/// headroom for failover from a lost site and for streams about to end.
+/// Maximum number of concurrent agent workspace event streams. It allows one stream for each of
+/// 2,500 agents. The rest is headroom for failover from a lost site and for streams that are
+/// closing.
 pub(super) const WORKSPACES_MAX: usize = 4_000;
 /// Maximum number of concurrent agent workspace event streams per sign-in session. More than one
 /// can overlap briefly, but each new stream ends the earlier ones.
@@ -68,38 +69,40 @@ pub(super) const SIGN_IN_PERMIT_TIMEOUT: Duration = Duration::from_secs(30);
 pub(super) const RENEWALS_MAX: usize = 64;
 /// How long a session's revalidation with the OpenID provider waits for a concurrency permit.
 pub(super) const RENEWAL_PERMIT_TIMEOUT: Duration = Duration::from_secs(5);
-/// Maximum number of concurrent cluster lookups of sign-in sessions that this gateway has not
-/// validated yet. This replaces a rate limit, since all users of a lost site fail over at once. It
-/// still protects the leader from floods of forged session secrets.
+/// Maximum number of concurrent cluster lookups to validate unknown sign-in sessions. It protects
+/// the leader from floods of forged session secrets. A rate limit would not suit, because all users
+/// of a lost site fail over at once.
 pub(super) const SESSION_LOOKUPS_MAX: usize = 64;
-/// How long a request with a sign-in session that this gateway has not validated yet waits for a
-/// permit to look the session up.
+/// How long a request waits for a concurrency permit to validate its sign-in session with the
+/// cluster. Applies only to sessions that this gateway has not validated yet.
 pub(super) const SESSION_LOOKUP_WAIT: Duration = Duration::from_secs(5);
-/// Maximum number of concurrent report requests, which bounds memory use. A report can have 100,000
-/// rows, which take 100 MB in total, or 200 MB with a comparison period. A large report holds its
-/// permit until it is nearly sent.
+/// Maximum number of concurrent report requests, which bounds memory use. A report of the maximum
+/// 100,000 rows takes 100 MB, or 200 MB with a comparison period. A large report counts towards the
+/// limit until it has almost been sent.
 pub(super) const REPORTS_MAX: usize = 2;
 /// Timeout for downloading a report: enough for 100 MB at 3 Mbit/s, or 200 MB at 6 Mbit/s.
 pub(super) const REPORT_DOWNLOAD_TIMEOUT: Duration = Duration::from_secs(300);
 /// How long a report request waits for a concurrency permit.
 pub(super) const REPORT_PERMIT_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// The token bucket cost of one request, which limits each API key to 100 requests per second.
+/// The rate limiter's charge for one request, as token bucket refill time. It limits each API key
+/// to 100 requests per second.
 const REQUEST_COST: Duration = Duration::from_millis(10);
-/// The token bucket cost of one request with a key not yet validated on this gateway, which limits
-/// all such keys together to 20 requests per second. Each such request costs the leader a lookup,
-/// even for a forged key.
+/// The rate limiter's charge for a request whose API key this gateway has not validated yet. All
+/// such keys share one token bucket of 20 requests per second. The limit protects the leader, which
+/// must look up each of these keys, even a forged one.
 const UNKNOWN_KEY_COST: Duration = Duration::from_millis(50);
-/// The token bucket cost of a request with an invalid API key or session, which limits each source
-/// address to 50 such requests per second. Further ones are rejected without querying the leader.
-/// The limit allows for an office whose sessions expired overnight, where each open page sends one
-/// or two such requests.
+/// The rate limiter's charge for a request with an invalid API key or session. It limits each
+/// source address to 50 authentication failures per second. Further requests are rejected without
+/// querying the leader. The limit allows for a whole office whose sessions expired overnight: each
+/// open page then causes one or two failures.
 const REJECTION_COST: Duration = Duration::from_millis(20);
-/// The rate limiter's burst allowance, as time. It equals 200 requests per API key, 40 requests for
-/// all unvalidated keys together, and 100 authentication failures per address.
+/// The capacity of each rate-limiting token bucket, as refill time. It allows bursts of 200
+/// requests per API key, 40 requests for all unvalidated keys together, and 100 authentication
+/// failures per address.
 const BURST: Duration = Duration::from_secs(2);
-/// Maximum number of validated API keys, and of addresses with authentication failures, that the
-/// rate limiter tracks.
+/// Maximum size of each of the rate limiter's two tables. One table holds validated API keys; the
+/// other holds addresses with authentication failures.
 const KEYS_MAX: usize = 16_384;
 
 /// Whether an HTTP request is a read or a write, for rate limiting. Each class has its own token
@@ -144,12 +147,11 @@ impl TokenBucket {
 pub(super) struct RateLimiter(Mutex<UsageState>);
 
 struct UsageState {
-    /// The token buckets, one for reads and one for writes, of each API key or session that the
-    /// cluster has accepted.
+    /// The token buckets of each validated API key or session: one for reads and one for writes.
     accepted: HashMap<PublicKey, [TokenBucket; 2]>,
     unknown_keys: TokenBucket,
-    /// The token bucket that limits authentication failures, for each source address that has sent
-    /// an invalid API key or session.
+    /// The token buckets that limit authentication failures, by source address. An address is added
+    /// when it sends an invalid API key or session.
     rejected: HashMap<IpAddr, TokenBucket>,
 }
 
@@ -224,8 +226,8 @@ impl RateLimiter {
         }
     }
 
-    /// Records that the cluster has rejected an API key or session: forgets that it was valid, and
-    /// charges an authentication failure to the address `source`.
+    /// Records that the cluster has rejected an API key or session. The key no longer counts as
+    /// validated, and the address `source` is charged for an authentication failure.
     pub fn refuse(&self, key: &PublicKey, source: IpAddr) {
         let UsageState { accepted, rejected, .. } = &mut *self.lock_state();
         accepted.remove(key);

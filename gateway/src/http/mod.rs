@@ -127,8 +127,8 @@ struct Server {
 /// The client of an HTTP connection: its IP address and whether it has authenticated.
 struct RemotePeer {
     address: IpAddr,
-    /// The permit that counts this connection towards its source address's limit of unauthenticated
-    /// connections. `None` once the client has authenticated.
+    /// This connection's permit under the per-address limit on unauthenticated connections. `None`
+    /// once the client has authenticated.
     unauthenticated_permit: Mutex<Option<Permit<IpAddr>>>,
 }
 
@@ -146,9 +146,9 @@ impl RemotePeer {
 }
 
 impl HttpServer {
-    /// Binds the listener and discovers the cluster's nodes, preferring those at `site`. `side`
-    /// selects whether web app users' requests go to the cluster or, in island mode, to the site's
-    /// island.
+    /// Binds the HTTP listener and discovers the cluster's nodes, preferring those at `site`.
+    /// `side` reports whether the site is in island mode. If so, web app requests go to the local
+    /// island instead of the cluster.
     ///
     /// # Errors
     ///
@@ -330,8 +330,9 @@ impl Server {
     }
 }
 
-/// Returns the address under which a client's connections are counted for per-address limits: its
-/// IPv4 address, or its IPv6 /64 prefix, since one subscriber holds a whole /64 (RFC 6177).
+/// Returns the key that identifies a client in per-address connection limits. For IPv4, this is the
+/// address itself. For IPv6, it is the /64 prefix, since one subscriber holds a whole /64 (RFC
+/// 6177).
 fn connection_limit_key(address: IpAddr) -> IpAddr {
     match address.to_canonical() {
         IpAddr::V6(address) => Ipv6Addr::from_bits(address.to_bits() & (!0 << 64)).into(),

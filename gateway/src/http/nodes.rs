@@ -25,12 +25,12 @@ use crate::nodes::{
 /// The interval at which the gateway polls the cluster for its node list and site outages.
 /// Wallboards poll at the same rate.
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
-/// The feature level that the cluster must have reached before the gateway forwards requests with
-/// API keys. An older node would ignore the key and respond with the gateway's own privileges. Once
-/// this level is active, older nodes stop and can neither start nor join.
+/// The minimum cluster feature level for forwarding requests with API keys. An older node would
+/// ignore the key and run the request with the gateway's own privileges. Once this level is active,
+/// older nodes stop and can neither start nor join.
 const API_KEYS_FEATURE_LEVEL: u32 = level::API_KEYS;
-/// Timeout for RPCs made on behalf of web app users in island mode. It is short because the
-/// island's node is local, and stops responding once island mode has ended.
+/// Timeout for the RPCs of web app users in island mode. It is short for two reasons: the island's
+/// node is local, and that node stops responding when island mode ends.
 const ISLAND_CALL_TIMEOUT: Duration = Duration::from_secs(3);
 /// Maximum agent sessions per node connection. Nodes accept 256 concurrent RPCs on each connection,
 /// and a session that is moving between nodes uses two.
@@ -44,18 +44,19 @@ pub(super) struct Nodes {
     /// The CloudEvents `source` attribute, which identifies the cluster.
     source: String,
     connections: RwLock<Connections>,
-    /// The cached connections that web app users use in island mode, with the island that they lead
-    /// to. `None` outside island mode.
+    /// The cached connections to the site's island, with that island's identity. They carry web app
+    /// requests in island mode. `None` outside island mode.
     island: Mutex<Option<(Side, Connections)>>,
     lanes: Mutex<Vec<Weak<SessionLane>>>,
-    /// The highest active feature level seen so far, or 0 if none has been seen.
+    /// The highest active cluster feature level that this gateway has seen, or 0 if it has seen
+    /// none.
     feature_level: AtomicU32,
     outages: watch::Sender<Outages>,
 }
 
-/// Separate gRPC clients for reads, commands and event watches. They are separate because a slow
-/// consumer's events fill a connection's flow-control window, and because nodes limit the
-/// concurrent calls per connection.
+/// Separate gRPC clients for reads, commands and event subscriptions. On a shared connection, a
+/// slow event consumer would fill the flow-control window. Nodes also limit the concurrent calls
+/// per connection.
 struct Connections {
     nodes: Vec<NodeAddress>,
     reads: Client,
@@ -109,8 +110,8 @@ impl SessionLane {
 }
 
 impl Nodes {
-    /// Discovers the cluster's nodes, preferring those at `site`. Web app users are routed to the
-    /// cluster or the site's island, according to `side`.
+    /// Discovers the cluster's nodes, preferring those at `site`. `side` reports whether the site
+    /// is in island mode. If so, web app requests go to the local island instead of the cluster.
     pub async fn discover(
         identity: Arc<Identity>,
         site: &str,
@@ -171,8 +172,8 @@ impl Nodes {
         }
     }
 
-    /// Sets the channel that selects whether web app users' requests go to the cluster or, in
-    /// island mode, to the site's island.
+    /// Sets the watch channel that reports whether the site is in island mode. In island mode, web
+    /// app requests go to the local island instead of the cluster.
     #[cfg(test)]
     pub fn with_side(self, side: watch::Receiver<Side>) -> Self {
         Self { side, ..self }
@@ -200,8 +201,8 @@ impl Nodes {
         }
     }
 
-    /// Connects to the node that hosts the island in `side`. Returns `None` if `side` is the
-    /// cluster or the connections cannot be set up.
+    /// Connects to the local node that serves the site in island mode. Returns `None` if `side` is
+    /// not an island, or if the connections cannot be set up.
     fn connect_island(&self, side: &Side) -> Option<Connections> {
         if *side == Side::Cluster {
             return None;
@@ -230,8 +231,8 @@ impl Nodes {
         self.connections.read().unwrap_or_else(PoisonError::into_inner).events.clone()
     }
 
-    /// Returns node connections for a new agent session, reusing a set that is below
-    /// `SESSIONS_PER_LANE_MAX` sessions if there is one. A set stays open while any session holds
+    /// Returns a set of node connections for a new agent session. An existing set is reused if it
+    /// has fewer than `SESSIONS_PER_LANE_MAX` sessions. A set stays open while any session holds
     /// it.
     pub fn acquire_session_lane(&self) -> Result<Arc<SessionLane>, ClientError> {
         // Poisoning is harmless: every change leaves the list valid.
@@ -251,12 +252,12 @@ impl Nodes {
         Ok(lane)
     }
 
-    /// Returns the name of the principal as which this gateway authenticates to the cluster.
+    /// Returns the principal name that this gateway uses to authenticate to the cluster.
     pub fn principal(&self) -> &str {
         self.identity.principal.as_str()
     }
 
-    /// Derives 32 hex digits from `text` that only this gateway can compute.
+    /// Derives a token of 32 hex digits from `text`. Only this gateway can compute the token.
     pub fn derive_token(&self, text: &str) -> String {
         self.identity.derive(text)
     }
@@ -281,8 +282,8 @@ impl Nodes {
         self.outages.subscribe()
     }
 
-    /// Checks that the cluster's feature level guarantees that every node authorises requests by
-    /// their API key.
+    /// Checks that the cluster supports API keys. Below the required feature level, an older node
+    /// could ignore a request's key.
     ///
     /// # Errors
     ///
@@ -343,7 +344,7 @@ impl Nodes {
         }
     }
 
-    /// Updates the connections to the cluster's current nodes.
+    /// Updates the gateway's connections to match the node list in `cluster`.
     fn update_nodes(&self, cluster: ClusterView) -> Result<(), ClientError> {
         let cached = self.connections.read().unwrap_or_else(PoisonError::into_inner).nodes.clone();
         let now: BTreeSet<_> = cluster.nodes.iter().collect();

@@ -195,8 +195,9 @@ mod tests {
         }
     }
 
-    /// Checks that the OpenAPI fragment `new` is backward compatible with `old`. If `is_request`,
-    /// the fragment describes a request, which may accept more forms but must not require more.
+    /// Checks that the OpenAPI fragment `new` is backward compatible with `old`. `is_request` says
+    /// whether the fragment describes a request. A request schema may become more permissive, but
+    /// must not gain requirements.
     fn check_compatible(old: &Value, new: &Value, is_request: bool) -> Result<(), String> {
         match (old, new) {
             (Value::Object(old), Value::Object(new)) => {

@@ -46,18 +46,18 @@ fn accepts_gzip(headers: &HeaderMap) -> bool {
     })
 }
 
-/// The URL path of the agent workspace page. It gets relaxed security headers, because it shows CRM
-/// pages (screen pops) in a frame or a separate window.
+/// The URL path of the agent workspace page. This page has relaxed security headers, because it
+/// opens CRM screen pops in an iframe or a separate window.
 const WORKSPACE_PATH: &str = "/";
-/// The name of the HTTP header that isolates a page from cross-origin windows that it opens or that
-/// opened it.
+/// The name of the `Cross-Origin-Opener-Policy` (COOP) header, which isolates a page from
+/// cross-origin windows.
 const OPENER_POLICY: &str = "cross-origin-opener-policy";
 
 /// Serves the web app's static files, which are embedded in the binary.
 pub(super) struct StaticFiles {
     /// The web app's content security policy.
     csp: String,
-    /// Headers sent with every file, besides the content security policy.
+    /// The HTTP response headers for every static file, apart from the content security policy.
     headers: HeaderMap,
     /// The gzip-compressed contents and the ETag of each static file, by URL path.
     files: HashMap<&'static str, (&'static [u8], HeaderValue)>,
@@ -88,8 +88,9 @@ impl StaticFiles {
         Self { csp, headers, files }
     }
 
-    /// Returns the response for `path` (304 if the browser's copy is current), or `None` if there
-    /// is no such file. `frame_origins` yields the origins that the agent workspace may frame.
+    /// Serves the static file at `path`, or returns `None` if there is no such file. Responds with
+    /// 304 if the browser's copy is current. `frame_origins` supplies the CRM origins that the
+    /// agent workspace may embed in an iframe.
     pub fn respond(
         &self,
         path: &str,
@@ -134,8 +135,8 @@ impl StaticFiles {
     }
 }
 
-/// Computes a file's ETag. It is weak because it is the same with and without compression (RFC
-/// 9110, section 8.8.3).
+/// Computes a static file's ETag from its contents and the allowed iframe origins. The ETag is
+/// weak, because the compressed and uncompressed responses share it (RFC 9110, section 8.8.3).
 fn etag(file: &[u8], frame_origins: &str) -> HeaderValue {
     let mut hasher = DefaultHasher::new();
     hasher.write(file);

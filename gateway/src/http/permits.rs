@@ -11,7 +11,8 @@ pub(super) struct Permits<K: Eq + Hash> {
     taken: Mutex<HashMap<K, usize>>,
 }
 
-/// The limit, per holder or total, that prevented a permit from being acquired.
+/// The reason why a semaphore permit was denied: either the per-holder limit or the total limit was
+/// reached.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum LimitReached {
     /// The holder already has its maximum number of permits.

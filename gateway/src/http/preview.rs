@@ -118,8 +118,8 @@ fn agent(effect: AgentFate) -> Value {
     json!({ "agent": agent, "presence": presence, "once_free": once_free, "left": left })
 }
 
-/// Serialises the number of agents logged in to a queue before and after a previewed supervisor
-/// action.
+/// Serialises a queue's staffing for the preview of a supervisor action. Gives the number of
+/// logged-in agents before and after the action.
 fn staffing_json(staffing: Staffing) -> Value {
     let Staffing { queue, before, after } = staffing;
     let logged_in = |agents: Option<api::AgentCounts>| AgentCounts::of(agents).logged_in();

@@ -15,8 +15,9 @@ use tonic::Code;
 
 use super::responses::{Body, json_with_status};
 
-/// Maximum length of a problem's `detail` that is translated. Longer details echo client input and
-/// would be slow to match.
+/// Maximum length of an error response's `detail` text for translation. Translation matches the
+/// text against the catalogue of known messages, which is slow for long texts. A longer text echoes
+/// client input, and is left untranslated.
 const TRANSLATED_BYTES_MAX: usize = 400;
 
 #[derive(Clone, Debug, PartialEq)]
@@ -25,13 +26,13 @@ pub(super) struct Problem {
     /// The error code, which is also the name of its help page.
     code: String,
     detail: String,
-    /// The cluster's rejection that caused this problem, if any, with its original code and the
-    /// values that its message mentions.
+    /// The cluster's rejection behind this HTTP error, if any. It keeps the original error code and
+    /// the message's parameters.
     rejection: Option<Box<Refused>>,
     /// The `Retry-After` header: the number of seconds until a retry may succeed.
     retry_after: Option<u64>,
-    /// The `Allow` header: the methods that the path supports, if the request's method is not one
-    /// of them.
+    /// The value of the `Allow` header, which lists the methods that the path supports. Set only
+    /// for 405 Method Not Allowed.
     allow: Option<String>,
 }
 
@@ -56,13 +57,13 @@ impl Problem {
         Self { status, code, detail, rejection: None, retry_after: None, allow: None }
     }
 
-    /// Creates a 400 Bad Request problem.
+    /// Creates a 400 Bad Request error response (RFC 9457 problem details).
     pub fn bad_request(detail: impl Into<String>) -> Self {
         Self::new(StatusCode::BAD_REQUEST, "bad-request", detail)
     }
 
-    /// Creates the 400 problem for a request that creates a contact without an `Idempotency-Key`.
-    /// Without the key, a retry is indistinguishable from a new contact.
+    /// Creates the 400 error for a missing `Idempotency-Key` header. Creating a contact requires
+    /// the key, because a retry would otherwise look like a new contact.
     pub fn no_idempotency_key() -> Self {
         let why = "send a unique `Idempotency-Key` and reuse it on retries, or enqueue the \
                    contact under your own ID: PUT /v1/contacts/ID";
@@ -73,7 +74,8 @@ impl Problem {
         Self::new(StatusCode::NOT_FOUND, "not-found", detail)
     }
 
-    /// Converts the error of a delete request into a problem, mapping an unknown object to 404.
+    /// Converts the cluster's error for a delete request into an HTTP error. An unknown object
+    /// results in 404 Not Found.
     pub fn for_removal_error(error: ClientError) -> Self {
         match error {
             ClientError::Refused { code, message } if code == "unknown" => Self::not_found(message),
@@ -95,8 +97,8 @@ impl Problem {
         Self { retry_after: Some(1), ..unavailable }
     }
 
-    /// Adds a hint that the gateway's site is partitioned, if the problem is that the cluster did
-    /// not respond.
+    /// Adds a hint that `site` is partitioned from the cluster. Applies only to the errors
+    /// `unavailable` and `outcome-unknown`; other errors are unchanged.
     pub fn with_island_hint(mut self, site: &str) -> Self {
         if matches!(self.code.as_str(), "unavailable" | "outcome-unknown") {
             self.detail += &format!(
@@ -112,18 +114,19 @@ impl Problem {
         Self { allow: Some(allow), ..problem }
     }
 
-    /// Creates the problem for a missing or expired session.
+    /// Creates the 401 error for a missing or expired sign-in session.
     pub fn not_signed_in() -> Self {
         Self::new(StatusCode::UNAUTHORIZED, "not-signed-in", "sign in")
     }
 
-    /// Adapts the problem for a web app user: a 401 about an invalid API key becomes a prompt to
-    /// sign in. Other problems are unchanged.
+    /// Adapts this error for a web app user. A 401 about an invalid API key becomes a prompt to
+    /// sign in. Other errors are unchanged.
     pub fn for_user(self) -> Self {
         if self.status == StatusCode::UNAUTHORIZED { Self::not_signed_in() } else { self }
     }
 
-    /// Translates the problem's `detail` into `language`, if it matches a known message.
+    /// Translates the error's `detail` text into `language`. Text that is not in the message
+    /// catalogue is left unchanged.
     pub fn translate(self, language: Language) -> Self {
         if self.detail.len() > TRANSLATED_BYTES_MAX {
             return self;
@@ -239,8 +242,8 @@ impl From<ClientError> for Problem {
     }
 }
 
-/// Returns the HTTP status for a rejection code, distinguishing invalid requests from conflicts
-/// with the current state.
+/// Maps one of the cluster's rejection codes to an HTTP status. Invalid requests and conflicts with
+/// the current state get different statuses.
 fn status_of(code: &str) -> StatusCode {
     match code {
         "malformed" | "invalid-id" | "invalid-label" | "invalid-attributes" | "out-of-range"

@@ -14,7 +14,8 @@ use super::limits;
 /// The size of each chunk of a report's response body. Hyper polls the next chunk when the previous
 /// one is nearly sent.
 const CHUNK_BYTES: usize = 64 << 10;
-/// Maximum size of a report body that is sent without holding a concurrency permit.
+/// Maximum size of a report body that can be sent without counting towards the limit on concurrent
+/// reports.
 const SMALL_BODY_BYTES_MAX: usize = 1 << 20;
 
 pub(super) struct ReportBody {

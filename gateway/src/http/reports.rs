@@ -137,8 +137,8 @@ impl RequestContext {
         Ok(ok(&views::as_of(list, page.freshness.as_ref())))
     }
 
-    /// Resolves a report period to its start and optional end as log time in milliseconds, using
-    /// the cluster's clock and reporting time zone.
+    /// Resolves a report period to its start and optional end, in Unix milliseconds. Uses the
+    /// cluster's clock and reporting time zone.
     async fn resolve_period(&self, period: Period) -> Result<(u64, Option<u64>), Problem> {
         let answer = self.get_cluster().await?;
         let now_ms = answer.freshness.map_or(0, |freshness| freshness.now_ms);

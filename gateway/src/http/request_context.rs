@@ -2,8 +2,8 @@
 
 use client::{Bearer, Client, ClientError, Question};
 
-/// The credentials and node connection with which an HTTP request calls the cluster, on behalf of
-/// the API key's or session's owner.
+/// The context for calling the cluster while handling one HTTP request. Holds a node connection and
+/// the request's API key or session. Calls are made on behalf of the owner of those credentials.
 pub(super) struct RequestContext {
     pub client: Client,
     pub key: Bearer,

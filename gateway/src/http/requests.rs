@@ -143,8 +143,9 @@ impl Server {
         Ok(bearer)
     }
 
-    /// Applies the rate limits to a request. For a session that is new to this gateway, also waits
-    /// for a session lookup permit and returns it to the caller.
+    /// Applies the rate limits to an HTTP request. A sign-in session that this gateway has not
+    /// validated yet must be looked up in the cluster. In that case, also waits for a concurrency
+    /// permit for the lookup and returns it.
     pub(super) async fn admit(
         &self,
         key: &PublicKey,
@@ -159,8 +160,8 @@ impl Server {
         acquire_permit(&self.session_lookups, limits::SESSION_LOOKUP_WAIT, why).await.map(Some)
     }
 
-    /// Records whether `response` shows the request's API key or session to be valid or invalid,
-    /// for the rate limiter and the connection limits.
+    /// Records whether a request's API key or session was valid, judging by `response`. The rate
+    /// limiter and the connection limits use the result.
     pub(super) fn record_auth_result(
         &self,
         key: &PublicKey,
@@ -285,7 +286,8 @@ fn language_of(headers: &HeaderMap) -> Language {
     all.find_map(|one| Language::of_locale(one.trim())).unwrap_or(Language::English)
 }
 
-/// Waits up to `wait_max` for a permit, then fails with 429 and the message `detail`.
+/// Acquires a semaphore permit, waiting up to `wait_max`. On timeout, fails with 429 Too Many
+/// Requests and the message `detail`.
 pub(super) async fn acquire_permit(
     permits: &Arc<Semaphore>,
     wait_max: Duration,

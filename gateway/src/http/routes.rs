@@ -22,8 +22,8 @@ pub struct Route {
     pub method: &'static str,
     /// The path as in the OpenAPI document, such as `/v1/queues/{queue}`.
     pub path: &'static str,
-    /// The node RPC that the route calls on behalf of the API key's owner, such as
-    /// `Reads/ListQueues`, or `None` if the route needs no key.
+    /// The node RPC behind this route, such as `Reads/ListQueues`. It is called on behalf of the
+    /// API key's owner. `None` if the route needs no API key.
     pub node_method: Option<&'static str>,
     /// The allowed query parameters.
     pub parameters: &'static [Parameter],
@@ -42,7 +42,8 @@ pub struct Route {
 /// A function that generates the JSON schema of a request or response body.
 pub(super) type SchemaOf = fn(&mut SchemaGenerator) -> Schema;
 
-/// A route's OpenAPI operation id, summary and description, which names the required roles.
+/// A route's OpenAPI operation id, summary and description. The description names the roles that
+/// the route requires.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct RouteDocs {
     pub id: &'static str,
@@ -73,8 +74,8 @@ pub(super) enum Handler {
     /// Runs a public API operation on the cluster, on behalf of the owner of the request's API key
     /// or session.
     Api(ApiOperation),
-    /// Calls the cluster for a wallboard, which may authenticate with its own API key instead of a
-    /// user session.
+    /// Runs an API operation for a wallboard. A wallboard may authenticate with its own API key
+    /// instead of a user session.
     Wallboard(ApiOperation),
     /// Runs an operation that only the web app uses, such as signing in or an agent action.
     WebApp(WebAppOperation),
@@ -108,7 +109,7 @@ pub(super) enum ApiOperation {
     Watch,
 }
 
-/// An HTTP operation with which a supervisor manages agents, contacts or queues. It requires a
+/// A supervisor's action on an agent, contact or queue, requested over HTTP. It requires a
 /// signed-in user; API keys are rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum SupervisorAction {
@@ -204,7 +205,7 @@ const fn wallboard_route(path: &'static str, calls: &'static str, what: ApiOpera
     route("GET", path, Some(calls), Handler::Wallboard(what))
 }
 
-/// Declares a query parameter that only the web app sends, and that therefore has no OpenAPI
+/// Declares an internal query parameter. Only the web app sends it, so it has no OpenAPI
 /// description.
 pub(super) const fn internal_parameter(name: &'static str) -> Parameter {
     text(name, "")
@@ -403,9 +404,9 @@ impl Route {
         self.method == "GET" || self.requires_session() || is_administration
     }
 
-    /// Returns the HTTP methods that the route accepts. A GET route also accepts HEAD (RFC 9110,
-    /// section 9.3.2), unless only the web app uses it: some of those have side effects, such as
-    /// starting an agent's session.
+    /// Returns the HTTP methods that the route accepts. GET routes also accept HEAD (RFC 9110,
+    /// section 9.3.2). The web app's internal routes are an exception, because some have side
+    /// effects, such as starting an agent's session.
     fn methods(&self) -> &[&'static str] {
         match self.method {
             "GET" if !matches!(self.handler, Handler::WebApp(_)) => &["GET", "HEAD"],

@@ -21,7 +21,8 @@ use super::responses::{Body, DONE, ok};
 use super::routes::SupervisorAction;
 use super::views::Grade;
 
-/// An agent's grade (routing priority, from 1, first, to 10) in each queue, by queue id.
+/// An agent's grade in each queue, by queue id. A grade is a routing priority from 1 (highest)
+/// to 10.
 pub(super) type Grades = BTreeMap<String, Grade>;
 
 /// A move of an agent to other queues.
@@ -83,7 +84,7 @@ fn parse<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
     serde_json::from_slice(body).map_err(|error| Problem::bad_request(error.to_string()))
 }
 
-/// Validates the mandatory audit log reason of a supervisor action, rejecting an empty one.
+/// Validates the reason that a supervisor must give for the audit log. An empty reason is rejected.
 pub(super) fn required_reason(reason: String) -> Result<Option<String>, Problem> {
     match reason.is_empty() {
         true => Err(Problem::bad_request("a `reason` is required for the audit log")),

@@ -18,8 +18,8 @@ use super::views::{self, Time};
 /// The default span of a queue's time series, in hours.
 pub(super) const HOURS_DEFAULT: u64 = 4;
 pub(super) const HOURS_MAX: u64 = 24;
-/// The delay after the end of a 15-minute interval by which a node has certainly stored a dashboard
-/// snapshot with the interval's final counters. Nodes store a snapshot every 10 s.
+/// How long after a 15-minute interval ends until its final counters are certain to be in a stored
+/// dashboard snapshot. Nodes store a snapshot every 10 s.
 const SNAPSHOT_DELAY_MS: u64 = 20_000;
 
 /// Recent time series of each queue.
@@ -76,8 +76,8 @@ impl RequestContext {
     }
 }
 
-/// Returns a queue's counters for the 15-minute interval that ends at `end_ms`. Returns `None`
-/// unless that is the current or previous interval in the snapshot `metrics`.
+/// Returns a queue's counters for the 15-minute interval that ends at `end_ms`. The snapshot
+/// `metrics` holds only its current and previous intervals, so any other interval yields `None`.
 fn interval_counters(
     metrics: Option<stored::QueueMetrics>,
     end_ms: u64,

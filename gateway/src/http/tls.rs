@@ -13,8 +13,8 @@ use rustls::version::TLS13;
 
 use super::config::TlsFiles;
 
-/// The modification time (mtime) and status-change time (ctime) of the certificate file and the key
-/// file, each as seconds and nanoseconds. The ctime is included to detect a permission change that
+/// The mtime and ctime of the TLS certificate file and the key file, each as seconds and
+/// nanoseconds. They are used to detect changes. The ctime also reveals a permission change that
 /// makes a file readable.
 type FileTimestamps = [Option<[i64; 4]>; 2];
 

@@ -93,9 +93,9 @@ pub(super) fn as_of<T>(response: T, freshness: Option<&api::Freshness>) -> AsOf<
     AsOf { answer: response, as_of: freshness.and_then(|freshness| format_time(freshness.now_ms)) }
 }
 
-/// Flattens the `anyOf` variants of a JSON schema into one object with all their fields, so that
-/// API clients need not distinguish the variants. Only fields that every variant requires stay
-/// required.
+/// Flattens the `anyOf` variants of a JSON schema into one object with the fields of all variants.
+/// API clients then need not distinguish the variants. A field stays required only if every variant
+/// requires it.
 fn merge_variants(schema: &mut Schema) {
     let forms = schema.remove("anyOf");
     let forms = forms.as_ref().and_then(Value::as_array).map_or(&[][..], Vec::as_slice);

@@ -13,34 +13,36 @@ use tonic::transport::Channel;
 
 use super::nodes::Nodes;
 
-/// Timeout for one node to start an event watch.
+/// Per-node timeout for opening a subscription to the cluster's events.
 const NODE_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// The parameters for opening an event watch: the nodes to try, the credentials to use and the
-/// event kinds to receive.
+/// The parameters for subscribing to the cluster's events: the nodes to try, the credentials and
+/// the event kinds.
 pub(super) struct WatchSource {
     pub nodes: Arc<Nodes>,
-    /// The credentials on whose behalf the watch runs, or `None` for the gateway's own identity.
+    /// The API key or session used to subscribe to the cluster's events. If `None`, the gateway's
+    /// own identity is used.
     pub owner: Option<Bearer>,
     pub kinds: Vec<Kind>,
 }
 
-/// The result of trying each node once to open an event watch.
+/// The result of one attempt to subscribe to the cluster's events. An attempt tries each node once.
 pub(super) enum WatchAttempt {
     Established(Box<Watch>),
-    /// No node retains the events after the requested cursor. Holds the earliest cursor from which
-    /// a node has all events, if one was reported.
+    /// The requested events have expired on every node. Holds the earliest log position from which
+    /// a subscription can still resume, if a node reported one.
     Expired(Option<api::Token>),
-    /// No node can serve the watch at the moment, for example during an election.
+    /// No node can accept the event subscription at the moment, for example during a leader
+    /// election.
     Unavailable,
 }
 
 impl WatchSource {
-    /// Tries once on each node to open an event watch that starts after the cursor `after`.
+    /// Subscribes to the cluster's events after the log position `after`, trying each node once.
     ///
     /// # Errors
     ///
-    /// Fails if the caller is not authorised to watch.
+    /// Fails if the caller is not authorised to read events.
     pub async fn try_watch(&self, after: Option<api::Token>) -> Result<WatchAttempt, ClientError> {
         let mut retained: Option<Vec<api::Token>> = None;
         let mut unresponsive = BTreeSet::new();

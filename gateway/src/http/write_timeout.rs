@@ -13,8 +13,7 @@ use tokio::time::{Sleep, sleep};
 pub(super) struct WriteTimeout<S> {
     stream: S,
     timeout: Duration,
-    /// The timer that fails the currently blocked write when it expires, or `None` if no write is
-    /// blocked.
+    /// The timeout timer of the currently blocked write, or `None` if no write is blocked.
     deadline: Option<Pin<Box<Sleep>>>,
 }
 

@@ -25,19 +25,19 @@ use tokio_rustls::TlsConnector;
 
 use super::{Post, PostError, PostResponse, address_filter};
 
-/// The maximum number of an external server's resolved IP addresses to which connections are
-/// attempted concurrently.
+/// The maximum number of an external server's IP addresses that are tried in parallel when
+/// connecting.
 const ADDRESSES_MAX: usize = 4;
 /// The maximum size, in bytes, of the status line and headers in a response from an external
 /// server.
 const HEAD_BYTES_MAX: usize = 16 << 10;
-/// The maximum number of bytes drained from an ignored response body to make the connection
-/// reusable.
+/// The maximum number of bytes to read and discard from an unneeded HTTP response body. Draining
+/// the body lets the connection be reused.
 const DRAIN_BYTES_MAX: usize = 64 << 10;
 /// The timeout for reading and discarding an unneeded HTTP response body, which is done so that the
 /// connection can be reused.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(1);
-/// Paths of the system CA bundle on Debian, Red Hat, Alpine and macOS, and SUSE.
+/// The paths of the system CA bundle on common platforms: Debian, Red Hat, Alpine, macOS and SUSE.
 const CA_BUNDLE_PATHS: [&str; 4] = [
     "/etc/ssl/certs/ca-certificates.crt",
     "/etc/pki/tls/certs/ca-bundle.crt",
@@ -74,8 +74,8 @@ pub(super) struct Connection {
 }
 
 impl Connection {
-    /// Resolves the host name of `server` and connects to one of its IP addresses that the address
-    /// filter permits.
+    /// Opens an HTTP connection to `server`. Resolves its host name, and connects only to a public
+    /// IP address or one in `private_allowlist`.
     pub async fn open(
         server: &RemoteServer,
         private_allowlist: &[IpAddr],

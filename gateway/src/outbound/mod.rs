@@ -43,8 +43,8 @@ const CONNECTION_LIFETIME: Duration = Duration::from_secs(600);
 /// The maximum number of concurrent connection attempts per external server. While DNS is
 /// unresponsive, each attempt occupies one of the runtime's 512 blocking threads.
 const CONNECTING_MAX: usize = 64;
-/// The timeout for connecting to an external server. It may exceed a request's own timeout, so that
-/// a slow connection to a distant server can still complete and enter the pool.
+/// The timeout for connecting to an external server. It may be longer than the request's timeout. A
+/// slow connection can then still complete and be pooled for later requests.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// An outbound HTTP `POST` request with a JSON body, sent to a CRM or a webhook receiver.
@@ -98,8 +98,8 @@ pub(crate) enum PostError {
 
 type Pool = Mutex<HashMap<RemoteServer, Vec<Connection>>>;
 
-/// The TLS settings from the last reload of the system's trust store. They supersede those of every
-/// [`OutboundClient`].
+/// The TLS connector built at the last reload of the system trust store. If set, every
+/// [`OutboundClient`] uses it instead of its own.
 static RELOADED_TLS: Mutex<Option<TlsConnector>> = Mutex::new(None);
 
 /// Reloads the system's CA certificates for new connections. Keeps the current ones if the trust
@@ -212,8 +212,8 @@ impl OutboundClient {
         turns.or_insert_with(|| Arc::new(Semaphore::new(CONNECTING_MAX))).clone()
     }
 
-    /// Opens a pooled connection to the server of `url` in advance, unless there is a usable one,
-    /// so that the next request need not wait for a handshake.
+    /// Opens a connection to the server of `url` in advance, so that the next request need not wait
+    /// for a handshake. Does nothing if the pool already has a usable connection.
     pub async fn warm_up(&self, url: &str, private_allowlist: &[IpAddr]) {
         let Some(server) = url.parse::<Uri>().ok().and_then(|url| RemoteServer::of(&url)) else {
             return;

@@ -89,8 +89,8 @@ impl MockServer {
     }
 }
 
-/// Serves the mock server's HTTP requests on one connection according to `behaviour`, recording
-/// them in `traffic`, until the connection closes.
+/// Serves HTTP requests on one connection to the mock server, until the connection closes. Responds
+/// according to `behaviour`, and records each request in `traffic`.
 async fn serve_connection(
     stream: impl AsyncRead + AsyncWrite + Unpin,
     traffic: &Traffic,

@@ -6,8 +6,8 @@ fn at(phone: &str) -> stored::Phone {
     stored::Phone { name: phone.into(), site: "kyiv".into() }
 }
 
-/// Returns a new phone-only agent session on phone 201, which has had no reply from the cluster
-/// yet, and the receiver of its events.
+/// Creates a phone-only agent's session on phone 201, and returns it with the receiver of its
+/// events. The session has had no reply from the cluster yet.
 fn session() -> (PhoneSession, mpsc::UnboundedReceiver<PhoneAgentEvent>) {
     let (news, events) = mpsc::unbounded_channel();
     let (endpoints, placement) = (watch::channel(Vec::new()).1, watch::Sender::default());
@@ -43,7 +43,8 @@ fn registration_reply(
     DesktopUpdate::Answered { tag, request, result }
 }
 
-/// Drains the `Outcome` events, returning each one's channel and whether its request succeeded.
+/// Drains `events` and returns the results of keypad requests. Each result is an Asterisk channel
+/// id and whether the request succeeded.
 fn outcomes(events: &mut mpsc::UnboundedReceiver<PhoneAgentEvent>) -> Vec<(String, bool)> {
     let news = std::iter::from_fn(|| events.try_recv().ok());
     let answers = news.filter_map(|news| match news {

@@ -27,14 +27,14 @@ pub struct DemoArgs {
     pub seed: u64,
     /// Kill all processes of a site (or of the `leader`'s site) at the given time, such as
     /// `lviv@10s`; repeatable.
-    #[arg(long, value_name = "CITY@TIME")]
+    #[arg(long, value_name = "SITE@TIME")]
     pub kill: Vec<SiteAtTime>,
     /// Restart a killed site at the given time, such as `lviv@20s`; repeatable.
-    #[arg(long, value_name = "CITY@TIME")]
+    #[arg(long, value_name = "SITE@TIME")]
     pub restore: Vec<SiteAtTime>,
     /// Partition a site (or the `leader`'s site) for 40 seconds, such as `lviv@5s`. It serves its
     /// own callers in island mode, then merges back; repeatable.
-    #[arg(long, value_name = "CITY@TIME")]
+    #[arg(long, value_name = "SITE@TIME")]
     pub cut_off: Vec<SiteAtTime>,
     /// Timing profile of the nodes: `city` fails over fastest, `wan` best tolerates a busy machine.
     /// Default: `metro`, or `wan` if this machine is busy.

@@ -34,7 +34,7 @@ pub struct ReplayArgs {
     /// round-robin.
     #[arg(
         long,
-        value_name = "CITY,…",
+        value_name = "SITE,…",
         value_delimiter = ',',
         default_value = "kyiv,lviv,dnipro",
         value_parser = parse_site

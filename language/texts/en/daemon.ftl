@@ -1,13 +1,13 @@
 ### Commands that run, check and recover a node.
 
-bootstrap-admin-identity = { $file } is { $admin }'s identity
+bootstrap-admin-identity = { $file } identifies the administrator { $admin }
 bootstrap-admin-reserved-name = the name { $admin } is reserved for nodes
-bootstrap-ca-key-notice = { $file } signs for the cluster: keep it where nobody else can read it; with it
-bootstrap-cluster-created = cluster { $name } ({ $id }) is founded in { $out }
+bootstrap-ca-key-notice = { $file } holds the CA key: keep it private. To issue an identity, run
+bootstrap-cluster-created = cluster { $name } ({ $id }) is bootstrapped in { $out }
 bootstrap-directory-unusable = cannot bootstrap a cluster in { $file }
 bootstrap-duplicate-address = { $address } is already used by another node
 bootstrap-node-count = a cluster must be bootstrapped with 1 to { $max } nodes, not { $number }
-bootstrap-node-directory = { $out }/node-{ $number } goes to { $address } at { $site }; start it there: quorumcall-node run --data DIR
+bootstrap-node-directory = { $out }/node-{ $number } is for { $address } at { $site }; start it there: quorumcall-node run --data DIR
 bootstrap-record-numbering = initial members must be numbered consecutively from 1; this one should be { $number }
 bootstrap-warning-critical-site = site { $site } has { $here } of { $total } nodes: if it fails, the cluster has no quorum until { $site } recovers
 bootstrap-warning-even-count = { $total } nodes tolerate no more failures than { $fewer }; add a witness at another site for an odd number of voters
@@ -49,15 +49,15 @@ identity-file-malformed = { $file } is not a valid identity file
 identity-file-remove-failed = cannot remove { $file }
 identity-reserved-name = cannot issue an identity to { $principal }
 init-address-wildcard = cannot advertise { $listen } as the node's address
-init-admin-identity = { $file } is { $admin }'s: quorumcall --identity { $file } …
-init-cluster-created = cluster { $name } ({ $id }) is founded
+init-admin-identity = { $file } identifies { $admin }: quorumcall --identity { $file } …
+init-cluster-created = cluster { $name } ({ $id }) is bootstrapped
 init-first-node = its first node is node 1 at { $site }; start it: quorumcall-node run --data { $data }
 init-loopback-notice = { $address } is reachable only from this machine: before another node joins, run `quorumcall node address 1 HOST:PORT`
 init-next-site = to add a site, create a join token: quorumcall cluster join-token --site SITE --role voter; then run on its machine
-issue-identity-written = { $file } is { $whose }'s, of cluster { $cluster }
+issue-identity-written = { $file } identifies { $whose } in cluster { $cluster }
 issue-node-install = stop { $whose }, then replace node.identity in its data directory with this file
 issue-p256-install = copy it to the data directory of { $whose } as node-p256.identity; the node reads it at startup
-issue-permissions-notice = what { $whose } may do is said in the cluster: its roles, or its entry on the roster
+issue-permissions-notice = permissions of { $whose } come from its roles or its agent entry in the cluster
 join-address-mismatch-cause = its address is { $old }, not { $address }
 join-address-mismatch-remedy = keep the old address, or move the node: run `quorumcall node address { $node } { $address }`, and update `address` and `listen` in node.toml
 join-already-member = the node had already joined, so the token was not used

@@ -55,14 +55,14 @@ where
     login(address.to_string())
 }
 
-/// Acts as a mock Asterisk on `socket`, responding to the requests whose path `should_respond`
-/// accepts. Requests that check event delivery (echoes) also get their user event.
+/// Acts as a mock Asterisk on `socket`. Responds to a request only if `should_respond` accepts its
+/// path. Also emits the user event when the client requests one to check event delivery.
 async fn respond(socket: Socket, should_respond: impl Fn(&str) -> bool) {
     respond_with(socket, move |path| should_respond(path).then(String::new)).await;
 }
 
-/// Acts as a mock Asterisk on `socket`, responding to each request with the result of `body` for
-/// its path, or not at all if that is `None`.
+/// Acts as a mock Asterisk on `socket`. `body` maps each request's path to the response body. If it
+/// returns `None`, the request gets no response.
 async fn respond_with(mut socket: Socket, body: impl Fn(&str) -> Option<String>) {
     while let Some(Ok(message)) = socket.next().await {
         let Message::Text(text) = message else { continue };

@@ -3,8 +3,8 @@
 use super::restart::{bridge, line};
 use super::*;
 
-/// Simulates `call` losing its connection to Asterisk and finding `channels` and `bridges` there
-/// after reconnecting.
+/// Simulates losing and regaining the connection to Asterisk during `call`. After the reconnection,
+/// Asterisk lists `channels` and `bridges`.
 fn reconnect(call: &mut Call, channels: &[(&str, &str)], bridges: Vec<crate::ari::Bridge>) {
     call.on_asterisk_lost();
     let lines = call.expected_channels();

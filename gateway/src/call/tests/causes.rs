@@ -47,8 +47,8 @@ fn ringing_stops_when_agent_is_in_another_call() {
     assert_eq!(scenario.call.fail_busy_offer("qc-7"), None);
 }
 
-/// Returns the failure that a call reports to the cluster when its channel to an agent's `phone` at
-/// `site` ends with the Q.850 `cause`, or cannot be created if `cause` is `None`.
+/// Simulates a failed call to an agent's `phone` at `site`, and returns the failure reported to the
+/// cluster. `cause` is the Q.850 hang-up cause, or `None` if the channel cannot be created.
 fn reported_failure(phone: &str, site: &str, cause: Option<u32>) -> String {
     let mut scenario = Scenario::waiting();
     let phone = Some(stored::Phone { name: phone.into(), site: site.into() });

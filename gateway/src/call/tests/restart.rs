@@ -229,8 +229,8 @@ fn conversation_resumes_after_restart() {
     assert_eq!(scenario.take_actions(), ["work end", "wake afterconversation"]);
 }
 
-/// Creates a conversation as recovered after a connector restart, with `recording` as the recording
-/// state stored on the agent's channel.
+/// Creates a conversation that was recovered after a connector restart. `recording` is the
+/// recording state stored on the agent's channel.
 fn resumed_with(recording: &str) -> Scenario {
     let (id, customer) = line(CALLER, "Up", "quorumcall,call,support", CALLER);
     let mut anna = line("qc-7", "Up", "quorumcall,agent,pbx1-1.0,7,anna", CALLER);
@@ -290,8 +290,8 @@ fn recorded_hold_ended_during_restart_stops_music() {
     assert!(scenario.take_actions().is_empty());
 }
 
-/// Puts the customer on hold and takes them off hold, which starts a new recording segment. Returns
-/// that segment if the call asks whether to record it.
+/// Starts a new recording segment by putting the customer on hold and resuming. Returns the segment
+/// if the call requests a recording decision for it.
 fn next_part(scenario: &mut Scenario) -> Option<NewPart> {
     scenario.apply_event(Happened::Held(nothing()));
     scenario.take_actions();
@@ -329,8 +329,8 @@ fn agent_request_to_record_survives_restart() {
     assert_eq!(part.prefix.as_deref(), Some("a/b"));
 }
 
-/// Returns the customer's channel and Asterisk's channels and bridges for a call in which the agent
-/// Anna consults Borys while the customer hears music.
+/// Builds the Asterisk state of a consultation: the agent Anna talks to Borys while the customer
+/// hears music. Returns the customer's channel and the list of all channels and bridges.
 fn consulting() -> (Channel, Inventory) {
     let (id, customer) = line(CALLER, "Up", "quorumcall,call,support", CALLER);
     let anna = line("qc-7", "Up", "quorumcall,agent,pbx1-1.0,7,anna", CALLER);

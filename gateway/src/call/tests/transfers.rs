@@ -24,8 +24,8 @@ fn phone_may_hang_up_before_transfer_completes() {
     assert!(scenario.take_actions().is_empty());
 }
 
-/// The actions, in short form, that a call is expected to emit when it requeues the customer and
-/// starts music.
+/// The short names of the actions expected when a call requeues its customer and starts music on
+/// hold.
 const REQUEUE_ACTIONS: [&str; 4] =
     ["DELETE qc-talk-pbx1-1.0-2", "POST moh", "wake announce", "work something else"];
 
@@ -152,7 +152,7 @@ fn calling_phone_is_tracked_until_hang_up() {
     assert!(!call.is_from_endpoint("vira"));
 }
 
-/// The channel id of Oleh, the test customer on whose behalf a third party calls a queue.
+/// The channel id of the test customer Oleh. A third party calls a queue on his behalf.
 const OLEH: &str = "pbx1-9.0";
 
 #[test]

@@ -19,14 +19,14 @@ const DAY: Millis = Millis::days(1);
 const WEEK: Millis = Millis::days(7);
 /// Maximum number of closed contacts per page of results.
 pub(in crate::http) const CONTACTS_MAX: u32 = 1_000;
-/// The default number of days after an answered contact within which the same customer's next
-/// contact counts as a repeat contact in reports.
+/// The default repeat-contact window in reports, in days. A contact counts as a repeat if the same
+/// customer had a contact answered within this window.
 pub(in crate::http) const REPEAT_DAYS: u32 = 7;
-/// The maximum `repeat_days` that nodes accept: the number of days within which a customer's next
-/// contact counts as a repeat contact in reports.
+/// The longest repeat-contact window that nodes accept, in days. It limits the `repeat_days`
+/// parameter of reports.
 pub(in crate::http) const REPEAT_DAYS_MAX: u32 = 31;
-/// The maximum `compare_days`: the number of days by which a report's comparison period precedes
-/// the reported period.
+/// The maximum offset, in days, between a report's period and its earlier comparison period. It
+/// limits the `compare_days` parameter.
 pub(in crate::http) const COMPARE_DAYS_MAX: u32 = 400;
 
 /// A time given in a report's query parameters.
@@ -75,7 +75,7 @@ impl Period {
         Ok(Self { from: QueryTime::parse(query, "from")?, to: QueryTime::parse(query, "to")? })
     }
 
-    /// Returns the period's start and optional end as log time in milliseconds. Dates are
+    /// Returns the report period's start and optional end, in Unix milliseconds. Dates are
     /// interpreted in the time zone `zone`.
     pub fn range(self, zone: &TimeZone, now: Timestamp) -> Result<(u64, Option<u64>), Problem> {
         let today = || QueryTime::Day(zone.to_datetime(now).date());
@@ -117,7 +117,8 @@ fn parse_days(query: &Query, name: &str, max: u32) -> Result<Option<u32>, Proble
         .ok_or_else(|| invalid_parameter(name, text, &format!("a number of days from 1 to {max}")))
 }
 
-/// Parses `text`, the value of the parameter `name`, as the enum value with that label.
+/// Parses a query parameter's value, `text`, as a variant of the enum `T`. `label_of` gives each
+/// variant's label, and `name` is the parameter's name.
 fn parse_enum<T: Copy + TryFrom<i32>, W: Into<String>>(
     name: &str,
     text: &str,
@@ -175,8 +176,8 @@ pub(super) fn report_request(
     })
 }
 
-/// Builds the RPC request that lists closed contacts from the HTTP query parameters. The period is
-/// left unset, for the caller to fill in.
+/// Builds the RPC request for a list of closed contacts. The filters come from the HTTP query
+/// parameters. The period is left unset, for the caller to fill in.
 pub(super) fn records_request(query: &Query) -> Result<api::ListRecordsRequest, Problem> {
     let page_size = query.number::<u32>("limit")?;
     if page_size > CONTACTS_MAX {

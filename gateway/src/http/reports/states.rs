@@ -50,8 +50,9 @@ struct AgentState {
 }
 
 impl AgentState {
-    /// Converts a stored agent state record into its JSON view. `counted_ms` covers only the time
-    /// within `period` (log time in milliseconds). If `is_ongoing`, the view has no end time.
+    /// Converts a stored agent state record into its JSON view. The view's `counted_ms` covers only
+    /// the time within `period`, which is in Unix milliseconds. If `is_ongoing` is set, the view
+    /// has no end time.
     fn of(record: &stored::AgentRecord, period: &Range<u64>, is_ongoing: bool) -> Self {
         let (state, why) = match record.state.as_ref().and_then(|state| state.state.as_ref()) {
             Some(State::Ready(_)) => ("ready", None),

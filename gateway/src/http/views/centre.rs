@@ -270,8 +270,9 @@ pub(in crate::http) fn agent_detail(status: &api::AgentStatus) -> Agent {
     Agent { details: Some(details), ..agent(status) }
 }
 
-/// Returns the JSON views of the alarms that are not shelved (temporarily suppressed). During a
-/// failure drill, `drill` holds the isolated site and the drill's id.
+/// Returns the JSON views of the active alarms, omitting shelved (temporarily suppressed) ones.
+/// During a failure drill, `drill` holds the isolated site and the drill's id, so that the alarms'
+/// advice can take the drill into account.
 pub(in crate::http) fn alarm_views(
     alarms: &[stored::Alarm],
     drill: Option<(&str, u64)>,
@@ -300,8 +301,8 @@ pub(in crate::http) fn alarm_views(
     open.map(alarm).collect()
 }
 
-/// Returns the JSON view of a site. `alarms` are the cluster's active alarms, which are searched
-/// for the site's `site-lost` alarm.
+/// Returns the JSON view of a site. If the site is down, the outage's start time is taken from its
+/// `site-lost` alarm in `alarms`.
 pub(in crate::http) fn site(site: &api::SiteStatus, alarms: &[stored::Alarm]) -> Site {
     let lost = format!("site-lost:{}", site.id);
     let lost = alarms.iter().find(|alarm| alarm.id == lost);

@@ -166,8 +166,9 @@ pub(in crate::http) struct Later {
     passed_out_to: Option<String>,
 }
 
-/// The name of the JSON field that says whether the customer's issue was resolved. Unlike other
-/// null fields, it is kept when null if the object has a disposition.
+/// The name of the JSON field that says whether the customer's issue was resolved. Null fields are
+/// normally omitted from a contact's history. This field is kept, even if null, in entries that
+/// have a disposition.
 const RESOLVED: &str = "resolved";
 
 /// Serialises a contact's history entries or amendments as a JSON array, omitting null fields. A
@@ -184,8 +185,8 @@ pub(in crate::http) fn without_nulls<T: Serialize, S: Serializer>(
     entries.serialize(serializer)
 }
 
-/// Adjusts the schema of an array to match `without_nulls`, which omits null fields instead of
-/// serialising them.
+/// Adjusts the JSON schema of an array whose elements omit null fields. Used for arrays that are
+/// serialised with `without_nulls`.
 pub(in crate::http) fn never_null(schema: &mut Schema) {
     let Some(one) = schema.get_mut("items") else { return };
     let mut always = Vec::new();
@@ -291,8 +292,9 @@ pub(in crate::http) fn full_record(record: &stored::ContactRecord) -> Record {
     Record { written, ..self::record_view(record) }
 }
 
-/// Returns the JSON view of an amendment to a contact record. The view is empty if the record's
-/// history already contains the amendment.
+/// Returns the JSON view of an amendment: a later addition to a contact's record, such as a CSAT
+/// score. The view is empty if the record already includes the amendment, or if the amendment comes
+/// from a newer release.
 pub(in crate::http) fn amendment_view(amendment: &stored::Amendment) -> Later {
     let mut known = Amendment::of(amendment).unwrap_or_default();
     Later { passed_out_to: known.passed_out.take(), known }

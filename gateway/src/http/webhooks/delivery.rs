@@ -37,19 +37,21 @@ const DAY_MS: u64 = 86_400_000;
 /// How long delivery of a webhook event is retried, in milliseconds. Nodes retain events for the
 /// same time.
 const DELIVERY_TIMEOUT_MS: u64 = 3 * DAY_MS;
-/// How long the cluster keeps the record of a webhook's undelivered events after the receiver has
-/// been notified of the gap, in milliseconds.
+/// How long the cluster remembers a gap in a webhook's deliveries, in milliseconds. The period
+/// starts when the receiver is notified of the gap.
 const MISSED_RETENTION_MS: u64 = DAY_MS;
-/// Maximum age, in milliseconds, at which a webhook event with customer data is sent without first
-/// checking whether that customer has been erased.
+/// Maximum age of a webhook event that is sent without an erasure check, in milliseconds. If an
+/// older event contains customer data, the gateway first checks whether that customer's data has
+/// been erased.
 const FRESH_AGE_MS_MAX: u64 = 1_000;
-/// Interval at which expired webhook events are dropped, and at which the notice that tells the
-/// receiver about dropped events is retried.
+/// Interval at which expired webhook events are dropped. The receiver is sent a notice about
+/// dropped events; a failed notice is retried at the same interval.
 const EXPIRY_INTERVAL: Duration = Duration::from_secs(60);
 
 /// A webhook message that has been sent and awaits the receiver's response.
 enum InFlightMessage {
-    /// The oldest undelivered event of a contact or agent. Holds the contact's or agent's id.
+    /// An event about a contact or agent. Holds the id of that contact or agent, whose oldest
+    /// undelivered event is being sent.
     Event(String),
     /// A notice to the receiver that the events in this time range were dropped without being
     /// delivered.
@@ -79,8 +81,8 @@ pub(super) struct Delivery {
 }
 
 impl Delivery {
-    /// Creates the delivery task for `webhook`, resuming from its stored cursor. The task publishes
-    /// its progress to `published`, from where it is reported to the cluster.
+    /// Creates the delivery task for `webhook`, resuming from its stored cursor. The task sends its
+    /// progress to `published`, to be reported to the cluster.
     pub fn new(
         nodes: Arc<Nodes>,
         receiver: WebhookReceiver,
@@ -105,8 +107,8 @@ impl Delivery {
         }
     }
 
-    /// Delivers the events from `entries` until that channel closes. Stays idle once the receiver
-    /// has responded with 410 Gone.
+    /// Delivers the events from `entries` to the webhook receiver until that channel closes. Sends
+    /// nothing more after the receiver responds with 410 Gone.
     pub async fn run(mut self, mut entries: mpsc::Receiver<EntryEvents>) {
         if self.progress.tested != self.revision {
             let id = format!("test-{}-{}", self.webhook, self.revision);
@@ -225,8 +227,8 @@ impl Delivery {
         read.events.into_iter().for_each(|letter| self.lanes.push(letter));
     }
 
-    /// Handles the result of sending the message `sent` to the webhook receiver: completes it or
-    /// schedules a retry, and records any failure in the webhook's progress.
+    /// Handles the webhook receiver's response to the message `sent`. Marks the message as done or
+    /// schedules a retry. Any failure is recorded in the webhook's delivery progress.
     fn on_response(&mut self, sent: InFlightMessage, result: Result<(), DeliveryError>) {
         let failure = result.err().map(|rejection| match rejection {
             DeliveryError::Gone => {

@@ -19,23 +19,22 @@ use crate::http::events::cloud_events;
 use crate::http::limits::RequestClass;
 use crate::http::watch_source::{WatchAttempt, WatchSource};
 
-/// How long the event reader waits for room in the channel to the webhook's delivery task before it
-/// closes its event watch. An unread watch would block the node connection that all event streams
-/// share.
+/// Timeout for passing events to a webhook's delivery task while its channel is full. After the
+/// timeout, the reader closes its subscription to the cluster's events. An unread subscription
+/// would block the node connection that all event streams share.
 const SEND_TIMEOUT: Duration = Duration::from_secs(1);
-/// Delay before the nodes are tried again for an event watch.
+/// Delay before a webhook's event reader tries again to subscribe to the cluster's events.
 const RETRY_DELAY: Duration = Duration::from_millis(500);
 
-/// The events that one cluster log entry yields for a webhook, as passed from the event reader to
-/// the delivery task.
+/// A webhook's events from one cluster log entry. The event reader passes them to the delivery
+/// task.
 pub(super) struct EntryEvents {
     pub token: api::Token,
     /// The log entry's timestamp, as log time in milliseconds.
     pub stamp_ms: u64,
     /// The log entry's events that match the webhook's filters.
     pub events: Vec<PendingEvent>,
-    /// Whether events just before this log entry were skipped because no node retains them any
-    /// longer.
+    /// Whether events were lost just before this log entry, because they had expired on every node.
     pub has_gap: bool,
 }
 
@@ -46,7 +45,8 @@ pub(super) struct Reader {
     /// The ids of the queues whose contact events the webhook subscribes to. Empty means all
     /// queues.
     queues: BTreeSet<String>,
-    /// Whether each contact, by id, is or was in a queue that the webhook subscribes to.
+    /// A cache of which contacts match the webhook's queue filter, by contact id. A contact matches
+    /// if it has ever been in one of the subscribed queues.
     in_scope: HashMap<String, bool>,
 }
 
@@ -65,7 +65,8 @@ impl Reader {
         Self { source, event_types, queues, in_scope: HashMap::new() }
     }
 
-    /// Reads the events after the cursor `after` into `entries`, until that channel closes.
+    /// Reads a webhook's events from the cluster, starting after the log position `after`. Sends
+    /// them to `entries` until that channel closes.
     pub async fn run(mut self, after: api::Token, entries: mpsc::Sender<EntryEvents>) {
         let (mut after, mut is_torn) = (Some(after), false);
         loop {
@@ -85,9 +86,10 @@ impl Reader {
         }
     }
 
-    /// Forwards log entries from one node's watch to `entries`, until the watch fails or the
-    /// channel stays full. Returns the cursor of the last entry forwarded, or `None` if the channel
-    /// is closed. `has_gap` is passed on with the first entry and then cleared.
+    /// Forwards log entries from one node's event subscription to the channel `entries`. Stops when
+    /// the subscription fails or the channel stays full. Returns the position of the last entry
+    /// forwarded, or `None` if the channel is closed. `has_gap` says that earlier events were lost;
+    /// it is sent with the first entry and then cleared.
     async fn forward_events(
         &mut self,
         mut watch: Watch,
@@ -119,7 +121,7 @@ impl Reader {
         Some(last)
     }
 
-    /// Returns an entry's events that match the webhook's filters.
+    /// Returns the events of a cluster log entry that match the webhook's filters.
     async fn matching_events(
         &mut self,
         entry: &WatchEntry,
@@ -178,8 +180,8 @@ impl Reader {
         Ok(is_in)
     }
 
-    /// Queries the cluster for whether `contact` is, or was, in a queue that the webhook subscribes
-    /// to. Needed for contacts that were enqueued before this reader started.
+    /// Queries the cluster to find out whether `contact` has ever been in one of the webhook's
+    /// subscribed queues. Needed for contacts that were enqueued before this reader started.
     async fn query_contact_in_queues(&self, contact: &str) -> Result<bool, ClientError> {
         let client = self.source.nodes.client(RequestClass::Reads);
         let request = api::GetContactRequest { linearizable: false, contact: contact.to_owned() };
@@ -196,8 +198,8 @@ impl Reader {
     }
 }
 
-/// Returns the sequence number of the contact whose customer data `event` contains, or `None` if it
-/// contains none. Only contact records carry customer attributes.
+/// Returns the contact's sequence number if `event` contains customer data, and `None` otherwise.
+/// Only events with a contact record carry customer attributes.
 fn customer_data_seq(event: &stored::Event) -> Option<u64> {
     let Some(stored::event::Event::Contact(about)) = &event.event else { return None };
     match &about.event {

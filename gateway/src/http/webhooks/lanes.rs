@@ -21,23 +21,23 @@ use hyper::body::Bytes;
 use proto::api::v1::Token;
 use tokio::time::Instant;
 
-/// Maximum number of events sent to one webhook receiver that may await its response at the same
-/// time.
+/// The maximum number of concurrent HTTP requests to one webhook receiver. Each request carries one
+/// event.
 const IN_FLIGHT_MAX: usize = 16;
 /// Maximum total size of a webhook's undelivered events. The event reader pauses until there is
 /// room.
 const BYTES_MAX: usize = 4 << 20;
 /// The memory overhead of a pending webhook event in addition to its body, in bytes.
 const EVENT_OVERHEAD_BYTES: usize = 300;
-/// Number of distinct contacts or agents whose events are rejected in a row before the webhook
-/// receiver is considered down.
+/// The threshold at which a webhook receiver is considered down. It is reached when the receiver
+/// rejects events for this many different contacts or agents in a row.
 const DOWN_THRESHOLD: usize = 3;
-/// Number of rejections after which a webhook event is dropped as a poison message. A rejection
-/// counts only if the receiver has accepted other events since the previous one. The counted
-/// rejections must also span `POISON_BACKOFF_PERIODS` maximum backoffs (one hour).
+/// The number of rejections after which a webhook event is dropped as a poison message.
 ///
-/// Time while the receiver is down does not count, since on recovery it may be overloaded and
-/// reject some events while accepting others.
+/// A rejection counts only if the receiver has accepted other events since the previous rejection.
+/// An outage therefore does not count, which matters because a recovering receiver may be
+/// overloaded and reject some events. The counted rejections must also span at least one hour
+/// (`POISON_BACKOFF_PERIODS` times the maximum backoff).
 const POISON_REJECTIONS_MAX: u32 = 10;
 const POISON_BACKOFF_PERIODS: u32 = 6;
 
@@ -74,21 +74,21 @@ pub(super) struct PendingEvent {
     /// The `webhook-id` header, which is the same on every delivery attempt so that the receiver
     /// can deduplicate.
     pub id: String,
-    /// The cursor just before this event's log entry. Reading the log from there yields the event
-    /// again.
+    /// The position in the cluster's log just before this event's entry. Reading the log from this
+    /// position yields the event again.
     pub after: Token,
-    /// The timestamp of the event's log entry, in log time.
+    /// The timestamp of the event's log entry, in milliseconds on the cluster log's clock.
     pub stamp_ms: u64,
-    /// The sequence number of the contact whose customer data the event contains, or `None` if it
-    /// contains none.
+    /// The sequence number of the event's contact. `None` if the event contains no customer data.
     pub contact_seq: Option<u64>,
     pub body: Bytes,
 }
 
 #[derive(Default)]
 struct SubjectLane {
-    /// The undelivered webhook events of one contact or agent, oldest first, each with its position
-    /// in the webhook's overall event order. Only the first may be in flight.
+    /// The undelivered webhook events of one contact or agent, oldest first. Each is paired with
+    /// its sequence number among all of the webhook's events. Only the first event may be in
+    /// flight.
     events: VecDeque<(u64, PendingEvent)>,
     is_in_flight: bool,
     /// The number of failed attempts to deliver the oldest queued event.
@@ -97,14 +97,14 @@ struct SubjectLane {
     rejected_at: Option<Instant>,
     /// When delivery of the oldest queued event may be attempted again, or `None` for immediately.
     due: Option<Instant>,
-    /// The number of failed attempts to deliver the oldest queued event, counting only those before
-    /// which the receiver had accepted other events. Used to detect a poison message.
+    /// The number of failed deliveries that suggest the oldest queued event is a poison message. A
+    /// failure counts only if the receiver has accepted other events since the previous failure.
     isolated_failures: u32,
-    /// The total backoff that preceded the delivery attempts counted in `isolated_failures`. An
-    /// event is dropped as a poison message only once this is long enough.
+    /// The total time spent in backoff before the failures counted in `isolated_failures`. The
+    /// oldest queued event is not dropped as a poison message until this reaches a minimum.
     isolated_backoff: Duration,
-    /// The total number of events that the webhook receiver had accepted when it last rejected an
-    /// event of this contact or agent. A higher total later shows that the receiver is accepting
+    /// A snapshot of the webhook receiver's total of accepted events, taken when it last rejected
+    /// an event from this queue. If the total has grown since, the receiver is still accepting
     /// other events.
     accepted_at_rejection: u64,
 }
@@ -112,16 +112,17 @@ struct SubjectLane {
 pub(super) struct Lanes {
     backoff: Backoff,
     lanes: HashMap<String, SubjectLane>,
-    /// The ids of the contacts and agents with undelivered events, keyed by the sequence number of
-    /// each one's oldest event. Determines the sending order.
+    /// The sending order of the contacts and agents that have undelivered webhook events. Maps the
+    /// sequence number of each one's oldest event to its id.
     order: BTreeMap<u64, String>,
     next_number: u64,
     bytes: usize,
     in_flight: usize,
     /// The total number of events that the webhook receiver has accepted.
     accepted: u64,
-    /// The ids of the contacts and agents whose events the webhook receiver has rejected since it
-    /// last accepted an event. At `DOWN_THRESHOLD` entries, the receiver is considered down.
+    /// The ids of the contacts and agents in the webhook receiver's current run of rejections. An
+    /// accepted event clears the list. At `DOWN_THRESHOLD` entries, the receiver is considered
+    /// down.
     rejected: Vec<String>,
     /// When the webhook receiver last rejected an event.
     rejected_at: Option<Instant>,
@@ -201,8 +202,8 @@ impl Lanes {
         Some(letter.clone())
     }
 
-    /// Returns when a waiting webhook event next becomes due for a retry. Returns `None` if there
-    /// is no timer to wait for, as when sending depends on the receiver's response or a new event.
+    /// Returns when the next webhook retry is due. Returns `None` if no retry is scheduled, for
+    /// example while delivery is waiting for a response or a new event.
     pub fn next_due(&self) -> Option<Instant> {
         let pause = self.next_probe();
         let waiting = self.lanes.values().filter(|lane| !lane.is_in_flight && self.has_room());
@@ -213,8 +214,8 @@ impl Lanes {
         self.in_flight < if self.is_down() { 1 } else { IN_FLIGHT_MAX }
     }
 
-    /// Returns the earliest time of the next delivery attempt if the receiver is considered down,
-    /// and otherwise `None`.
+    /// Returns when a webhook receiver that is down may next be probed with a delivery attempt.
+    /// Returns `None` if the receiver is up.
     fn next_probe(&self) -> Option<Instant> {
         self.rejected_at.filter(|_| self.is_down()).map(|at| at + self.backoff.initial)
     }
@@ -232,9 +233,9 @@ impl Lanes {
         self.drop_first(subject);
     }
 
-    /// Records that the webhook receiver rejected the in-flight event of `subject` (a contact or
-    /// agent id), and schedules a retry. If the event is instead dropped as a poison message,
-    /// returns its log time.
+    /// Records a failed webhook delivery for `subject` (a contact or agent id), and schedules a
+    /// retry. An event that has failed too often is dropped as a poison message instead. Returns
+    /// the timestamp of the dropped event, if any.
     pub fn refused(&mut self, subject: &str, now: Instant) -> Option<u64> {
         self.in_flight = self.in_flight.saturating_sub(1);
         self.rejected_at = Some(now);
@@ -262,8 +263,8 @@ impl Lanes {
         Some(stamp_ms)
     }
 
-    /// Drops the queued webhook events older than the log time `before_ms`, except those in flight.
-    /// Returns the log times of the oldest and newest event dropped, if any.
+    /// Drops the queued webhook events with a timestamp before `before_ms`. Events in flight are
+    /// kept. Returns the timestamps of the oldest and newest dropped events, if any.
     pub fn drop_expired(&mut self, before_ms: u64) -> Option<(u64, u64)> {
         let mut given_up: Option<(u64, u64)> = None;
         let subjects: Vec<String> = self.order.values().cloned().collect();
@@ -281,8 +282,8 @@ impl Lanes {
         given_up
     }
 
-    /// Removes the oldest queued event of `subject` (a contact or agent), and the subject's queue
-    /// once it is empty.
+    /// Removes the oldest queued webhook event of `subject` (a contact or agent id). Also removes
+    /// the subject's queue if it is now empty.
     fn drop_first(&mut self, subject: &str) {
         let Some(lane) = self.lanes.get_mut(subject) else { return };
         if let Some((number, letter)) = lane.events.pop_front() {
@@ -306,8 +307,8 @@ mod tests {
     const BACKOFF: Backoff =
         Backoff { initial: Duration::from_secs(5), max: Duration::from_secs(600) };
 
-    /// Creates per-contact delivery queues that hold the given events, each named by contact and
-    /// number, such as `a1` and `a2`.
+    /// Creates webhook delivery queues that hold the given events. An id such as `a2` denotes the
+    /// second event of contact `a`.
     fn lanes(event_ids: &[&str]) -> Lanes {
         let mut lanes = Lanes::new(BACKOFF);
         (1..).zip(event_ids).for_each(|(index, id)| lanes.push(pending_event(index, id)));

@@ -45,14 +45,15 @@ use crate::outbound::OutboundClient;
 
 /// The interval at which the gateway polls the cluster for the list of registered webhooks.
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
-/// Interval at which a gateway that is not permitted to send webhooks polls the cluster for them.
+/// The interval at which the gateway polls for webhooks after the cluster has denied it permission
+/// to send them.
 const DENIED_POLL_INTERVAL: Duration = Duration::from_secs(60);
 /// Minimum interval between reports of a webhook's delivery progress to the cluster. Each report
 /// adds an entry to the replicated log.
 const REPORT_INTERVAL: Duration = Duration::from_secs(1);
-/// How long the gateway waits for a webhook's delivery progress to change before reporting it to
-/// the cluster anyway. Each report renews the gateway's lease on the webhook, which lasts several
-/// times this interval.
+/// The interval at which the gateway renews its lease on an idle webhook. It renews the lease by
+/// reporting delivery progress to the cluster, even if nothing has changed. A lease lasts several
+/// of these intervals.
 const RENEW_INTERVAL: Duration = Duration::from_secs(5);
 /// Capacity, in log entries, of the channel from a webhook's event reader to its delivery task.
 const READ_CHANNEL_CAPACITY: usize = 64;
@@ -72,7 +73,8 @@ struct LeasedWebhook {
     task: AbortHandle,
 }
 
-/// Sends the events of every webhook whose lease no other gateway holds. Never returns.
+/// Runs webhook delivery on this gateway; never returns. A webhook is skipped while another gateway
+/// holds its lease.
 pub(super) async fn run_webhooks(nodes: Arc<Nodes>) {
     let name = format!("{} {:08x}", nodes.principal(), rand::random::<u32>());
     let outbound = Arc::new(OutboundClient::new());
@@ -112,7 +114,9 @@ pub(super) async fn run_webhooks(nodes: Arc<Nodes>) {
 }
 
 impl WebhookSender {
-    /// Starts tasks for unleased webhooks, restarts changed ones, and stops removed ones.
+    /// Reconciles this gateway's delivery tasks with the cluster's webhook list, `found`. Starts a
+    /// task for each unleased webhook, restarts the tasks of changed webhooks, and stops those of
+    /// deleted webhooks.
     fn reconcile(
         self: &Arc<Self>,
         found: api::ListWebhooksResponse,
@@ -144,8 +148,8 @@ impl WebhookSender {
         }
     }
 
-    /// Acquires the lease on webhook `id`, which makes this gateway its only sender, and delivers
-    /// its events until the lease is lost or the cluster stops responding.
+    /// Acquires the lease on webhook `id` and delivers its events. The lease makes this gateway the
+    /// webhook's only sender. Returns when the lease is lost or the cluster stops responding.
     async fn hold_lease(&self, id: &str) {
         let start = Instant::now();
         if let Err(error) = self.report(id, None).await {

@@ -22,7 +22,8 @@ const RESPONSE_TIMEOUT: Duration = Duration::from_secs(15);
 pub(super) enum DeliveryError {
     /// The receiver responded with 410 Gone and wants no more events.
     Gone,
-    /// A failure other than 410 Gone, with a description.
+    /// The delivery failed for any reason other than HTTP 410 Gone. Holds a description of the
+    /// failure.
     Failed(String),
 }
 
@@ -52,7 +53,8 @@ impl WebhookReceiver {
         })
     }
 
-    /// Posts an event. Retries carry the same id, so the receiver can deduplicate them.
+    /// Posts an event to the webhook receiver. Retries carry the same `id`, so that the receiver
+    /// can deduplicate them.
     pub async fn deliver(&self, id: &str, body: Bytes) -> Result<(), DeliveryError> {
         let mut headers = self.secret.sign(id, SystemTime::now(), &body);
         headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/cloudevents+json"));
@@ -74,8 +76,8 @@ impl WebhookReceiver {
     }
 }
 
-/// Derives the `webhook-id` header from the CloudEvent id `event`. The result contains no full
-/// stop, because the signed content uses that character to separate the id from the timestamp.
+/// Derives the `webhook-id` header from the CloudEvent id `event`. The result never contains a full
+/// stop, because Standard Webhooks signatures use that character as a field separator.
 pub(super) fn message_id(event: &str) -> String {
     format!("msg_{}", HEXLOWER.encode(&digest(&SHA256, event.as_bytes()).as_ref()[..16]))
 }

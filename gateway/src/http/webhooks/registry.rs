@@ -181,8 +181,8 @@ fn find<'a>(answer: &'a api::ListWebhooksResponse, id: &str) -> Option<&'a store
     answer.webhooks.iter().find(has_id)
 }
 
-/// Builds the response to a webhook's registration or update. This is the only time that its
-/// signing secret is shown.
+/// Builds the HTTP response to a request that registers or updates a webhook. A new signing
+/// `secret` is shown only in this response.
 fn registration_response(
     id: &str,
     change: &CommittedChange,

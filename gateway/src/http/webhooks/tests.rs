@@ -28,7 +28,7 @@ const SECRET: &str = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw";
 const BACKOFF: Backoff =
     Backoff { initial: Duration::from_millis(5), max: Duration::from_millis(20) };
 
-/// A webhook request that the mock receiver has received, and to which the test has yet to respond.
+/// A request received by the mock webhook receiver. It stays pending until the test responds to it.
 struct ReceivedPost {
     head: Parts,
     body: Bytes,
@@ -100,7 +100,7 @@ async fn handle_post(
     Ok(response.status(status).body(Empty::new()).expect("a response"))
 }
 
-/// A webhook delivery whose events are supplied by the test.
+/// A test fixture that runs a webhook delivery task. The test supplies the events to deliver.
 struct Fixture {
     reads: mpsc::Sender<EntryEvents>,
     progress: watch::Receiver<stored::WebhookProgress>,
@@ -108,9 +108,9 @@ struct Fixture {
 }
 
 impl Fixture {
-    /// Starts a webhook delivery to `address`. `private_allowlist` holds the allowed private
-    /// addresses, and `tested` is whether the test event for the current revision has already been
-    /// sent.
+    /// Starts a webhook delivery task that posts to `address`. `private_allowlist` lists the
+    /// private IP addresses that it may connect to. A new or changed webhook first gets a test
+    /// event; set `tested` to skip it.
     fn start(address: SocketAddr, private_allowlist: &[&str], tested: bool) -> Self {
         Self::start_with(
             unused_nodes(address),
@@ -187,8 +187,8 @@ fn pending_event(index: u64, id: &str) -> PendingEvent {
     }
 }
 
-/// Returns placeholder node connections. The tests never query them, since no event contains
-/// customer data.
+/// Returns placeholder connections to the cluster's nodes. Webhook delivery queries the nodes only
+/// for events with customer data, and these tests have none.
 fn unused_nodes(address: SocketAddr) -> Arc<Nodes> {
     let dir = tempfile::tempdir().expect("a folder");
     Arc::new(Nodes::without_discovery(identity(dir.path(), address), Duration::from_secs(10), 3))

@@ -20,8 +20,8 @@ use crate::http::problem::Problem;
 use crate::http::views::now_ms;
 use crate::numbers::NumberPlan;
 
-/// An agent action sent by the workspace, with an optional deadline after which it must not be
-/// executed.
+/// An agent action sent by the agent workspace, such as hold or transfer. It may have a deadline,
+/// after which it must not be executed.
 #[derive(Debug, Deserialize)]
 pub(super) struct TimedAction {
     /// The action's deadline in RFC 3339 format, or `None` if the action never expires.
@@ -63,8 +63,8 @@ pub(super) enum AgentAction {
         /// The site of the phone on which the agent wants to take calls, or `None` for the agent's
         /// home site.
         site: Option<String>,
-        /// The name of the phone on which the agent wants to take calls, or `None` for the agent's
-        /// phone on the roster.
+        /// The name of the phone on which the agent wants to take calls. `None` selects the agent's
+        /// default phone from the roster.
         phone: Option<String>,
         #[serde(default)]
         alone: bool,
@@ -175,8 +175,8 @@ impl Target {
 }
 
 impl AgentAction {
-    /// Returns whether the agent's site is needed to interpret the action, because the action names
-    /// a phone without a site, or a telephone number without a country code.
+    /// Returns whether the agent's site must be looked up to interpret this action. This is so for
+    /// a phone given without a site, and for a telephone number without a country code.
     pub fn depends_on_site(&self) -> bool {
         match self {
             Self::UsePhone { site, phone, .. } => site.is_none() && phone.is_some(),
@@ -187,9 +187,10 @@ impl AgentAction {
         }
     }
 
-    /// Converts the action into a request for the agent's session on the node. `home_site` is the
-    /// agent's home site, and `numbers` is this gateway's numbering plan. `other_site` is the site
-    /// whose PBX places the agent's calls, or `None` if that is the gateway's site.
+    /// Converts this workspace action into a request to the cluster.
+    ///
+    /// `home_site` is the agent's home site, and `numbers` is this gateway's numbering plan. If the
+    /// agent dials out through another site's PBX, `other_site` names that site.
     pub fn into_request(
         self,
         home_site: &str,
@@ -263,8 +264,9 @@ impl AgentAction {
     }
 }
 
-/// Normalises the telephone number for a callback that an agent schedules from `other_site`, or
-/// from this site if `None`. Fails with 422 if the number cannot be called back.
+/// Normalises the telephone number of a callback that an agent is scheduling. If the agent dials
+/// out through another site's PBX, `other_site` names that site. Fails with HTTP 422 if the number
+/// cannot be called back.
 fn normalise_callback_number(
     number: &str,
     numbers: &NumberPlan,

@@ -52,9 +52,11 @@ pub(super) async fn sign_in_with_invitation(
     sent.await.map_err(|status| refused(&status, "invitation-over", message))
 }
 
-/// Sends a sign-in RPC to each node in turn, until one succeeds or returns an error that another
-/// node would not resolve. A rate-limit error is returned at once, so that trying another node
-/// cannot bypass the limit. Also fails if no node implements the RPC, or after `OVERALL_TIMEOUT`.
+/// Sends a sign-in RPC, failing over from node to node until it gets a definitive result.
+///
+/// A definitive result is a success, or an error that another node would also return. A rate-limit
+/// error is definitive, so that failover cannot bypass the limit. Also fails if no node implements
+/// the RPC, or after `OVERALL_TIMEOUT`.
 async fn call_until_definitive<T, F>(
     client: &Client,
     request: impl Fn(Channel) -> F,
@@ -133,7 +135,8 @@ pub(super) async fn session_epoch_of(
     Ok(find_agent(client, agent, true).await?.session.map(|session| session.epoch))
 }
 
-/// Returns the agent's home site, and the site whose PBX places the agent's outbound calls.
+/// Returns two site ids for an agent. The first is the home site. The second is the site whose PBX
+/// places the agent's outbound calls.
 pub(super) async fn sites_of(client: &Client, agent: &str) -> Result<[String; 2], ClientError> {
     let api::AgentStatus { config, session, phone, .. } = find_agent(client, agent, true).await?;
     let works_at = session.map(|session| session.site);
@@ -141,7 +144,8 @@ pub(super) async fn sites_of(client: &Client, agent: &str) -> Result<[String; 2]
     Ok([config.unwrap_or_default().home_site, calls_from.unwrap_or_default()])
 }
 
-/// Returns an agent's current phone, and whether the agent is phone-only.
+/// Returns an agent's current phone, and whether the agent is phone-only (accepts offers by
+/// answering the phone).
 pub(super) async fn phone_of(
     client: &Client,
     agent: &str,
@@ -150,7 +154,8 @@ pub(super) async fn phone_of(
     Ok((phone, alone))
 }
 
-/// Returns the agent's home site, and their regular and temporary queues.
+/// Returns an agent's home site and queues. The queues include any to which the agent is
+/// temporarily reassigned.
 pub(super) async fn home_and_queues_of(
     client: &Client,
     agent: &str,
@@ -170,8 +175,8 @@ pub(super) async fn accepts_callbacks(client: &Client, queue: &str) -> Result<bo
     Ok(config.is_some_and(|it| it.channels().any(|one| one == stored::Channel::Callback)))
 }
 
-/// Reads an agent's status with the gateway's own identity. A `linearizable` read reflects
-/// everything acknowledged before it.
+/// Reads an agent's status from the cluster, authenticating as the gateway rather than as a user.
+/// If `linearizable` is set, the result reflects every write acknowledged before the read.
 async fn find_agent(
     client: &Client,
     agent: &str,

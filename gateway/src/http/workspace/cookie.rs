@@ -49,14 +49,15 @@ const REFRESH_TOKEN: CookieSpec = CookieSpec {
     is_shared: true,
     max_age_s: None,
 };
-/// The cookies across which an OpenID refresh token is split if it is too long for one.
+/// The cookies that hold an OpenID refresh token. A token that is too long for one cookie is split
+/// across several.
 const REFRESH_TOKEN_PARTS: [CookieSpec; 3] = [
     REFRESH_TOKEN,
     CookieSpec { name: "qc_renewal_2", ..REFRESH_TOKEN },
     CookieSpec { name: "qc_renewal_3", ..REFRESH_TOKEN },
 ];
-/// The suffix that marks a refresh token cookie whose value continues in the next cookie. It cannot
-/// occur in the value itself, where `~` is percent-encoded.
+/// The suffix that marks a refresh token cookie as continued in the next cookie. It is unambiguous,
+/// because any `~` in the token is percent-encoded.
 const CONTINUATION_MARK: &str = "~";
 /// The cookie that holds the state of an OpenID sign-in. It is `SameSite=Lax`, because the browser
 /// returns from the provider's site.
@@ -69,7 +70,8 @@ const OIDC_STATE: CookieSpec = CookieSpec {
     max_age_s: Some(15 * 60),
 };
 
-/// The device cookie that lists the users who have signed in to this gateway with this browser.
+/// The device cookie. It lists the users who have previously signed in to this gateway from the
+/// same browser.
 const KNOWN_USERS: CookieSpec = CookieSpec {
     name: "qc_people",
     path: "/seat",
@@ -164,7 +166,8 @@ pub(super) fn set_refresh_token(
     true
 }
 
-/// Expires the refresh token cookie, and any continuation cookies that `request` carries.
+/// Expires the OpenID refresh token cookie. If the token was split, also expires the additional
+/// cookies found in `request`.
 pub(super) fn clear_refresh_token(
     web_app: &WebAppConfig,
     request: &HeaderMap,
@@ -177,7 +180,8 @@ pub(super) fn clear_refresh_token(
     }
 }
 
-/// Returns the OpenID sign-in state from the cookies of a browser that returns from the provider.
+/// Reads the OpenID sign-in state from a request's cookies. Used when the provider redirects the
+/// browser back to the gateway.
 pub(super) fn oidc_state(web_app: &WebAppConfig, headers: &HeaderMap) -> Option<String> {
     text(web_app, headers, &OIDC_STATE)
 }
@@ -193,12 +197,14 @@ pub(super) fn clear_oidc_state(web_app: &WebAppConfig, headers: &mut HeaderMap) 
     set_cookie(web_app, &OIDC_STATE, None, headers);
 }
 
-/// Returns the device cookie that lists the users who have signed in with this browser.
+/// Returns the value of a request's device cookie. This cookie lists the users who have previously
+/// signed in from the browser.
 pub(super) fn known_users(web_app: &WebAppConfig, headers: &HeaderMap) -> Option<String> {
     text(web_app, headers, &KNOWN_USERS)
 }
 
-/// Sets the device cookie that lists the users who have signed in with this browser.
+/// Sets the device cookie to `users`. This cookie lists the users who have previously signed in
+/// from the browser.
 pub(super) fn set_known_users(web_app: &WebAppConfig, users: &str, headers: &mut HeaderMap) {
     let users = utf8_percent_encode(users, RESERVED).to_string();
     set_cookie(web_app, &KNOWN_USERS, Some(&users), headers);
@@ -208,9 +214,9 @@ fn domain<'a>(pages: &'a WebAppConfig, kind: &CookieSpec) -> Option<&'a str> {
     pages.domain().filter(|_| kind.is_shared)
 }
 
-/// Returns a cookie's name with the `__Host-` or `__Secure-` prefix when the web app uses HTTPS
-/// (RFC 6265bis, 4.1.3). Either prefix stops a network attacker from setting the cookie; `__Host-`
-/// also stops other servers in the domain.
+/// Returns a cookie's full name. Over HTTPS, the name has the `__Host-` or `__Secure-` prefix (RFC
+/// 6265bis, 4.1.3). Both prefixes stop a network attacker from setting the cookie. `__Host-` also
+/// stops other servers in the same domain from setting it.
 fn prefixed_name(web_app: &WebAppConfig, spec: &CookieSpec) -> String {
     let prefix = match web_app.is_https() {
         false => "",

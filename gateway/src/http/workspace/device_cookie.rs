@@ -8,10 +8,11 @@
 /// recent are kept.
 const USERS_MAX: usize = 16;
 
-/// Returns the id by which nodes recognise a browser in which `user` has signed in before, or
-/// `None` if the device cookie `cookie` does not list `user`. Nodes count wrong passwords from such
-/// browsers separately, so that an attacker cannot lock the user out. `derive` is this gateway's
-/// keyed derivation function.
+/// Returns the browser's id from the device cookie, if `user` has signed in from this browser
+/// before.
+///
+/// Nodes count wrong passwords from known browsers separately, so that an attacker elsewhere cannot
+/// lock the user out. `derive` is this gateway's keyed derivation function.
 pub(super) fn browser_id(
     cookie: Option<&str>,
     user: &str,
@@ -23,7 +24,8 @@ pub(super) fn browser_id(
     proofs.split('.').any(|existing| existing == proof).then_some(proof)
 }
 
-/// Returns the new value of the device cookie `cookie` after `user` has signed in.
+/// Adds `user` to the device cookie after a successful sign-in, and returns the cookie's new value.
+/// This cookie lists the users who have signed in from the browser.
 pub(super) fn add_user(
     cookie: Option<&str>,
     user: &str,
@@ -46,7 +48,7 @@ fn device_proof(mark: &str, person: &str, derive: impl Fn(&str) -> String) -> St
 mod tests {
     use super::*;
 
-    /// Stands in for the gateway's keyed derivation function.
+    /// A test stub for the keyed derivation function that authenticates device cookies.
     fn derive(text: &str) -> String {
         text.replace(' ', "-")
     }

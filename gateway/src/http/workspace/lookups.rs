@@ -92,15 +92,16 @@ impl RequestContext {
         Ok(ok(&names_json(&request, self.query(request.clone()).await?)))
     }
 
-    /// Responds with the name and site of the signed-in agent's phone, and whether the agent is
-    /// phone-only. The fields match those of the action that changes the phone.
+    /// Responds with the signed-in agent's phone settings: the phone's name and site, and whether
+    /// the agent is phone-only. The JSON fields are the same as in a request to change the phone.
     pub(super) async fn get_phone(&self) -> Result<Response<Body>, Problem> {
         let (phone, is_phone_only) = phone_of(&self.client, &self.agent().await?).await?;
         let (name, site) = phone.map(|phone| (phone.name, phone.site)).unzip();
         Ok(ok(&json!({ "phone": name, "site": site, "alone": is_phone_only })))
     }
 
-    /// Returns whether agents may schedule callbacks for a queue's customers.
+    /// Responds with whether agents may schedule callbacks in a queue. The `queue` query parameter
+    /// names the queue.
     pub(super) async fn get_callbacks(&self, query: &Query) -> Result<Response<Body>, Problem> {
         self.agent().await?;
         let queue = query.text("queue").unwrap_or_default();
@@ -142,8 +143,8 @@ fn returned_json(returned: &api::Returned) -> Value {
     })
 }
 
-/// Serialises one of a customer's earlier contacts, for the history shown to the agent with an
-/// offer.
+/// Serialises one entry of a customer's contact history. The agent sees this history when offered a
+/// contact.
 fn past_contact_json(past: &Past) -> Value {
     json!({
         "arrived_at": format_time(past.arrived_ms),

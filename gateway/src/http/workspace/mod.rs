@@ -76,8 +76,8 @@ struct WallboardKey {
 }
 
 impl Server {
-    /// Serves a request to a route that only the web app uses. The request must already have passed
-    /// any CSRF check on its origin.
+    /// Handles an HTTP request to one of the web app's own routes, as opposed to the public API.
+    /// The caller must already have made any CSRF check that the route needs.
     pub(super) async fn serve_web_app(
         &self,
         web_app: &WebAppConfig,
@@ -173,14 +173,14 @@ impl Server {
         answer.map_err(Problem::for_user)
     }
 
-    /// Returns the gRPC client for web app users' commands. In island mode it addresses the island
-    /// rather than the cluster.
+    /// Returns the gRPC client that sends web app users' commands. It normally connects to the
+    /// cluster. In island mode, it connects to the site's island instead.
     fn command_client(&self) -> Client {
         self.nodes.client_for_users(RequestClass::Writes)
     }
 
-    /// Signs a user in once a concurrency permit is free, sets the session cookie, and adds the
-    /// user to the browser's device cookie.
+    /// Runs the sign-in `attempt`, waiting first if too many sign-ins are in progress. On success,
+    /// sets the session cookie and adds the user to the browser's device cookie.
     async fn sign_in(
         &self,
         web_app: &WebAppConfig,
@@ -221,8 +221,9 @@ impl Server {
         Ok(person)
     }
 
-    /// Signs a user out, unless they are an agent who still has a contact. OpenID users are then
-    /// signed out at the provider too, since another person may use the computer next.
+    /// Signs a user out of the web app. Fails if the user is an agent who is still handling a
+    /// contact. An OpenID user is also signed out at the provider, since another person may use the
+    /// computer next.
     async fn sign_out(
         &self,
         web_app: &WebAppConfig,
@@ -244,9 +245,9 @@ impl Server {
         Ok(response)
     }
 
-    /// Responds with the viewer identity of a wallboard that has the API key `key`, and renews the
-    /// key's cookie. If the key is invalid, the cookie is removed, so that a user can sign in on
-    /// that browser instead.
+    /// Authenticates a wallboard by its API key, and responds with an anonymous user who has the
+    /// viewer role. A valid key's cookie is renewed. An invalid key's cookie is removed, so that a
+    /// user can sign in on that browser instead.
     async fn serve_wallboard(
         &self,
         web_app: &WebAppConfig,
@@ -315,8 +316,8 @@ impl Server {
         Ok(page_stream.respond(permit))
     }
 
-    /// Parses an agent action, such as accept, hold or transfer, from `body` and submits it on the
-    /// agent's session. Fails if the agent has no session on this gateway.
+    /// Parses an agent action, such as accept, hold or transfer, from `body` and submits it to the
+    /// cluster. Fails if the agent has no session on this gateway.
     async fn perform_action(
         &self,
         key: &PublicKey,

@@ -41,12 +41,12 @@ pub(super) const SIGN_OUT_PATH: &str = "/seat/oidc/leave";
 const SIGN_IN_PAGES: [&str; 3] = ["/", "/floor", "/wall"];
 /// Maximum length of the URL fragment that is preserved across an OpenID sign-in.
 const FRAGMENT_BYTES_MAX: usize = 500;
-/// Timeout for looking up the OpenID provider's sign-out URL.
+/// The timeout for looking up the OpenID provider's sign-out URL.
 const SIGN_OUT_URL_TIMEOUT: Duration = Duration::from_secs(5);
 
 impl Server {
-    /// Responds with the name of the OpenID provider that users can sign in with instead of a
-    /// password, or null if none is configured.
+    /// Responds with the name of the OpenID provider for single sign-on (SSO). The name is null if
+    /// no provider is configured.
     pub(super) async fn list_sign_in_methods(&self) -> Result<Response<Body>, Problem> {
         let why = "this gateway is handling too many reads: retry shortly";
         let _turn = acquire_permit(&self.reads, limits::READ_PERMIT_TIMEOUT, why).await?;
@@ -131,7 +131,8 @@ impl Server {
         Ok(response)
     }
 
-    /// Extends a user's session if the OpenID provider still accepts the user.
+    /// Renews a single sign-on user's session by presenting the refresh token to the OpenID
+    /// provider. Fails if the provider rejects the token.
     pub(super) async fn renew_session(
         &self,
         web_app: &WebAppConfig,
@@ -191,7 +192,8 @@ impl Server {
         Ok(response)
     }
 
-    /// Sends a request to the OpenID provider through a node, once a sign-in permit is free.
+    /// Has a cluster node send `request` to the OpenID provider. Waits first if too many sign-ins
+    /// are in progress.
     async fn call_provider(&self, request: Wanted) -> Result<Said, Status> {
         let why = "too many sign-ins are in progress: try again";
         let turn = acquire_permit(&self.sign_ins, limits::SIGN_IN_PERMIT_TIMEOUT, why).await;
@@ -228,16 +230,16 @@ fn random_secret() -> String {
     BASE64URL_NOPAD.encode(&rand::random::<[u8; 32]>())
 }
 
-/// Validates the page to return to after an OpenID sign-in. Returns `text` if it is the path of a
-/// web app page with an optional fragment, and otherwise `/`.
+/// Sanitises the path to redirect to after an OpenID sign-in. Returns `text` if it is the path of a
+/// web app page, optionally with a URL fragment. Otherwise returns `/`.
 fn sanitise_return_path(text: &str) -> &str {
     let (page, rest) = text.split_at(text.find('#').unwrap_or(text.len()));
     let is_plain = rest.len() <= FRAGMENT_BYTES_MAX && rest.bytes().all(|b| b.is_ascii_graphic());
     if is_plain && SIGN_IN_PAGES.contains(&page) { text } else { SIGN_IN_PAGES[0] }
 }
 
-/// Returns the URL to redirect to after a failed OpenID sign-in: the page in `return_path`, with a
-/// fragment that tells the web app why the sign-in failed.
+/// Returns the redirect URL for a failed OpenID sign-in. It points to the page in `return_path`.
+/// Its fragment carries the reason for the failure, for the web app to display.
 fn sign_in_error_url(return_path: &str, error: &Status) -> String {
     let page = return_path.split('#').next().unwrap_or_default();
     let error = match error.code() {

@@ -151,8 +151,8 @@ impl RawPagesConfig {
     }
 }
 
-/// Returns the longest parent domain common to all origins, for use as the session cookie's domain,
-/// or `None` if they all have the same host name. Fails if they share no suitable domain.
+/// Returns the domain for the session cookie: the longest parent domain that all `origins` share.
+/// Returns `None` if they all have the same host name. Fails if they share no suitable domain.
 fn common_domain(origins: &[Origin]) -> Result<Option<String>, String> {
     let Some((first, others)) = origins.split_first() else { return Ok(None) };
     if others.iter().all(|other| other.host == first.host) {
@@ -216,7 +216,8 @@ impl WebAppConfig {
         self.domain.as_deref()
     }
 
-    /// Checks that a request with a session comes from the web app, to prevent CSRF.
+    /// Protects against cross-site request forgery (CSRF) by checking a request's origin. Fails
+    /// with HTTP 403 unless the request comes from the web app of a configured gateway.
     pub(in crate::http) fn check_csrf(
         &self,
         method: &Method,
@@ -246,8 +247,8 @@ impl WebAppConfig {
         Ok(())
     }
 
-    /// Returns whether browsers would send the session cookie to `url`: its host is a gateway's, on
-    /// any port, or is within the cookie's domain.
+    /// Returns whether browsers would send the session cookie to `url`. They do if the URL has a
+    /// gateway's host name, on any port. They also do if its host is within the cookie's domain.
     pub(in crate::http) fn is_in_cookie_scope(&self, url: &str) -> bool {
         let end = url.find("://").map_or(0, |at| at + 3);
         let end = url[end..].find(['/', '?', '#']).map_or(url.len(), |at| end + at);
@@ -265,8 +266,8 @@ impl WebAppConfig {
         self.gateways.iter().skip(1).any(|other| other.as_bytes() == origin.as_bytes())
     }
 
-    /// Responds to a CORS preflight request from a page served by another site's gateway. Returns
-    /// `None` for any other origin.
+    /// Responds to a CORS preflight request. Returns `None` unless `origin` is another site's
+    /// gateway.
     pub(in crate::http) fn preflight(
         &self,
         origin: Option<&HeaderValue>,

@@ -50,16 +50,18 @@ const LINGER: Duration = Duration::from_secs(10);
 /// The interval between keep-alives on a workspace's event stream. A workspace fails over after
 /// three missed keep-alives.
 const KEEP_ALIVE_INTERVAL: Duration = Duration::from_millis(500);
-/// How long the gateway may keep trying to open an agent session without checking whether the agent
-/// has a newer one on another gateway. The period starts when a workspace connects, or when such a
-/// check finds no newer session.
+/// How long the gateway may keep trying to open an agent session. After this time, it must check
+/// whether the agent has a newer session on another gateway. The period restarts when a workspace
+/// connects, or when the check finds no newer session.
 const SESSION_OPEN_WINDOW: Duration = Duration::from_secs(5);
-/// Timeout for querying the cluster for whether an agent has opened a newer session through another
+/// The timeout for checking with the cluster whether an agent has a newer session on another
 /// gateway.
 const SESSION_CHECK_TIMEOUT: Duration = Duration::from_secs(2);
-/// Timeout in island mode for checking whether an agent has a newer session elsewhere. If the
-/// island's node does not respond, no other node is available until the gateway switches back to
-/// the cluster, so the timeout is long enough for that switch.
+/// The timeout, in island mode, for checking whether an agent has a newer session on another
+/// gateway.
+///
+/// An island has only one node. If that node is down, the check cannot succeed until the gateway
+/// switches back to the cluster. The timeout is long enough for that switch.
 const ISLAND_CHECK_TIMEOUT: Duration = Duration::from_secs(90);
 /// Timeout for an agent action, long enough for a leader election.
 const ACTION_TIMEOUT: Duration = Duration::from_secs(5);
@@ -74,8 +76,9 @@ type Outcome = Result<Committed, ClientError>;
 /// A request from an agent's workspace (the web app page) to the gateway task that holds the
 /// agent's session.
 enum WorkspaceRequest {
-    /// Connects a workspace and replies with its event stream. Holds the epoch of the workspace's
-    /// previous agent session, or `None` if the page is freshly loaded.
+    /// Connects a workspace (the agent's browser page) and replies with its event stream. The first
+    /// field is the epoch of the page's previous agent session, or `None` for a freshly loaded
+    /// page.
     Connect(Option<u64>, oneshot::Sender<WorkspaceStream>),
     /// Submits an agent action to the cluster and replies with the outcome. The action is cancelled
     /// if its optional deadline passes first.
@@ -85,7 +88,7 @@ enum WorkspaceRequest {
     SignOut(oneshot::Sender<Outcome>),
 }
 
-/// The agent sessions on this gateway, keyed by the user's sign-in session.
+/// The agent sessions open on this gateway. Each is keyed by the user's web sign-in session.
 #[derive(Default)]
 pub(in crate::http) struct WorkspaceSessions(
     Mutex<HashMap<PublicKey, mpsc::Sender<WorkspaceRequest>>>,
@@ -118,8 +121,8 @@ impl WorkspaceSessions {
         Err(Problem::unavailable())
     }
 
-    /// Returns the request channel to the task that holds `agent`'s session, spawning the task if
-    /// none is running for the sign-in session `secret`.
+    /// Returns a sender for requests to `agent`'s session task. Each web sign-in has its own task,
+    /// identified by `secret`. The task is spawned if it is not running.
     fn session_sender(
         self: &Arc<Self>,
         nodes: &Arc<Nodes>,
@@ -160,8 +163,8 @@ impl WorkspaceSessions {
         .await
     }
 
-    /// Logs the agent out of routing because the user is signing out of the web app. Returns `None`
-    /// if the sign-in session `key` has no agent session on this gateway.
+    /// Logs an agent out of contact routing when they sign out of the web app. `key` identifies the
+    /// web sign-in. Returns `None` if it has no agent session on this gateway.
     pub(super) async fn sign_out(&self, key: &PublicKey) -> Option<Outcome> {
         self.send_request(key, WorkspaceRequest::SignOut).await
     }
@@ -180,12 +183,12 @@ impl WorkspaceSessions {
     }
 }
 
-/// The latest status of an agent session, as published to the event streams of the agent's
-/// workspaces.
+/// The latest status of an agent session. It is published to the agent's browser pages as
+/// server-sent events.
 #[derive(Clone)]
 struct PublishedState {
-    /// The id of the most recently connected workspace's event stream. A stream with any other id
-    /// has been superseded and ends.
+    /// The id of the newest event stream to the agent's workspace. Older streams are superseded and
+    /// close themselves.
     stream_id: u64,
     status: SessionStatus,
 }
@@ -198,8 +201,8 @@ enum SessionStatus {
     /// The agent's session was disconnected and could not be reopened on any node. The workspace
     /// then fails over to another site's gateway.
     Broken,
-    /// The agent's session has ended for the reason `why`. `by` is the user who logged the agent
-    /// out, if any.
+    /// The agent's session has ended. `why` is the reason. If another user logged the agent out,
+    /// `by` names that user.
     Ended {
         why: &'static str,
         by: Option<String>,
@@ -226,25 +229,25 @@ struct WorkspaceSession {
     node_site: Option<String>,
     outages: watch::Receiver<Outages>,
     side: watch::Receiver<Side>,
-    /// The epoch (fencing number) of the agent's latest session that this gateway knows of. A
-    /// higher epoch in the cluster means that the agent has logged in elsewhere.
+    /// The epoch (fencing number) of the agent's last known session. If the cluster reports a
+    /// higher epoch, the agent has logged in elsewhere.
     epoch: u64,
-    /// Whether the agent's session is disconnected and must not be reopened yet, because the agent
-    /// may have a newer session on another gateway.
+    /// Whether the agent's session is disconnected and must not be reopened yet. The gateway must
+    /// first check that the agent has no newer session on another gateway.
     is_broken: bool,
-    /// The pending query for whether the agent has a newer session on another gateway. Yields
-    /// `Some(true)` if there is none, `Some(false)` if there is one, or `None` if no node responds.
+    /// The pending check for a session takeover, that is, a newer login by the agent on another
+    /// gateway. Yields `Some(true)` if there was no takeover and `Some(false)` if there was. Yields
+    /// `None` if no node responds.
     takeover_check: Option<BoxFuture<'static, Option<bool>>>,
-    /// The agent actions that await the cluster's reply, keyed by the tag that matches a reply to
-    /// its request.
+    /// The agent actions that await the cluster's reply, keyed by request tag (a correlation id).
     pending_actions: HashMap<u64, PendingAction>,
     /// Whether the pending agent logout was caused by the user signing out of the web app.
     /// Determines the end reason sent to the workspace.
     is_signing_out: bool,
     pages: u64,
     published: watch::Sender<PublishedState>,
-    /// Until when the gateway may reopen the agent's session without first checking for a newer
-    /// session on another gateway.
+    /// The deadline for reopening the agent's session. After it, the gateway must first check
+    /// whether the agent has a newer session on another gateway.
     open_deadline: Instant,
     /// When the session ends unless a workspace connects, or `None` while one is connected.
     linger_deadline: Option<Instant>,
@@ -354,9 +357,9 @@ impl WorkspaceSession {
         }
     }
 
-    /// Recreates the agent's session client with the cluster's current nodes, since all previous
-    /// nodes may have been removed. Does nothing while actions are pending. Also does nothing if
-    /// the nodes are unchanged, so that the client keeps its record of unresponsive nodes.
+    /// Recreates the agent's session client if the cluster's node list has changed. This is needed
+    /// because all of the old nodes may have been removed. Does nothing while agent actions are
+    /// pending. An unchanged list keeps the existing client, which remembers unresponsive nodes.
     fn switch_nodes(&mut self) {
         if self.desktop.pending() == 0
             && let Ok(lane) = self.nodes.acquire_session_lane()
@@ -367,8 +370,8 @@ impl WorkspaceSession {
         }
     }
 
-    /// Moves the agent's session to the site's island or back to the cluster, when island mode
-    /// starts or ends. The workspace keeps showing its last state until the new session opens.
+    /// Moves the agent's session when island mode starts or ends: to the site's island, or back to
+    /// the cluster. The workspace keeps showing its last state until the new session opens.
     fn switch_side(&mut self) {
         let Ok(lane) = self.nodes.acquire_session_lane() else { return };
         self.desktop.switch_endpoints(lane.endpoints.clone());
@@ -486,8 +489,8 @@ impl WorkspaceSession {
         }
     }
 
-    /// Starts checking whether the agent has opened a newer session elsewhere since the last one on
-    /// this gateway.
+    /// Starts a check for a session takeover, that is, a newer login by the agent on another
+    /// gateway.
     fn start_session_check(&mut self) {
         let within =
             if self.nodes.is_island() { ISLAND_CHECK_TIMEOUT } else { SESSION_CHECK_TIMEOUT };
@@ -501,9 +504,11 @@ impl WorkspaceSession {
         self.takeover_check = Some(check.boxed());
     }
 
-    /// Handles the result of checking whether the agent has a newer session on another gateway. If
-    /// `is_free` is `Some(true)`, there is none, and the session is reopened for a connected
-    /// workspace. Returns `false` if a newer session has superseded this one.
+    /// Handles the result of the check for a session takeover (a newer login by the agent on
+    /// another gateway).
+    ///
+    /// `is_free` is `Some(true)` if there was no takeover. The session is then reopened, provided
+    /// that a workspace is connected. Returns `false` if the session was taken over.
     fn on_takeover_checked(&mut self, is_free: Option<bool>) -> bool {
         self.takeover_check = None;
         match is_free {
@@ -557,7 +562,8 @@ pub(in crate::http) struct WorkspaceStream {
 }
 
 impl WorkspaceStream {
-    /// Builds the streaming response. `permit` is released when the workspace disconnects.
+    /// Turns this stream into an HTTP response of server-sent events. The concurrency `permit` is
+    /// held until the workspace disconnects.
     pub(super) fn respond(self, permit: Permit<PublicKey>) -> Response<Body> {
         event_stream(stream::unfold((self, permit), |(mut page_stream, permit)| async move {
             let event = page_stream.next().await?;
@@ -608,8 +614,8 @@ mod tests {
     use super::*;
     use crate::http::workspace::tests::node::{MockNode, secret};
 
-    /// Creates a workspace session on a gateway that uses the cluster or an island, as returned by
-    /// `side`.
+    /// Creates an agent's workspace session for a test. `side` chooses whether the gateway uses the
+    /// cluster or an island.
     async fn workspace_session(side: impl FnOnce(String) -> Side) -> WorkspaceSession {
         let (_, identity) = MockNode::start().await;
         // The side never changes.

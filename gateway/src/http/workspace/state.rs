@@ -18,8 +18,8 @@ pub(super) struct WorkspaceState {
     contacts: Vec<HeldItem>,
 }
 
-/// A contact that is offered to the agent or that the agent is handling, with the deadline of its
-/// current stage.
+/// One of an agent's current contacts, either offered or being handled. Includes the time at which
+/// its current stage times out.
 struct HeldItem {
     item: Item,
     /// When the contact's current stage, such as the offer or wrap-up, times out. `None` if the
@@ -124,8 +124,8 @@ fn stage_label(stage: Stage) -> String {
     word(stage.as_str_name(), "STAGE")
 }
 
-/// Serialises an agent's consultation for the workspace. Its `state` is null until the consultation
-/// has been offered to another agent.
+/// Serialises an agent's consultation as JSON for the workspace. The `state` field is null until
+/// the consultation is offered to another agent.
 fn consult_json(consult: &Consult) -> Value {
     let is_with_somebody = consult.stage() != Stage::Unspecified;
     json!({

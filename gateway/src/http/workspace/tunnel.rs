@@ -25,8 +25,8 @@ use super::calls::should_fail_over;
 const NODE_TIMEOUT: Duration = Duration::from_secs(3);
 /// Timeout for connecting to the OpenID provider.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(4);
-/// Timeout for one node's whole exchange with the OpenID provider through the gateway's tunnel. The
-/// node's own timeout is slightly shorter.
+/// The timeout for one node's entire exchange with the OpenID provider, which the gateway tunnels.
+/// The node's own timeout is slightly shorter.
 const CALL_TIMEOUT: Duration = Duration::from_secs(16);
 /// Maximum number of chunks from the OpenID provider that are buffered for the node.
 const CHUNKS_MAX: usize = 8;
@@ -39,9 +39,9 @@ enum RelayInput {
     Provider(usize),
 }
 
-/// Has a node perform an OpenID request through the gateway's tunnel, trying each node in turn.
-/// Does not fail over once a node has contacted the provider, since authorisation codes and refresh
-/// tokens are often single-use.
+/// Has a cluster node send `request` to the OpenID provider, with the gateway tunnelling the
+/// connection. Tries each node in turn. Failover stops once a node has contacted the provider,
+/// since authorisation codes and refresh tokens are often single-use.
 pub(super) async fn relay_via_nodes(client: &Client, request: &Wanted) -> Result<Said, Status> {
     let mut last = Status::unavailable("no node is reachable");
     for (address, channel) in client.nodes_to_ask() {
@@ -61,9 +61,9 @@ pub(super) async fn relay_via_nodes(client: &Client, request: &Wanted) -> Result
     Err(last)
 }
 
-/// Sends an OpenID request to one node, and relays bytes between that node and the OpenID provider
-/// until the node returns its result. Sets `has_contacted_provider` once the node requests a
-/// connection to the provider.
+/// Sends an OpenID request to one cluster node and returns the node's result. Meanwhile, the
+/// gateway tunnels the node's connection to the OpenID provider. Sets `has_contacted_provider` as
+/// soon as the node requests that connection.
 async fn relay(
     channel: Channel,
     request: Wanted,

@@ -46,8 +46,8 @@ impl RequestContext {
         Ok(key)
     }
 
-    /// Fails if the `wallboards` principal, which owns all wallboard keys, already has a role other
-    /// than wallboard. Creating a wallboard key would overwrite that role.
+    /// Checks that the `wallboards` principal has no role other than wallboard. This principal owns
+    /// all wallboard API keys, and creating a key would overwrite any other role.
     async fn check_wallboard_principal(&self) -> Result<(), Problem> {
         let request = api::ListIdentitiesRequest {
             linearizable: true,

@@ -1,5 +1,5 @@
-//! Daemon output that must stay as in the source of commit 32a586f. Scripts extract directories and
-//! the cluster ID from it.
+//! Daemon output from which scripts extract paths and the cluster ID. These must stay on the same
+//! lines and in the same word positions as at commit 32a586f.
 
 use std::fs;
 use std::process::Command;
@@ -14,26 +14,26 @@ const EXPECTED_OUTPUT: [(&str, &[&str]); 3] = [
     (
         "found --plan plan.toml --out cluster",
         &[
-            "cluster Test (ID) is founded in cluster",
-            "  cluster/node-1 goes to 127.0.0.1:7400 at kyiv; ",
-            "  cluster/operator.identity is olena's",
-            "  cluster/ca.pem signs for the cluster: keep it where nobody else can read it; with it",
+            "cluster Test (ID) is bootstrapped in cluster",
+            "  cluster/node-1 is for 127.0.0.1:7400 at kyiv; ",
+            "  cluster/operator.identity identifies the administrator olena",
+            "  cluster/ca.pem holds the CA key: keep it private. To issue an identity, run",
             "    quorumcall-node issue --authority cluster/ca.pem --principal NAME --out FILE",
         ],
     ),
     (
         "issue --authority cluster/ca.pem --principal sip --out sip.identity",
         &[
-            "sip.identity is sip's, of cluster ID",
-            "  what sip may do is said in the cluster: its roles, or its entry on the roster",
+            "sip.identity identifies sip in cluster ID",
+            "  permissions of sip come from its roles or its agent entry in the cluster",
         ],
     ),
     (
         "init --cluster Test --site kyiv --listen 127.0.0.1:7400 --data node --admin olena",
         &[
-            "cluster Test (ID) is founded",
+            "cluster Test (ID) is bootstrapped",
             "  its first node is node 1 at kyiv",
-            "  node/operator.identity is olena's: quorumcall --identity node/operator.identity …",
+            "  node/operator.identity identifies olena: quorumcall --identity node/operator.identity …",
         ],
     ),
 ];

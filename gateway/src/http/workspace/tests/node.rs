@@ -52,8 +52,9 @@ const CLUSTER: &str = "00000000000000000000000000000007";
 /// The password that the mock node accepts for every test user.
 pub const PASSWORD: &str = "correct horse battery";
 
-/// The table of the roles that may call each RPC method; any one listed role is enough. The real
-/// node's tests check the same table, so the mock node authorises as a real one does.
+/// The RBAC table that lists the roles allowed to call each RPC method. Any one listed role is
+/// enough. The real node is tested against the same table, so the mock node and the real node
+/// authorise alike.
 const PERMISSIONS: &str = include_str!("../../../../../test-support/permissions");
 
 /// Returns the session secret that the mock node accepts for the test user who has `role`.
@@ -71,28 +72,28 @@ pub struct MockNode(Arc<Mutex<MockState>>);
 
 #[derive(Default)]
 struct MockState {
-    /// The RPC methods called on the mock node, each with the epoch of the island that the call
-    /// addressed, or `None` if it addressed the cluster.
+    /// The RPC methods called on the mock node. Each is paired with its destination: an island's
+    /// epoch, or `None` for the cluster.
     calls: BTreeSet<(Option<u64>, String)>,
-    /// The RPC methods that require a user's session or an API key but were called with neither.
+    /// The RPC methods that were called without the required credentials (a user's session or an
+    /// API key).
     without_session: BTreeSet<String>,
-    /// The sender of events on the agent session stream that was most recently opened on the mock
-    /// node.
+    /// Sends events to the gateway on the mock node's newest agent session stream.
     desktop: Option<UnboundedSender<api::DesktopEvent>>,
     /// Whether the mock node simulates a network partition by failing every RPC with `Unavailable`.
     is_partitioned: bool,
     /// The number of agent session streams that have been opened on the mock node.
     opened: usize,
-    /// The epoch of a session that the mock node reports agents as having on another gateway, if
-    /// any.
+    /// The epoch of a simulated agent session on another gateway. If set, the mock node reports
+    /// this session for every agent.
     other_session: Option<u64>,
-    /// The last request with which an agent selected a phone for calls. The mock node reports that
-    /// phone in `GetAgent` responses.
+    /// The most recent `UsePhone` request, with which an agent selects a phone. The mock node
+    /// reports that phone in `GetAgent` responses.
     phone: UsePhone,
     /// The numbers that agents have dialled or scheduled callbacks to.
     dialled: Vec<String>,
-    /// The commands on contacts, such as move or remove, that supervisors sent to the mock node,
-    /// each with its audit log reason.
+    /// The supervisor commands that the mock node has received, such as moving or removing a
+    /// contact. Each is paired with the reason given for the audit log.
     supervisor_commands: Vec<(Steered, Option<String>)>,
     /// The queues' screen pop and CRM lookup settings, which the mock node returns from `GetRules`.
     screen_pops: Vec<Card>,
@@ -104,30 +105,32 @@ struct MockState {
     browsers: Vec<Option<String>>,
     /// The configuration changes that the mock node has accepted, by request id.
     changes: BTreeMap<Bytes, Change>,
-    /// The roles of the principal that owns the wallboard keys.
+    /// The roles that the mock node reports for the `wallboards` principal. This principal owns the
+    /// wallboards' API keys.
     wallboard_roles: Vec<i32>,
     /// The log time, in milliseconds, that the mock node reports in `GetOutcome` responses, or
     /// `None` to report no time.
     now_ms: Option<u64>,
     /// Whether configuration changes fail for lack of a leader.
     has_no_leader: bool,
-    /// The events that the mock node streams to watches opened with the gateway's own identity.
-    /// Each event forms one log entry, starting at index 1.
+    /// The events that the mock node streams in response to the gateway's own `Watch` RPCs. Each
+    /// event forms one log entry, starting at index 1.
     happened: Vec<stored::Event>,
-    /// The number of event watches that the gateway opened with its own identity and has since
-    /// closed.
+    /// The number of `Watch` streams that the gateway has closed. Counts only streams opened with
+    /// the gateway's own identity, not a user's.
     closed_watches: usize,
     /// The `GetContact` responses for closed contacts, by contact id.
     closed_contacts: BTreeMap<String, api::GetContactResponse>,
-    /// The enqueue command of a contact that the mock node treats as still live. A different
-    /// command with the same contact id is rejected.
+    /// The enqueue command of a simulated live contact. The mock node rejects any different command
+    /// that reuses the contact's id.
     enqueued: Option<stored::Enqueue>,
-    /// If set, every API enqueue is treated as a retry for a closed contact that was first enqueued
-    /// this many milliseconds ago. If `None`, contacts are new.
+    /// The age in milliseconds of a simulated closed contact. If set, the mock node treats every
+    /// API enqueue as a retry for that contact. If `None`, every enqueue creates a new contact.
     replay_age_ms: Option<u64>,
 }
 
-/// A guard that increments the mock node's count of closed gateway watches when dropped.
+/// A guard held by one of the gateway's own `Watch` streams on the mock node. When dropped, it
+/// counts the stream as closed.
 struct OwnWatch(MockNode);
 
 impl Drop for OwnWatch {
@@ -181,14 +184,14 @@ impl MockNode {
         access(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
-    /// Returns the RPC methods that require a user's session or an API key but were called with
-    /// neither.
+    /// Returns the RPC methods that were called without the required credentials (a user's session
+    /// or an API key).
     pub fn calls_without_session(&self) -> BTreeSet<String> {
         self.with_state(|seen| seen.without_session.clone())
     }
 
-    /// Returns whether the RPC `method` was called on the island with epoch `island`, or on the
-    /// cluster if `island` is `None`.
+    /// Returns whether the mock node received a call to the RPC `method`. `island` selects the
+    /// call's destination: an island's epoch, or `None` for the cluster.
     pub fn was_called(&self, island: Option<u64>, method: &str) -> bool {
         self.with_state(|seen| seen.calls.contains(&(island, method.to_owned())))
     }
@@ -208,8 +211,8 @@ impl MockNode {
         self.with_state(|seen| seen.dialled.clone())
     }
 
-    /// Returns the commands on contacts, such as move or remove, that supervisors have sent, each
-    /// with its audit log reason.
+    /// Returns the supervisor commands received, such as moving or removing a contact. Each is
+    /// paired with the reason given for the audit log.
     pub fn supervisor_commands(&self) -> Vec<(Steered, Option<String>)> {
         self.with_state(|seen| seen.supervisor_commands.clone())
     }
@@ -255,18 +258,19 @@ impl MockNode {
         self.with_state(|seen| seen.changes.values().cloned().collect())
     }
 
-    /// Gives this role to the principal that owns the wallboard keys.
+    /// Sets the role that the mock node reports for the `wallboards` principal. This principal owns
+    /// the wallboards' API keys.
     pub fn set_wallboard_role(&self, role: stored::Role) {
         self.with_state(|seen| seen.wallboard_roles = vec![role.into()]);
     }
 
-    /// Sets the events sent to the watches that the gateway opens with its own identity.
+    /// Sets the events that the mock node streams in response to the gateway's own `Watch` RPCs.
     pub fn set_events(&self, events: Vec<stored::Event>) {
         self.with_state(|seen| seen.happened = events);
     }
 
-    /// Marks a contact as closed, with sequence number `seq`. If not `is_recorded`, it has no
-    /// record, as after an erasure.
+    /// Makes the mock node report `contact` as closed, with sequence number `seq`. If `is_recorded`
+    /// is false, the contact's record is missing, as it is after a data erasure.
     pub fn close_contact(&self, contact: &str, seq: u64, is_recorded: bool) {
         let closed = Some(stored::ClosedContact { seq, ..Default::default() });
         let record = stored::ContactRecord { seq, ..Default::default() };
@@ -275,20 +279,20 @@ impl MockNode {
         self.with_state(|seen| seen.closed_contacts.insert(contact.to_owned(), existing));
     }
 
-    /// Makes the mock node treat the contact in `new` as already enqueued, so that it rejects a
-    /// different command with the same contact id.
+    /// Simulates a live contact that was enqueued with the command `new`. The mock node then
+    /// rejects any different command that reuses the contact's id.
     pub fn set_enqueued(&self, new: stored::Enqueue) {
         self.with_state(|seen| seen.enqueued = Some(new));
     }
 
-    /// Treats every API enqueue as a retry for a closed contact that was first enqueued `age_ms`
-    /// ago.
+    /// Makes the mock node treat every API enqueue as a retry for an already closed contact.
+    /// `age_ms` is the time since the original enqueue.
     pub fn close_all(&self, age_ms: u64) {
         self.with_state(|seen| seen.replay_age_ms = Some(age_ms));
     }
 
-    /// Returns how many event watches the gateway has opened with its own identity and since
-    /// closed.
+    /// Returns the number of `Watch` streams that the gateway has closed. Counts only streams
+    /// opened with the gateway's own identity, not a user's.
     pub fn left(&self) -> usize {
         self.with_state(|seen| seen.closed_watches)
     }
@@ -434,7 +438,8 @@ impl MockNode {
         }
     }
 
-    /// Streams the events after the watch request's cursor, then stays idle.
+    /// Handles a `Watch` RPC on the mock node. Streams the events after the request's cursor, then
+    /// keeps the stream open.
     async fn stream_events(&self, mut messages: Messages) -> Response<Body> {
         let received: api::WatchRequest = messages.next().await.expect("a request");
         let after = received.after.expect("a log position");
@@ -459,8 +464,9 @@ impl MockNode {
         grpc(StreamBody::new(frames).boxed_unsync())
     }
 
-    /// Handles a configuration change. Webhooks and principals require an admin, everything else a
-    /// supervisor. Operators may also close queues.
+    /// Handles a configuration change RPC on the mock node, checking the caller's `role`. Changes
+    /// to webhooks and principals require an admin. Other changes require a supervisor, except that
+    /// an operator may also close a queue.
     async fn handle_config_change(&self, role: &str, mut messages: Messages) -> Response<Body> {
         let received: api::ConfigureRequest = messages.next().await.expect("a request");
         let change = received.command.and_then(|command| command.command).expect("a change");
@@ -479,8 +485,8 @@ impl MockNode {
         reply(&revised_reply())
     }
 
-    /// Handles a `Contacts` RPC from an API client. Only `Enqueue` can succeed, and it is rejected
-    /// if it prefers any agent other than `anna`.
+    /// Handles an RPC to the mock node's `Contacts` service. Every method except `Enqueue` is
+    /// rejected. An `Enqueue` is also rejected if it names a preferred agent other than `anna`.
     async fn handle_contact_command(&self, method: &str, mut messages: Messages) -> Response<Body> {
         if method != "Contacts/Enqueue" {
             return reply(&refused("invalid-id"));

@@ -66,8 +66,9 @@ async fn known_browser_is_reported_to_nodes() {
     assert!(matches!(&browsers[..], [None, Some(_)]), "{browsers:?}");
 }
 
-/// Starts a mock OpenID provider that responds to one connection with `role` as the user's name,
-/// and returns its port. It needs no TLS, since the gateway only relays bytes for the mock node.
+/// Starts a mock OpenID provider and returns its port. The provider accepts one connection and
+/// sends `role` as the user's name. It needs no TLS, since the gateway only relays bytes for the
+/// mock node.
 async fn start_provider(role: &'static str) -> u16 {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.expect("a port");
     let port = listener.local_addr().expect("bound").port();

@@ -31,9 +31,11 @@ pub(super) fn person(role: &str) -> api::Person {
     }
 }
 
-/// Simulates a node's side of an OpenID exchange. The authorisation code is read as the port of the
-/// mock provider, which is contacted through the gateway's tunnel and supplies the user's name.
-/// Renewal with the refresh token `disabled` is rejected.
+/// Simulates a node's handling of an OpenID request.
+///
+/// The mock node treats the authorisation code as the mock provider's port number. It connects to
+/// that port through the gateway's tunnel and reads the user's name. A session renewal is rejected
+/// if its refresh token is `disabled`.
 pub(super) fn query_provider(mut messages: Messages) -> Response<Body> {
     let (sender, receiver) = unbounded_channel();
     tokio::spawn(async move {
