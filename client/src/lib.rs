@@ -144,7 +144,7 @@ pub use query::Question;
 pub use renewal::RenewalError;
 pub use replicas::Comparison;
 use retry::{CommandRetry, ReadRetry};
-use ssh_login::elsewhere::RemoteConnector;
+use ssh_login::remote::RemoteConnector;
 use ssh_login::{SshSession, THIS_MACHINE};
 pub use timeline::Timeline;
 pub use tls::{CertificateExpired, certificate_expiry_ms};

@@ -3,7 +3,7 @@
 //! The node knows users who log in over SSH, so they need no certificate. Their session is also
 //! valid on other nodes.
 
-pub(super) mod elsewhere;
+pub(super) mod remote;
 
 use std::future::Future;
 use std::io::{self, BufRead, BufReader, Read, Write};

@@ -3,13 +3,13 @@
 
 mod arrivals;
 mod asterisk;
+mod background_requests;
 mod busy_guard;
 mod channel_ends;
 mod cluster;
 mod crm_lookup;
 mod dial;
 mod early_hang_ups;
-mod errands;
 mod external_pairs;
 mod feature_codes;
 mod nodes;
@@ -47,8 +47,8 @@ use crate::island::SharedSide;
 use crate::recordings::Archive;
 
 use asterisk::{Asterisk, AsteriskState, EXITED_TIMEOUT};
+use background_requests::BackgroundRequests;
 use crm_lookup::NewCallers;
-use errands::BackgroundRequests;
 use nodes::ClusterAccess;
 use open_lines::CustomerChannels;
 use owners::{ChannelOwners, UnownedChannels};

@@ -27,6 +27,7 @@
 //! | [`http`] | the API, webhooks and the web app |
 
 pub mod ari;
+mod busy_phones;
 pub mod call;
 mod certificates;
 pub mod config;
@@ -34,7 +35,6 @@ mod connector;
 mod contact;
 mod crm;
 mod directory;
-mod elsewhere;
 mod error;
 pub mod http;
 mod island;

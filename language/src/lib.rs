@@ -39,12 +39,12 @@ mod key;
 mod message;
 pub mod numbers;
 mod placeholders;
+mod prompt;
 mod received;
 mod refusal;
-mod sought;
+mod search_term;
 mod texts;
 mod type_errors;
-mod typist;
 mod unicode;
 
 use std::borrow::Cow;
@@ -56,12 +56,12 @@ pub use choice::{parse_language, select_language, set_language_from_args};
 pub use date::format_date;
 pub use key::text_key;
 pub use message::Message;
+pub use prompt::prompt_if_interactive;
 pub use received::{localise_or_quote, localise_received};
 pub use refusal::{format_rejection, refusal, rejection_message, rejection_values};
-pub use sought::SearchTerm;
+pub use search_term::SearchTerm;
 pub use texts::error_explanations;
 pub use type_errors::reword_parser_error;
-pub use typist::prompt_if_interactive;
 pub use unicode::{CollationKey, fold};
 
 /// A language in which user-facing text can be displayed.

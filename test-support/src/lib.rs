@@ -111,7 +111,7 @@ mod tests {
 
     #[test]
     #[ignore = "the test below runs it"]
-    fn what_needs_a_program() {
+    fn requires_a_missing_program() {
         skip("there is no such program");
     }
 
@@ -119,7 +119,12 @@ mod tests {
     /// of the `CI` environment variable, if any.
     fn run_skipping_test(ci: Option<&str>) -> Output {
         let mut tests = Command::new(env::current_exe().expect("the current executable's path"));
-        tests.args(["--exact", "tests::what_needs_a_program", "--ignored", "--test-threads=2"]);
+        tests.args([
+            "--exact",
+            "tests::requires_a_missing_program",
+            "--ignored",
+            "--test-threads=2",
+        ]);
         tests.env_remove("CI").env_remove("RUST_TEST_NOCAPTURE").envs(ci.map(|ci| ("CI", ci)));
         tests.output().expect("the process starts")
     }
@@ -128,7 +133,7 @@ mod tests {
     fn skipped_test_prints_notice_and_fails_in_ci() {
         let skipped = run_skipping_test(None);
         let stderr = String::from_utf8_lossy(&skipped.stderr);
-        let line = "skipped: tests::what_needs_a_program: there is no such program\n";
+        let line = "skipped: tests::requires_a_missing_program: there is no such program\n";
         assert!(skipped.status.success() && stderr.contains(line), "{skipped:?}");
         let in_ci = run_skipping_test(Some("true"));
         assert!(!in_ci.status.success(), "{in_ci:?}");

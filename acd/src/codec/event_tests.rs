@@ -337,7 +337,7 @@ macro_rules! of_agent {
 }
 
 #[test]
-fn a_missing_part_is_named() {
+fn missing_part_is_named() {
     let unknown = |at| alloc::format!("malformed: {at} is missing or unknown to this version");
     let missing = |at| alloc::format!("malformed: {at} is missing");
     let nothing = event_from_stored(v1::Event { event: None });
@@ -454,7 +454,7 @@ proptest! {
     #![proptest_config(ProptestConfig { failure_persistence: None, ..Default::default() })]
 
     #[test]
-    fn random_bytes_are_refused_or_sound(bytes in prop::collection::vec(any::<u8>(), 0..200)) {
+    fn random_bytes_are_rejected_or_valid(bytes in prop::collection::vec(any::<u8>(), 0..200)) {
         assert_rejected_or_round_trips(&bytes);
     }
 

@@ -197,7 +197,7 @@ macro_rules! put_queue {
 }
 
 #[test]
-fn a_missing_part_is_named() {
+fn missing_part_is_named() {
     let missing = [
         (
             refusal("ContactCommand::Enqueue", |s| s.command = None),
@@ -435,7 +435,7 @@ proptest! {
     #![proptest_config(ProptestConfig { failure_persistence: None, ..Default::default() })]
 
     #[test]
-    fn random_bytes_are_refused_or_sound(bytes in prop::collection::vec(any::<u8>(), 0..200)) {
+    fn random_bytes_are_rejected_or_valid(bytes in prop::collection::vec(any::<u8>(), 0..200)) {
         assert_rejected_or_round_trips(&bytes);
     }
 

@@ -31,7 +31,7 @@ fn offered_site(s: &mut Scene, id: &str) -> String {
 }
 
 #[test]
-fn any_is_one_queue_for_all_cities() {
+fn any_policy_pools_all_sites() {
     let mut s = scene_with(SitePolicy::Any);
     staff_site(&mut s, "lviv", 1);
     staff_site(&mut s, "kyiv", 1);

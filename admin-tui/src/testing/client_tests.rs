@@ -77,7 +77,7 @@ fn every_console_command_carries_its_elevation() {
 }
 
 #[test]
-fn nodes_read_what_is_made_here() {
+fn nodes_decode_client_requests() {
     let cluster = TestNode::start();
     let identity = Identity::load(&cluster.identity(ADMIN, &[])).expect("an identity");
     let secret = Secret::draw();

@@ -205,7 +205,7 @@ fn wrong_dir_is_rejected_with_hint(node: &StoppedNode) {
     fs::remove_file(data.join("founding.done.toml")).expect("a file");
     node.assert_start_fails(1, &["E-MARKER-OF-ANOTHER", "mount this node's disk"]);
 
-    // A wiped disk with every file from `found` restored except `founding.toml`.
+    // A wiped disk with every file from `bootstrap` restored except `founding.toml`.
     let data = node.reset_data_dir();
     for dir in ["log", "snapshots", "records", SORTED_INDEX_DIR] {
         fs::remove_dir_all(data.join(dir)).expect("a folder");

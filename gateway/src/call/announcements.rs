@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use super::leg::LegStage;
-use super::there::ChannelAudio;
+use super::pbx_state::ChannelAudio;
 use super::{Call, CallAction, CallTimer, ContactState};
 use crate::ari::Request;
 

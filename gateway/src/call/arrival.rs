@@ -12,7 +12,7 @@ use proto::stored::v1::contact_command::{BridgeFailed, Command};
 use proto::stored::v1::work_command as work;
 
 use super::customer::{Customer, CustomerOrigin};
-use super::there::ChannelAudio;
+use super::pbx_state::ChannelAudio;
 use super::{Call, CallAction, CallContext, CallKind, CallTimer, ContactState};
 use crate::ari::cause::ANSWERED_ELSEWHERE;
 use crate::ari::{Channel, Request};

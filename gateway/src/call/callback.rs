@@ -8,7 +8,7 @@ use proto::stored::v1::contact_command::{Command, RequestCallback, WithdrawCallb
 use super::customer::{Customer, CustomerOrigin};
 use super::leg::AcceptStage;
 use super::outbound::hang_up_cause;
-use super::there::ChannelAudio;
+use super::pbx_state::ChannelAudio;
 use super::{Call, CallAction, CallKind, RequestPurpose};
 use crate::ari::Request;
 use crate::ari::cause::ANSWERED_ELSEWHERE;

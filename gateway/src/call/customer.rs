@@ -6,7 +6,7 @@ use proto::stored::v1 as stored;
 use proto::stored::v1::contact_command::{Command, HangUp};
 
 use super::causes::customer_failure;
-use super::there::ChannelAudio;
+use super::pbx_state::ChannelAudio;
 use super::{Call, CallAction, CallKind, CallTimer, ContactState};
 use crate::ari::Request;
 use crate::ari::cause::NORMAL;

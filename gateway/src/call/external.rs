@@ -6,7 +6,7 @@ use proto::stored::v1 as stored;
 use super::consult::ConsultedParty;
 use super::customer::{Customer, UNATTENDED_TALK_MAX};
 use super::leg::{AcceptStage, Leg, LegStage, PhoneLocation};
-use super::there::ChannelAudio;
+use super::pbx_state::ChannelAudio;
 use super::{Call, CallAction, RequestPurpose};
 use crate::ari::Request;
 use crate::numbers::is_dialable;

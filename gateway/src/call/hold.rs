@@ -13,8 +13,8 @@ use std::time::Duration;
 use proto::stored::v1::work_command as work;
 
 use super::leg::{Leg, LegStage};
+use super::pbx_state::ChannelAudio;
 use super::reconcile::ConsultAudio;
-use super::there::ChannelAudio;
 use super::{Call, CallAction, CallTimer};
 use crate::ari::Request;
 

@@ -35,13 +35,13 @@ mod leg;
 mod leg_end;
 mod monitoring;
 mod outbound;
+mod pbx_state;
 mod phones;
 mod reconcile;
 mod recording;
 mod requester;
 mod resume;
 mod ringing;
-mod there;
 mod verdict;
 
 #[cfg(test)]
@@ -65,8 +65,8 @@ use customer::Customer;
 use leg::{Leg, PhoneLocation, PhoneTransfer};
 use monitoring::Monitor;
 use outbound::OutboundOrigin;
+use pbx_state::PbxState;
 use recording::Recording;
-use there::PbxState;
 
 pub use action::{CallAction, CallTimer, RequestPurpose};
 pub use announcements::QueueEstimate;

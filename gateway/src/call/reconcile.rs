@@ -19,7 +19,7 @@
 
 use super::customer::{UNATTENDED_TALK_MAX, UNATTENDED_WAIT_MAX};
 use super::leg::{Leg, LegStage};
-use super::there::ChannelAudio;
+use super::pbx_state::ChannelAudio;
 use super::{Call, Inventory, RequestPurpose};
 use crate::ari::{Bridge, Channel, Request};
 

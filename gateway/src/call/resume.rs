@@ -10,8 +10,8 @@ use super::callback::ringback_playback_id;
 use super::customer::{Customer, CustomerOrigin};
 use super::hold::Hold;
 use super::leg::{AcceptStage, Leg, LegStage, PhoneLocation};
+use super::pbx_state::ChannelAudio;
 use super::reconcile::ConsultAudio;
-use super::there::ChannelAudio;
 use super::{
     CAUSE_UNOBSERVED, Call, CallAction, CallContext, CallKind, CallTimer, ContactState,
     NO_RING_TIMEOUT, PendingConfirmation,

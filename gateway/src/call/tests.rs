@@ -455,7 +455,7 @@ fn time_limit_is_minutes_when_waiting_and_hours_when_talking() {
     scenario.call.on_timer(CallTimer::Announce(1));
     scenario.call.announce(Some(QueueEstimate { ahead: 0, wait: None }));
     scenario.call.on_playback_finished("qc-say-pbx1-1.0-2");
-    assert_eq!(scenario.call.pbx.audio(CALLER), there::ChannelAudio::Music);
+    assert_eq!(scenario.call.pbx.audio(CALLER), pbx_state::ChannelAudio::Music);
     assert!(limits(&mut scenario).is_empty());
     scenario.ring(7, "anna", true);
     scenario.call.on_channel_started("qc-7");

@@ -12,7 +12,7 @@ use proto::stored::v1::work_command as work;
 use super::customer::Customer;
 use super::hold::Hold;
 use super::leg::{Leg, LegStage};
-use super::there::ChannelAudio;
+use super::pbx_state::ChannelAudio;
 use super::{Arrival, Call, CallAction, CallKind, CallTimer, ContactState, PendingConfirmation};
 use crate::ari::Request;
 use crate::ari::cause::ANSWERED_ELSEWHERE;

@@ -16,7 +16,7 @@ use std::time::Duration;
 use tokio::time::timeout;
 
 use super::Connector;
-use super::errands::BackgroundResult;
+use super::background_requests::BackgroundResult;
 use super::remote::Conversation;
 use crate::ari::cause::BUSY;
 use crate::ari::{Channel, Request, is_monitor_channel};

@@ -8,7 +8,7 @@ use proto::stored::v1::Enqueue;
 use proto::stored::v1::contact_command::Command;
 use tokio::time::Instant;
 
-use super::errands::BackgroundResult;
+use super::background_requests::BackgroundResult;
 use super::{Connector, Scheduled};
 use crate::config::ConnectorConfig;
 use crate::contact::{CALLBACK_ATTRIBUTE, decode_attributes};

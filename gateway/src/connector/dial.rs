@@ -4,7 +4,7 @@
 use proto::stored::v1::agent_command::{Call as Calls, Command};
 
 use super::Connector;
-use super::errands::BackgroundResult;
+use super::background_requests::BackgroundResult;
 use crate::ari::cause::BUSY;
 use crate::ari::{Channel, Request};
 use crate::call::Call;

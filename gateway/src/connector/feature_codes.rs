@@ -8,7 +8,7 @@ use proto::stored::v1::agent_command::{Command, NotReady};
 use proto::stored::v1::contact_command::{Command as ContactCommand, RecordCsat};
 use tokio::time::{Instant, timeout};
 
-use super::errands::BackgroundResult;
+use super::background_requests::BackgroundResult;
 use super::{Connector, Scheduled};
 use crate::ari::cause::BUSY;
 use crate::ari::{Channel, Request};

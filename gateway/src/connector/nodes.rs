@@ -12,7 +12,7 @@ use client::islands::Side;
 use client::{Client, ClientError, Endpoint, Identity, Ingress, IngressUpdate};
 
 use super::Connector;
-use super::errands::BackgroundResult;
+use super::background_requests::BackgroundResult;
 use crate::call::Call;
 use crate::directory::Directory;
 use crate::error::GatewayError;

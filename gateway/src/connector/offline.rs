@@ -22,7 +22,7 @@ use futures::future::join_all;
 use serde_json::Value;
 use tokio::time::Instant;
 
-use super::errands::BackgroundResult;
+use super::background_requests::BackgroundResult;
 use super::{Connector, Scheduled};
 use crate::ari::{Endpoint, Request, address_of_record, list_endpoints};
 

@@ -16,7 +16,7 @@ use proto::api::v1::ContactStatus;
 use proto::stored::v1::transfer_target::Target;
 
 use super::Connector;
-use super::errands::BackgroundResult;
+use super::background_requests::BackgroundResult;
 use crate::ari::{Channel, Request, is_customer_channel, phone_of};
 use crate::call::{Call, Inventory};
 

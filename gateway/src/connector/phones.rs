@@ -15,14 +15,14 @@ use proto::stored::v1::contact_event::{Accepted, Event as Happened, OfferEnded, 
 use tokio::sync::mpsc;
 use tokio::time::Instant;
 
-use super::errands::BackgroundResult;
+use super::background_requests::BackgroundResult;
 use super::nodes::ClusterAccess;
 use super::offline::OfflineEndpoints;
 use super::remote::RemoteCalls;
 use super::{Connector, Scheduled};
 use crate::ari::{Channel, Request, is_monitor_channel};
+use crate::busy_phones::OtherCalls;
 use crate::call::{Call, ListenRequester};
-use crate::elsewhere::OtherCalls;
 use crate::island::SharedSide;
 use crate::phone_agents::{PhoneAgentEvent, PhoneAgents};
 

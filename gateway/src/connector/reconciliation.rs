@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, HashSet};
 
 use tokio::time::Instant;
 
-use super::errands::BackgroundResult;
+use super::background_requests::BackgroundResult;
 use super::{Connector, RECONCILE_INTERVAL, Scheduled};
 use crate::ari::cause::NORMAL;
 use crate::ari::{

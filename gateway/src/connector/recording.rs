@@ -5,7 +5,7 @@ use std::time::Duration;
 use tokio::sync::mpsc::UnboundedSender;
 use tokio::time::Instant;
 
-use super::errands::BackgroundResult;
+use super::background_requests::BackgroundResult;
 use super::{Connector, Scheduled};
 use crate::ari::Request;
 use crate::call::NewPart;

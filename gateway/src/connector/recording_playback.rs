@@ -7,7 +7,7 @@ use proto::stored::v1::contact_command::Command;
 use proto::stored::v1::contact_event::RecordingPlayed;
 
 use super::Connector;
-use super::errands::BackgroundResult;
+use super::background_requests::BackgroundResult;
 use crate::ari::cause::NORMAL;
 use crate::ari::{Channel, Request};
 use crate::call::ListenRequester;

@@ -19,7 +19,7 @@ use proto::stored::v1::moment::What;
 use proto::stored::v1::work_command::{Command, End};
 use tokio::time::Instant;
 
-use super::errands::{BackgroundResult, send_work_command};
+use super::background_requests::{BackgroundResult, send_work_command};
 use super::nodes::ClusterAccess;
 use super::{Connector, Scheduled};
 use crate::ari::Channel;

@@ -26,9 +26,9 @@ use proto::stored::v1::work_command as work;
 use tokio::sync::oneshot;
 use tokio::time::{Instant, sleep, timeout};
 
+use super::background_requests::{BackgroundResult, send_work_command};
 use super::channel_ends::ChannelEnds;
 use super::early_hang_ups::EarlyHangUps;
-use super::errands::{BackgroundResult, send_work_command};
 use super::remote::Conversation;
 use super::{Connector, Scheduled};
 use crate::ari::cause::NORMAL;

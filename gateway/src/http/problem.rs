@@ -39,7 +39,7 @@ pub(super) struct Problem {
 /// Problem details (RFC 9457).
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "Problem")]
-pub(super) struct Told {
+pub(super) struct ProblemDetails {
     /// URL of a page that explains the error and its remedy.
     #[serde(rename = "type")]
     page: String,
@@ -169,7 +169,7 @@ impl Problem {
         let Self { status, code, detail, rejection, retry_after, allow } = self;
         let page = format!("/v1/errors/{code}");
         let values = rejection.map(|refused| refused.values).unwrap_or_default();
-        let details = Told { page, status: status.as_u16(), code, detail, values };
+        let details = ProblemDetails { page, status: status.as_u16(), code, detail, values };
         let mut response = json_with_status(status, &details);
         let headers = response.headers_mut();
         headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/problem+json"));

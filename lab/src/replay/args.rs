@@ -33,7 +33,8 @@ pub struct ReplayArgs {
     /// Sites to use. Call logs have no sites, so agents are sorted by name and assigned
     /// round-robin.
     #[arg(
-        long,
+        long = "sites",
+        alias = "cities",
         value_name = "SITE,…",
         value_delimiter = ',',
         default_value = "kyiv,lviv,dnipro",

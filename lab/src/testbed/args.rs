@@ -17,7 +17,7 @@ pub struct TestbedArgs {
     #[arg(long, value_name = "FILE")]
     pub identity: Option<PathBuf>,
     /// Directory in which to bootstrap the cluster, kept afterwards. It must be empty or not exist.
-    #[arg(long, value_name = "FOLDER", conflicts_with = "identity")]
+    #[arg(long = "dir", alias = "folder", value_name = "DIR", conflicts_with = "identity")]
     pub folder: Option<PathBuf>,
 }
 

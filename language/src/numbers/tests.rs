@@ -142,7 +142,7 @@ fn customers_are_found_under_the_spelling_of_level_4() {
 }
 
 #[test]
-fn a_lookup_leaves_out_other_customers() {
+fn lookup_omits_other_customers() {
     // Level 4 made a valid North American number of 001 65 6234 5678.
     let hong_kong = NumberPlan { international: "001".into(), ..NumberPlan::new("852") };
     assert!(!names(hong_kong, "+6562345678").contains(&"+16562345678".to_owned()));

@@ -20,12 +20,12 @@
 //! - Finished work is merged as soon as there is a quorum, while the island is still serving, so
 //!   that little remains when it ends.
 
-mod land;
-mod majority;
+mod host;
 mod merge;
 mod merge_status;
 mod pacing;
 mod preconditions;
+mod quorum_history;
 
 use std::pin::pin;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -40,12 +40,12 @@ use futures::future;
 use openraft_rt::{AsyncRuntime, Instant as _};
 use tokio::sync::{Mutex as Turn, Notify, OnceCell};
 
-pub use self::land::{HostResources, IslandHost, IslandHostError, NewIsland};
-use self::majority::QuorumTracker;
+pub use self::host::{HostResources, IslandHost, IslandHostError, NewIsland};
 use self::merge::PartCursors;
 pub use self::merge_status::earliest_record_time;
 pub use self::preconditions::has_rejoined;
 use self::preconditions::{StartConditions, is_island_abandoned, is_past_merge_retention};
+use self::quorum_history::QuorumTracker;
 use crate::identity::node_principal;
 use crate::node::Node;
 use crate::raft::NodeId;

@@ -10,7 +10,7 @@ use acd::limits::GIVEN_BACK_KEPT;
 use acd::site::{NodeRole, Site};
 use acd::time::LogTime;
 
-use super::majority::QUORUM_LOSS_TIMEOUT;
+use super::quorum_history::QUORUM_LOSS_TIMEOUT;
 
 /// Maximum staleness of the state from which an island starts.
 const STALENESS_MAX: Duration = Duration::from_secs(10);

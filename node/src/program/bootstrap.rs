@@ -4,7 +4,7 @@ use std::process::ExitCode;
 
 use super::BootstrapArguments;
 use super::failure::Failure;
-use super::say::{command, detail, say};
+use super::output::{command, detail, say};
 use crate::environment::{SystemClock, WallClock};
 use crate::founding::{ClusterPlan, NewCluster, OPERATOR_FILE};
 use crate::identity::Validity;

@@ -8,7 +8,7 @@ use language::{Language, format_date, localise_or_quote, localise_received, loca
 
 use super::exit_codes::REJECTED;
 use super::failure::Failure;
-use super::say::say;
+use super::output::say;
 use super::{CheckArguments, OutputFormat};
 
 /// Minimum width of the name column in the `node check` report.

@@ -12,8 +12,8 @@ use language::tr;
 
 use super::InitArguments;
 use super::failure::Failure;
+use super::output::{command, detail, say};
 use super::owner::check_owner;
-use super::say::{command, detail, say};
 
 /// Bootstraps a single-node cluster that other nodes can join.
 pub fn init(arguments: &InitArguments) -> ExitCode {

@@ -12,7 +12,7 @@ use proto::files::{self, Output};
 
 use super::IssueArguments;
 use super::failure::Failure;
-use super::say::{detail, say};
+use super::output::{detail, say};
 
 pub fn issue(arguments: &IssueArguments) -> ExitCode {
     match try_issue(arguments) {

@@ -22,10 +22,10 @@ use super::JoinArguments;
 use super::failure::{Failure, exit_on_panic};
 use super::init::address;
 use super::logging::start_logging;
+use super::output::{detail, say};
 use super::owner::check_owner;
 use super::progress;
 use super::run::{exit, load, run_to_completion, serve, shutdown_signal};
-use super::say::{detail, say};
 
 /// Maximum size of a join token read from a file or standard input, in bytes.
 const TOKEN_FILE_BYTES_MAX: u64 = 64 * 1024;

@@ -18,12 +18,12 @@ mod log_filter;
 mod log_throttle;
 mod logging;
 mod name;
+mod output;
 mod owner;
 mod progress;
 mod recover;
 mod restore;
 mod run;
-mod say;
 #[cfg(test)]
 mod tests;
 

@@ -9,7 +9,7 @@ use acd::site::NodeRole;
 use language::tr;
 use openraft_rt::watch::WatchReceiver;
 
-use super::say::say;
+use super::output::say;
 
 /// Interval between checks of a joining node's progress.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);

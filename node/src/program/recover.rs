@@ -12,9 +12,9 @@ use rand::RngExt;
 use super::RecoverArguments;
 use super::check::{format_position, format_time};
 use super::failure::Failure;
+use super::output::{command, detail, say};
 use super::owner::check_owner;
 use super::run::build_runtime;
-use super::say::{command, detail, say};
 
 /// Maximum size of a surviving node's report file for cluster recovery, in bytes.
 const REPORT_BYTES_MAX: u64 = 8 << 20;

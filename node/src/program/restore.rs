@@ -17,9 +17,9 @@ use super::check::format_time;
 use super::erased_list;
 use super::failure::Failure;
 use super::init::address;
+use super::output::{detail, say};
 use super::owner::check_owner;
 use super::run::build_runtime;
-use super::say::{detail, say};
 
 /// Creates a new node's data directory from a backup.
 pub fn restore(arguments: &RestoreArguments) -> ExitCode {

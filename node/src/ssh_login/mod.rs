@@ -20,7 +20,7 @@
 //! the `session` line over TLS.
 
 mod socket;
-mod visitors;
+mod tickets;
 
 use std::io;
 use std::pin::pin;
@@ -41,7 +41,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tonic::Status;
 
 pub use self::socket::{LocalAcceptor, SOCKET, Socket};
-use self::visitors::{LocalLogins, SshUser};
+use self::tickets::{LocalLogins, SshUser};
 use crate::api::check_admission;
 use crate::environment::{BoxByteStream, WallClock};
 use crate::identity::{Credentials, node_of};

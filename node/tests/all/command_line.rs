@@ -57,7 +57,7 @@ fn bootstrapped_node_runs_until_signalled() {
     let dir = tempfile::tempdir().unwrap();
     let bootstrapped = run_bootstrap(dir.path(), "127.0.0.1:0");
     assert!(bootstrapped.status.success(), "{}", text(&bootstrapped.stderr));
-    assert!(text(&bootstrapped.stdout).contains("node-1 goes to 127.0.0.1:7400 at kyiv"));
+    assert!(text(&bootstrapped.stdout).contains("node-1 is for 127.0.0.1:7400 at kyiv"));
     assert!(text(&bootstrapped.stderr).contains("no quorum until kyiv recovers"));
 
     for (signal, why) in [("TERM", "SIGTERM"), ("INT", "Ctrl-C")] {

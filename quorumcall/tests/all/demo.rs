@@ -18,10 +18,10 @@ use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
 use test_support::ClusterPermit;
 
-use crate::cities::Operator;
 use crate::console::pane::Pane;
 use crate::http::send;
 use crate::released::check_keys;
+use crate::sites::Operator;
 use crate::web_app;
 use crate::world::TEST_TIMEOUT;
 
@@ -221,7 +221,7 @@ fn under_cpu_load<T>(work: impl FnOnce() -> T) -> T {
 
 #[test]
 #[ignore = "it takes every processor for half a minute: `chaos-tests/before-release` has them"]
-fn beside_a_build_the_story_is_told_as_well() {
+fn beside_a_build_failover_is_narrated() {
     let _turn = ClusterPermit::acquire_loaded();
     let strikes = ["--headless", "--quiet", "--kill", "leader@10s", "--restore", "leader@20s"];
     let output = under_cpu_load(|| demo(&strikes));

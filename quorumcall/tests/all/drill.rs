@@ -17,7 +17,7 @@ use test_support::ClusterPermit;
 use tokio::runtime::Runtime;
 use tokio::time::{sleep, timeout};
 
-use crate::cities::{SITES, TEST_TIMEOUT, bootstrap_sites, text};
+use crate::sites::{SITES, TEST_TIMEOUT, bootstrap_sites, text};
 
 const RUN: [&str; 3] = ["drill", "run", "site-loss"];
 /// Command-line options for starting the site-loss drill. Its duration is well beyond the delay

@@ -8,7 +8,6 @@
 
 mod bench;
 mod bootstrap;
-mod cities;
 mod cli;
 mod console;
 mod country_codes;
@@ -27,6 +26,7 @@ mod released;
 mod replay_cluster;
 mod restore;
 mod roles;
+mod sites;
 mod slow_link;
 #[cfg(target_os = "linux")]
 mod ssh_login;

@@ -30,7 +30,7 @@ use std::process::{Child, Command, Output, Stdio};
 use serde_json::Value;
 use test_support::ClusterPermit;
 
-use crate::cities::{Operator, text};
+use crate::sites::{Operator, text};
 use crate::world::EXTERNAL_CAS_FILE;
 
 const DIR: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released");

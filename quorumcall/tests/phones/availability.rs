@@ -11,8 +11,8 @@ use proto::stored::v1::site_state::State;
 use serde_json::Value;
 use tokio::time::sleep;
 
-use crate::cities::TEST_TIMEOUT;
 use crate::fixture::{DEFAULT_CENTRE_CONFIG, PhoneFixture};
+use crate::sites::TEST_TIMEOUT;
 use crate::{connect_call, kyiv_config};
 
 /// Maximum time from a network change until a caller is connected, on top of the normal call set-up

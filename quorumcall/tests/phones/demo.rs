@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 use phone_lab::{Phone, with_asterisk};
 use tempfile::TempDir;
 
-use crate::cities::TEST_TIMEOUT;
+use crate::sites::TEST_TIMEOUT;
 
 /// A demo process that uses the test Asterisk. Its output is printed if the test fails.
 struct Demo {

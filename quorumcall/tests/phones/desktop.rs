@@ -10,9 +10,9 @@ use proto::stored::v1 as stored;
 use proto::stored::v1::transfer_target::Target;
 use proto::stored::v1::work_command::{self as work, Command};
 
-use crate::cities::TEST_TIMEOUT;
 use crate::fixture::PhoneFixture;
 use crate::kyiv_config;
+use crate::sites::TEST_TIMEOUT;
 
 /// An agent's desktop client, driven by a test.
 pub struct TestDesktop {

@@ -15,7 +15,7 @@ use proto::stored::v1 as stored;
 use serde_json::Value;
 use tokio::time::sleep;
 
-use crate::cities::{self, Operator, TEST_TIMEOUT};
+use crate::sites::{self, Operator, TEST_TIMEOUT};
 
 /// Number of connector log lines printed when a test fails.
 const LOG_LINES: usize = 60;
@@ -90,27 +90,27 @@ impl PhoneFixture {
     /// Bootstraps a contact centre with a node at each of three sites, and the given queue and
     /// agent configuration.
     pub fn with_three_nodes(name: &str, queues_and_agents: &str) -> Self {
-        Self::bootstrap_in(&cities::SITES, name, queues_and_agents)
+        Self::bootstrap_in(&sites::SITES, name, queues_and_agents)
     }
 
     fn bootstrap_in(sites: &[&str], name: &str, queues_and_agents: &str) -> Self {
         let name = format!("phones-{name}");
         // With the `city` profile, heartbeats are late on a busy machine, and while there is no
         // leader callers fall through to the dial plan.
-        Self::configure_cluster(cities::bootstrap_sites(sites, &name, "wan"), queues_and_agents)
+        Self::configure_cluster(sites::bootstrap_sites(sites, &name, "wan"), queues_and_agents)
     }
 
     /// Bootstraps a three-node contact centre with the `metro` timing profile, and with links that
     /// allow Kyiv to be partitioned.
     pub fn with_partitionable_links(name: &str, queues_and_agents: &str) -> Self {
-        let cluster = cities::set_up(&cities::SITES, &format!("phones-{name}"), "metro");
+        let cluster = sites::set_up(&sites::SITES, &format!("phones-{name}"), "metro");
         for node in REMOTE_NODES {
             let path = cluster.data_dir(node).join("node.toml");
             let settings = fs::read_to_string(&path).expect("settings");
             let source = format!("source = \"{}\"\n", source_address(node));
             fs::write(&path, source + &settings).expect("writable");
         }
-        Self::configure_cluster(cities::start(cluster), queues_and_agents)
+        Self::configure_cluster(sites::start(cluster), queues_and_agents)
     }
 
     fn configure_cluster(
@@ -119,7 +119,7 @@ impl PhoneFixture {
     ) -> Self {
         let centre = Self { cluster, operator };
         let mut file = queues_and_agents.to_owned();
-        for site in cities::SITES {
+        for site in sites::SITES {
             file += &format!("[[site]]\nid = \"{site}\"\nname = \"{site}\"\nisland = \"never\"\n");
             file += &format!(
                 "[[principal]]\nid = \"pbx-{site}\"\nroles = [\"ingress\", \"gateway\"]\nsite = \"{site}\"\n"
@@ -217,7 +217,7 @@ impl PhoneFixture {
     /// too late on a busy machine.
     pub fn wait_for_rejection(&self, args: &[&str], expected: &str) {
         let is_refused = |output: &Output| {
-            !output.status.success() && cities::text(&output.stderr).contains(expected)
+            !output.status.success() && sites::text(&output.stderr).contains(expected)
         };
         self.operator.retry_until(args, is_refused);
     }

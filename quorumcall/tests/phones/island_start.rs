@@ -6,10 +6,10 @@ use std::time::{Duration, Instant};
 use phone_lab::{Asterisk, Config, Dial, Phone, network, with_asterisk};
 use serde_json::Value;
 
-use crate::cities::TEST_TIMEOUT;
 use crate::connect_call;
 use crate::cross_site::TWO_SITES;
 use crate::fixture::{Connector, PhoneFixture};
+use crate::sites::TEST_TIMEOUT;
 
 const ISLAND: &str = r#"
 [[site]]

@@ -27,8 +27,8 @@ use phone_lab::{Asterisk, Config, Phone, with_asterisk};
 use tokio::task::JoinSet;
 use tokio::time::{interval, sleep};
 
-use crate::cities::Operator;
 use crate::fixture::{Connector, PhoneFixture};
+use crate::sites::Operator;
 use agent::Agent;
 use floor::LoadTracker;
 

@@ -6,9 +6,6 @@
 mod availability;
 mod busy_phones;
 mod callback;
-#[allow(dead_code, reason = "the tests of the program need more of it")]
-#[path = "../all/cities/mod.rs"]
-mod cities;
 mod cluster_recovery;
 mod cross_site;
 mod dead_phones;
@@ -36,6 +33,9 @@ mod restarted_transfers;
 mod restarts;
 mod ringing;
 mod site_loss;
+#[allow(dead_code, reason = "the tests of the program need more of it")]
+#[path = "../all/sites/mod.rs"]
+mod sites;
 mod supervisor;
 mod transfer_workaround;
 mod transfers;

@@ -8,6 +8,7 @@
 //! that of events and sequence numbers, is the documented one.
 
 mod agents;
+mod assertions;
 mod bridging;
 mod callbacks;
 mod choices;
@@ -36,7 +37,6 @@ mod streams;
 mod time;
 mod timetables;
 mod transfers;
-mod vouchers;
 mod waiting;
 mod webhooks;
 mod work;

@@ -94,7 +94,7 @@ impl Session {
 }
 
 #[test]
-fn a_drill_at_every_size() {
+fn drill_renders_at_every_size() {
     for (terminal, language, appearance, size) in terminals() {
         let text = language.scope(|| {
             let mut session = Session::new(appearance, size);

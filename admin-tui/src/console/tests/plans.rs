@@ -19,7 +19,7 @@ fn dry_run_plan(node: &TestNode, line: &str) -> String {
 }
 
 #[test]
-fn a_plan_at_every_size() {
+fn plan_renders_at_every_size() {
     let node = TestNode::start();
     for (terminal, language, appearance, size) in terminals() {
         language.scope(|| {
@@ -55,7 +55,7 @@ fn a_plan_at_every_size() {
 }
 
 #[test]
-fn the_plan_of_a_move_fits_a_usual_terminal() {
+fn move_plan_fits_standard_terminal() {
     let node = TestNode::with_live_work();
     let serve = "agent move anna --serve billing=1,general=2,post=3 --reason mail --yes";
     node.run(&serve.split(' ').collect::<Vec<_>>()).assert_ok();

@@ -90,7 +90,7 @@ fn every_view_at_every_size() {
 }
 
 #[test]
-fn names_of_columns_are_whole_in_every_language() {
+fn column_headers_are_not_truncated_in_any_language() {
     for (name, keys) in VIEWS.into_iter().chain([("timeline", "t")]) {
         for (terminal, language, appearance, size) in terminals() {
             language.scope(|| {
@@ -107,7 +107,7 @@ fn names_of_columns_are_whole_in_every_language() {
 }
 
 #[test]
-fn the_state_of_a_figure_is_whole_on_the_smallest_screen() {
+fn kpi_state_is_not_truncated_on_smallest_screen() {
     for language in Language::ALL {
         language.scope(|| {
             let mut session = Session::new(APPEARANCE, (40, 10));
@@ -144,7 +144,7 @@ fn why_there_is_nothing_to_see_at_every_size() {
 }
 
 #[test]
-fn a_drain_at_every_size() {
+fn drain_renders_at_every_size() {
     for (terminal, language, appearance, size) in terminals() {
         for (name, keys, answer) in [
             ("drain", "f", sample::draining_snapshot()),

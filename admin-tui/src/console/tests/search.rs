@@ -154,7 +154,7 @@ fn site_is_found_by_name_and_opened() {
 }
 
 #[test]
-fn a_report_of_contacts_is_filtered_and_its_rows_are_opened() {
+fn contact_report_can_be_filtered_and_opened() {
     let node = start_node();
     let mut session = Session::with_sample();
     session.press(":report contacts<enter>");
@@ -167,7 +167,7 @@ fn a_report_of_contacts_is_filtered_and_its_rows_are_opened() {
 }
 
 #[test]
-fn whoever_cannot_be_asked_is_no_empty_list() {
+fn failed_search_is_not_shown_as_empty() {
     let mut session = Session::with_sample();
     session.press("/0138<enter>");
     assert!(session.shows("loading"), "{}", session.text());
@@ -179,7 +179,7 @@ fn whoever_cannot_be_asked_is_no_empty_list() {
 }
 
 #[test]
-fn the_lines_of_a_text_are_filtered_below_the_names_of_its_columns() {
+fn filtered_text_keeps_its_column_headers() {
     let mut session = Session::with_sample();
     session.press(":report agents<enter>");
     let number = session.model.page.in_flight.expect("a request");
@@ -193,7 +193,7 @@ fn the_lines_of_a_text_are_filtered_below_the_names_of_its_columns() {
 }
 
 #[test]
-fn what_was_found_at_every_size() {
+fn results_render_at_every_size() {
     let node = start_node();
     for (terminal, language, appearance, size) in terminals() {
         language.scope(|| {

@@ -31,7 +31,7 @@ impl Session {
 }
 
 #[test]
-fn the_past_at_every_size() {
+fn timeline_renders_at_every_size() {
     for (terminal, language, appearance, size) in terminals() {
         let text = language.scope(|| {
             let mut session = Session::new(appearance, size);

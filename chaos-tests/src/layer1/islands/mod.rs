@@ -16,13 +16,13 @@
 //! find. A few seeds with [complete nodes](run_full_nodes) check that real nodes follow the same
 //! logic.
 
-mod city;
 mod gateways;
 mod node;
 mod nodes;
 mod plan;
 mod probe;
 mod setup;
+mod site;
 mod whole;
 
 use std::any::Any;
@@ -37,10 +37,10 @@ use acd::limits::CLUSTER_VERSION_MAX;
 use acd::time::{LogTime, Millis};
 use client::islands::Side;
 
-use self::city::SimSite;
 use self::node::{AppliedState, Node};
 use self::plan::{Plan, Scenario};
 use self::setup::{NODES, SITES};
+use self::site::SimSite;
 pub use self::whole::run_full_nodes;
 use super::{SeedOutcome, panic_message};
 use crate::checks::{Invariant, Liveness, PartitionSides};

@@ -101,8 +101,10 @@ impl LoadCluster {
             cluster.start_node(node).await;
         }
         let members = |node| cluster.read(node, |centre| centre.nodes().count());
-        wait_until("it is founded", || cluster.nodes().iter().all(|n| members(*n) == Some(3)))
-            .await;
+        wait_until("the cluster is bootstrapped", || {
+            cluster.nodes().iter().all(|n| members(*n) == Some(3))
+        })
+        .await;
         let centre = Self { world: world.clone(), network, cluster, events };
         let grant = |who: PrincipalId, role, site| {
             let roles = Roles::of(&[role]);

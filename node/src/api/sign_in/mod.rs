@@ -7,11 +7,11 @@
 //!                                                   the log: sign-in and new session ◀─┘
 //! ```
 
-mod entrance;
 mod hashing;
 mod password_policy;
 mod provider;
-mod tries;
+mod rate_limit;
+mod recording;
 
 use std::net::IpAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -30,9 +30,9 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tonic::metadata::MetadataValue;
 use tonic::{Code, Request, Response, Status, Streaming};
 
-use self::entrance::{SignInRecorder, user_profile};
 use self::provider::RelyingParty;
-use self::tries::{SignInAttempt, SignInLimiter};
+use self::rate_limit::{SignInAttempt, SignInLimiter};
+use self::recording::{SignInRecorder, user_profile};
 use super::intake::authenticated_caller;
 use crate::identity::sha256;
 use crate::node::Node;

@@ -20,8 +20,8 @@
 //! All methods block and must run on a blocking thread.
 
 mod compression;
+mod customer_erasure;
 mod expiry;
-mod forgetting;
 mod index;
 mod keys;
 mod marks;
@@ -42,9 +42,9 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError, RwLock};
 use acd::time::LogTime;
 use tokio::sync::Notify;
 
+pub use self::customer_erasure::ErasedCustomers;
+use self::customer_erasure::RecordErasure;
 pub use self::expiry::Expiry;
-pub use self::forgetting::ErasedCustomers;
-use self::forgetting::RecordErasure;
 pub use self::index::{IndexPair, MemoryIndex, RecordIndex, RecordPosition, SearchKey};
 pub use self::keys::SegmentKeys;
 pub use self::marks::{ContactFlag, FlagScope};

@@ -18,8 +18,8 @@ use pane::Pane;
 use test_support::ClusterPermit;
 use test_support::principal;
 
-use crate::cities::{Operator, SITES, bootstrap_sites, bootstrap_three_sites, text};
 use crate::released::has_columns;
+use crate::sites::{Operator, SITES, bootstrap_sites, bootstrap_three_sites, text};
 
 const CENTRE: &str = r#"
 [[site]]

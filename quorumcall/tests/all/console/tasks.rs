@@ -12,7 +12,7 @@ use test_support::ClusterPermit;
 
 use super::pane::Pane;
 use super::{execute_as, set_up_centre};
-use crate::cities::{SITES, bootstrap_sites};
+use crate::sites::{SITES, bootstrap_sites};
 
 /// Configuration that enables the voice channel. Unlike e-mails, calls count as unserved while no
 /// agent is ready.

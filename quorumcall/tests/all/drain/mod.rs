@@ -27,7 +27,7 @@ use workload::{
     AGENTS_PER_SITE, DESK, SITES, execute_all, log_in_agents, principal, setup_commands, site,
 };
 
-use crate::cities::{TEST_TIMEOUT, with_long_timeout};
+use crate::sites::{TEST_TIMEOUT, with_long_timeout};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// The site to drain, which also hosts the leader.

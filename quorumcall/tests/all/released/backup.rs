@@ -16,7 +16,7 @@ use node::storage::{RecordStore, SnapshotStore, StorageError};
 use serde_json::{Map, Value, json};
 
 use super::{DIR, PROGRAM, node_command};
-use crate::cities::text;
+use crate::sites::text;
 
 /// Names of the backups made by earlier releases, each with the number of calls in its cluster.
 /// Every closed call has a record.

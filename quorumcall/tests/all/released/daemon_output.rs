@@ -4,7 +4,7 @@
 use std::fs;
 use std::process::Command;
 
-use crate::cities::text;
+use crate::sites::text;
 
 const PLAN: &str = "cluster = \"Test\"\nadmin = \"olena\"\nprofile = \"city\"\n\
                     [[nodes]]\nsite = \"kyiv\"\naddress = \"127.0.0.1:7400\"\n";

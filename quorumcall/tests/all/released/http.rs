@@ -24,9 +24,9 @@ use test_support::ClusterPermit;
 use super::http_clients::HttpClient;
 use super::normalise::{Normaliser, RELEASE_TIME_MS};
 use super::{DIR, PROGRAM, ReleasedCluster, collect_differences, read_fixture, unpack};
-use crate::cities::text;
 use crate::http::Gateway;
 use crate::receiver::{Delivery, start_receiver};
+use crate::sites::text;
 use crate::web_app::sso::Provider;
 use crate::world::{TEST_TIMEOUT, loopback_ip, reserve_address};
 

@@ -8,8 +8,8 @@ use std::time::Instant;
 
 use serde_json::{Value, json};
 
-use crate::cities::text;
 use crate::http::{HttpResponse, send};
+use crate::sites::text;
 use crate::world::{EXTERNAL_CAS_FILE, TEST_TIMEOUT};
 
 /// A simulated HTTP API client or browser.

@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use super::sshd::Sshd;
-use crate::cities::Operator;
+use crate::sites::Operator;
 use crate::world::{World, text};
 
 const CENTRE: &str = r#"

@@ -6,7 +6,7 @@ use test_support::ClusterPermit;
 
 use super::concurrent_users::has_audit_entry;
 use super::sshd::{Sshd, skip_reason};
-use crate::cities::Operator;
+use crate::sites::Operator;
 use crate::world::World;
 
 const CENTRE: &str = r#"

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 
-pub use crate::cities::{TEST_TIMEOUT, with_long_timeout};
+pub use crate::sites::{TEST_TIMEOUT, with_long_timeout};
 
 /// Name of the optional file with the external CA certificates that nodes trust.
 pub const EXTERNAL_CAS_FILE: &str = "authorities.pem";

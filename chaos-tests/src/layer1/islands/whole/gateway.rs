@@ -14,8 +14,8 @@ use proto::api::v1 as api;
 use proto::api::v1::island_status::State;
 use proto::api::v1::islands_client::IslandsClient;
 
-use super::super::city::SimSite;
 use super::super::setup::{self, NODES};
+use super::super::site::SimSite;
 use super::super::{LOST_TIMEOUT, POLL_INTERVAL};
 use super::{IslandRun, SUBMIT_TIMEOUT};
 use crate::history::Outcome;

@@ -59,8 +59,8 @@ use self::endpoints::{Endpoints, with_query};
 use self::http::ProviderRequest;
 use self::tokens::{TokenError, Tokens};
 use self::tunnel::{GatewaySender, Tunnel};
-use super::entrance::{SignInRecorder, user_profile};
 use super::parse_address;
+use super::recording::{SignInRecorder, user_profile};
 use crate::identity::{external_tls_config, node_principal, sha256};
 use crate::sessions::hash_secret;
 
