@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use super::ROUTES;
 use super::events::CloudEvent;
-use super::problem::Told;
+use super::problem::ProblemDetails;
 use super::routes::{ApiOperation, Handler, Route};
 
 /// The OpenAPI document as JSON. Line breaks that its descriptions inherit from doc comments are
@@ -46,7 +46,7 @@ fn document() -> Value {
         let operation = operation(route, &mut taken, &mut answered);
         paths[route.path][route.method.to_ascii_lowercase()] = operation;
     }
-    let problem = answered.subschema_for::<Told>();
+    let problem = answered.subschema_for::<ProblemDetails>();
     let event = answered.subschema_for::<CloudEvent<'_>>();
     let mut schemas = taken.take_definitions(false);
     schemas.append(&mut answered.take_definitions(false));
