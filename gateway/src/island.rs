@@ -29,7 +29,8 @@ const STARTUP_POLL_INTERVAL: Duration = Duration::from_millis(100);
 #[derive(Clone, Debug)]
 pub(crate) struct SharedSide {
     pub current: watch::Receiver<Side>,
-    /// The nodes currently recommended for agent sessions and streams. Empty in island mode.
+    /// The cluster nodes that agent sessions and event streams should currently prefer. Empty in
+    /// island mode.
     pub placement: watch::Receiver<Placement>,
     /// When the cluster last executed a command from any of this gateway's services.
     last_executed: Arc<Mutex<Option<Instant>>>,

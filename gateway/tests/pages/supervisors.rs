@@ -42,9 +42,9 @@ fn assignments(id: &str) -> Vec<Assignment> {
     vec![Assignment { queue: queue(id), grade: Grade::new(1).expect("a grade") }]
 }
 
-/// Builds the test centre. Agent Anna is in the evening team and serves billing in Kyiv, but is
-/// temporarily reassigned to sales in Lviv. Agent Borys serves loans in Lviv, and Vera is a
-/// supervisor.
+/// Builds a contact centre for supervisor scope tests. Agent Anna is in the evening team and
+/// normally serves billing in Kyiv. She is temporarily reassigned to sales in Lviv. Agent Borys
+/// serves loans in Lviv. Vera is a supervisor.
 fn centre() -> Centre {
     let init = ClusterCommand::Init {
         cluster: label("test"),
@@ -121,8 +121,8 @@ fn subsets(names: &[&'static str]) -> Vec<Vec<&'static str>> {
     choices
 }
 
-/// Returns, as JSON, the queues, sites, agents and contacts that the nodes allow a supervisor with
-/// `scope` to manage.
+/// Returns, as JSON, everything that a supervisor with `scope` may manage: queues, sites, agents
+/// and contacts. The result follows the cluster nodes' authorisation rules.
 fn allowed_changes(scope: &Scope, agents: &[&Agent]) -> Value {
     let queues: Vec<&str> = QUEUES.into_iter().filter(|id| scope.has_queue(&queue(id))).collect();
     let sites: Vec<&str> = SITES.into_iter().filter(|id| scope.has_site(&site(id))).collect();
@@ -142,8 +142,8 @@ fn allowed_changes(scope: &Scope, agents: &[&Agent]) -> Value {
     })
 }
 
-/// Returns the reassignments (queues and site) of agent `id` that the nodes permit the supervisor
-/// Vera to make.
+/// Returns every reassignment of agent `id` that the test supervisor, Vera, is authorised to make.
+/// Each is formatted as the new queues and home site, such as `billing,sales in lviv`.
 fn permitted_moves(centre: &mut Centre, id: &str, duration: Option<Millis>) -> Vec<String> {
     let mut moves = Vec::new();
     for queues in subsets(&QUEUES) {
@@ -169,7 +169,7 @@ fn permitted_moves(centre: &mut Centre, id: &str, duration: Option<Millis>) -> V
     moves
 }
 
-/// Evaluates `cases` with the web app's JavaScript copy of the supervisor scope checks.
+/// Runs the web app's supervisor scope checks on `cases` under Node.js, and returns the results.
 fn evaluate_script(cases: &Value) -> Vec<Value> {
     let mut script = Command::new("node")
         .arg(super::scripts_dir().join("supervisors.js"))

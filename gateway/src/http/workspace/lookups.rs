@@ -61,8 +61,9 @@ impl RequestContext {
         Ok(ok(&json!({ "queues": queues, "colleagues": colleagues })))
     }
 
-    /// Returns the workspace's selection lists, such as break reasons and disposition codes.
-    /// `window_queues` holds the queues whose screen pops open in a separate window.
+    /// Responds with the options for the agent workspace's menus: break reasons, disposition codes
+    /// and `sites`. Also reports the agent's home site, and whether the agent serves any of
+    /// `window_queues`. Those are the queues whose screen pop opens in a separate window.
     pub(super) async fn list_codes(
         &self,
         sites: BTreeSet<String>,

@@ -10,8 +10,9 @@ use crate::http::pages::FILES;
 use crate::http::routes::WEB_APP_ROUTES;
 use crate::http::{ROUTES, openapi};
 
-/// The roles that may access each page and route; any one role is enough. `everybody` needs no
-/// sign-in. Routes without a role are for API clients, or need more than a session.
+/// The expected access control for every page and API route. Each line lists the roles that are
+/// allowed; any one is enough. `everybody` means that no sign-in is needed. A line without roles
+/// marks a route for API clients, or one that needs more than a session cookie.
 const EXPECTED_ACCESS: &str = "
     GET    /                              everybody
     GET    /wall                          everybody
