@@ -196,8 +196,8 @@ fn main() {
     println!(
         "{records} records: {:.0} B each, their index {:.0} B each in {} files; written in {:.1} µs each, \
          {:.1} with merging",
-        each(machine::bytes_under(&dir.join(RECORD_DIR))),
-        each(machine::bytes_under(&dir.join(SORTED_INDEX_DIR))),
+        each(machine::dir_size(&dir.join(RECORD_DIR))),
+        each(machine::dir_size(&dir.join(SORTED_INDEX_DIR))),
         dir.join(SORTED_INDEX_DIR).read_dir().expect("the index").count(),
         micros(writing),
         micros(begin.elapsed()),
