@@ -39,7 +39,7 @@ fn main() {
         }
     }
     for language in ["uk", "ru"] {
-        let texts = format!("../language/texts/{language}/pages.ftl");
+        let texts = format!("../crates/i18n/texts/{language}/pages.ftl");
         files.insert(format!("{language}.ftl"), read(Path::new(&texts)));
     }
     let into = PathBuf::from(env::var_os("OUT_DIR").expect("Cargo sets OUT_DIR"));

@@ -4,7 +4,7 @@ use std::io;
 use std::path::Path;
 
 use client::{CertificateExpired, ClientError, IdentityError};
-use language::{localise_received, refusal, tr};
+use i18n::{localise_received, refusal, tr};
 use proto::api::v1::answer::Refused;
 use tonic::Code;
 

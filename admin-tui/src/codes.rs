@@ -19,5 +19,5 @@ pub(crate) fn codes() -> Vec<&'static str> {
 
 /// Returns everything that `explain` knows: error codes and alarm kinds.
 pub(crate) fn explainable_codes() -> impl Iterator<Item = &'static str> {
-    codes().into_iter().chain(language::Advice::alarm_kinds())
+    codes().into_iter().chain(i18n::Advice::alarm_kinds())
 }

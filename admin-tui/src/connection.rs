@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use acd::ids::PrincipalId;
 use client::{Client, Identity, Question, is_current};
-use language::tr;
+use i18n::tr;
 use proto::api::v1 as api;
 use tokio::runtime::{Builder, Runtime};
 use tokio::task::JoinHandle;

@@ -2,7 +2,7 @@
 
 use std::io::Write;
 
-use language::tr;
+use i18n::tr;
 
 use crate::cli::{Cli, Command};
 use crate::failure::{CommandOutput, ErrorCode, Failure};

@@ -5,7 +5,7 @@ use std::io;
 use std::path::Path;
 
 use acd::ids::RequestId;
-use language::tr;
+use i18n::tr;
 
 /// Declares the error codes, one row each: variant, name and exit code. Each is documented in
 /// `docs/errors/NAME.md`.

@@ -1,7 +1,7 @@
 //! Labels for states, kinds and reasons.
 
 pub(crate) use client::labels::site_state;
-use language::{localise_static, text, tr};
+use i18n::{localise_static, text, tr};
 use proto::stored::v1 as stored;
 use serde::Serialize;
 use stored::{Channel, Medium, NodeRole, OfferEnd, Outcome, Role, SiteChoice, Strategy};

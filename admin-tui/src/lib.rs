@@ -54,7 +54,7 @@ use std::process::ExitCode;
 
 use clap::CommandFactory;
 use clap::error::ErrorKind;
-use language::tr;
+use i18n::tr;
 
 use cli::Cli;
 pub use client_failure::{expired_identity, unusable_identity};

@@ -8,7 +8,7 @@ use clap::builder::{EnumValueParser, PossibleValue, TypedValueParser};
 use clap::{Arg, Args, Command, ValueEnum};
 use client::ssh_login::SshSession;
 use hours::{InvalidZone, Zone};
-use language::{Language, localise_received, parse_language, tr};
+use i18n::{Language, localise_received, parse_language, tr};
 
 use crate::cli::DrillObservation;
 use crate::output::choose_zone;
@@ -118,7 +118,7 @@ impl Options {
     /// and is English unless `--lang` is given.
     pub fn set_process_language(&self) {
         let of_document = (self.output == Output::Markdown).then_some(Language::English);
-        language::select_language(self.language.or(of_document), self.output == Output::Json);
+        i18n::select_language(self.language.or(of_document), self.output == Output::Json);
     }
 
     /// Sets the process's time zone for human-readable times.

@@ -5,7 +5,7 @@ mod hidden;
 use std::io::{self, BufRead, IsTerminal, Read, Write};
 
 use acd::text::Label;
-use language::tr;
+use i18n::tr;
 
 use self::hidden::{EchoGuard, read_hidden};
 
@@ -84,7 +84,7 @@ impl Terminal for StandardTerminal {
     }
 
     fn prompt_if_typed(&mut self, question: &str) -> io::Result<String> {
-        language::prompt_if_interactive(question)
+        i18n::prompt_if_interactive(question)
     }
 
     fn prompt_secret(&mut self, question: &str) -> io::Result<String> {
@@ -125,7 +125,7 @@ fn is_yes(answer: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use language::Language;
+    use i18n::Language;
 
     use super::*;
 

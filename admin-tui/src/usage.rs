@@ -4,7 +4,7 @@ use std::error::Error as _;
 use std::slice;
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
-use language::{Language, localise_received, tr};
+use i18n::{Language, localise_received, tr};
 
 /// The heading of clap's usage text.
 const USAGE_HEADING: &str = "Usage:";

@@ -6,7 +6,7 @@ use acd::site::NodeRole;
 use acd::text::{Address, Label};
 use acd::time::Millis;
 use client::labels::all;
-use language::{format_rejection, tr};
+use i18n::{format_rejection, tr};
 use proto::api::v1::CountedAs;
 use proto::stored::v1 as stored;
 

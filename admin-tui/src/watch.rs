@@ -11,7 +11,7 @@
 use std::io::{self, ErrorKind, Write};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-use language::tr;
+use i18n::tr;
 use rustix::termios::tcgetwinsize;
 use tokio::runtime::Builder;
 use tokio::time::sleep;

@@ -262,7 +262,7 @@ impl TryFrom<String> for TomlDuration {
 
     fn try_from(text: String) -> Result<Self, String> {
         // Earlier releases allow a space before the unit.
-        let span = language::durations::parse(&text.replace(' ', ""));
+        let span = i18n::durations::parse(&text.replace(' ', ""));
         let span =
             span.ok_or_else(|| format!("{text:?} is not a valid duration, such as 45s or 2m"))?;
         let span = Duration::from_millis(span.0);
@@ -354,7 +354,7 @@ fn format_parse_error(text: &str, error: &toml::de::Error) -> String {
     let line = text.get(..span.start).unwrap_or(text).matches('\n').count();
     let is_secret = |line: &str| line.contains("password") || line.contains("secret");
     let is_secret = text.lines().nth(line).is_some_and(is_secret);
-    let message = language::reword_parser_error(error.message());
+    let message = i18n::reword_parser_error(error.message());
     let what = if is_secret { "expected a quoted string" } else { &message };
     format!("line {}: {what}", line + 1)
 }

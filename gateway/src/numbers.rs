@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use acd::config::{self as centre, NumberSource};
 use acd::customer_id::{is_withheld, without_fillers};
-use language::numbers::{check_plan, dialled_to_e164, is_country_code, preload_metadata};
+use i18n::numbers::{check_plan, dialled_to_e164, is_country_code, preload_metadata};
 use serde::Deserialize;
 
 /// The minimum number of digits in a callback number. Shorter numbers are extensions, emergency

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use language::Language;
+use i18n::Language;
 
 /// A user-facing error. Never contains secrets.
 #[derive(Clone, Debug, PartialEq, Eq)]

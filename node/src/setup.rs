@@ -10,7 +10,7 @@ use crate::founding::{
 };
 use crate::identity::{Identity, IdentityError};
 use crate::joining::{JOINED_FILE, JoinedRecord};
-use language::tr;
+use i18n::tr;
 
 /// The contents of a node's data directory.
 #[derive(Debug)]

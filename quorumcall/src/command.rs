@@ -11,10 +11,10 @@ use admin_tui::{CommandOutput, ErrorCode, Failure, Options, Output};
 use clap::error::ErrorKind;
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 use client::ssh_login::SshSession;
+use i18n::{Language, tr};
 use lab::bench::BenchArgs;
 use lab::demo::DemoArgs;
 use lab::replay::ReplayArgs;
-use language::{Language, tr};
 
 use crate::completions::CompletionsArgs;
 use crate::explain::{self, ExplainArgs};
@@ -120,7 +120,7 @@ fn is_daemon_verb(verb: &str) -> bool {
 
 /// Runs a daemon subcommand, localising usage errors.
 pub fn run_daemon(arguments: Vec<OsString>) -> ExitCode {
-    language::set_language_from_args(&arguments);
+    i18n::set_language_from_args(&arguments);
     if Language::current() != Language::English
         && let Err(error) = node::program::Arguments::try_parse_from(&arguments)
     {
@@ -157,7 +157,7 @@ fn parse(mut arguments: Vec<OsString>) -> Result<CommandLine, clap::Error> {
 pub fn run(arguments: Vec<OsString>, out: &mut impl Write, err: &mut impl Write) -> ExitCode {
     console::register_explainer(explain::explanation);
     admin_tui::codes::register_codes(explain::error_codes);
-    language::set_language_from_args(&arguments);
+    i18n::set_language_from_args(&arguments);
     let program = match parse(arguments) {
         Ok(program) => program,
         Err(error) => return admin_tui::print_usage(&error, out, err),
@@ -182,7 +182,7 @@ fn run_for_ssh_user(
     out: &mut impl Write,
     err: &mut impl Write,
 ) -> ExitCode {
-    language::set_language_from_args(&requested_args);
+    i18n::set_language_from_args(&requested_args);
     let mut program = match parse(requested_args) {
         Ok(program) => program,
         Err(error) => return admin_tui::print_usage(&error, out, err),

@@ -1,13 +1,13 @@
 //! The catalogue of error codes, with meanings and remedies.
 //!
 //! Each code's text is a file in `docs/errors/`. `quorumcall explain` prints them, and
-//! [`reference_page`] generates `docs/errors.md`. Translations are in `language/texts/`, one file
+//! [`reference_page`] generates `docs/errors.md`. Translations are in `crates/i18n/texts/`, one file
 //! per language.
 
 use std::collections::BTreeMap;
 
 use admin_tui::ErrorCode;
-use language::{Language, rejection_message, tr};
+use i18n::{Language, rejection_message, tr};
 use node::program::exit_code;
 
 /// An error code with its documentation.
@@ -40,7 +40,7 @@ impl ErrorEntry {
 /// Looks up the translated error documentation under `heading`, which is an error code or a section
 /// title. Returns `None` if the current language is English.
 fn find_translation(heading: &str) -> Option<&'static str> {
-    let all = language::error_explanations(Language::current())?;
+    let all = i18n::error_explanations(Language::current())?;
     all.split("\n# ").find_map(|part| part.strip_prefix(heading)?.strip_prefix("\n\n"))
 }
 
@@ -364,7 +364,8 @@ mod tests {
             .collect();
         assert_eq!(texts, codes);
         let mut used = BTreeSet::new();
-        for dir in ["acd/src", "admin-tui/src", "client/src", "gateway/src", "lab/src", "node/src"]
+        for dir in
+            ["acd/src", "admin-tui/src", "client/src", "gateway/src", "crates/lab/src", "node/src"]
         {
             collect_words(&root.join(dir), &mut used);
         }
@@ -392,7 +393,7 @@ mod tests {
     #[test]
     fn translations_preserve_code_spans_and_links() {
         for language in [Language::Ukrainian, Language::Russian] {
-            let all_texts = language::error_explanations(language).expect("a translation");
+            let all_texts = i18n::error_explanations(language).expect("a translation");
             language.scope(|| {
                 for entry in all_entries() {
                     let translation =

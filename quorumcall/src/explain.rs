@@ -2,7 +2,7 @@
 
 use admin_tui::{CommandOutput, Output};
 use clap::Args;
-use language::{Advice, tr};
+use i18n::{Advice, tr};
 use serde_json::json;
 
 use crate::errors::{self, ErrorEntry};
@@ -136,7 +136,7 @@ fn parse_code(text: &str) -> Result<ErrorEntry, String> {
 
 #[cfg(test)]
 mod tests {
-    use language::Language;
+    use i18n::Language;
 
     use super::*;
 

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use admin_tui::{CommandOutput, ErrorCode, Failure, expired_identity, unusable_identity};
 use clap::Subcommand;
 use gateway::{ConfigError, GatewayError, ServicesConfig, serve};
-use language::{localise_or_quote, localise_received, tr};
+use i18n::{localise_or_quote, localise_received, tr};
 use node::program::{RunOptions, end_foreground, run_in_foreground};
 
 use crate::errors;
@@ -124,7 +124,7 @@ fn gateway_failure(error: GatewayError, identity: &Path, asterisk: &str) -> Fail
 
 #[cfg(test)]
 mod tests {
-    use language::Language;
+    use i18n::Language;
 
     use super::*;
 

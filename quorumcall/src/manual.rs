@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use admin_tui::{CommandOutput, ErrorCode, Failure};
 use clap::Args;
 use clap_mangen::Man;
-use language::tr;
+use i18n::tr;
 
 use crate::command::whole;
 

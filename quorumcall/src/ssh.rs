@@ -18,7 +18,7 @@ use acd::ids::PrincipalId;
 use admin_tui::{CommandOutput, ErrorCode, Failure};
 use clap::Subcommand;
 use client::ssh_login::{SshSession, ticket_for_certificate, ticket_for_key};
-use language::{localise_received, tr};
+use i18n::{localise_received, tr};
 
 use crate::ssh_certificate::Certificate;
 

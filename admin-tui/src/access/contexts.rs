@@ -8,7 +8,7 @@ use std::io::{self, ErrorKind};
 use std::os::unix::fs::DirBuilderExt;
 use std::path::PathBuf;
 
-use language::tr;
+use i18n::tr;
 use serde::{Deserialize, Serialize};
 
 use crate::failure::{ErrorCode, Failure};
@@ -78,12 +78,11 @@ impl ContextStore {
         let text = match proto::text_file::read(&self.file, FILE_BYTES_MAX) {
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Contexts::default()),
             Err(error) => {
-                return Err(unusable(language::localise_received(&error.to_string()).into_owned()));
+                return Err(unusable(i18n::localise_received(&error.to_string()).into_owned()));
             }
             Ok(text) => text,
         };
-        toml::from_str(&text)
-            .map_err(|error| unusable(language::reword_parser_error(error.message())))
+        toml::from_str(&text).map_err(|error| unusable(i18n::reword_parser_error(error.message())))
     }
 
     /// Applies `change` and saves the result. On failure the file is unchanged.

@@ -7,7 +7,7 @@ use std::ffi::OsString;
 use std::path::PathBuf;
 
 use client::Identity;
-use language::tr;
+use i18n::tr;
 use proto::api::v1 as api;
 
 use crate::client_failure::{expired_identity, unusable_identity};
@@ -96,7 +96,7 @@ impl Options {
                 Failure::new(
                     ErrorCode::NotFound,
                     tr!("context-variable-invalid", variable = CONTEXT_VARIABLE),
-                    language::text(&why).into_owned(),
+                    i18n::text(&why).into_owned(),
                     tr!("context-variable-invalid-remedy"),
                 )
             })?),

@@ -21,8 +21,8 @@ use acd::rejection::Rejection;
 use acd::text::Label;
 use acd::time::LogTime;
 use hours::{Day, DayHours, LocalHours, WeeklyHours, Zone};
+use i18n::tr;
 use jiff::civil::Date;
-use language::tr;
 use serde::de::{Deserializer, Error as _};
 use serde::{Deserialize, Serialize};
 

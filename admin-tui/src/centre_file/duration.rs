@@ -4,7 +4,7 @@ use std::fmt;
 use std::str::FromStr;
 
 use acd::time::Millis;
-use language::{durations, tr};
+use i18n::{durations, tr};
 use serde::de::{Deserialize, Deserializer, Error as _};
 use serde::ser::{Serialize, Serializer};
 

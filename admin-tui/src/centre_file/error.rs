@@ -1,7 +1,7 @@
 //! Errors in a centre file.
 
 use acd::rejection::Rejection;
-use language::{format_rejection, localise_or_quote, reword_parser_error, tr};
+use i18n::{format_rejection, localise_or_quote, reword_parser_error, tr};
 
 /// An error in a centre file, with its location.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

@@ -33,8 +33,8 @@ use acd::config::Object;
 use acd::limits;
 use acd::rejection::Rejection;
 use acd::time::LogTime;
-use language::numbers::is_country_code;
-use language::tr;
+use i18n::numbers::is_country_code;
+use i18n::tr;
 use serde::{Deserialize, Serialize};
 
 pub use calendar::{CalendarEntry, InstantHours, OpenEntry, OpeningHours};

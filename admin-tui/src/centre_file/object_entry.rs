@@ -5,7 +5,7 @@ use acd::codec::put_from_stored;
 use acd::config::{CodeList, Object};
 use acd::limits;
 use acd::rejection::Rejection;
-use language::tr;
+use i18n::tr;
 use proto::stored::v1 as stored;
 use serde::ser::{Error as _, Serialize, Serializer};
 use stored::config_command::{self as config, put};

@@ -11,7 +11,7 @@ use acd::ids::QueueId;
 use acd::rejection::Rejection;
 use acd::scope::Scope;
 use acd::time::LogTime;
-use language::tr;
+use i18n::tr;
 
 use super::{CentreFile, CentreFileError, Parsed, Text};
 

@@ -14,7 +14,7 @@ use acd::ids::{CalendarId, QueueId, SiteId, SkillId};
 use acd::rejection::Rejection;
 use acd::text::Label;
 use acd::time::Millis;
-use language::tr;
+use i18n::tr;
 use serde::de::{Deserializer, Error as _};
 use serde::ser::Serializer;
 use serde::{Deserialize, Serialize};

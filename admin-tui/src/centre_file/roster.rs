@@ -13,7 +13,7 @@ use acd::rejection::Rejection;
 use acd::roles::{Role, Roles};
 use acd::scope::Scope;
 use acd::text::Label;
-use language::tr;
+use i18n::tr;
 use serde::de::value::MapAccessDeserializer;
 use serde::de::{self, IntoDeserializer, MapAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};

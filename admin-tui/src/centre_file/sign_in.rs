@@ -6,7 +6,7 @@ use acd::config::{GroupRoles, Provider};
 use acd::rejection::Rejection;
 use acd::roles::{Role, Roles};
 use acd::text::Label;
-use language::tr;
+use i18n::tr;
 use serde::{Deserialize, Serialize};
 
 use super::ScopeEntry;

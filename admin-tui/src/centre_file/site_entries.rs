@@ -10,7 +10,7 @@ use acd::text::Label;
 use acd::time::{LogTime, Millis};
 use acd::timetable::Rules;
 use hours::{Zone, day_starts};
-use language::tr;
+use i18n::tr;
 use serde::de::{Deserializer, Error as _};
 use serde::ser::Serializer;
 use serde::{Deserialize, Serialize};
@@ -77,7 +77,7 @@ impl NumbersEntry {
     fn to_config(&self) -> Result<NumberPlan, Rejection> {
         let Self { country, area, local_digits, international, national } = self.clone();
         let defaults = NumberPlan::new(&country);
-        language::numbers::check_plan(NumberPlan {
+        i18n::numbers::check_plan(NumberPlan {
             country,
             area: area.unwrap_or(defaults.area),
             international: international.unwrap_or(defaults.international),

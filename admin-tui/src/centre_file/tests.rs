@@ -327,7 +327,7 @@ fn errors_report_line_and_expected_value() {
 #[test]
 fn errors_are_localised() {
     let text = format!("{MINIMAL_QUEUE}wrap_up = \"5\"\n");
-    let (message, typed) = language::Language::Ukrainian.scope(|| {
+    let (message, typed) = i18n::Language::Ukrainian.scope(|| {
         let typed = "5".parse::<Duration>().expect_err("a duration without a unit is rejected");
         (error(&text).to_string(), typed.to_string())
     });
@@ -337,7 +337,7 @@ fn errors_are_localised() {
     );
     assert!(typed.starts_with("некоректна тривалість \"5\""), "{typed}");
     let text = format!("{MINIMAL_QUEUE}wrapup = \"5s\"\n");
-    let message = language::Language::Ukrainian.scope(|| error(&text).to_string());
+    let message = i18n::Language::Ukrainian.scope(|| error(&text).to_string());
     assert!(
         message.starts_with("рядок 4, ") && message.contains(": «unknown field `wrapup`"),
         "{message}"

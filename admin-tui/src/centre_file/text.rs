@@ -7,7 +7,7 @@ use acd::rejection::Rejection;
 use acd::roles::Role;
 use acd::text::Label;
 use acd::time::LogTime;
-use language::{format_rejection, localise_static, tr};
+use i18n::{format_rejection, localise_static, tr};
 use serde::de::{Deserialize, Deserializer, Error as _};
 use serde::ser::{Error as _, Serialize, Serializer};
 

@@ -8,7 +8,7 @@ use acd::limits::{SHELVED_MAX, SHELVED_MIN};
 use acd::text::Label;
 use acd::time::{LogTime, Millis};
 use clap::{Args, Subcommand};
-use language::{format_rejection, localise_static, tr};
+use i18n::{format_rejection, localise_static, tr};
 use serde::Serialize;
 
 use super::consent::{obtain_reason, prompt_failed};
@@ -182,7 +182,7 @@ impl Printable for AlarmChangeResult {
 #[cfg(test)]
 mod tests {
     use clap::Parser;
-    use language::Advice;
+    use i18n::Advice;
 
     use crate::cli::Cli;
 

@@ -15,7 +15,7 @@ use acd::ids::PrincipalId;
 use acd::time::LogTime;
 use clap::{Args, Subcommand};
 use client::ACT_BYTES;
-use language::tr;
+use i18n::tr;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;

@@ -9,7 +9,7 @@ use acd::config::{Assignment, Object};
 use acd::drill::{DrillPlan, Scenario, StopRule};
 use acd::site::NodeRole;
 use acd::time::{LogTime, Millis};
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 
 use super::identity::key_id;
 use crate::centre_file::Duration;

@@ -4,7 +4,7 @@ use std::io::{ErrorKind, Write};
 
 use acd::text::Label;
 use clap::Args;
-use language::{format_rejection, tr};
+use i18n::{format_rejection, tr};
 
 use crate::failure::{ErrorCode, Failure};
 use crate::options::{Options, Output};

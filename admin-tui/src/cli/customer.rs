@@ -11,7 +11,7 @@ use acd::customer_id::{plain, without_fillers};
 use acd::text::Notes;
 use acd::time::Millis;
 use clap::{Args, Subcommand};
-use language::tr;
+use i18n::tr;
 use proto::api::v1 as api;
 use serde::Serialize;
 

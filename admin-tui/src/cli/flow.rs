@@ -17,7 +17,7 @@ use acd::command::Command;
 use acd::ids::RequestId;
 use acd::text::Label;
 use client::{Client, ClientError, Committed};
-use language::tr;
+use i18n::tr;
 use proto::stored::v1 as stored;
 
 use super::audit::attribute_stale_plan;

@@ -6,9 +6,9 @@ use std::time::Instant;
 
 use acd::limits::DURATION_MAX;
 use acd::time::{LogTime, Millis};
+use i18n::tr;
 use jiff::Timestamp;
 use jiff::civil::{DateTime, Time};
-use language::tr;
 
 use super::status::StatusReport;
 use crate::centre_file::Duration;

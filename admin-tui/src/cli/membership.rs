@@ -7,7 +7,7 @@ use acd::ids::{NodeId, Revision, SiteId};
 use acd::members::{VoterCandidate, spread_replacing, survival};
 use acd::site::NodeRole;
 use clap::Args;
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;

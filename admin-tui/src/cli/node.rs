@@ -9,7 +9,7 @@ use std::slice;
 
 use acd::site::NodeRole;
 use clap::{Args, Subcommand};
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 use serde::Serialize;
 
 use self::address::NodeAddressArgs;

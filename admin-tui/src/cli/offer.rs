@@ -1,6 +1,6 @@
 //! Offers, and the reasons why an agent was selected.
 
-use language::tr;
+use i18n::tr;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 use stored::Strategy;

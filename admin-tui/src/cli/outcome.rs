@@ -3,7 +3,7 @@
 use acd::ids::{RequestId, Revision};
 use acd::reply::Reply;
 use client::{ClientError, Committed};
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 use serde::Serialize;
 
 use crate::client_failure::localised_message;

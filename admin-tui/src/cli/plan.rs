@@ -1,6 +1,6 @@
 //! Plans: a change's preconditions and consequences, and how to check its outcome.
 
-use language::tr;
+use i18n::tr;
 use serde::Serialize;
 
 use super::outcome::Outcome;

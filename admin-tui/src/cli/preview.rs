@@ -4,7 +4,7 @@
 use acd::codec::command_to_stored;
 use acd::command::Command;
 use acd::time::Millis;
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 use proto::api::v1 as api;
 use proto::api::v1::answer::{Answer, Refused};
 use proto::api::v1::preview_response::fate::State;

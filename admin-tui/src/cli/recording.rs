@@ -4,7 +4,7 @@ use acd::config::PhoneName;
 use acd::ids::{ContactId, SiteId};
 use acd::text::Label;
 use clap::{Args, Subcommand};
-use language::tr;
+use i18n::tr;
 use serde::Serialize;
 
 use super::flow::SentCommand;

@@ -11,7 +11,7 @@ use acd::text::{Label, is_loopback};
 use acd::time::Millis;
 use clap::Args;
 use client::{Secret, TOKEN_ADDRESSES_MAX};
-use language::{localise_received, localise_static, tr};
+use i18n::{localise_received, localise_static, tr};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;

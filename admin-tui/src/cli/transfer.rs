@@ -6,7 +6,7 @@ use acd::command::LeaderChoice;
 use acd::ids::{NodeId, SiteId};
 use acd::text::Label;
 use clap::Args;
-use language::tr;
+use i18n::tr;
 use serde::Serialize;
 
 use super::consent::{Confirmation, Consent};

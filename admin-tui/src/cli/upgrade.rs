@@ -4,7 +4,7 @@ use std::io::Write;
 
 use acd::text::Label;
 use clap::Args;
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 use serde::Serialize;
 
 use super::consent::{Confirmation, Consent};

@@ -3,7 +3,7 @@
 //! Help and hints are generated from the same [table](super::bindings), and commands are described
 //! by the CLI's own help, so they cannot diverge.
 
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 
 use super::bindings::BINDINGS;
 use super::demonstration::DemoFault;
@@ -250,7 +250,7 @@ pub(crate) fn fill_template(
 #[cfg(test)]
 mod tests {
     use clap::Parser;
-    use language::Language;
+    use i18n::Language;
 
     use super::*;
     use crate::cli::Cli;

@@ -2,7 +2,7 @@
 //! dashboard snapshot; agents are queried from a node.
 
 use client::{Client, ClientError};
-use language::localise_received;
+use i18n::localise_received;
 use proto::api::v1 as api;
 
 use super::model::{InputLine, Model};

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use client::CURRENT_MS_MAX;
-use language::tr;
+use i18n::tr;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use language::tr;
+use i18n::tr;
 use tokio::sync::{mpsc, watch};
 
 use super::failover::{FailoverProgress, Loss};

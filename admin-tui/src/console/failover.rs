@@ -5,7 +5,7 @@
 
 use client::labels::drilled_site;
 use client::{Client, ClientError};
-use language::tr;
+use i18n::tr;
 use proto::api::v1 as api;
 use proto::api::v1::watch_request::Kind;
 use proto::stored::v1 as stored;

@@ -13,7 +13,7 @@ use std::time::Duration;
 
 use client::ssh_login::THIS_MACHINE;
 use client::{Boards, ClientError, is_current, until_silent};
-use language::{localise_received, tr};
+use i18n::{localise_received, tr};
 use proto::api::v1 as api;
 use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep, timeout};

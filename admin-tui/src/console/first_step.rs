@@ -1,7 +1,7 @@
 //! The recommended first command for an alarm.
 
 use client::labels::drilled_now;
-use language::{Advice, tr};
+use i18n::{Advice, tr};
 
 use super::key_handling::execute_line;
 use super::model::{InputLine, Model};

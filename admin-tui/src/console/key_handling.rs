@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use language::tr;
+use i18n::tr;
 
 use super::actions::{self, FilledTemplate, KeyAction};
 use super::completion;

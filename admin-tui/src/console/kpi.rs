@@ -2,7 +2,7 @@
 
 use acd::alarm::JUDGED_MIN;
 use acd::metrics::{QueueCounters, Ratio};
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 
 use super::dashboard::Dashboard;
 use super::theme::Tone;

@@ -228,7 +228,7 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, listing: &Listing<'_>, list_state: &
         let (order, descending) = listing.order;
         let sorted = if descending { symbols.falling } else { symbols.rising };
         let sorted = if order == *at && order > 0 { sorted } else { "" };
-        let name = format!("{}{sorted}", language::localise_static(column.name));
+        let name = format!("{}{sorted}", i18n::localise_static(column.name));
         // The sort indicator may extend into the gap between columns.
         let sign = u16::from(!sorted.is_empty());
         match column.right_aligned {
@@ -243,7 +243,7 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, listing: &Listing<'_>, list_state: &
             LEFT_MARGIN,
             1,
             canvas.area.width,
-            language::localise_static(listing.empty_text),
+            i18n::localise_static(listing.empty_text),
             Tone::Dim,
         );
     }

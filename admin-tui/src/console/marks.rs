@@ -4,7 +4,7 @@
 //! and resumes when the command starts. Marks outlive the command so that it can be reverted, and
 //! are cleared when marking starts again.
 
-use language::tr;
+use i18n::tr;
 
 use super::actions::CursorMove;
 use super::list::{ListState, MARKED_MAX};

@@ -78,7 +78,7 @@ use std::ffi::OsStr;
 use std::io::{self, IsTerminal};
 
 use clap::Args;
-use language::{Language, tr};
+use i18n::{Language, tr};
 use tokio::sync::mpsc;
 
 pub use demonstration::{DemoChannels, DemoFault, Narration};

@@ -1,6 +1,6 @@
 //! Navigation between views, within lists, and through the timeline.
 
-use language::tr;
+use i18n::tr;
 
 use super::actions::{CursorMove, TimelineMove};
 use super::list::ListState;

@@ -2,7 +2,7 @@
 //! and this console's commands.
 
 use client::labels::{drilled_now, drilled_site};
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 

@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 
 use clap::builder::StyledStr;
 use clap::{Arg, ArgAction, CommandFactory};
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 
 use super::explanation::EXPLAIN;
 use super::key::KeyPress;
@@ -101,7 +101,7 @@ fn is_offered_in_console(command: &str) -> bool {
 
 /// Translates a CLI help text into the operator's language.
 pub(super) fn translate_help(about: Option<&StyledStr>) -> String {
-    about.map(|about| language::text(&about.to_string()).into_owned()).unwrap_or_default()
+    about.map(|about| i18n::text(&about.to_string()).into_owned()).unwrap_or_default()
 }
 
 /// Returns the name and description of the console-only command that the line starts with, if any.

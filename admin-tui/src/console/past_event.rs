@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use language::{localise_received, localise_static, tr};
+use i18n::{localise_received, localise_static, tr};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use proto::stored::v1::contact_event::Event as OfContact;

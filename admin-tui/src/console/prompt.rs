@@ -3,7 +3,7 @@
 use acd::text::Label;
 use acd::time::Millis;
 use clap::{CommandFactory, Parser, ValueEnum};
-use language::{format_rejection, tr};
+use i18n::{format_rejection, tr};
 
 use super::explanation::EXPLAIN;
 use super::partial_command::{LOCAL_COMMANDS, THEME, strip_binary_name, supports_dry_run};

@@ -11,7 +11,7 @@ use client::{Client, ClientError};
 use crossterm::event::{Event, EventStream};
 use crossterm::terminal::size;
 use futures::StreamExt;
-use language::{localise_received, tr};
+use i18n::{localise_received, tr};
 use proto::api::v1 as api;
 use tokio::runtime::Builder;
 use tokio::signal::unix::{SignalKind, signal};

@@ -3,7 +3,7 @@
 use acd::board::AgentActivity;
 use acd::ids::{QueueId, SiteId};
 use acd::limits::LABEL_BYTES_MAX;
-use language::{SearchTerm, localise_static, tr};
+use i18n::{SearchTerm, localise_static, tr};
 use proto::api::v1 as api;
 use proto::api::v1::follow_request::{AgentWindow, ContactWindow, Rows, Word};
 use proto::stored::v1::Channel;
@@ -123,7 +123,7 @@ fn filter_word<'a>(
 ) -> Word {
     let sought = SearchTerm::new(text);
     let matching =
-        localised_names.into_iter().filter(|(_, name)| sought.occurs_in(&language::fold(name)));
+        localised_names.into_iter().filter(|(_, name)| sought.occurs_in(&i18n::fold(name)));
     Word {
         text: truncate_search(text),
         means: matching.map(|(state, _)| state.to_owned()).collect(),

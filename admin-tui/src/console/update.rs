@@ -10,7 +10,7 @@ use acd::limits::REQUEST_WINDOW;
 use acd::text::Label;
 use acd::time::Millis;
 use client::ClientError;
-use language::tr;
+use i18n::tr;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 

@@ -1,6 +1,6 @@
 //! The console's views, which [`view`](super::view) renders.
 
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 
 use super::failover::{LAST_DRILL, Loss};
 use crate::cli::shell_join;

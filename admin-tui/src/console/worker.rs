@@ -9,7 +9,7 @@ use std::{panic, thread};
 use acd::text::Label;
 use clap::Parser;
 use futures::executor::block_on;
-use language::{Language, tr};
+use i18n::{Language, tr};
 use tokio::sync::mpsc;
 use tokio::task::unconstrained;
 

@@ -21,7 +21,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::{fmt, fs, io};
 
-use language::tr;
+use i18n::tr;
 
 use self::reader::Reader;
 

@@ -18,7 +18,7 @@ use std::path::{Path, PathBuf};
 
 use acd::ids::SiteId;
 use clap::{Args, Subcommand};
-use language::tr;
+use i18n::tr;
 use serde::Serialize;
 
 use crate::failure::{ErrorCode, Failure};

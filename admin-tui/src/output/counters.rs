@@ -4,7 +4,7 @@ use std::ops::Deref;
 
 use acd::metrics::{AgentCounters as AgentSums, QueueCounters as QueueSums};
 use client::counters::{self, AgentCounters, OutgoingCounters, QueueCounters};
-use language::tr;
+use i18n::tr;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;

@@ -3,7 +3,7 @@
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use client::CURRENT_MS_MAX;
-use language::{localise_received, localise_static, tr};
+use i18n::{localise_received, localise_static, tr};
 use proto::api::v1 as api;
 use serde::Serialize;
 
@@ -184,7 +184,7 @@ pub(crate) fn missing_field_failure(field: &str) -> Failure {
 
 #[cfg(test)]
 mod tests {
-    use language::Language;
+    use i18n::Language;
 
     use super::*;
 

@@ -1,9 +1,9 @@
 //! Human-readable durations, times and percentages.
 
 use acd::metrics::Ratio;
+use i18n::{Language, format_date, localise_static, tr};
 use jiff::Timestamp;
 use jiff::tz::Offset;
-use language::{Language, format_date, localise_static, tr};
 
 use super::zone;
 

@@ -15,7 +15,7 @@ mod zone;
 
 use std::io::{self, Write};
 
-use language::tr;
+use i18n::tr;
 use serde::Serialize;
 
 use crate::failure::{CommandOutput, ErrorCode, Failure};

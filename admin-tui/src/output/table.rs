@@ -5,7 +5,7 @@
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use language::localise_static;
+use i18n::localise_static;
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use super::sanitise;
@@ -117,7 +117,7 @@ impl<const N: usize> Table<N> {
 
     fn text_for(&self, machine_readable: bool, nothing: &str) -> String {
         if self.rows.is_empty() {
-            return format!("{}\n", language::text(nothing));
+            return format!("{}\n", i18n::text(nothing));
         }
         let widths = self.widths(machine_readable);
         let mut text = String::new();
@@ -196,10 +196,8 @@ pub(crate) struct PropertyList {
 
 impl PropertyList {
     pub(crate) fn fact(&mut self, name: &str, value: impl Into<String>) -> &mut Self {
-        self.properties.push((
-            sanitise(&language::text(name)).into_owned(),
-            sanitise(&value.into()).into_owned(),
-        ));
+        self.properties
+            .push((sanitise(&i18n::text(name)).into_owned(), sanitise(&value.into()).into_owned()));
         self
     }
 

@@ -10,8 +10,8 @@ use acd::config::{
 use acd::ids::{PrincipalId, Revision};
 use acd::time::LogTime;
 use acd::timetable::Rules;
+use i18n::{localise_static, tr};
 use jiff::Timestamp;
-use language::{localise_static, tr};
 use serde::Serialize;
 
 use super::object::{Object, ObjectKind};

@@ -38,7 +38,7 @@ pub(crate) use audit::fields_changed;
 use client::ClientError;
 pub(crate) use difference::FieldChange;
 use difference::{ObjectChange, differences};
-use language::tr;
+use i18n::tr;
 use object::Object;
 use order::{OverflowCycle, Wave, commands, plan_waves};
 use removal::Removal;

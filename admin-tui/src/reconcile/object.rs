@@ -3,7 +3,7 @@
 use std::fmt;
 
 use acd::config::{self, CodeList};
-use language::tr;
+use i18n::tr;
 use serde::Serialize;
 
 /// The kinds of configuration object, in display order.

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use acd::ids::PrincipalId;
-use language::tr;
+use i18n::tr;
 
 use super::difference::{ChangeKind, ObjectChange, is_self};
 use super::object::ObjectKind;

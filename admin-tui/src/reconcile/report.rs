@@ -1,6 +1,6 @@
 //! The output of `diff` and `apply`.
 
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 use serde::Serialize;
 
 use super::difference::{ChangeKind, FieldChange, ObjectChange};

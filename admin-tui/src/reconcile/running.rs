@@ -8,7 +8,7 @@ use acd::ids::Revision;
 use acd::limits;
 use acd::time::LogTime;
 use client::{Client, ClientError, reads};
-use language::tr;
+use i18n::tr;
 use proto::api::v1 as api;
 use proto::api::v1::configured_object::Object as Wire;
 use tonic::{Response, Status};

@@ -9,7 +9,7 @@ use acd::reply::Reply;
 use acd::text::Label;
 use client::{Client, ClientError, Committed};
 use futures::future::join_all;
-use language::tr;
+use i18n::tr;
 
 use super::difference::ObjectChange;
 use super::order::{Step, Wave};

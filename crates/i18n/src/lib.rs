@@ -4,7 +4,7 @@
 //! Code refers to a message by its stable id, so rewording English keeps the translations:
 //!
 //! ```
-//! use language::{Language, tr};
+//! use i18n::{Language, tr};
 //!
 //! let agents = |count: u64| tr!("agent-count", count);
 //! assert_eq!(agents(3), "3 agents");

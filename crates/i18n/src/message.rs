@@ -49,7 +49,7 @@ impl Message {
     /// Panics if the id is unknown, or if `arguments` are not exactly the message's variables.
     pub const fn checked(id: &str, arguments: &[&str]) -> Self {
         let Some(message) = Self::with_id(id) else {
-            panic!("no message in language/texts/en has this id");
+            panic!("no message in crates/i18n/texts/en has this id");
         };
         assert!(
             has_exact_placeholders(message.0.text, arguments),

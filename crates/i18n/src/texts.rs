@@ -66,7 +66,7 @@ mod tests {
 
     #[test]
     fn translated_error_explanations_keep_all_quoted_terms() {
-        let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/errors");
+        let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/errors");
         let files = fs::read_dir(dir).expect("a folder").map(|file| file.expect("a file").path());
         let files: Vec<_> = files.filter(|path| path.is_file()).collect();
         assert!(!files.is_empty());

@@ -1,6 +1,6 @@
 //! Localised number formatting.
 
-use language::{Language, tr};
+use i18n::{Language, tr};
 
 /// Applies the current language's decimal separator to a formatted number.
 pub(crate) fn localise_decimal(number: String) -> String {

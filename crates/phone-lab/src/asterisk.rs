@@ -33,12 +33,12 @@ const LOG_LINES: usize = 150;
 /// The names and contents of the sample Asterisk configuration files that users install. Tests use
 /// the same files.
 const SAMPLE_FILES: [(&str, &str); 3] = [
-    ("ari.conf", include_str!("../../deploy/asterisk/ari-quorumcall.conf")),
-    ("extensions.conf", include_str!("../../deploy/asterisk/extensions-quorumcall.conf")),
-    ("http.conf", include_str!("../../deploy/asterisk/http-quorumcall.conf")),
+    ("ari.conf", include_str!("../../../deploy/asterisk/ari-quorumcall.conf")),
+    ("extensions.conf", include_str!("../../../deploy/asterisk/extensions-quorumcall.conf")),
+    ("http.conf", include_str!("../../../deploy/asterisk/http-quorumcall.conf")),
 ];
 /// PJSIP templates, which must precede the sections that use them.
-const SAMPLE_PHONES: &str = include_str!("../../deploy/asterisk/pjsip-quorumcall.conf");
+const SAMPLE_PHONES: &str = include_str!("../../../deploy/asterisk/pjsip-quorumcall.conf");
 
 /// Asterisk configuration files that are created empty, because Asterisk warns if they are missing.
 const EMPTY_FILES: [&str; 9] = [

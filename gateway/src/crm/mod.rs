@@ -177,7 +177,7 @@ impl Crm {
         let complete = |plan: &centre::NumberPlan| match self.feature_level.load(Ordering::Relaxed)
         {
             ..level::CANONICAL_CUSTOMERS => plan.in_full(number),
-            _ => language::numbers::to_e164(plan, number, source),
+            _ => i18n::numbers::to_e164(plan, number, source),
         };
         let dialled = self.number_plans.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(site) = site {

@@ -7,7 +7,7 @@ use acd::rejection::Rejection;
 use client::ClientError;
 use hyper::header::{ALLOW, CONTENT_TYPE, HeaderValue, RETRY_AFTER, WWW_AUTHENTICATE};
 use hyper::{Response, StatusCode};
-use language::{Language, localise_received, refusal};
+use i18n::{Language, localise_received, refusal};
 use proto::api::v1::answer::Refused;
 use schemars::JsonSchema;
 use serde::Serialize;

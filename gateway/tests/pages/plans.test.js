@@ -12,7 +12,7 @@ const {plan: planWaiting} = await import('../../pages/waiting.js')
 const {plan: planState} = await import('../../pages/steer.js')
 const {sentences, when} = await import('../../pages/words.js')
 
-const plans = JSON.parse(readFileSync(new URL('../../../test-support/plans.json', import.meta.url), 'utf8'))
+const plans = JSON.parse(readFileSync(new URL('../../../crates/test-support/plans.json', import.meta.url), 'utf8'))
 const FOR_MS = 7_200_000
 const names = new Map([['billing', 'billing'], ['general', 'general'], ['sales', 'sales']])
 

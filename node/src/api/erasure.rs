@@ -24,7 +24,7 @@ use acd::limits::{CUSTOMER_BYTES_MAX, ERASED_CONTACTS_MAX, ERASED_RECORDINGS_MAX
 use acd::record::{Amended, ContactRecord, Record};
 use acd::text::Label;
 use acd::time::{LogTime, Millis};
-use language::numbers::customer_id_variants;
+use i18n::numbers::customer_id_variants;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::api::v1::answer::{Answer as Outcome, Refused, Unknown};

@@ -377,7 +377,7 @@ mod tests {
 
     /// The expected access table: each method with the roles that permit it. Nodes have the role
     /// `node`.
-    const EXPECTED_TABLE: &str = include_str!("../../../test-support/permissions");
+    const EXPECTED_TABLE: &str = include_str!("../../../crates/test-support/permissions");
 
     fn expected_access() -> BTreeMap<&'static str, Vec<&'static str>> {
         let lines = EXPECTED_TABLE.lines().filter_map(|line| {

@@ -3,7 +3,7 @@
 use std::io;
 use std::path::PathBuf;
 
-use language::tr;
+use i18n::tr;
 use proto::backup::BadBackup;
 
 use crate::explain::{Explain, Explanation};

@@ -11,7 +11,7 @@ use acd::ids::{NodeId, PrincipalId, SiteId};
 use acd::roles::Role;
 use acd::snapshot::Restorer;
 use acd::text::Label;
-use language::tr;
+use i18n::tr;
 use proto::backup::{PIECE_BYTES, Reader};
 use proto::encrypted::{self, Unreadable};
 use proto::erased::{ErasedList, hashed};

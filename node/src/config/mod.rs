@@ -42,7 +42,7 @@ use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 
 use acd::ids::{NodeId, SiteId};
-use language::tr;
+use i18n::tr;
 pub use limits::{EventSettings, Limits, LogSettings};
 use openraft::SnapshotPolicy;
 pub(crate) use parse::{ConfigSource, read_file};

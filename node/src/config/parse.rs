@@ -5,7 +5,7 @@ use std::ops::Range;
 use std::path::Path;
 
 use acd::ids::{NodeId, SiteId};
-use language::tr;
+use i18n::tr;
 use serde::Deserialize;
 use toml::Spanned;
 
@@ -126,7 +126,7 @@ impl ConfigSource<'_> {
         toml::from_str(self.text).map_err(|error| ConfigError::Syntax {
             path: self.path.to_owned(),
             line: error.span().map(|span| self.line_number(span.start)),
-            what: language::reword_parser_error(error.message()),
+            what: i18n::reword_parser_error(error.message()),
         })
     }
 

@@ -10,7 +10,7 @@
 
 use std::time::Duration;
 
-use language::tr;
+use i18n::tr;
 use serde::{Deserialize, Serialize};
 
 /// Minimum heartbeat interval, as a multiple of the round-trip time between nodes.

@@ -8,7 +8,7 @@ use crate::identity::IdentityError;
 use crate::recovery::RecoveryError;
 use crate::replica::HaltReason;
 use crate::storage::StorageError;
-use language::tr;
+use i18n::tr;
 
 #[derive(Debug, thiserror::Error)]
 #[error("{}", self.line())]

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use crate::config::ConfigError;
 use crate::explain::{Explain, Explanation};
 use crate::identity::IdentityError;
-use language::tr;
+use i18n::tr;
 
 #[derive(Debug, thiserror::Error)]
 #[error("{}", self.line())]

@@ -17,7 +17,7 @@ use std::path::Path;
 
 use acd::ids::{PrincipalId, SiteId};
 use acd::text::Label;
-use language::tr;
+use i18n::tr;
 use serde::Deserialize;
 use toml::Spanned;
 

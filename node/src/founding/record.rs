@@ -7,7 +7,7 @@ use acd::command::{ClusterCommand, Command};
 use acd::ids::{NodeId, PrincipalId, SiteId};
 use acd::level;
 use acd::text::Label;
-use language::tr;
+use i18n::tr;
 use serde::{Deserialize, Serialize};
 use toml::Spanned;
 

@@ -4,7 +4,7 @@ use std::io;
 use std::path::PathBuf;
 
 use acd::ids::PrincipalId;
-use language::tr;
+use i18n::tr;
 
 use super::ClusterId;
 use crate::explain::{Explain, Explanation};

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use crate::config::ConfigError;
 use crate::explain::{Explain, Explanation};
 use crate::identity::{ClusterId, IdentityError};
-use language::{localise_received, refusal, tr};
+use i18n::{localise_received, refusal, tr};
 
 #[derive(Debug, thiserror::Error)]
 #[error("{}", self.line())]

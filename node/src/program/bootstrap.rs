@@ -8,7 +8,7 @@ use super::output::{command, detail, say};
 use crate::environment::{SystemClock, WallClock};
 use crate::founding::{ClusterPlan, NewCluster, OPERATOR_FILE};
 use crate::identity::Validity;
-use language::tr;
+use i18n::tr;
 
 pub fn bootstrap_cluster(arguments: &BootstrapArguments) -> ExitCode {
     match try_bootstrap(arguments) {

@@ -4,7 +4,7 @@ use std::process::ExitCode;
 
 use crate::environment::{SystemClock, WallClock};
 use crate::recovery::{DirReport, EntryRange, LogPosition, MemberReport, VoteReport, inspect_dir};
-use language::{Language, format_date, localise_or_quote, localise_received, localise_static, tr};
+use i18n::{Language, format_date, localise_or_quote, localise_received, localise_static, tr};
 
 use super::exit_codes::REJECTED;
 use super::failure::Failure;
@@ -135,7 +135,7 @@ fn text(report: &DirReport) -> String {
         text.push_str(&format!("\n{}\n", tr!("check-no-problems")));
     }
     for finding in &report.findings {
-        let (part, code) = (language::text(&finding.part), &finding.code);
+        let (part, code) = (i18n::text(&finding.part), &finding.code);
         let (why, remedy) = (localise_or_quote(&finding.why), localise_received(&finding.remedy));
         text.push_str(&format!(
             "\n{part}: {why} ({code})\n  {}\n",

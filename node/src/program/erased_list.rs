@@ -4,7 +4,7 @@
 use std::path::{Path, PathBuf};
 
 use crate::backup::BackupError;
-use language::{prompt_if_interactive, tr};
+use i18n::{prompt_if_interactive, tr};
 use proto::erased::{self, ErasedList};
 
 /// Maximum size of the list of erased customers, in bytes: twice that of a full list in which every

@@ -14,7 +14,7 @@ use crate::panics;
 use crate::recovery::RecoveryError;
 use crate::setup::SetupError;
 use crate::storage::StorageError;
-use language::{localise_or_quote, localise_received, tr};
+use i18n::{localise_or_quote, localise_received, tr};
 
 use super::exit_codes::{REJECTED, UNAVAILABLE, USAGE_ERROR, exit_code};
 use super::json_output::{self, json_error};

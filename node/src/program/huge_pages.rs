@@ -16,7 +16,7 @@ pub fn without_huge_pages() {
     use std::os::unix::process::CommandExt;
     use std::process::Command;
 
-    use language::tr;
+    use i18n::tr;
 
     if env::var_os(THP_ENV_VAR).is_some() {
         return;

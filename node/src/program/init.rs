@@ -8,7 +8,7 @@ use crate::explain::Explanation;
 use crate::founding::{CertificateValidities, ClusterPlan, NewCluster, OPERATOR_FILE, PlannedNode};
 use crate::identity::Validity;
 use acd::text::is_loopback;
-use language::tr;
+use i18n::tr;
 
 use super::InitArguments;
 use super::failure::Failure;

@@ -7,7 +7,7 @@ use crate::environment::{SystemClock, WallClock};
 use crate::explain::Explanation;
 use crate::identity::{CertificateAuthority, IdentityError, Validity};
 use acd::ids::NodeId;
-use language::tr;
+use i18n::tr;
 use proto::files::{self, Output};
 
 use super::IssueArguments;

@@ -15,7 +15,7 @@ use crate::joining::{JoinError, JoinGrant, PendingJoin, Token, request_join};
 use crate::storage::DiskIdentity;
 use acd::text::is_loopback;
 use futures::future::{Either, select};
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 use rand::RngExt;
 
 use super::JoinArguments;

@@ -35,7 +35,7 @@ use std::sync::LazyLock;
 use acd::ids::{PrincipalId, SiteId};
 use acd::text::Label;
 use clap::{Args, Parser, Subcommand, ValueEnum, value_parser};
-use language::{Language, parse_language};
+use i18n::{Language, parse_language};
 
 use crate::config::{Profile, is_address};
 use crate::dir;
@@ -94,7 +94,7 @@ pub fn version() -> &'static str {
 /// Runs the daemon's command line. The first argument is the binary name.
 pub fn main(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
     let arguments: Vec<_> = arguments.into_iter().collect();
-    language::set_language_from_args(&arguments);
+    i18n::set_language_from_args(&arguments);
     dir::restrict_umask();
     match Arguments::parse_from(arguments).command {
         Command::Init(arguments) => init::init(&arguments),

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use crate::dir::is_foreign_owned;
 use crate::explain::Explanation;
-use language::tr;
+use i18n::tr;
 
 use super::failure::Failure;
 

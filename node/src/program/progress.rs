@@ -6,7 +6,7 @@ use crate::{Node, TokioRuntime};
 use acd::ids::NodeId;
 use acd::members::{VoterCandidate, spread_replacing};
 use acd::site::NodeRole;
-use language::tr;
+use i18n::tr;
 use openraft_rt::watch::WatchReceiver;
 
 use super::output::say;

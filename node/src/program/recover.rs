@@ -6,7 +6,7 @@ use std::process::ExitCode;
 use crate::environment::{SystemClock, WallClock};
 use crate::founding;
 use crate::recovery::{self, DirInspection, DirReport, RecoveryError, RecoveryPlan, inspect_dir};
-use language::{localise_received, tr};
+use i18n::{localise_received, tr};
 use rand::RngExt;
 
 use super::RecoverArguments;

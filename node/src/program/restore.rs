@@ -8,7 +8,7 @@ use crate::backup::{BackupError, Passphrase, Request, restore as restore_backup}
 use crate::environment::{SystemClock, WallClock};
 use crate::founding::{CertificateValidities, OPERATOR_FILE};
 use crate::identity::{CertificateAuthority, Validity};
-use language::tr;
+use i18n::tr;
 use proto::files;
 use rand::RngExt;
 

@@ -11,7 +11,7 @@ use std::os::unix::fs::{PermissionsExt, chown};
 use std::path::Path;
 
 use acd::ids::{NodeId, PrincipalId, SiteId};
-use language::{Language, localise_received, tr};
+use i18n::{Language, localise_received, tr};
 use proto::backup::BadBackup;
 use rustix::io::Errno;
 

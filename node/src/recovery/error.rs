@@ -7,7 +7,7 @@ use super::report::{Finding, LogPosition};
 use crate::explain::{Explain, Explanation};
 use crate::identity::IdentityError;
 use crate::storage::StorageError;
-use language::tr;
+use i18n::tr;
 
 /// An error that prevents a cluster from being recovered.
 #[derive(Debug, thiserror::Error)]

@@ -3,7 +3,7 @@
 use super::RecoveryError;
 use super::inspect::DirInspection;
 use super::report::{DirReport, EntryRange, Finding, LogPosition, MemberReport};
-use language::tr;
+use i18n::tr;
 
 /// A surviving node other than the one being recovered from.
 #[derive(Clone, Debug, PartialEq, Eq)]

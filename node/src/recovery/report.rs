@@ -3,7 +3,7 @@
 use std::fmt;
 
 use acd::time::LogTime;
-use language::tr;
+use i18n::tr;
 use serde::{Deserialize, Serialize};
 
 use crate::explain::Explanation;

@@ -24,7 +24,7 @@ use crate::storage::disk_identity::MARKER;
 use crate::storage::log::{DURABLE_POSITION_FILE, LOG_DIR};
 use crate::storage::records::RECORD_DIR;
 use crate::storage::snapshots::SNAPSHOT_DIR;
-use language::tr;
+use i18n::tr;
 
 /// The subdirectory that holds an unfinished recovery.
 const RECOVERY_DIR: &str = "recovery";

@@ -18,7 +18,7 @@ use acd::ids::{PrincipalId, Seq};
 use acd::level;
 use acd::reply::Reply;
 use acd::text::Attributes;
-use language::numbers::to_e164;
+use i18n::numbers::to_e164;
 use proto::api::v1 as api;
 use proto::api::v1::answer::Answer as Wire;
 

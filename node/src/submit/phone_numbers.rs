@@ -5,7 +5,7 @@ use acd::command::{CompletedNumber, Submission};
 use acd::config::PhoneNumber;
 use acd::limits::COMPLETED_NUMBERS_MAX;
 use acd::text::Label;
-use language::numbers::to_e164;
+use i18n::numbers::to_e164;
 
 use crate::replica::ReplicaState;
 

@@ -6,7 +6,7 @@ use acd::codec::{decode_submission, encode_submission, reply_from_stored, reply_
 use acd::level;
 use acd::rejection::Rejection;
 use futures::stream::{self, BoxStream};
-use language::rejection_values;
+use i18n::rejection_values;
 use openraft_rt::{AsyncRuntime, Instant as _, Select3};
 use proto::api::v1 as api;
 use proto::api::v1::answer::{Answer as Wire, Committed, Refused, Unavailable, Unknown};

@@ -87,7 +87,7 @@ const VOLATILE_PATHS: [&str; 45] = [
     "/waited_ms",
 ];
 /// Human-readable strings that have been reworded since an earlier release, as (old, new) pairs, in
-/// fields that are otherwise compared exactly. Strings that [`language::localise_received`] rewords
+/// fields that are otherwise compared exactly. Strings that [`i18n::localise_received`] rewords
 /// need no entry.
 const REWORDED: [(&str, &str); 4] = [
     ("2 openings", "2 opening periods"),
@@ -228,7 +228,7 @@ fn is_volatile(place: &str) -> bool {
 /// Returns whether `new` is the current wording of the text `old` from an earlier release.
 fn is_reworded(old: &Value, new: &Value) -> bool {
     let (Some(old), Some(new)) = (old.as_str(), new.as_str()) else { return false };
-    REWORDED.contains(&(old, new)) || language::localise_received(old) == new
+    REWORDED.contains(&(old, new)) || i18n::localise_received(old) == new
 }
 
 /// Collects the differences between `old` and `new` JSON output that would break a client of `old`.

@@ -6,7 +6,7 @@ use acd::command::{AgentCommand, Command, ConfigCommand};
 use acd::ids::{AgentId, Revision};
 use acd::text::Label;
 use clap::Args;
-use language::tr;
+use i18n::tr;
 use proto::api::v1 as api;
 use proto::api::v1::answer::Refused;
 use proto::api::v1::preview_response::AgentFate;

@@ -8,7 +8,7 @@ use acd::command::Command;
 use acd::text::Label;
 use client::{Client, ClientError};
 use futures::future::join_all;
-use language::tr;
+use i18n::tr;
 
 use crate::cli::flow::SentCommand;
 use crate::failure::{ErrorCode, Failure};

@@ -2,7 +2,7 @@
 
 use acd::ids::AgentId;
 use clap::Args;
-use language::tr;
+use i18n::tr;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;

@@ -5,7 +5,7 @@ use acd::config::{Phone, PhoneName};
 use acd::ids::{AgentId, ContactId, SiteId};
 use acd::text::Label;
 use clap::Args;
-use language::tr;
+use i18n::tr;
 use proto::api::v1 as api;
 use serde::Serialize;
 

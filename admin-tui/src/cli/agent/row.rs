@@ -4,7 +4,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use acd::board::AgentActivity;
-use language::tr;
+use i18n::tr;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
@@ -226,7 +226,7 @@ pub(crate) fn state_keywords() -> Vec<(&'static str, String)> {
 
 /// Returns the human-readable, translated name of a state.
 pub(super) fn state_label(state: &str) -> Cow<'_, str> {
-    language::text(match state {
+    i18n::text(match state {
         "not-ready" => "not ready",
         "on-hold" => "on hold",
         state => state,

@@ -3,7 +3,7 @@
 use acd::ids::AgentId;
 use clap::{ArgGroup, Args};
 use client::Client;
-use language::tr;
+use i18n::tr;
 use proto::api::v1 as api;
 use std::collections::BTreeSet;
 

@@ -2,7 +2,7 @@
 
 use acd::ids::AgentId;
 use clap::Args;
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 use proto::api::v1 as api;
 use serde::Serialize;
 
@@ -109,7 +109,7 @@ impl Printable for AgentDetails {
         facts.fact("revision", agent.revision.to_string());
         let mut work = Table::new([left("CONTACT"), left("STAGE"), left("QUEUE")]);
         for WorkRow { contact, stage, queue } in &agent.work {
-            work.row([contact.clone(), language::text(stage).into_owned(), queue.clone()]);
+            work.row([contact.clone(), i18n::text(stage).into_owned(), queue.clone()]);
         }
         format!(
             "{}\n{}\n{}\n{}",

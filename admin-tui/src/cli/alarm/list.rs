@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use language::{localise_received, tr};
+use i18n::{localise_received, tr};
 use proto::api::v1 as api;
 use serde::Serialize;
 

@@ -6,7 +6,7 @@ use std::io::{self, ErrorKind, Read};
 use std::path::{Path, PathBuf};
 
 use acd::audit_log::AuditLink;
-use language::tr;
+use i18n::tr;
 use proto::files::{self, Output};
 use serde::{Deserialize, Serialize};
 

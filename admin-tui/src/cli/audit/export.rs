@@ -10,7 +10,7 @@ use acd::audit_log::{AuditLink, AuditVerifier, AuditViolation};
 use acd::codec::{audit_link_from_stored, audit_record_from_stored};
 use acd::limits::CLUSTER_VERSION_MAX;
 use clap::Args;
-use language::tr;
+use i18n::tr;
 use proto::api::v1 as api;
 use proto::files;
 

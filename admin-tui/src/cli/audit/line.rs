@@ -4,7 +4,7 @@
 use acd::audit_log::AuditLink;
 use acd::codec::{audit_link_from_stored, audit_record_from_stored};
 use data_encoding::BASE64;
-use language::Language;
+use i18n::Language;
 use prost::Message;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;

@@ -6,7 +6,7 @@ use std::io;
 
 use acd::command::Command;
 use clap::Args;
-use language::tr;
+use i18n::tr;
 use serde::Serialize;
 
 use super::{AuditListing, AuditRow, cluster_time_ago, parse_request, parse_since};

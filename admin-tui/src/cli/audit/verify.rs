@@ -9,7 +9,7 @@ use acd::audit_log::AuditLink;
 use clap::Args;
 use data_encoding::BASE64;
 use flate2::read::MultiGzDecoder;
-use language::tr;
+use i18n::tr;
 use proto::files;
 use serde::de::{self, Deserializer, MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, Serialize};

@@ -6,7 +6,7 @@ use std::io::Write;
 use acd::command::ContactCommand;
 use acd::ids::{ContactId, QueueId};
 use clap::Args;
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 use proto::api::v1 as api;
 use proto::api::v1::preview_response::Fate;
 use proto::api::v1::preview_response::fate::State;
@@ -260,7 +260,7 @@ fn closed_queue_note(effect: &Fate, to: &Destination) -> Option<&'static str> {
 /// Requires the contact to be unanswered. Answered contacts belong to their agents.
 fn require_unanswered(live: &ContactRow) -> Precondition {
     let holds = !matches!(&*live.stage, "connected" | "held" | "wrap-up");
-    let stage = language::text(&live.stage);
+    let stage = i18n::text(&live.stage);
     let text = match holds {
         true => tr!("contact-plan-unanswered", stage),
         false => tr!("contact-plan-already-answered", stage),
@@ -290,7 +290,7 @@ impl Plan for ContactPlan {
         let ContactRow { channel, stage, waited_ms, now, .. } = &self.live;
         let (queue, site) = (&now.queue, &now.site);
         let mut facts = PropertyList::default();
-        let (channel, stage) = (language::text(channel), language::text(stage));
+        let (channel, stage) = (i18n::text(channel), i18n::text(stage));
         facts.fact("contact", tr!("contact-plan-summary", channel, stage, queue, site));
         if let Some(waited) = waited_ms {
             facts.fact("waited", duration(*waited));

@@ -5,7 +5,7 @@
 
 use acd::ids::ContactId;
 use client::{Client, ClientError};
-use language::tr;
+use i18n::tr;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
@@ -306,14 +306,14 @@ impl Printable for ContactExplanation {
         };
         let now_ms = self.freshness.now_ms;
         let Self { contact, queue, .. } = self;
-        let stage = language::text(&self.stage);
+        let stage = i18n::text(&self.stage);
         line("", &tr!("contact-explain-title", contact, stage, queue));
         if let Some(live) = &self.live {
             let ContactRow { channel, ingress, arrived_ms, .. } = live;
             let (priority, site) = (&live.priority, &live.site);
             let kind = tr!(
                 "contact-explain-origin",
-                channel = language::text(channel),
+                channel = i18n::text(channel),
                 priority,
                 site,
                 ingress
@@ -394,7 +394,7 @@ impl Printable for ContactExplanation {
         if self.with_agents {
             let mut table = Table::new([left("AGENT"), left("EXCLUDED BY"), left("DETAILS")]);
             for ExcludedAgent { agent, rule, about } in &self.agents {
-                table.row([agent.clone(), language::text(rule).into_owned(), about.clone()]);
+                table.row([agent.clone(), i18n::text(rule).into_owned(), about.clone()]);
             }
             text.push_str(&table.text("no agents are excluded"));
             text.push('\n');

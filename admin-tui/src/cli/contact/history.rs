@@ -1,6 +1,6 @@
 //! The event history of a contact.
 
-use language::tr;
+use i18n::tr;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 use stored::moment::{Offered, Shortened, What};

@@ -2,7 +2,7 @@
 
 use acd::ids::{QueueId, SiteId};
 use clap::{Args, ValueEnum};
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 use proto::api::v1 as api;
 use serde::Serialize;
 

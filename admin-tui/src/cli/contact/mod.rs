@@ -11,7 +11,7 @@ use std::io::Write;
 
 use acd::ids::ContactId;
 use clap::{Args, Subcommand};
-use language::tr;
+use i18n::tr;
 use proto::api::v1 as api;
 use serde::Serialize;
 
@@ -191,7 +191,7 @@ impl ContactRow {
 
     /// Returns the human-readable stage, with a warning if the contact is orphaned.
     fn stage_text(&self) -> String {
-        let stage = language::text(&self.stage);
+        let stage = i18n::text(&self.stage);
         match self.orphaned {
             true => format!("{stage}, {}", tr!("contact-orphaned-flag")),
             false => stage.into_owned(),

@@ -3,7 +3,7 @@
 use std::iter;
 
 use client::record::{Amendment, ClosedContact};
-use language::{Language, tr};
+use i18n::{Language, tr};
 use prost::Message;
 use proto::stored::v1 as stored;
 use serde::Serialize;
@@ -213,7 +213,7 @@ pub(super) fn format_closing(closed_ms: u64, now_ms: u64, outcome: &str) -> Stri
 }
 
 pub(super) fn format_channel(channel: &str, priority: u32) -> String {
-    tr!("contact-channel-priority", channel = language::text(channel), priority)
+    tr!("contact-channel-priority", channel = i18n::text(channel), priority)
 }
 
 /// Formats a contact's arrival time and site.

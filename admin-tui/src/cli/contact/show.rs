@@ -1,7 +1,7 @@
 //! `quorumcall contact show`.
 
 use client::record::Amendment;
-use language::tr;
+use i18n::tr;
 use proto::api::v1 as api;
 use serde::Serialize;
 

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use client::Identity;
-use language::tr;
+use i18n::tr;
 use serde::Serialize;
 
 use crate::access::{

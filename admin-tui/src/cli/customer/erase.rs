@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use acd::customer_id::without_fillers;
 use clap::Args;
-use language::tr;
+use i18n::tr;
 use proto::api::v1 as api;
 use proto::stored::v1::Channel;
 use serde::Serialize;

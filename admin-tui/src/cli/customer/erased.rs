@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use acd::customer_id::{canonical, plain};
 use clap::Args;
-use language::tr;
+use i18n::tr;
 use proto::api::v1 as api;
 use proto::erased::{ErasedList, hashed};
 use serde::Serialize;

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use client::{Client, ClientError};
-use language::{localise_received, tr};
+use i18n::{localise_received, tr};
 use proto::api::v1 as api;
 use tokio::time::{Instant, sleep};
 

@@ -1,6 +1,6 @@
 //! The failover time targets from `docs/sizing.md`, and whether a drill met them.
 
-use language::tr;
+use i18n::tr;
 use serde::Serialize;
 
 use super::report::Milestones;

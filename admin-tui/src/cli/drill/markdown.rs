@@ -1,6 +1,6 @@
 //! Renders a drill report as localised Markdown.
 
-use language::{localise_received, text, tr};
+use i18n::{localise_received, text, tr};
 
 use super::DrillObservation;
 use super::goals::verdict;

@@ -24,7 +24,7 @@ use acd::limits::{DRILL_MAX, DRILL_MIN};
 use acd::text::Label;
 use acd::time::Millis;
 use clap::{Args, Subcommand};
-use language::tr;
+use i18n::tr;
 use proto::api::v1 as api;
 use report::{DrillSummary, Report};
 use serde::Serialize;

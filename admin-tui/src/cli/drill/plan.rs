@@ -1,7 +1,7 @@
 //! The plan of a drill: its preconditions and consequences.
 
 use acd::time::Millis;
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 use proto::api::v1 as api;
 use serde::Serialize;
 

@@ -1,6 +1,6 @@
 //! The drill report, built from a node's response.
 
-use language::tr;
+use i18n::tr;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
@@ -289,7 +289,7 @@ impl DrillSummary {
 
     /// Returns the localised state.
     pub(super) fn state_text(&self) -> String {
-        language::text(self.state_description()).into_owned()
+        i18n::text(self.state_description()).into_owned()
     }
 }
 

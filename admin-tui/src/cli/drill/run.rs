@@ -9,7 +9,7 @@ use acd::reply::Reply;
 use acd::text::Label;
 use acd::time::Millis;
 use client::ClientError;
-use language::{localise_received, tr};
+use i18n::{localise_received, tr};
 use proto::api::v1 as api;
 use serde::Serialize;
 

@@ -5,7 +5,7 @@ use acd::config::{SiteConfig, SiteOptions, WholeSite};
 use acd::ids::{NodeId, Seq, SiteId};
 use acd::island::Island;
 use clap::Parser;
-use language::Language;
+use i18n::Language;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde_json::Value;

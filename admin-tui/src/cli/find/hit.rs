@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use acd::customer_id::plain;
-use language::{SearchTerm, text, tr};
+use i18n::{SearchTerm, text, tr};
 use proto::api::v1 as api;
 use serde::Serialize;
 
@@ -125,7 +125,7 @@ impl SearchHit {
     /// Returns whether every word occurs in the id or name.
     pub(super) fn matches_all(&self, terms: &[SearchTerm]) -> bool {
         let name = self.name.as_deref().unwrap_or_default();
-        let text = language::fold(&format!("{} {name}", self.id));
+        let text = i18n::fold(&format!("{} {name}", self.id));
         terms.iter().all(|word| word.occurs_in(&text))
     }
 

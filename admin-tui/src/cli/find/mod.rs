@@ -7,7 +7,7 @@ use acd::customer_id::without_fillers;
 use acd::time::Millis;
 use clap::Args;
 use futures::future::try_join3;
-use language::{SearchTerm, tr};
+use i18n::{SearchTerm, tr};
 use proto::api::v1 as api;
 use serde::Serialize;
 

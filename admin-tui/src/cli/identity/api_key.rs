@@ -6,7 +6,7 @@ use acd::ssh_key::PublicKey;
 use acd::text::Label;
 use clap::{Args, Subcommand};
 use client::ApiKey;
-use language::tr;
+use i18n::tr;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 

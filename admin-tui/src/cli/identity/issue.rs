@@ -8,7 +8,7 @@ use acd::ids::{RequestId, Revision};
 use acd::text::Label;
 use acd::time::LogTime;
 use client::{Client, ClientError, Identity, NewKey, NewKeyError};
-use language::{localise_received, tr};
+use i18n::{localise_received, tr};
 use proto::api::v1 as api;
 use serde::Serialize;
 use tokio::time::{Instant, sleep};

@@ -6,7 +6,7 @@ use acd::command::{Command, IdentityCommand};
 use acd::text::Label;
 use acd::time::LogTime;
 use clap::Args;
-use language::tr;
+use i18n::tr;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;

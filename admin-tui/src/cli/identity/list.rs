@@ -1,6 +1,6 @@
 //! `quorumcall identity list`.
 
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;

@@ -13,7 +13,7 @@ use std::path::PathBuf;
 use acd::ids::PrincipalId;
 use acd::text::Label;
 use clap::{Args, Subcommand};
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;

@@ -9,7 +9,7 @@ use acd::text::Label;
 use acd::time::{LogTime, Millis};
 use clap::Args;
 use client::Invitation;
-use language::tr;
+use i18n::tr;
 use serde::Serialize;
 
 use super::{format_roles, look_up_with_freshness, parse_principal, roles};

@@ -4,7 +4,7 @@ use std::io;
 
 use acd::command::{Command, IdentityCommand};
 use acd::ids::Revision;
-use language::tr;
+use i18n::tr;
 use proto::api::v1::IdentityRow;
 use serde::Serialize;
 

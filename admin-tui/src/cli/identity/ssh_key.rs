@@ -6,7 +6,7 @@ use acd::ssh_key::PublicKey;
 use acd::text::Label;
 use clap::{Args, Subcommand};
 use data_encoding::{BASE64, BASE64_NOPAD};
-use language::{localise_received, tr};
+use i18n::{localise_received, tr};
 use proto::stored::v1 as stored;
 use ring::digest::{SHA256, digest};
 use serde::Serialize;

@@ -9,7 +9,7 @@ use acd::command::{Command, SiteCommand};
 use acd::ids::{NodeId, Revision};
 use acd::text::Address;
 use clap::Args;
-use language::tr;
+use i18n::tr;
 use proto::api::v1 as api;
 use serde::Serialize;
 

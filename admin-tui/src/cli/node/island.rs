@@ -5,7 +5,7 @@ use std::io::Write;
 
 use clap::{Args, Subcommand};
 use client::{CURRENT_MS_MAX, ClientError};
-use language::{localise_received, tr};
+use i18n::{localise_received, tr};
 use proto::api::v1 as api;
 use serde::Serialize;
 use tonic::Code;

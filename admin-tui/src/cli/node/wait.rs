@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 
 use clap::parser::ValueSource;
 use clap::{ArgMatches, Args, Command, FromArgMatches};
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 
 use super::unknown_node;
 use crate::cli::status::{NodeRow, SiteRow, StatusReport, format_node};

@@ -7,7 +7,7 @@ use acd::command::{Command, ConfigCommand};
 use acd::ids::{QueueId, Revision};
 use acd::time::LogTime;
 use clap::Args;
-use language::tr;
+use i18n::tr;
 use proto::api::v1 as api;
 use serde::Serialize;
 

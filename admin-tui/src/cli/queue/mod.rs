@@ -8,7 +8,7 @@ use std::io::Write;
 use acd::ids::QueueId;
 use clap::{Args, Subcommand};
 use client::counters::Target;
-use language::{Language, localise_static, tr};
+use i18n::{Language, localise_static, tr};
 use proto::api::v1 as api;
 use proto::stored::v1::overflow::Outcome as Overflow;
 use serde::Serialize;

@@ -1,7 +1,7 @@
 //! Reads a queue from a node.
 
 use acd::ids::QueueId;
-use language::tr;
+use i18n::tr;
 use proto::api::v1 as api;
 
 use crate::connection::ClusterConnection;

@@ -8,7 +8,7 @@ use acd::ids::{AgentId, QueueId, SiteId};
 use acd::time::Millis;
 use clap::Args;
 use client::record::{Amendment, ClosedContact};
-use language::{text, tr};
+use i18n::{text, tr};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;

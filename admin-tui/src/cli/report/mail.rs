@@ -10,7 +10,7 @@ use std::process::{Command, Stdio};
 
 use clap::Args;
 use data_encoding::BASE64;
-use language::tr;
+use i18n::tr;
 
 use crate::failure::{ErrorCode, Failure};
 

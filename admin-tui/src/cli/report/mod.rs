@@ -13,10 +13,10 @@ use std::path::PathBuf;
 use acd::time::{LogTime, Millis};
 use clap::{Args, Subcommand};
 use hours::{InvalidZone, TimeOutOfRange, Zone, daypart_starts, week_starts};
+use i18n::{format_date, localise_received, tr};
 use jiff::Timestamp;
 use jiff::civil::DateTime;
 use jiff::tz::TimeZone;
-use language::{format_date, localise_received, tr};
 use proto::api::v1::{self as api, ReportSubject};
 
 use self::contacts::ContactsArgs;

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use acd::metrics::{QueueCounters as QueueSums, Ratio, ServiceLevel};
 use acd::report::RepeatCounters as RepeatSums;
 pub(super) use client::counters::ReportRow as Row;
-use language::{Language, text};
+use i18n::{Language, text};
 
 use crate::output::{Cell, ColumnType, Heading, OutgoingCounters, duration, share};
 
@@ -180,7 +180,7 @@ fn main_reasons(rows: &[Row]) -> Vec<String> {
     sums.sort_by_key(|(_, ms)| Reverse(*ms));
     sums.truncate(REASON_COLUMNS_MAX);
     let mut reasons: Vec<_> = sums.into_iter().map(|(reason, _)| reason.clone()).collect();
-    reasons.sort_by_cached_key(|reason| language::CollationKey::new(reason));
+    reasons.sort_by_cached_key(|reason| i18n::CollationKey::new(reason));
     reasons
 }
 

@@ -4,7 +4,7 @@ use acd::metrics::Ratio;
 use acd::report::RepeatCounters;
 use acd::time::Millis;
 use clap::Args;
-use language::tr;
+use i18n::tr;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;

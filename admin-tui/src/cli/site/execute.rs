@@ -4,7 +4,7 @@ use std::io::Write;
 
 use acd::level;
 use acd::time::Millis;
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 use serde::Serialize;
 
 use super::SitePlanArgs;

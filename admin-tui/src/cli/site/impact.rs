@@ -2,7 +2,7 @@
 
 use acd::ids::SiteId;
 use acd::metrics::Ratio;
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 use proto::api::v1 as api;
 use proto::api::v1::site_impact as wire;
 use proto::stored::v1::site_state::State;

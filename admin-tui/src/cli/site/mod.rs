@@ -16,7 +16,7 @@ use std::io::Write;
 use acd::ids::SiteId;
 use acd::time::Millis;
 use clap::{Args, Subcommand};
-use language::tr;
+use i18n::tr;
 use serde::Serialize;
 
 use super::effect::Effect;

@@ -1,7 +1,7 @@
 //! The overload verdict of drain, failover and drill plans, derived from the load figures that the
 //! plans print.
 
-use language::tr;
+use i18n::tr;
 
 use super::impact::{ImpactReport, format_load};
 

@@ -3,7 +3,7 @@
 use acd::command::{Command, SiteCommand};
 use acd::ids::{Revision, SiteId};
 use acd::time::Millis;
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 use serde::Serialize;
 
 use super::impact::{ImpactReport, ImpactScenario};

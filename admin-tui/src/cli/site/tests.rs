@@ -14,7 +14,7 @@ use acd::reply::Reply;
 use acd::roles::{Role, Roles};
 use acd::text::{Attributes, Label};
 use clap::Parser;
-use language::Language;
+use i18n::Language;
 use proto::api::v1 as api;
 use proto::api::v1::preview_response::Fate;
 use proto::api::v1::preview_response::fate::State;

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use acd::ids::SiteId;
 use client::{Client, ClientError};
-use language::{localise_received, localise_static, tr};
+use i18n::{localise_received, localise_static, tr};
 use proto::api::v1 as api;
 use tokio::time::sleep;
 

@@ -7,7 +7,7 @@ use std::path::Path;
 use std::rc::Rc;
 
 use acd::snapshot::Restorer;
-use language::{localise_received, tr};
+use i18n::{localise_received, tr};
 use proto::backup::{BadBackup, PIECE_BYTES, Reader};
 use proto::encrypted::{self, Unreadable};
 use proto::passphrase::candidates;

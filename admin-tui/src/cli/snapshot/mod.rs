@@ -9,7 +9,7 @@ mod save;
 use std::path::PathBuf;
 
 use clap::Subcommand;
-use language::tr;
+use i18n::tr;
 use proto::files;
 
 pub use inspect::InspectArgs;

@@ -3,7 +3,7 @@
 use std::io::ErrorKind;
 use std::path::Path;
 
-use language::tr;
+use i18n::tr;
 use proto::files;
 use proto::passphrase::{BYTES, normalise, read_line};
 

@@ -10,7 +10,7 @@ use std::process::Stdio;
 use acd::ids::{PrincipalId, SiteId};
 use acd::text::Label;
 use clap::Args;
-use language::{Language, tr};
+use i18n::{Language, tr};
 use proto::{erased, files};
 
 use super::passphrase_input::PassphraseUse;

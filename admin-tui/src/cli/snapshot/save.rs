@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use acd::text::Label;
 use clap::Args;
-use language::tr;
+use i18n::tr;
 use proto::backup::{BadBackup, Reader};
 use proto::encrypted::Encrypter;
 use proto::files;

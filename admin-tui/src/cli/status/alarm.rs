@@ -1,7 +1,7 @@
 //! Alarms in the cluster status.
 
 pub(in crate::cli) use client::live::Alarm as AlarmRow;
-use language::tr;
+use i18n::tr;
 
 /// Summarises the alarm counts in one line. Returns `None` if there are no alarms.
 pub(super) fn summary(alarms: &[AlarmRow]) -> Option<String> {

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use api::island_status::State;
 use client::Client;
-use language::{localise_received, tr};
+use i18n::{localise_received, tr};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use language::tr;
+use i18n::tr;
 use proto::api::v1 as api;
 use serde::Serialize;
 

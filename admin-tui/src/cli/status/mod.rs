@@ -10,7 +10,7 @@ mod survival;
 mod upgrade;
 
 use client::labels::drilled_site;
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 use proto::api::v1 as api;
 use serde::Serialize;
 

@@ -3,7 +3,7 @@
 use acd::ids::{NodeId, SiteId};
 use acd::members::{VoterCandidate, spread_replacing};
 use acd::metrics::Ratio;
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;

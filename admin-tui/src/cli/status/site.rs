@@ -1,7 +1,7 @@
 //! The status row of a site.
 
 use acd::metrics::Ratio;
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;

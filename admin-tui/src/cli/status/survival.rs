@@ -2,7 +2,7 @@
 
 use acd::ids::SiteId;
 use acd::members::survival;
-use language::{localise_received, tr};
+use i18n::{localise_received, tr};
 use serde::Serialize;
 use std::collections::BTreeSet;
 

@@ -2,7 +2,7 @@
 
 use acd::ids::NodeId;
 use acd::rules::{SupportedLevel, Upgrade, upgrade};
-use language::tr;
+use i18n::tr;
 use serde::Serialize;
 
 use super::{NodeRow, format_node};

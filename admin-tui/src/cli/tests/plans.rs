@@ -12,7 +12,7 @@ use stored::presence::{Offline, Presence, Ready, Unreachable};
 use crate::output::time;
 use crate::testing::{TestNode, preview_with};
 
-const PLANS: &str = include_str!("../../../../test-support/plans.json");
+const PLANS: &str = include_str!("../../../../crates/test-support/plans.json");
 
 fn cases(kind: &str) -> Vec<Value> {
     let plans: Value = serde_json::from_str(PLANS).expect("JSON");

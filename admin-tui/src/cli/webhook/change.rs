@@ -8,7 +8,7 @@ use acd::config::WebUrl;
 use acd::ids::{EventName, QueueId, Revision, WebhookId};
 use clap::Args;
 use client::webhook::{EVENTS, event_name, new_secret};
-use language::tr;
+use i18n::tr;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 

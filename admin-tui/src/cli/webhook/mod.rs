@@ -7,7 +7,7 @@ use acd::codec::command_from_stored;
 use acd::command::Command;
 use acd::ids::WebhookId;
 use clap::Subcommand;
-use language::tr;
+use i18n::tr;
 use proto::stored::v1 as stored;
 use proto::stored::v1::any_command;
 use proto::stored::v1::config_command::{self, PutWebhook};

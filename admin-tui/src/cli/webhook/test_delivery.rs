@@ -6,7 +6,7 @@ use acd::ids::WebhookId;
 use acd::text::Label;
 use clap::Args;
 use client::{Client, ClientError};
-use language::tr;
+use i18n::tr;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 use tokio::time::sleep;

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::time::Duration;
 
 use acd::ids::RequestId;
-use language::tr;
+use i18n::tr;
 
 use super::Model;
 use crate::cli::shell_join;

@@ -1,6 +1,6 @@
 //! Tests of the failover view, for drills and real failovers.
 
-use language::Language;
+use i18n::Language;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use acd::ids::RequestId;
-use language::Language;
+use i18n::Language;
 use proto::api::v1::follow_request::Rows;
 use proto::api::v1::{self as api, AgentOrder};
 use proto::stored::v1 as stored;

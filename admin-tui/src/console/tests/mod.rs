@@ -22,7 +22,7 @@ mod wallboard;
 
 use std::time::Duration;
 
-use language::Language;
+use i18n::Language;
 use proto::api::v1 as api;
 use proto::api::v1::follow_request::Rows;
 use ratatui::buffer::Buffer;

@@ -1,7 +1,7 @@
 //! Tests for the operations view: drills, drains, membership changes and temporary queue
 //! assignments.
 
-use language::{Language, tr};
+use i18n::{Language, tr};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use stored::site_state::{Drained, State};

@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use language::Language;
+use i18n::Language;
 
 use crate::console::worker::{NullTerminal, run_line};
 use crate::failure::Failure;

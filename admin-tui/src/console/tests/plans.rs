@@ -1,6 +1,6 @@
 //! Tests for plan rendering in every language.
 
-use language::{Language, tr};
+use i18n::{Language, tr};
 use unicode_width::UnicodeWidthStr;
 
 use super::{Session, sample, terminals};

@@ -2,7 +2,7 @@
 //! names.
 
 use api::explain_contact_response::Exclusion;
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 use proto::api::v1 as api;
 use proto::api::v1::get_curve_response::Point;
 use proto::stored::v1 as stored;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use language::{Language, localise_static, tr};
+use i18n::{Language, localise_static, tr};
 use proto::api::v1 as api;
 use ratatui::style::{Color, Modifier};
 use unicode_width::UnicodeWidthStr;

@@ -6,7 +6,7 @@ use std::mem;
 use std::time::Duration;
 
 use clap::Parser;
-use language::localise_static;
+use i18n::localise_static;
 use prost::Message as _;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use language::Language;
+use i18n::Language;
 use proto::api::v1 as api;
 use proto::api::v1::follow_request::Rows;
 use proto::stored::v1 as stored;

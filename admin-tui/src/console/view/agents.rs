@@ -1,6 +1,6 @@
 //! The agent list, which the node sorts, filters and paginates.
 
-use language::tr;
+use i18n::tr;
 
 use super::local_list::{Columns, EXTRA_WIDTH, elapsed_text, localised_columns};
 use crate::cli::AgentRow;

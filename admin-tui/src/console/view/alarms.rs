@@ -5,7 +5,7 @@ mod details;
 use std::borrow::Cow;
 use std::cmp::Reverse;
 
-use language::{localise_received, tr};
+use i18n::{localise_received, tr};
 use proto::stored::v1 as stored;
 use unicode_width::UnicodeWidthStr;
 

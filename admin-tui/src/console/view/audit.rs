@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use language::tr;
+use i18n::tr;
 
 use super::local_list::{ListSpec, SortKey};
 use crate::cli::AuditRow;

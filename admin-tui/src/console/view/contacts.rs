@@ -1,7 +1,7 @@
 //! A queue's waiting contacts in queue order, each with the reason it is waiting.
 
 use api::explain_contact_response::Exclusion;
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 use proto::api::v1 as api;
 
 use super::local_list::{Columns, EXTRA_WIDTH, NO_MATCH, localised_columns};

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 use ratatui::layout::Rect;
 
 use super::page::wrap_line;

@@ -3,7 +3,7 @@
 mod drain;
 
 use client::labels::drilled_site;
-use language::{localise_received, localise_static, tr};
+use i18n::{localise_received, localise_static, tr};
 use ratatui::layout::Rect;
 
 use super::layout::body_area;
@@ -309,9 +309,9 @@ pub(super) fn listing<'a>(
     let progress = model.page.failover.as_ref();
     let mut phases =
         progress.map(|progress| phases(model, dashboard, progress)).unwrap_or_default();
-    let wanted = language::fold(&place.filter);
+    let wanted = i18n::fold(&place.filter);
     phases.retain(|phase| {
-        let text = language::fold(&format!("{} {}", phase.description, phase.remark_and_hint()));
+        let text = i18n::fold(&format!("{} {}", phase.description, phase.remark_and_hint()));
         wanted.split_whitespace().all(|word| text.contains(word))
     });
     Listing {

@@ -10,7 +10,7 @@
 
 use std::time::Duration;
 
-use language::{localise_received, localise_static, tr};
+use i18n::{localise_received, localise_static, tr};
 use ratatui::layout::Rect;
 use unicode_width::UnicodeWidthStr;
 

@@ -1,7 +1,7 @@
 //! The help view, generated from the key and command tables. It lists the keys of the originating
 //! view and row first, then all other keys and commands.
 
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 
 use super::{display_name, wallboard};
 use crate::console::actions::{BindingScope, KeyBinding, bindings_for};

@@ -1,7 +1,7 @@
 //! Fully loaded lists, which the console filters and sorts locally.
 
 use acd::metrics::Ratio;
-use language::{CollationKey, Language, SearchTerm, fold};
+use i18n::{CollationKey, Language, SearchTerm, fold};
 use unicode_width::UnicodeWidthStr;
 
 use crate::console::list::{Cell, Column, ListState, Listing};

@@ -1,7 +1,7 @@
 //! The node list, with Raft state.
 
 use acd::alarm::{CERTIFICATE_LEFT_MIN, DISK_FREE_PERCENT_MIN};
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 
 use super::local_list::{EXTRA_WIDTH, ListSpec, SortKey};
 use crate::cli::NodeRow;

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use language::{SearchTerm, localise_static, tr};
+use i18n::{SearchTerm, localise_static, tr};
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use super::help;
@@ -22,7 +22,7 @@ fn wrapped_lines(model: &Model) -> Vec<StyledLine<'_>> {
     if !place.filter.is_empty() {
         let wanted: Vec<_> = place.filter.split_whitespace().map(SearchTerm::new).collect();
         all.retain(|(line, _)| {
-            let text = language::fold(line);
+            let text = i18n::fold(line);
             is_table_header(line) || wanted.iter().all(|word| word.occurs_in(&text))
         });
         if all.is_empty() {

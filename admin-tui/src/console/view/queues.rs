@@ -1,7 +1,7 @@
 //! The list of queues.
 
 use acd::metrics::Ratio;
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 
 use super::local_list::{
     Columns, EXTRA_WIDTH, ListSpec, SortKey, WORST_FIRST, elapsed_text, localised_columns,
@@ -232,7 +232,7 @@ pub(super) fn listing<'a>(
 
 #[cfg(test)]
 mod tests {
-    use language::Language;
+    use i18n::Language;
 
     use super::*;
 

@@ -1,6 +1,6 @@
 //! The site list.
 
-use language::tr;
+use i18n::tr;
 
 use super::local_list::{EXTRA_WIDTH, ListSpec, SortKey, WORST_FIRST, ratio_text};
 use crate::cli::SiteRow;

@@ -1,7 +1,7 @@
 //! The timeline view: a chart of recent hours, the events up to the selected moment, and the
 //! wallboard at that moment.
 
-use language::{CollationKey, SearchTerm, fold, localise_received, tr};
+use i18n::{CollationKey, SearchTerm, fold, localise_received, tr};
 use proto::api::v1::get_curve_response::Point;
 use ratatui::layout::Rect;
 

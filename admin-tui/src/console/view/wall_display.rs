@@ -9,7 +9,7 @@
 
 use std::iter::repeat_n;
 
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 use ratatui::layout::Rect;
 use unicode_width::UnicodeWidthStr;
 

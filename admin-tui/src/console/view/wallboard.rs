@@ -7,7 +7,7 @@ mod loads;
 mod panels;
 mod recent_events;
 
-use language::tr;
+use i18n::tr;
 use proto::stored::v1 as stored;
 use ratatui::layout::{Position, Rect};
 use unicode_width::UnicodeWidthStr;

@@ -6,7 +6,7 @@ use std::io::Read;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use language::tr;
+use i18n::tr;
 
 use super::comments::strip_comments;
 use super::filter::Condition;

@@ -20,7 +20,7 @@ pub fn variable_names(text: &str, prefix: &str) -> BTreeSet<String> {
 
 /// Reads one Fluent file of `language` and returns the source of each message, by id.
 pub fn messages(language: &str, file: &str) -> BTreeMap<String, String> {
-    let path = workspace_root().join("language/texts").join(language).join(file);
+    let path = workspace_root().join("crates/i18n/texts").join(language).join(file);
     let source = fs::read_to_string(&path).expect("a message file");
     let resource = fluent_syntax::parser::parse(source.as_str())
         .unwrap_or_else(|(_, errors)| panic!("{}: {errors:?}", path.display()));
@@ -38,8 +38,8 @@ pub fn messages(language: &str, file: &str) -> BTreeMap<String, String> {
 
 /// Returns the names of a language's Fluent files, except the web app's.
 pub fn message_files(language: &str) -> BTreeSet<String> {
-    let entries =
-        fs::read_dir(workspace_root().join("language/texts").join(language)).expect("a directory");
+    let entries = fs::read_dir(workspace_root().join("crates/i18n/texts").join(language))
+        .expect("a directory");
     let names = entries.map(|entry| entry.expect("an entry").file_name().into_string().unwrap());
     names.filter(|name| name.ends_with(".ftl") && name != WEB_APP_FILE).collect()
 }

@@ -9,5 +9,5 @@ use std::path::{Path, PathBuf};
 
 /// Returns the root directory of the Cargo workspace.
 fn workspace_root() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
 }

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 
 use acd::alarm;
-use language::{Language, Message, localise_received, text_key};
+use i18n::{Language, Message, localise_received, text_key};
 
 use crate::catalogue::{message_files, messages};
 use crate::lexer::{Token, tokenise};
@@ -13,7 +13,7 @@ use crate::workspace_root;
 
 /// The source directories with user-facing text.
 const USER_FACING_DIRS: [&str; 5] =
-    ["admin-tui/src", "lab/src", "language/src", "node/src/program", "quorumcall/src"];
+    ["admin-tui/src", "crates/lab/src", "crates/i18n/src", "node/src/program", "quorumcall/src"];
 /// The names of functions that take a static English label and translate it when it is displayed.
 const LABEL_FUNCTIONS: [&str; 4] = ["fact", "left", "right", "whole"];
 /// The names of functions that take a static English label and translate it on display, but only in
@@ -40,7 +40,7 @@ const ENGLISH_ONLY_FILES: [&str; 2] = ["admin-tui/src/import/centre.rs", "quorum
 /// The source directories whose messages are produced in English and translated by the client that
 /// displays them.
 const TRANSLATED_ON_RECEIPT_DIRS: [&str; 5] =
-    ["acd/src", "client/src", "hours/src", "node/src", "proto/src"];
+    ["acd/src", "client/src", "crates/hours/src", "node/src", "proto/src"];
 /// Source files that define user-facing errors.
 const ERROR_FILES: [&str; 7] = [
     "acd/src/rejection.rs",

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fs;
 
-use language::text_key;
+use i18n::text_key;
 
 use crate::catalogue::{WEB_APP_FILE, messages, variable_names};
 use crate::workspace_root;

@@ -56,7 +56,9 @@ fn main() {
     // Skip the flag that Cargo adds.
     let mut args = env::args().skip(1).filter(|word| !word.starts_with("--"));
     let Some(program) = args.next() else {
-        return eprintln!("nothing is measured: name a program, as lab/benches/pages/main.rs says");
+        return eprintln!(
+            "nothing is measured: name a program, as crates/lab/benches/pages/main.rs says"
+        );
     };
     let mut number = |usual: u64, max: u64| {
         let number = args.next().map_or(usual, |word| word.parse().expect("a number"));

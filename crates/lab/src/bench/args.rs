@@ -8,7 +8,7 @@ use acd::time::Millis;
 use admin_tui::Output;
 use admin_tui::centre_file::Duration;
 use clap::{Args, ValueEnum};
-use language::tr;
+use i18n::tr;
 
 use crate::testbed::{TestbedArgs, parse_profile};
 

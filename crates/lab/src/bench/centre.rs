@@ -19,7 +19,7 @@ use acd::time::Millis;
 use admin_tui::Failure;
 use client::commands::CommandStream;
 use client::{Client, ClientError};
-use language::{localise_received, tr};
+use i18n::{localise_received, tr};
 use prost::Message;
 use proto::api::v1::answer::Answer;
 use proto::stored::v1 as stored;

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use admin_tui::{ErrorCode, Failure};
-use language::tr;
+use i18n::tr;
 use tokio::time::timeout;
 
 use super::histogram::Latencies;

@@ -4,7 +4,7 @@ use acd::rejection::Rejection;
 use admin_tui::{ErrorCode, Failure};
 use client::ClientError;
 use client::watch::WatchError;
-use language::{localise_received, tr};
+use i18n::{localise_received, tr};
 
 use crate::testbed::cluster_failure;
 

@@ -40,7 +40,7 @@ use commands::CommandLoad;
 use drive::{Load, LoadLimit, LoadRun, Pace, drive};
 use etcd::Etcd;
 use failures::{no_result, refused};
-use language::tr;
+use i18n::tr;
 use nats::Nats;
 use report::{BenchReport, ComparisonReport, HalfLoad, Machine, SessionsReport, rate, round};
 use routed::RoutedLoad;

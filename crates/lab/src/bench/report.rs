@@ -5,7 +5,7 @@ use std::fmt::Write;
 use std::time::Duration;
 
 use admin_tui::Printable;
-use language::tr;
+use i18n::tr;
 use serde::Serialize;
 
 use super::args::{BenchArgs, Mode, SendPath};
@@ -243,7 +243,7 @@ pub(super) fn round(value: f64, decimals: i32) -> f64 {
 mod tests {
     use admin_tui::{Output, print};
     use clap::Parser;
-    use language::Language;
+    use i18n::Language;
 
     use super::*;
     use crate::bench::drive::LoadStats;

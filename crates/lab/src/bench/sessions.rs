@@ -15,7 +15,7 @@ use std::time::{Duration, Instant};
 use acd::ids::{NodeId, SiteId};
 use admin_tui::Failure;
 use client::{Client, ClientError, Desktop, DesktopUpdate, Endpoint, Ingress, IngressUpdate};
-use language::{localise_received, tr};
+use i18n::{localise_received, tr};
 use proto::api::v1::desktop_event::Stage;
 use proto::api::v1::desktop_request::{NotReady, Ready, Request};
 use proto::stored::v1 as stored;

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use client::{ClientError, Committed, Desktop, DesktopUpdate, Endpoint, Timeline};
 use futures::FutureExt;
-use language::{localise_received, tr};
+use i18n::{localise_received, tr};
 use prost::Message;
 use proto::api::v1::desktop_event::{Item, Opened, Stage, Standing, Why};
 use proto::api::v1::desktop_request::{LogOut, NotReady, Ready, Request};

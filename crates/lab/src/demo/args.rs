@@ -8,7 +8,7 @@ use std::str::FromStr;
 use admin_tui::Output;
 use admin_tui::centre_file::Duration;
 use clap::Args;
-use language::tr;
+use i18n::tr;
 
 use super::plan::AGENTS_MAX;
 use crate::testbed::parse_profile;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::mem;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use language::tr;
+use i18n::tr;
 use proto::stored::v1::ContactEvent;
 use proto::stored::v1::contact_event::Event;
 use tokio::time::Instant;

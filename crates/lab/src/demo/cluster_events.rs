@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use client::answer_bytes_max;
-use language::{localise_received, tr};
+use i18n::{localise_received, tr};
 use proto::api::v1 as api;
 use proto::api::v1::watch_request::{Filter, Kind};
 use proto::api::v1::watch_response::News;

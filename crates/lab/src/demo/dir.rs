@@ -6,7 +6,7 @@ use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
 use admin_tui::{ErrorCode, Failure};
-use language::tr;
+use i18n::tr;
 
 use super::telephony;
 use crate::local::LocalCluster;

@@ -10,7 +10,7 @@ use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
 use admin_tui::{ErrorCode, Failure};
-use language::tr;
+use i18n::tr;
 use tokio::time::Instant;
 
 use super::args::{DemoArgs, SiteAtTime, SiteTarget};

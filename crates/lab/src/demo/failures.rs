@@ -2,7 +2,7 @@
 
 use admin_tui::{ErrorCode, Failure};
 use client::ClientError;
-use language::tr;
+use i18n::tr;
 
 use super::dir::DemoDir;
 use super::floor::FloorError;

@@ -11,7 +11,7 @@ use acd::time::LogTime;
 use admin_tui::centre_file::CentreFileError;
 use client::{Client, ClientError, Endpoint, Identity};
 use futures::{TryStreamExt, stream};
-use language::{localise_received, tr};
+use i18n::{localise_received, tr};
 use proto::api::v1 as api;
 use tokio::sync::watch;
 use tokio::task::JoinSet;

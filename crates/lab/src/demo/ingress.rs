@@ -10,7 +10,7 @@ use std::time::Duration;
 use acd::reply::{Reply, Verdict};
 use client::{ClientError, Committed, Ingress, IngressUpdate, Timeline};
 use futures::FutureExt;
-use language::{localise_received, refusal, tr};
+use i18n::{localise_received, refusal, tr};
 use prost::Message;
 use proto::api::v1::answer::Refused;
 use proto::stored::v1 as stored;

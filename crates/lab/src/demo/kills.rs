@@ -8,7 +8,7 @@ use std::time::Duration;
 use acd::ids::SiteId;
 use admin_tui::console::{DemoFault, Narration};
 use client::Client;
-use language::tr;
+use i18n::tr;
 use proto::api::v1 as api;
 use tokio::sync::{mpsc, watch};
 use tokio::task::{JoinSet, spawn_blocking};

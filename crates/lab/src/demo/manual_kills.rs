@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use language::tr;
+use i18n::tr;
 use tokio::task::{JoinSet, spawn_blocking};
 use tokio::time::sleep;
 

@@ -53,7 +53,7 @@ use std::io::Write;
 use std::process::ExitCode;
 use std::time::Duration;
 
-use language::tr;
+use i18n::tr;
 use tokio::runtime;
 use tokio::task::spawn_blocking;
 

@@ -14,7 +14,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use client::{Client, ClientError};
-use language::tr;
+use i18n::tr;
 use proto::api::v1 as api;
 use proto::stored::v1::Outcome;
 

@@ -16,7 +16,7 @@ use acd::time::Millis;
 use admin_tui::console::Narration;
 use client::islands::{Decision, PollHistory, Side, decide};
 use client::{Client, ClientError, Identity};
-use language::{localise_received, tr};
+use i18n::{localise_received, tr};
 use proto::api::v1 as api;
 use proto::api::v1::island_status::State;
 use proto::stored::v1 as stored;

@@ -3,7 +3,7 @@
 use std::io::{self, Write};
 
 use admin_tui::{ErrorCode, Failure};
-use language::tr;
+use i18n::tr;
 use tokio::sync::mpsc;
 
 /// Writes progress to standard error, or to the console.

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use acd::metrics::Ratio;
 use admin_tui::Printable;
-use language::tr;
+use i18n::tr;
 use proto::stored::v1::QueueCounters;
 use serde::Serialize;
 

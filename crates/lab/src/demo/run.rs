@@ -10,7 +10,7 @@ use admin_tui::Options;
 use admin_tui::Output;
 use admin_tui::console::{self, ConsoleArgs, DemoChannels};
 use admin_tui::stop::StopSignals;
-use language::tr;
+use i18n::tr;
 use tokio::sync::{mpsc, watch};
 use tokio::task::{JoinHandle, JoinSet, spawn_blocking};
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, sleep_until};
@@ -213,7 +213,7 @@ impl DemoRun<'_> {
     }
 
     fn print_welcome(&self, welcome: &[String], out: &mut impl Write) -> Result<(), Failure> {
-        let about = language::text(
+        let about = i18n::text(
             "Three sites on this machine share one contact queue and one roster of agents.\n\
              Five nodes, each a separate process, replicate them. Customers call, chat and\n\
              abandon; sixty agents answer. The first available agent at any site is chosen.",

@@ -6,7 +6,7 @@ use std::time::Duration;
 use acd::ids::SiteId;
 use admin_tui::daemon::Daemon;
 use admin_tui::{ErrorCode, Failure};
-use language::tr;
+use i18n::tr;
 use tokio::task::spawn_blocking;
 use tokio::time::{Instant, sleep};
 

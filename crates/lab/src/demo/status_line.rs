@@ -1,6 +1,6 @@
 //! The one-line status shown when there is no console.
 
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 use proto::api::v1::SiteStatus;
 use tokio::time::Instant;
 

@@ -18,7 +18,7 @@ use std::time::{Duration, Instant};
 use acd::ids::{PrincipalId, SiteId};
 use admin_tui::daemon::Daemon;
 use client::{Identity, IdentityError};
-use language::{localise_received, tr};
+use i18n::{localise_received, tr};
 pub(crate) use ports::{Port, bind_any};
 
 /// The initial operator principal of a local cluster.

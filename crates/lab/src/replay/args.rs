@@ -9,7 +9,7 @@ use acd::ids::{ContactId, SiteId};
 use admin_tui::Output;
 use clap::Args;
 use encoding_rs::Encoding;
-use language::tr;
+use i18n::tr;
 
 use crate::testbed::TestbedArgs;
 

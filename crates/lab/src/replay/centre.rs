@@ -22,7 +22,7 @@ use admin_tui::centre_file::{
     AgentEntry, CentreFile, Duration, HeadStartEntry, Named, PrincipalEntry, PriorityKey,
     QueueEntry, SiteEntry, TargetEntry, Text,
 };
-use language::{format_rejection, tr};
+use i18n::{format_rejection, tr};
 
 use super::calls::{Call, CallEnding, CallLog};
 use super::outcome::SERVICE_LEVEL_THRESHOLD;

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use admin_tui::{ErrorCode, Failure};
 use encoding_rs::Encoding;
 use flate2::bufread::MultiGzDecoder;
-use language::tr;
+use i18n::tr;
 
 use super::calls::queue_log::{LogFormat, QueueLog};
 use super::calls::{CallLog, CallLogError};

@@ -34,7 +34,7 @@ use admin_tui::centre_file::{CentreFile, CentreFileError};
 use admin_tui::{CommandOutput, ErrorCode, Failure, print};
 use calls::{Call, CallLog};
 use centre::{CentreError, derive_centre};
-use language::{format_rejection, tr};
+use i18n::{format_rejection, tr};
 use play::Playback;
 use report::ReplayReport;
 use shifts::{Shift, infer_shifts};
@@ -201,7 +201,7 @@ fn centre_failure(from: &str, error: &CentreError) -> Failure {
 #[cfg(test)]
 mod tests {
     use clap::Parser;
-    use language::Language;
+    use i18n::Language;
     use serde_json::Value;
 
     use super::*;

@@ -6,7 +6,7 @@ use std::fmt::Write;
 use acd::ids::ContactId;
 use acd::time::Millis;
 use admin_tui::Printable;
-use language::tr;
+use i18n::tr;
 use serde::Serialize;
 
 use super::calls::queue_log::Summary;

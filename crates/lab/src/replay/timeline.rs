@@ -10,7 +10,7 @@ use acd::explain::Explanation;
 use acd::ids::ContactId;
 use acd::record::Outcome;
 use acd::time::{LogTime, Millis};
-use language::tr;
+use i18n::tr;
 use serde::Serialize;
 
 use super::calls::format_clock_time;
@@ -91,7 +91,7 @@ impl Timeline {
             }
             if !why_it_waits.is_empty() {
                 let describe_rule = |(rule, agents): (&String, &u32)| {
-                    tr!("timeline-excluded-agents", agents, rule = language::text(rule))
+                    tr!("timeline-excluded-agents", agents, rule = i18n::text(rule))
                 };
                 let rules = why_it_waits.iter().map(describe_rule).collect::<Vec<_>>().join(", ");
                 writeln!(text, "            {}", tr!("timeline-wait-reason", rules))?;

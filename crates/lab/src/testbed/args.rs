@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use language::tr;
+use i18n::tr;
 
 /// Cluster to use. By default, a temporary cluster is bootstrapped on this machine and removed
 /// afterwards.

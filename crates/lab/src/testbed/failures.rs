@@ -7,7 +7,7 @@ use std::time::Duration;
 use acd::ids::PrincipalId;
 use admin_tui::{ErrorCode, Failure};
 use client::{ClientError, IdentityError};
-use language::{localise_received, tr};
+use i18n::{localise_received, tr};
 
 use crate::local::LocalError;
 

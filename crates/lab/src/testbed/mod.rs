@@ -20,7 +20,7 @@ use std::time::Duration;
 
 use acd::ids::{NodeId, PrincipalId, SiteId};
 use admin_tui::daemon::Daemon;
-use language::{localise_received, tr};
+use i18n::{localise_received, tr};
 use proto::api::v1::GetClusterRequest;
 use proto::grpc::health::v1::HealthCheckRequest;
 use proto::grpc::health::v1::health_check_response::ServingStatus;

@@ -6,7 +6,7 @@ use client::counters::{AgentCounts, QueueCounters, Target, share};
 use client::labels::not_ready;
 use client::live;
 use client::record::Channel;
-use language::{Advice, Language, localise_received};
+use i18n::{Advice, Language, localise_received};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use schemars::JsonSchema;

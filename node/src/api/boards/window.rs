@@ -10,7 +10,7 @@ use acd::explain::{Exclusions, Rule};
 use acd::ids::QueueId;
 use acd::scope::Scope;
 use acd::time::LogTime;
-use language::{CollationKey, fold};
+use i18n::{CollationKey, fold};
 use proto::api::v1 as api;
 use proto::api::v1::follow_request::{AgentWindow, ContactWindow, Rows};
 use proto::api::v1::{AgentOrder, ContactOrder};

@@ -196,7 +196,7 @@ pub(super) async fn audit_search<RT: AsyncRuntime>(
         criteria: criteria_of(&request),
         terms: present_criteria([
             ("customer", request.customer.as_deref().map(|name| primary_name(node, name))),
-            ("text", request.text.as_deref().map(language::fold)),
+            ("text", request.text.as_deref().map(i18n::fold)),
             ("disposition", free_text),
         ]),
         ..CustomerDataRead::new(kind, count)
@@ -211,7 +211,7 @@ pub(super) async fn audit_search<RT: AsyncRuntime>(
 /// same hash.
 fn primary_name<RT: AsyncRuntime>(node: &Node<RT>, customer: &str) -> String {
     let board = node.state().view().centre().board();
-    language::numbers::normalise_customer_id(&board, customer)
+    i18n::numbers::normalise_customer_id(&board, customer)
 }
 
 /// Returns whether a disposition is a code rather than free text, which might identify a customer.
@@ -269,7 +269,7 @@ pub(super) async fn audit_live_list<RT: AsyncRuntime>(
         ]),
         terms: present_criteria([(
             "text",
-            Some(language::fold(&text)).filter(|text| !text.is_empty()),
+            Some(i18n::fold(&text)).filter(|text| !text.is_empty()),
         )]),
         is_polled: !is_export,
         ..CustomerDataRead::new(kind, found.contacts.len())

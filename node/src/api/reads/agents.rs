@@ -12,7 +12,7 @@ use acd::event::NotReadyReason;
 use acd::ids::{AgentId, PrincipalId, QueueId, SiteId, SkillId};
 use acd::scope::Scope;
 use acd::time::LogTime;
-use language::{SearchTerm, fold};
+use i18n::{SearchTerm, fold};
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::api::v1::follow_request::AgentWindow;

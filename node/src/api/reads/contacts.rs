@@ -51,7 +51,7 @@ impl LiveContactFilter {
         queue.as_ref().is_none_or(|id| board.queue(contact.queue).id() == id)
             && site.as_ref().is_none_or(|id| board.site(contact.site).id() == id)
             && stage.as_ref().is_none_or(|word| contact.stage.word() == word)
-            && (text.is_empty() || language::fold(contact.id.as_str()).contains(text))
+            && (text.is_empty() || i18n::fold(contact.id.as_str()).contains(text))
     }
 }
 

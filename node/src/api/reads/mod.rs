@@ -440,13 +440,13 @@ pub(super) fn page_rows(requested: u32) -> Result<usize, Status> {
     }
 }
 
-/// Validates a search text and [folds](language::fold) it for comparison.
+/// Validates a search text and [folds](i18n::fold) it for comparison.
 pub(super) fn parse_search_text(text: &str) -> Result<String, Status> {
     if text.len() > LABEL_BYTES_MAX {
         let message = format!("the search text must be at most {LABEL_BYTES_MAX} bytes long");
         return Err(Status::invalid_argument(message));
     }
-    Ok(language::fold(text))
+    Ok(i18n::fold(text))
 }
 
 /// Checks that `value`, if present, is one of `allowed`. `field` names the value in the error.

@@ -91,7 +91,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                 let visible_scope = VisibleScope::new(scope, &state);
                 let mut wanted = wanted;
                 if let Some(customer) = &request.customer {
-                    let names = language::numbers::customer_id_variants(board, customer);
+                    let names = i18n::numbers::customer_id_variants(board, customer);
                     if names.len() > 1 {
                         wanted.by = SearchKey::Customers(names.clone());
                     }

@@ -1,7 +1,7 @@
 //! Free-text filters for list rows.
 
 use acd::limits::LABEL_BYTES_MAX;
-use language::{SearchTerm, fold};
+use i18n::{SearchTerm, fold};
 use proto::api::v1::follow_request::Word;
 use tonic::Status;
 

@@ -8,7 +8,7 @@ use acd::customer_id::without_fillers;
 use acd::ids::ContactId;
 use acd::record::{Amended, ContactRecord, Record};
 use acd::text::{Attributes, Notes};
-use language::{SearchTerm, fold};
+use i18n::{SearchTerm, fold};
 use proto::api::v1 as api;
 use tonic::Status;
 

@@ -123,9 +123,8 @@ impl CustomerIdentifiers {
         let abroad = numbers.iter().map(|number| plain(&format!("00{number}")).into_owned());
         let abroad = abroad.filter(|number| number.starts_with('+'));
         // Contacts recorded before number normalisation was configured use other forms.
-        let recorded = numbers
-            .iter()
-            .flat_map(|number| language::numbers::customer_id_variants(board, number));
+        let recorded =
+            numbers.iter().flat_map(|number| i18n::numbers::customer_id_variants(board, number));
         let numbers: BTreeSet<_> = recorded.chain(abroad).collect();
         Self { ids, numbers: numbers.into_iter().collect() }
     }

@@ -73,7 +73,7 @@ impl<RT: AsyncRuntime> WorkspaceService<RT> {
                 let customer = customer(of_customer.channel, &of_customer.attributes);
                 let past = match customer.filter(|_| knows_erased) {
                     Some(customer) => {
-                        let names = language::numbers::customer_id_variants(board, &customer);
+                        let names = i18n::numbers::customer_id_variants(board, &customer);
                         let seen =
                             board.past_seen(board.agent(agent), is_match.then_some(of_customer));
                         let is_match = |logged: &LoggedRecord, record: &ContactRecord| {

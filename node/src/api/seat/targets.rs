@@ -4,7 +4,7 @@ use acd::agent::Agent;
 use acd::board::{Board, QueueRow};
 use acd::channel::Media;
 use acd::ids::AgentId;
-use language::{CollationKey, fold};
+use i18n::{CollationKey, fold};
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::api::v1::targets::{Colleague, Queue};

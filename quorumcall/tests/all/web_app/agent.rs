@@ -1,6 +1,6 @@
 //! Everyday workflows in the agent workspace.
 
-use language::Language;
+use i18n::Language;
 use serde_json::json;
 
 use super::axe;

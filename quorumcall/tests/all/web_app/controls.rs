@@ -6,7 +6,7 @@
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
 
-use language::Language;
+use i18n::Language;
 use serde_json::{Value, json};
 
 use super::axe;

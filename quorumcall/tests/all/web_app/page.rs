@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use std::{env, fs, thread};
 
 use data_encoding::BASE64;
-use language::Language;
+use i18n::Language;
 use serde_json::{Value, json};
 
 use super::browser::Browser;

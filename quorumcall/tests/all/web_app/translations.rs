@@ -1,9 +1,9 @@
 //! Translations of the web app's strings.
 
-use language::{Language, text_key};
+use i18n::{Language, text_key};
 
-const IN_UKRAINIAN: &str = include_str!("../../../../language/texts/uk/pages.ftl");
-const IN_RUSSIAN: &str = include_str!("../../../../language/texts/ru/pages.ftl");
+const IN_UKRAINIAN: &str = include_str!("../../../../crates/i18n/texts/uk/pages.ftl");
+const IN_RUSSIAN: &str = include_str!("../../../../crates/i18n/texts/ru/pages.ftl");
 
 /// Translates an English UI string. Strings without a translation, such as names and user text, are
 /// returned unchanged.

@@ -8,7 +8,7 @@ use acd::ids::{ContactId, OfferToken, QueueId};
 use acd::time::Millis;
 
 use clap::Parser;
-use language::Language;
+use i18n::Language;
 use unicode_width::UnicodeWidthStr;
 
 use super::*;

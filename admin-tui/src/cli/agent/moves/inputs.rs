@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use client::Client;
-use language::tr;
+use i18n::tr;
 use proto::api::v1 as api;
 
 use super::AgentMoveArgs;

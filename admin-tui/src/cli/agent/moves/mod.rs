@@ -15,7 +15,7 @@ use acd::config::{Assignment, Grade};
 use acd::ids::{QueueId, SiteId};
 use acd::time::LogTime;
 use clap::{ArgGroup, Args};
-use language::tr;
+use i18n::tr;
 
 use super::batch::{failure_of, send_each};
 use super::selection::AgentSelectionArgs;

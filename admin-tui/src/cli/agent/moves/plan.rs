@@ -6,7 +6,7 @@ use acd::command::ConfigCommand;
 use acd::config::{Assignment, Grade};
 use acd::ids::{AgentId, QueueId, Revision, SiteId};
 use acd::time::Millis;
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 use proto::api::v1 as api;
 use proto::api::v1::preview_response::Staffing;
 use proto::stored::v1 as stored;

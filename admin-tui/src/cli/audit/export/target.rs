@@ -6,7 +6,7 @@ use std::io::{BufRead, BufReader, Write};
 use std::os::unix::fs::{FileExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 
-use language::tr;
+use i18n::tr;
 use proto::files;
 
 use super::AuditExportArgs;

@@ -6,7 +6,7 @@ use acd::config::{Overflow, QueueConfig};
 use acd::ids::{ContactId, NodeId, QueueId};
 use acd::text::Label;
 use acd::time::{LogTime, Millis};
-use language::Language;
+use i18n::Language;
 use proto::api::v1 as api;
 
 use crate::cli::tests::assert_documented;

@@ -1,6 +1,6 @@
 //! Details of the selected alarm: its meaning, first step, owner and handover note.
 
-use language::tr;
+use i18n::tr;
 use ratatui::layout::Rect;
 
 use crate::cli::acknowledged_text;

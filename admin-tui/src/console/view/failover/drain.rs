@@ -1,7 +1,7 @@
 //! The phases of a drain. The dashboard snapshot shows which were reached; events supply their
 //! times.
 
-use language::{localise_static, tr};
+use i18n::{localise_static, tr};
 
 use super::Phase;
 use crate::cli::SiteRow;

@@ -1,6 +1,6 @@
 //! Bar chart of agents by state: stacked if there is room, otherwise on one line.
 
-use language::tr;
+use i18n::tr;
 use unicode_width::UnicodeWidthStr;
 
 use crate::console::canvas::Canvas;

@@ -2,7 +2,7 @@
 
 use std::iter::repeat_n;
 
-use language::tr;
+use i18n::tr;
 use ratatui::layout::Rect;
 
 use crate::console::canvas::Canvas;

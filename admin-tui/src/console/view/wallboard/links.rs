@@ -1,6 +1,6 @@
 //! Status of the inter-site links.
 
-use language::tr;
+use i18n::tr;
 use unicode_width::UnicodeWidthStr;
 
 use crate::cli::LinkRow;

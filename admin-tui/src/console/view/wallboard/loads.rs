@@ -1,6 +1,6 @@
 //! Shows which sites' agents are handling the contacts that arrived at an out-of-service site.
 
-use language::tr;
+use i18n::tr;
 
 use crate::cli::SiteRow;
 use crate::console::dashboard::Dashboard;

@@ -1,7 +1,7 @@
 //! Wallboard panels: abridged lists of other views, each labelled with the key that opens the full
 //! view.
 
-use language::tr;
+use i18n::tr;
 use ratatui::layout::{Position, Rect};
 use unicode_width::UnicodeWidthStr;
 

@@ -4,7 +4,7 @@ use std::io;
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
 
-use language::tr;
+use i18n::tr;
 
 /// The oldest Asterisk release that the connector supports (docs/asterisk.md).
 const VERSION_MIN: (u32, u32) = (22, 10);

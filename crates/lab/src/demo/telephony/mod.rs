@@ -20,7 +20,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use admin_tui::{ErrorCode, Failure};
-use language::tr;
+use i18n::tr;
 use tokio::net::UdpSocket;
 use tokio::time::{Instant, sleep, timeout};
 

@@ -18,7 +18,7 @@ use acd::ids::PrincipalId;
 use acd::limits::INVITATION_FOR;
 use acd::time::LogTime;
 use client::{Client, Invitation};
-use language::{localise_received, tr};
+use i18n::{localise_received, tr};
 use tokio::net::TcpListener;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};

@@ -1,6 +1,6 @@
 //! Derives agents and call types from the names in a log.
 //!
-//! Names that [look the same](language::fold) or differ only in whitespace are merged.
+//! Names that [look the same](i18n::fold) or differ only in whitespace are merged.
 
 use std::collections::HashMap;
 
@@ -25,7 +25,7 @@ impl NameTable {
     /// Interns a name. Returns `None` if it is invalid or the table already holds `max` names.
     pub(super) fn intern(&mut self, name: &str, max: usize) -> Option<NameKey> {
         let name = name.split_whitespace().collect::<Vec<_>>().join(" ");
-        let folded = language::fold(&name);
+        let folded = i18n::fold(&name);
         if let Some(key) = self.keys.get(&folded) {
             return Some(*key);
         }

@@ -10,9 +10,9 @@
 //!   and above, used by some exports, are accepted too.
 
 use acd::time::LogTime;
+use i18n::{format_date, tr};
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
-use language::{format_date, tr};
 
 use super::SkipReason;
 

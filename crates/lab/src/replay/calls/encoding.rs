@@ -85,7 +85,7 @@ pub(super) fn candidate_decodings(bytes: &[u8]) -> impl Iterator<Item = (&'stati
 
 #[cfg(test)]
 mod tests {
-    use language::Language;
+    use i18n::Language;
 
     use super::*;
 
@@ -93,7 +93,7 @@ mod tests {
     fn non_text_file_types_are_translated() {
         for what in BINARY_SIGNATURES.map(|(_, what)| what).into_iter().chain([BINARY]) {
             for language in [Language::Ukrainian, Language::Russian] {
-                assert_ne!(language.scope(|| language::text(what)), what);
+                assert_ne!(language.scope(|| i18n::text(what)), what);
             }
         }
     }

@@ -36,8 +36,8 @@ use acd::rejection::Rejection;
 use acd::text::Label;
 use acd::time::{LogTime, Millis};
 use encoding_rs::Encoding;
+use i18n::tr;
 use jiff::civil::Date;
-use language::tr;
 use serde::Serialize;
 
 pub use clock::format_clock_time;
@@ -269,7 +269,7 @@ pub enum CallLogError {
     #[error("{}", tr!("replay-file-empty"))]
     Empty,
     /// The file appears to be a binary format rather than a text log.
-    #[error("{}", tr!("replay-file-not-text", what = language::text(what)))]
+    #[error("{}", tr!("replay-file-not-text", what = i18n::text(what)))]
     NotText {
         /// The detected file type.
         what: &'static str,

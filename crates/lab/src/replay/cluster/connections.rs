@@ -17,7 +17,7 @@ use admin_tui::{ErrorCode, Failure};
 use client::commands::CommandStream;
 use client::watch::{Watch, WatchError};
 use client::{Client, ClientError};
-use language::tr;
+use i18n::tr;
 use proto::api::v1 as api;
 use proto::api::v1::answer::{Answer, Refused};
 use tokio::time::{Instant, sleep, timeout};

@@ -25,7 +25,7 @@ use acd::ids::{PrincipalId, SiteId};
 use acd::time::LogTime;
 use admin_tui::{ErrorCode, Failure};
 use connections::Connections;
-use language::tr;
+use i18n::tr;
 
 use super::calls::format_clock_time;
 use super::centre::{DESKTOPS, ingress};

@@ -7,7 +7,7 @@ use acd::ids::{NodeId, SiteId};
 use acd::text::Label;
 use admin_tui::{ErrorCode, Failure};
 use client::Client;
-use language::{refusal, tr};
+use i18n::{refusal, tr};
 use proto::api::v1 as api;
 use proto::api::v1::answer::Refused;
 

@@ -9,7 +9,7 @@ use acd::reply::Reply;
 use acd::time::LogTime;
 use admin_tui::{ErrorCode, Failure};
 use client::{ClientError, answer_bytes_max};
-use language::{refusal, tr};
+use i18n::{refusal, tr};
 use proto::api::v1 as api;
 use proto::api::v1::answer::Refused;
 use proto::api::v1::reads_client::ReadsClient;

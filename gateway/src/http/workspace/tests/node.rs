@@ -55,7 +55,7 @@ pub const PASSWORD: &str = "correct horse battery";
 /// The RBAC table that lists the roles allowed to call each RPC method. Any one listed role is
 /// enough. The real node is tested against the same table, so the mock node and the real node
 /// authorise alike.
-const PERMISSIONS: &str = include_str!("../../../../../test-support/permissions");
+const PERMISSIONS: &str = include_str!("../../../../../crates/test-support/permissions");
 
 /// Returns the session secret that the mock node accepts for the test user who has `role`.
 pub fn secret(role: &str) -> String {

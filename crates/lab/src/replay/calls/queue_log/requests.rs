@@ -35,7 +35,7 @@ pub(super) fn build_log(
     let queues = ids_and_labels(queue_names, "queue", str::to_owned, |id| QueueId::new(id).ok());
     // Names with the same phone number are one agent, as in a `centre.toml` imported from the same
     // Asterisk.
-    let agent_key = |name: &str| language::fold(names::number(name));
+    let agent_key = |name: &str| i18n::fold(names::number(name));
     let agents = ids_and_labels(agent_names, "agent", agent_key, |id| AgentId::new(id).ok());
     let typical = median_talk_times(visits, queues.len());
     let end_of = |visit: &QueueVisit, talked: Option<u32>| {
