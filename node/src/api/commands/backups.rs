@@ -1,0 +1,327 @@
+//! `Backups.Save`: streams a backup of the cluster.
+
+use std::sync::Arc;
+use std::task::{Poll, ready};
+use std::time::Duration;
+
+use acd::ids::PrincipalId;
+use bytes::Bytes;
+use futures::stream::{self, BoxStream};
+use openraft_rt::watch::WatchReceiver as _;
+use openraft_rt::{AsyncRuntime, Instant as _};
+use proto::api::v1::backups_server::Backups;
+use proto::api::v1::{SaveBackupRequest, SaveBackupResponse};
+use proto::stored::v1 as stored;
+use proto::stored::v1::submission::Command as Group;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
+use tonic::{Request, Response, Status};
+use storage::records::RecordStore;
+use storage::{Snapshot, SnapshotStore};
+
+use super::administration::NO_REQUEST;
+use super::intake::{admin_submission, authenticated_caller};
+use super::missing_records::{TRY_ANOTHER_NODE, retry_later_error};
+use super::permissions::check_stream_access;
+use crate::backup::{BackupChunks, BackupInputs, Passphrase, record_backup, seal};
+use crate::environment::Disk;
+use crate::identity::{ClusterId, SecretStore};
+use crate::node::Node;
+use crate::replica::{ReplicaState, would_lose_events};
+use crate::rpc::Caller;
+use crate::submit::Answer;
+
+/// Maximum number of concurrent backups.
+const CONCURRENT_BACKUPS_MAX: usize = 2;
+/// Timeout for building a snapshot. A snapshot of 200,000 contacts takes seconds.
+const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(120);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
+/// Timeout for a whole backup.
+const BACKUP_TIMEOUT: Duration = Duration::from_secs(3_600);
+
+/// Timeout for the client to read one chunk of about 1 MiB.
+const CHUNK_READ_TIMEOUT: Duration = Duration::from_secs(60);
+/// Rejection code for a caller that no longer has the required role.
+const NOT_PERMITTED: &str = "not-permitted";
+const SAVE_PATH: &str = "/quorumcall.api.v1.Backups/Save";
+/// Error message for a backup that is rejected because this node's events exist only in its log,
+/// which the backup's snapshot would truncate.
+const EVENT_LOSS_MESSAGE: &str = "this node cannot write events and is the cluster's only node, so taking a backup could lose \
+     them; check its events directory and try again";
+
+/// Streams cluster backups from this node's data.
+pub struct BackupsService<RT: AsyncRuntime> {
+    node: Node<RT>,
+    snapshots: Arc<SnapshotStore>,
+    records: Arc<RecordStore>,
+    disk: Arc<dyn Disk>,
+    secret_store: Arc<dyn SecretStore>,
+    permits: Arc<Semaphore>,
+}
+
+impl<RT: AsyncRuntime> BackupsService<RT> {
+    pub fn new(
+        node: Node<RT>,
+        snapshots: Arc<SnapshotStore>,
+        records: Arc<RecordStore>,
+        disk: Arc<dyn Disk>,
+        secret_store: Arc<dyn SecretStore>,
+    ) -> Self {
+        let permits = Arc::new(Semaphore::new(CONCURRENT_BACKUPS_MAX));
+        Self { node, snapshots, records, disk, secret_store, permits }
+    }
+
+    /// Returns a snapshot that includes every write acknowledged before this call.
+    async fn take_snapshot(&self) -> Result<Snapshot, Status> {
+        let needed = {
+            let view = self.node.catch_up().await;
+            let view = view.map_err(|error| Status::unavailable(error.to_string()))?;
+            view.applied().map(|id| id.index)
+        };
+        let metrics = self.node.raft().data_metrics();
+        let until = RT::Instant::now() + SNAPSHOT_TIMEOUT;
+        loop {
+            if metrics.borrow_watched().snapshot.map(|id| id.index) >= needed {
+                break;
+            }
+            // A snapshot already in progress may be too old, so keep triggering until one is recent
+            // enough.
+            let triggered = self.node.raft().trigger().snapshot().await;
+            triggered.map_err(|_| {
+                Status::unavailable(
+                    "the node is shutting down; request the backup from another node",
+                )
+            })?;
+            if RT::Instant::now() >= until {
+                return Err(Status::unavailable("timed out creating a snapshot; try another node"));
+            }
+            RT::sleep(POLL_INTERVAL).await;
+        }
+        let store = self.snapshots.clone();
+        let latest = RT::spawn_blocking(move || store.latest()).await.map_err(error_status)?;
+        latest
+            .map_err(error_status)?
+            .ok_or_else(|| Status::unavailable("the node has no data to back up yet"))
+    }
+
+    /// Records the backup in the audit log.
+    ///
+    /// If the feature level lacks this audit entry, the backup proceeds anyway: backups matter most
+    /// before an upgrade is finalised.
+    async fn audit(
+        &self,
+        caller: &Caller,
+        request: Option<stored::Request>,
+        reason: Option<String>,
+        includes_ca_key: bool,
+    ) -> Result<(), Status> {
+        if request.is_none() {
+            return Err(Status::invalid_argument(NO_REQUEST.to_string()));
+        }
+        let node = self.node.number();
+        let back_up = stored::cluster_command::BackUp { node, with_authority: includes_ca_key };
+        let command = Some(stored::cluster_command::Command::BackUp(back_up));
+        let command = Some(Group::Cluster(stored::ClusterCommand { command }));
+        let (submission, version) = {
+            let view = self.node.catch_up().await;
+            let view = view.map_err(|error| Status::unavailable(error.to_string()))?;
+            let submission = admin_submission(view.centre(), caller, request, reason, command);
+            (submission, view.centre().version())
+        };
+        let submission =
+            submission.map_err(|rejection| Status::invalid_argument(rejection.to_string()))?;
+        if version < submission.command.since() {
+            let (principal, reason) = (submission.principal.as_str(), &submission.reason);
+            tracing::warn!(
+                principal,
+                ?reason,
+                includes_ca_key,
+                "backup not recorded in the audit log: the upgrade has not been finalised"
+            );
+            return Ok(());
+        }
+        match self.node.router().call(&submission).await {
+            Answer::Committed { .. } => Ok(()),
+            Answer::Rejected { code, message, .. } if code == NOT_PERMITTED => {
+                Err(Status::permission_denied(message))
+            }
+            Answer::Rejected { code, message, .. } => {
+                Err(Status::failed_precondition(format!("{code}: {message}")))
+            }
+            Answer::Unavailable { message, .. } | Answer::Unknown { message } => {
+                Err(Status::unavailable(message))
+            }
+        }
+    }
+
+    async fn authority(
+        &self,
+        passphrase: String,
+    ) -> Result<proto::stored::v1::SealedAuthority, Status> {
+        let passphrase = Passphrase::new(&passphrase)
+            .map_err(|error| Status::invalid_argument(error.to_string()))?;
+        let secret_store = self.secret_store.clone();
+        let sealed = RT::spawn_blocking(move || {
+            secret_store.authority()?.map(|ca| seal(&ca, &passphrase)).transpose()
+        });
+        let sealed = sealed.await.map_err(error_status)?.map_err(error_status)?;
+        // Only voters hold the CA key, so the client should retry on another node.
+        sealed.ok_or_else(|| {
+            Status::unavailable(format!(
+                "node {} does not keep the authority's key; ask one that votes, or save without it \
+                 if no node has it",
+                self.node.number()
+            ))
+        })
+    }
+}
+
+fn error_status(error: impl std::fmt::Display) -> Status {
+    Status::internal(error.to_string())
+}
+
+/// The next chunk of a backup or the error that aborted it. `None` once the backup is complete.
+type NextChunk = Option<Result<Bytes, Status>>;
+
+/// A backup in progress and its concurrency permit.
+struct BackupInProgress {
+    chunks: BackupChunks,
+    state: ReplicaState,
+    principal: PrincipalId,
+    to: mpsc::Sender<NextChunk>,
+    disk: Arc<dyn Disk>,
+    taken_ms: u64,
+    _permit: OwnedSemaphorePermit,
+}
+
+impl BackupInProgress {
+    /// Streams the backup until it completes, or the client stalls or loses permission. The
+    /// timeouts ensure that the permit is released.
+    async fn send<RT: AsyncRuntime>(mut self) {
+        let until = RT::Instant::now() + BACKUP_TIMEOUT;
+        loop {
+            let read = RT::spawn_blocking(move || {
+                let mut sending = self;
+                (sending.chunks.next_chunk(), sending)
+            });
+            let (piece, sending) = match read.await {
+                Ok(read) => read,
+                Err(error) => {
+                    tracing::error!(%error, "reading backup data failed");
+                    return;
+                }
+            };
+            self = sending;
+            let left = until.saturating_duration_since(RT::Instant::now());
+            let next = match piece {
+                _ if left.is_zero() => Some(Err(Status::deadline_exceeded(
+                    "the backup download did not finish within an hour",
+                ))),
+                Ok(piece) => match check_stream_access(&self.state, &self.principal, SAVE_PATH) {
+                    Ok(()) => piece.map(Ok),
+                    Err(why) => Some(Err(Status::permission_denied(format!("{SAVE_PATH} {why}")))),
+                },
+                Err(error) => Some(Err(error_status(error))),
+            };
+            let (is_last, is_complete) = (!matches!(next, Some(Ok(_))), next.is_none());
+            match RT::timeout(CHUNK_READ_TIMEOUT.min(left.max(POLL_INTERVAL)), self.to.send(next))
+                .await
+            {
+                Ok(Ok(())) if !is_last => {}
+                Ok(Ok(())) if is_complete => {
+                    let Self { disk, taken_ms, .. } = self;
+                    let recorded = RT::spawn_blocking(move || record_backup(&*disk, taken_ms));
+                    if let Ok(Err(error)) = recorded.await {
+                        tracing::warn!(%error, "failed to store the time of the last backup");
+                    }
+                    return;
+                }
+                // The backup failed or the client disconnected.
+                Ok(_) => return,
+                Err(_) => {
+                    let principal = self.principal.as_str();
+                    tracing::warn!(principal, "backup download stalled; aborting");
+                    return;
+                }
+            }
+        }
+    }
+}
+
+fn backup_response_stream(
+    mut from: mpsc::Receiver<NextChunk>,
+) -> BoxStream<'static, Result<SaveBackupResponse, Status>> {
+    let mut is_over = false;
+    Box::pin(stream::poll_fn(move |context| {
+        if is_over {
+            return Poll::Ready(None);
+        }
+        let next = match ready!(from.poll_recv(context)) {
+            Some(next) => next,
+            None => Some(Err(Status::deadline_exceeded("the backup download timed out"))),
+        };
+        is_over = !matches!(next, Some(Ok(_)));
+        Poll::Ready(next.map(|next| next.map(|bytes| SaveBackupResponse { bytes })))
+    }))
+}
+
+#[tonic::async_trait]
+impl<RT: AsyncRuntime> Backups for BackupsService<RT> {
+    type SaveStream = BoxStream<'static, Result<SaveBackupResponse, Status>>;
+
+    async fn save(
+        &self,
+        request: Request<SaveBackupRequest>,
+    ) -> Result<Response<Self::SaveStream>, Status> {
+        let place = self.permits.clone().try_acquire_owned();
+        let place = place.map_err(|_| {
+            Status::unavailable(format!(
+                "this node is already sending {CONCURRENT_BACKUPS_MAX} backups"
+            ))
+        })?;
+        let caller = authenticated_caller(&request)?;
+        let SaveBackupRequest { passphrase, request, reason } = request.into_inner();
+        let sealed_ca = match passphrase {
+            None => None,
+            Some(passphrase) => Some(self.authority(passphrase).await?),
+        };
+        // Check this before auditing the backup. Waiting would not help, because an operator has to
+        // fix the disk.
+        if would_lose_events::<RT>(self.node.state(), self.node.events()).await {
+            return Err(retry_later_error(EVENT_LOSS_MESSAGE));
+        }
+        self.audit(&caller, request, reason, sealed_ca.is_some()).await?;
+        // The snapshot covers everything so far, including the audit entry.
+        let snapshot = self.take_snapshot().await?;
+        let to = snapshot.meta.last_log_id.map_or(0, |id| id.index);
+        let segments = self.records.segment_files(to);
+        let reach = segments.last().map(|(segment, _)| segment.to);
+        if reach != Some(to) || !self.records.missing().is_empty() {
+            return Err(Status::unavailable(TRY_ANOTHER_NODE));
+        }
+        let name = {
+            let view = self.node.state().view();
+            view.centre().cluster().map(|name| name.as_str().to_owned()).unwrap_or_default()
+        };
+        let taken_ms = self.node.wall_ms();
+        let parts = BackupInputs {
+            cluster: ClusterId(self.node.directory().own_identity().cluster),
+            name,
+            node: self.node.number(),
+            taken_ms,
+            snapshot,
+            disk: self.disk.clone(),
+            segments,
+            sealed_ca,
+        };
+        let chunks = RT::spawn_blocking(move || BackupChunks::start(parts)).await;
+        let chunks = chunks.map_err(error_status)?.map_err(error_status)?;
+        let (to, from) = mpsc::channel(1);
+        let state = self.node.state().clone();
+        let (principal, disk) = (caller.principal, self.disk.clone());
+        let sending =
+            BackupInProgress { chunks, state, principal, to, disk, taken_ms, _permit: place };
+        // The task ends when the client disconnects or times out.
+        drop(RT::spawn(sending.send::<RT>()));
+        Ok(Response::new(backup_response_stream(from)))
+    }
+}

@@ -1,0 +1,352 @@
+//! Lists closed contacts, including the drill-down for report figures.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use acd::{Centre, level};
+use acd::codec::{amendment_to_stored, contact_record_to_stored};
+use acd::config::Retention;
+use acd::contact::Contact;
+use acd::ids::{ContactId, PrincipalId};
+use acd::record::{Amended, ContactRecord, Record};
+use acd::time::{LogTime, Millis};
+use openraft_rt::AsyncRuntime;
+use proto::api::v1 as api;
+use tonic::Status;
+use storage::StorageError;
+use storage::records::{ErasedCustomers, Expiry, LoggedRecord, RecordStore, SearchKey, cursor_of};
+
+use super::contacts::matching_live_contacts;
+use super::customers::CustomerLookup;
+use super::list_position::ListPositions;
+use super::pagination::{self, PageRequest};
+use super::repeats::RepeatFilter;
+use super::report::targets;
+use super::search::{SearchPlan, has_any};
+use super::text_search::{TextMatcher, TextQuery};
+use super::unreached::UnreachedFilter;
+use super::{ReadsService, Viewer, page_rows};
+use crate::api::catch_up::ensure_erasures_applied;
+use crate::api::contact_history::{CHUNK_EVENTS_MAX, HistoryReader, append_late_wrap_up};
+use crate::api::visibility::VisibleScope;
+
+/// Returns the retention cutoff if contacts since `from` have been deleted. Returns `None` if all
+/// are retained or the query has no start time.
+fn deleted_before(from: LogTime, now: LogTime, retention: Retention) -> Option<LogTime> {
+    let Expiry { contacts, .. } = Expiry::at(now, retention);
+    (LogTime(0) < from && from < contacts).then_some(contacts)
+}
+
+/// Returns the time by which all contacts closed before `end` were recorded.
+///
+/// This can be later than `end`: islands merge their contacts afterwards, and from feature level 5
+/// a late hang-up is backdated.
+fn recorded_before(centre: &Centre, end: LogTime) -> LogTime {
+    let end = match centre.version() >= level::EVENT_AGE {
+        true => LogTime(end.0.saturating_add(acd::limits::EVENT_AGE_MAX.0)),
+        false => end,
+    };
+    let islands = centre.merges().filter(|given| given.island.began < end);
+    islands.map(|given| given.at.plus(Millis(1))).fold(end, LogTime::max)
+}
+
+impl<RT: AsyncRuntime> ReadsService<RT> {
+    pub(super) async fn closed_contacts(
+        &self,
+        caller: &PrincipalId,
+        request: api::ListRecordsRequest,
+    ) -> Result<api::ListRecordsResponse, Status> {
+        let SearchPlan { mut filter, by, time, is_drill_down, repeats } =
+            SearchPlan::parse(&request)?;
+        let remembered = TextQuery::parse(&request)?;
+        ensure_erasures_applied(&self.node).await?;
+        let wanted = PageRequest {
+            by,
+            from: time.start,
+            to: time.end,
+            limit: page_rows(request.page_size)?,
+            after: request.after,
+            newest_first: request.newest_first,
+        };
+        // These filters also depend on contacts that close after the period.
+        let looks_ahead = is_drill_down || repeats.is_some() || request.unreached;
+        let is_partial = self.is_incomplete_before(if looks_ahead { LogTime(u64::MAX) } else { time.end })
+            // A customer's records include the live contacts, so none of those can be missed.
+            || request.customer.is_none() && self.awaits_hang_ups_before(time.end);
+        let (records, state) = (self.records.clone(), self.node.state().clone());
+        let scan = self.scan(
+            Viewer::Caller(caller),
+            request.linearizable,
+            |centre, _| {
+                let (targets, to) = match is_drill_down {
+                    true => (targets(centre), time.end),
+                    false => (BTreeMap::new(), recorded_before(centre, time.end)),
+                };
+                Ok((ErasedCustomers::by(centre), targets, to, centre.now(), centre.retention()))
+            },
+            move |board, scope, (forgotten, targets, to, now, keep)| {
+                let visible_scope = VisibleScope::new(scope, &state);
+                let mut wanted = wanted;
+                if let Some(customer) = &request.customer {
+                    let names = i18n::numbers::customer_id_variants(board, customer);
+                    if names.len() > 1 {
+                        wanted.by = SearchKey::Customers(names.clone());
+                    }
+                    filter.customer = Some(names);
+                }
+                if let Some(number) = &mut filter.figure {
+                    number.targets = targets;
+                }
+                let recent = state.recent_records();
+                let histories = HistoryReader::new(&records, recent.iter().map(Arc::as_ref));
+                let mut places = ListPositions::new(
+                    &records,
+                    &recent,
+                    &histories,
+                    &filter,
+                    is_drill_down,
+                    &wanted.by,
+                );
+                // Late records, later amendments and a customer's earlier contacts also affect the
+                // result.
+                let since = wanted.from.0.saturating_sub(repeats.map_or(0, |(_, window)| window.0));
+                let incomplete =
+                    is_partial || records.may_be_incomplete(&(LogTime(since)..LogTime(u64::MAX)));
+                let deleted = deleted_before(wanted.from, now, keep);
+                // Skip expired contacts, except in a drill-down, where a retained contact may be
+                // positioned at a history chunk from before the cutoff.
+                let retained_since =
+                    if is_drill_down { LogTime(0) } else { Expiry::at(now, keep).contacts };
+                let (by, from) = (records.usable_key(wanted.by), wanted.from.max(retained_since));
+                let wanted = PageRequest { by, from, to, ..wanted };
+                let (queue, channel) = (filter.queue.as_ref(), filter.channel);
+                let customers = || CustomerLookup::new(&records, &recent);
+                let repeats = repeats.map(|(kind, window)| RepeatFilter {
+                    customers: customers(),
+                    queue,
+                    channel,
+                    kind,
+                    window,
+                    now,
+                });
+                let unreached = request.unreached.then(|| UnreachedFilter::new(customers(), board));
+                let memory = remembered.map(|it| TextMatcher::new(it, &records, &recent));
+                let is_shown = |record: &ContactRecord| {
+                    (request.consultations || record.consult_of.is_none())
+                        && visible_scope.is_record_visible(record)
+                };
+                let mut contact_at = |logged: &LoggedRecord| -> Result<_, StorageError> {
+                    let Some(own) = places.contact_at(logged)? else { return Ok(None) };
+                    let Record::Contact(record) = &own.record else { return Ok(None) };
+                    if !is_shown(record) || forgotten.must_erase(own.index, record) {
+                        return Ok(None);
+                    }
+                    if let Some(repeats) = &repeats
+                        && !repeats.matches(&own, record)?
+                    {
+                        return Ok(None);
+                    }
+                    let is_listed = |other: &ContactRecord| -> Result<bool, StorageError> {
+                        Ok(is_shown(other) && places.check_listed(other)?)
+                    };
+                    if let Some(unreached) = &unreached
+                        && !unreached.matches(&own, record, is_listed)?
+                    {
+                        return Ok(None);
+                    }
+                    if let Some(memory) = &memory
+                        && !memory.matches(record)?
+                    {
+                        return Ok(None);
+                    }
+                    Ok(Some((cursor_of(logged), visible_scope.redact(record))))
+                };
+                let mut failure = None;
+                let pick = |logged: &LoggedRecord| {
+                    contact_at(logged).unwrap_or_else(|error| {
+                        failure = Some(error);
+                        None
+                    })
+                };
+                let page = match is_drill_down {
+                    true => pagination::drill_down_page(&records, &recent, wanted, pick),
+                    false => pagination::read_page(&records, &recent, wanted, pick),
+                };
+                if let Some(error) = failure {
+                    return Err(error);
+                }
+                let (found, mut next) = page?;
+                let later = group_recent_records(found.iter().map(|(_, record)| record), &recent);
+                let (mut contacts, mut last, mut room) = (Vec::new(), None, CHUNK_EVENTS_MAX);
+                for (at, record) in found {
+                    let passed = record.passages.as_ref().map_or(0, |passed| passed.moments);
+                    // The history does not fit, so start the next page with this contact.
+                    if passed as usize > room && last.is_some() {
+                        next = last;
+                        break;
+                    }
+                    contacts.push(full_record_to_wire(
+                        &records, &later, &histories, record, &mut room,
+                    )?);
+                    last = Some(at);
+                }
+                let is_limited = filter.customer.is_some()
+                    || memory.is_some()
+                    || request.arrived_before_ms.is_some();
+                let is_wanted = |contact: &Contact| {
+                    contact.arrived < filter.arrived_before
+                        && filter
+                            .customer
+                            .as_ref()
+                            .is_none_or(|names| has_any(&contact.customers(), names))
+                        && memory.as_ref().is_none_or(|memory| memory.matches_live(contact))
+                };
+                let live = (request.live && is_limited).then(|| {
+                    matching_live_contacts(
+                        board,
+                        scope,
+                        request.consultations,
+                        &histories,
+                        is_wanted,
+                    )
+                });
+                Ok::<_, StorageError>(api::ListRecordsResponse {
+                    freshness: None,
+                    contacts,
+                    next,
+                    incomplete,
+                    deleted_before_ms: deleted.map(|before| before.0),
+                    live: live.transpose()?.unwrap_or_default(),
+                    has_looked: true,
+                })
+            },
+        );
+        let (freshness, page) = scan.await?;
+        let page = page.map_err(pagination::refused)?;
+        Ok(api::ListRecordsResponse { freshness: Some(freshness), ..page })
+    }
+}
+
+/// Groups the recent records of the given contacts by contact id.
+fn group_recent_records<'a, 'b>(
+    contacts: impl Iterator<Item = &'b ContactRecord>,
+    recent: &'a [Arc<LoggedRecord>],
+) -> BTreeMap<ContactId, Vec<&'a LoggedRecord>> {
+    let mut found: BTreeMap<ContactId, Vec<&LoggedRecord>> =
+        contacts.map(|record| (record.contact.clone(), Vec::new())).collect();
+    for logged in recent {
+        if let Some(found) = logged.record.contact().and_then(|id| found.get_mut(id)) {
+            found.push(logged);
+        }
+    }
+    found
+}
+
+/// Encodes a record with its full history and its amendments.
+fn full_record_to_wire(
+    records: &RecordStore,
+    recent: &BTreeMap<ContactId, Vec<&LoggedRecord>>,
+    histories: &HistoryReader<'_>,
+    mut record: ContactRecord,
+    budget: &mut usize,
+) -> Result<api::RecordedContact, StorageError> {
+    histories.complete_history(&mut record, budget)?;
+    let on_disk = records.contact(&record.contact)?;
+    let last = on_disk.last().map(|last| (last.index, last.ordinal));
+    let is_later =
+        |logged: &&LoggedRecord| last.is_none_or(|last| (logged.index, logged.ordinal) > last);
+    let recent = recent.get(&record.contact).into_iter().flatten().copied().filter(is_later);
+    let (mut amendments, mut is_after) = (Vec::new(), false);
+    for logged in on_disk.iter().chain(recent) {
+        match &logged.record {
+            // The id was reused; amendments since the next arrival belong to the newer contact.
+            Record::Contact(next) if is_after => {
+                amendments.retain(|(at, _)| *at < next.arrived);
+                break;
+            }
+            Record::Contact(other) => is_after = other.seq == record.seq,
+            Record::Amendment(amendment) if record.arrived <= logged.timestamp => {
+                match &amendment.what {
+                    // History chunks are returned as part of the history.
+                    Amended::Passage(_) => {}
+                    Amended::WrappedUp(agent) if is_after => {
+                        append_late_wrap_up(&mut record, agent, logged.timestamp);
+                    }
+                    Amended::WrappedUp(_) => {}
+                    _ => amendments.push((logged.timestamp, amendment_to_stored(amendment))),
+                }
+            }
+            _ => {}
+        }
+    }
+    let amendments = amendments.into_iter().map(|(_, amendment)| amendment).collect();
+    Ok(api::RecordedContact { amendments, record: Some(contact_record_to_stored(&record)) })
+}
+
+#[cfg(test)]
+mod tests {
+    use acd::ids::Seq;
+    use acd::record::Amendment;
+    use proto::stored::v1 as stored;
+    use storage::testing::contact;
+
+    use super::*;
+    use crate::api::reads::testing::store_of;
+
+    #[test]
+    fn ratings_stay_with_their_contact_after_id_reuse() {
+        let closed = |seq: u64, arrived: u64| {
+            let (seq, arrived) = (Seq(seq), LogTime(arrived));
+            Record::Contact(Box::new(ContactRecord { seq, arrived, ..contact(1) }))
+        };
+        let rated = |score: u8| {
+            let what = Amended::Csat(score);
+            Record::Amendment(Box::new(Amendment { contact: contact(1).contact, what }))
+        };
+        // The second contact is also rated before it closes.
+        let all = [closed(1, 1_000), rated(10), rated(20), closed(2, 2_500), rated(30)];
+        let logged = (1..).zip(all).map(|(index, record)| {
+            let timestamp = LogTime(1_000 * index);
+            LoggedRecord { index, ordinal: 0, timestamp, record }
+        });
+        let all: Vec<_> = logged.collect();
+        for on_disk in 0..=all.len() {
+            let (_dir, store) = store_of(&all[..on_disk]);
+            let recent: Vec<_> = all[on_disk..].iter().cloned().map(Arc::new).collect();
+            let histories = HistoryReader::new(&store, recent.iter().map(Arc::as_ref));
+            let ratings = |at: usize| {
+                let Record::Contact(record) = &all[at].record else { panic!("{:?}", all[at]) };
+                let later = group_recent_records([&**record].into_iter(), &recent);
+                let mut room = CHUNK_EVENTS_MAX;
+                let wire_record = full_record_to_wire(
+                    &store,
+                    &later,
+                    &histories,
+                    ContactRecord::clone(record),
+                    &mut room,
+                );
+                let score = |amendment: stored::Amendment| match amendment.what {
+                    Some(stored::amendment::What::Csat(score)) => score,
+                    other => panic!("{other:?}"),
+                };
+                wire_record.unwrap().amendments.into_iter().map(score).collect::<Vec<_>>()
+            };
+            assert_eq!((ratings(0), ratings(3)), (vec![10], vec![20, 30]), "{on_disk} on the disk");
+        }
+    }
+
+    #[test]
+    fn list_reports_retention_cutoff_within_its_period() {
+        let day = |days: u64| LogTime(Millis::days(days).0);
+        let (now, contacts) = (day(100).plus(Millis::hours(5)), Some(Millis::days(30)));
+        let keep = Retention { contacts, ..Retention::default() };
+        assert_eq!(deleted_before(day(50), now, keep), Some(day(70)));
+        assert_eq!(deleted_before(day(70), now, keep), None);
+        assert_eq!(
+            deleted_before(LogTime(0), now, keep),
+            None,
+            "an unbounded query covers whatever is retained"
+        );
+        assert_eq!(deleted_before(day(50), now, Retention::default()), None);
+    }
+}

@@ -1,0 +1,301 @@
+//! Finds customers who abandoned and have not reached an agent since, so that they can be called
+//! back.
+//!
+//! Each closed contact costs one index lookup per customer name, usually an id and a phone number.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use acd::board::Board;
+use acd::channel::Channel;
+use acd::customer_id::{canonical, plain};
+use acd::record::{self, ContactRecord, Record};
+use acd::text::Attributes;
+use acd::time::LogTime;
+use storage::StorageError;
+use storage::records::{LoggedRecord, cursor_of};
+
+use super::customers::CustomerLookup;
+
+/// Maximum number of other customers' later contacts that are examined per phone number when
+/// checking whether a customer who abandoned has since reached an agent. A number with more is
+/// assumed to be shared by a company.
+const OTHER_CONTACTS_MAX: usize = 100;
+
+pub(super) struct UnreachedFilter<'a> {
+    customers: CustomerLookup<'a>,
+    /// The centre's state tables, which provide the telephone numbering plans.
+    board: &'a Board,
+    /// Customers with a live contact, keyed by each of their ids and numbers.
+    live_customers: BTreeMap<String, Vec<CustomerIdentifiers>>,
+}
+
+impl<'a> UnreachedFilter<'a> {
+    pub fn new(customers: CustomerLookup<'a>, board: &'a Board) -> Self {
+        let mut live_customers: BTreeMap<String, Vec<CustomerIdentifiers>> = BTreeMap::new();
+        for contact in board.contacts().filter(|contact| contact.consult_of().is_none()) {
+            let names = CustomerIdentifiers::new(
+                board,
+                contact.channel,
+                &contact.attributes,
+                contact.customers(),
+            );
+            for name in names.all() {
+                live_customers.entry(name.clone()).or_default().push(names.clone());
+            }
+        }
+        Self { customers, board, live_customers }
+    }
+
+    /// Returns whether `contact` is its customer's last contact in the search results and no agent
+    /// has answered the customer since.
+    ///
+    /// `is_listed` decides whether another contact is in the results.
+    ///
+    /// # Errors
+    ///
+    /// Returns any error from [`CustomerLookup::any`] or `is_listed`.
+    pub fn matches(
+        &self,
+        logged: &LoggedRecord,
+        contact: &ContactRecord,
+        mut is_listed: impl FnMut(&ContactRecord) -> Result<bool, StorageError>,
+    ) -> Result<bool, StorageError> {
+        // A customer with a withheld number cannot be called back.
+        let Some(customer) = contact.customer() else { return Ok(false) };
+        let mut names = CustomerIdentifiers::of(self.board, contact);
+        // Placeholders such as `anonymous` are shared by all callers who withhold their number.
+        names.numbers.retain(|number| *number == customer || !is_withheld(number));
+        if contact.answered.is_some() || self.is_customer_present(&names) {
+            return Ok(false);
+        }
+        let at = (logged.index, logged.ordinal);
+        for name in names.all() {
+            let mut others = 0;
+            let is_reached = |later: &LoggedRecord| -> Result<bool, StorageError> {
+                let Record::Contact(contact) = &later.record else { return Ok(false) };
+                if (later.index, later.ordinal) <= at || contact.consult_of.is_some() {
+                    return Ok(false);
+                }
+                if !names.is_same_customer(&CustomerIdentifiers::of(self.board, contact)) {
+                    others += 1;
+                    return Ok(others > OTHER_CONTACTS_MAX);
+                }
+                Ok(contact.answered.is_some() || is_listed(contact)?)
+            };
+            let later = logged.timestamp..LogTime(u64::MAX);
+            let has_ended = self.customers.any(name, later, Some(cursor_of(logged)), is_reached)?;
+            if has_ended && others <= OTHER_CONTACTS_MAX {
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    }
+
+    fn is_customer_present(&self, names: &CustomerIdentifiers) -> bool {
+        let mut live = names.all().filter_map(|name| self.live_customers.get(name)).flatten();
+        live.any(|other| names.is_same_customer(other))
+    }
+}
+
+/// The identifiers under which a customer may have been reached.
+#[derive(Clone)]
+struct CustomerIdentifiers {
+    /// Customer ids, each unique to one customer.
+    ids: Vec<String>,
+    /// The originating number or address, and any callback number. These may be shared by a family
+    /// or company.
+    numbers: Vec<String>,
+}
+
+impl CustomerIdentifiers {
+    fn of(board: &Board, contact: &ContactRecord) -> Self {
+        Self::new(board, contact.channel, &contact.attributes, contact.customers())
+    }
+
+    fn new(board: &Board, channel: Channel, attributes: &Attributes, names: Vec<String>) -> Self {
+        let number = if channel == Channel::Outgoing { "to" } else { "from" };
+        // A customer who was promised two callbacks may have left two numbers.
+        let left = attributes.items(|name| name == number || name == "callback");
+        let callback_numbers: Vec<_> = left.map(|(_, value)| canonical(value)).collect();
+        let is_number = |name: &String| callback_numbers.iter().any(|number| number == name);
+        let (numbers, ids): (Vec<String>, _) = names.into_iter().partition(is_number);
+        // Some ingresses omit the `+` before the country code, whereas agents dial it.
+        let abroad = numbers.iter().map(|number| plain(&format!("00{number}")).into_owned());
+        let abroad = abroad.filter(|number| number.starts_with('+'));
+        // Contacts recorded before number normalisation was configured use other forms.
+        let recorded =
+            numbers.iter().flat_map(|number| i18n::numbers::customer_id_variants(board, number));
+        let numbers: BTreeSet<_> = recorded.chain(abroad).collect();
+        Self { ids, numbers: numbers.into_iter().collect() }
+    }
+
+    fn all(&self) -> impl Iterator<Item = &String> {
+        self.ids.iter().chain(&self.numbers)
+    }
+
+    /// Returns whether `self` and `other` identify the same customer. A shared number suffices only
+    /// if at least one of them has no customer id.
+    fn is_same_customer(&self, other: &Self) -> bool {
+        let has_id_of = |one: &Self, other: &Self| one.all().any(|name| other.ids.contains(name));
+        let may_differ = !self.ids.is_empty() && !other.ids.is_empty();
+        has_id_of(self, other)
+            || has_id_of(other, self)
+            || !may_differ && self.numbers.iter().any(|number| other.numbers.contains(number))
+    }
+}
+
+/// Returns whether `number` is a PBX placeholder for a withheld number.
+fn is_withheld(number: &str) -> bool {
+    let number_only = Attributes::default().with_prepended("from", number);
+    number_only.is_ok_and(|number_only| record::customer(Channel::Voice, &number_only).is_none())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use acd::Centre;
+    use acd::ids::SiteId;
+    use acd::record::Outcome;
+    use acd::time::Millis;
+    use proto::api::v1 as api;
+    use proto::stored::v1 as stored;
+    use storage::testing::{contact, chunk_summary, declined_history, history_chunk};
+
+    use super::*;
+    use crate::api::contact_history::HistoryReader;
+    use crate::api::reads::list_position::ListPositions;
+    use crate::api::reads::search::SearchPlan;
+    use crate::api::reads::testing::{board_for_country, store_of};
+
+    #[test]
+    fn customer_answered_under_any_name_is_reached() {
+        use Channel::{Outgoing, Voice};
+        let named = |names: &[(&str, &str)]| {
+            let mut names = names.iter();
+            names.try_fold(Attributes::default(), |all, (name, value)| {
+                all.with_appended(name, value)
+            })
+        };
+        let (id, number) = (("customer", "C-17"), ("from", "0441234567"));
+        let (withheld, left) = (("from", "anonymous"), ("callback", "0671234567"));
+        let board = Centre::new().board();
+        for (gave_up, channel, later, is_same) in [
+            (&[id, number][..], Outgoing, &[("to", "0441234567")][..], true),
+            (&[id, number], Outgoing, &[("to", "0442222222")], false),
+            (&[("from", "380441234567")], Outgoing, &[("to", "+380441234567")], true),
+            (&[id, number], Voice, &[number], true),
+            (&[id, number], Voice, &[number, left, ("callback", "0501234567")], true),
+            (&[id, number], Voice, &[id, ("from", "0442222222")], true),
+            // This name did not fit into the attributes.
+            (&[id, number], Voice, &[("customer", "4711")], true),
+            (&[id, withheld, left], Outgoing, &[("to", "0671234567")], true),
+            (&[id, withheld], Voice, &[("customer", "C-18"), withheld], false),
+            // Two customers share a number.
+            (&[id, number], Voice, &[("customer", "C-18"), number], false),
+        ] {
+            for (on_disk, is_answered) in [(0, true), (2, true), (0, false)] {
+                let gave_up = ContactRecord {
+                    outcome: Outcome::Abandoned,
+                    attributes: named(gave_up).unwrap(),
+                    about: named(&[("customer", "4711")]).unwrap(),
+                    ..contact(1)
+                };
+                let later = ContactRecord {
+                    channel,
+                    answered: is_answered.then_some(LogTime(2_000)),
+                    attributes: named(later).unwrap(),
+                    ..contact(2)
+                };
+                let logged = (1..).zip([&gave_up, &later]).map(|(index, record)| {
+                    let (timestamp, record) = (LogTime(1_000 * index), Box::new(record.clone()));
+                    LoggedRecord { index, ordinal: 0, timestamp, record: Record::Contact(record) }
+                });
+                let all: Vec<_> = logged.collect();
+                let (_dir, store) = store_of(&all[..on_disk]);
+                let recent: Vec<_> = all[on_disk..].iter().cloned().map(Arc::new).collect();
+                let customers = CustomerLookup::new(&store, &recent);
+                let unreached =
+                    UnreachedFilter { customers, board: &board, live_customers: BTreeMap::new() };
+                let is_unreached = unreached.matches(&all[0], &gave_up, |_| Ok(false)).unwrap();
+                let (before, after) = (gave_up.customers(), later.customers());
+                let is_expected = !(is_same && is_answered);
+                assert_eq!(is_unreached, is_expected, "{before:?}, {after:?}, {on_disk} on disk");
+            }
+        }
+    }
+
+    #[test]
+    fn normalised_number_matches_earlier_national_form() {
+        let call = |n: u64, channel: Channel, (name, number): (&str, &str)| ContactRecord {
+            channel,
+            answered: (channel == Channel::Outgoing).then_some(LogTime(2_000)),
+            attributes: Attributes::default().with_prepended(name, number).unwrap(),
+            ..contact(n)
+        };
+        let all = [
+            call(1, Channel::Voice, ("from", "0441234567")),
+            call(2, Channel::Outgoing, ("to", "+380441234567")),
+        ];
+        let logged = (1..).zip(&all).map(|(index, record)| {
+            let (timestamp, record) = (LogTime(1_000 * index), Box::new(record.clone()));
+            Arc::new(LoggedRecord { index, ordinal: 0, timestamp, record: Record::Contact(record) })
+        });
+        let recent: Vec<_> = logged.collect();
+        let (_dir, store) = store_of(&[]);
+        for (board, is_listed) in [(Centre::new().board(), true), (board_for_country("380"), false)]
+        {
+            let customers = CustomerLookup::new(&store, &recent);
+            let unreached =
+                UnreachedFilter { customers, board: &board, live_customers: BTreeMap::new() };
+            let matches = unreached.matches(&recent[0], &all[0], |_| Ok(false)).unwrap();
+            assert_eq!(matches, is_listed);
+        }
+    }
+
+    #[test]
+    fn repeat_caller_matched_via_history_chunk_is_listed_once() {
+        let abandoned = |n: u64, site: &str| ContactRecord {
+            site: SiteId::new(site).unwrap(),
+            outcome: Outcome::Abandoned,
+            attributes: Attributes::default().with_prepended("from", "+380441234567").unwrap(),
+            ..contact(n)
+        };
+        let later = ContactRecord { passages: chunk_summary(2), ..abandoned(2, "kyiv") };
+        let all = [
+            Record::Contact(Box::new(abandoned(1, "lviv"))),
+            history_chunk(&later, 0, declined_history(Millis(10))),
+            Record::Contact(Box::new(later)),
+        ];
+        let logged = (1..).zip(all).map(|(index, record)| {
+            let timestamp = LogTime(1_000 * index);
+            LoggedRecord { index, ordinal: 0, timestamp, record }
+        });
+        let all: Vec<_> = logged.collect();
+        let request = api::ListRecordsRequest {
+            site: Some("lviv".to_owned()),
+            outcomes: vec![stored::Outcome::Abandoned.into()],
+            ..api::ListRecordsRequest::default()
+        };
+        let SearchPlan { filter, by, .. } = SearchPlan::parse(&request).unwrap();
+        let board = Centre::new().board();
+        for on_disk in 0..=all.len() {
+            let (_dir, store) = store_of(&all[..on_disk]);
+            let recent: Vec<_> = all[on_disk..].iter().cloned().map(Arc::new).collect();
+            let histories = HistoryReader::new(&store, recent.iter().map(Arc::as_ref));
+            let mut places = ListPositions::new(&store, &recent, &histories, &filter, false, &by);
+            let customers = CustomerLookup::new(&store, &recent);
+            let unreached =
+                UnreachedFilter { customers, board: &board, live_customers: BTreeMap::new() };
+            let mut listed = Vec::new();
+            for logged in &all {
+                let Some(own) = places.contact_at(logged).unwrap() else { continue };
+                let Record::Contact(record) = &own.record else { panic!("{own:?}") };
+                if unreached.matches(&own, record, |other| places.check_listed(other)).unwrap() {
+                    listed.push(record.contact.to_string());
+                }
+            }
+            assert_eq!(listed, ["call-2"], "{on_disk} on the disk");
+        }
+    }
+}

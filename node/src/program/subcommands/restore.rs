@@ -1,0 +1,121 @@
+//! `quorumcall node restore`.
+
+use std::io::{self, ErrorKind};
+use std::path::Path;
+use std::process::ExitCode;
+
+use i18n::tr;
+use proto::files;
+use rand::RngExt;
+
+use crate::backup::{BackupError, Passphrase, Request, restore as restore_backup};
+use crate::environment::{SystemClock, WallClock};
+use crate::bootstrap::{CertificateValidities, OPERATOR_FILE};
+use crate::identity::{CertificateAuthority, Validity};
+use super::{RestoreArguments, erased_list};
+use super::check::format_time;
+use super::failure::Failure;
+use super::init::address;
+use super::output::{detail, say};
+use super::owner::check_owner;
+use super::run::build_runtime;
+
+/// Creates a new node's data directory from a backup.
+pub fn restore(arguments: &RestoreArguments) -> ExitCode {
+    match try_restore(arguments) {
+        Ok(()) => ExitCode::SUCCESS,
+        Err(failure) => failure.report(),
+    }
+}
+
+fn read_passphrase(path: &Path) -> Result<Passphrase, BackupError> {
+    match files::open(path).and_then(proto::passphrase::read_line) {
+        Ok(line) => Passphrase::new(&line),
+        Err(error) if error.kind() == ErrorKind::InvalidData => {
+            let what = tr!("passphrase-file-encoding").into();
+            Err(BackupError::Passphrase { what })
+        }
+        Err(error) => Err(BackupError::File { path: path.to_owned(), error }),
+    }
+}
+
+fn try_restore(arguments: &RestoreArguments) -> Result<(), Failure> {
+    let RestoreArguments {
+        file,
+        site,
+        listen,
+        data,
+        address: advertised,
+        profile,
+        passphrase_file,
+        authority,
+        new_authority,
+        admin,
+        erased,
+        reason,
+    } = arguments;
+    check_owner(data)?;
+    let inputs = [passphrase_file, authority, erased].into_iter().flatten().chain([file]);
+    let from_stdin = inputs.filter(|path| files::is_stdin(path)).count();
+    if from_stdin > 1 {
+        let error = io::Error::other(tr!("stdin-used-twice-cause"));
+        return Err(BackupError::File { path: "-".into(), error }.into());
+    }
+    let erased = match erased {
+        // Prompt only if standard input is unused, or the passphrase could be read as the answer.
+        None if from_stdin == 0 => erased_list::prompt_for_path()?,
+        given => given.clone(),
+    };
+    if erased.is_none() {
+        eprintln!("{}", tr!("restore-no-erased-list-warning"));
+    }
+    let mut rng = rand::rng();
+    let now_ms = SystemClock.now_ms();
+    let request = Request {
+        file: file.clone(),
+        data_dir: data.clone(),
+        site: site.clone(),
+        listen: listen.clone(),
+        address: address(listen, advertised.as_ref())?,
+        profile: *profile,
+        passphrase: passphrase_file.as_deref().map(read_passphrase).transpose()?,
+        ca: authority.as_deref().map(CertificateAuthority::load).transpose()?,
+        new_ca: *new_authority,
+        admin: admin.clone(),
+        validity: CertificateValidities {
+            nodes: Validity::for_node(now_ms),
+            long_lived: Validity::long_lived(now_ms),
+        },
+        // Set the top bit, because a cluster's first epoch is a small number.
+        random_ids: (rng.random(), rng.random::<u64>() | 1 << 63, rng.random()),
+        reason: reason.clone(),
+        erased: erased.as_deref().map(erased_list::read).transpose()?.unwrap_or_default(),
+    };
+    let restored = build_runtime(None)?.block_on(restore_backup(request, &mut rng))?;
+    let (name, id, node) = (&restored.name, restored.cluster, restored.node.0);
+    let (data, taken) = (data.display(), format_time(restored.taken_ms));
+    say(&tr!("restore-succeeded", name, id, node, site));
+    let (entry, hash) = (restored.last_index, format!("{:032x}", restored.state_hash));
+    detail(&tr!("restore-state-summary", entry, hash));
+    detail(&tr!("restore-record-files", count = restored.segments));
+    detail(&tr!("recover-start-hint", data));
+    if erased.is_none() {
+        detail(&tr!("restore-erased-customers-warning", taken));
+        detail(tr!("restore-erase-again"));
+    }
+    match restored.operator {
+        None => {
+            detail(tr!("restore-identities-valid"));
+            detail(&tr!("restore-revocations-lost", taken));
+        }
+        Some(admin) => {
+            detail(tr!("restore-new-ca-warning"));
+            let file = format!("{data}/{OPERATOR_FILE}");
+            detail(&tr!("restore-admin-identity", file, admin));
+        }
+    }
+    detail(tr!("restore-add-sites"));
+    detail(tr!("restore-old-nodes-rejected"));
+    detail(tr!("restore-old-nodes-rejoin"));
+    Ok(())
+}
