@@ -11,10 +11,10 @@ use node::api::{ReadsService, Viewer};
 use node::config::Profile;
 use node::daemon::Daemon;
 use node::environment::{RealDisk, SystemClock, TcpAcceptor, WallClock};
-use node::founding::{CertificateValidities, ClusterPlan, NewCluster, PlannedNode};
+use node::bootstrap::{CertificateValidities, ClusterPlan, NewCluster, PlannedNode};
 use node::identity::Validity;
 use node::setup::NodeSetup;
-use node::storage::records::{MemoryIndex, RecordStore};
+use storage::records::{MemoryIndex, RecordStore};
 use openraft_rt::AsyncRuntime;
 
 /// Timeout for detecting a hung test.

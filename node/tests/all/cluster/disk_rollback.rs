@@ -5,7 +5,7 @@ use std::path::Path;
 
 use node::daemon::Daemon;
 use node::environment::{SystemClock, TcpAcceptor, WallClock};
-use node::founding::CONFIG_FILE;
+use node::bootstrap::CONFIG_FILE;
 use node::setup::NodeSetup;
 
 use crate::common::*;

@@ -9,7 +9,7 @@ use acd::command::{ClusterCommand, Command};
 use acd::ids::NodeId;
 use node::config::{NodeConfig, Profile};
 use node::explain::Explain;
-use node::founding::{BootstrapConfig, BootstrapError, ClusterPlan, NewCluster};
+use node::bootstrap::{BootstrapConfig, BootstrapError, ClusterPlan, NewCluster};
 use node::identity::{CertificateAuthority, Identity, KeyKind, Validity};
 use node::setup::{NodeSetup, SetupError};
 use rand::SeedableRng;
@@ -163,7 +163,7 @@ fn started_node_does_not_bootstrap_again() {
     let own = dir.path().join("node-1");
     assert!(NodeSetup::load(&own, NOW_MS).unwrap().bootstrap.is_some());
     for _ in 0..2 {
-        node::founding::mark_complete(&own).unwrap();
+        node::bootstrap::mark_complete(&own).unwrap();
         assert_eq!(NodeSetup::load(&own, NOW_MS).unwrap().bootstrap, None);
     }
     assert!(own.join("founding.done.toml").is_file());

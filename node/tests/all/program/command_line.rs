@@ -65,7 +65,7 @@ fn bootstrapped_node_runs_until_signalled() {
         let mut log = BufReader::new(node.stderr.take().unwrap());
         let mut line = String::new();
         log.read_line(&mut line).unwrap();
-        assert!(line.contains("\"the node listens\"") && line.starts_with('{'), "{line}");
+        assert!(line.contains("\"node is listening\"") && line.starts_with('{'), "{line}");
 
         #[cfg(target_os = "linux")]
         {
@@ -117,7 +117,7 @@ fn repeated_join_rejects_changed_arguments_and_prints_only_json() {
     // A bootstrapped node's directory is complete once the node has run.
     let mut node = start(dir.path(), &[]);
     let mut log = BufReader::new(node.stderr.take().unwrap()).lines();
-    assert!(log.any(|line| line.unwrap().contains("the node runs")));
+    assert!(log.any(|line| line.unwrap().contains("node is running")));
     node.kill().unwrap();
     node.wait().unwrap();
 
@@ -273,7 +273,7 @@ fn node_runs_while_log_output_is_blocked() {
     scrape(stream);
 
     let (mut log, mut printed) = (BufReader::new(log), String::new());
-    while !printed.contains("the node runs") {
+    while !printed.contains("node is running") {
         assert_ne!(
             log.read_line(&mut printed).unwrap(),
             0,
@@ -281,7 +281,7 @@ fn node_runs_while_log_output_is_blocked() {
             printed.trim()
         );
     }
-    assert!(printed.contains("the node listens"), "{}", printed.trim());
+    assert!(printed.contains("node is listening"), "{}", printed.trim());
     let pid = node.id().to_string();
     assert!(Command::new("kill").args(["-s", "TERM", &pid]).status().unwrap().success());
     assert_eq!(node.wait().unwrap().code(), Some(0));
@@ -412,7 +412,7 @@ fn expired_node_certificate_is_reissued_or_self_renewed() {
     let mut node = start(dir.path(), &[]);
     let mut log = BufReader::new(node.stderr.take().unwrap());
     let mut printed = String::new();
-    while !printed.contains("the node listens") {
+    while !printed.contains("node is listening") {
         assert_ne!(log.read_line(&mut printed).unwrap(), 0, "the process exited: {printed}");
     }
     assert!(printed.contains("renewed the node certificate"), "{printed}");

@@ -116,7 +116,7 @@ async fn lagging_node_catches_up_by_snapshot_with_all_records() {
 /// Returns the last log index covered by a node's records, and the records' log positions. Asserts
 /// that there are no gaps.
 fn records(data: &Path) -> (u64, Vec<(u64, u32)>) {
-    use node::storage::records::{MemoryIndex, RecordStore};
+    use storage::records::{MemoryIndex, RecordStore};
     let disk = Arc::new(node::environment::RealDisk::new(data));
     let store = RecordStore::open(disk, Box::new(MemoryIndex::default())).unwrap();
     assert_eq!(store.missing(), []);

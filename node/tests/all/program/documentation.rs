@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 
 use node::config::{EventSettings, Limits, LogSettings, MetricsSettings, NodeConfig, Profile};
-use node::founding::ClusterPlan;
+use node::bootstrap::ClusterPlan;
 
 fn page(name: &str) -> String {
     fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs").join(name)).unwrap()
