@@ -1,5 +1,4 @@
-//! Cached results of `before-release` and `.ci/steady` are valid only for the files that they
-//! tested.
+//! Cached results of `before-release` are valid only for the files that it tested.
 
 use std::fs;
 use std::path::Path;

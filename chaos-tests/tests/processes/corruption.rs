@@ -7,7 +7,7 @@ use std::time::Instant;
 
 use acd::time::LogTime;
 use node::environment::RealDisk;
-use node::storage::records::{
+use storage::records::{
     PAGE_MAX, RecordQuery, RecordStore, SORTED_INDEX_DIR, SearchKey, SortedIndex,
 };
 use test_support::ClusterPermit;
@@ -184,7 +184,7 @@ async fn damaged_data_is_rejected_or_repaired() {
     for per_mille in [0, 500, 1_000] {
         let index = list_files(&node.reset_data_dir().join(SORTED_INDEX_DIR), ".index").remove(0);
         flip_bit(&index, per_mille);
-        node.assert_starts("the node runs").await;
+        node.assert_starts("node is running").await;
         let (found, existing) = count_records(&node.cluster.data_path(1));
         assert_eq!(found, existing, "{per_mille}");
     }
@@ -267,8 +267,8 @@ async fn missing_segment_is_fetched_from_peer() {
     assert!(segments.len() >= 3, "{segments:?}");
     let range = segment_range(&segments[1]);
     let read = |data: PathBuf| {
-        let index = Box::new(node::storage::records::MemoryIndex::default());
-        let store = node::storage::RecordStore::open(Arc::new(RealDisk::new(&data)), index);
+        let index = Box::new(storage::records::MemoryIndex::default());
+        let store = storage::RecordStore::open(Arc::new(RealDisk::new(&data)), index);
         store.expect("records").records(range.clone()).expect("the records are readable")
     };
     let before = read(cluster.data_path(1));

@@ -71,7 +71,7 @@ fn stop_all(cluster: &mut Cluster, last_acknowledged: u64) -> Vec<StoppedState> 
         assert!(Instant::now() < deadline, "a node does not catch up: {stopped:?}");
         for node in cluster.nodes() {
             cluster.start(node);
-            cluster.wait_for_log(node, "the node runs");
+            cluster.wait_for_log(node, "node is running");
         }
         // Wait for a leader to be elected and the followers to catch up.
         std::thread::sleep(100 * POLL_INTERVAL);

@@ -13,10 +13,10 @@ use acd::record::{ContactRecord, Record};
 use acd::snapshot::Restorer;
 use node::environment::RealDisk;
 use node::raft::Payload;
-use node::storage::records::{MemoryIndex, RecordStore};
-use node::storage::{FileLog, LogSettings, SnapshotStore, StorageError};
 use openraft::storage::{RaftLogReader, RaftLogStorage};
 use openraft_rt_tokio::TokioRuntime;
+use storage::records::{MemoryIndex, RecordStore};
+use storage::{FileLog, LogSettings, SnapshotStore, StorageError};
 
 /// The last log indexes stored in a node's snapshot and in its log.
 #[derive(Clone, Copy, Debug)]

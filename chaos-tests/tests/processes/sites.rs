@@ -6,7 +6,7 @@ use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use chaos_tests::layer1::SeedOutcome;
-use chaos_tests::layer2::failover::{self, FailoverTimes, LossKind};
+use chaos_tests::layer2::failover::{self, LossKind};
 use chaos_tests::layer2::{self, Settings};
 use test_support::ClusterPermit;
 
@@ -33,14 +33,11 @@ fn invariants_hold_under_faults_at_leaders_site() {
     assert!(outcome.report.faults.values().sum::<u64>() > 0, "no error occurred");
 }
 
-/// Checks that a frozen site fails over within 15 s.
-///
-/// Desktops spend 8 s of that waiting for their local nodes. The rest is processing, which takes
-/// longer on a machine where the initial logins were slow. Background load only adds time, so the
-/// best of three runs counts.
+/// Checks that every agent of a frozen site gets a call through another site. The benchmark
+/// `chaos-tests --layer 2 --failover N --how freeze` measures how long this takes.
 #[test]
-#[ignore = "it measures a time: `chaos-tests/before-release` runs it"]
-fn frozen_site_fails_over_within_15_s() {
+#[ignore = "slow: `chaos-tests/before-release` runs it"]
+fn agents_of_frozen_site_fail_over() {
     let _addresses = ADDRESS_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
     let _turn = ClusterPermit::acquire_loaded();
     let settings = failover::Settings {
@@ -52,13 +49,8 @@ fn frozen_site_fails_over_within_15_s() {
         history_dir: None,
         binary: None,
     };
-    let is_in_time = |_| {
-        let (measured, outcome) = failover::measure(&settings).expect("the cluster bootstraps");
-        println!("{measured:?}");
-        check(&outcome);
-        let FailoverTimes { its_agents_ms, logged_in_ms, .. } = measured.times;
-        let [Some(took)] = its_agents_ms[..] else { panic!("not all agents have had a call") };
-        took < 15_000.max(8_000 + 3 * logged_in_ms)
-    };
-    assert!((0..3).any(is_in_time), "no attempt met the time limit");
+    let (measured, outcome) = failover::measure(&settings).expect("the cluster bootstraps");
+    check(&outcome);
+    let have_all_had_calls = matches!(measured.times.its_agents_ms[..], [Some(_)]);
+    assert!(have_all_had_calls, "not all agents have had a call: {measured:?}");
 }

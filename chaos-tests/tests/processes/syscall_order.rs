@@ -1,5 +1,4 @@
-//! Checks the order of the daemon's system calls with `strace`. The test is skipped if `strace` is
-//! missing or not permitted to trace.
+//! Checks the order of the daemon's system calls with `strace`.
 
 use std::fs;
 use std::process::Command;
@@ -8,7 +7,7 @@ use acd::command::ConfigCommand;
 use acd::ids::{PrincipalId, SkillId};
 use acd::text::Label;
 use node::submit::Answer;
-use test_support::{ClusterPermit, skip};
+use test_support::ClusterPermit;
 
 use crate::client::Clients;
 use crate::cluster::{ADMIN, Cluster};
@@ -69,6 +68,7 @@ fn calls(trace: &str) -> Vec<Syscall> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn reply_is_sent_only_after_log_sync() {
+    test_support::require_program("strace", "strace");
     let _turn = ClusterPermit::acquire_loaded();
     let mut cluster = Cluster::bootstrap_with(1, "");
     let trace = cluster.bootstrap_path().join("strace.out");
@@ -83,13 +83,11 @@ async fn reply_is_sent_only_after_log_sync() {
         // Otherwise the daemon re-executes itself, which only lengthens the trace.
         .env("MIMALLOC_ALLOW_THP", "0")
         .stderr(cluster.log_file(1))
-        .spawn();
-    let Ok(traced) = traced else { return skip("there is no strace") };
+        .spawn()
+        .expect("strace starts");
     cluster.register_process(1, traced);
     let may_trace = tokio::task::block_in_place(|| cluster.wait_for_startup(1));
-    if !may_trace {
-        return skip(format_args!("strace cannot trace here: {}", cluster.log(1)));
-    }
+    assert!(may_trace, "this test needs permission to use ptrace: {}", cluster.log(1));
     cluster.wait_for_log(1, "cluster bootstrap complete");
     let clients = Clients::for_cluster(&cluster);
     let operator = PrincipalId::new(ADMIN).expect("a valid name");

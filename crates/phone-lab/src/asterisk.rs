@@ -53,19 +53,9 @@ const EMPTY_FILES: [&str; 9] = [
     "websocket_client.conf",
 ];
 
-/// Returns the reason why Asterisk is unavailable on this machine, if it is.
-pub(crate) fn unavailable_reason() -> Option<String> {
-    let root = root();
-    (!root.exists()).then(|| format!("there is no {}: .ci/install gets it", root.display()))
-}
-
-/// Returns the reason that `.ci/install` recorded if Debian currently ships no Asterisk.
-pub(crate) fn missing_package_reason() -> Option<String> {
-    fs::read_to_string(root().with_extension("missing")).ok()
-}
-
+/// Returns the directory into which Asterisk is unpacked. Panics if it is missing.
 fn root() -> PathBuf {
-    test_support::cache_dir().join("asterisk")
+    test_support::require_cached("asterisk")
 }
 
 /// Extracts the configuration sections of Asterisk's XML documentation, without which modules do

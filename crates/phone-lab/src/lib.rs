@@ -50,28 +50,13 @@ pub use asterisk::{Asterisk, Config};
 pub use audio::recorded_voices;
 pub use phone::{AutoResponse, BusyLamp, Call, CallEnd, Dial, Phone};
 
-/// Runs the calling test in its own network namespace ([`network::run_isolated`]) if Asterisk is
-/// installed, and skips it otherwise.
+/// Runs the calling test, which starts Asterisk, in its own network namespace
+/// ([`network::run_isolated`]).
 ///
 /// # Panics
 ///
-/// Panics if the test fails, or if `CI` is set and Asterisk is missing although Debian ships it.
+/// Panics if the test fails, or if Asterisk is not installed.
 pub fn with_asterisk<F: AsyncFnOnce()>(test: F) {
-    if has_asterisk() {
-        network::run_isolated(test);
-    }
-}
-
-/// Returns whether Asterisk is installed, and reports a skip if it is not.
-///
-/// # Panics
-///
-/// Panics if `CI` is set and Asterisk is missing although Debian ships it.
-pub fn has_asterisk() -> bool {
-    let Some(missing) = asterisk::unavailable_reason() else { return true };
-    match asterisk::missing_package_reason() {
-        Some(reason) => test_support::skip_even_in_ci(reason.trim()),
-        None => test_support::skip(missing),
-    }
-    false
+    test_support::require_cached("asterisk");
+    network::run_isolated(test);
 }

@@ -4,7 +4,6 @@
 //! would collide. The test binary therefore re-executes itself for a single test in new Linux
 //! network and PID namespaces (`unshare`). Every process that the test starts ends with it.
 
-use std::any::type_name;
 use std::env;
 use std::ffi::OsStr;
 use std::fs;
@@ -85,48 +84,22 @@ fn nft(rules: &str) {
     assert!(done.status.success(), "{}", String::from_utf8_lossy(&done.stderr));
 }
 
-/// Returns the reason why this machine cannot give a test its own network namespace, or `None` if
-/// it can.
-fn unavailable_reason() -> Option<String> {
-    match command("true").output() {
-        Ok(output) if output.status.success() => None,
-        Ok(output) => {
-            let why = String::from_utf8_lossy(&output.stderr);
-            Some(format!("no network of its own for a test: {}", why.trim()))
-        }
-        Err(error) => Some(format!("no setpriv: {error}")),
-    }
-}
-
-/// Runs the calling test in its own network namespace, or reports a skip if that is impossible.
+/// Runs the calling test in its own network namespace.
 ///
 /// # Panics
 ///
-/// Panics if the test fails, or if the closure is not defined in the test function itself.
+/// Panics if the test fails, if it cannot create a namespace, or if the closure is not defined in
+/// the test function itself.
 pub fn run_isolated<F: AsyncFnOnce()>(test: F) {
     if env::var_os(IN_NAMESPACE_ENV).is_some() {
         let runtime =
             tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build();
         return runtime.expect("threads").block_on(test());
     }
-    if let Some(obstacle) = unavailable_reason() {
-        return test_support::skip(obstacle);
-    }
+    test_support::require_root("create a network namespace");
+    test_support::require_program("setpriv", "util-linux");
+    test_support::require_program("ip", "iproute2");
     let _turn = test_support::ClusterPermit::acquire_idle();
-    // The type name is `program::module::name::{{closure}}`, and the test name is `module::name`.
-    let closure = type_name::<F>();
-    let name = closure.split_once("::").map_or(closure, |(_, name)| name);
-    let name = name.split("::{{").next().unwrap_or(name);
     let program = env::current_exe().expect("the current executable's path");
-    let run = command(program)
-        .args([name, "--exact", "--include-ignored", "--nocapture"])
-        .env(IN_NAMESPACE_ENV, "1")
-        .output()
-        .expect("the binary started a moment ago");
-    let (stdout, errors) =
-        (String::from_utf8_lossy(&run.stdout), String::from_utf8_lossy(&run.stderr));
-    print!("{stdout}");
-    eprint!("{errors}");
-    assert!(run.status.success(), "{name} failed in its network namespace: see above");
-    assert!(stdout.contains(" 1 passed"), "{name} is not a test in this binary");
+    test_support::rerun_test::<F>(command(program).env(IN_NAMESPACE_ENV, "1"));
 }

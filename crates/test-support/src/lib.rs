@@ -1,8 +1,11 @@
 //! Test utilities shared by several crates.
 
+mod http_head;
 mod output_watch;
 mod permit;
 mod ports;
+mod prerequisites;
+mod rerun;
 mod runs;
 mod stalled_output;
 mod texts;
@@ -10,16 +13,17 @@ mod texts;
 use std::env;
 use std::fmt::Display;
 use std::fs;
-use std::io::{self, Write};
-use std::path::{Path, PathBuf};
 use std::thread;
 use std::time::{Duration, Instant};
 
 use acd::ids::PrincipalId;
 use acd::text::Label;
+pub use http_head::read_http_head;
 pub use output_watch::watch_output;
 pub use permit::ClusterPermit;
 pub use ports::address;
+pub use prerequisites::{cache_dir, require_cached, require_program, require_root};
+pub use rerun::rerun_test;
 pub use runs::{file, folder, lock_resource};
 pub use stalled_output::stalled_socket_pair;
 pub use texts::arbitrary_text;
@@ -52,37 +56,13 @@ pub fn back_off(started: Instant) {
     thread::sleep(pause.clamp(Duration::from_millis(100), Duration::from_secs(1)));
 }
 
-/// Returns the cache directory for expensive artefacts, shared by all checkouts on this machine.
+/// Fails the current test, because a prerequisite is missing.
 ///
 /// # Panics
 ///
-/// Panics if there is no home directory.
-pub fn cache_dir() -> PathBuf {
-    let cache = env::var_os("XDG_CACHE_HOME").map(PathBuf::from).unwrap_or_else(|| {
-        Path::new(&env::var_os("HOME").expect("a home directory")).join(".cache")
-    });
-    cache.join("quorumcall")
-}
-
-/// Reports that the current test is skipped, and why.
-///
-/// # Panics
-///
-/// Panics if `CI` is set, because `.ci/run` installs every program that tests need.
+/// Always panics.
 pub fn skip(reason: impl Display) {
-    assert!(env::var_os("CI").is_none(), "no test may be skipped in CI: {reason}");
-    skip_even_in_ci(reason);
-}
-
-/// Reports that the current test is skipped because its prerequisite is not available anywhere.
-/// Unlike `skip`, does not panic in CI.
-pub fn skip_even_in_ci(reason: impl Display) {
-    let thread = thread::current();
-    // With a single test thread, tests run on the main thread.
-    let test = thread.name().filter(|name| *name != "main").unwrap_or("a test");
-    // Write directly, because the harness captures `eprintln!` in passing tests. This fails only if
-    // stderr is closed.
-    let _ = writeln!(io::stderr(), "skipped: {test}: {reason}");
+    panic!("{reason}");
 }
 
 /// A synthetic call log: three days at a small bank with eight agents.
@@ -100,42 +80,5 @@ pub fn load_call_log() -> Vec<u8> {
     match env::var_os("QUORUMCALL_CALLS") {
         Some(path) => fs::read(path).expect("the file named by QUORUMCALL_CALLS is readable"),
         None => CALL_LOG.into(),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use std::process::{Command, Output};
-
-    use super::*;
-
-    #[test]
-    #[ignore = "the test below runs it"]
-    fn requires_a_missing_program() {
-        skip("there is no such program");
-    }
-
-    /// Runs a test that calls `skip` in a child process, and returns its output. `ci` is the value
-    /// of the `CI` environment variable, if any.
-    fn run_skipping_test(ci: Option<&str>) -> Output {
-        let mut tests = Command::new(env::current_exe().expect("the current executable's path"));
-        tests.args([
-            "--exact",
-            "tests::requires_a_missing_program",
-            "--ignored",
-            "--test-threads=2",
-        ]);
-        tests.env_remove("CI").env_remove("RUST_TEST_NOCAPTURE").envs(ci.map(|ci| ("CI", ci)));
-        tests.output().expect("the process starts")
-    }
-
-    #[test]
-    fn skipped_test_prints_notice_and_fails_in_ci() {
-        let skipped = run_skipping_test(None);
-        let stderr = String::from_utf8_lossy(&skipped.stderr);
-        let line = "skipped: tests::requires_a_missing_program: there is no such program\n";
-        assert!(skipped.status.success() && stderr.contains(line), "{skipped:?}");
-        let in_ci = run_skipping_test(Some("true"));
-        assert!(!in_ci.status.success(), "{in_ci:?}");
     }
 }

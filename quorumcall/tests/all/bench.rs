@@ -165,13 +165,10 @@ fn existing_cluster_accepts_bench_but_not_replay() {
 #[test]
 fn etcd_is_measured_with_same_client() {
     let _turn = ClusterPermit::acquire_idle();
-    let etcd = Path::new("/usr/bin/etcd");
-    if !etcd.exists() {
-        return test_support::skip(format_args!("there is no {}", etcd.display()));
-    }
+    test_support::require_program("etcd", "etcd-server");
     let [client, peer] = [reserve_address(), reserve_address()];
     let dir = test_support::folder(env!("CARGO_TARGET_TMPDIR"), "etcd").join("data");
-    let mut command = Command::new(etcd);
+    let mut command = Command::new("etcd");
     command.arg("--data-dir").arg(&dir);
     command.arg("--listen-client-urls").arg(format!("http://{client}"));
     command.arg("--advertise-client-urls").arg(format!("http://{client}"));

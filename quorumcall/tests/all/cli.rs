@@ -39,7 +39,7 @@ fn printed_centre_is_valid_centre_file() {
     let log = write_temp_file("printed-centre.tsv", LOG);
     let output = replay(&log, &["--print-centre", "--cities", "odesa"]);
     assert_eq!(output.status.code(), Some(0), "{}", text(&output.stderr));
-    let centre = admin_tui::centre_file::CentreFile::parse(text(&output.stdout)).expect("readable");
+    let centre = centre_file::CentreFile::parse(text(&output.stdout)).expect("readable");
     let agents: Vec<_> = centre.agents.iter().map(|agent| agent.id.0.as_str()).collect();
     assert_eq!((agents, centre.sites.len(), centre.queues.len()), (vec!["dorit"], 1, 2));
     assert_eq!(replay(&log, &["--print-centre", "--cities", "odesa"]).stdout, output.stdout);

@@ -220,8 +220,8 @@ fn under_cpu_load<T>(work: impl FnOnce() -> T) -> T {
 }
 
 #[test]
-#[ignore = "it takes every processor for half a minute: `chaos-tests/before-release` has them"]
-fn beside_a_build_failover_is_narrated() {
+#[ignore = "saturates every core: `chaos-tests/before-release` runs it"]
+fn failover_is_reported_under_cpu_load() {
     let _turn = ClusterPermit::acquire_loaded();
     let strikes = ["--headless", "--quiet", "--kill", "leader@10s", "--restore", "leader@20s"];
     let output = under_cpu_load(|| demo(&strikes));

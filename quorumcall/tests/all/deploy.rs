@@ -6,7 +6,7 @@ use acd::command::{ClusterCommand, Submission};
 use acd::ids::{PrincipalId, SiteId};
 use acd::text::Label;
 use acd::time::LogTime;
-use admin_tui::centre_file::CentreFile;
+use centre_file::CentreFile;
 
 const SAMPLE: &str = include_str!("../../../deploy/centre.toml");
 /// The fixed current time for the tests: 2027-02-01T10:00:00Z.

@@ -158,10 +158,9 @@ fn wait_until(description: &str, mut condition: impl FnMut() -> bool) {
 #[test]
 fn http_and_web_app_guides_work_as_documented() {
     for program in ["bash", "curl", "python3"] {
-        if Command::new(program).arg("--version").output().is_err() {
-            return test_support::skip(format_args!("{program} is not on this machine"));
-        }
+        test_support::require_program(program, program);
     }
+    Browser::require();
     let _turn = ClusterPermit::acquire_idle();
     let dir = test_support::folder(env!("CARGO_TARGET_TMPDIR"), "guides");
     let (node, gateway, pages) = (reserve_address(), reserve_address(), reserve_address());
@@ -269,12 +268,10 @@ fn http_and_web_app_guides_work_as_documented() {
     assert!(key.starts_with("qc_"), "{key}");
     let wall = guide.take_block("chromium --kiosk");
     let wall = wall.replace("https://kyiv.desk.example:8443", &format!("http://{pages}"));
-    if Browser::is_installed() {
-        // Chromium does not start as root with the sandbox enabled.
-        let sandbox = if geteuid().is_root() { " --no-sandbox" } else { "" };
-        let page = shell.run(&wall.replace("chromium", &format!("{CHROMIUM}{sandbox}")));
-        assert!(page.contains("<title>Quorumcall</title>"), "{page}");
-    }
+    // Chromium does not start as root with the sandbox enabled.
+    let sandbox = if geteuid().is_root() { " --no-sandbox" } else { "" };
+    let page = shell.run(&wall.replace("chromium", &format!("{CHROMIUM}{sandbox}")));
+    assert!(page.contains("<title>Quorumcall</title>"), "{page}");
     for systemd in ["quorumcall identity issue web-kyiv", "chown quorumcall-gateway"] {
         guide.take_block(systemd);
     }

@@ -123,22 +123,8 @@ pub fn send(address: &str, request: &str, headers: &str, body: &str) -> HttpResp
     );
     stream.write_all(format!("{head}{body}").as_bytes()).expect("the peer is reading");
     let mut body = BufReader::new(stream);
-    let mut lines = Vec::new();
-    loop {
-        let mut line = String::new();
-        body.read_line(&mut line).expect("an answer");
-        match line.trim_end() {
-            "" => break,
-            line => lines.push(line.to_owned()),
-        }
-    }
-    let status = lines[0].split(' ').nth(1).expect("a status").parse().expect("a number");
-    let mut headers = BTreeMap::<String, String>::new();
-    for (name, value) in lines[1..].iter().filter_map(|line| line.split_once(": ")) {
-        // `Set-Cookie` can occur more than once.
-        let all = headers.entry(name.to_lowercase()).or_default();
-        *all = if all.is_empty() { value.to_owned() } else { format!("{all}\n{value}") };
-    }
+    let (status_line, headers) = test_support::read_http_head(&mut body).expect("a response");
+    let status = status_line.split(' ').nth(1).expect("a status").parse().expect("a number");
     HttpResponse { status, headers, body }
 }
 

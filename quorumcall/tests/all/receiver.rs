@@ -1,7 +1,7 @@
 //! A webhook receiver.
 
 use std::collections::BTreeMap;
-use std::io::{self, BufRead, BufReader, Read, Write};
+use std::io::{self, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::sync::mpsc;
 
@@ -23,16 +23,7 @@ impl Delivery {
 /// Reads one webhook request. Fails if the gateway was killed mid-request, in which case another
 /// gateway redelivers the event.
 fn read_delivery(mut stream: BufReader<TcpStream>) -> io::Result<Delivery> {
-    let mut headers = BTreeMap::new();
-    loop {
-        let mut line = String::new();
-        stream.read_line(&mut line)?;
-        match line.trim_end().split_once(": ") {
-            Some((name, value)) => headers.insert(name.to_lowercase(), value.to_owned()),
-            None if line.trim_end().is_empty() => break,
-            None => None,
-        };
-    }
+    let (_, headers) = test_support::read_http_head(&mut stream)?;
     let length = headers.get("content-length").ok_or(io::ErrorKind::UnexpectedEof)?;
     let mut body = vec![0; length.parse().expect("a number")];
     stream.read_exact(&mut body)?;

@@ -14,10 +14,10 @@
 //!   queue and agent options, a wallboard key, an audit chain, an acknowledged alarm and a merged
 //!   island. `092e8bd4-island` is the same cluster, stopped during a second island.
 //!
-//! These centres retain records for 400 days. From the end of January 2028, run the tests with an
-//! earlier clock (`faketime`).
+//! The tests run at a fixed date (see [`clock`]), so the fixtures do not expire.
 
 mod backup;
+mod clock;
 mod daemon_output;
 mod files;
 mod http;
@@ -28,8 +28,8 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
 
 use serde_json::Value;
-use test_support::ClusterPermit;
 
+use self::clock::at_fixture_date;
 use crate::sites::{Operator, text};
 use crate::world::EXTERNAL_CAS_FILE;
 
@@ -433,7 +433,7 @@ impl ReleasedCluster {
     fn compare(&self, fixture: &str, contact: &str) -> Vec<String> {
         let mut found = Vec::new();
         for (number, line) in (1..).zip(read_fixture(fixture).lines()) {
-            // The fixture's entries are now more than a day old.
+            // Some fixtures' entries are more than a day old.
             let invocation =
                 line.replace("audit list", "audit list --since 3650d").replace("CONTACT", contact);
             let Output { status, stdout, stderr } = self.run_line(&invocation);
@@ -473,89 +473,87 @@ fn read_fixture(name: &str) -> String {
 
 #[test]
 fn released_data_opens_intact_with_compatible_cli_output() {
-    // The nodes use the addresses stored in their logs and snapshots: 127.66.90.1 to 3, and
-    // 127.66.91.1 to 3.
-    let _addresses = test_support::lock_resource("released");
-    let _turn = ClusterPermit::acquire_idle();
-    let opened = ReleasedCluster::new("5d74c742.tar.xz");
-    opened.wait_for_lost_agents();
-    let found = opened.compare("lines-5d74c742", "");
-    drop(opened);
-    assert!(found.is_empty(), "{}", found.join("\n"));
+    at_fixture_date(|| {
+        let opened = ReleasedCluster::new("5d74c742.tar.xz");
+        opened.wait_for_lost_agents();
+        let found = opened.compare("lines-5d74c742", "");
+        drop(opened);
+        assert!(found.is_empty(), "{}", found.join("\n"));
 
-    let opened = ReleasedCluster::new("32a586f.tar.gz");
-    opened.wait_for_lost_agents();
-    check_reports(&opened.operator, &opened.dir);
-    let contact = read_output(&opened.dir, "contact");
-    let mut found = opened.compare("lines", contact.trim());
-    for table in read_fixture("tables").lines() {
-        let (line, old) = table.split_once("  ").expect("a line and its columns");
-        let Output { stdout, stderr, .. } = opened.run_line(line);
-        if !has_columns(text(&stdout), old) {
-            found.push(format!("{line}: not {old}: {}{}", text(&stdout), text(&stderr)));
+        let opened = ReleasedCluster::new("32a586f.tar.gz");
+        opened.wait_for_lost_agents();
+        check_reports(&opened.operator, &opened.dir);
+        let contact = read_output(&opened.dir, "contact");
+        let mut found = opened.compare("lines", contact.trim());
+        for table in read_fixture("tables").lines() {
+            let (line, old) = table.split_once("  ").expect("a line and its columns");
+            let Output { stdout, stderr, .. } = opened.run_line(line);
+            if !has_columns(text(&stdout), old) {
+                found.push(format!("{line}: not {old}: {}{}", text(&stdout), text(&stderr)));
+            }
         }
-    }
-    let backup = opened.dir.join("again.qc").display().to_string();
-    let mut token = String::new();
-    for line in KEY_CHECKED_COMMANDS {
-        let args = line.split(' ').map(|word| match word {
-            "FILE" => backup.as_str(),
-            "TOKEN" => token.as_str(),
-            word => word,
-        });
-        let mut invocation = opened.operator.command(&args.collect::<Vec<_>>());
-        // Contexts are stored under `XDG_CONFIG_HOME`.
-        invocation.args(["-o", "json"]).env("XDG_CONFIG_HOME", &opened.dir);
-        let Output { status, stdout, stderr } = invocation.output().expect("the binary starts");
-        assert_eq!(status.code(), Some(0), "{line}: {}", text(&stderr));
-        let answer: Value = serde_json::from_slice(&stdout).expect("JSON");
-        check_keys(line, &answer);
-        token = answer["id"].to_string();
-    }
-    for line in REJECTED_COMMANDS {
-        let Output { status, stderr, .. } = opened.run_line(line);
-        assert_eq!(status.code(), Some(1), "{line}: {}", text(&stderr));
-        assert_eq!(error_code(text(&stderr)), "error E-REFUSED", "{line}");
-    }
-    for (planned, line) in DRY_RUN_EXECUTIONS {
-        let Output { status, stdout, stderr } = opened.run_line(line);
-        assert_eq!(status.code(), Some(0), "{line}: {}", text(&stderr));
-        let old = read_output(&opened.dir, &format!("{planned}.out"));
-        let old: Value = serde_json::from_str(&old).expect("JSON");
-        let new = serde_json::from_slice(&stdout).expect("the output is JSON too");
-        // A plan does not include the outcome yet.
-        let is_open =
-            |place: &str, old: &Value| is_volatile(place) || old.is_null() || old == "planned";
-        collect_differences(&old, &new, line, &is_open, &mut found);
-        let is_still_planned = text(&stdout).contains("\"planned\"");
-        assert!(!is_still_planned, "{line} did nothing: {}", text(&stdout));
-    }
-    assert!(found.is_empty(), "{}", found.join("\n"));
-    assert!(opened.index.is_some(), "the released binary's index is present");
-    let is_left = index(&opened.dir) == opened.index;
-    assert!(is_left, "the data is kept for a rollback to the released binary");
+        let backup = opened.dir.join("again.qc").display().to_string();
+        let mut token = String::new();
+        for line in KEY_CHECKED_COMMANDS {
+            let args = line.split(' ').map(|word| match word {
+                "FILE" => backup.as_str(),
+                "TOKEN" => token.as_str(),
+                word => word,
+            });
+            let mut invocation = opened.operator.command(&args.collect::<Vec<_>>());
+            // Contexts are stored under `XDG_CONFIG_HOME`.
+            invocation.args(["-o", "json"]).env("XDG_CONFIG_HOME", &opened.dir);
+            let Output { status, stdout, stderr } = invocation.output().expect("the binary starts");
+            assert_eq!(status.code(), Some(0), "{line}: {}", text(&stderr));
+            let answer: Value = serde_json::from_slice(&stdout).expect("JSON");
+            check_keys(line, &answer);
+            token = answer["id"].to_string();
+        }
+        for line in REJECTED_COMMANDS {
+            let Output { status, stderr, .. } = opened.run_line(line);
+            assert_eq!(status.code(), Some(1), "{line}: {}", text(&stderr));
+            assert_eq!(error_code(text(&stderr)), "error E-REFUSED", "{line}");
+        }
+        for (planned, line) in DRY_RUN_EXECUTIONS {
+            let Output { status, stdout, stderr } = opened.run_line(line);
+            assert_eq!(status.code(), Some(0), "{line}: {}", text(&stderr));
+            let old = read_output(&opened.dir, &format!("{planned}.out"));
+            let old: Value = serde_json::from_str(&old).expect("JSON");
+            let new = serde_json::from_slice(&stdout).expect("the output is JSON too");
+            // A plan does not include the outcome yet.
+            let is_open =
+                |place: &str, old: &Value| is_volatile(place) || old.is_null() || old == "planned";
+            collect_differences(&old, &new, line, &is_open, &mut found);
+            let is_still_planned = text(&stdout).contains("\"planned\"");
+            assert!(!is_still_planned, "{line} did nothing: {}", text(&stdout));
+        }
+        assert!(found.is_empty(), "{}", found.join("\n"));
+        assert!(opened.index.is_some(), "the released binary's index is present");
+        let is_left = index(&opened.dir) == opened.index;
+        assert!(is_left, "the data is kept for a rollback to the released binary");
+    });
 }
 
 #[test]
 fn level_4_data_opens_with_same_state_and_output() {
-    let _addresses = test_support::lock_resource("released");
-    let _turn = ClusterPermit::acquire_idle();
-    let opened = ReleasedCluster::new("092e8bd4.tar.xz");
-    opened.wait_for_lost_agents();
-    let found = opened.compare("lines-092e8bd4", "");
-    assert!(found.is_empty(), "{}", found.join("\n"));
+    at_fixture_date(|| {
+        let opened = ReleasedCluster::new("092e8bd4.tar.xz");
+        opened.wait_for_lost_agents();
+        let found = opened.compare("lines-092e8bd4", "");
+        assert!(found.is_empty(), "{}", found.join("\n"));
+    });
 }
 
 #[test]
 fn unmerged_level_4_island_is_merged() {
-    let _addresses = test_support::lock_resource("released");
-    let _turn = ClusterPermit::acquire_idle();
-    let opened = ReleasedCluster::start(Path::new(PROGRAM), unpack("092e8bd4-island.tar.xz"));
-    // Without a gateway, the node would end the island only after three minutes.
-    let end = "node island end 1 --endpoint 127.66.90.1:7800 --yes --reason upgrade";
-    opened.operator.run_ok(&end.split(' ').collect::<Vec<_>>());
-    for contact in ["unmerged-0", "unmerged-1", "unmerged-2"] {
-        let at_another_site = ["contact", "show", contact, "--endpoint", "127.66.90.2:7800"];
-        opened.operator.retry_until(&at_another_site, |shown| shown.status.success());
-    }
+    at_fixture_date(|| {
+        let opened = ReleasedCluster::start(Path::new(PROGRAM), unpack("092e8bd4-island.tar.xz"));
+        // Without a gateway, the node would end the island only after three minutes.
+        let end = "node island end 1 --endpoint 127.66.90.1:7800 --yes --reason upgrade";
+        opened.operator.run_ok(&end.split(' ').collect::<Vec<_>>());
+        for contact in ["unmerged-0", "unmerged-1", "unmerged-2"] {
+            let at_another_site = ["contact", "show", contact, "--endpoint", "127.66.90.2:7800"];
+            opened.operator.retry_until(&at_another_site, |shown| shown.status.success());
+        }
+    });
 }

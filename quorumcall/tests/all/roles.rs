@@ -18,9 +18,9 @@ use acd::site::NodeRole;
 use acd::ssh_key::PublicKey;
 use acd::time::{LogTime, Millis};
 use acd::webhook::WebhookConfig;
-use admin_tui::Options;
-use admin_tui::cli::Cli;
 use clap::Parser;
+use cli::Cli;
+use cli::Options;
 use client::ssh_login::{SshSession, ticket_for_certificate};
 use client::{Client, Committed, Identity};
 use test_support::{ClusterPermit, label, principal};
@@ -200,7 +200,7 @@ fn run(options: &Options, command_line: &str) -> (ExitCode, String) {
         Cli::try_parse_from(args).unwrap_or_else(|error| panic!("{command_line}: {error}"));
     cli.options = options.clone();
     let mut err = Vec::<u8>::new();
-    let code = admin_tui::run(cli, &mut std::io::sink(), &mut err);
+    let code = cli::run(cli, &mut std::io::sink(), &mut err);
     (code, text(&err).to_owned())
 }
 

@@ -4,9 +4,6 @@ use std::process::Command;
 
 use test_support::ClusterPermit;
 
-/// Exit code with which the `slow-line` script reports that it lacks permission to create networks.
-const SKIPPED_EXIT_CODE: i32 = 77;
-
 #[test]
 fn node_catches_up_over_slow_link_without_blocking_commands() {
     let _turn = ClusterPermit::acquire_loaded();
@@ -14,10 +11,6 @@ fn node_catches_up_over_slow_link_without_blocking_commands() {
     trial.args(["--agents", "1000", "--rounds", "2", "--limit", "60"]);
     trial.args(["--program", env!("CARGO_BIN_EXE_quorumcall")]);
     let output = trial.output().expect("bash");
-    let why = String::from_utf8_lossy(&output.stderr);
-    match output.status.code() {
-        Some(0) => {}
-        Some(SKIPPED_EXIT_CODE) => test_support::skip(why.trim()),
-        _ => panic!("{}{why}", String::from_utf8_lossy(&output.stdout)),
-    }
+    let [stdout, stderr] = [&output.stdout, &output.stderr].map(|out| String::from_utf8_lossy(out));
+    assert!(output.status.success(), "{stdout}{stderr}");
 }

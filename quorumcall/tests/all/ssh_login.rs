@@ -21,7 +21,7 @@ use rustix::process::Signal;
 use test_support::ClusterPermit;
 
 use crate::world::{TEST_TIMEOUT, World, json, text};
-use sshd::{SHORT_TIMEOUT_SOURCE, Sshd, skip_reason};
+use sshd::{SHORT_TIMEOUT_SOURCE, Sshd};
 
 /// Registers an additional SSH key for the operator, valid for `validity`, which may be shorter
 /// than the CLI's minimum of one day.
@@ -44,9 +44,6 @@ fn register_short_lived_key(world: &World, key: &str, validity: Millis) {
 
 #[test]
 fn key_logs_in_as_owner_without_shell() {
-    if let Some(why) = skip_reason() {
-        return test_support::skip(why);
-    }
     let _turn = ClusterPermit::acquire_idle();
     let mut world = World::bootstrap_single("ssh");
     let sshd = Sshd::start(&world);

@@ -7,12 +7,10 @@ use std::fs::{self, File, Permissions};
 use std::os::fd::AsFd;
 use std::os::unix::fs::PermissionsExt;
 use std::thread;
-use std::time::Duration;
 
 use phone_lab::{Asterisk, Config};
 use rustix::thread::{LinkNameSpaceType, move_into_link_name_space};
-use tokio::runtime;
-use tokio::time::timeout;
+use tokio::runtime::Runtime;
 
 use crate::{Machine, wait_for};
 
@@ -38,11 +36,6 @@ media_address = 127.0.1.10
 bind_rtp_to_media_address = yes
 rtp_symmetric = yes
 ";
-
-/// Maximum number of attempts at the test call. On a busy machine, a phone may ring too late.
-const ATTEMPTS_MAX: usize = 5;
-/// Timeout for the agent's phone to ring.
-const RING_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// Returns the `pjsip.conf` sections for a phone.
 fn phone_config(name: &str, address: &str) -> String {
@@ -87,22 +80,14 @@ pub fn bootstrap_cluster(machine: &Machine) {
     machine.run(others);
 }
 
-/// Connects Asterisk and makes a call, following steps 2 to 5 of the Asterisk guide. If `asterisk`
-/// is `None`, only its configuration files exist and the connector keeps waiting for it.
-pub fn connect_asterisk(machine: &Machine, asterisk: Option<Asterisk>) {
+/// Connects Asterisk and makes a call, following steps 2 to 5 of the Asterisk guide.
+pub fn connect_asterisk(machine: &Machine, mut asterisk: Asterisk) {
     machine.run("useradd --system --user-group asterisk; install -d /etc/asterisk");
     // The Asterisk CLI is outside the container, so stub it to report every number as free to
     // `set-up`. The phone tests cover numbers that are taken.
     let console = machine.root.join("usr/bin/asterisk");
     fs::write(&console, "#!/bin/sh\necho There is no existence of it\n").unwrap();
     fs::set_permissions(console, Permissions::from_mode(0o755)).unwrap();
-    let Some(mut asterisk) = asterisk else {
-        for (name, text) in config_files() {
-            fs::write(machine.root.join("etc/asterisk").join(name), text).unwrap();
-        }
-        start_connector(machine, |_| {});
-        return wait_for_connector_log(machine, "lost connection to Asterisk");
-    };
     // Only this thread and its children enter the container's network namespace.
     thread::scope(|scope| {
         scope.spawn(|| {
@@ -113,8 +98,10 @@ pub fn connect_asterisk(machine: &Machine, asterisk: Option<Asterisk>) {
             start_connector(machine, |command| drop(asterisk.run_cli(command)));
             wait_for_connector_log(machine, "connected with Asterisk");
             wait_for_connector_log(machine, "connected to the cluster");
-            let runtime = runtime::Builder::new_current_thread().enable_all().build().unwrap();
-            runtime.block_on(make_first_call(&asterisk));
+            // The phones run on worker threads, so that they answer SIP requests even while this
+            // thread waits for a command. The connector drops a phone that does not ring in 3 s.
+            let runtime = Runtime::new().unwrap();
+            runtime.block_on(make_first_call(machine, &asterisk));
         });
     });
 }
@@ -143,31 +130,19 @@ fn wait_for_connector_log(machine: &Machine, text: &str) {
     });
 }
 
-/// Makes the first call, following step 5 of the Asterisk guide. After a missed offer (RONA),
-/// retries as the guide describes.
-async fn make_first_call(asterisk: &Asterisk) {
+/// Makes the first call, following step 5 of the Asterisk guide.
+async fn make_first_call(machine: &Machine, asterisk: &Asterisk) {
     let (anna, caller) = (asterisk.phone("201"), asterisk.phone("202"));
-    for _ in 0..ATTEMPTS_MAX {
-        if anna.call("*45").until_ended().await.code != 0 {
-            continue;
-        }
-        let call = caller.call("600");
-        call.until_hears("music").await;
-        if let Ok(rings) = timeout(RING_TIMEOUT, anna.next_incoming_call()).await {
-            rings.answer();
-            // The connector may just have timed out a phone that rang late.
-            let is_connected = tokio::select! {
-                () = call.until_hears("201") => true,
-                _ = rings.until_ended() => false,
-            };
-            if is_connected {
-                rings.until_hears("202").await;
-                call.hang_up();
-                rings.until_ended().await;
-                return;
-            }
-        }
-        call.hang_up();
-    }
-    panic!("extension 600 does not answer");
+    assert_eq!(anna.call("*45").until_ended().await.code, 0, "the login is accepted");
+    wait_for("ready agent", || {
+        machine.run("quorumcall agent list --presence ready").contains("anna").then_some(())
+    });
+    let call = caller.call("600");
+    let rings = anna.next_incoming_call().await;
+    call.until_hears("music").await;
+    rings.answer();
+    call.until_hears("201").await;
+    rings.until_hears("202").await;
+    call.hang_up();
+    rings.until_ended().await;
 }

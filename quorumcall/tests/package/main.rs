@@ -1,34 +1,15 @@
 //! Tests the Debian package on a minimal Debian system, booted by systemd in a container.
-//!
-//! Skips are printed (use `--nocapture`), and count as failures when `CI` is set.
 #![cfg(target_os = "linux")]
 
 mod asterisk;
 
 use std::fs::{self, File};
-use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use phone_lab::Asterisk;
 use rcgen::{CertificateParams, KeyPair};
-
-/// Returns the reason why the package test cannot run on this machine, or `None` if it can.
-fn reason_to_skip() -> Option<String> {
-    if fs::metadata("/proc/self").is_ok_and(|process| process.uid() != 0) {
-        return Some("only root can start a container".into());
-    }
-    [
-        ("mmdebstrap", "mmdebstrap"),
-        ("systemd-nspawn", "systemd-container"),
-        ("dpkg-shlibdeps", "dpkg-dev"),
-    ]
-    .into_iter()
-    .find(|(program, _)| Command::new(program).arg("--version").output().is_err())
-    .map(|(program, package)| format!("{program} is not on this machine (Debian's {package})"))
-}
 
 /// Runs a command, asserts that it succeeds, and returns its output.
 fn run(command: &mut Command) -> String {
@@ -95,8 +76,8 @@ fn minimal_debian() -> PathBuf {
 /// A Debian container, booted by systemd, with only a loopback network.
 struct Machine {
     root: PathBuf,
-    /// Host directory to mount as `/etc/asterisk`, or `None` for no mount.
-    etc_asterisk: Option<PathBuf>,
+    /// Host directory to mount as `/etc/asterisk`.
+    etc_asterisk: PathBuf,
     container: Option<Child>,
     /// Host PID of the container's init process.
     init: String,
@@ -105,7 +86,7 @@ struct Machine {
 }
 
 impl Machine {
-    fn unpack(archive: &Path, etc_asterisk: Option<PathBuf>) -> Self {
+    fn unpack(archive: &Path, etc_asterisk: PathBuf) -> Self {
         let lock = test_support::lock_resource("container");
         let root = Path::new(env!("CARGO_TARGET_TMPDIR")).join("debian-root");
         let _ = fs::remove_dir_all(&root);
@@ -119,9 +100,7 @@ impl Machine {
         // Machines cannot be registered on a host without systemd.
         nspawn.args(["--quiet", "--register=no", "--keep-unit", "--private-network"]);
         nspawn.args(["--console=pipe", "--machine=quorumcall", "--directory"]).arg(&self.root);
-        if let Some(dir) = &self.etc_asterisk {
-            nspawn.arg(format!("--bind={}:/etc/asterisk", dir.display()));
-        }
+        nspawn.arg(format!("--bind={}:/etc/asterisk", self.etc_asterisk.display()));
         nspawn
     }
 
@@ -323,13 +302,12 @@ systemctl restart quorumcall-gateway",
 #[test]
 #[ignore = "slow: `chaos-tests/before-release` runs it"]
 fn package_installs_upgrades_and_purges_safely() {
-    if let Some(obstacle) = reason_to_skip() {
-        return test_support::skip(obstacle);
-    }
-    // Without an Asterisk, the connector keeps waiting.
-    let asterisk = phone_lab::has_asterisk().then(asterisk::set_up);
-    let etc_asterisk = asterisk.as_ref().map(Asterisk::config_dir);
-    let mut machine = Machine::unpack(&minimal_debian(), etc_asterisk);
+    test_support::require_root("start a container");
+    test_support::require_program("mmdebstrap", "mmdebstrap");
+    test_support::require_program("systemd-nspawn", "systemd-container");
+    test_support::require_program("dpkg-shlibdeps", "dpkg-dev");
+    let asterisk = asterisk::set_up();
+    let mut machine = Machine::unpack(&minimal_debian(), asterisk.config_dir());
     build_packages(&machine);
 
     // Install without a running systemd, as in an image build. There is no network, so every

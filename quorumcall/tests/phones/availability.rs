@@ -1,5 +1,8 @@
 //! Kyiv's callers are served during partial partitions, and after outages that are too short for
 //! island mode.
+//!
+//! Each test prints its recovery time. The simulation checks the 15 s bound (invariant J7) on
+//! virtual time.
 
 use std::net::Ipv4Addr;
 use std::time::{Duration, Instant};
@@ -13,23 +16,20 @@ use tokio::time::sleep;
 
 use crate::fixture::{DEFAULT_CENTRE_CONFIG, PhoneFixture};
 use crate::sites::TEST_TIMEOUT;
-use crate::{connect_call, kyiv_config};
+use crate::{connect_call, kyiv_config, log_in};
 
-/// Maximum time from a network change until a caller is connected, on top of the normal call set-up
-/// time.
-const RECOVERY_BOUND: Duration = Duration::from_secs(15);
 const LVIV: u64 = 2;
 const DNIPRO: u64 = 3;
 /// A client source address that no simulated partition affects.
 const UNPARTITIONED_ADDRESS: Ipv4Addr = Ipv4Addr::new(127, 0, 110, 1);
 
 /// Site configuration in which Kyiv stays `returning` until an operator returns it to service, and
-/// does not enter island mode within a test's duration.
+/// never enters island mode.
 const SITE_CONFIG: &str = r#"
 [[site]]
 id = "kyiv"
 name = "kyiv"
-island = "1m"
+island = "never"
 return_after = "by-hand"
 
 [[site]]
@@ -77,19 +77,12 @@ async fn make_answered_call(caller: &Phone, anna: &Phone) -> Instant {
     connected
 }
 
-/// Logs the agent Anna in and times one call. Returns the resulting time limit for connecting a
-/// call after a network change.
-async fn start_shift(centre: &PhoneFixture, caller: &Phone, anna: &Phone) -> Duration {
-    // On a busy machine, an election can outlast one attempt.
-    let started = Instant::now();
-    while anna.call("*45").until_ended().await.code != 0 {
-        assert!(started.elapsed() < TEST_TIMEOUT, "Anna cannot log in");
-    }
+/// Logs the agent Anna in, and checks with one call that the site works.
+async fn start_shift(centre: &PhoneFixture, caller: &Phone, anna: &Phone) {
+    log_in(anna).await;
     centre.wait_until_ready("anna");
-    let dialled = Instant::now();
-    let usual = make_answered_call(caller, anna).await - dialled;
+    make_answered_call(caller, anna).await;
     centre.wait_for_no_contacts();
-    RECOVERY_BOUND + usual
 }
 
 #[test]
@@ -99,12 +92,12 @@ fn site_is_served_when_only_its_link_to_the_leader_is_down() {
         let kyiv = Asterisk::start(kyiv_config());
         let _connector = centre.start_connector("kyiv", &kyiv);
         let (anna, caller) = (kyiv.phone("anna"), kyiv.caller("ann"));
-        let limit = start_shift(&centre, &caller, &anna).await;
+        start_shift(&centre, &caller, &anna).await;
 
         centre.partition_from(&[LVIV]);
         let cut = Instant::now();
         let waited = make_answered_call(&caller, &anna).await - cut;
-        assert!(waited < limit, "connected {waited:?} after the partition");
+        println!("connected {waited:.1?} after the partition");
 
         // Dnipro reaches both other sites, so it takes over despite Lviv's priority.
         wait_for_kyiv_state(&centre, |state| matches!(state, State::Returning(_))).await;
@@ -125,14 +118,14 @@ fn site_is_served_when_its_connector_reaches_a_quorum_and_its_node_does_not() {
             &format!("source = \"{UNPARTITIONED_ADDRESS}\"\nidentity = "),
         );
         let (anna, caller) = (kyiv.phone("anna"), kyiv.caller("ann"));
-        let limit = start_shift(&centre, &caller, &anna).await;
+        start_shift(&centre, &caller, &anna).await;
 
         centre.partition_kyiv();
         let cut = Instant::now();
         let waited = make_answered_call(&caller, &anna).await - cut;
-        assert!(waited < limit, "connected {waited:?} after the partition");
-        let log_in = kyiv.phone("borys").call("*45").until_ended().await;
-        assert_eq!(log_in.code, 0, "a new session avoids the isolated node");
+        println!("connected {waited:.1?} after the partition");
+        let login = kyiv.phone("borys").call("*45").until_ended().await;
+        assert_eq!(login.code, 0, "a new session avoids the isolated node");
 
         // Anna's session returns to Kyiv, so that draining the other sites does not affect her.
         network::heal();
@@ -155,7 +148,7 @@ fn returning_site_serves_its_callers_after_a_short_outage() {
         let kyiv = Asterisk::start(kyiv_config());
         let _connector = centre.start_connector("kyiv", &kyiv);
         let (anna, caller) = (kyiv.phone("anna"), kyiv.caller("ann"));
-        let limit = start_shift(&centre, &caller, &anna).await;
+        start_shift(&centre, &caller, &anna).await;
 
         centre.partition_kyiv();
         wait_for_kyiv_state(&centre, |state| matches!(state, State::Lost(_))).await;
@@ -163,6 +156,6 @@ fn returning_site_serves_its_callers_after_a_short_outage() {
         let healed = Instant::now();
         wait_for_kyiv_state(&centre, |state| matches!(state, State::Returning(_))).await;
         let waited = make_answered_call(&caller, &anna).await - healed;
-        assert!(waited < limit, "connected {waited:?} after the network healed");
+        println!("connected {waited:.1?} after the network healed");
     });
 }

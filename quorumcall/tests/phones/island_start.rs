@@ -3,13 +3,12 @@
 
 use std::time::{Duration, Instant};
 
-use phone_lab::{Asterisk, Config, Dial, Phone, network, with_asterisk};
+use phone_lab::{Asterisk, Config, Dial, network, with_asterisk};
 use serde_json::Value;
 
-use crate::connect_call;
 use crate::cross_site::TWO_SITES;
 use crate::fixture::{Connector, PhoneFixture};
-use crate::sites::TEST_TIMEOUT;
+use crate::{connect_call, log_in};
 
 const ISLAND: &str = r#"
 [[site]]
@@ -33,15 +32,6 @@ fn start_sites(centre: &PhoneFixture) -> ([Asterisk; 2], [Connector; 2]) {
     let connectors = [centre.start_connector("kyiv", &kyiv), centre.start_lviv_connector(&lviv)];
     kyiv.wait_until_reachable("lviv");
     ([kyiv, lviv], connectors)
-}
-
-/// Logs in the agent at `phone`, retrying because an election on a busy machine can outlast one
-/// attempt.
-async fn log_in(phone: &Phone) {
-    let started = Instant::now();
-    while phone.call("*45").until_ended().await.code != 0 {
-        assert!(started.elapsed() < TEST_TIMEOUT, "the agent cannot log in");
-    }
 }
 
 fn millis(record: &Value, field: &str) -> Duration {

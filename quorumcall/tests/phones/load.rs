@@ -4,7 +4,7 @@
 //! ```text
 //! cargo test -p quorumcall --test phones load::                       # 150 calls, 10 a second
 //! QUORUMCALL_PHONE_CALLS=10000 cargo test --release -p quorumcall --test phones load:: -- --nocapture
-//! cargo test --release -p quorumcall --test phones -- --ignored --nocapture how_soon_a_phone_rings
+//! cargo test --release -p quorumcall --test phones -- --ignored --nocapture measure_call_to_ring_latency
 //! ```
 //!
 //! Setting the variable raises the rate to 25 calls per second. The last command injects no faults
@@ -94,8 +94,8 @@ fn no_call_is_lost_or_answered_twice_under_failures() {
 }
 
 #[test]
-#[ignore = "it prints numbers"]
-fn how_soon_a_phone_rings() {
+#[ignore = "benchmark: `chaos-tests/before-release` runs it"]
+fn measure_call_to_ring_latency() {
     with_asterisk(async || LoadRun::start("rings", LONG.or_env_override()).finish().await);
 }
 

@@ -1,7 +1,8 @@
 //! End-to-end call tests with a real Asterisk, the connector and a three-site cluster, verified by
 //! who hears whom.
 //!
-//! Each test runs in its own network namespace, and reports a skip if Asterisk is not installed.
+//! Each test runs in its own network namespace, and needs root and the Asterisk that
+//! `.ci/install` unpacks.
 
 mod availability;
 mod busy_phones;
@@ -40,7 +41,7 @@ mod supervisor;
 mod transfer_workaround;
 mod transfers;
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use phone_lab::{Asterisk, Call, Config, Phone, with_asterisk};
 
@@ -59,6 +60,15 @@ async fn connect_call(caller: &Phone, agent: &Phone, voice: &str) -> (Call, Call
     rings.answer();
     call.until_hears(voice).await;
     (call, rings)
+}
+
+/// Logs in the agent at `phone`. The feature code times out during a long leader election, so the
+/// agent redials until there is a leader.
+async fn log_in(phone: &Phone) {
+    let started = Instant::now();
+    while phone.call("*45").until_ended().await.code != 0 {
+        assert!(started.elapsed() < sites::TEST_TIMEOUT, "the agent cannot log in");
+    }
 }
 
 #[test]

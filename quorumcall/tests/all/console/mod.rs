@@ -301,8 +301,8 @@ fn check_viewer_is_read_only(cluster: &LocalCluster, operator: &Operator) {
 /// Measures how soon the console shows its first content. Ignored by default; run it by name with
 /// `cargo test -p quorumcall --test all -- --ignored --nocapture`.
 #[test]
-#[ignore = "it prints numbers"]
-fn how_soon_there_is_something_to_see() {
+#[ignore = "benchmark: `chaos-tests/before-release` runs it"]
+fn measure_time_to_first_screen() {
     let _turn = ClusterPermit::acquire_loaded();
     let (cluster, _operator) = bootstrap_three_sites("console-start");
     let mut took: Vec<_> = (0..20)

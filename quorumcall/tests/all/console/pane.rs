@@ -175,9 +175,18 @@ impl Pane {
 
     /// Waits for the console's `[y/N]` prompt for a planned change, and confirms it.
     pub fn confirm_plan(&mut self) {
-        self.wait_for_text(&["[y/N]"]);
+        self.confirm("[y/N]", "y");
+    }
+
+    /// Waits for `prompt`, and confirms it with `keys`.
+    ///
+    /// To guard against type-ahead, the console ignores a confirmation for the first 400 ms of a
+    /// prompt. Nothing on the screen marks the end of that period, so this sleeps; a busy machine
+    /// only lengthens the sleep.
+    pub fn confirm(&mut self, prompt: &str, keys: &str) {
+        self.wait_for_text(&[prompt]);
         thread::sleep(Duration::from_millis(600));
-        self.press("y");
+        self.press(keys);
     }
 
     /// Simulates closing the terminal: signals the program and waits for it to exit.

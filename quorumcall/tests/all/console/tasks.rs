@@ -1,9 +1,6 @@
 //! Counts the keystrokes needed for five routine tasks, each started from the overview screen in a
 //! real terminal.
 
-use std::thread;
-use std::time::Duration;
-
 use acd::channel::Channel;
 use acd::command::{ContactCommand, Enqueue};
 use acd::ids::{ContactId, QueueId, SiteId};
@@ -28,11 +25,8 @@ fn count_keystrokes(pane: &mut Pane, steps: &[(&str, &str)]) -> usize {
         match *keys {
             "y\r" => {
                 pane.confirm_plan();
-                // Accept the elevation's reason as the default. The prompt ignores an Enter that
-                // arrives too early.
-                pane.wait_for_text(&["Reason for the audit log"]);
-                thread::sleep(Duration::from_millis(600));
-                pane.press("\r");
+                // Accept the elevation's reason as the default.
+                pane.confirm("Reason for the audit log", "\r");
             }
             keys => pane.press(keys),
         }

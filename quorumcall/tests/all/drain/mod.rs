@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 
 use acd::command::LeaderChoice;
 use acd::event::SiteState;
-use admin_tui::daemon::Daemon;
+use cli::process::Daemon;
 use client::commands::CommandStream;
 use client::watch::Watch;
 use client::{Client, reads};

@@ -11,10 +11,11 @@ use acd::Centre;
 use acd::record::Record;
 use acd::snapshot::Restorer;
 use node::environment::RealDisk;
-use node::storage::records::{LoggedRecord, MemoryIndex};
-use node::storage::{RecordStore, SnapshotStore, StorageError};
 use serde_json::{Map, Value, json};
+use storage::records::{LoggedRecord, MemoryIndex};
+use storage::{RecordStore, SnapshotStore, StorageError};
 
+use super::clock::at_fixture_date;
 use super::{DIR, PROGRAM, node_command};
 use crate::sites::text;
 
@@ -106,7 +107,9 @@ fn assert_fully_restored(name: &str, calls: usize) {
 
 #[test]
 fn released_backups_restore_completely() {
-    for (name, calls) in BACKUPS {
-        assert_fully_restored(name, calls);
-    }
+    at_fixture_date(|| {
+        for (name, calls) in BACKUPS {
+            assert_fully_restored(name, calls);
+        }
+    });
 }

@@ -4,7 +4,7 @@
 use std::path::Path;
 
 use acd::time::LogTime;
-use admin_tui::centre_file::CentreFile;
+use centre_file::CentreFile;
 use node::config::NodeConfig;
 
 use super::DIR;

@@ -19,8 +19,8 @@ use std::time::{Duration, Instant};
 
 use jiff::Timestamp;
 use serde_json::{Value, json};
-use test_support::ClusterPermit;
 
+use super::clock::at_fixture_date;
 use super::http_clients::HttpClient;
 use super::normalise::{Normaliser, RELEASE_TIME_MS};
 use super::{DIR, PROGRAM, ReleasedCluster, collect_differences, read_fixture, unpack};
@@ -56,12 +56,12 @@ struct HttpScenario {
 
 impl HttpScenario {
     /// Starts the cluster and gateway from `binary`, replacing the configured external servers with
-    /// local ones. Returns `None` if the OpenID provider is not installed.
-    fn start(binary: &Path) -> Option<Self> {
+    /// local ones.
+    fn start(binary: &Path) -> Self {
         let cluster = ReleasedCluster::start(binary, unpack("5d74c742.tar.xz"));
         let ReleasedCluster { dir, operator, .. } = &cluster;
         let (gateway_address, (receiver, deliveries)) = (reserve_address(), start_receiver());
-        let provider = Provider::listen(dir, &gateway_address)?;
+        let provider = Provider::listen(dir, &gateway_address);
         let centre = read_fixture("http.toml").replace("PROVIDER", &provider.address);
         let file = |name: &str| dir.join(name).display().to_string();
         fs::write(file("more.toml"), centre).expect("writable");
@@ -120,7 +120,7 @@ impl HttpScenario {
             (other, "OTHER"),
         ];
         let normaliser = Normaliser { addresses, has_changed_state: false };
-        Some(Self { clients, deliveries, normaliser, gateway, _provider: provider, cluster })
+        Self { clients, deliveries, normaliser, gateway, _provider: provider, cluster }
     }
 
     /// Executes one line of the request script, and returns the response in the format of the
@@ -178,7 +178,7 @@ fn requests() -> Vec<String> {
 }
 
 fn record(program: &Path) {
-    let mut scenario = HttpScenario::start(program).expect("a provider");
+    let mut scenario = HttpScenario::start(program);
     let mut file = File::create(format!("{DIR}/{RESPONSES_FILE}")).expect("writable");
     for line in requests() {
         std::thread::sleep(SETTLE_DELAY);
@@ -188,28 +188,29 @@ fn record(program: &Path) {
 
 #[test]
 fn routes_match_release_before_and_after_finalising_upgrade() {
-    let _addresses = test_support::lock_resource("released");
-    let _turn = ClusterPermit::acquire_idle();
-    if let Some(program) = std::env::var_os("RECORD_RELEASED") {
-        return record(Path::new(&program));
-    }
-    let answers = EXTENDED_STRINGS
-        .iter()
-        .fold(read_fixture(RESPONSES_FILE), |all, (before, now)| all.replace(before, now));
-    let answers: Vec<_> = answers.lines().map(crate::world::json).collect();
-    let requested: Vec<_> = answers.iter().filter_map(|answer| answer["asked"].as_str()).collect();
-    assert_eq!(requested, requests(), "the requests match the recorded ones");
-    for is_finalized in [false, true] {
-        let Some(mut scenario) = HttpScenario::start(Path::new(PROGRAM)) else { return };
-        if is_finalized {
-            let finalize = ["cluster", "finalize-upgrade", "--yes", "--reason", "test"];
-            scenario.cluster.operator.retry_until(&finalize, |output| output.status.success());
+    at_fixture_date(|| {
+        if let Some(program) = std::env::var_os("RECORD_RELEASED") {
+            return record(Path::new(&program));
         }
-        let mut found = Vec::new();
-        for old in &answers {
-            let timeout = if found.is_empty() { TEST_TIMEOUT } else { Duration::ZERO };
-            found.extend(scenario.compare(old, timeout));
+        let answers = EXTENDED_STRINGS
+            .iter()
+            .fold(read_fixture(RESPONSES_FILE), |all, (before, now)| all.replace(before, now));
+        let answers: Vec<_> = answers.lines().map(crate::world::json).collect();
+        let requested: Vec<_> =
+            answers.iter().filter_map(|answer| answer["asked"].as_str()).collect();
+        assert_eq!(requested, requests(), "the requests match the recorded ones");
+        for is_finalized in [false, true] {
+            let mut scenario = HttpScenario::start(Path::new(PROGRAM));
+            if is_finalized {
+                let finalize = ["cluster", "finalize-upgrade", "--yes", "--reason", "test"];
+                scenario.cluster.operator.retry_until(&finalize, |output| output.status.success());
+            }
+            let mut found = Vec::new();
+            for old in &answers {
+                let timeout = if found.is_empty() { TEST_TIMEOUT } else { Duration::ZERO };
+                found.extend(scenario.compare(old, timeout));
+            }
+            assert!(found.is_empty(), "finalized: {is_finalized}\n{}", found.join("\n"));
         }
-        assert!(found.is_empty(), "finalized: {is_finalized}\n{}", found.join("\n"));
-    }
+    });
 }

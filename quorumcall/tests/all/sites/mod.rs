@@ -6,7 +6,7 @@ use std::process::{Command, Output};
 use std::time::{Duration, Instant};
 
 use acd::ids::SiteId;
-use admin_tui::daemon::Daemon;
+use cli::process::Daemon;
 use client::Client;
 use lab::local::{LocalCluster, LocalPlan};
 use lab::testbed::wait_for_nodes;

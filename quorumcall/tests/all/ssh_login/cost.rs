@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use rustix::process::Signal;
 use test_support::ClusterPermit;
 
-use super::sshd::{Sshd, skip_reason};
+use super::sshd::Sshd;
 use crate::console::pane::Pane;
 use crate::world::World;
 
@@ -113,11 +113,8 @@ fn cpu_time(process: u32) -> Duration {
 /// default; run it with `cargo test --release -p quorumcall --test all -- --ignored --nocapture`
 /// and this test's name.
 #[test]
-#[ignore = "it prints numbers"]
-fn what_a_log_in_by_ssh_costs() {
-    if let Some(why) = skip_reason() {
-        return test_support::skip(why);
-    }
+#[ignore = "benchmark: `chaos-tests/before-release` runs it"]
+fn measure_ssh_login_cost() {
     let _turn = ClusterPermit::acquire_loaded();
     let mut world = World::bootstrap_with_profile("ssh-cost", "metro");
     world.grow_to_three();
@@ -156,11 +153,8 @@ fn what_a_log_in_by_ssh_costs() {
 /// its failover from an unresponsive node. Ignored by default; run it with `--release`,
 /// `--ignored --nocapture` and this test's name.
 #[test]
-#[ignore = "it prints numbers"]
-fn what_a_quiet_day_by_ssh_costs() {
-    if let Some(why) = skip_reason() {
-        return test_support::skip(why);
-    }
+#[ignore = "benchmark: `chaos-tests/before-release` runs it"]
+fn measure_idle_ssh_session_cost() {
     let _turn = ClusterPermit::acquire_idle();
     let mut world = World::bootstrap_with_profile("ssh-quiet", "metro");
     world.grow_to_three();

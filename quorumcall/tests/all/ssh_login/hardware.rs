@@ -1,10 +1,8 @@
 //! Tests hardware security keys, using `security_key.rs` as a software device and driver.
 
-use std::path::Path;
-
 use test_support::ClusterPermit;
 
-use super::sshd::{SECOND_FACTOR_SOURCE, Sshd, run, skip_reason};
+use super::sshd::{SECOND_FACTOR_SOURCE, Sshd, run};
 use crate::world::{World, json, text};
 
 /// Debian's path for the helper that loads OpenSSH security key drivers.
@@ -14,14 +12,7 @@ const STATUS: [&str; 4] = ["cluster", "status", "-o", "json"];
 
 #[test]
 fn hardware_key_with_touch_logs_in_as_owner() {
-    if let Some(why) = skip_reason() {
-        return test_support::skip(why);
-    }
-    if !Path::new(SK_HELPER_PATH).exists() {
-        return test_support::skip(format_args!(
-            "there is no {SK_HELPER_PATH} (Debian's openssh-client)"
-        ));
-    }
+    test_support::require_program(SK_HELPER_PATH, "openssh-client");
     let _turn = ClusterPermit::acquire_idle();
     let world = World::bootstrap_single("hardware-key");
     let sshd = Sshd::start(&world);

@@ -50,17 +50,10 @@ pub fn run(program: &str, args: &[&str]) -> String {
     )
 }
 
-/// Returns the reason why the SSH tests cannot run on this machine, or `None` if they can.
-pub fn skip_reason() -> Option<&'static str> {
-    if !rustix::process::getuid().is_root() {
-        return Some("only root can let people in");
-    }
-    let is_installed = Command::new("/usr/sbin/sshd").arg("-?").output().is_ok();
-    (!is_installed).then_some("sshd is not on this machine (Debian's openssh-server)")
-}
-
 impl Sshd {
     pub fn start(world: &World) -> Self {
+        test_support::require_root("run sshd");
+        test_support::require_program("/usr/sbin/sshd", "openssh-server");
         let dir = world.data_path("ssh");
         fs::create_dir_all(&dir).expect("writable");
         let file = |name: &str| dir.join(name).display().to_string();

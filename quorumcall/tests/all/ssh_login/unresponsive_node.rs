@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use test_support::ClusterPermit;
 
 use super::concurrent_users::has_audit_entry;
-use super::sshd::{Sshd, skip_reason};
+use super::sshd::Sshd;
 use crate::sites::Operator;
 use crate::world::World;
 
@@ -21,9 +21,6 @@ name = "Billing"
 
 #[test]
 fn session_fails_over_to_other_nodes() {
-    if let Some(why) = skip_reason() {
-        return test_support::skip(why);
-    }
     let _turn = ClusterPermit::acquire_idle();
     let mut world = World::bootstrap_single("ssh-silent");
     let sshd = Sshd::start(&world);

@@ -123,7 +123,7 @@ fn run_working_day(
 
 #[test]
 fn agent_workflow_on_three_screens_in_three_languages() {
-    let Some(centre) = WebFixture::shared() else { return };
+    let centre = WebFixture::shared();
     let ihor = centre.start_agent("ihor", &centre.gateway);
     let anna = centre.onboard("anna", &centre.gateway);
     for (language, (width, height, scale)) in Language::ALL.into_iter().zip(VIEWPORTS) {
@@ -142,7 +142,7 @@ fn agent_workflow_on_three_screens_in_three_languages() {
 
 #[test]
 fn reload_and_second_tab_preserve_state() {
-    let Some(centre) = WebFixture::shared() else { return };
+    let centre = WebFixture::shared();
     let borys = centre.start_agent("borys", &centre.gateway);
     centre.enqueue_email("question", "support", &json!({ "name": "Max Example" }));
     borys.find("button", "Answer");
@@ -179,7 +179,7 @@ fn reload_and_second_tab_preserve_state() {
 
 #[test]
 fn consulted_colleague_takes_over_customer() {
-    let Some(centre) = WebFixture::shared() else { return };
+    let centre = WebFixture::shared();
     let (ostap, nina) =
         (centre.start_agent("ostap", &centre.gateway), centre.start_agent("nina", &centre.gateway));
     centre.enqueue_email("claim", "claims", &json!({ "name": "Max Example" }));
@@ -203,7 +203,7 @@ fn consulted_colleague_takes_over_customer() {
 
 #[test]
 fn agent_declines_timed_offer_logs_out_and_resumes_elsewhere() {
-    let Some(centre) = WebFixture::shared() else { return };
+    let centre = WebFixture::shared();
     let solomia = centre.start_agent("solomia", &centre.gateway);
     solomia.wait_for_script(&format!("(window.readyFor ??= {TIMER_SECONDS}) < {TIMER_SECONDS}"));
     centre.enqueue_email("survey", "surveys", &json!({}));
@@ -239,7 +239,7 @@ fn agent_declines_timed_offer_logs_out_and_resumes_elsewhere() {
 
 #[test]
 fn agent_resumes_email_after_rona_and_accepts_transfers() {
-    let Some(centre) = WebFixture::shared() else { return };
+    let centre = WebFixture::shared();
     let khrystyna = centre.start_agent("khrystyna", &centre.gateway);
     let arsen = centre.start_agent("arsen", &centre.gateway);
     centre.enqueue_email("screw", "parts", &json!({}));
@@ -265,7 +265,7 @@ fn agent_resumes_email_after_rona_and_accepts_transfers() {
 
 #[test]
 fn screen_pop_opens_on_offer_and_with_auto_answer() {
-    let Some(centre) = WebFixture::shared() else { return };
+    let centre = WebFixture::shared();
     let yulia = centre.onboard("yulia", &centre.gateway);
     // Once the statistics appear, the page has also loaded the CRM settings.
     yulia.wait_for_script("document.querySelector('#day td') !== null");
@@ -292,7 +292,7 @@ fn screen_pop_opens_on_offer_and_with_auto_answer() {
 
 #[test]
 fn offer_rings_and_notifies_in_background() {
-    let Some(centre) = WebFixture::shared() else { return };
+    let centre = WebFixture::shared();
     let nadia = centre.start_agent("nadia", &centre.gateway);
     nadia.evaluate(
         "window.notes = []

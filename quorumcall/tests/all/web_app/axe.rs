@@ -22,12 +22,8 @@ const COLOUR_SCHEMES: [(&str, &str); 2] = [("dark", "['color-contrast']"), ("lig
 /// Asserts that the page, or its open dialog, has no accessibility violations in the light and dark
 /// themes.
 pub fn assert_accessible(page: &Page<'_>) {
-    let library = test_support::cache_dir().join("clients/node_modules/axe-core/axe.min.js");
-    let Ok(axe) = fs::read_to_string(&library) else {
-        let library = library.display();
-        test_support::skip(format_args!("there is no {library}: .ci/install gets it"));
-        return;
-    };
+    let library = test_support::require_cached("clients/node_modules/axe-core/axe.min.js");
+    let axe = fs::read_to_string(library).expect("axe-core is readable");
     // Busy elements are dimmed temporarily.
     page.wait_for_script(
         "![...(document.querySelector('dialog[open]') ?? document).querySelectorAll('[aria-busy=true]')]

@@ -3,7 +3,6 @@
 //! [DevTools protocol]: https://chromedevtools.github.io/devtools-protocol/
 
 use std::collections::HashMap;
-use std::env;
 use std::fs::File;
 use std::io::{BufRead, BufReader, Write};
 use std::os::unix::process::CommandExt;
@@ -80,19 +79,14 @@ impl Drop for Browser {
 }
 
 impl Browser {
-    /// Returns whether headless Chromium is installed. If it is not, reports the calling test as
-    /// skipped.
-    pub fn is_installed() -> bool {
-        let dirs = env::var_os("PATH").unwrap_or_default();
-        let is_present = env::split_paths(&dirs).any(|dir| dir.join(BROWSER_BINARY).is_file());
-        if !is_present {
-            test_support::skip(format_args!("there is no {BROWSER_BINARY} (Debian has it)"));
-        }
-        is_present
+    /// Asserts that headless Chromium is installed.
+    pub fn require() {
+        test_support::require_program(BROWSER_BINARY, "chromium-headless-shell");
     }
 
     /// Starts a browser with a fresh profile in `dir` and a log file next to that directory.
     pub fn start(dir: &Path, time_zone: &str) -> Self {
+        Self::require();
         let profile = format!("--user-data-dir={}", dir.display());
         let names = format!("--host-resolver-rules=MAP *.{DOMAIN} {}", loopback_ip());
         let log = File::create(dir.with_extension("err")).expect("writable");

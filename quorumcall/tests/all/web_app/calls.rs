@@ -113,7 +113,7 @@ fn choose_external_number(page: &Page<'_>, key: &str) {
 
 #[test]
 fn agent_changes_phone_records_call_and_schedules_callback() {
-    let Some(centre) = WebFixture::shared() else { return };
+    let centre = WebFixture::shared();
     let mut telephones = MockPbx::start(&centre.world, "telephones");
     let lev = centre.start_agent("lev", &centre.gateway);
     let inspector = ControlInspector::starting_at(0);
@@ -194,7 +194,7 @@ fn agent_changes_phone_records_call_and_schedules_callback() {
 
 #[test]
 fn calls_can_be_handled_by_buttons_or_keyboard_alone() {
-    let Some(centre) = WebFixture::shared() else { return };
+    let centre = WebFixture::shared();
     let mut switchboard = MockPbx::start(&centre.world, "switchboard");
     let zlata = centre.onboard("zlata", &centre.gateway);
     let is_solved = |contact: &str| {
@@ -244,7 +244,7 @@ fn calls_can_be_handled_by_buttons_or_keyboard_alone() {
 
 #[test]
 fn agent_dials_out_consults_and_transfers() {
-    let Some(centre) = WebFixture::shared() else { return };
+    let centre = WebFixture::shared();
     let mut exchange = MockPbx::start(&centre.world, "exchange");
     let severyn = centre.start_agent("severyn", &centre.gateway);
     let tamara = centre.start_agent("tamara", &centre.gateway);

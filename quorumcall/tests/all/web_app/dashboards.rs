@@ -48,7 +48,7 @@ const NO_TRUNCATED_TITLES: &str = "(() => {
 
 #[test]
 fn agent_sees_which_supervisor_changed_their_state() {
-    let Some(centre) = WebFixture::shared() else { return };
+    let centre = WebFixture::shared();
     let taras = centre.start_agent("taras", &centre.gateway);
     let olena = centre.onboard("olena", &centre.gateway);
     let steer = |state: &str, reason: &str| {
@@ -75,7 +75,7 @@ fn agent_sees_which_supervisor_changed_their_state() {
 
 #[test]
 fn supervisor_moves_agent_to_another_queue_and_back() {
-    let Some(centre) = WebFixture::shared() else { return };
+    let centre = WebFixture::shared();
     let marko = centre.start_agent("marko", &centre.gateway);
     let lesia = centre.onboard("lesia", &centre.gateway);
     lesia.click("button", "Marko");
@@ -123,7 +123,7 @@ fn supervisor_moves_agent_to_another_queue_and_back() {
 
 #[test]
 fn queue_closes_for_waiting_contacts_and_reopens() {
-    let Some(centre) = WebFixture::shared() else { return };
+    let centre = WebFixture::shared();
     centre.enqueue_email("stand", "fairs", &json!({}));
     let bohdan = centre.onboard("bohdan", &centre.gateway);
     bohdan.click("button", "Example fairs");
@@ -162,7 +162,7 @@ fn queue_closes_for_waiting_contacts_and_reopens() {
 
 #[test]
 fn supervisor_action_during_outage_is_not_executed_later() {
-    let Some(centre) = WebFixture::shared() else { return };
+    let centre = WebFixture::shared();
     let gateway_address = reserve_address();
     let kyiv = start_gateway(&centre.world, "kyiv", &gateway_address, &gateway_address);
     let polina = centre.onboard("polina", &kyiv);
@@ -191,7 +191,7 @@ fn supervisor_action_during_outage_is_not_executed_later() {
 
 #[test]
 fn supervisor_moves_and_rejects_waiting_contacts() {
-    let Some(centre) = WebFixture::shared() else { return };
+    let centre = WebFixture::shared();
     centre.enqueue_email("tour-1", "tours", &json!({ "name": "Max Example" }));
     let ruslana = centre.onboard("ruslana", &centre.gateway);
     ruslana.find("heading", "Queues");
@@ -226,7 +226,7 @@ fn supervisor_moves_and_rejects_waiting_contacts() {
 
 #[test]
 fn supervisor_monitors_with_reason() {
-    let Some(centre) = WebFixture::shared() else { return };
+    let centre = WebFixture::shared();
     let roman = centre.start_agent("roman", &centre.gateway);
     centre.enqueue_email("review", "reviews", &json!({}));
     roman.find("link", "Customer’s card");
@@ -284,7 +284,7 @@ fn supervisor_monitors_with_reason() {
 
 #[test]
 fn supervisor_compares_with_previous_week_and_lists_abandoned_contacts() {
-    let Some(centre) = WebFixture::shared() else { return };
+    let centre = WebFixture::shared();
     centre.enqueue_email("lost-parcel", "parcels", &json!({ "from": "+380441112233" }));
     centre.withdraw("lost-parcel");
     let ivanna = centre.onboard("ivanna", &centre.gateway);
@@ -331,7 +331,7 @@ fn supervisor_compares_with_previous_week_and_lists_abandoned_contacts() {
 
 #[test]
 fn break_time_drills_down_to_individual_breaks() {
-    let Some(centre) = WebFixture::shared() else { return };
+    let centre = WebFixture::shared();
     let hanna = centre.start_agent("hanna", &centre.gateway);
     hanna.press("Alt+P");
     hanna.click("button", "Lunch");
@@ -361,7 +361,7 @@ fn break_time_drills_down_to_individual_breaks() {
 
 #[test]
 fn sign_out_clears_open_supervisor_views() {
-    let Some(centre) = WebFixture::shared() else { return };
+    let centre = WebFixture::shared();
     let maria = centre.onboard("maria", &centre.gateway);
     maria.find("heading", "Queues");
     maria.fill("searchbox", "Name", "Nobody");
@@ -394,7 +394,7 @@ fn sign_out_clears_open_supervisor_views() {
 
 #[test]
 fn dashboard_warns_of_stale_data_on_return() {
-    let Some(centre) = WebFixture::shared() else { return };
+    let centre = WebFixture::shared();
     let halyna = centre.onboard("halyna", &centre.gateway);
     halyna.find("heading", "Queues");
     halyna.wait_for_script("document.getElementById('time').textContent !== ''");
@@ -412,7 +412,7 @@ fn dashboard_warns_of_stale_data_on_return() {
 
 #[test]
 fn wallboard_authenticates_by_key_and_reloads_daily() {
-    let Some(centre) = WebFixture::shared() else { return };
+    let centre = WebFixture::shared();
     let key = centre.world.must_run(&["identity", "key", "add", "lobby", "--name", "lobby screen"]);
     let screen = centre.open_path(&format!("wall#key={}&queues=parcels", key.trim()));
     screen.find("heading", "Parcels");
@@ -430,7 +430,7 @@ fn wallboard_authenticates_by_key_and_reloads_daily() {
 
 #[test]
 fn admin_turns_screen_into_wallboard() {
-    let Some(centre) = WebFixture::shared() else { return };
+    let centre = WebFixture::shared();
     let screen = centre.onboard("zinaida", &centre.gateway);
     screen.find("heading", "Queues");
     screen.click("DisclosureTriangle", "More");
@@ -451,7 +451,7 @@ fn admin_turns_screen_into_wallboard() {
 
 #[test]
 fn wallboard_shows_waiting_contacts_chart_and_staleness() {
-    let Some(centre) = WebFixture::shared() else { return };
+    let centre = WebFixture::shared();
     let gateway_address = reserve_address();
     let gateway = start_gateway(&centre.world, "kyiv", &gateway_address, &gateway_address);
     let wallboard = centre.onboard("board", &gateway);
@@ -483,7 +483,7 @@ fn wallboard_shows_waiting_contacts_chart_and_staleness() {
 
 #[test]
 fn every_page_warns_of_unstaffed_queue() {
-    let Some(centre) = WebFixture::shared() else { return };
+    let centre = WebFixture::shared();
     centre.enqueue_chat("parcel-question", "chats");
     let danylo = centre.onboard("danylo", &centre.gateway);
     danylo.wait_for_all(&[

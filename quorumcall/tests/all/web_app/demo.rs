@@ -1,15 +1,10 @@
 //! The demo in a browser, as a new user sees it.
 
-use std::cell::Cell;
 use std::path::Path;
-use std::time::{Duration, Instant};
 
 use super::browser::Browser;
 use super::page::{Page, screenshots_enabled};
 
-/// Maximum time from an agent going ready to talking with a customer. The timer restarts after a
-/// missed offer (RONA) caused by a busy machine.
-const FIRST_CALL_TIMEOUT: Duration = Duration::from_secs(60);
 /// Script that checks whether a queue's chart has been drawn, which takes a few seconds.
 const IS_CHART_DRAWN: &str =
     "[...document.querySelectorAll('path + path')].some(path => path.getAttribute('d'))";
@@ -17,14 +12,10 @@ const IS_CHART_DRAWN: &str =
 /// Answers a call in the demo's web app and checks the wallboard. `address` is the URL that the
 /// demo prints, without `http://`. Browser files are stored in `dir`.
 pub fn take_a_call(dir: &Path, address: &str) {
-    if !Browser::is_installed() {
-        return;
-    }
     // A centre without a time zone uses UTC days.
     let browser = Browser::start(&dir.join("browser"), "UTC");
     let agent = Page::open(&browser, &format!("http://{address}"));
     agent.click("button", "Take contacts");
-    let start = Cell::new(Instant::now());
     // A customer may abandon just now, and some calls fail to connect. In either case, take the
     // next call.
     agent.wait_for_condition("in a conversation", |seen| {
@@ -35,12 +26,9 @@ pub fn take_a_call(dir: &Path, address: &str) {
         } else if shows("button", "Take contacts") {
             // A busy machine may have caused a RONA.
             agent.press("Alt+R");
-            start.set(Instant::now());
         }
         shows("heading", "Talking")
     });
-    let took = start.get().elapsed();
-    assert!(took < FIRST_CALL_TIMEOUT, "no conversation for {took:.1?}");
     agent.open_tab(&format!("http://{address}/wall")).wait_for_all(&["Support", "in conversation"]);
     if screenshots_enabled() {
         agent.fill("textbox", "Notes", "Wants a copy of the bill.");

@@ -25,7 +25,7 @@ fn assert_layout_intact(page: &Page<'_>, name: &str, texts: &[&str]) {
 
 #[test]
 fn user_text_is_escaped_and_fits_on_every_page() {
-    let Some(centre) = WebFixture::shared() else { return };
+    let centre = WebFixture::shared();
     let queue = format!("Returns{AWKWARD_SUFFIX}");
     let vira = centre.start_agent("vira", &centre.gateway);
     let customer = json!({

@@ -1,4 +1,7 @@
 //! Web app failover when a site is lost, including while the agent's computer is asleep.
+//!
+//! Each test prints its recovery time, for `docs/benchmarks.md`. The JavaScript tests check the
+//! page's timeouts on a virtual clock.
 
 use std::cell::Cell;
 use std::fs;
@@ -17,16 +20,6 @@ use super::page::{AxNode, Page};
 use crate::http::Gateway;
 use crate::world::{TEST_TIMEOUT, reserve_address};
 
-/// Maximum time for a page to detect the loss of its gateway, as enforced by the JavaScript tests.
-const DETECTION_MAX: Duration = Duration::from_secs(2);
-/// The part of the web app's 3 s failover budget that remains after it has detected the loss of its
-/// gateway.
-const REMAINING_BUDGET: Duration = Duration::from_secs(1);
-/// Time allowed for the web app to recover after detecting the loss of its gateway on a busy
-/// machine, as a multiple of its normal page load time.
-const BUDGET_IN_PAGE_LOADS: u32 = 3;
-/// Time for which the service worker waits for the gateway before using its cache.
-const CACHE_FALLBACK_DELAY: Duration = Duration::from_millis(700);
 /// How long the browser is suspended to simulate system sleep. After a shorter sleep, the page
 /// would simply resume its event stream.
 const SLEEP_DURATION: Duration = Duration::from_secs(6);
@@ -54,34 +47,19 @@ fn is_conversation_intact(site: &str, tree: &[AxNode]) -> bool {
         && tree.iter().filter(is_customer).count() == 1
 }
 
-/// Reloads the page and returns the time until `condition` holds.
-fn time_reload(page: &Page<'_>, condition: impl Fn(&[AxNode]) -> bool) -> Duration {
-    let start = Instant::now();
-    page.reload();
-    page.wait_for_condition("as before", condition);
-    start.elapsed()
-}
-
-/// Reloads the page with the Kyiv gateway preferred, and returns the time until `condition` holds.
-/// On a busy machine the page may still pick another site's gateway if that responds sooner.
-fn time_reload_in_kyiv(
-    page: &Page<'_>,
-    kyiv: &Gateway,
-    condition: impl Fn(&str, &[AxNode]) -> bool,
-) -> Duration {
+/// Reloads the page with the Kyiv gateway preferred, until the page is connected there and
+/// `condition` holds. The page picks another site's gateway if that responds sooner.
+fn reload_in_kyiv(page: &Page<'_>, kyiv: &Gateway, condition: impl Fn(&str, &[AxNode]) -> bool) {
     let prefer = format!("localStorage.setItem('quorumcall.gateway', '{}')", kyiv.web_app_url);
-    let start = Instant::now();
-    loop {
+    let (start, is_connected) = (Instant::now(), Cell::new(false));
+    while !is_connected.get() {
+        assert!(start.elapsed() < TEST_TIMEOUT, "the page never settled on Kyiv");
         page.evaluate(&prefer);
-        let is_connected = Cell::new(false);
-        let took = time_reload(page, |seen| {
+        page.reload();
+        page.wait_for_condition("as before", |seen| {
             is_connected.set(condition("Kyiv", seen));
             is_connected.get() || condition("Lviv", seen)
         });
-        if is_connected.get() {
-            return took;
-        }
-        assert!(start.elapsed() < TEST_TIMEOUT, "the page never settled on Kyiv");
     }
 }
 
@@ -89,19 +67,6 @@ fn time_reload_in_kyiv(
 fn simulate_sleep(laptop: &Browser, page: &Page<'_>) -> SuspendGuard {
     assert_eq!(page.evaluate(ADVANCE_AFTER_SLEEP), true);
     laptop.suspend()
-}
-
-/// Asserts that `recovery_time` is within the web app's 3 s failover budget, which is extended on a
-/// busy machine according to the page's `load_time`.
-fn assert_within_budget(recovery_time: Duration, load_time: Duration) {
-    println!(
-        "everything is there again after {recovery_time:.1?}; the page loads in {load_time:.1?}"
-    );
-    let longest = DETECTION_MAX + REMAINING_BUDGET.max(BUDGET_IN_PAGE_LOADS * load_time);
-    assert!(
-        recovery_time < longest,
-        "the page was degraded for {recovery_time:.1?}; the limit is {longest:.1?}"
-    );
 }
 
 /// Calls `take_down` on the Kyiv gateway while an agent is in a conversation there. Returns the
@@ -120,7 +85,7 @@ fn fail_over<'a>(
     page.press("Enter");
     page.find("heading", "Writing");
     page.fill("textbox", "Notes", "Wants two.");
-    let before = time_reload_in_kyiv(&page, kyiv, is_conversation_intact);
+    reload_in_kyiv(&page, kyiv, is_conversation_intact);
 
     let lost = Instant::now();
     take_down(kyiv);
@@ -129,7 +94,7 @@ fn fail_over<'a>(
     page.wait_for_condition("in Lviv, with the customer", |seen| {
         is_conversation_intact("Lviv", seen)
     });
-    let took = lost.elapsed();
+    println!("the page recovered {:.1?} after losing its gateway", lost.elapsed());
     // On a busy machine, failover may outlast the action timeout.
     if page.shows("so it was not done") || page.shows("It may have been done") {
         page.press("Alt+H");
@@ -137,16 +102,16 @@ fn fail_over<'a>(
     page.find("heading", "On hold");
 
     // The original site is still down.
-    let after = time_reload(&page, |seen| is_conversation_intact("Lviv", seen));
+    page.reload();
+    page.wait_for_condition("as before", |seen| is_conversation_intact("Lviv", seen));
     page.find("heading", "On hold");
     page.wait_for_value("Wants two.");
-    assert_within_budget(took, before.max(after.saturating_sub(CACHE_FALLBACK_DELAY)));
     page
 }
 
 #[test]
 fn page_fails_over_to_gateway_with_another_hostname() {
-    let Some(centre) = WebFixture::shared() else { return };
+    let centre = WebFixture::shared();
     let [kyiv, lviv] = start_named_gateways(&centre.world);
     let page = fail_over(&centre, &kyiv, |gateway| {
         kill_process(gateway.pid(), Signal::KILL).expect("the process is running");
@@ -161,7 +126,7 @@ fn page_fails_over_to_gateway_with_another_hostname() {
 #[test]
 fn page_fails_over_from_frozen_site_and_reports_outage() {
     let _turn = ClusterPermit::acquire_loaded();
-    let Some(centre) = WebFixture::with_three_sites("pages-cities") else { return };
+    let centre = WebFixture::with_three_sites("pages-cities");
     let (site_name, node) = &centre.world.nodes[0];
     assert_eq!(site_name, "kyiv");
     let (kyiv_address, lviv_address) = (reserve_address(), reserve_address());
@@ -206,14 +171,13 @@ fn page_fails_over_from_frozen_site_and_reports_outage() {
 
 #[test]
 fn page_refreshes_after_sleep_and_ignores_stale_offer() {
-    let Some(centre) = WebFixture::shared() else { return };
+    let centre = WebFixture::shared();
     let laptop = centre.new_browser("laptop");
     let (kyiv_address, lviv_address) = (reserve_address(), reserve_address());
     let kyiv = start_gateway(&centre.world, "kyiv", &kyiv_address, &lviv_address);
     let _lviv = start_gateway(&centre.world, "lviv", &lviv_address, &kyiv_address);
     let oksana = centre.start_agent_in(&laptop, "oksana", &kyiv);
-    let loads =
-        time_reload_in_kyiv(&oksana, &kyiv, |site, seen| is_connected_to(site, &["Ready"], seen));
+    reload_in_kyiv(&oksana, &kyiv, |site, seen| is_connected_to(site, &["Ready"], seen));
     // Record the page's requests.
     oksana.evaluate(
         "window.done = []; window.send = fetch;
@@ -232,7 +196,7 @@ fn page_refreshes_after_sleep_and_ignores_stale_offer() {
     let opened = Instant::now();
     drop(lid);
     oksana.wait_for_condition("ready in Lviv", |seen| is_connected_to("Lviv", &["Ready"], seen));
-    assert_within_budget(opened.elapsed(), loads);
+    println!("the page recovered {:.1?} after the system woke up", opened.elapsed());
     let done = oksana.evaluate("done.join()");
     assert!(!done.as_str().expect("a text").contains("accept"), "{done}");
 }
@@ -240,7 +204,7 @@ fn page_refreshes_after_sleep_and_ignores_stale_offer() {
 #[test]
 fn long_sleep_restores_conversation_or_reports_its_outcome() {
     let _turn = ClusterPermit::acquire_loaded();
-    let Some(centre) = WebFixture::isolated("pages-lid") else { return };
+    let centre = WebFixture::isolated("pages-lid");
     let file = centre.world.data_path("settings.toml").display().to_string();
     let set = |settings: &str| {
         fs::write(&file, format!("[settings]\n{settings}")).expect("writable");
@@ -257,7 +221,7 @@ fn long_sleep_restores_conversation_or_reports_its_outcome() {
     petro.press("Enter");
     petro.find("heading", "Writing");
     petro.fill("textbox", "Notes", "Wants two.");
-    let loads = time_reload_in_kyiv(&petro, &kyiv, is_conversation_intact);
+    reload_in_kyiv(&petro, &kyiv, is_conversation_intact);
     let (lid, closed) = (simulate_sleep(&laptop, &petro), Instant::now());
     drop(kyiv);
     centre.wait_for_resource("agents/petro", |agent| agent["state"] == "offline");
@@ -267,7 +231,7 @@ fn long_sleep_restores_conversation_or_reports_its_outcome() {
     petro.wait_for_condition("the conversation in Lviv", |seen| {
         is_conversation_intact("Lviv", seen)
     });
-    assert_within_budget(opened.elapsed(), loads);
+    println!("the page recovered {:.1?} after the system woke up", opened.elapsed());
     petro.wait_for_value("Wants two.");
 
     // This time the contact is orphaned before he returns.

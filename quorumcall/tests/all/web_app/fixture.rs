@@ -264,15 +264,12 @@ pub fn start_gateway(world: &World, site: &str, address: &str, fallback_address:
 }
 
 impl WebFixture {
-    /// Waits until the test may run, and returns the fixture shared by the running tests. Returns
-    /// `None` if no browser is installed.
-    pub fn shared() -> Option<FixtureHandle> {
-        if !Browser::is_installed() {
-            return None;
-        }
+    /// Waits until the test may run, and returns the fixture shared by the running tests.
+    pub fn shared() -> FixtureHandle {
+        Browser::require();
         // Hold the centre while waiting for a turn, so that it is bootstrapped only once.
         let centre = Self::running();
-        Some(FixtureHandle { centre, _turn: ClusterPermit::acquire_loaded() })
+        FixtureHandle { centre, _turn: ClusterPermit::acquire_loaded() }
     }
 
     fn running() -> Arc<Self> {
@@ -283,29 +280,21 @@ impl WebFixture {
         }
         *count += 1;
         // The previous centre may still be shutting down.
-        let fixture = Arc::new(Self::bootstrap_fixture(&format!("pages-{count}")));
+        let fixture = Arc::new(Self::isolated(&format!("pages-{count}")));
         *centre = Arc::downgrade(&fixture);
         fixture
     }
 
-    /// Creates a private fixture for a test that changes global settings. Returns `None` if no
-    /// browser is installed.
-    pub fn isolated(name: &str) -> Option<Self> {
-        Browser::is_installed().then(|| Self::bootstrap_fixture(name))
-    }
-
-    /// Creates a private fixture with three sites, for tests of site loss. Returns `None` if no
-    /// browser is installed.
-    pub fn with_three_sites(name: &str) -> Option<Self> {
-        Browser::is_installed().then(|| {
-            let mut centre = Self::start_in(World::bootstrap_with_profile(name, "metro"));
-            centre.world.grow_to_three();
-            centre
-        })
-    }
-
-    fn bootstrap_fixture(name: &str) -> Self {
+    /// Creates a private fixture for a test that changes global settings.
+    pub fn isolated(name: &str) -> Self {
         Self::start_in(World::bootstrap_single(name))
+    }
+
+    /// Creates a private fixture with three sites, for tests of site loss.
+    pub fn with_three_sites(name: &str) -> Self {
+        let mut centre = Self::start_in(World::bootstrap_with_profile(name, "metro"));
+        centre.world.grow_to_three();
+        centre
     }
 
     fn start_in(world: World) -> Self {

@@ -66,7 +66,7 @@ fn answer_email(centre: &WebFixture, page: &Page<'_>, contact: &str, queue: &str
 
 #[test]
 fn typing_goes_to_notes_regardless_of_focus() {
-    let Some(centre) = WebFixture::shared() else { return };
+    let centre = WebFixture::shared();
     let bohdana = centre.start_agent("bohdana", &centre.gateway);
     bohdana.evaluate(RECORD_ACTIONS);
     answer_email(&centre, &bohdana, "enquiry-1", "enquiries");
@@ -129,7 +129,7 @@ fn typing_goes_to_notes_regardless_of_focus() {
 
 #[test]
 fn transfer_goes_to_typed_target_despite_slow_list() {
-    let Some(centre) = WebFixture::shared() else { return };
+    let centre = WebFixture::shared();
     let denys = centre.start_agent("denys", &centre.gateway);
     denys.evaluate(RECORD_ACTIONS);
     answer_email(&centre, &denys, "subscription", "subscriptions");
@@ -166,7 +166,7 @@ fn transfer_goes_to_typed_target_despite_slow_list() {
 
 #[test]
 fn outage_discards_actions_but_keeps_notes() {
-    let Some(centre) = WebFixture::shared() else { return };
+    let centre = WebFixture::shared();
     let gateway_address = reserve_address();
     let kyiv = start_gateway(&centre.world, "kyiv", &gateway_address, &gateway_address);
     let fedir = centre.start_agent("fedir", &kyiv);

@@ -62,7 +62,7 @@ fn is_untranslated(node: &AxNode) -> bool {
 
 #[test]
 fn pages_fit_each_screen_in_each_language() {
-    let Some(centre) = WebFixture::shared() else { return };
+    let centre = WebFixture::shared();
     let daria = centre.start_agent("daria", &centre.gateway);
     let customer = json!({
         "name": "Max Example",

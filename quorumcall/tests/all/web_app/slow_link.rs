@@ -22,7 +22,7 @@ const RECORD_STARTUP: &str = "new MutationObserver(() => {
 
 #[test]
 fn workspace_loads_quickly_on_slow_link_with_cold_cache() {
-    let Some(centre) = WebFixture::shared() else { return };
+    let centre = WebFixture::shared();
     let orysia = centre.onboard("orysia", &centre.gateway);
     orysia.find("heading", "Not ready");
     orysia.call("Page.addScriptToEvaluateOnNewDocument", json!({ "source": RECORD_STARTUP }));

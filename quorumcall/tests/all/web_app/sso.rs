@@ -36,15 +36,10 @@ impl Drop for Provider {
 
 impl Provider {
     /// Starts an OpenID provider for a gateway's web app, and writes its certificate to
-    /// `EXTERNAL_CAS_FILE` in `dir`. Returns `None` if the provider is not installed.
-    pub fn listen(dir: &Path, gateway: &str) -> Option<Self> {
+    /// `EXTERNAL_CAS_FILE` in `dir`.
+    pub fn listen(dir: &Path, gateway: &str) -> Self {
         let library =
-            test_support::cache_dir().join("clients/node_modules/oidc-provider/lib/index.js");
-        if !library.is_file() {
-            let library = library.display();
-            test_support::skip(format_args!("there is no {library}: .ci/install gets it"));
-            return None;
-        }
+            test_support::require_cached("clients/node_modules/oidc-provider/lib/index.js");
         let address = reserve_address();
         let (host, _) = address.rsplit_once(':').expect("a port");
         let certified = generate_simple_self_signed(vec![host.to_owned()]).expect("a certificate");
@@ -64,15 +59,14 @@ impl Provider {
         let stdout = BufReader::new(process.stdout.take().expect("a pipe"));
         let mut provider = Self { address, process, stdout, _lock: None };
         provider.wait_for_completion();
-        Some(provider)
+        provider
     }
 
-    /// Starts an OpenID provider and configures the contact centre to use it. Returns `None` if the
-    /// provider is not installed.
-    fn start(centre: &WebFixture) -> Option<Self> {
+    /// Starts an OpenID provider and configures the contact centre to use it.
+    fn start(centre: &WebFixture) -> Self {
         // Ignore poisoning: a failed test still stops its provider.
         let only = PROVIDER_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
-        let mut provider = Self::listen(&centre.world.data_path(""), &centre.gateway.address)?;
+        let mut provider = Self::listen(&centre.world.data_path(""), &centre.gateway.address);
         provider._lock = Some(only);
         let (address, file) = (&provider.address, |name: &str| centre.world.data_path(name));
         // A centre file may refer only to objects that it defines.
@@ -86,7 +80,7 @@ impl Provider {
         fs::write(file("sign-in.toml"), settings).expect("writable");
         let settings = file("sign-in.toml").display().to_string();
         centre.world.must_run(&["apply", "-f", &settings, "--yes", "--reason", "test"]);
-        Some(provider)
+        provider
     }
 
     /// Sends a command to the script that runs the OpenID provider, and waits for it to complete.
@@ -114,8 +108,8 @@ fn force_renewal(page: &Page<'_>) {
 
 #[test]
 fn sso_grants_group_roles_until_provider_revokes_access() {
-    let Some(centre) = WebFixture::shared() else { return };
-    let Some(mut provider) = Provider::start(&centre) else { return };
+    let centre = WebFixture::shared();
+    let mut provider = Provider::start(&centre);
     let pages = format!("http://{}", centre.gateway.address);
     let page = centre.open_page(&format!("{pages}/floor#now?queue=billing"));
     page.click("button", "Sign in with Example ID");
@@ -158,8 +152,8 @@ fn shows_only((agent, queue): (&str, &str), tree: &[AxNode]) -> bool {
 
 #[test]
 fn queue_scoped_group_sees_only_its_queue() {
-    let Some(centre) = WebFixture::shared() else { return };
-    let Some(mut provider) = Provider::start(&centre) else { return };
+    let centre = WebFixture::shared();
+    let mut provider = Provider::start(&centre);
     let uliana = centre.start_agent("uliana", &centre.gateway);
     let yarema = centre.start_agent("yarema", &centre.gateway);
     centre.enqueue_email("contract-of-renewals", "renewals", &json!({}));

@@ -116,7 +116,7 @@ fn export_all_lists(page: &Page<'_>) {
 
 #[test]
 fn lead_finds_complaint_by_partial_search_and_forwards_it() {
-    let Some(centre) = WebFixture::shared() else { return };
+    let centre = WebFixture::shared();
     let desk = centre.start_agent("myroslava", &centre.gateway);
     for (contact, from, notes) in [
         ("mistake-1", "+380441234567", "Was charged twice, wants a Refund."),
