@@ -4,42 +4,17 @@
 //! Each test runs in its own network namespace, and needs root and the Asterisk that
 //! `.ci/install` unpacks.
 
-mod availability;
-mod busy_phones;
-mod callback;
-mod cluster_recovery;
-mod cross_site;
-mod dead_phones;
-mod demo;
-mod desktop;
-mod dial_plan;
-mod external_parties;
-mod feature_codes;
+mod agents;
+mod calls;
+mod faults;
 mod fixture;
-mod freepbx;
-mod hot_desking;
-mod island;
-mod island_start;
 mod load;
-mod nodes;
-mod one_call;
-mod outbound;
-mod outcomes;
-mod password;
 #[path = "../all/receiver.rs"]
 mod receiver;
-mod recording;
-mod rejections;
-mod restarted_transfers;
-mod restarts;
-mod ringing;
-mod site_loss;
+mod setup;
 #[allow(dead_code, reason = "the tests of the program need more of it")]
 #[path = "../all/sites/mod.rs"]
 mod sites;
-mod supervisor;
-mod transfer_workaround;
-mod transfers;
 
 use std::time::{Duration, Instant};
 

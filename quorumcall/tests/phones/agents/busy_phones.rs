@@ -3,7 +3,7 @@
 use phone_lab::{Asterisk, Config, with_asterisk};
 use proto::api::v1::desktop_request::{Ready, Request};
 
-use crate::desktop::TestDesktop;
+use crate::agents::desktop::TestDesktop;
 use crate::fixture::PhoneFixture;
 use crate::{connect_call, kyiv_config};
 

@@ -6,7 +6,7 @@ use phone_lab::{Asterisk, Config, with_asterisk};
 use proto::api::v1::desktop_request::{Ready, Request, UsePhone};
 use proto::stored::v1 as stored;
 
-use crate::desktop::TestDesktop;
+use crate::agents::desktop::TestDesktop;
 use crate::fixture::PhoneFixture;
 use crate::kyiv_config;
 

@@ -2,9 +2,9 @@
 
 use phone_lab::{Asterisk, Call, Config, Phone, network, with_asterisk};
 
+use crate::calls::outbound::EXTERNAL_ROUTE;
 use crate::connect_call;
 use crate::fixture::{PhoneFixture, poll_until};
-use crate::outbound::EXTERNAL_ROUTE;
 
 pub const TWO_SITES: &str = r#"
 [[queue]]

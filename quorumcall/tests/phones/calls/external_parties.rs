@@ -6,7 +6,7 @@ use proto::stored::v1 as stored;
 use proto::stored::v1::transfer_target::Target;
 use proto::stored::v1::work_command::{self as work, Command};
 
-use crate::desktop::TestDesktop;
+use crate::agents::desktop::TestDesktop;
 use crate::fixture::PhoneFixture;
 use crate::kyiv_config;
 

@@ -8,9 +8,9 @@ use proto::stored::v1 as stored;
 use proto::stored::v1::transfer_target::Target;
 use proto::stored::v1::work_command::{self as work, Command};
 
-use crate::desktop::TestDesktop;
+use crate::agents::desktop::TestDesktop;
+use crate::calls::outbound::EXTERNAL_ROUTE;
 use crate::fixture::{DEFAULT_CENTRE_CONFIG, PhoneFixture};
-use crate::outbound::EXTERNAL_ROUTE;
 use crate::{connect_call, kyiv_config};
 
 #[test]

@@ -7,10 +7,10 @@ use proto::stored::v1 as stored;
 use proto::stored::v1::transfer_target::Target;
 use proto::stored::v1::work_command::{self as work, Command};
 
-use crate::desktop::{TestDesktop, agent_target};
+use crate::agents::desktop::{TestDesktop, agent_target};
+use crate::calls::recording::recording_files;
 use crate::fixture::{PhoneFixture, poll_until};
 use crate::kyiv_config;
-use crate::recording::recording_files;
 
 /// Dial plan that routes external numbers to the first simulated customer phone.
 pub const EXTERNAL_ROUTE: &str =

@@ -6,11 +6,11 @@ use phone_lab::{Asterisk, with_asterisk};
 use proto::api::v1::desktop_event::Stage;
 use proto::stored::v1::work_command::{self as work, Command};
 
-use crate::desktop::TestDesktop;
-use crate::external_parties::external_target;
+use crate::agents::desktop::TestDesktop;
+use crate::calls::external_parties::external_target;
+use crate::calls::outbound::EXTERNAL_ROUTE;
 use crate::fixture::PhoneFixture;
 use crate::kyiv_config;
-use crate::outbound::EXTERNAL_ROUTE;
 
 /// Dial plan with a survey for all callers. Calls to 602 carry digits from an IVR menu.
 const MENU_AND_SURVEY: &str = "[globals]\nQC_SURVEY=how-was-it\n\

@@ -6,8 +6,8 @@ use proto::api::v1::desktop_event::Stage;
 use proto::api::v1::desktop_request::{Call, NotReady, Ready, Request};
 use proto::stored::v1::work_command::{self as work, Command};
 
-use crate::desktop::TestDesktop;
-use crate::external_parties::external_target;
+use crate::agents::desktop::TestDesktop;
+use crate::calls::external_parties::external_target;
 use crate::fixture::PhoneFixture;
 use crate::kyiv_config;
 

@@ -2,7 +2,7 @@
 
 use phone_lab::{Asterisk, AutoResponse, Call, Dial, Phone, with_asterisk};
 
-use crate::desktop::TestDesktop;
+use crate::agents::desktop::TestDesktop;
 use crate::fixture::{Connector, PhoneFixture};
 use crate::kyiv_config;
 

@@ -3,7 +3,7 @@
 
 use phone_lab::{Asterisk, Config, Phone, with_asterisk};
 
-use crate::cross_site::TWO_SITES;
+use crate::calls::cross_site::TWO_SITES;
 use crate::fixture::{PhoneFixture, TRANSFER_FIX_SETTING, poll_until};
 use crate::{connect_call, kyiv_config};
 

@@ -13,10 +13,10 @@ use serde_json::Value;
 use tokio::task::JoinSet;
 use tokio::time::{interval, sleep};
 
+use crate::calls::recording::recording_files;
 use crate::fixture::{Connector, DEFAULT_CENTRE_CONFIG, PhoneFixture};
 use crate::kyiv_config;
 use crate::receiver::{Delivery, start_receiver};
-use crate::recording::recording_files;
 use crate::sites::TEST_TIMEOUT;
 
 const AGENTS: [&str; 3] = ["anna", "borys", "vira"];

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use phone_lab::{Asterisk, Config, Dial, network, with_asterisk};
 use serde_json::Value;
 
-use crate::cross_site::TWO_SITES;
+use crate::calls::cross_site::TWO_SITES;
 use crate::fixture::{Connector, PhoneFixture};
 use crate::{connect_call, log_in};
 

@@ -3,9 +3,9 @@
 use phone_lab::{Asterisk, Config, Dial, with_asterisk};
 use proto::api::v1::desktop_event::Stage;
 
-use crate::desktop::TestDesktop;
+use crate::agents::desktop::TestDesktop;
+use crate::calls::recording::recording_files;
 use crate::fixture::{Connector, PhoneFixture, poll_until};
-use crate::recording::recording_files;
 
 const LVIV: &str = r#"
 [[queue]]

@@ -64,7 +64,7 @@ const FILES: [(&str, &str); 14] = [
 /// Runs the FreePBX set-up command from `docs/asterisk.md` against `asterisk`, with extra
 /// `options`.
 fn set_up(asterisk: &Asterisk, options: &str) -> Output {
-    let page = include_str!("../../../docs/asterisk.md");
+    let page = include_str!("../../../../docs/asterisk.md");
     let dir = "/usr/share/doc/quorumcall/deploy/asterisk/";
     let command = page.lines().find_map(|line| line.strip_prefix(dir)).expect("a command");
     let (command, _) = command.split_once(" #").unwrap_or((command, ""));

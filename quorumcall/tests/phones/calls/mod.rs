@@ -1,0 +1,14 @@
+//! The course of a call: announcements, ringing, transfers, callbacks and recording.
+
+mod callback;
+pub mod cross_site;
+mod dial_plan;
+pub mod external_parties;
+mod one_call;
+pub mod outbound;
+mod outcomes;
+pub mod recording;
+mod rejections;
+mod ringing;
+mod transfer_workaround;
+mod transfers;

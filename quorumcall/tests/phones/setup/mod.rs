@@ -1,0 +1,5 @@
+//! Connecting an Asterisk: the demo, FreePBX and credentials.
+
+mod demo;
+mod freepbx;
+mod password;
