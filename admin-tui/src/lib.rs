@@ -1,145 +1,157 @@
-//! The operator CLI and console.
+//! The operator's console.
 //!
-//! A command takes its arguments and returns its output or a [`Failure`]. Only [`run`] writes
-//! output and chooses the exit code. Prompts and progress are the exception: they go straight to
-//! the terminal.
+//! ```text
+//!                           ┌────────────────────────┐
+//!  terminal ── keys ──────▶ │ update(model, message) │ ── effects ──▶ commands
+//!                           │                        │    (one thread each; prompts are dialogs)
+//!  node ── snapshots ─────▶ │ view(model)            │ ──▶ row requests, reads
+//!          (feed)           └───────────┬────────────┘
+//!                                       └── changed cells ──▶ terminal
+//! ```
 //!
-//! | module | purpose |
-//! |---|---|
-//! | [`cli`] | the CLI, one file per noun: plan, prompt, command, outcome |
-//! | [`console`] | the operator console: a pure core, its views and its command runner |
-//! | [`centre_file`] | `centre.toml` and the commands it translates to |
-//! | [`import`] | generates `centre.toml` from an Asterisk configuration |
-//! | [`names`] | derives ids from names in other systems |
-//! | [`codes`] | error and alarm codes, searched by `find` |
-//! | `dispatch`, `watch` | run a command once or repeatedly |
-//! | `reconcile` | diffs a file against a running centre and orders the changes |
-//! | `output` | formats results as tables, JSON and reports |
-//! | `labels` | labels for states, kinds and reasons |
-//! | `options`, `values` | global options; argument values |
-//! | `terminal`, [`stop`] | interactive prompts; Ctrl-C handling |
-//! | [`daemon`] | runs this binary as a node |
-//! | `access`, `connection` | a command's identity and cluster; its requests |
-//! | `island_route` | sends commands about live work to the local island during a partition |
-//! | `failure`, `client_failure` | errors with a code, a reason and a remedy |
-//! | `usage` | usage errors |
+//! **Pure core.** `update` turns messages into effects, and `view` draws. Neither uses a clock, a
+//! terminal or the network. Each session has its own look and there is no global state, so one
+//! process can serve several sessions.
+//!
+//! **One command path.** Keys build command lines, `:` accepts typed ones, and both run through the
+//! CLI code with its plans, prompts and outcomes. A separate set of console operations would drift
+//! from the CLI.
+//!
+//! **One data source.** The header, dashboards and lists come from a single snapshot of one node,
+//! shown with its age. The node sorts and filters; only rows near the viewport are transferred, and
+//! only visible rows are drawn. Pages and the audit log are read separately and show their own age.
+//!
+//! **Throttled drawing.** Input, alarms, site states and loss of the leader are drawn immediately,
+//! and new snapshots at most four times a second. The wallboard and lists with running timers are
+//! drawn less often, to avoid saturating slow links.
 
-mod access;
-pub mod centre_file;
-pub mod cli;
-mod client_failure;
-pub mod codes;
-mod connection;
-pub mod console;
-pub mod daemon;
-mod dispatch;
-mod failure;
-pub mod import;
-mod island_route;
-mod labels;
-pub mod names;
-mod options;
-mod output;
-mod reconcile;
-pub mod stop;
-mod terminal;
-#[cfg(test)]
-mod testing;
-mod usage;
-mod values;
-mod watch;
+mod actions;
+mod backlog;
+mod bindings;
+mod canvas;
+mod completion;
+mod dashboard;
+mod demonstration;
+mod digits;
+mod drill_observations;
+mod explanation;
+mod failover;
+mod feed;
+mod first_step;
+mod frame_diff;
+mod frames;
+mod graph;
+mod islands;
+mod key;
+mod key_handling;
+mod kpi;
+mod list;
+mod marks;
+mod model;
+mod mouse;
+mod navigation;
+mod nodes;
+mod operations;
+mod overlong;
+mod partial_command;
+mod past_event;
+mod prompt;
+mod queue_problems;
+mod raw_terminal;
+mod recent_events;
+mod screen;
+mod search;
+mod service_levels;
+mod session;
+mod subscription;
+mod text_input;
+mod theme;
+mod timeline;
+mod update;
+mod view;
+mod views;
+mod wait_reasons;
+mod worker;
 
-use std::io::{self, IsTerminal, Write};
-use std::process::ExitCode;
+use std::borrow::Cow;
+use std::ffi::OsStr;
+use std::io::{self, IsTerminal};
 
-use clap::CommandFactory;
-use clap::error::ErrorKind;
-use i18n::tr;
+use clap::Args;
+use i18n::{Language, tr};
+use tokio::sync::mpsc;
 
-use cli::Cli;
-pub use client_failure::{expired_identity, unusable_identity};
-use dispatch::dispatch;
-pub use failure::{CommandOutput, ErrorCode, Failure};
-pub use options::{Options, Output, ReadArgs};
-pub use output::{Printable, print, set_machine_readable, write};
-use terminal::StandardTerminal;
-pub use terminal::is_dumb;
-pub use usage::usage_error;
-use watch::DisplayMode;
+pub use demonstration::{DemoChannels, DemoFault, Narration};
+pub use explanation::register_explainer;
+pub use prompt::SHELL_COMMANDS;
+pub use theme::Theme;
 
-/// Runs a command interactively, writing output to `out` and errors to `err`.
-pub fn run(cli: Cli, out: &mut impl Write, err: &mut impl Write) -> ExitCode {
-    if cli.is_output_unsupported() {
-        return report_usage_error(ErrorKind::InvalidValue, no_markdown_message(), out, err);
+use crate::failure::{ErrorCode, Failure};
+use crate::options::Options;
+use crate::terminal::is_dumb;
+use theme::Appearance;
+
+/// Arguments of `quorumcall console`.
+#[derive(Clone, Debug, Default, Args)]
+pub struct ConsoleArgs {
+    /// Colour theme. Default: blue and orange, or no colours if NO_COLOR is set.
+    #[arg(long, value_enum)]
+    pub theme: Option<Theme>,
+    /// Use ASCII characters only. This is the default if the locale is not UTF-8.
+    #[arg(long)]
+    pub ascii: bool,
+    /// Open the wall display: a static view that is legible from four metres.
+    #[arg(long)]
+    pub wall: bool,
+    /// Lines of welcome text to show on the wallboard.
+    #[arg(skip)]
+    pub welcome: Vec<String>,
+    /// Set by the demo.
+    #[arg(skip)]
+    pub demonstration: Option<DemoChannels>,
+}
+
+impl ConsoleArgs {
+    /// Returns the console's display settings, from the arguments or else the environment.
+    fn appearance(&self) -> Appearance {
+        let is_set = |name| std::env::var_os(name).is_some_and(|value| !value.is_empty());
+        let by_environment = if is_set("NO_COLOR") { Theme::Mono } else { Theme::Default };
+        // The first variable that is set wins, as in the C library.
+        let locale = ["LC_ALL", "LC_CTYPE", "LANG"].into_iter().find(|name| is_set(name));
+        let locale = locale.and_then(std::env::var_os);
+        let unicode = !self.ascii && is_utf8(locale.as_deref().map(OsStr::to_string_lossy));
+        Appearance { theme: self.theme.unwrap_or(by_environment), unicode }
     }
-    if cli.options.watch.is_some() && !cli.command.is_query() {
-        let words = if cli.command.is_mutating() {
-            watch_mutation_message()
-        } else {
-            watch_offline_message()
-        };
-        return report_usage_error(ErrorKind::ArgumentConflict, words, out, err);
-    }
-    let done = match cli.options.watch {
-        Some(pause) => {
-            let can_draw = io::stdout().is_terminal() && !is_dumb();
-            let screen = if can_draw { DisplayMode::Redrawn } else { DisplayMode::Appended };
-            watch::watch(cli, pause, screen, out, err).map(|()| String::new().into())
+}
+
+/// Returns whether a terminal with this locale supports UTF-8. Defaults to `true`: SSH often sends
+/// no locale, and nearly all terminals support it.
+fn is_utf8(locale: Option<Cow<'_, str>>) -> bool {
+    let names_it = |locale: String| locale.contains("utf-8") || locale.contains("utf8");
+    locale.is_none_or(|locale| names_it(locale.to_lowercase()))
+}
+
+/// Runs the console on this process's terminal until the operator quits or the sender of `notes` is
+/// dropped. Each note is shown at the bottom until a key is pressed.
+pub fn run(
+    options: &Options,
+    args: &ConsoleArgs,
+    notes: mpsc::UnboundedReceiver<String>,
+) -> Result<(), Failure> {
+    let (why, remedy) = if !io::stdin().is_terminal() || !io::stdout().is_terminal() {
+        (tr!("console-no-terminal-cause"), tr!("console-no-terminal-remedy"))
+    } else if is_dumb() {
+        (tr!("console-dumb-terminal-cause"), tr!("console-dumb-terminal-remedy"))
+    } else {
+        let appearance = args.appearance();
+        if !appearance.unicode {
+            // The other languages need non-ASCII letters.
+            Language::English.set_global();
         }
-        None => dispatch(&cli, &mut StandardTerminal, out),
+        return session::run(options, appearance, args.clone(), notes);
     };
-    finish(done, out, err)
+    Err(Failure::new(ErrorCode::NoTerminal, tr!("console-open-failed"), why, remedy))
 }
 
-/// Returns the error message for a command that has no Markdown output.
-pub fn no_markdown_message() -> &'static str {
-    tr!("usage-markdown-unsupported")
-}
-
-/// Returns the error message for `--watch` with a mutating command.
-pub fn watch_mutation_message() -> &'static str {
-    tr!("usage-watch-read-only")
-}
-
-/// Returns the error message for `--watch` with a command that does not query a cluster.
-pub fn watch_offline_message() -> &'static str {
-    tr!("usage-watch-needs-cluster")
-}
-
-/// Reports a usage error in a command line that parsed successfully.
-pub fn report_usage_error(
-    kind: ErrorKind,
-    message: &str,
-    out: &mut impl Write,
-    err: &mut impl Write,
-) -> ExitCode {
-    print_usage(&usage_error(Cli::command(), kind, message), out, err)
-}
-
-/// Prints a command's result and returns the exit code.
-pub fn finish(
-    result: Result<CommandOutput, Failure>,
-    out: &mut impl Write,
-    err: &mut impl Write,
-) -> ExitCode {
-    let result = result.and_then(|answer| {
-        write(&answer.text, out)?;
-        answer.failure.map_or(Ok(()), Err)
-    });
-    match result {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(failure) => {
-            // Fails only if stderr is closed. The exit code still reports the result.
-            let _ = writeln!(err, "{failure}");
-            ExitCode::from(failure.code.exit_code())
-        }
-    }
-}
-
-/// Prints a parser message: help and version to `out`, usage errors to `err`.
-pub fn print_usage(error: &clap::Error, out: &mut impl Write, err: &mut impl Write) -> ExitCode {
-    let text = usage::text(error);
-    // Fails only if the stream is closed.
-    let _ = if error.use_stderr() { write!(err, "{text}") } else { write!(out, "{text}") };
-    u8::try_from(error.exit_code()).map_or(ExitCode::FAILURE, ExitCode::from)
-}
+#[cfg(test)]
+mod tests;
