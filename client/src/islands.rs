@@ -37,10 +37,11 @@ pub use observations::PollHistory;
 pub type Looks = PollHistory;
 pub use placement::{NodeAdvice, Placement, PlacementTracker};
 
-use super::{
-    Client, ClientError, NO_RESPONSE, can_retry_elsewhere, failed, format_status, may_have_started,
-    timeout_error,
+use crate::connection::error::{
+    ClientError, can_retry_elsewhere, failed, format_status, may_have_started,
 };
+use crate::connection::outcome::timeout_error;
+use crate::connection::{Client, NO_RESPONSE};
 
 impl Client {
     /// Queries all nodes concurrently for their quorum and island status, and returns the responses

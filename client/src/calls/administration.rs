@@ -14,9 +14,11 @@ use proto::stored::v1::any_command::Command as Group;
 use tonic::transport::Channel;
 use tonic::{Code, Response, Status};
 
-use super::bearer::on_behalf_of;
-use super::clock::REQUEST_TOO_OLD;
-use super::{Bearer, Client, ClientError, Committed, Outcome, outcome, reads};
+use crate::connection::clock::REQUEST_TOO_OLD;
+use crate::connection::error::ClientError;
+use crate::connection::outcome::{Committed, Outcome, outcome};
+use crate::connection::{Client, reads};
+use crate::secrets::bearer::{Bearer, on_behalf_of};
 
 const NOT_ADMIN_COMMAND: &str = "not an administrative command";
 

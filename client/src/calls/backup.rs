@@ -8,7 +8,10 @@ use proto::api::v1::backups_client::BackupsClient;
 use tokio::time::{sleep, timeout};
 use tonic::{Code, Streaming};
 
-use super::{Client, ClientError, can_retry_elsewhere, failed, format_status, is_retry_later};
+use crate::connection::Client;
+use crate::connection::error::{
+    ClientError, can_retry_elsewhere, failed, format_status, is_retry_later,
+};
 
 /// Timeout for a backup's first chunk, which is long because the node first writes out its state.
 const FIRST_CHUNK_TIMEOUT: Duration = Duration::from_secs(150);

@@ -10,7 +10,9 @@ use tokio::sync::mpsc;
 use tonic::transport::Channel;
 use tonic::{Response, Status, Streaming};
 
-use super::{Client, ClientError, Committed, can_retry_elsewhere, failed, format_status};
+use crate::connection::Client;
+use crate::connection::error::{ClientError, can_retry_elsewhere, failed, format_status};
+use crate::connection::outcome::Committed;
 
 /// Maximum number of commands in flight on one stream. At this limit the node applies backpressure.
 pub const IN_FLIGHT_MAX: usize = 4_096;

@@ -7,7 +7,8 @@ use tokio::sync::watch;
 use tonic::transport::Channel;
 use tonic::{Code, Streaming};
 
-use super::{ClientError, answer_bytes_max, failed};
+use crate::connection::answer_bytes_max;
+use crate::connection::error::{ClientError, failed};
 
 /// A subscription to dashboard snapshots from one node.
 #[derive(Debug)]

@@ -5,8 +5,10 @@ use proto::api::v1::reads_client::ReadsClient;
 use tonic::metadata::MetadataValue;
 use tonic::transport::Channel;
 
-use super::bearer::on_behalf_of;
-use super::{ANSWER_BYTES_MAX, Bearer, Client, ClientError, Question};
+use super::query::Question;
+use crate::connection::error::ClientError;
+use crate::connection::{ANSWER_BYTES_MAX, Client};
+use crate::secrets::bearer::{Bearer, on_behalf_of};
 
 /// Marks a request for contacts as an export: its result is saved to a file or printed. The
 /// response is the same.

@@ -6,8 +6,9 @@ use proto::api::v1::history_client::HistoryClient;
 use tonic::transport::Channel;
 use tonic::{Code, Status};
 
-use super::response_freshness::ResponseQuality;
-use super::{ANSWER_BYTES_MAX, Client, ClientError};
+use crate::connection::error::ClientError;
+use crate::connection::response_freshness::ResponseQuality;
+use crate::connection::{ANSWER_BYTES_MAX, Client};
 
 fn new_history_client(channel: Channel) -> HistoryClient<Channel> {
     HistoryClient::new(channel).max_decoding_message_size(ANSWER_BYTES_MAX)

@@ -8,8 +8,9 @@ use proto::api::v1::seat_client::SeatClient;
 use proto::api::v1::sign_in_client::SignInClient;
 use tonic::transport::Channel;
 
-use super::bearer::on_behalf_of;
-use super::{ANSWER_BYTES_MAX, Bearer, Client, ClientError};
+use crate::connection::error::ClientError;
+use crate::connection::{ANSWER_BYTES_MAX, Client};
+use crate::secrets::bearer::{Bearer, on_behalf_of};
 
 /// A read-only query.
 pub trait Question {

@@ -8,7 +8,8 @@ use proto::api::v1::reads_client::ReadsClient;
 use tokio::time::{Instant, sleep, timeout};
 use tonic::transport::Channel;
 
-use super::{Client, ClientError, answer_bytes_max, failed};
+use crate::connection::error::{ClientError, failed};
+use crate::connection::{Client, answer_bytes_max};
 
 /// Timeout for a status request to one node.
 const STATUS_TIMEOUT: Duration = Duration::from_secs(5);

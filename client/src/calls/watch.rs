@@ -8,7 +8,9 @@ use proto::stored::v1 as stored;
 use tonic::transport::Channel;
 use tonic::{Request, Streaming};
 
-use super::{Bearer, ClientError, answer_bytes_max, failed, format_status};
+use crate::connection::answer_bytes_max;
+use crate::connection::error::{ClientError, failed, format_status};
+use crate::secrets::bearer::Bearer;
 
 /// A stream of cluster events from one node.
 #[derive(Debug)]
@@ -31,10 +33,6 @@ pub struct WatchEntry {
     /// The events, in order.
     pub events: Vec<stored::Event>,
 }
-
-/// Former name of [`WatchEntry`].
-#[deprecated(since = "0.1.5", note = "renamed to `WatchEntry`")]
-pub type Happened = WatchEntry;
 
 /// The reason why a watch ended.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

@@ -5,7 +5,8 @@ use data_encoding::BASE64;
 use proto::api::v1 as api;
 use rand::Rng;
 
-use super::{Client, ClientError};
+use crate::connection::Client;
+use crate::connection::error::ClientError;
 
 /// Number of random bytes in a webhook secret, equal to the output size of the signing hash.
 const SECRET_BYTES: usize = 32;

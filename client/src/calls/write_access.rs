@@ -8,7 +8,8 @@ use proto::stored::v1 as stored;
 use stored::reply::Reply;
 use tonic::Code;
 
-use super::{Client, ClientError};
+use crate::connection::Client;
+use crate::connection::error::ClientError;
 
 impl Client {
     /// Requests write access for this principal, for between 1 minute and 8 hours. Pass the
@@ -35,11 +36,5 @@ impl Client {
     pub async fn drop_elevation(&self, elevation_id: u64) -> Result<(), ClientError> {
         let step_down = OperationsCommand::StepDown { elevation: Seq(elevation_id) }.into();
         self.administer(&step_down, None).await.map(drop)
-    }
-
-    /// Former name of [`Self::drop_elevation`].
-    #[deprecated(since = "0.1.5", note = "renamed to `drop_elevation`")]
-    pub async fn step_down(&self, elevation_id: u64) -> Result<(), ClientError> {
-        self.drop_elevation(elevation_id).await
     }
 }

@@ -10,12 +10,13 @@ use tokio::time::{Instant, sleep, timeout_at};
 use tonic::Code;
 use tonic::transport::Channel;
 
-use super::liveness::{PROBE_DELAY, until_silent};
-use super::{
-    Client, ClientError, Identity, LastResponses, NO_RESPONSE, Outcome, RETRY_DELAY,
-    can_retry_elsewhere, channel, failed, format_status, may_have_started, outcome, slow_nodes,
-    timeout_error,
+use crate::connection::error::{
+    ClientError, can_retry_elsewhere, failed, format_status, may_have_started,
 };
+use crate::connection::identity::Identity;
+use crate::connection::liveness::{PROBE_DELAY, until_silent};
+use crate::connection::outcome::{Outcome, outcome, timeout_error};
+use crate::connection::{Client, LastResponses, NO_RESPONSE, RETRY_DELAY, channel, slow_nodes};
 
 /// Maximum number of additional nodes to try when nodes refer a certificate request elsewhere.
 const REFERRALS_MAX: usize = 16;

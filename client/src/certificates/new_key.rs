@@ -29,8 +29,8 @@ use rcgen::{
 use rustls_pki_types::CertificateDer;
 use webpki::EndEntityCert;
 
-use super::identity::read_private;
-use super::{Identity, IdentityError, new_request};
+use crate::connection::identity::{Identity, IdentityError, read_private};
+use crate::connection::new_request;
 
 /// An error from creating an identity.
 #[derive(Debug, thiserror::Error)]
@@ -294,13 +294,13 @@ fn crypto_error(error: &rcgen::Error) -> NewKeyError {
     NewKeyError::Crypto { what: error.to_string() }
 }
 
-pub(super) fn encode_pem(tag: &str, der: &[u8]) -> String {
+pub(crate) fn encode_pem(tag: &str, der: &[u8]) -> String {
     let part = Pem::new(tag, der);
     pem::encode_config(&part, EncodeConfig::new().set_line_ending(LineEnding::LF))
 }
 
 /// Returns `path` with `.suffix` appended.
-pub(super) fn with_suffix(path: &Path, suffix: &str) -> PathBuf {
+pub(crate) fn with_suffix(path: &Path, suffix: &str) -> PathBuf {
     let mut name = path.as_os_str().to_owned();
     name.push(".");
     name.push(suffix);
@@ -314,7 +314,7 @@ fn sync_parent_dir(path: &Path) -> io::Result<()> {
 }
 
 /// Atomically writes a file that only its owner can read.
-pub(super) fn write_private(path: &Path, text: &str, replace: bool) -> Result<(), NewKeyError> {
+pub(crate) fn write_private(path: &Path, text: &str, replace: bool) -> Result<(), NewKeyError> {
     let new = files::hidden_sibling(path, "quorumcall-new");
     let write = || {
         if replace {

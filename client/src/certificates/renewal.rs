@@ -16,12 +16,11 @@ use proto::api::v1::gateway_certificates_client::GatewayCertificatesClient;
 use rcgen::{CertificateParams, KeyPair};
 use tokio::time::timeout;
 
-use crate::identity::{parse_subject, read_private};
-use crate::new_key::{encode_pem, with_suffix, write_private};
-use crate::tls::Credential;
-use crate::{
-    Client, Identity, IdentityError, LastResponses, NO_RESPONSE, NewKeyError, format_status,
-};
+use super::new_key::{NewKeyError, encode_pem, with_suffix, write_private};
+use crate::connection::error::format_status;
+use crate::connection::identity::{Identity, IdentityError, parse_subject, read_private};
+use crate::connection::tls::Credential;
+use crate::connection::{Client, LastResponses, NO_RESPONSE};
 
 /// The timeout of a call to one node.
 const NODE_TIMEOUT: Duration = Duration::from_secs(5);

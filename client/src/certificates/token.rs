@@ -9,7 +9,7 @@ use rand::Rng;
 use ring::digest::{SHA256, digest};
 use ring::signature::{Ed25519KeyPair, KeyPair};
 
-use super::Identity;
+use crate::connection::identity::Identity;
 
 /// The prefix of a join token, which identifies its kind and version.
 const PREFIX: &str = "qcj2.";

@@ -15,8 +15,10 @@ use tokio::time::Instant;
 use tonic::transport::Channel;
 use tonic::{Response, Status};
 
+use super::error::ClientError;
+use super::response_freshness::{Fresh, is_current};
 use super::retry::ReadRetry;
-use super::{Client, ClientError, Fresh, is_current, new_request, reads};
+use super::{Client, new_request, reads};
 
 /// Timeout for one node to report the time before the next node is queried.
 const CLOCK_QUERY_TIMEOUT: Duration = Duration::from_secs(1);
@@ -27,24 +29,24 @@ const CLOCK_SYNC_TIMEOUT: Duration = Duration::from_secs(3);
 /// rejection of a request's timestamp.
 const CLOCK_OFFSET_MS_MIN: u64 = 60_000;
 /// The rejection code for a request whose timestamp is too old.
-pub(super) const REQUEST_TOO_OLD: &str = "request-too-old";
+pub(crate) const REQUEST_TOO_OLD: &str = "request-too-old";
 const REQUEST_FROM_FUTURE: &str = "request-from-future";
 
 /// The offset of log time from the local clock in ms, or `None` if not yet known. Shared between
 /// clones.
 #[derive(Clone, Debug, Default)]
-pub(super) struct ClusterClock(Arc<Mutex<Option<i64>>>);
+pub(crate) struct ClusterClock(Arc<Mutex<Option<i64>>>);
 
 impl ClusterClock {
     /// Updates the clock offset from a response that has just arrived.
-    pub(super) fn observe(&self, response: &impl Fresh) {
+    pub(crate) fn observe(&self, response: &impl Fresh) {
         if let Some(freshness) = response.freshness().filter(|_| is_current(response)) {
             let ahead = freshness.now_ms.cast_signed().wrapping_sub(wall_ms().cast_signed());
             *self.0.lock().unwrap_or_else(PoisonError::into_inner) = Some(ahead);
         }
     }
 
-    pub(super) fn reset(&self) {
+    pub(crate) fn reset(&self) {
         *self.0.lock().unwrap_or_else(PoisonError::into_inner) = None;
     }
 
@@ -55,7 +57,7 @@ impl ClusterClock {
 
 /// Returns the local time in ms since the Unix epoch. A clock set before the epoch yields 0, which
 /// nodes reject.
-pub(super) fn wall_ms() -> u64 {
+pub(crate) fn wall_ms() -> u64 {
     let now = SystemTime::now().duration_since(UNIX_EPOCH);
     now.map_or(0, |now| now.as_millis() as u64)
 }
@@ -136,7 +138,7 @@ impl Client {
     }
 
     /// Adds the local clock offset to the message of a rejection caused by a request's timestamp.
-    pub(super) async fn add_clock_offset(&self, error: ClientError) -> ClientError {
+    pub(crate) async fn add_clock_offset(&self, error: ClientError) -> ClientError {
         let ClientError::Refused { code, message } = error else { return error };
         if ![REQUEST_TOO_OLD, REQUEST_FROM_FUTURE].contains(&&*code) {
             return ClientError::Refused { code, message };

@@ -82,7 +82,7 @@ pub enum ClientError {
 }
 
 /// Returns whether the failed RPC can be retried on another node.
-pub(super) fn can_retry_elsewhere(status: &Status) -> bool {
+pub(crate) fn can_retry_elsewhere(status: &Status) -> bool {
     let is_unavailable = matches!(
         status.code(),
         Code::Unavailable
@@ -95,17 +95,17 @@ pub(super) fn can_retry_elsewhere(status: &Status) -> bool {
 }
 
 /// Returns whether the response metadata asks the client to retry later.
-pub(super) fn is_retry_later(metadata: &MetadataMap) -> bool {
+pub(crate) fn is_retry_later(metadata: &MetadataMap) -> bool {
     metadata.contains_key(proto::RETRY_AFTER)
 }
 
 /// Returns whether the node may have started executing a failed RPC.
-pub(super) fn may_have_started(status: &Status) -> bool {
+pub(crate) fn may_have_started(status: &Status) -> bool {
     !was_not_sent(status) && !status.metadata().contains_key(proto::NOT_DONE)
 }
 
 /// Returns whether the RPC failed to connect, as opposed to failing in transit.
-pub(super) fn was_not_sent(status: &Status) -> bool {
+pub(crate) fn was_not_sent(status: &Status) -> bool {
     find_cause::<tonic::ConnectError>(status).is_some()
 }
 
@@ -121,7 +121,7 @@ fn find_cause<E: std::error::Error + 'static>(status: &Status) -> Option<&E> {
     None
 }
 
-pub(super) fn failed(status: &Status) -> ClientError {
+pub(crate) fn failed(status: &Status) -> ClientError {
     if let Some(over) = find_cause::<SessionEnded>(status) {
         return ClientError::KeyNotGood { message: over.to_string() };
     }
@@ -136,7 +136,7 @@ pub(super) fn failed(status: &Status) -> ClientError {
 
 /// Formats a status with its source chain, because tonic's own message is often just "transport
 /// error".
-pub(super) fn format_status(status: &Status) -> String {
+pub(crate) fn format_status(status: &Status) -> String {
     match std::error::Error::source(status) {
         Some(source) => format!("{}: {}", status.message(), format_chain(source)),
         None => status.message().to_owned(),
@@ -144,7 +144,7 @@ pub(super) fn format_status(status: &Status) -> String {
 }
 
 /// Formats an error with its source chain.
-pub(super) fn format_chain(error: &dyn std::error::Error) -> String {
+pub(crate) fn format_chain(error: &dyn std::error::Error) -> String {
     let mut text = error.to_string();
     let mut next = error.source();
     while let Some(cause) = next {

@@ -13,10 +13,10 @@ use pem::{EncodeConfig, LineEnding, Pem};
 use rustls_pki_types::CertificateDer;
 use webpki::EndEntityCert;
 
-use crate::api_key::derive_hex;
-use crate::known_nodes;
-use crate::ssh_login::SshSession;
-use crate::tls::{Credential, SharedCredential};
+use super::known_nodes;
+use super::ssh_login::SshSession;
+use super::tls::{Credential, SharedCredential};
+use crate::secrets::api_key::derive_hex;
 
 /// Maximum size in bytes of an identity file.
 const FILE_BYTES_MAX: u64 = 64 * 1024;
@@ -37,21 +37,21 @@ pub struct Identity {
     /// Node addresses, as `host:port`.
     pub endpoints: Vec<String>,
     /// The certificate and key for new connections, or `None` for an SSH session.
-    pub(super) credential: Option<SharedCredential>,
-    pub(super) ca_der: Vec<u8>,
+    pub(crate) credential: Option<SharedCredential>,
+    pub(crate) ca_der: Vec<u8>,
     /// The private key as first loaded, in PEM. Derived secrets stay stable when the identity is
     /// reloaded.
-    pub(super) key: String,
+    pub(crate) key: String,
     /// Set if the identity is an SSH login at the local node, without a certificate.
-    pub(super) ssh_session: Option<SshSession>,
+    pub(crate) ssh_session: Option<SshSession>,
     /// Nodes discovered from the cluster, used when those in `endpoints` do not respond.
-    pub(super) cached_nodes: Arc<Mutex<Vec<String>>>,
+    pub(crate) cached_nodes: Arc<Mutex<Vec<String>>>,
     /// The identity file. Discovered nodes are cached next to it.
-    pub(super) path: Option<PathBuf>,
+    pub(crate) path: Option<PathBuf>,
     /// The local address to connect from, or `None` to let the OS choose.
-    pub(super) source: Option<IpAddr>,
+    pub(crate) source: Option<IpAddr>,
     /// The epoch of the island to address, or `None` to address the cluster.
-    pub(super) island_epoch: Option<u64>,
+    pub(crate) island_epoch: Option<u64>,
 }
 
 /// An error from loading an identity.
@@ -90,7 +90,7 @@ impl Identity {
         Ok(identity)
     }
 
-    pub(super) fn parse(text: &str) -> Result<Self, IdentityError> {
+    pub(crate) fn parse(text: &str) -> Result<Self, IdentityError> {
         // Discard the parser's error, which may quote the key.
         let parts = pem::parse_many(text).map_err(|_| malformed("the file is not valid PEM"))?;
         let [certificate, ca, key] = &parts[..] else {
@@ -184,13 +184,13 @@ impl Identity {
     }
 
     /// Returns the name that every node certificate in the cluster contains.
-    pub(super) fn shared_node_name(&self) -> String {
+    pub(crate) fn shared_node_name(&self) -> String {
         format!("nodes.{}{DOMAIN}", self.cluster)
     }
 }
 
 /// Reads a file, failing if other users can access it.
-pub(super) fn read_private(path: &Path) -> Result<String, IdentityError> {
+pub(crate) fn read_private(path: &Path) -> Result<String, IdentityError> {
     let file = File::open(path).map_err(|error| IdentityError::File { error })?;
     let metadata = file.metadata().map_err(|error| IdentityError::File { error })?;
     let mode = metadata.mode() & 0o777;
@@ -201,7 +201,7 @@ pub(super) fn read_private(path: &Path) -> Result<String, IdentityError> {
 }
 
 /// Extracts the cluster, principal and serial number from a certificate.
-pub(super) fn parse_subject(certificate: &[u8]) -> Option<(String, PrincipalId, Option<u128>)> {
+pub(crate) fn parse_subject(certificate: &[u8]) -> Option<(String, PrincipalId, Option<u128>)> {
     let certificate = CertificateDer::from(certificate);
     let parsed = EndEntityCert::try_from(&certificate).ok()?;
     let mut names = parsed.valid_uri_names();

@@ -20,7 +20,7 @@ use std::os::unix::fs::{MetadataExt, OpenOptionsExt, fchown};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, PoisonError};
 
-use super::Identity;
+use super::identity::Identity;
 
 /// Maximum number of cached nodes. No cluster has more voters, and the voters lead to the other
 /// nodes.
@@ -39,7 +39,7 @@ fn node_cache_path(identity: &Path) -> PathBuf {
 }
 
 /// Returns the addresses cached for `cluster` next to an identity, if any.
-pub(super) fn read(identity: &Path, cluster: &str) -> Vec<String> {
+pub(crate) fn read(identity: &Path, cluster: &str) -> Vec<String> {
     let path = node_cache_path(identity);
     let mut text = String::new();
     // The path may be something else, such as a pipe, that would block the read.
@@ -132,7 +132,7 @@ impl Identity {
     }
 
     /// Returns the addresses of the cluster nodes cached for this identity.
-    pub(super) fn cached_nodes(&self) -> Vec<String> {
+    pub(crate) fn cached_nodes(&self) -> Vec<String> {
         self.cached_nodes.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 }

@@ -30,7 +30,7 @@ use tonic::transport::Channel;
 use super::slow_nodes;
 
 /// Time to wait for a call's response before probing the node.
-pub(super) const PROBE_DELAY: Duration = Duration::from_millis(200);
+pub(crate) const PROBE_DELAY: Duration = Duration::from_millis(200);
 /// How long a node has to respond to a liveness probe before alternative nodes are probed.
 const PROBE_TIMEOUT: Duration = Duration::from_millis(200);
 /// Interval between probes of a live node.

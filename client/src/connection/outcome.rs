@@ -7,7 +7,8 @@ use acd::reply::Reply;
 use proto::api::v1 as api;
 use tonic::Code;
 
-use super::{ClientError, rejection_cache};
+use super::error::ClientError;
+use super::rejection_cache;
 
 /// A committed command.
 #[derive(Clone, Debug, PartialEq)]
@@ -19,7 +20,7 @@ pub struct Committed {
 }
 
 /// The interpretation of a response to a command.
-pub(super) enum Outcome {
+pub(crate) enum Outcome {
     /// The outcome is final.
     Final(Result<Committed, ClientError>),
     /// The outcome is not known yet; the command should be retried.
@@ -31,7 +32,7 @@ pub(super) enum Outcome {
     },
 }
 
-pub(super) fn outcome(answer: api::Answer) -> Outcome {
+pub(crate) fn outcome(answer: api::Answer) -> Outcome {
     use api::answer::Answer;
     match answer.answer {
         Some(Answer::Committed(done)) => {
@@ -66,7 +67,7 @@ pub(super) fn outcome(answer: api::Answer) -> Outcome {
 }
 
 /// Returns the error for a command that timed out.
-pub(super) fn timeout_error(
+pub(crate) fn timeout_error(
     maybe_applied: bool,
     timeout: Duration,
     last_error: String,

@@ -9,7 +9,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use proto::api::v1::answer::Refused;
 
-use super::ClientError;
+use super::error::ClientError;
 
 /// Maximum number of cached rejections; more than a client formats at one time.
 const CACHED_REJECTIONS_MAX: usize = 256;
@@ -23,7 +23,7 @@ fn lock_cache() -> MutexGuard<'static, VecDeque<Refused>> {
 }
 
 /// Caches a rejection if it has template values.
-pub(super) fn cache_rejection(rejection: &Refused) {
+pub(crate) fn cache_rejection(rejection: &Refused) {
     if rejection.values.is_empty() {
         return;
     }

@@ -61,7 +61,7 @@ fresh!(
 );
 
 /// The quality of a response.
-pub(super) enum ResponseQuality {
+pub(crate) enum ResponseQuality {
     /// Current and complete.
     Complete,
     /// Current, but another node may have the missing records.
@@ -70,7 +70,7 @@ pub(super) enum ResponseQuality {
     Stale,
 }
 
-pub(super) fn response_quality(answer: &impl Fresh) -> ResponseQuality {
+pub(crate) fn response_quality(answer: &impl Fresh) -> ResponseQuality {
     match (is_current(answer), answer.is_incomplete()) {
         (true, false) => ResponseQuality::Complete,
         (true, true) => ResponseQuality::Incomplete,
@@ -90,7 +90,7 @@ pub fn is_current(response: &impl Fresh) -> bool {
 
 /// Returns whether `response` is preferable to `best_so_far`. Prefers a current response, then a
 /// node that has not halted, then the node that has applied more of the log.
-pub(super) fn is_better<T: Fresh>(response: &T, best_so_far: &T) -> bool {
+pub(crate) fn is_better<T: Fresh>(response: &T, best_so_far: &T) -> bool {
     let rank = |response: &T| {
         let is_current = is_current(response);
         response

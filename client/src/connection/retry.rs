@@ -11,13 +11,16 @@ use tokio::time::{Instant, sleep, sleep_until, timeout_at};
 use tonic::transport::Channel;
 use tonic::{Code, Response, Status};
 
+use super::error::{
+    ClientError, can_retry_elsewhere, failed, format_status, is_retry_later, may_have_started,
+    was_not_sent,
+};
 use super::liveness::{PROBE_DELAY, until_silent};
+use super::outcome::{Committed, Outcome, outcome, timeout_error};
 use super::response_freshness::ResponseQuality;
 use super::{
-    ATTEMPT_TIMEOUT_MIN, BETTER_RESPONSE_TIMEOUT, Client, ClientError, Committed, LastResponses,
-    NO_RESPONSE, Outcome, RETRY_DELAY, RETRY_LATER_TIMEOUT, can_retry_elsewhere, failed,
-    format_status, is_retry_later, may_have_started, outcome, slow_nodes, timeout_error,
-    was_not_sent,
+    ATTEMPT_TIMEOUT_MIN, BETTER_RESPONSE_TIMEOUT, Client, LastResponses, NO_RESPONSE, RETRY_DELAY,
+    RETRY_LATER_TIMEOUT, slow_nodes,
 };
 
 struct RetryRounds<'a> {
@@ -173,7 +176,7 @@ impl<'a> RetryRounds<'a> {
 }
 
 /// The retry state of a read.
-pub(super) struct ReadRetry<'a> {
+pub(crate) struct ReadRetry<'a> {
     rounds: RetryRounds<'a>,
     /// Time at which the current node was tried.
     tried_at: Instant,
@@ -320,7 +323,7 @@ impl<'a> ReadRetry<'a> {
 }
 
 /// The retry state of a command.
-pub(super) struct CommandRetry<'a> {
+pub(crate) struct CommandRetry<'a> {
     rounds: RetryRounds<'a>,
     /// Whether the command may be in the log, judging by the responses so far.
     maybe_applied: bool,

@@ -25,7 +25,7 @@ fn lock_slow_nodes() -> MutexGuard<'static, BTreeMap<String, Instant>> {
 }
 
 /// Records the duration and outcome of a call to a node.
-pub(super) fn record_call(endpoint: &str, elapsed: Duration, has_responded: bool) {
+pub(crate) fn record_call(endpoint: &str, elapsed: Duration, has_responded: bool) {
     if has_responded {
         lock_slow_nodes().remove(endpoint);
     } else if elapsed >= SLOW_THRESHOLD {
@@ -34,12 +34,12 @@ pub(super) fn record_call(endpoint: &str, elapsed: Duration, has_responded: bool
 }
 
 /// Marks a node as slow.
-pub(super) fn mark_slow(endpoint: &str) {
+pub(crate) fn mark_slow(endpoint: &str) {
     lock_slow_nodes().insert(endpoint.to_owned(), Instant::now() + SLOW_RETRY_DELAY);
 }
 
 /// Returns the nodes in the order in which a call should try them, with slow nodes last.
-pub(super) fn in_order<'a>(
+pub(crate) fn in_order<'a>(
     nodes: impl IntoIterator<Item = &'a (String, Channel)>,
 ) -> Vec<&'a (String, Channel)> {
     let (mut slow, now) = (lock_slow_nodes(), Instant::now());

@@ -1,9 +1,4 @@
-//! SSH login through the local node.
-//!
-//! The node knows users who log in over SSH, so they need no certificate. Their session is also
-//! valid on other nodes.
-
-pub(super) mod remote;
+//! The implementation of [`crate::ssh_login`].
 
 use std::future::Future;
 use std::io::{self, BufRead, BufReader, Read, Write};
@@ -31,13 +26,13 @@ const RESPONSE_TIMEOUT: Duration = Duration::from_secs(10);
 /// Maximum length in bytes of the reply to a `session` line.
 const RESPONSE_BYTES_MAX: usize = 1_024;
 
-type BoxError = Box<dyn std::error::Error + Send + Sync>;
+pub(super) type BoxError = Box<dyn std::error::Error + Send + Sync>;
 
 /// The node reported that the session has ended: it expired, its key was removed, or the only node
 /// that knew it restarted.
 #[derive(Debug, thiserror::Error)]
 #[error("{0}")]
-pub(super) struct SessionEnded(String);
+pub(crate) struct SessionEnded(String);
 
 /// The session of a user who logged in over SSH. `Debug` redacts the secret.
 #[derive(Clone)]
@@ -55,12 +50,8 @@ pub struct SshSession {
     held_connection: Option<Arc<BlockingStream>>,
     /// Nodes discovered from the cluster. Shared by all identities of the session, which has no
     /// cache file.
-    pub(super) cached_nodes: Arc<Mutex<Vec<String>>>,
+    pub(crate) cached_nodes: Arc<Mutex<Vec<String>>>,
 }
-
-/// Former name of [`SshSession`].
-#[deprecated(since = "0.1.5", note = "renamed to `SshSession`")]
-pub type Visit = SshSession;
 
 impl std::fmt::Debug for SshSession {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
@@ -184,7 +175,10 @@ impl SshSession {
     }
 
     /// Authenticates a new connection with the session secret.
-    async fn authenticate_connection<S>(&self, mut stream: S) -> Result<TokioIo<S>, BoxError>
+    pub(super) async fn authenticate_connection<S>(
+        &self,
+        mut stream: S,
+    ) -> Result<TokioIo<S>, BoxError>
     where
         S: AsyncRead + AsyncWrite + Unpin,
     {
@@ -234,7 +228,9 @@ mod tests {
     use tokio::net::UnixListener;
 
     use super::*;
-    use crate::{Client, ClientError, Identity, reads};
+    use crate::connection::error::ClientError;
+    use crate::connection::identity::Identity;
+    use crate::connection::{Client, reads};
 
     #[tokio::test]
     async fn ended_session_fails_immediately_without_retry() {

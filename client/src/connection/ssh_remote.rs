@@ -20,8 +20,10 @@ use tokio_rustls::client::TlsStream;
 use tonic::codegen::Service;
 use tonic::codegen::http::Uri;
 
-use super::{BoxError, SshSession, THIS_MACHINE};
-use crate::{Client, ClientError, Identity};
+use super::Client;
+use super::error::ClientError;
+use super::identity::Identity;
+use super::ssh_login::{BoxError, SshSession, THIS_MACHINE};
 
 /// Timeout for the local node when ending a session.
 const LOCAL_NODE_TIMEOUT: Duration = Duration::from_secs(1);
@@ -31,7 +33,7 @@ const REMOTE_NODES_TIMEOUT: Duration = Duration::from_secs(8);
 
 impl SshSession {
     /// Ends the session through another known node if the local node does not respond.
-    pub(super) fn end_session_remotely(&self) {
+    pub(crate) fn end_session_remotely(&self) {
         let identity = Identity::of_visit(self.clone());
         let others = identity.cached_nodes();
         if others.is_empty() {

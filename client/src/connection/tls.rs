@@ -20,7 +20,9 @@ use tonic::codegen::http::Uri;
 use x509_parser::prelude::{FromDer, X509Certificate};
 use x509_parser::time::ASN1Time;
 
-use crate::{CONNECT_TIMEOUT, ClientError, HANDSHAKE_TIMEOUT, Identity, clock};
+use super::error::ClientError;
+use super::identity::Identity;
+use super::{CONNECT_TIMEOUT, HANDSHAKE_TIMEOUT, clock};
 
 type BoxError = Box<dyn std::error::Error + Send + Sync>;
 
@@ -180,7 +182,7 @@ impl Service<Uri> for Connector {
             let tls = TlsConnector::from(credential.config.clone()?);
             let stream = tcp.call(node).await?.into_inner();
             let handshake = timeout(HANDSHAKE_TIMEOUT, tls.connect(server_name, stream)).await;
-            Ok(TokioIo::new(handshake.map_err(|_| crate::NO_RESPONSE)??))
+            Ok(TokioIo::new(handshake.map_err(|_| super::NO_RESPONSE)??))
         })
     }
 }

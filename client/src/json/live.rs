@@ -13,8 +13,8 @@ use proto::stored::v1 as stored;
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use crate::counters::{AgentCounts, QueueCounters, share};
-use crate::labels::site_state;
+use super::counters::{AgentCounts, QueueCounters, share};
+use super::labels::site_state;
 
 /// Current state of a queue.
 #[derive(Clone, Debug, Serialize, JsonSchema)]

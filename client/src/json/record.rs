@@ -6,7 +6,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use stored::moment::{Offered, Overflowed, Shortened, What};
 
-use crate::labels::{all, word};
+use super::labels::{all, word};
 
 /// Channel of a contact. `callback` is a call back to the customer; `outgoing` is an outbound call
 /// made by an agent.

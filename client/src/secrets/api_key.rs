@@ -26,7 +26,7 @@ pub struct ApiKey {
 }
 
 /// Generates a random secret with the given prefix.
-pub(super) fn generate_secret(prefix: &str) -> String {
+pub(crate) fn generate_secret(prefix: &str) -> String {
     let mut bytes = [0; SECRET_BYTES];
     rand::rng().fill_bytes(&mut bytes);
     format!("{prefix}{}", BASE32_NOPAD.encode(&bytes).to_ascii_lowercase())
@@ -85,25 +85,25 @@ impl ApiKey {
 }
 
 /// Returns whether `text` is `prefix` followed by a well-formed secret.
-pub(super) fn is_secret(text: &str, prefix: &str) -> bool {
+pub(crate) fn is_secret(text: &str, prefix: &str) -> bool {
     let is_digit = |b: u8| matches!(b, b'a'..=b'z' | b'2'..=b'7');
     text.strip_prefix(prefix)
         .is_some_and(|digits| digits.len() == SECRET_DIGITS && digits.bytes().all(is_digit))
 }
 
-pub(super) fn sha256(text: &str) -> [u8; 32] {
+pub(crate) fn sha256(text: &str) -> [u8; 32] {
     let mut hash = [0; 32];
     hash.copy_from_slice(digest(&SHA256, text.as_bytes()).as_ref());
     hash
 }
 
 /// Derives 32 hex digits from `secret` and `text`.
-pub(super) fn derive_hex(secret: &str, text: &str) -> String {
+pub(crate) fn derive_hex(secret: &str, text: &str) -> String {
     HEXLOWER.encode(&sha256(&format!("{secret}\0{text}"))[..16])
 }
 
 /// Creates a request with `secret` as its bearer token.
-pub(super) fn bearer_request<T>(secret: &str, message: T) -> Request<T> {
+pub(crate) fn bearer_request<T>(secret: &str, message: T) -> Request<T> {
     let mut request = Request::new(message);
     // Cannot fail: secrets have only letters, digits and `_`.
     if let Ok(mut bearer) = MetadataValue::<Ascii>::try_from(format!("Bearer {secret}")) {

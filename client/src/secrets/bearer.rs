@@ -6,8 +6,7 @@ use std::net::IpAddr;
 use acd::ssh_key::PublicKey;
 use tonic::Request;
 
-use super::ApiKey;
-use super::api_key::{bearer_request, derive_hex, is_secret, sha256};
+use super::api_key::{ApiKey, bearer_request, derive_hex, is_secret, sha256};
 
 /// The prefix of session secrets.
 const PREFIX: &str = "qs_";
@@ -101,7 +100,7 @@ impl Bearer {
 
 /// Creates a request on behalf of `owner`, or of the connection's own principal if `owner` is
 /// `None`.
-pub(super) fn on_behalf_of<T>(owner: Option<&Bearer>, message: T) -> Request<T> {
+pub(crate) fn on_behalf_of<T>(owner: Option<&Bearer>, message: T) -> Request<T> {
     match owner {
         Some(owner) => owner.request(message),
         None => Request::new(message),

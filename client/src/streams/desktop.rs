@@ -24,9 +24,12 @@ use tokio::time::{Instant, sleep_until, timeout};
 use tonic::{Status, Streaming};
 
 use super::endpoint::{self, Endpoint, EndpointState, PlacementFeed, STALLED_REASON};
-use super::islands::{NodeAdvice, Placement};
 use super::outbox::{Outbox, StreamId, wait_for_capacity};
-use super::{ClientError, Committed, SessionSecret, answer_bytes_max, format_status};
+use crate::connection::answer_bytes_max;
+use crate::connection::error::{ClientError, format_status};
+use crate::connection::outcome::Committed;
+use crate::islands::{NodeAdvice, Placement};
+use crate::secrets::bearer::SessionSecret;
 
 /// Maximum number of requests in flight, matching a node's limit per session.
 const IN_FLIGHT_MAX: usize = 64;
@@ -218,12 +221,6 @@ impl Desktop {
         }
         self.endpoints = endpoints.into_iter().map(EndpointState::new).collect();
         self.placement.invalidate();
-    }
-
-    /// Former name of [`Self::switch_endpoints`].
-    #[deprecated(since = "0.1.5", note = "renamed to `switch_endpoints`")]
-    pub fn go_over(&mut self, endpoints: Vec<Endpoint>) {
-        self.switch_endpoints(endpoints)
     }
 
     /// Allows a new session after one has ended.

@@ -13,7 +13,7 @@ use tonic::transport::Channel;
 use crate::islands::{NodeAdvice, Placement};
 
 /// The reason given for leaving a stalled node.
-pub(super) const STALLED_REASON: &str = "the node is unreachable or has no quorum";
+pub(crate) const STALLED_REASON: &str = "the node is unreachable or has no quorum";
 /// Initial backoff after a failure to connect to an endpoint.
 const BACKOFF_MIN: Duration = Duration::from_millis(100);
 const BACKOFF_MAX: Duration = Duration::from_secs(2);
@@ -38,7 +38,7 @@ pub struct Endpoint {
 
 /// An endpoint with its recent failures.
 #[derive(Debug)]
-pub(super) struct EndpointState {
+pub(crate) struct EndpointState {
     pub node: Endpoint,
     /// Number of consecutive failures.
     pub failures: u32,
@@ -91,7 +91,7 @@ impl EndpointState {
 
 /// A subscription to a [`Placement`]. The default has no source and gives no advice.
 #[derive(Default)]
-pub(super) struct PlacementFeed(Option<watch::Receiver<Placement>>);
+pub(crate) struct PlacementFeed(Option<watch::Receiver<Placement>>);
 
 impl PlacementFeed {
     pub fn new(mut placement: watch::Receiver<Placement>) -> Self {
@@ -138,7 +138,7 @@ impl PlacementFeed {
 ///
 /// Preferred endpoints come first. Ties go to the first endpoint at a responsive site, then to the
 /// site that was unresponsive least recently.
-pub(super) fn next_endpoint(endpoints: &[EndpointState], now: Instant) -> Option<usize> {
+pub(crate) fn next_endpoint(endpoints: &[EndpointState], now: Instant) -> Option<usize> {
     let site_silent_at = |site: &str| {
         endpoints
             .iter()
@@ -160,7 +160,7 @@ pub(super) fn next_endpoint(endpoints: &[EndpointState], now: Instant) -> Option
 }
 
 /// Returns the timeout for an endpoint's first response.
-pub(super) fn first_response_timeout(endpoints: &[EndpointState], index: usize) -> Duration {
+pub(crate) fn first_response_timeout(endpoints: &[EndpointState], index: usize) -> Duration {
     let failed = |site: &str| {
         let mut same_site =
             endpoints.iter().filter(|endpoint_state| endpoint_state.node.site == site);
@@ -175,7 +175,7 @@ pub(super) fn first_response_timeout(endpoints: &[EndpointState], index: usize) 
 
 /// Resets all failure history after a stream has opened, so that the next search starts from the
 /// first endpoint.
-pub(super) fn reset_failures(endpoints: &mut [EndpointState]) {
+pub(crate) fn reset_failures(endpoints: &mut [EndpointState]) {
     for endpoint_state in endpoints {
         endpoint_state.worked();
         endpoint_state.unresponsive_at = None;

@@ -17,8 +17,6 @@
 //! given in a stream's first message. All streams belong to one epoch. The client switches to a new
 //! epoch once the last stream of the old one has closed.
 
-mod streams;
-
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
 
@@ -34,14 +32,15 @@ use tokio::sync::watch;
 use tokio::time::{Instant, sleep_until};
 use tonic::Status;
 
-use self::streams::{
+use super::endpoint::{Endpoint, EndpointState, PlacementFeed, STALLED_REASON};
+use super::ingress_streams::{
     EventCursor, FirstMessage, IngressStream, OpenedStream, OpeningStream, next_message,
     next_opened, open,
 };
-use super::endpoint::{Endpoint, EndpointState, PlacementFeed, STALLED_REASON};
-use super::islands::Placement;
 use super::outbox::{Completion, Outbox, StreamId, wait_for_capacity};
-use super::{ClientError, Committed, format_status};
+use crate::connection::error::{ClientError, format_status};
+use crate::connection::outcome::Committed;
+use crate::islands::Placement;
 
 /// Maximum number of commands in flight, matching a node's limit per stream.
 const IN_FLIGHT_MAX: usize = 4_096;
@@ -226,12 +225,6 @@ impl Ingress {
         self.opening.clear();
         self.placement.invalidate();
         self.endpoints = endpoints.into_iter().map(EndpointState::new).collect();
-    }
-
-    /// Former name of [`Self::switch_endpoints`].
-    #[deprecated(since = "0.1.5", note = "renamed to `switch_endpoints`")]
-    pub fn go_over(&mut self, endpoints: Vec<Endpoint>) {
-        self.switch_endpoints(endpoints)
     }
 
     /// Returns the cluster epoch to which event indexes refer, or `None` if no node has reported

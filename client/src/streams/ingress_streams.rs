@@ -17,8 +17,10 @@ use tokio::time::timeout;
 use tonic::transport::Channel;
 use tonic::{Status, Streaming};
 
-use crate::outbox::StreamId;
-use crate::{Committed, Outcome, answer_bytes_max, format_status, outcome};
+use super::outbox::StreamId;
+use crate::connection::answer_bytes_max;
+use crate::connection::error::format_status;
+use crate::connection::outcome::{Committed, Outcome, outcome};
 
 /// Capacity of a stream's request channel. Sending pauses while it is full.
 const REQUEST_CHANNEL_CAPACITY: usize = 256;
@@ -27,13 +29,13 @@ const OPEN_TIMEOUT: Duration = Duration::from_secs(12);
 
 /// A cursor in the log's events.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct EventCursor {
+pub(crate) struct EventCursor {
     pub index: u64,
     /// Number of events already seen from the cursor's log entry.
     pub events: u32,
 }
 
-pub(super) struct IngressStream {
+pub(crate) struct IngressStream {
     pub id: StreamId,
     pub endpoint: usize,
     pub requests: mpsc::Sender<api::IngressRequest>,
@@ -41,7 +43,7 @@ pub(super) struct IngressStream {
     pub received: EventCursor,
 }
 
-pub(super) struct OpenedStream {
+pub(crate) struct OpenedStream {
     pub requests: mpsc::Sender<api::IngressRequest>,
     pub events: Streaming<api::IngressEvent>,
     pub first_message: FirstMessage,
@@ -49,20 +51,20 @@ pub(super) struct OpenedStream {
 }
 
 /// The first message of a stream.
-pub(super) struct FirstMessage {
+pub(crate) struct FirstMessage {
     pub index: u64,
     /// The cluster epoch, if the node reports it.
     pub epoch: Option<u64>,
     pub verdicts: Vec<Verdict>,
 }
 
-pub(super) struct OpeningStream {
+pub(crate) struct OpeningStream {
     pub endpoint: usize,
     pub future: BoxFuture<'static, Result<OpenedStream, String>>,
 }
 
 /// Opens a stream at a node.
-pub(super) async fn open(channel: Channel, attach: Attach) -> Result<OpenedStream, String> {
+pub(crate) async fn open(channel: Channel, attach: Attach) -> Result<OpenedStream, String> {
     let opened = timeout(OPEN_TIMEOUT, open_and_attach(channel, attach)).await;
     opened.unwrap_or_else(|_| Err("timed out".to_owned()))
 }
@@ -108,7 +110,7 @@ fn parse_first_event(first: api::IngressEvent) -> Result<FirstMessage, String> {
 ///
 /// Preferred streams are polled first. They cannot starve the others, because all carry the same
 /// events.
-pub(super) async fn next_message(
+pub(crate) async fn next_message(
     streams: &mut [IngressStream],
 ) -> (usize, Option<Result<api::IngressEvent, Status>>) {
     poll_fn(|cx| {
@@ -122,7 +124,7 @@ pub(super) async fn next_message(
     .await
 }
 
-pub(super) async fn next_opened(
+pub(crate) async fn next_opened(
     opening: &mut [OpeningStream],
 ) -> (usize, Result<OpenedStream, String>) {
     poll_fn(|cx| {

@@ -15,7 +15,8 @@ use proto::api::v1 as api;
 use tokio::sync::mpsc;
 use tokio::time::Instant;
 
-use super::{ClientError, Committed, Outcome, outcome, timeout_error};
+use crate::connection::error::ClientError;
+use crate::connection::outcome::{Committed, Outcome, outcome, timeout_error};
 
 /// Delay before resending a command that was not accepted.
 const RESEND_DELAY: Duration = Duration::from_millis(50);
@@ -30,7 +31,7 @@ const NO_RESPONSE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The serial number of a client's stream.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct StreamId(pub u64);
+pub(crate) struct StreamId(pub u64);
 
 struct PendingCommand<R> {
     request: R,
@@ -43,7 +44,7 @@ struct PendingCommand<R> {
 }
 
 /// Holds pending commands and resends them until their outcome is known.
-pub(super) struct Outbox<R> {
+pub(crate) struct Outbox<R> {
     /// Timeout of each command.
     timeout: Duration,
     /// Maximum number of commands in flight.
@@ -64,7 +65,7 @@ pub(super) struct Outbox<R> {
 }
 
 /// A command with its tag and outcome.
-pub(super) type Completion<R> = (u64, R, Result<Committed, ClientError>);
+pub(crate) type Completion<R> = (u64, R, Result<Committed, ClientError>);
 
 impl<R: Clone> Outbox<R> {
     pub fn new(timeout: Duration, in_flight_max: usize, pending_max: usize) -> Self {
@@ -244,7 +245,7 @@ impl<R: Clone> Outbox<R> {
 }
 
 /// Waits until the channel of a stream has room for a request.
-pub(super) async fn wait_for_capacity<T>(requests: Option<mpsc::Sender<T>>) {
+pub(crate) async fn wait_for_capacity<T>(requests: Option<mpsc::Sender<T>>) {
     match requests {
         // A closed channel never has room. The end of the event stream reports the close.
         Some(requests) => match requests.reserve().await {
@@ -257,9 +258,10 @@ pub(super) async fn wait_for_capacity<T>(requests: Option<mpsc::Sender<T>>) {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use proto::api::v1::answer::{Answer, Committed as Wire, Unavailable};
     use proto::stored::v1 as stored;
+
+    use super::*;
 
     const FIRST: StreamId = StreamId(1);
     const SECOND: StreamId = StreamId(2);

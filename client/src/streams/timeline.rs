@@ -24,12 +24,6 @@ impl<A> Timeline<A> {
         self.actions.insert((at, self.last_sequence), action);
     }
 
-    /// Former name of [`Self::schedule`].
-    #[deprecated(since = "0.1.5", note = "renamed to `schedule`")]
-    pub fn note(&mut self, at: Instant, action: A) {
-        self.schedule(at, action)
-    }
-
     /// Removes and returns the next due action.
     pub fn due(&mut self, now: Instant) -> Option<A> {
         let first = self.actions.first_entry().filter(|first| first.key().0 <= now)?;

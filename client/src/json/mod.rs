@@ -1,0 +1,6 @@
+//! JSON types shared by `-o json` and the HTTP API, and human-readable labels.
+
+pub mod counters;
+pub mod labels;
+pub mod live;
+pub mod record;
