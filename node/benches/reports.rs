@@ -32,12 +32,12 @@ use bed::client::{channel, origin};
 use bed::{ADMIN, TestBed, machine};
 use month::{SimulationPlan, requests, simulate};
 use node::environment::RealDisk;
-use node::storage::records::{
-    Expiry, RECORD_DIR, RecordStore, SORTED_INDEX_DIR, SortedIndex, UnrecordedContacts,
-};
 use proto::api::v1 as api;
 use proto::api::v1::reads_client::ReadsClient;
 use proto::stored::v1::{Channel, Outcome};
+use storage::records::{
+    Expiry, RECORD_DIR, RecordStore, SORTED_INDEX_DIR, SortedIndex, UnrecordedContacts,
+};
 
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

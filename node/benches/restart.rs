@@ -21,10 +21,10 @@ use bed::{RunningNode, TestBed, machine};
 use node::config::LogSettings;
 use node::raft::LogId;
 use node::replica::{ObservedEntry, Observer};
-use node::storage::FileLog;
-use node::storage::log::LOG_DIR;
-use node::storage::records::SORTED_INDEX_DIR;
-use node::storage::snapshots::SNAPSHOT_DIR;
+use storage::FileLog;
+use storage::log::LOG_DIR;
+use storage::records::SORTED_INDEX_DIR;
+use storage::snapshots::SNAPSHOT_DIR;
 
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

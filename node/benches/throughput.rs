@@ -21,8 +21,8 @@ use std::time::Duration;
 use bed::client::Client;
 use bed::load::{CommandFactory, DESIGN_CAPACITY, populate};
 use bed::{RunningNode, TestBed, machine};
-use node::storage::log::LOG_DIR;
-use node::storage::records::RECORD_DIR;
+use storage::log::LOG_DIR;
+use storage::records::RECORD_DIR;
 
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

@@ -3,6 +3,7 @@
 use std::fmt;
 
 use i18n::Language;
+use storage::StorageError;
 
 /// A user-facing error. Never contains secrets.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -47,5 +48,16 @@ pub trait Explain: std::error::Error {
     fn line(&self) -> String {
         let Explanation { code, problem, why, remedy } = Language::English.scope(|| self.explain());
         format!("{problem}: {why} ({code}; {remedy})")
+    }
+}
+
+impl Explain for StorageError {
+    fn explain(&self) -> Explanation {
+        Explanation::new(
+            self.code(),
+            "the node cannot use its data directory",
+            self.what(),
+            self.remedy(),
+        )
     }
 }

@@ -1,33 +1,34 @@
-//! The Quorumcall daemon: Raft, storage, peer networking, identity and the APIs around the `acd`
-//! state machine.
+//! The Quorumcall daemon: Raft, peer networking, identity and the gRPC API around the `acd` state
+//! machine. The [`storage`] crate holds everything on disk.
 //!
-//! Modules depend only on those below them:
+//! Modules depend only on those in lower rows:
 //!
 //! ```text
-//! program     the daemon's command line                      metrics     Prometheus metrics
-//! daemon      runs a node: directory, sockets, maintenance   setup       loads and validates the directory
-//! assemble    builds a node from its components              joining     node joins, certificate renewal
-//! api         client services                                ssh_login   local SSH logins
-//! peer_api    peer services                                  sessions    sessions without a certificate
-//! island      island mode for a partitioned site
-//! node        handle to a running node                       quorum      quorum status from heartbeats
-//! streams     agent sessions and ingress streams             read_index  linearizable reads
-//! leader      leader tasks                                   submit      the path of commands into the log
-//! backup      backup and restore                             recovery    recovery from one surviving node
-//! peers       Raft transport, members, peer clocks           founding    cluster bootstrap
-//! replica     the replicated state machine                   rpc         gRPC over any byte stream
-//! storage     log, snapshots and records on disk             drill       node isolation for drills
-//! log_time    the clock that timestamps entries              identity    certificates and TLS
-//! config      `node.toml`                                    environment injectable I/O and clock
-//! runtime     the production tokio runtime                   raft        Raft types and storage
+//! program     the daemon's command line
+//! daemon      runs a node: directory, sockets, upkeep
+//! assemble    builds a node from its components        setup         loads the data directory
+//! ssh_login   local SSH logins                         metrics       Prometheus metrics
+//! api         client services                          peer_api      peer services
+//! island      island mode for a partitioned site       joining       joins, certificate renewal
+//! sessions    sessions without a certificate           backup        backup and restore
+//! node        handle to a running node                 recovery      recovery from one node
+//! streams     agent sessions and ingress streams       leader        leader tasks
+//! read_index  linearizable reads                       quorum        quorum status from heartbeats
+//! submit      the path of commands into the log
+//! peers       Raft transport, members, peer clocks     bootstrap     cluster bootstrap
+//! replica     the replicated state machine             rpc           gRPC over any byte stream
+//! drill       node isolation for drills                identity      certificates and TLS
+//! log_time    the clock that timestamps entries        config        `node.toml`
+//! environment injectable I/O and clock                 raft          Raft types
 //! ```
 //!
-//! Any module may use `explain` (user-facing errors), `dir`, `panics`, `shutdown`, `stopwatch`
-//! and `metric_types` (counters and histograms).
+//! Any module may use `explain` (user-facing errors), `dir`, `panics`, `runtime` (the production
+//! tokio runtime), `shutdown`, `stopwatch` and `metric_types` (counters and histograms).
 
 pub mod api;
 mod assemble;
 pub mod backup;
+pub mod bootstrap;
 pub mod config;
 #[allow(clippy::disallowed_methods, reason = "this module provides the real system dependencies")]
 pub mod daemon;
@@ -35,7 +36,6 @@ pub mod dir;
 pub mod drill;
 pub mod environment;
 pub mod explain;
-pub mod founding;
 pub mod identity;
 pub mod island;
 pub mod joining;
@@ -67,7 +67,6 @@ pub mod shutdown;
 #[allow(clippy::disallowed_methods, reason = "uses a real socket")]
 pub mod ssh_login;
 pub mod stopwatch;
-pub mod storage;
 pub mod streams;
 pub mod submit;
 

@@ -10,6 +10,10 @@ use acd::time::LogTime;
 use openraft::errors::Fatal;
 use openraft_rt::watch::WatchReceiver;
 use openraft_rt::{AsyncRuntime, Instant as _, Select2};
+use storage::dashboard_snapshots::ScreenStore;
+use storage::events::EventStore;
+use storage::read_audit::ReadAuditOutbox;
+use storage::records::RecordStore;
 use tokio::sync::Semaphore;
 
 use crate::drill::Fence;
@@ -21,10 +25,6 @@ use crate::read_index::{ReadError, ReadIndex};
 use crate::replica::{Raft, ReplicaState, StateView};
 use crate::rpc::RpcStats;
 use crate::shutdown::Shutdown;
-use crate::storage::dashboard_snapshots::ScreenStore;
-use crate::storage::events::EventStore;
-use crate::storage::read_audit::ReadAuditOutbox;
-use crate::storage::records::RecordStore;
 use crate::streams::Streams;
 use crate::submit::{Answer, CommandRouter, Inbox, SubmitStats, Submitted};
 

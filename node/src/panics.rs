@@ -4,14 +4,13 @@
 //! keep its port, connections and lock while doing nothing. Instead, the first panic exits the
 //! process and the supervisor restarts it. All acknowledged writes are already on disk.
 //!
-//! The record index is the exception. `sled` may panic on corrupt files, on the calling thread or
-//! on its own threads, in which case the index is rebuilt. Calls into `sled` are wrapped in
-//! `contain`.
+//! [Contained](storage::panics) panics are the exception.
 
-use std::cell::Cell;
-use std::panic::{self, AssertUnwindSafe};
+use std::panic;
 use std::thread;
 use std::time::Duration;
+
+use storage::panics::is_contained;
 
 /// The exit code reserved for panics. A supervisor restarts the node after a panic, but not after a
 /// refusal to run, which needs an operator.
@@ -19,26 +18,6 @@ pub const EXIT_CODE: i32 = 4;
 /// Time allowed before a forced exit for flushing the diagnostic log (up to half of this time) and
 /// printing the final messages. The output may have no reader, and a backtrace takes seconds.
 const EXIT_TIMEOUT: Duration = Duration::from_secs(10);
-/// Name prefixes of `sled`'s threads.
-const SLED_THREADS: [&str; 2] = ["sled", "log flusher"];
-
-thread_local! {
-    static CONTAINED: Cell<bool> = const { Cell::new(false) };
-}
-
-/// Runs `work`, catching any panic instead of terminating the process. After a panic, the caller
-/// must discard the data that `work` used.
-///
-/// # Errors
-///
-/// Returns the panic payload if `work` panicked.
-pub fn contain_panic<T>(work: impl FnOnce() -> T) -> thread::Result<T> {
-    let before = CONTAINED.replace(true);
-    let result = panic::catch_unwind(AssertUnwindSafe(work));
-    CONTAINED.set(before);
-    result
-}
-
 /// Installs a panic hook that exits the process on any uncontained panic.
 ///
 /// The hook calls `flush_log`, then prints the panic message and `final_message` to standard error.
@@ -69,12 +48,4 @@ pub(crate) fn exit_after_timeout(exit_code: i32) {
     };
     // If the thread cannot be spawned, the exit blocks until the output is read.
     let _ = thread::Builder::new().name("end".to_owned()).spawn(end);
-}
-
-fn is_contained() -> bool {
-    // A terminating thread has no thread-locals, so its panics are not contained.
-    CONTAINED.try_with(Cell::get).unwrap_or(false)
-        || thread::current()
-            .name()
-            .is_some_and(|name| SLED_THREADS.iter().any(|of_sled| name.starts_with(of_sled)))
 }

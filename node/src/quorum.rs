@@ -60,7 +60,7 @@ mod tests {
     use futures::poll;
 
     use super::*;
-    use crate::TokioRuntime;
+    use crate::runtime::TokioRuntime;
 
     #[tokio::test(start_paused = true)]
     async fn leader_without_the_flag_is_checked_by_read_index() {

@@ -3,14 +3,15 @@
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use crate::config::{ConfigError, NodeConfig};
-use crate::explain::{Explain, Explanation};
-use crate::founding::{
+use i18n::tr;
+
+use crate::bootstrap::{
     BOOTSTRAP_DONE_FILE, BOOTSTRAP_FILE, BootstrapConfig, CONFIG_FILE, IDENTITY_FILE,
 };
+use crate::config::{ConfigError, NodeConfig};
+use crate::explain::{Explain, Explanation};
 use crate::identity::{Identity, IdentityError};
 use crate::joining::{JOINED_FILE, JoinedRecord};
-use i18n::tr;
 
 /// The contents of a node's data directory.
 #[derive(Debug)]

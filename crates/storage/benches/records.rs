@@ -4,17 +4,13 @@
 //! The files are evicted from the page cache before each start, as after a reboot. With up to a
 //! million records, the time to rebuild the index is also measured.
 //!
-//! `cargo bench -p quorumcall-node --bench records -- [records]`
+//! `cargo bench -p quorumcall-storage --bench records -- [records]`
 
 #![allow(
     clippy::disallowed_macros,
     clippy::disallowed_methods,
     reason = "a benchmark runs on this machine's clocks"
 )]
-
-#[allow(dead_code, reason = "it uses a part of it")]
-#[path = "bed/machine.rs"]
-mod machine;
 
 use std::fs::File;
 use std::path::{Path, PathBuf};
@@ -28,11 +24,12 @@ use acd::ids::{AgentId, ContactId, OfferToken, PrincipalId, QueueId, Seq, SiteId
 use acd::record::{ContactRecord, Outcome, Record};
 use acd::text::Attributes;
 use acd::time::{LogTime, Millis};
-use node::environment::RealDisk;
-use node::storage::records::{
+use rustix::fs::{Advice, fadvise};
+use storage::disk::RealDisk;
+use storage::records::{
     LoggedRecord, RECORD_DIR, RecordQuery, RecordStore, SORTED_INDEX_DIR, SearchKey, SortedIndex,
 };
-use rustix::fs::{Advice, fadvise};
+use storage::testing::measure;
 
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
@@ -178,7 +175,7 @@ fn main() {
     let root = root.unwrap_or_else(std::env::temp_dir);
     let dir = tempfile::tempdir_in(root).expect("a directory can be created");
     let dir = dir.path();
-    machine::print_disk_latency(dir);
+    measure::print_disk_latency(dir);
 
     let store = open(dir);
     let begin = Instant::now();
@@ -196,8 +193,8 @@ fn main() {
     println!(
         "{records} records: {:.0} B each, their index {:.0} B each in {} files; written in {:.1} µs each, \
          {:.1} with merging",
-        each(machine::dir_size(&dir.join(RECORD_DIR))),
-        each(machine::dir_size(&dir.join(SORTED_INDEX_DIR))),
+        each(measure::dir_size(&dir.join(RECORD_DIR))),
+        each(measure::dir_size(&dir.join(SORTED_INDEX_DIR))),
         dir.join(SORTED_INDEX_DIR).read_dir().expect("the index").count(),
         micros(writing),
         micros(begin.elapsed()),

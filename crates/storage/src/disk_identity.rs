@@ -5,9 +5,9 @@ use bytes::Bytes;
 use prost::Message;
 use proto::stored::v1;
 
-use super::StorageError;
 use super::framed::{self, FileFormat};
-use crate::environment::Disk;
+use crate::disk::Disk;
+use crate::error::StorageError;
 use crate::raft::NodeId;
 
 /// The name of the file in the data directory that holds the disk identity.
@@ -99,7 +99,7 @@ mod tests {
     use std::fs;
 
     use super::*;
-    use crate::environment::RealDisk;
+    use crate::disk::RealDisk;
 
     fn marker() -> DiskIdentity {
         DiskIdentity { cluster: 1 << 127, node: 3, incarnation: 0xfeed, site: "kyiv".into() }

@@ -3,9 +3,9 @@
 
 use std::io::ErrorKind;
 
-use super::StorageError;
 use super::framed::{self, FileFormat, TEMPORARY_SUFFIX, path};
-use crate::environment::Disk;
+use crate::disk::Disk;
+use crate::error::StorageError;
 
 /// The name of the file that records the progress of customer erasure.
 pub(super) const PROGRESS_FILE: &str = "forgotten";

@@ -2,8 +2,6 @@
 
 use std::io;
 
-use crate::explain::{Explain, Explanation};
-
 /// A storage error, with the affected file and a remedy.
 ///
 /// Paths are relative to the data directory. Each error is listed in `docs/errors.md` under its
@@ -119,7 +117,7 @@ pub enum StorageError {
 }
 
 impl StorageError {
-    fn what(&self) -> String {
+    pub fn what(&self) -> String {
         match self {
             Self::Io { action, file, source } => format!("cannot {action} {file}: {source}"),
             Self::NewerVersion { file, version, known } => format!(
@@ -169,7 +167,7 @@ impl StorageError {
         }
     }
 
-    fn remedy(&self) -> &'static str {
+    pub fn remedy(&self) -> &'static str {
         match self {
             Self::Io { .. } => {
                 "check the disk, its free space and the owner of the data directory, then \
@@ -255,19 +253,8 @@ impl StorageError {
     }
 
     /// Returns a `map_err` adapter for an I/O error during `action` on `file`.
-    pub(crate) fn io(action: &'static str, file: &str) -> impl FnOnce(io::Error) -> Self {
+    pub fn io(action: &'static str, file: &str) -> impl FnOnce(io::Error) -> Self {
         move |source| Self::Io { action, file: file.into(), source }
-    }
-}
-
-impl Explain for StorageError {
-    fn explain(&self) -> Explanation {
-        Explanation::new(
-            self.code(),
-            "the node cannot use its data directory",
-            self.what(),
-            self.remedy(),
-        )
     }
 }
 
@@ -284,62 +271,5 @@ impl From<StorageError> for io::Error {
             _ => io::ErrorKind::InvalidData,
         };
         Self::new(kind, error)
-    }
-}
-
-#[cfg(test)]
-impl StorageError {
-    /// Returns one error of each variant.
-    pub(crate) fn all() -> Vec<Self> {
-        let file = || String::from("f");
-        let what = || String::from("w");
-        vec![
-            Self::io("read", "f")(rustix::io::Errno::NOENT.into()),
-            Self::NewerVersion { file: file(), version: 3, known: what() },
-            Self::OlderVersion { file: file(), version: 1, known: what() },
-            Self::MarkerExists { file: file() },
-            Self::NoMarker { file: file() },
-            Self::MarkerDamaged { file: file(), what: what() },
-            Self::ForeignMarker { file: file(), what: what() },
-            Self::LogDamaged { file: file(), at: 1, what: what() },
-            Self::UnexpectedFile { file: file() },
-            Self::LogInUse { file: file() },
-            Self::LogRejected { file: file(), action: "append", what: what() },
-            Self::SnapshotDamaged { file: file(), what: what() },
-            Self::UnknownFeatureLevel { version: 2, known: 1 },
-            Self::SnapshotRejected { file: file(), what: what() },
-            Self::SegmentDamaged { file: file(), what: what() },
-            Self::SegmentMissing { folder: file(), from: 1, to: 2 },
-            Self::SegmentOutOfOrder { folder: file(), from: 1, to: 2, covered_to: 3 },
-            Self::IndexDamaged { file: file(), what: what() },
-            Self::Unindexed { segments: 7 },
-            Self::BadCursor { what: what() },
-        ]
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use std::collections::BTreeSet;
-
-    use super::*;
-
-    #[test]
-    fn every_code_has_an_entry_in_the_reference() {
-        let reference = include_str!("../../../docs/errors.md");
-        let section = reference.split("\n## Node storage\n").nth(1).expect("the section exists");
-        let section = section.split("\n## ").next().unwrap_or_default();
-        let entries: BTreeSet<&str> =
-            section.lines().filter_map(|line| line.strip_prefix("### ")).collect();
-        let codes: BTreeSet<&str> = StorageError::all().iter().map(StorageError::code).collect();
-        assert_eq!(codes, entries);
-    }
-
-    #[test]
-    fn every_error_says_what_to_do() {
-        for error in StorageError::all() {
-            let message = error.to_string();
-            assert!(message.contains("; ") || message.contains(": "), "{message}");
-        }
     }
 }

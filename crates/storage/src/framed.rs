@@ -20,8 +20,9 @@ use std::io;
 
 use xxhash_rust::xxh3::Xxh3;
 
-use super::{StorageError, yield_cpu};
-use crate::environment::{Disk, DiskFile};
+use crate::disk::{Disk, DiskFile};
+use crate::error::StorageError;
+use crate::yielding::yield_cpu;
 
 /// Size in bytes of the frame (format, version and checksum) that precedes the message in a storage
 /// file.
@@ -292,7 +293,7 @@ pub(crate) fn remove_temporary(disk: &dyn Disk, dir: &str) -> Result<(), Storage
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::environment::RealDisk;
+    use crate::disk::RealDisk;
 
     /// A test file format that has only version 1, like all current production formats.
     const FORMAT_V1: FileFormat<u64> =

@@ -5,7 +5,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use crate::environment::{Disk, DiskFile, DiskSpace, RealDisk};
+use crate::disk::{Disk, DiskFile, DiskSpace, RealDisk};
 
 /// A test disk that simulates a power cut: it stores a limited number of bytes and fails every
 /// modification after that.

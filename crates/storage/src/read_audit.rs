@@ -18,8 +18,8 @@ use acd::ids::PrincipalId;
 use tokio::sync::Notify;
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::StorageError;
-use crate::environment::Disk;
+use crate::disk::Disk;
+use crate::error::StorageError;
 
 /// The subdirectory of the data directory that holds uncommitted audit entries for reads of
 /// customer data.
@@ -176,7 +176,7 @@ mod tests {
     use acd::time::LogTime;
 
     use super::*;
-    use crate::environment::RealDisk;
+    use crate::disk::RealDisk;
 
     fn read(contact: &str) -> Submission {
         let contact = ContactId::new(contact).unwrap();

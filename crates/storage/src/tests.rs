@@ -10,7 +10,7 @@ use acd::time::{LogTime, Millis};
 
 use super::events::{EVENT_DIR, EntryEvents, EventRetention, EventStore};
 use super::*;
-use crate::environment::{Disk, DiskFile, DiskSpace, RealDisk};
+use crate::disk::{Disk, DiskFile, DiskSpace, RealDisk};
 use crate::raft::SnapshotMeta;
 
 const RETENTION: EventRetention = EventRetention { age_max: Millis::days(3), bytes: 1 << 30 };

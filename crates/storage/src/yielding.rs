@@ -17,14 +17,14 @@ thread_local! {
 }
 
 /// Yields the CPU, unless the current work is [urgent](without_yielding).
-pub(crate) fn yield_cpu() {
+pub fn yield_cpu() {
     if !IS_URGENT.get() {
         thread::yield_now();
     }
 }
 
 /// Runs `work` with yielding disabled.
-pub(crate) fn without_yielding<T>(work: impl FnOnce() -> T) -> T {
+pub fn without_yielding<T>(work: impl FnOnce() -> T) -> T {
     let before = IS_URGENT.replace(true);
     let done = work();
     IS_URGENT.set(before);

@@ -21,18 +21,18 @@ use acd::text::Label;
 use acd::time::LogTime;
 pub use huge_pages::without_huge_pages;
 pub use node::TokioRuntime as Tokio;
+use node::bootstrap::{ClusterPlan, NewCluster, PlannedNode};
 use node::config::Profile;
 use node::daemon::{FileIslandDirs, FileSecretStore};
 use node::environment::{RealDisk, SystemClock, TcpAcceptor, TcpConnector, WallClock};
-use node::founding::{ClusterPlan, NewCluster, PlannedNode};
 use node::identity::{Credentials, Identity, Validity};
 use node::raft::Payload;
 use node::replica::Observer;
-use node::storage::records::{RecordStore, SortedIndex};
-use node::storage::{DiskIdentity, FileLog, LogSettings};
 use node::{Deps, Node};
 use openraft::storage::{RaftLogReader, RaftLogStorage};
 use openraft_rt::watch::WatchReceiver;
+use storage::records::{RecordStore, SortedIndex};
+use storage::{DiskIdentity, FileLog, LogSettings};
 use tokio::runtime::Runtime;
 
 /// Number of worker threads, as in the daemon.

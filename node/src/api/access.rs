@@ -2,28 +2,26 @@
 //!
 //! Roles are replicated state and are looked up in this node's replica. A caller without a role
 //! there is rejected, even if the cluster is merely uninitialised or the grant has not been
-//! replicated yet. [`super::permissions`] maps methods to roles.
+//! replicated yet. [`super::methods`] maps methods to roles.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use acd::Centre;
-use acd::identity::CertificateSubject;
 use acd::ids::PrincipalId;
 use acd::roles::Role;
-use acd::ssh_key::PublicKey;
 use acd::time::LogTime;
 use futures::future::BoxFuture;
 use openraft_rt::AsyncRuntime;
 use tonic::Status;
 use tonic::metadata::MetadataValue;
 
-use super::api_keys::{ApiKeys, accepts_secret};
-use super::permissions::{
-    AccessRule, access_rule, check_access, is_administration, is_fence_exempt, is_read_only,
-};
+use super::auth::admission::check_admission;
+use super::auth::api_keys::ApiKeys;
+use super::auth::permissions::{AccessRule, ApiKeyUse, Effect, Method};
+use super::methods::find_method;
 use crate::drill::Fence;
-use crate::identity::{CaKeyPresence, CertificateInfo, node_of, utc_date};
+use crate::identity::{CaKeyPresence, node_of};
 use crate::peers::{CA_KEY_HELD_HEADER, REMOVED_HEADER};
 use crate::replica::ReplicaState;
 use crate::rpc::{Caller, CallerCredential, Gate, not_started};
@@ -89,11 +87,8 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
     }
 
     fn check_call(&self, caller: Option<&Caller>, path: &str) -> Result<(), Status> {
-        let rule = access_rule(path);
-        let rule = rule.ok_or_else(|| {
-            Status::unimplemented(format!("{path} is not available on this node"))
-        })?;
-        if let Some(up) = self.fence.active().filter(|_| !is_fence_exempt(path)) {
+        let method = implemented_method(path)?;
+        if let Some(up) = self.fence.active().filter(|_| !method.is_fence_exempt) {
             return Err(Status::unavailable(up.to_string()));
         }
         let refused = |why| Status::permission_denied(format!("{path} {why}"));
@@ -115,7 +110,7 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
             }
             return Err(status);
         }
-        match (rule, caller) {
+        match (method.rule, caller) {
             (AccessRule::Unauthenticated, _) => Ok(()),
             (_, None) => {
                 Err(Status::unauthenticated(format!("{path} requires a client certificate")))
@@ -124,11 +119,11 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
                 let (view, principal) = (self.state.view(), &caller.principal);
                 let centre = view.centre();
                 if !is_login_recorded(centre, caller, || self.sessions.now(centre))
-                    && !is_read_only(path)
+                    && method.effect != Effect::ReadOnly
                 {
                     return Err(unconfirmed_session_status());
                 }
-                check_access(centre, principal, path).map_err(|why| {
+                method.check_access(centre, principal).map_err(|why| {
                     match centre.version() {
                         // A node without state must return a retryable error.
                         0 => Status::unavailable(
@@ -136,7 +131,7 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
                              is still bootstrapping; try another node",
                         ),
                         _ => {
-                            if is_administration(path) {
+                            if method.effect == Effect::Administrative {
                                 tracing::warn!(caller = %principal, path, why, "administrative request rejected");
                             }
                             refused(why)
@@ -153,24 +148,23 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
         secret: &[u8],
         path: &str,
     ) -> BoxFuture<'static, Result<Caller, Status>> {
-        let may_carry = match carrier {
-            None => {
-                Err(Status::unauthenticated("forwarding an API key requires a client certificate"))
-            }
-            Some(_) if !accepts_secret(secret, path) => {
-                Err(Status::permission_denied(format!("{path} does not accept API keys")))
-            }
-            Some(carrier) => {
-                self.check_connection(carrier).map(drop).map_err(Status::permission_denied)
-            }
+        let check_carrier = || {
+            let carrier = carrier.ok_or_else(|| {
+                Status::unauthenticated("forwarding an API key requires a client certificate")
+            })?;
+            // Every method accepts session secrets, subject to the user's roles.
+            let key_method =
+                (!is_session_secret(secret)).then(|| api_key_method(path)).transpose()?;
+            self.check_connection(carrier).map_err(Status::permission_denied)?;
+            Ok::<_, Status>(key_method)
         };
+        let key_method = check_carrier();
         let (api_keys, sessions) = (self.api_keys.clone(), self.sessions.clone());
-        let (secret, path) = (secret.to_vec(), path.to_owned());
+        let secret = secret.to_vec();
         Box::pin(async move {
-            may_carry?;
-            match is_session_secret(&secret) {
-                true => Ok(sessions.find(&hash_secret(&secret)).await?.0),
-                false => api_keys.authenticate(&secret, &path).await,
+            match key_method? {
+                None => Ok(sessions.find(&hash_secret(&secret)).await?.0),
+                Some(method) => api_keys.authenticate(&secret, method).await,
             }
         })
     }
@@ -199,80 +193,18 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
     }
 }
 
-/// Checks whether a non-node caller is admitted and returns when its admission expires, if ever.
-///
-/// # Errors
-///
-/// Returns a human-readable reason if the caller is rejected.
-pub(crate) fn check_admission(
-    centre: &Centre,
-    caller: &Caller,
-    now: LogTime,
-) -> Result<Option<LogTime>, String> {
-    let Caller { principal, credential, .. } = caller;
-    match credential {
-        CallerCredential::Certificate(CertificateInfo { serial, signed_at }) => {
-            if centre.admits_signed(principal, *serial, *signed_at) {
-                return Ok(None);
-            }
-            let removed = |subject: &CertificateSubject| {
-                subject.unlisted.is_some() && subject.is_past(*signed_at)
-            };
-            Err(match centre.subject(principal).is_some_and(removed) {
-                true => format!(
-                    "certificate {serial:032x} of {principal} is invalid: a principal with this \
-                     name was removed; issue a new certificate with `quorumcall identity issue`"
-                ),
-                false => format!("certificate {serial:032x} of {principal} has been revoked"),
-            })
-        }
-        CallerCredential::Key(key) => match centre.owner_of(key, now) {
-            Some((owner, until)) if owner == principal => Ok(until),
-            _ => {
-                if let Some(why) = expired_key_message(centre, key, now) {
-                    return Err(why);
-                }
-                let kind = match (key.is_api_key(), key.is_session()) {
-                    (true, _) => "key",
-                    (_, true) => "session",
-                    _ => "SSH key",
-                };
-                Err(format!("the {kind} of {principal} has been revoked or has expired"))
-            }
-        },
-        CallerCredential::SshCertificate(from) if centre.admits_by_ssh(principal, *from) => {
-            Ok(None)
-        }
-        CallerCredential::SshCertificate(_) if centre.is_revoked(principal) => {
-            Err(format!("access for {principal} has been revoked"))
-        }
-        CallerCredential::SshCertificate(_) => Err(format!(
-            "the SSH certificate of {principal} was issued before that principal was revoked or \
-             removed"
-        )),
-        CallerCredential::Unrecorded { verified, session } => match centre.owner_of(session, now) {
-            Some((owner, until)) if owner == principal => Ok(until),
-            _ => check_admission(
-                centre,
-                &Caller::new(principal.clone(), CallerCredential::clone(verified)),
-                now,
-            ),
-        },
-    }
+fn implemented_method(path: &str) -> Result<&'static Method, Status> {
+    find_method(path)
+        .ok_or_else(|| Status::unimplemented(format!("{path} is not available on this node")))
 }
 
-/// Returns the rejection message for an API key or SSH key that has expired.
-pub(super) fn expired_key_message(
-    centre: &Centre,
-    key: &PublicKey,
-    now: LogTime,
-) -> Option<String> {
-    let listed = centre.ssh_keys().find(key).filter(|listed| !listed.is_good(now))?;
-    let date = utc_date(listed.expires?);
-    Some(match key.is_api_key() {
-        true => acd::alarm::api_key_expired(&listed.principal, date),
-        false => acd::alarm::ssh_key_expired(&listed.principal, date),
-    })
+/// Returns the method at `path` if it accepts API keys.
+fn api_key_method(path: &str) -> Result<&'static Method, Status> {
+    let method = implemented_method(path)?;
+    if method.api_keys == ApiKeyUse::Denied {
+        return Err(Status::permission_denied(format!("{path} does not accept API keys")));
+    }
+    Ok(method)
 }
 
 /// Returns whether the caller's login is in the log, so that the audit log can show who made a
@@ -293,10 +225,12 @@ mod tests {
     };
     use acd::ids::{PrincipalId, SiteId};
     use acd::roles::Roles;
+    use acd::ssh_key::PublicKey;
     use acd::text::Label;
     use acd::time::Millis;
 
     use super::*;
+    use crate::identity::CertificateInfo;
 
     const NOW: LogTime = LogTime(1_795_420_800_000);
 

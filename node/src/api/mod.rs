@@ -24,34 +24,31 @@
 //! - Only committed changes are reported, to the command's sender and to watchers.
 //! - Streams are computed as they are read, with no queue between the state and the connection, so
 //!   a slow reader costs one message per call.
+//!
+//! Each module depends only on those below it:
+//!
+//! ```text
+//! access, methods                       the gate, and the access table of all methods
+//! features, context                     one directory per feature with a service of its own
+//! boards, certificates, commands,       the core services
+//! events, seat
+//! reads                                 queries: `live`, `records` and `report`, over `service`
+//! auth, common, discovery               permissions, shared helpers, descriptors
+//! ```
 
 mod access;
-mod administration;
-mod api_keys;
-mod backups;
+mod auth;
 mod boards;
-mod catch_up;
-mod contact_history;
-mod contacts;
-mod dashboard_history;
-mod descriptor;
-mod erasure;
-mod gateway_certificates;
-mod health;
-mod history;
-mod identities;
-mod intake;
-mod islands;
-mod missing_records;
-mod monitoring;
-mod permissions;
+mod certificates;
+mod commands;
+mod common;
+mod context;
+mod discovery;
+mod events;
+mod features;
+mod methods;
 mod reads;
-mod reflection;
 mod seat;
-mod sign_in;
-mod visibility;
-mod watches;
-mod work;
 
 use std::sync::Arc;
 
@@ -65,46 +62,44 @@ use proto::api::v1::identities_server::IdentitiesServer;
 use proto::api::v1::islands_server::IslandsServer;
 use proto::api::v1::reads_server::ReadsServer;
 use proto::api::v1::seat_server::SeatServer;
-use proto::api::v1::sign_in_server::SignInServer;
 use proto::api::v1::watches_server::WatchesServer;
 use proto::api::v1::work_server::WorkServer;
 use proto::grpc::health::v1::health_server::HealthServer;
 use proto::grpc::reflection::v1::server_reflection_server::ServerReflectionServer;
 
 pub use access::Access;
-pub(crate) use access::check_admission;
-pub use api_keys::ApiKeys;
-pub use backups::BackupsService;
-pub use dashboard_history::store_dashboard_snapshots;
-pub use descriptor::{ApiDescriptor, api_descriptor};
-pub use erasure::RECORDS_MISSING;
-pub use permissions::{AccessRule, access_rule};
-pub use reads::{
-    ReadsService, Viewer, objects_to_wire, preview_to_wire, rules_to_wire, submit_read_audits,
-};
-pub use work::SESSION_METADATA_KEY;
+pub(crate) use auth::admission::check_admission;
+pub use auth::api_keys::ApiKeys;
+pub use commands::backups::BackupsService;
+pub use commands::erasure::RECORDS_MISSING;
+pub use commands::work::SESSION_METADATA_KEY;
+pub use discovery::descriptor::{ApiDescriptor, api_descriptor};
+pub use events::dashboard_history::store_dashboard_snapshots;
+pub use reads::service::{ReadsService, Viewer};
+pub use reads::{objects_to_wire, preview_to_wire, rules_to_wire, submit_read_audits};
 
-use self::administration::AdministrationService;
+use storage::records::RecordStore;
+
 use self::boards::BoardsService;
-use self::contacts::ContactsService;
-use self::gateway_certificates::GatewayCertificatesService;
-use self::health::HealthService;
-use self::history::HistoryService;
-use self::identities::IdentitiesService;
-use self::intake::{Intake, MESSAGE_BYTES_MAX};
-use self::islands::IslandsService;
-use self::reflection::ReflectionService;
+use self::context::ServiceContext;
 use self::seat::WorkspaceService;
-use self::sign_in::SignInService;
-use self::watches::WatchesService;
-use self::work::WorkService;
 use crate::identity::SecretStore;
 use crate::island::{HostResources, Islands};
 use crate::node::Node;
 use crate::rpc::Routes;
 use crate::sessions::Sessions;
-use crate::storage::records::RecordStore;
 use crate::streams::Streams;
+use certificates::gateway_certificates::GatewayCertificatesService;
+use certificates::identities::IdentitiesService;
+use commands::administration::AdministrationService;
+use commands::contacts::ContactsService;
+use commands::islands::IslandsService;
+use commands::work::WorkService;
+use common::intake::{Intake, MESSAGE_BYTES_MAX};
+use discovery::health::HealthService;
+use discovery::reflection::ReflectionService;
+use events::history::HistoryService;
+use events::watches::WatchesService;
 
 /// Dependencies of the API services.
 pub struct Api<RT: AsyncRuntime> {
@@ -145,7 +140,10 @@ impl<RT: AsyncRuntime> Api<RT> {
         let reads = ReadsService::new(node.clone(), records.clone()).with_islands(islands.clone());
         let boards = BoardsService::new(reads.clone());
         let workspace = WorkspaceService::new(reads.clone(), records, island_host);
-        let sign_in = SignInService::new(node.clone(), sessions);
+        let administration = Arc::new(administration);
+        let context = ServiceContext { node, sessions, reads, administration };
+        let routes = features::add_to(routes, &context);
+        let ServiceContext { node, reads, administration, .. } = context;
         let bytes_max = MESSAGE_BYTES_MAX;
         let islands = islands.map(|islands| IslandsService { node: node.clone(), islands });
         let routes = match islands {
@@ -160,7 +158,7 @@ impl<RT: AsyncRuntime> Api<RT> {
             .add_service(ContactsServer::new(contacts).max_decoding_message_size(bytes_max))
             .add_service(WorkServer::new(work).max_decoding_message_size(bytes_max))
             .add_service(
-                AdministrationServer::new(administration).max_decoding_message_size(bytes_max),
+                AdministrationServer::from_arc(administration).max_decoding_message_size(bytes_max),
             )
             .add_service(
                 GatewayCertificatesServer::new(certificates).max_decoding_message_size(bytes_max),
@@ -172,7 +170,6 @@ impl<RT: AsyncRuntime> Api<RT> {
                 ReadsServer::new(reads).max_decoding_message_size(reads::REQUEST_BYTES_MAX),
             )
             .add_service(SeatServer::new(workspace).max_decoding_message_size(bytes_max))
-            .add_service(SignInServer::new(sign_in).max_decoding_message_size(bytes_max))
             .add_service(WatchesServer::new(watches).max_decoding_message_size(bytes_max))
             .add_service(
                 HealthServer::new(HealthService(node)).max_decoding_message_size(bytes_max),

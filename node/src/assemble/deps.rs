@@ -5,16 +5,16 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use acd::time::LogTime;
+use storage::records::RecordStore;
+use storage::{DiskIdentity, StorageError};
 
+use crate::bootstrap::BootstrapConfig;
 use crate::config::NodeConfig;
 use crate::environment::{Connector, Disk, Listener, WallClock};
-use crate::founding::BootstrapConfig;
 use crate::identity::{Credentials, SecretStore};
 use crate::raft::{Member, NodeId};
 use crate::replica::{HaltReason, Observer};
 use crate::ssh_login::LocalAcceptor;
-use crate::storage::records::RecordStore;
-use crate::storage::{DiskIdentity, StorageError};
 
 /// The external dependencies of a node.
 pub struct Deps<L> {

@@ -11,6 +11,7 @@ use futures::future::BoxFuture;
 use openraft::storage::RaftLogStorage;
 use openraft_rt::AsyncRuntime;
 use rand::RngExt as _;
+use storage::DiskIdentity;
 
 use super::deps::{Deps, IslandDir, IslandDirs};
 use crate::config::NodeConfig;
@@ -20,7 +21,6 @@ use crate::island::{HostResources, IslandHost, IslandHostError, NewIsland};
 use crate::node::Node;
 use crate::raft::{Member, Types, scan_log_backwards};
 use crate::recovery::{InitialLog, write_snapshot};
-use crate::storage::DiskIdentity;
 
 /// The dependencies that a node shares with its island nodes.
 pub(super) struct SharedIslandDeps<L> {

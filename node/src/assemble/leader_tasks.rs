@@ -7,7 +7,7 @@ use openraft_rt::AsyncRuntime;
 
 use super::Assembly;
 use super::submissions::CommandPath;
-use crate::founding::BootstrapConfig;
+use crate::bootstrap::BootstrapConfig;
 use crate::identity::CaKeyPresence;
 use crate::leader::{LeaderTasks, Leadership, Pulse};
 use crate::replica::SnapshotDue;

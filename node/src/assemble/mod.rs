@@ -17,7 +17,7 @@ mod islands;
 mod leader_tasks;
 mod serve;
 mod state_hooks;
-mod storage;
+mod stores;
 mod submissions;
 mod tasks;
 
@@ -33,7 +33,6 @@ use rand::RngExt as _;
 
 use self::islands::SharedIslandDeps;
 use self::state_hooks::{clock_hook, drill_hook};
-use self::storage::Storage;
 use crate::config::{NodeConfig, Timing};
 use crate::drill::Fence;
 use crate::environment::WallClock;
@@ -51,6 +50,7 @@ use crate::replica::{Raft, ReplicaState};
 use crate::rpc::Timer;
 use crate::shutdown::Shutdown;
 use crate::stopwatch::stopwatch;
+use stores::Storage;
 
 pub use self::deps::{Deps, IslandDir, IslandDirs, StartError};
 

@@ -7,9 +7,10 @@ use proto::api::v1::backups_server::BackupsServer;
 use proto::api::v1::commands_server::CommandsServer;
 use proto::api::v1::joining_server::JoiningServer;
 use proto::peer::v1::peer_server::PeerServer;
+use storage::read_audit::ReadAuditOutbox;
 
 use super::Assembly;
-use super::storage::Storage;
+use super::stores::Storage;
 use super::submissions::CommandPath;
 use super::tasks::spawn_critical;
 use crate::api::{
@@ -26,7 +27,6 @@ use crate::read_index::ReadIndex;
 use crate::rpc::{GatedRoutes, Routes, RpcStats, Server, UnauthenticatedCallers};
 use crate::sessions::Sessions;
 use crate::ssh_login::{LocalAcceptor, SshLogin};
-use crate::storage::read_audit::ReadAuditOutbox;
 use crate::streams::Streams;
 use crate::submit::{self, CommandRouter, CommandsService};
 

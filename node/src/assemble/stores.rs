@@ -4,16 +4,16 @@ use std::sync::Arc;
 
 use acd::time::Millis;
 use openraft_rt::AsyncRuntime;
+use storage::dashboard_snapshots::ScreenStore;
+use storage::events::{EventRetention, EventStore};
+use storage::records::RecordStore;
+use storage::{SnapshotStore, StorageError};
 use tokio::sync::Notify;
 
 use crate::config::{EventSettings, NodeConfig};
 use crate::drill::DrillTransition;
 use crate::environment::Disk;
 use crate::replica::{LogTimeEvent, Observer, SegmentWriter, StateMachine, StateMachineParts};
-use crate::storage::dashboard_snapshots::ScreenStore;
-use crate::storage::events::{EventRetention, EventStore};
-use crate::storage::records::RecordStore;
-use crate::storage::{SnapshotStore, StorageError};
 
 /// The on-disk stores other than the Raft log.
 pub(super) struct Storage {

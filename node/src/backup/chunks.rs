@@ -7,13 +7,13 @@ use bytes::Bytes;
 use proto::backup::{PIECE_BYTES, Writer};
 use proto::stored::v1::backup_item::Item;
 use proto::stored::v1::{BackupHead, BackupSegment, SealedAuthority};
+use storage::records::SegmentInfo;
+use storage::{PayloadReader, Snapshot, StorageError};
 
 use crate::environment::{Disk, DiskFile};
 use crate::identity::ClusterId;
 use crate::raft::NodeId;
 use crate::raft::stored::{log_id_to_stored, member_to_stored};
-use crate::storage::records::SegmentInfo;
-use crate::storage::{PayloadReader, Snapshot, StorageError};
 
 pub(crate) struct BackupInputs {
     pub cluster: ClusterId,

@@ -5,11 +5,11 @@ use std::path::PathBuf;
 
 use i18n::tr;
 use proto::backup::BadBackup;
+use storage::StorageError;
 
 use crate::explain::{Explain, Explanation};
 use crate::identity::IdentityError;
 use crate::recovery::RecoveryError;
-use crate::storage::StorageError;
 
 #[derive(Debug, thiserror::Error)]
 #[error("{}", self.line())]

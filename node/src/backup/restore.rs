@@ -18,24 +18,24 @@ use proto::erased::{ErasedList, hashed};
 use proto::stored::v1::backup_item::Item;
 use proto::stored::v1::{BackupHead, SealedAuthority};
 use rand::Rng;
+use storage::disk_identity::MARKER;
+use storage::log::{DURABLE_POSITION_FILE, LOG_DIR};
+use storage::records::{
+    ErasedCustomers, RECORD_DIR, RecordStore, SORTED_INDEX_DIR, SortedIndex, UnrecordedContacts,
+    segment_file,
+};
+use storage::snapshots::SNAPSHOT_DIR;
+use storage::{DiskIdentity, SnapshotStore, StorageError};
 
 use super::{BackupError, Passphrase, sealed};
+use crate::bootstrap::{CA_FILE, CONFIG_FILE, CertificateValidities, IDENTITY_FILE, OPERATOR_FILE};
 use crate::config::{NodeConfig, Profile};
 use crate::dir;
 use crate::environment::{Disk, RealDisk};
-use crate::founding::{CA_FILE, CONFIG_FILE, CertificateValidities, IDENTITY_FILE, OPERATOR_FILE};
 use crate::identity::{CertificateAuthority, ClusterId, Identity, write_private};
 use crate::raft::LogId;
 use crate::raft::stored::log_id_from_stored;
 use crate::recovery::NewEpoch;
-use crate::storage::disk_identity::MARKER;
-use crate::storage::log::{DURABLE_POSITION_FILE, LOG_DIR};
-use crate::storage::records::{
-    ErasedCustomers, RECORD_DIR, RecordStore, SORTED_INDEX_DIR, SortedIndex, UnrecordedContacts,
-    segment_file,
-};
-use crate::storage::snapshots::SNAPSHOT_DIR;
-use crate::storage::{DiskIdentity, SnapshotStore, StorageError};
 
 /// The name of the file whose presence shows that a directory is being restored. If it exists
 /// without the disk identity file, the restore may be restarted.

@@ -20,6 +20,8 @@ use proto::encrypted::Encrypter;
 use proto::erased::{ErasedList, hashed};
 use rand::SeedableRng;
 use rand::rngs::StdRng;
+use storage::SnapshotStore;
+use storage::records::{LoggedRecord, MemoryIndex, RecordStore};
 
 use super::*;
 use crate::config::Profile;
@@ -27,8 +29,6 @@ use crate::environment::RealDisk;
 use crate::identity::{CertificateAuthority, ClusterId, Identity, Validity};
 use crate::raft::{LeaderId, LogId, Member, Membership, SnapshotMeta, StoredMembership};
 use crate::recovery::inspect_dir;
-use crate::storage::SnapshotStore;
-use crate::storage::records::{LoggedRecord, MemoryIndex, RecordStore};
 
 const NOW_MS: u64 = 1_790_000_000_000;
 const CLUSTER: ClusterId = ClusterId(0xc1);

@@ -2,13 +2,14 @@
 
 use std::io;
 
-use crate::StartError;
+use i18n::tr;
+use storage::StorageError;
+
+use crate::assemble::StartError;
 use crate::explain::{Explain, Explanation};
 use crate::identity::IdentityError;
 use crate::recovery::RecoveryError;
 use crate::replica::HaltReason;
-use crate::storage::StorageError;
-use i18n::tr;
 
 #[derive(Debug, thiserror::Error)]
 #[error("{}", self.line())]

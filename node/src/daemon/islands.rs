@@ -6,11 +6,14 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 use std::{fs, io, thread};
 
+use storage::disk_identity::MARKER;
+use storage::records::{MemoryIndex, RecordIndex};
+use storage::{FileLog, LogSettings, RecordStore, SortedIndex, StorageError};
+
+use crate::assemble::{IslandDir, IslandDirs};
+use crate::dir;
 use crate::environment::{Disk as _, RealDisk};
-use crate::storage::disk_identity::MARKER;
-use crate::storage::records::{MemoryIndex, RecordIndex};
-use crate::storage::{FileLog, LogSettings, RecordStore, SortedIndex, StorageError};
-use crate::{IslandDir, IslandDirs, TokioRuntime, dir};
+use crate::runtime::TokioRuntime;
 
 /// The name of the staging directory in which a new island is prepared.
 const STAGING_DIR: &str = "new";
@@ -147,8 +150,9 @@ fn map_io_error(action: &'static str, file: &Path) -> impl FnOnce(io::Error) -> 
 
 #[cfg(test)]
 mod tests {
+    use storage::DiskIdentity;
+
     use super::*;
-    use crate::storage::DiskIdentity;
 
     #[test]
     fn island_exists_from_rename_until_marker_removal() {

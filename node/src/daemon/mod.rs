@@ -27,6 +27,10 @@ pub use self::error::DaemonError;
 pub use self::islands::FileIslandDirs;
 use self::open::OpenedDataDir;
 pub use self::secret_store::FileSecretStore;
+use storage::disk_identity::MARKER;
+use storage::{DiskIdentity, FileLog, StorageError};
+
+use crate::assemble::Deps;
 use crate::config::{MetricsSettings, NodeConfig};
 use crate::environment::{
     Connector, RealDisk, SystemClock, TcpAcceptor, TcpConnector, TcpConnectorFrom, WallClock,
@@ -34,11 +38,10 @@ use crate::environment::{
 use crate::identity::Credentials;
 use crate::metric_types::Counter;
 use crate::metrics::{DaemonInfo, Endpoint, MetricSources};
+use crate::node::Node;
+use crate::runtime::TokioRuntime;
 use crate::setup::NodeSetup;
 use crate::ssh_login::{LocalAcceptor, SOCKET, Socket};
-use crate::storage::disk_identity::MARKER;
-use crate::storage::{DiskIdentity, FileLog, StorageError};
-use crate::{Deps, Node, TokioRuntime};
 
 const CHECKPOINT_INTERVAL: Duration = Duration::from_secs(30);
 

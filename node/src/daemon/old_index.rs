@@ -8,9 +8,10 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use acd::level;
+use storage::records::OLD_INDEX_DIR;
 
-use crate::storage::records::OLD_INDEX_DIR;
-use crate::{Node, TokioRuntime};
+use crate::node::Node;
+use crate::runtime::TokioRuntime;
 
 /// The feature level from which the legacy on-disk record index can be deleted, because no release
 /// that uses that index supports this level.

@@ -7,19 +7,19 @@ use std::sync::Arc;
 
 use acd::time::LogTime;
 use openraft::storage::{RaftLogReader, RaftLogStorage};
-
-use super::DaemonError;
-use crate::TokioRuntime;
-use crate::environment::RealDisk;
-use crate::founding::BOOTSTRAP_FILE;
-use crate::raft::{LogId, Member, NodeId, scan_log_backwards};
-use crate::recovery::{self, RecoveryError};
-use crate::setup::NodeSetup;
-use crate::storage::disk_identity::MARKER;
-use crate::storage::log::LOG_DIR;
-use crate::storage::{
+use storage::disk_identity::MARKER;
+use storage::log::LOG_DIR;
+use storage::{
     DiskIdentity, FileLog, LogSettings, RecordStore, SnapshotStore, SortedIndex, StorageError,
 };
+
+use super::DaemonError;
+use crate::bootstrap::BOOTSTRAP_FILE;
+use crate::environment::RealDisk;
+use crate::raft::{LogId, Member, NodeId, scan_log_backwards};
+use crate::recovery::{self, RecoveryError};
+use crate::runtime::TokioRuntime;
+use crate::setup::NodeSetup;
 
 pub(super) struct OpenedDataDir {
     pub disk: RealDisk,

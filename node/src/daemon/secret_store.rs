@@ -4,7 +4,7 @@ use std::fs;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use crate::founding::{CA_FILE, IDENTITY_FILE, P256_FILE};
+use crate::bootstrap::{CA_FILE, IDENTITY_FILE, P256_FILE};
 use crate::identity::{
     CertificateAuthority, Credentials, Identity, IdentityError, KeyKind, SecretStore,
 };

@@ -5,11 +5,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use openraft_rt::watch::WatchReceiver;
+use storage::FileLog;
 use tokio::time::Instant;
 
+use crate::bootstrap;
 use crate::metric_types::Counter;
-use crate::storage::FileLog;
-use crate::{Node, TokioRuntime, founding};
+use crate::node::Node;
+use crate::runtime::TokioRuntime;
 
 /// Polling interval for bootstrap completion and new snapshots.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
@@ -150,7 +152,7 @@ pub(super) async fn finish_bootstrap(
         // Also poll, because installing a snapshot applies no entries.
         let _ = tokio::time::timeout(POLL_INTERVAL, applied).await;
     }
-    match tokio::task::spawn_blocking(move || founding::mark_complete(&dir)).await {
+    match tokio::task::spawn_blocking(move || bootstrap::mark_complete(&dir)).await {
         Ok(Ok(())) => tracing::info!("cluster bootstrap complete"),
         Ok(Err(error)) => tracing::error!(
             %error,

@@ -10,8 +10,7 @@ use acd::ids::QueueId;
 use acd::record::{ContactRecord, Record};
 use acd::time::{LogTime, Millis};
 use proto::peer::v1::DrillServiceResponse;
-
-use crate::storage::records::LoggedRecord;
+use storage::records::LoggedRecord;
 
 /// Measures how an island has served its callers since a drill began.
 ///

@@ -7,12 +7,11 @@
 //! [`openraft::storage::RaftLogStorage`].
 
 mod clock;
-mod disk;
 mod network;
 
 pub use clock::{SystemClock, WallClock};
-pub use disk::{Disk, DiskFile, DiskSpace, RealDisk};
 pub use network::{
     BoxByteStream, ByteStream, Connector, IncomingConnection, Listener, TcpAcceptor, TcpConnector,
     TcpConnectorFrom,
 };
+pub use storage::disk::{Disk, DiskFile, DiskSpace, RealDisk};

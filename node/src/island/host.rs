@@ -8,12 +8,12 @@ use acd::command::Submission;
 use acd::time::LogTime;
 use futures::future::BoxFuture;
 use openraft_rt::AsyncRuntime;
+use storage::records::RecordStore;
 
 use crate::node::Node;
 use crate::raft::LogId;
 use crate::replica::ReplicaState;
 use crate::rpc::IslandRouter;
-use crate::storage::records::RecordStore;
 
 /// An error while creating an island's directory or starting its node.
 pub type IslandHostError = Box<dyn Error + Send + Sync>;

@@ -15,13 +15,13 @@ use std::time::Duration;
 use acd::command::{ClusterCommand, Submission};
 use acd::island::MergeBuilder;
 use openraft_rt::AsyncRuntime;
+use storage::records::{LoggedRecord, RecordStore};
 
 use super::pacing::send_windowed;
 use super::{Islands, UnmergedIsland};
 use crate::identity::node_principal;
 use crate::node::Node;
 use crate::replica::ReplicaState;
-use crate::storage::records::{LoggedRecord, RecordStore};
 use crate::submit::Answer;
 
 /// Number of island merge chunks built per batch, 1 MiB in total.
@@ -260,11 +260,11 @@ fn for_each_record(
 mod tests {
     use acd::record::Record;
     use acd::time::LogTime;
+    use storage::records::MemoryIndex;
+    use storage::testing::contact;
 
     use super::*;
     use crate::environment::RealDisk;
-    use crate::storage::records::MemoryIndex;
-    use crate::storage::records::tests::contact;
 
     #[test]
     fn each_record_is_read_once_from_disk_or_memory() {

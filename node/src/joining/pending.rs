@@ -11,13 +11,13 @@ use std::path::{Path, PathBuf};
 
 use data_encoding::HEXLOWER;
 use serde::{Deserialize, Serialize};
+use storage::disk_identity::MARKER;
 
 use super::{JOINED_FILE, JoinError, JoinGrant, JoinedRecord, Token};
+use crate::bootstrap::{CONFIG_FILE, IDENTITY_FILE};
 use crate::config::{NodeConfig, Profile};
 use crate::dir::{ISLANDS, create_private, is_empty};
-use crate::founding::{CONFIG_FILE, IDENTITY_FILE};
 use crate::identity::{NewKey, parse_hex, read_private, write_private};
-use crate::storage::disk_identity::MARKER;
 
 /// Name of the file that records a join in progress.
 pub const PENDING_FILE: &str = "join.pending";

@@ -8,8 +8,8 @@ use acd::ids::NodeId;
 use serde::{Deserialize, Serialize};
 use toml::Spanned;
 
+use crate::bootstrap::{MemberToml, MemberTomlRef, format_hex_id, read_hex_id};
 use crate::config::{ConfigError, ConfigSource, read_file};
-use crate::founding::{MemberToml, MemberTomlRef, format_hex_id, read_hex_id};
 use crate::identity::ClusterId;
 use crate::raft::Member;
 

@@ -12,7 +12,7 @@ use acd::text::Label;
 use openraft_rt::AsyncRuntime;
 
 use super::tasks::LeaderTasks;
-use crate::founding::BootstrapConfig;
+use crate::bootstrap::BootstrapConfig;
 use crate::submit::Answer;
 
 /// Interval between bootstrap steps.
@@ -86,7 +86,7 @@ mod tests {
     use acd::time::LogTime;
 
     use super::*;
-    use crate::founding::InitialMember;
+    use crate::bootstrap::InitialMember;
     use crate::identity::ClusterId;
 
     const FEATURE_LEVEL: u32 = acd::limits::CLUSTER_VERSION_MAX;

@@ -15,10 +15,10 @@ use tokio::sync::Notify;
 
 use super::pulse::Pulse;
 use super::{Leadership, last_quorum_response};
+use crate::bootstrap::BootstrapConfig;
 use crate::config::{SiteDelays, Timing};
 use crate::drill::Fence;
 use crate::environment::WallClock;
-use crate::founding::BootstrapConfig;
 use crate::identity::{CaKeyPresence, SecretStore};
 use crate::log_time::LogClock;
 use crate::peers::{MemberDirectory, OwnVitals, PeerProbes, Peers, RollbackTracker};

@@ -9,7 +9,8 @@ use acd::metrics::QueueCounters;
 use acd::time::LogTime;
 
 use super::page::{MetricsWriter, seconds};
-use crate::{Node, TokioRuntime};
+use crate::node::Node;
+use crate::runtime::TokioRuntime;
 
 /// Label values for site states.
 const SITE_STATES: [&str; 6] = ["active", "suspect", "lost", "returning", "draining", "drained"];

@@ -7,7 +7,8 @@ use acd::time::LogTime;
 use super::page::MetricsWriter;
 use crate::environment::{SystemClock, WallClock};
 use crate::identity::expiring_credentials;
-use crate::{Node, TokioRuntime};
+use crate::node::Node;
+use crate::runtime::TokioRuntime;
 
 /// Maximum number of credential expiry time series, which bounds the cardinality where every agent
 /// has a certificate.

@@ -4,12 +4,13 @@ use std::fmt;
 use std::path::Path;
 
 use acd::time::LogTime;
+use storage::FileLog;
+use storage::records::Period;
 
 use super::page::MetricsWriter;
 use crate::environment::{Disk as _, RealDisk};
-use crate::storage::FileLog;
-use crate::storage::records::Period;
-use crate::{Node, TokioRuntime};
+use crate::node::Node;
+use crate::runtime::TokioRuntime;
 
 /// Microseconds per second.
 const US_PER_S: f64 = 1e6;

@@ -20,8 +20,8 @@ use tokio::task::JoinSet;
 use tokio::time::Instant;
 
 use super::sources::MetricSources;
-use crate::TokioRuntime;
 use crate::rpc::Timer;
+use crate::runtime::TokioRuntime;
 
 const PATH: &str = "/metrics";
 /// Maximum number of concurrent connections to the metrics endpoint, enough for a few Prometheus

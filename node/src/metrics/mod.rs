@@ -19,13 +19,13 @@
 
 mod centre;
 mod credentials;
+mod disk;
 mod endpoint;
 mod page;
 mod peers;
 mod process;
 mod raft;
 mod sources;
-mod storage;
 mod traffic;
 
 pub use endpoint::Endpoint;

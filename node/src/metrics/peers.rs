@@ -7,9 +7,10 @@ use acd::site::Site;
 use openraft_rt::watch::WatchReceiver;
 
 use super::page::MetricsWriter;
+use crate::node::Node;
 use crate::peers::{ProbeReading, RollbackState};
 use crate::raft::NodeId;
-use crate::{Node, TokioRuntime};
+use crate::runtime::TokioRuntime;
 
 pub(super) fn write(page: &mut MetricsWriter<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
     let members: Vec<_> = {

@@ -6,7 +6,8 @@ use openraft_rt::watch::WatchReceiver;
 
 use super::page::MetricsWriter;
 use crate::metric_types::Counter;
-use crate::{Freshness, Node, Role, TokioRuntime};
+use crate::node::{Freshness, Node, Role};
+use crate::runtime::TokioRuntime;
 
 pub(super) fn write(
     page: &mut MetricsWriter<'_>,

@@ -6,13 +6,14 @@ use std::sync::Arc;
 
 use prometheus_client::collector::Collector;
 use prometheus_client::encoding::DescriptorEncoder;
+use storage::FileLog;
 
 use super::page::MetricsWriter;
-use super::{centre, peers, process, raft, storage, traffic};
+use super::{centre, disk, peers, process, raft, traffic};
 use crate::identity::Credentials;
 use crate::metric_types::Counter;
-use crate::storage::FileLog;
-use crate::{Node, TokioRuntime};
+use crate::node::Node;
+use crate::runtime::TokioRuntime;
 
 /// Metric labels that are constant while a daemon runs.
 #[derive(Clone, Debug)]
@@ -61,7 +62,7 @@ impl Collector for MetricSources {
         centre::write(&mut page, node)?;
         raft::write(&mut page, node, leader_changes)?;
         peers::write(&mut page, node)?;
-        storage::write(&mut page, node, log, &info.data)?;
+        disk::write(&mut page, node, log, &info.data)?;
         traffic::write(&mut page, node)?;
         page.write_gauge(
             "quorumcall_certificate_expiry_timestamp_seconds",

@@ -3,9 +3,10 @@
 use std::fmt;
 
 use super::page::MetricsWriter;
+use crate::node::{CommandBacklog, Node};
 use crate::rpc::ConnectionRejection;
+use crate::runtime::TokioRuntime;
 use crate::submit::Origin;
-use crate::{CommandBacklog, Node, TokioRuntime};
 
 pub(super) fn write(page: &mut MetricsWriter<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
     write_commands(page, node)?;

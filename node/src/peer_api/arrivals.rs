@@ -5,6 +5,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use openraft_rt::AsyncRuntime;
 use proto::peer::v1;
+use storage::{Snapshot, SnapshotReceiver, SnapshotStore};
 use tonic::metadata::MetadataMap;
 use tonic::{Code, Status, Streaming};
 
@@ -12,7 +13,6 @@ use super::{error_status, refused};
 use crate::peers::SnapshotOffset;
 use crate::raft::Vote;
 use crate::raft::stored::vote_from_stored;
-use crate::storage::{Snapshot, SnapshotReceiver, SnapshotStore};
 
 /// The snapshot being received. Only one is in progress at a time, since a different snapshot from
 /// a peer is always newer.
@@ -176,11 +176,12 @@ impl SnapshotInbox {
 
 #[cfg(test)]
 mod tests {
+    use storage::testing::FailingDisk;
+
     use super::*;
-    use crate::TokioRuntime;
     use crate::environment::RealDisk;
     use crate::raft::SnapshotMeta;
-    use crate::storage::failing_disk::FailingDisk;
+    use crate::runtime::TokioRuntime;
 
     #[test]
     fn interrupted_snapshot_transfer_resumes() {

@@ -15,12 +15,12 @@ use openraft_rt::AsyncRuntime;
 use proto::peer::v1;
 use proto::peer::v1::peer_client::PeerClient;
 use proto::stored::v1::ScreenMinute;
+use storage::events::{BlockHeader, EventBlock, EventGap};
 use tonic::{Code, Status};
 
 use super::{PeerService, error_status, refused};
 use crate::peers::Pacer;
 use crate::rpc::Channel;
-use crate::storage::events::{BlockHeader, EventBlock, EventGap};
 
 /// Interval between scans for gaps in the stored events and dashboard snapshots that a peer may be
 /// able to fill.

@@ -22,6 +22,9 @@ use openraft_rt::{AsyncRuntime, Instant as _};
 use proto::api::v1::{Answer, TransferLeaderResponse};
 use proto::peer::v1;
 use proto::peer::v1::peer_server::Peer;
+use storage::dashboard_snapshots::ScreenStore;
+use storage::events::EventStore;
+use storage::records::RecordStore;
 use tokio::sync::mpsc;
 use tonic::{Request, Response, Status, Streaming};
 
@@ -42,9 +45,6 @@ use crate::raft::stored::{
 use crate::raft::{NodeId, Types};
 use crate::replica::{Raft, ReplicaState};
 use crate::rpc::Caller;
-use crate::storage::dashboard_snapshots::ScreenStore;
-use crate::storage::events::EventStore;
-use crate::storage::records::RecordStore;
 use crate::submit::answer_to_wire;
 
 pub use self::arrivals::SnapshotInbox;

@@ -9,12 +9,12 @@ use std::time::Duration;
 
 use acd::alarm::DISK_FREE_PERCENT_MIN;
 use acd::time::LogTime;
-use futures::future;
 use futures::stream::{self, BoxStream};
-use futures::{Stream, StreamExt};
+use futures::{Stream, StreamExt, future};
 use openraft_rt::{AsyncRuntime, Instant as _};
 use proto::peer::v1;
 use proto::peer::v1::peer_client::PeerClient;
+use storage::records::{LoggedRecord, Period, SegmentInfo};
 use time::OffsetDateTime;
 use tonic::Status;
 
@@ -23,7 +23,6 @@ use crate::environment::DiskSpace;
 use crate::peers::{Pacer, convert};
 use crate::raft::NodeId;
 use crate::rpc::Channel;
-use crate::storage::records::{LoggedRecord, Period, SegmentInfo};
 
 /// Interval between attempts to fetch missing records from peers while no peer has any of them.
 const BACKFILL_INTERVAL: Duration = Duration::from_secs(2);

@@ -13,6 +13,7 @@ use openraft::raft::{
 use openraft_rt::AsyncRuntime;
 use proto::peer::v1;
 use proto::stored::v1 as stored;
+use storage::records::LoggedRecord;
 
 use super::links::{LinkState, NodeLinks};
 use crate::raft::stored::{
@@ -20,7 +21,6 @@ use crate::raft::stored::{
     vote_from_stored, vote_to_stored,
 };
 use crate::raft::{Entry, NodeId, Types, Vote};
-use crate::storage::records::LoggedRecord;
 
 fn vote(stored: Option<stored::Vote>) -> Result<Vote, DecodeError> {
     stored.map(vote_from_stored).ok_or(DecodeError { what: "vote" })

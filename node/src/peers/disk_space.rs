@@ -71,7 +71,7 @@ mod tests {
     use tokio::time::advance;
 
     use super::*;
-    use crate::TokioRuntime;
+    use crate::runtime::TokioRuntime;
 
     #[tokio::test(start_paused = true)]
     async fn cached_space_is_available_while_disk_stalls() {

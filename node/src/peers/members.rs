@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, PoisonError, RwLock};
 
 use hyper::http::{HeaderName, HeaderValue};
+use storage::DiskIdentity;
 use tokio::sync::Notify;
 use tonic::Status;
 use tonic::metadata::MetadataMap;
@@ -16,7 +17,6 @@ use super::cloned_disk::CloneDetector;
 use crate::identity::node_of;
 use crate::raft::{Member, NodeId};
 use crate::rpc::Caller;
-use crate::storage::DiskIdentity;
 
 const CLUSTER: HeaderName = HeaderName::from_static("quorumcall-cluster");
 const FROM: HeaderName = HeaderName::from_static("quorumcall-from");

@@ -24,6 +24,7 @@ use proto::api::v1::commands_client::CommandsClient;
 use proto::api::v1::islands_client::IslandsClient;
 use proto::peer::v1;
 use proto::peer::v1::peer_client::PeerClient as Grpc;
+use storage::{Snapshot, StorageError};
 
 use super::acknowledged::AckedPositions;
 use super::boots::BootTracker;
@@ -41,7 +42,6 @@ use crate::raft::stored::{vote_from_stored, vote_to_stored};
 use crate::raft::{LogId, Member, NodeId, Types, Vote};
 use crate::replica::ReplicaState;
 use crate::rpc::{Channel, ClientTls, DialConfig, Timer};
-use crate::storage::{Snapshot, StorageError};
 
 /// Maximum peer message size in bytes. Requests are split at 1 MiB of entries, but a single entry
 /// may be larger.

@@ -5,12 +5,12 @@ use std::sync::Arc;
 use acd::time::LogTime;
 use openraft_rt::AsyncRuntime;
 use proto::peer::v1::ProbeResponse;
+use storage::records::{Period, RecordStore};
 
 use super::disk_space::DiskSpaceCache;
 use super::rollback::{RollbackState, RollbackTracker};
 use crate::environment::{Disk, DiskSpace};
 use crate::identity::{Credentials, HttpsReports};
-use crate::storage::records::{Period, RecordStore};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Vitals {

@@ -3,23 +3,23 @@
 use std::io::{self, ErrorKind};
 use std::process::ExitCode;
 
-use crate::backup::BackupError;
-use crate::config::ConfigError;
-use crate::daemon::DaemonError;
-use crate::explain::{Explain, Explanation};
-use crate::founding::BootstrapError;
-use crate::identity::IdentityError;
-use crate::joining::JoinError;
-use crate::panics;
-use crate::recovery::RecoveryError;
-use crate::setup::SetupError;
-use crate::storage::StorageError;
 use i18n::{localise_or_quote, localise_received, tr};
+use storage::StorageError;
 
 use super::exit_codes::{REJECTED, UNAVAILABLE, USAGE_ERROR, exit_code};
 use super::json_output::{self, json_error};
 use super::logging::flush_log;
 use super::name::adapt_to_invocation;
+use crate::backup::BackupError;
+use crate::bootstrap::BootstrapError;
+use crate::config::ConfigError;
+use crate::daemon::DaemonError;
+use crate::explain::{Explain, Explanation};
+use crate::identity::IdentityError;
+use crate::joining::JoinError;
+use crate::panics;
+use crate::recovery::RecoveryError;
+use crate::setup::SetupError;
 
 /// A fatal error and its exit code.
 pub struct Failure {

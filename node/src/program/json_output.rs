@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use tracing_subscriber::fmt::format::Writer;
 use tracing_subscriber::fmt::time::{FormatTime, SystemTime};
 
-use super::LogFormat;
+use super::arguments::LogFormat;
 
 static IS_SELECTED: AtomicBool = AtomicBool::new(false);
 

@@ -2,7 +2,48 @@
 
 use tracing_subscriber::filter::{LevelFilter, LevelParseError, Targets};
 
-/// Parses a log filter.
+/// Module paths that filters may name, each with a path at which that code logs. Where rows
+/// overlap, the later row wins.
+const ALIASES: &[(&str, &str)] = &[
+    ("admin_tui", "centre_file"),
+    ("admin_tui", "cli"),
+    ("admin_tui::centre_file", "centre_file"),
+    ("admin_tui::cli", "cli"),
+    ("gateway", "http_api"),
+    ("gateway", "telephony"),
+    ("gateway", "upstream"),
+    ("gateway::http", "http_api"),
+    ("node::api::administration", "node::api::commands::administration"),
+    ("node::api::backups", "node::api::commands::backups"),
+    ("node::api::identities", "node::api::certificates::identities"),
+    ("node::api::sign_in", "node::api::features::sign_in"),
+    ("node::founding", "node::bootstrap"),
+    ("node::program::run", "node::program::subcommands::run"),
+    ("node::storage", "storage"),
+];
+
+/// Parses a log filter, and extends it to the code that its [aliases](ALIASES) stand for.
+pub(super) fn parse_log_filter(text: &str) -> Result<Targets, LevelParseError> {
+    let written = parse_directives(text)?;
+    let mut filter = written.clone();
+    for (alias, actual) in ALIASES {
+        // The most specific directive that covers the whole alias, such as `node`.
+        let covering = written.iter().filter(|(target, _)| alias.starts_with(target));
+        if let Some((_, level)) = covering.max_by_key(|(target, _)| target.len()) {
+            filter = filter.with_target(*actual, level);
+        }
+        // Directives for a part of it, such as `node::storage::log`.
+        for (target, level) in &written {
+            if let Some(rest) = target.strip_prefix(alias).filter(|rest| rest.starts_with("::")) {
+                filter = filter.with_target(format!("{actual}{rest}"), level);
+            }
+        }
+    }
+    // A directive that names the actual path overrides one that names its alias.
+    Ok(filter.with_targets(&written))
+}
+
+/// Parses the directives of a log filter.
 ///
 /// Modules are matched by path prefix, and the longest match wins. A module without a level logs
 /// everything, and an empty filter logs nothing. Span directives, which are in brackets, are
@@ -10,7 +51,7 @@ use tracing_subscriber::filter::{LevelFilter, LevelParseError, Targets};
 ///
 /// The [`Targets`] parser is not used because it treats spaces as part of a name and accepts any
 /// text as a name.
-pub(super) fn parse_log_filter(text: &str) -> Result<Targets, LevelParseError> {
+fn parse_directives(text: &str) -> Result<Targets, LevelParseError> {
     let mut filter = Targets::new();
     let is_read = |part: &&str| !part.is_empty() && !part.contains(['[', ']']);
     for part in split_directives(text).into_iter().map(str::trim).filter(is_read) {
@@ -55,7 +96,37 @@ fn is_module(text: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::parse_log_filter;
+    use tracing::Level;
+
+    use super::{parse_directives, parse_log_filter};
+
+    #[test]
+    fn aliases_select_code_in_other_crates() {
+        for (text, target, is_debug) in [
+            ("info,openraft=warn", "storage::log", false),
+            ("debug,openraft=warn", "storage::log", true),
+            ("info,node=debug", "storage::log", true),
+            ("info,node::storage=debug", "storage::records::index", true),
+            ("info,node::storage=debug", "node::peers", false),
+            ("node=debug,node::storage=warn", "storage::log", false),
+            ("info,node::storage::log=debug", "storage::log::store", true),
+            ("info,node::storage::log=debug", "storage::records", false),
+            ("node=debug,storage=info", "storage::log", false),
+            ("info,node::founding=debug", "node::bootstrap::plan", true),
+            ("info,gateway=debug", "telephony::call", true),
+            ("info,gateway=debug", "http_api::events", true),
+            ("info,gateway::http=trace", "http_api::events", true),
+            ("info,gateway::http=trace", "telephony::ari", false),
+            ("gateway=debug,gateway::http=info", "http_api::events", false),
+            ("info,gateway::connector=debug", "telephony::connector::calls", true),
+            ("info,gateway::connector=debug", "telephony::ari", false),
+            ("info,admin_tui=debug", "cli::agent", true),
+            ("info,admin_tui=debug", "centre_file", true),
+        ] {
+            let filter = parse_log_filter(text).unwrap();
+            assert_eq!(filter.would_enable(target, &Level::DEBUG), is_debug, "{text}: {target}");
+        }
+    }
 
     #[test]
     fn filter_accepts_common_syntax() {
@@ -73,7 +144,7 @@ mod tests {
             ("off", "off"),
             ("", ""),
         ] {
-            let filter = parse_log_filter(text).unwrap_or_else(|error| panic!("{text:?}: {error}"));
+            let filter = parse_directives(text).unwrap_or_else(|error| panic!("{text:?}: {error}"));
             assert_eq!(filter.to_string(), read, "{text:?}");
         }
         for text in ["node=loud", "=info", "*=info", "node=info=debug"] {

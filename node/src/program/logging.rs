@@ -12,20 +12,19 @@ use std::time::Duration;
 
 use i18n::tr;
 use serde_json::json;
+use storage::panics::contain_panic;
 use tracing_appender::non_blocking::{ErrorCounter, NonBlocking, NonBlockingBuilder, WorkerGuard};
 use tracing_subscriber::fmt::format::Writer;
 use tracing_subscriber::fmt::time::{FormatTime, SystemTime};
 use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::util::SubscriberInitExt;
 
-use crate::explain::Explanation;
-use crate::panics::contain_panic;
-
+use super::arguments::{LogFormat, RunOptions};
 use super::failure::Failure;
 use super::json_output;
 use super::log_filter::parse_log_filter;
 use super::log_throttle::RaftLogThrottle;
-use super::{LogFormat, RunOptions};
+use crate::explain::Explanation;
 
 /// Capacity of the log buffer, in lines. An incident produces a few hundred lines per second.
 const BUFFER_LINES_MAX: usize = 8_192;

@@ -3,93 +3,35 @@
 //! Exit codes: 0 success; 1 rejected, or the node stopped on its own; 2 invalid usage or
 //! configuration; 3 required resource unavailable; 4 panic.
 
-mod bootstrap;
-mod check;
-mod erased_list;
+mod arguments;
 mod exit_codes;
 mod failure;
-mod hangup;
 mod huge_pages;
-mod init;
-mod issue;
-mod join;
 mod json_output;
 mod log_filter;
 mod log_throttle;
 mod logging;
 mod name;
 mod output;
-mod owner;
-mod progress;
-mod recover;
-mod restore;
-mod run;
+mod subcommands;
 #[cfg(test)]
 mod tests;
 
 use std::ffi::OsString;
-use std::path::PathBuf;
 use std::process::ExitCode;
-use std::sync::LazyLock;
 
-use acd::ids::{PrincipalId, SiteId};
-use acd::text::Label;
-use clap::{Args, Parser, Subcommand, ValueEnum, value_parser};
-use i18n::{Language, parse_language};
+use clap::Parser;
 
-use crate::config::{Profile, is_address};
+use self::arguments::Command;
+use self::subcommands::{bootstrap, check, init, issue, join, recover, restore, run};
 use crate::dir;
+
+pub use arguments::{Arguments, LogFormat, RunOptions, version};
 pub use exit_codes::exit_code;
 pub use failure::Failure;
 pub use json_output::json_error;
 pub use name::{STANDALONE_NAME, is_standalone};
-pub use run::{end_foreground, run_in_foreground};
-
-/// A node of Quorumcall, the distributed contact centre.
-#[derive(Parser)]
-#[command(name = "quorumcall-node", version = version())]
-pub struct Arguments {
-    /// Language of human-readable output: en, uk or ru. Default: the locale's language on a
-    /// terminal, English in files and pipes
-    // The language is read from the raw arguments, so that parse errors are localised too.
-    #[arg(long = "lang", global = true, value_name = "CODE", value_parser = parse_language)]
-    pub language: Option<Language>,
-    /// Subcommand to run.
-    #[command(subcommand)]
-    pub command: Command,
-}
-
-/// Subcommand to run.
-#[derive(Subcommand)]
-pub enum Command {
-    /// Create a single-node cluster that other nodes can join
-    Init(InitArguments),
-    /// Join a cluster and run the node in the foreground until SIGTERM or Ctrl-C
-    Join(JoinArguments),
-    /// Bootstrap a multi-node cluster: generate its keys and a data directory for each node
-    #[command(alias = "found")]
-    Bootstrap(BootstrapArguments),
-    /// Issue an identity to an ingress, a desktop, an operator, or a node whose identity has
-    /// expired
-    Issue(IssueArguments),
-    /// Run a node in the foreground until SIGTERM or Ctrl-C
-    Run(RunArguments),
-    /// Verify a node's entire data directory without modifying it
-    Check(CheckArguments),
-    /// Recover a cluster from this node alone after permanent loss of quorum
-    Recover(RecoverArguments),
-    /// Restore a cluster from a backup onto one new node
-    Restore(RestoreArguments),
-}
-
-/// Returns the text of `--version`: the release and the highest feature level that it supports.
-pub fn version() -> &'static str {
-    static VERSION: LazyLock<String> = LazyLock::new(|| {
-        let level = acd::limits::CLUSTER_VERSION_MAX;
-        format!("{} (feature level {level})", env!("CARGO_PKG_VERSION"))
-    });
-    &VERSION
-}
+pub use subcommands::run::{end_foreground, run_in_foreground};
 
 /// Runs the daemon's command line. The first argument is the binary name.
 pub fn main(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
@@ -112,262 +54,4 @@ pub fn main(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
             run::run(&arguments)
         }
     }
-}
-
-/// Backup to restore and settings of the new node.
-#[derive(Args)]
-pub struct RestoreArguments {
-    /// Backup file written by `quorumcall snapshot save`
-    #[arg(value_name = "FILE")]
-    pub file: PathBuf,
-    /// Site of the new node: up to 63 characters from a-z, 0-9, `.`, `_` and `-`
-    #[arg(long, value_name = "SITE", value_parser = site)]
-    pub site: SiteId,
-    /// Address to listen on
-    #[arg(long, value_name = "HOST:PORT", value_parser = parse_listen)]
-    pub listen: String,
-    /// Data directory, empty or not yet created. Rerunning the command starts over
-    #[arg(long, value_name = "DIR")]
-    pub data: PathBuf,
-    /// Address advertised to other nodes and clients. Default: the listen address, unless it is a
-    /// wildcard
-    #[arg(long, value_name = "HOST:PORT", value_parser = parse_advertised)]
-    pub address: Option<String>,
-    /// Timing profile for the latency between sites: round trips of up to 5, 20 or 80 ms. The
-    /// backup does not include it, so use the value from the old node.toml
-    #[arg(long, value_name = "city|metro|wan", value_parser = parse_profile)]
-    pub profile: Profile,
-    /// File whose first line is the passphrase of the CA key or of an encrypted backup; `-` reads
-    /// standard input
-    #[arg(long, value_name = "FILE")]
-    pub passphrase_file: Option<PathBuf>,
-    /// The cluster's CA certificate and key, if stored outside the backup: ca.pem or an
-    /// authority.pem
-    #[arg(long, value_name = "FILE")]
-    pub authority: Option<PathBuf>,
-    /// Create a new CA even if the backup contains one. All identities must then be reissued
-    #[arg(long, conflicts_with = "authority")]
-    pub new_authority: bool,
-    /// Owner of the first identity issued by a new CA. Default: the first admin in alphabetical
-    /// order
-    #[arg(long, value_name = "NAME", value_parser = parse_person)]
-    pub admin: Option<PrincipalId>,
-    /// Latest list of erased customers from `quorumcall customer erased`, as the backup may predate
-    /// some erasures. Use /dev/null if there are none. Prompted for if omitted in an interactive
-    /// session
-    #[arg(long, value_name = "FILE")]
-    pub erased: Option<PathBuf>,
-    /// Reason to record in the audit log: 1 to 200 bytes
-    #[arg(long, value_name = "TEXT", value_parser = parse_label)]
-    pub reason: Option<Label>,
-}
-
-/// Arguments of `check`.
-#[derive(Args)]
-pub struct CheckArguments {
-    /// Data directory of a stopped node
-    #[arg(long, value_name = "DIR")]
-    pub data: PathBuf,
-    /// Output format
-    #[arg(short, long, value_enum, default_value = "table")]
-    pub output: OutputFormat,
-}
-
-/// Output format.
-#[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
-pub enum OutputFormat {
-    /// Human-readable text.
-    Table,
-    /// Machine-readable JSON with stable fields.
-    Json,
-}
-
-/// Arguments of `recover`.
-#[derive(Args)]
-pub struct RecoverArguments {
-    /// Data directory of a stopped node
-    #[arg(long, value_name = "DIR")]
-    pub data: PathBuf,
-    /// Another surviving node: its data directory, or its `check -o json` output; repeatable
-    #[arg(long, value_name = "DIR|FILE")]
-    pub survivor: Vec<PathBuf>,
-    /// Perform the recovery. Without this flag, only the plan is shown
-    #[arg(long, requires = "reason")]
-    pub yes: bool,
-    /// Reason to record in the audit log: 1 to 200 bytes
-    #[arg(long, value_name = "TEXT", value_parser = parse_label)]
-    pub reason: Option<Label>,
-}
-
-/// Arguments of `init`.
-#[derive(Args)]
-pub struct InitArguments {
-    /// Display name of the cluster
-    #[arg(long, value_name = "NAME", value_parser = parse_label)]
-    pub cluster: Label,
-    /// Site of the node: up to 63 characters from a-z, 0-9, `.`, `_` and `-`
-    #[arg(long, value_name = "SITE", value_parser = site)]
-    pub site: SiteId,
-    /// Address to listen on
-    #[arg(long, value_name = "HOST:PORT", value_parser = parse_listen)]
-    pub listen: String,
-    /// Data directory, empty or not yet created
-    #[arg(long, value_name = "DIR")]
-    pub data: PathBuf,
-    /// Address advertised to other nodes and clients. Default: the listen address, unless it is a
-    /// wildcard
-    #[arg(long, value_name = "HOST:PORT", value_parser = parse_advertised)]
-    pub address: Option<String>,
-    /// Name of the first operator
-    #[arg(long, value_name = "NAME", value_parser = parse_person, default_value = "operator")]
-    pub admin: PrincipalId,
-    /// Timing profile for the latency between sites: round trips of up to 5, 20 or 80 ms
-    #[arg(long, value_name = "city|metro|wan", value_parser = parse_profile, default_value = "metro")]
-    pub profile: Profile,
-    /// Let clients control the cluster's clock, for replays and tests
-    #[arg(long)]
-    pub replay: bool,
-}
-
-/// Arguments of `join`.
-#[derive(Args)]
-pub struct JoinArguments {
-    /// Token from `quorumcall cluster join-token`; `@FILE` reads it from a file, `-` from standard
-    /// input
-    #[arg(long, value_name = "TOKEN")]
-    pub token: String,
-    /// Address to listen on
-    #[arg(long, value_name = "HOST:PORT", value_parser = parse_advertised)]
-    pub listen: String,
-    /// Data directory, empty or not yet created. Rerunning the command resumes the join
-    #[arg(long, value_name = "DIR")]
-    pub data: PathBuf,
-    /// Address advertised to other nodes and clients. Default: the listen address, unless it is a
-    /// wildcard
-    #[arg(long, value_name = "HOST:PORT", value_parser = parse_advertised)]
-    pub address: Option<String>,
-    /// Only create the data directory; start the node later with `run`
-    #[arg(long)]
-    pub no_run: bool,
-    /// Runtime options
-    #[command(flatten)]
-    pub run: RunOptions,
-}
-
-/// Arguments of `bootstrap`.
-#[derive(Args)]
-pub struct BootstrapArguments {
-    /// Plan file with the cluster's name, first operator and nodes
-    #[arg(long, value_name = "FILE")]
-    pub plan: PathBuf,
-    /// Output directory for the nodes' data directories, empty or not yet created
-    #[arg(long, value_name = "DIR")]
-    pub out: PathBuf,
-}
-
-/// Arguments of `issue`.
-#[derive(Args)]
-pub struct IssueArguments {
-    /// The cluster's CA file: the `ca.pem` written by `bootstrap`, or a voter's `authority.pem`
-    #[arg(long, value_name = "FILE")]
-    pub authority: PathBuf,
-    /// Name of the principal: up to 63 characters from a-z, 0-9, `.`, `_` and `-`. Permissions are
-    /// set in the cluster, not in the identity
-    #[arg(long, value_name = "NAME", value_parser = parse_principal)]
-    #[arg(required_unless_present = "node")]
-    pub principal: Option<PrincipalId>,
-    /// ID of a node whose certificate expired while it was down
-    #[arg(long, value_name = "NUMBER", value_parser = value_parser!(u64).range(1..))]
-    #[arg(conflicts_with_all = ["principal", "endpoints"])]
-    pub node: Option<u64>,
-    /// Issue `node-p256.identity`, for clients of the node that do not support Ed25519. Nodes
-    /// generate it themselves unless the CA key is stored elsewhere
-    #[arg(long, requires = "node")]
-    pub p256: bool,
-    /// Node address to embed in the identity; repeatable
-    #[arg(long = "endpoint", value_name = "HOST:PORT")]
-    pub endpoints: Vec<String>,
-    /// Output file; must not exist
-    #[arg(long, value_name = "FILE")]
-    pub out: PathBuf,
-}
-
-fn parse_principal(text: &str) -> Result<PrincipalId, String> {
-    PrincipalId::new(text).map_err(|refused| refused.to_string())
-}
-
-fn parse_person(text: &str) -> Result<PrincipalId, String> {
-    match text.starts_with("node-") {
-        true => Err("names of the form node-NUMBER are reserved for nodes".to_owned()),
-        false => parse_principal(text),
-    }
-}
-
-fn site(text: &str) -> Result<SiteId, String> {
-    SiteId::new(text).map_err(|refused| refused.to_string())
-}
-
-fn parse_label(text: &str) -> Result<Label, String> {
-    Label::new(text).map_err(|refused| refused.to_string())
-}
-
-fn parse_profile(text: &str) -> Result<Profile, String> {
-    let found = Profile::ALL.into_iter().find(|profile| profile.keyword() == text);
-    found.ok_or_else(|| "expected city, metro or wan".to_owned())
-}
-
-fn parse_listen(text: &str) -> Result<String, String> {
-    parse_address(text, true)
-}
-
-fn parse_advertised(text: &str) -> Result<String, String> {
-    parse_address(text, false)
-}
-
-fn parse_address(text: &str, port_zero: bool) -> Result<String, String> {
-    match is_address(text, port_zero) {
-        true => Ok(text.to_owned()),
-        false => {
-            Err("use the form kyiv-1.example:7400, 10.0.0.1:7400 or [fd00::1]:7400".to_owned())
-        }
-    }
-}
-
-/// Arguments of `run`.
-#[derive(Args)]
-pub struct RunArguments {
-    /// Data directory, with node.toml, node.identity and, for a bootstrap node, founding.toml
-    #[arg(long, value_name = "DIR")]
-    pub data: PathBuf,
-    /// Runtime options
-    #[command(flatten)]
-    pub run: RunOptions,
-}
-
-/// Runtime options shared by the commands that start a node.
-#[derive(Args)]
-pub struct RunOptions {
-    /// Also stop when standard input closes, so that the node does not outlive its parent process
-    #[arg(long)]
-    pub stop_at_end_of_input: bool,
-    /// Format of the log on standard error
-    #[arg(long, value_enum, default_value = "text")]
-    pub log_format: LogFormat,
-    /// Log filter, such as `info` or `node=debug,openraft=warn`
-    #[arg(
-        long,
-        value_name = "FILTER",
-        env = "QUORUMCALL_LOG",
-        default_value = "info,openraft=warn"
-    )]
-    pub log: String,
-}
-
-/// Log format.
-#[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
-pub enum LogFormat {
-    /// Human-readable text.
-    Text,
-    /// One JSON object per line.
-    Json,
 }

@@ -14,21 +14,22 @@ use acd::ids::{NodeId, PrincipalId, SiteId};
 use i18n::{Language, localise_received, tr};
 use proto::backup::BadBackup;
 use rustix::io::Errno;
+use storage::StorageError;
 
+use super::arguments::{IssueArguments, LogFormat, RunOptions};
 use super::exit_codes::EXIT_CODES;
-use super::{
-    Failure, IssueArguments, LogFormat, RunOptions, erased_list, init, issue, logging, owner,
-};
-use crate::StartError;
+use super::subcommands::{erased_list, init, issue, owner};
+use super::{Failure, logging};
+use crate::assemble::StartError;
 use crate::backup::{BackupError, Passphrase};
+use crate::bootstrap::{
+    BOOTSTRAP_DONE_FILE, BOOTSTRAP_FILE, BootstrapConfig, BootstrapError, CONFIG_FILE, ClusterPlan,
+    NewCluster,
+};
 use crate::config::NodeConfig;
 use crate::daemon::DaemonError;
 use crate::environment::{SystemClock, WallClock};
 use crate::explain::{Explain, Explanation};
-use crate::founding::{
-    BOOTSTRAP_DONE_FILE, BOOTSTRAP_FILE, BootstrapConfig, BootstrapError, CONFIG_FILE, ClusterPlan,
-    NewCluster,
-};
 use crate::identity::{
     CertificateAuthority, ClusterId, Identity, IdentityError, NewKey, SigningRequest, Validity,
     principal_of, write_private,
@@ -38,7 +39,6 @@ use crate::raft::Member;
 use crate::recovery::{Finding, LogPosition, RecoveryError};
 use crate::replica::HaltReason;
 use crate::setup::NodeSetup;
-use crate::storage::StorageError;
 
 /// The error codes whose stated cause is a library's own, untranslated message.
 const LIBRARY_ERRORS: [&str; 4] = ["E-CONFIG-SYNTAX", "E-CRYPTO", "E-LOG-FILTER", "E-RAFT-START"];
@@ -408,7 +408,7 @@ fn assert_all_translated() {
         backup_errors(),
         fatal_errors(),
         command_errors(),
-        StorageError::all().iter().map(Explain::explain).collect(),
+        storage::testing::storage_errors().iter().map(Explain::explain).collect(),
     ]
     .concat();
     for Explanation { code, problem, why, remedy } in &all {

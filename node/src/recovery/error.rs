@@ -3,11 +3,12 @@
 use std::io;
 use std::path::PathBuf;
 
+use i18n::tr;
+use storage::StorageError;
+
 use super::report::{Finding, LogPosition};
 use crate::explain::{Explain, Explanation};
 use crate::identity::IdentityError;
-use crate::storage::StorageError;
-use i18n::tr;
 
 /// An error that prevents a cluster from being recovered.
 #[derive(Debug, thiserror::Error)]

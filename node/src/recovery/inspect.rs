@@ -4,18 +4,19 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use storage::log::{LogContents, LogLock};
+use storage::records::{OLD_INDEX_DIR, RecordStore, SORTED_INDEX_DIR};
+use storage::{DiskIdentity, SnapshotStore, StorageError};
+
 use super::report::{DirReport, EntryRange, Finding, LogReport, MemberReport, RecordReport};
 use super::swap;
-use crate::TokioRuntime;
+use crate::bootstrap::{CA_FILE, CONFIG_FILE, IDENTITY_FILE};
 use crate::config::NodeConfig;
 use crate::environment::RealDisk;
 use crate::explain::{Explain, Explanation};
-use crate::founding::{CA_FILE, CONFIG_FILE, IDENTITY_FILE};
 use crate::identity::{CertificateAuthority, Identity, IdentityError};
 use crate::replica::Replay;
-use crate::storage::log::{LogContents, LogLock};
-use crate::storage::records::{OLD_INDEX_DIR, RecordStore, SORTED_INDEX_DIR};
-use crate::storage::{DiskIdentity, SnapshotStore, StorageError};
+use crate::runtime::TokioRuntime;
 
 /// A certificate that expires within this many seconds (7 days) is reported as a finding.
 const CERTIFICATE_VALIDITY_MIN_S: u64 = 7 * 86_400;
@@ -104,7 +105,7 @@ fn island_epochs(data_dir: &Path) -> Vec<String> {
     let entries = std::fs::read_dir(data_dir.join(crate::dir::ISLANDS)).into_iter().flatten();
     let mut epochs: Vec<_> = entries
         .flatten()
-        .filter(|entry| entry.path().join(crate::storage::disk_identity::MARKER).exists())
+        .filter(|entry| entry.path().join(storage::disk_identity::MARKER).exists())
         .filter_map(|entry| entry.file_name().into_string().ok())
         .filter(|name| u64::from_str_radix(name, 16).is_ok())
         .collect();

@@ -5,26 +5,25 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::sync::Arc;
 
-use acd::Centre;
 use acd::codec::{encode_entry, encode_submission};
 use acd::command::{ClusterCommand, Submission};
 use acd::ids::{NodeId, PrincipalId, SiteId};
-use acd::level;
 use acd::limits::{ERASED_AT_ONCE_MAX, ERASED_RECORDINGS_MAX};
 use acd::text::{Address, Label};
+use acd::{Centre, level};
 use openraft::storage::{IOFlushed, RaftLogStorage};
 use openraft::type_config::TypeConfigExt;
 use openraft_rt::AsyncRuntime;
 use proto::erased::{ErasedList, hashed};
+use storage::{DiskIdentity, FileLog, LogSettings, SnapshotStore, StorageError};
 
 use super::RecoveryError;
-use crate::TokioRuntime;
 use crate::environment::{Disk, RealDisk};
 use crate::raft::{
     Entry, EntryBytes, LeaderId, LogId, Member, Membership, Payload, SnapshotMeta,
     StoredMembership, Types, Vote,
 };
-use crate::storage::{DiskIdentity, FileLog, LogSettings, SnapshotStore, StorageError};
+use crate::runtime::TokioRuntime;
 
 /// A single-node log that continues from an existing state.
 pub(crate) struct InitialLog<'a> {

@@ -4,14 +4,14 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use acd::text::Label;
+use storage::DiskIdentity;
+use storage::records::{MemoryIndex, RecordStore};
 
 use super::inspect::DirInspection;
 use super::plan::RecoveryPlan;
 use super::{NewEpoch, RecoveryError, swap};
 use crate::environment::RealDisk;
 use crate::replica::Replay;
-use crate::storage::DiskIdentity;
-use crate::storage::records::{MemoryIndex, RecordStore};
 
 /// The result of a recovery.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -17,14 +17,15 @@ use std::io::{self, ErrorKind};
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
+use i18n::tr;
+use storage::disk_identity::MARKER;
+use storage::log::{DURABLE_POSITION_FILE, LOG_DIR};
+use storage::records::RECORD_DIR;
+use storage::snapshots::SNAPSHOT_DIR;
+
 use super::RecoveryError;
 use crate::environment::RealDisk;
 use crate::identity::write_private;
-use crate::storage::disk_identity::MARKER;
-use crate::storage::log::{DURABLE_POSITION_FILE, LOG_DIR};
-use crate::storage::records::RECORD_DIR;
-use crate::storage::snapshots::SNAPSHOT_DIR;
-use i18n::tr;
 
 /// The subdirectory that holds an unfinished recovery.
 const RECOVERY_DIR: &str = "recovery";

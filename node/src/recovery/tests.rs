@@ -17,19 +17,19 @@ use openraft::type_config::TypeConfigExt;
 use openraft_rt_tokio::TokioRuntime;
 use rand::SeedableRng;
 use rand::rngs::StdRng;
+use storage::records::{MemoryIndex, RecordStore};
+use storage::{DiskIdentity, FileLog, LogSettings, SnapshotStore};
 use test_support::principal;
 
 use super::*;
+use crate::bootstrap::{ClusterPlan as FoundingPlan, NewCluster, PlannedNode};
 use crate::config::Profile;
 use crate::environment::RealDisk;
-use crate::founding::{ClusterPlan as FoundingPlan, NewCluster, PlannedNode};
 use crate::identity::Validity;
 use crate::raft::{
     Entry, EntryBytes, LeaderId, LogId, Member, Membership, Payload, SnapshotMeta,
     StoredMembership, Types, Vote,
 };
-use crate::storage::records::{MemoryIndex, RecordStore};
-use crate::storage::{DiskIdentity, FileLog, LogSettings, SnapshotStore};
 
 const NOW_MS: u64 = 1_790_000_000_000;
 const START_MS: u64 = 1_780_000_000_000;
@@ -133,7 +133,7 @@ impl ClusterDirs {
             site: founder.site.to_string(),
         };
         marker.create(&disk).unwrap();
-        crate::founding::mark_complete(&self.node(node)).unwrap();
+        crate::bootstrap::mark_complete(&self.node(node)).unwrap();
     }
 
     /// Returns the state after entry `last`.

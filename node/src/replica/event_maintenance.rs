@@ -8,11 +8,11 @@ use std::time::Duration;
 use acd::ids::ContactId;
 use acd::record::Record;
 use openraft_rt::{AsyncRuntime, Instant as _};
+use storage::StorageError;
+use storage::events::EventStore;
+use storage::records::{ErasedCustomers, LoggedRecord, RecordStore};
 
 use super::ReplicaState;
-use crate::storage::StorageError;
-use crate::storage::events::EventStore;
-use crate::storage::records::{ErasedCustomers, LoggedRecord, RecordStore};
 
 /// Interval between checks for expired events and erased customers.
 const CHECK_INTERVAL: Duration = Duration::from_secs(60);

@@ -5,8 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use openraft_rt::{AsyncRuntime, Instant as _};
-
-use crate::storage::records::RecordStore;
+use storage::records::RecordStore;
 
 /// Retry delay after record index maintenance fails, for example on a full disk.
 const RETRY_DELAY: Duration = Duration::from_secs(10);
@@ -55,11 +54,11 @@ mod tests {
     use acd::record::Record;
     use acd::time::LogTime;
     use openraft_rt_tokio::{TokioInstant, TokioRuntime};
+    use storage::records::{LoggedRecord, SORTED_INDEX_DIR, SortedIndex};
+    use storage::testing::contact;
 
     use super::*;
     use crate::environment::{Disk, RealDisk};
-    use crate::storage::records::tests::contact;
-    use crate::storage::records::{LoggedRecord, SORTED_INDEX_DIR, SortedIndex};
 
     #[tokio::test(start_paused = true)]
     async fn index_files_are_merged_when_idle_including_after_startup() {

@@ -12,6 +12,8 @@ use acd::time::LogTime;
 use futures::{Stream, TryStreamExt};
 use openraft::storage::{EntryResponder, RaftStateMachine};
 use openraft_rt::AsyncRuntime;
+use storage::events::{EntryEvents, EventStore};
+use storage::{Snapshot, SnapshotStore, StorageError};
 use tokio::sync::Notify;
 
 use super::observer::{ObservedEntry, Observer};
@@ -23,8 +25,6 @@ use crate::raft::{
     CommandResults, Entry, EntryBytes, LeaderId, LogId, Payload, SnapshotMeta, StoredMembership,
     Types,
 };
-use crate::storage::events::{EntryEvents, EventStore};
-use crate::storage::{Snapshot, SnapshotStore, StorageError};
 
 /// Bytes of entries to apply before yielding to other tasks.
 ///
@@ -439,14 +439,14 @@ mod tests {
     use acd::time::Millis;
     use futures::StreamExt;
     use openraft_rt_tokio::TokioRuntime;
+    use storage::events::EventRetention;
+    use storage::records::{MemoryIndex, RECORD_DIR, RecordStore};
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
     use super::*;
     use crate::environment::RealDisk;
     use crate::replica::pending::RecordBatch;
     use crate::replica::{WatchEnd, WatchToken};
-    use crate::storage::events::EventRetention;
-    use crate::storage::records::{MemoryIndex, RECORD_DIR, RecordStore};
 
     fn entry(index: u64, by: &str, command: ClusterCommand) -> Entry {
         let principal = PrincipalId::new(by).unwrap();

@@ -9,16 +9,15 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
+use acd::Centre;
 use acd::command::{ClusterCommand, Command};
 use acd::event::Event;
-use acd::record::Record;
+use acd::record::{self, Record};
 use acd::time::{LogTime, Millis};
-use acd::{Centre, record};
 use openraft_rt::AsyncRuntime;
+use storage::records::{LoggedRecord, RecordStore};
+use storage::{StorageError, without_yielding};
 use tokio::sync::{mpsc, oneshot};
-
-use crate::storage::records::{LoggedRecord, RecordStore};
-use crate::storage::{StorageError, without_yielding};
 
 /// Number of buffered records (about 5 MB) that triggers the writing of a segment file.
 pub(super) const RECORDS_PER_SEGMENT: usize = 10_000;
@@ -229,13 +228,12 @@ mod tests {
     use acd::ids::PrincipalId;
     use acd::record::AuditRecord;
     use openraft_rt_tokio::TokioRuntime;
+    use storage::records::{MemoryIndex, RECORD_DIR};
+    use storage::testing::{FailingDisk, contact};
 
     use super::*;
     use crate::environment::{Disk, RealDisk};
     use crate::replica::ReplicaState;
-    use crate::storage::failing_disk::FailingDisk;
-    use crate::storage::records::tests::contact;
-    use crate::storage::records::{MemoryIndex, RECORD_DIR};
 
     fn batch(from: u64, to: u64) -> RecordBatch {
         RecordBatch { from, to, records: Vec::new() }

@@ -8,10 +8,10 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use acd::ids::ContactId;
 use acd::record::Record;
+use storage::records::{Expiry, LoggedRecord};
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::pending::RECORDS_PER_SEGMENT;
-use crate::storage::records::{Expiry, LoggedRecord};
 
 /// Number of recent records kept for readers: one segment being filled and one being written. The
 /// cache grows beyond this while the disk lags.
@@ -148,9 +148,9 @@ mod tests {
     use acd::record::{Amended, Amendment, AuditRecord, ContactRecord};
     use acd::text::Attributes;
     use acd::time::LogTime;
+    use storage::testing::contact;
 
     use super::*;
-    use crate::storage::records::tests::contact;
 
     const OLENA: &str = "+380441234567";
     const PETRO: &str = "+380447654321";

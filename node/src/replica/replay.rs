@@ -3,13 +3,13 @@
 use acd::Centre;
 use acd::codec::decode_entry;
 use acd::limits::CLUSTER_VERSION_MAX;
+use storage::records::{RecordCheck, RecordStore};
+use storage::{Snapshot, StorageError};
 
 use super::machine::{check_feature_level, execute_entry, halt_reason, restore_state};
 use super::pending::{PendingRecords, RecordBatch};
 use super::state::{HaltReason, Inner};
 use crate::raft::{Entry, LogId, Payload, StoredMembership};
-use crate::storage::records::{RecordCheck, RecordStore};
-use crate::storage::{Snapshot, StorageError};
 
 /// The state rebuilt by replaying a log from disk, with the records not yet written to a segment
 /// file.

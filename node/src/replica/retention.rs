@@ -5,10 +5,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use openraft_rt::{AsyncRuntime, Instant as _};
+use storage::StorageError;
+use storage::records::{ErasedCustomers, Expiry, RecordStore};
 
 use super::ReplicaState;
-use crate::storage::StorageError;
-use crate::storage::records::{ErasedCustomers, Expiry, RecordStore};
 
 /// Interval between checks for expired records and changed retention rules.
 const CHECK_INTERVAL: Duration = Duration::from_secs(60);
@@ -85,11 +85,11 @@ mod tests {
     use acd::text::Attributes;
     use acd::time::LogTime;
     use proto::erased::hashed;
+    use storage::records::{LoggedRecord, MemoryIndex, segment_file};
+    use storage::testing::contact;
 
     use super::*;
     use crate::environment::RealDisk;
-    use crate::storage::records::tests::contact;
-    use crate::storage::records::{LoggedRecord, MemoryIndex, segment_file};
 
     #[test]
     fn unreadable_expired_records_do_not_block_erasure() {

@@ -8,13 +8,13 @@ use acd::snapshot::Snapshot as Frozen;
 use futures::FutureExt as _;
 use openraft::storage::RaftSnapshotBuilder;
 use openraft_rt::{AsyncRuntime, Instant as _};
+use storage::events::EventStore;
+use storage::{Snapshot, SnapshotStore, StorageError, yield_cpu};
 use tokio::sync::Notify;
 
 use super::ReplicaState;
 use super::pending::{RecordBatch, SegmentWriter};
 use crate::raft::{SnapshotMeta, Types};
-use crate::storage::events::EventStore;
-use crate::storage::{Snapshot, SnapshotStore, StorageError, yield_cpu};
 
 /// Signals when to take a snapshot.
 pub struct SnapshotDue {
@@ -170,11 +170,11 @@ impl<RT: AsyncRuntime> RaftSnapshotBuilder<Types<RT>> for ReplicaSnapshotBuilder
 mod tests {
     use acd::time::Millis;
     use openraft_rt_tokio::TokioRuntime;
+    use storage::events::{EVENT_DIR, EventRetention};
+    use storage::records::{MemoryIndex, RecordStore};
 
     use super::*;
     use crate::environment::RealDisk;
-    use crate::storage::events::{EVENT_DIR, EventRetention};
-    use crate::storage::records::{MemoryIndex, RecordStore};
 
     #[tokio::test]
     async fn single_node_keeps_log_until_events_are_written() {

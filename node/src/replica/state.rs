@@ -14,8 +14,8 @@ use super::recent::RecentRecords;
 use super::watch::{EventRing, Watch, WatchEnd, WatchToken};
 use crate::raft::{LeaderId, LogId, StoredMembership};
 #[cfg(test)]
-use crate::storage::events::EntryEvents;
-use crate::storage::records::{Expiry, LoggedRecord, UnrecordedContacts};
+use storage::events::EntryEvents;
+use storage::records::{Expiry, LoggedRecord, UnrecordedContacts};
 
 /// Number of recent leaders that a replica remembers as having entries in its log.
 const RECENT_LEADERS_MAX: usize = 32;

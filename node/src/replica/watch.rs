@@ -4,7 +4,7 @@
 //! from the log, so every replica has the same events for a given index, and a token from one node
 //! is valid on any other that still has the subsequent events. The ring never waits for a watcher.
 //! One that falls behind gets an error and either relists or continues from the
-//! [files](crate::storage::events).
+//! [files](storage::events).
 
 use std::collections::VecDeque;
 use std::pin::pin;
@@ -12,9 +12,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use openraft_rt::AsyncRuntime;
+use storage::events::EntryEvents;
 use tokio::sync::Notify;
-
-use crate::storage::events::EntryEvents;
 
 /// A watcher's cursor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -29,6 +29,7 @@ use openraft_rt::{AsyncRuntime, Select2};
 use proto::api::v1::desktop_event::Why;
 use proto::api::v1::{DesktopEvent, IngressEvent, ingress_event};
 use proto::stored::v1 as stored;
+use storage::events::EntryEvents;
 use tonic::Status;
 
 use super::desktop_view::{self, DesktopView};
@@ -36,7 +37,6 @@ use super::outbox::{Outbox, OutboxFull};
 use super::reaper::PendingReports;
 use crate::replica::{ReplicaState, StateView, Watch, WatchEnd};
 use crate::shutdown::Shutdown;
-use crate::storage::events::EntryEvents;
 
 mod guards;
 #[cfg(test)]

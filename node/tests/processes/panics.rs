@@ -32,7 +32,7 @@ fn panic_after(work: impl FnOnce()) {
 #[ignore = "ends its process; run by a test below"]
 fn panics_in_a_task() {
     panic_after(|| {
-        assert!(panics::contain_panic(|| panic!("contained")).is_err());
+        assert!(storage::panics::contain_panic(|| panic!("contained")).is_err());
         let own = std::thread::Builder::new().name("sled-io-1".into());
         let own = own.spawn(|| panic!("a simulated panic in an index thread")).unwrap();
         assert!(own.join().is_err());

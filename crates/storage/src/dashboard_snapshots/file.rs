@@ -8,9 +8,9 @@ use proto::stored::v1;
 use xxhash_rust::xxh3::xxh3_128;
 
 use super::DASHBOARD_SNAPSHOT_DIR;
-use crate::environment::{Disk, DiskFile};
-use crate::storage::StorageError;
-use crate::storage::framed::{self, FileFormat, TEMPORARY_SUFFIX, path, write_atomically};
+use crate::disk::{Disk, DiskFile};
+use crate::error::StorageError;
+use crate::framed::{self, FileFormat, TEMPORARY_SUFFIX, path, write_atomically};
 
 const SUFFIX: &str = ".screens";
 

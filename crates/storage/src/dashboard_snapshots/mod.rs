@@ -26,9 +26,9 @@ use proto::stored::v1;
 
 use self::compression::{compress, decompress};
 use self::file::{HourInfo, Minutes, name, open_hour, read_hour, write_hour};
-use super::StorageError;
 use super::framed::{path, remove_temporary};
-use crate::environment::Disk;
+use crate::disk::Disk;
+use crate::error::StorageError;
 
 /// The subdirectory of the data directory that holds dashboard snapshots.
 pub const DASHBOARD_SNAPSHOT_DIR: &str = "screens";

@@ -1,8 +1,8 @@
 use std::fs;
 
 use super::*;
-use crate::environment::RealDisk;
-use crate::storage::power_cut::PowerCutDisk;
+use crate::disk::RealDisk;
+use crate::power_cut::PowerCutDisk;
 
 const DAY_MS: u64 = 24 * HOUR_MS;
 /// The start time of these tests: midnight on 2026-07-01, in milliseconds since the Unix epoch.

@@ -8,7 +8,7 @@ use acd::time::LogTime;
 use super::file::{EVENT_DIR, SyncPolicy};
 use super::reading::oldest;
 use super::{EventBlock, EventGap, EventStore};
-use crate::storage::StorageError;
+use crate::error::StorageError;
 
 impl EventStore {
     /// Returns the log ranges whose unexpired events are missing here, newest first.

@@ -12,7 +12,7 @@ use proto::stored::v1;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::EntryEvents;
-use crate::storage::yield_cpu;
+use crate::yielding::yield_cpu;
 
 /// Size in bytes at which an event block is full, about 300 events. A log entry's events are never
 /// split across blocks.

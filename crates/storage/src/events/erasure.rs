@@ -18,9 +18,9 @@ use super::block::encode_blocks;
 use super::file::{EventFile, SyncPolicy};
 use super::unclosed::UnclosedScan;
 use super::{EntryEvents, EventStore};
-use crate::storage::StorageError;
-use crate::storage::erasure_progress::ErasureProgress;
-use crate::storage::records::ErasedCustomers;
+use crate::erasure_progress::ErasureProgress;
+use crate::error::StorageError;
+use crate::records::ErasedCustomers;
 
 pub(super) type EventErasure = ErasureProgress<EventErasureScan>;
 

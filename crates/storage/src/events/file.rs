@@ -13,10 +13,10 @@ use prost::Message;
 use proto::stored::v1;
 
 use super::block::{BlockHeader, EventBlock};
-use crate::environment::Disk;
-use crate::storage::StorageError;
-use crate::storage::erasure_progress::PROGRESS_FILE;
-use crate::storage::framed::{
+use crate::disk::Disk;
+use crate::erasure_progress::PROGRESS_FILE;
+use crate::error::StorageError;
+use crate::framed::{
     FileFormat, TEMPORARY_SUFFIX, path, remove_temporary, write_atomically, write_unsynced,
 };
 

@@ -45,8 +45,9 @@ pub use self::erasure::names_erased_customer;
 pub use self::file::EVENT_DIR;
 use self::file::{EventFile, OpenedFiles, SyncPolicy, open_files};
 use super::framed::path;
-use super::{StorageError, without_yielding};
-use crate::environment::{Disk, DiskSpace};
+use crate::disk::{Disk, DiskSpace};
+use crate::error::StorageError;
+use crate::yielding::without_yielding;
 
 /// Number of events per event file: about 6 MB, or the events of 3,000 contacts.
 const EVENTS_PER_FILE: usize = 32_768;

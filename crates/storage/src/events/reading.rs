@@ -9,7 +9,7 @@ use acd::time::LogTime;
 use super::block::{BlockHeader, EventBlock};
 use super::file::EventFile;
 use super::{ENTRIES_PER_READ, EntryEvents, EventStore, EventsGone};
-use crate::storage::StorageError;
+use crate::error::StorageError;
 
 impl EventStore {
     /// Returns the next entries with events after `index`. The result is empty only if there are no

@@ -20,8 +20,8 @@ use std::sync::{Arc, PoisonError};
 
 use super::file::{EVENT_DIR, EventFile, delete};
 use super::{EventStore, is_nearly_full};
-use crate::storage::StorageError;
-use crate::storage::framed::sync_dir_entries;
+use crate::error::StorageError;
+use crate::framed::sync_dir_entries;
 
 impl EventStore {
     /// Writes all buffered events up to entry `to` and syncs one file. Returns whether more files

@@ -15,10 +15,10 @@ use acd::text::Label;
 use proto::erased::hashed;
 
 use super::*;
-use crate::environment::RealDisk;
-use crate::storage::power_cut::PowerCutDisk;
-use crate::storage::records::ErasedCustomers;
-use crate::storage::records::tests::contact;
+use crate::disk::RealDisk;
+use crate::power_cut::PowerCutDisk;
+use crate::records::ErasedCustomers;
+use crate::testing::contact;
 
 const RETENTION: EventRetention = EventRetention { age_max: Millis::days(3), bytes: 1 << 30 };
 const NOW: LogTime = LogTime(1_000_000);

@@ -16,9 +16,10 @@ use acd::time::LogTime;
 use super::block::{BlockHeader, BlockWriter};
 use super::file::{EventFile, encode_header, file_paths};
 use super::{EntryEvents, FILE_BYTES};
-use crate::environment::Disk;
-use crate::storage::framed::write_unsynced_with;
-use crate::storage::{StorageError, yield_cpu};
+use crate::disk::Disk;
+use crate::error::StorageError;
+use crate::framed::write_unsynced_with;
+use crate::yielding::yield_cpu;
 
 /// Number of events that typically fill an event block. A log entry's events are never split across
 /// blocks.

@@ -52,7 +52,7 @@ use openraft_rt::AsyncRuntime;
 use raft_log::{RaftLogAction, WALRecord};
 
 use super::codec::{Record, StoredLogId, ValueDecodeError};
-use crate::storage::StorageError;
+use crate::error::StorageError;
 
 /// The name of the lock file in the Raft log's directory.
 const LOCK: &str = "LOCK";

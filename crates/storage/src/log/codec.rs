@@ -24,12 +24,12 @@ use proto::stored::v1;
 use raft_log::RaftLogRecord;
 
 use super::group_commit::Request;
+use crate::framed::format_versions;
 use crate::raft::stored::{
     DecodeError, log_id_from_stored, log_id_to_stored, payload_from_bytes, payload_to_bytes,
     vote_from_stored, vote_to_stored,
 };
 use crate::raft::{LogId, Payload, Types, Vote};
-use crate::storage::framed::format_versions;
 
 pub(super) type Record<RT> = RaftLogRecord<Types<RT>>;
 

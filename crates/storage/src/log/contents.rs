@@ -9,9 +9,9 @@ use raft_log::{RaftLogAction, WALRecord};
 use super::check::{self, LogCheck};
 use super::codec::{Record, StoredLogId};
 use super::{FileLog, LOG_DIR, LogSettings, config, durable_mark, lock};
-use crate::environment::RealDisk;
+use crate::disk::RealDisk;
+use crate::error::StorageError;
 use crate::raft::{Entry, LogId, Vote};
-use crate::storage::StorageError;
 
 const LOCK: &str = "LOCK";
 

@@ -9,8 +9,8 @@
 //! sync.
 
 use super::super::framed::{self, FileFormat};
-use crate::environment::Disk;
-use crate::storage::StorageError;
+use crate::disk::Disk;
+use crate::error::StorageError;
 
 /// The name of the file, next to the log directory, that records how far the log has been synced.
 pub const DURABLE_POSITION_FILE: &str = "log-mark";

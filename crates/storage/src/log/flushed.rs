@@ -6,7 +6,7 @@ use std::sync::{Arc, OnceLock};
 use openraft::storage::IOFlushed;
 use openraft_rt::{AsyncRuntime, Instant as _};
 
-use crate::metric_types::Histogram;
+use crate::histogram::Histogram;
 use crate::raft::Types;
 
 /// Histogram buckets for log write latency, in µs. They range from a fast disk's `fdatasync` to a

@@ -51,8 +51,8 @@ pub use self::flushed::FlushTimes;
 use self::flushed::{FailureLatch, FlushCallback, flush_times};
 use self::group_commit::PendingSyncs;
 use self::queue::{ChangeQueue, chunk_bytes_left};
-use super::StorageError;
-use crate::environment::RealDisk;
+use crate::disk::RealDisk;
+use crate::error::StorageError;
 use crate::raft::Types;
 
 /// The log subdirectory of the data directory.
@@ -137,7 +137,7 @@ impl<RT: AsyncRuntime> FileLog<RT> {
 
     /// Opens the Raft log, creating it if it never existed.
     ///
-    /// This is for a new data directory without a [`DiskIdentity`](crate::storage::DiskIdentity).
+    /// This is for a new data directory without a [`DiskIdentity`](crate::DiskIdentity).
     /// The identity file is written last, so every directory that has one also has a log, and a
     /// node that lost its log cannot vote twice.
     ///

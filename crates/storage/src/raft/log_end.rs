@@ -15,7 +15,7 @@ use super::{Member, NodeId, Payload, Types};
 const SCAN_BATCH_ENTRIES: u64 = 64;
 
 #[derive(Default)]
-pub(crate) struct LogEnd {
+pub struct LogEnd {
     /// The timestamp of the last timestamped log entry, or 0 if there is none.
     pub timestamp: LogTime,
     /// The last membership, committed or not, if any.
@@ -24,7 +24,7 @@ pub(crate) struct LogEnd {
 
 /// Reads the log backwards until it finds both a timestamp and a membership. Membership entries are
 /// rare, so this usually reads the whole log, which is in memory once opened.
-pub(crate) async fn scan_log_backwards<RT: AsyncRuntime, L: RaftLogStorage<Types<RT>>>(
+pub async fn scan_log_backwards<RT: AsyncRuntime, L: RaftLogStorage<Types<RT>>>(
     log: &mut L,
 ) -> io::Result<LogEnd> {
     let mut end = LogEnd::default();

@@ -4,7 +4,7 @@ mod log_end;
 pub mod stored;
 mod types;
 
-pub(crate) use log_end::scan_log_backwards;
+pub use log_end::{LogEnd, scan_log_backwards};
 pub use types::{
     CommandResults, Entry, EntryBytes, LeaderId, LogId, Member, Membership, NodeId, Payload,
     SnapshotMeta, StoredMembership, Types, Vote,

@@ -16,8 +16,8 @@ use proto::erased::hashed;
 use super::orphans::{OrphanScan, UnrecordedContacts};
 use super::segments::{LoggedRecord, Period};
 use super::{Expiry, RecordStore};
-use crate::storage::StorageError;
-use crate::storage::erasure_progress::ErasureProgress;
+use crate::erasure_progress::ErasureProgress;
+use crate::error::StorageError;
 
 /// The set of erased customers.
 #[derive(Clone, Default)]
@@ -35,12 +35,12 @@ impl ErasedCustomers {
     /// Returns the log index before which a contact's events must be erased, or `None` if the state
     /// does not list the contact under an erased customer. The contact may have continued after
     /// that index.
-    pub(in crate::storage) fn contact_cutoff(&self, contact: &ContactId) -> Option<u64> {
+    pub(crate) fn contact_cutoff(&self, contact: &ContactId) -> Option<u64> {
         self.0.of_contact(contact)
     }
 
     /// Returns the log index of the latest erasure.
-    pub(in crate::storage) fn latest_index(&self) -> u64 {
+    pub(crate) fn latest_index(&self) -> u64 {
         self.0.iter().map(|erasure| erasure.index).max().unwrap_or(0)
     }
 

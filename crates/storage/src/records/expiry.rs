@@ -14,7 +14,7 @@ use acd::time::{LogTime, Millis};
 use xxhash_rust::xxh3::xxh3_128;
 
 use super::{LoggedRecord, PAGE_MAX, RecordQuery, RecordStore, SearchKey, UnrecordedContacts};
-use crate::storage::StorageError;
+use crate::error::StorageError;
 
 /// The cutoff times before which records of each kind are deleted. 0 disables deletion.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -25,7 +25,7 @@ use xxhash_rust::xxh3::xxh3_64;
 use super::keys::{KeyNumbers, SegmentKeys, encode_key};
 use super::marks::{ContactFlag, FlagScope};
 use super::segments::{LoggedRecord, SegmentIdentity};
-use crate::storage::StorageError;
+use crate::error::StorageError;
 
 /// The key by which to search for records.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -14,7 +14,7 @@ use hashbrown::HashTable;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::index::{LOG_POSITION_BYTES, VISITS, encode_position, push_prefix};
-use crate::storage::StorageError;
+use crate::error::StorageError;
 
 /// The numbers that end an index key: timestamp, log index and ordinal. The fourth is the record's
 /// offset, which is not part of the key.

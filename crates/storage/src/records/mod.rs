@@ -30,7 +30,7 @@ mod search;
 mod segments;
 mod sorted;
 #[cfg(test)]
-pub(crate) mod tests;
+mod tests;
 mod upkeep;
 mod visits;
 
@@ -49,18 +49,16 @@ pub use self::index::{IndexPair, MemoryIndex, RecordIndex, RecordPosition, Searc
 pub use self::keys::SegmentKeys;
 pub use self::marks::{ContactFlag, FlagScope};
 pub use self::orphans::UnrecordedContacts;
-#[cfg(test)]
-pub(crate) use self::search::CURSORS_WRITTEN;
-pub use self::search::{RecordPage, RecordQuery};
-pub(crate) use self::search::{cursor_at, cursor_of};
+pub use self::search::{RecordPage, RecordQuery, cursor_at, cursor_of};
 pub use self::segments::{
     LoggedRecord, Period, RECORD_DIR, SegmentIdentity, SegmentInfo, segment_file,
 };
 use self::segments::{PlacedRecord, Segments};
 pub use self::sorted::{SORTED_INDEX_DIR, SortedIndex};
 pub use self::visits::QueueVisits;
-use super::{StorageError, without_yielding, yield_cpu};
-use crate::environment::Disk;
+use crate::disk::Disk;
+use crate::error::StorageError;
+use crate::yielding::{without_yielding, yield_cpu};
 
 /// The subdirectory that held the record index in releases that support at most feature level 2.
 pub const OLD_INDEX_DIR: &str = "record-index";

@@ -8,7 +8,7 @@ use acd::time::LogTime;
 
 use super::index::{LOG_POSITION_BYTES, SearchKey, encode_log_position, first_position_at};
 use super::{LoggedRecord, PAGE_MAX, RecordStore};
-use crate::storage::StorageError;
+use crate::error::StorageError;
 
 /// The order of record search results: oldest or newest first.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -263,24 +263,16 @@ fn merge_pages(pages: Vec<RecordPage>, order: SearchOrder, limit: usize) -> Reco
 }
 
 /// Returns the cursor of a page that ends with `record`.
-pub(crate) fn cursor_of(record: &LoggedRecord) -> String {
+pub fn cursor_of(record: &LoggedRecord) -> String {
     cursor(&encode_log_position(record))
 }
 
 /// Returns the cursor of a page that ends just before `time`.
-pub(crate) fn cursor_at(time: LogTime) -> String {
+pub fn cursor_at(time: LogTime) -> String {
     cursor(&first_position_at(time))
 }
 
-#[cfg(test)]
-thread_local! {
-    /// Number of pagination cursors formatted on this thread.
-    pub(crate) static CURSORS_WRITTEN: std::cell::Cell<usize> = const { std::cell::Cell::new(0) };
-}
-
 fn cursor(place: &[u8]) -> String {
-    #[cfg(test)]
-    CURSORS_WRITTEN.set(CURSORS_WRITTEN.get() + 1);
     let mut text = String::new();
     for byte in place {
         // Writing to a string cannot fail.

@@ -32,10 +32,10 @@ use xxhash_rust::xxh3::xxh3_128;
 use self::pieces::{RECORD_BYTES_MAX, RECORD_HEADER_BYTES, decode_record_at};
 use super::expiry::Expiry;
 use super::index::SearchKey;
-use crate::environment::Disk;
-use crate::storage::StorageError;
-use crate::storage::erasure_progress::PROGRESS_FILE;
-use crate::storage::framed::{self, FileFormat, path};
+use crate::disk::Disk;
+use crate::erasure_progress::PROGRESS_FILE;
+use crate::error::StorageError;
+use crate::framed::{self, FileFormat, path};
 
 /// The records subdirectory of the data directory.
 pub const RECORD_DIR: &str = "records";

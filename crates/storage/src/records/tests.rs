@@ -1,7 +1,7 @@
 mod customer_erasure;
 mod damage;
 mod expiring;
-pub(crate) mod history_chunks;
+mod history_chunks;
 mod indexing;
 
 use std::fs;
@@ -11,11 +11,10 @@ use std::thread;
 use acd::channel::Channel;
 use acd::codec::encode_record;
 use acd::command::ClusterCommand;
-use acd::config::Priority;
 use acd::erasure::Erasures;
 use acd::event::{OfferEnd, OverflowCause};
 use acd::event_history::{HistoryEntry, HistoryEvent, SimpleEvent};
-use acd::ids::{AgentId, ContactId, PrincipalId, QueueId, Seq, SiteId};
+use acd::ids::{AgentId, ContactId, PrincipalId, QueueId, SiteId};
 use acd::record::{AuditRecord, ContactRecord, Outcome, Record};
 use acd::report::IntervalStats;
 use acd::text::Attributes;
@@ -23,7 +22,8 @@ use acd::time::Millis;
 use proto::erased::hashed;
 
 use super::*;
-use crate::environment::RealDisk;
+use crate::disk::RealDisk;
+use crate::testing::contact;
 
 /// Returns the `n`th sample record: a contact record, or an audit entry for every tenth.
 fn record(n: u64) -> LoggedRecord {
@@ -40,42 +40,6 @@ fn record(n: u64) -> LoggedRecord {
         ordinal: (n % 2) as u32,
         timestamp: LogTime(1_000 * (n / 2)),
         record,
-    }
-}
-
-pub(crate) fn contact(n: u64) -> ContactRecord {
-    ContactRecord {
-        contact: ContactId::new(&format!("call-{n}")).unwrap(),
-        seq: Seq(n),
-        channel: Channel::Voice,
-        priority: Priority::new(2).unwrap(),
-        ingress: PrincipalId::new("sip").unwrap(),
-        site: SiteId::new("kyiv").unwrap(),
-        queue: QueueId::new(["billing", "sales"][n as usize % 2]).unwrap(),
-        agent: n.is_multiple_of(3).then(|| AgentId::new("anna").unwrap()),
-        agent_site: None,
-        token: None,
-        outcome: Outcome::Handled,
-        arrived: LogTime(n),
-        entered_queue: LogTime(n),
-        answered: None,
-        closed: LogTime(n),
-        talk: Millis(n),
-        hold: Millis::ZERO,
-        wrap_up: Millis::ZERO,
-        transfers: 0,
-        failed_offers: 0,
-        disposition: None,
-        resolved: None,
-        recording: None,
-        consult_of: None,
-        attributes: Attributes::default(),
-        passages: None,
-        way: Vec::new(),
-        notes: None,
-        origin: None,
-        targets: Vec::new(),
-        about: Attributes::default(),
     }
 }
 

@@ -4,7 +4,7 @@
 use std::sync::PoisonError;
 
 use super::{IndexPair, RecordIndex, RecordStore, SegmentInfo, build_keys};
-use crate::storage::StorageError;
+use crate::error::StorageError;
 
 /// Maximum number of unindexed records that are indexed on the spot, at startup or during a search,
 /// which takes about 0.1 s. Larger backlogs are left to `RecordStore::maintain_index`.

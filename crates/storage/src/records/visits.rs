@@ -12,7 +12,7 @@ use super::index::{
     LOG_POSITION_BYTES, VISITS, encode_log_position, first_position_at, visit_key_prefix,
 };
 use super::{IndexPair, LoggedRecord, RecordStore};
-use crate::storage::StorageError;
+use crate::error::StorageError;
 
 /// Number of index keys for contacts' visits to a queue that are read per batch, about 1 MB.
 const VISITS_PER_BATCH: usize = 10_000;

@@ -26,9 +26,9 @@ use prost::Message;
 use proto::stored::v1;
 use xxhash_rust::xxh3::Xxh3;
 
-use super::StorageError;
 use super::framed::{self, FileFormat, TEMPORARY_SUFFIX, path};
-use crate::environment::{Disk, DiskFile};
+use crate::disk::{Disk, DiskFile};
+use crate::error::StorageError;
 use crate::raft::SnapshotMeta;
 use crate::raft::stored::{
     log_id_from_stored, log_id_to_stored, stored_membership_from_stored,

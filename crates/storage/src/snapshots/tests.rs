@@ -3,7 +3,7 @@ use std::fs;
 use std::os::unix::fs::FileExt;
 
 use super::*;
-use crate::environment::RealDisk;
+use crate::disk::RealDisk;
 use crate::raft::{LeaderId, LogId, Member, Membership, StoredMembership};
 
 fn meta(index: u64) -> SnapshotMeta {

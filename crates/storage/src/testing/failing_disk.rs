@@ -5,7 +5,7 @@ use std::ops::Range;
 use std::path::Path;
 use std::sync::{Arc, Mutex};
 
-use crate::environment::{Disk, DiskFile, DiskSpace, RealDisk};
+use crate::disk::{Disk, DiskFile, DiskSpace, RealDisk};
 
 /// A disk that fails selected reads and selected changes (writes, syncs, creations, renames and
 /// removals). A failed write stores half of its bytes. Clones share state.

@@ -8,12 +8,12 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use bytes::Bytes;
-use node::environment::RealDisk;
-use node::raft::{Entry, EntryBytes, LeaderId, LogId, Payload, Types, Vote};
-use node::storage::{FileLog, LogSettings};
 use openraft::storage::{IOFlushed, RaftLogStorage};
 use openraft::type_config::TypeConfigExt;
 use openraft_rt_tokio::TokioRuntime;
+use storage::disk::RealDisk;
+use storage::raft::{Entry, EntryBytes, LeaderId, LogId, Payload, Types, Vote};
+use storage::{FileLog, LogSettings};
 
 /// The environment variable that holds the traced process's data directory.
 const DIR: &str = "QUORUMCALL_TEST_FOLDER";
@@ -72,7 +72,7 @@ fn trace(dir: &Path, extra_args: &[&str]) -> Option<(String, Vec<String>)> {
         .args(["-e", "trace=write,writev,pwrite64,fdatasync,fsync,unlink,unlinkat"])
         .args(extra_args)
         .arg(std::env::current_exe().expect("the test binary's path"))
-        .args(["--exact", "storage_durability::traced", "--ignored", "--quiet"])
+        .args(["--exact", "durability::traced", "--ignored", "--quiet"])
         .env(DIR, dir)
         .output();
     let acks = fs::read_to_string(dir.join(ACK_FILE)).unwrap_or_default();

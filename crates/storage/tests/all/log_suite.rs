@@ -4,14 +4,14 @@ use std::io;
 use std::sync::{Arc, Mutex};
 
 use futures::{Stream, StreamExt};
-use node::TokioRuntime;
-use node::environment::RealDisk;
-use node::raft::{CommandResults, LogId, Payload, SnapshotMeta, StoredMembership, Types};
-use node::storage::{FileLog, LogSettings};
 use openraft::OptionalSend;
 use openraft::storage::{EntryResponder, RaftSnapshotBuilder, RaftStateMachine, Snapshot};
 use openraft::testing::log::{StoreBuilder, Suite};
 use openraft::type_config::alias::SnapshotOf;
+use openraft_rt_tokio::TokioRuntime;
+use storage::disk::RealDisk;
+use storage::raft::{CommandResults, LogId, Payload, SnapshotMeta, StoredMembership, Types};
+use storage::{FileLog, LogSettings};
 
 type Raft = Types<TokioRuntime>;
 

@@ -20,12 +20,11 @@ use proto::stored::v1::config_command::Command;
 use ring::digest::{SHA256, digest};
 use tonic::Status;
 
-use super::access::expired_key_message;
-use super::permissions::check_access;
+use super::admission::expired_key_message;
+use super::permissions::{ApiKeyUse, Method};
 use crate::environment::WallClock;
 use crate::node::Node;
 use crate::rpc::{Caller, CallerCredential, not_started};
-use crate::sessions::is_session_secret;
 use crate::submit::Answer;
 
 /// Timeout for a quorum to confirm that an API key is valid, or to record its use. A client of five
@@ -35,30 +34,10 @@ const QUORUM_TIMEOUT: Duration = Duration::from_millis(800);
 const KEY_AUDIT_INTERVAL: Duration = Duration::from_secs(12 * 3_600);
 /// Delay before retrying to record an API key's use in the audit log.
 const AUDIT_RETRY_DELAY: Duration = Duration::from_secs(60);
-/// Read-only services, which remain available without a quorum.
-const READ_ONLY_SERVICES: [&str; 2] = ["/quorumcall.api.v1.Reads/", "/quorumcall.api.v1.History/"];
-/// Methods that accept API keys although their services otherwise do not.
-const EXTRA_API_KEY_METHODS: [&str; 2] =
-    ["/quorumcall.api.v1.Watches/Watch", "/quorumcall.api.v1.Administration/Configure"];
-
-/// Returns whether a method accepts this kind of secret.
-///
-/// Session secrets are accepted everywhere, subject to the user's roles. API keys may only read,
-/// submit contacts, watch and [register webhooks](is_allowed_for_api_key).
-pub(super) fn accepts_secret(secret: &[u8], path: &str) -> bool {
-    is_session_secret(secret)
-        || is_read_only(path)
-        || path.starts_with("/quorumcall.api.v1.Contacts/")
-        || EXTRA_API_KEY_METHODS.contains(&path)
-}
 
 /// Returns whether an admin's API key may submit this configuration command.
-pub(super) fn is_allowed_for_api_key(command: &stored::ConfigCommand) -> bool {
+pub(crate) fn is_allowed_for_api_key(command: &stored::ConfigCommand) -> bool {
     matches!(command.command, Some(Command::PutWebhook(_) | Command::DeleteWebhook(_)))
-}
-
-fn is_read_only(path: &str) -> bool {
-    READ_ONLY_SERVICES.iter().any(|service| path.starts_with(service))
 }
 
 pub struct ApiKeys<RT: AsyncRuntime> {
@@ -73,9 +52,12 @@ impl<RT: AsyncRuntime> ApiKeys<RT> {
         Self { node, wall_clock, audit_due: Mutex::default() }
     }
 
-    /// Authenticates an API key's secret for the gRPC method at `path`, and returns the key's
-    /// owner.
-    pub(super) async fn authenticate(&self, secret: &[u8], path: &str) -> Result<Caller, Status> {
+    /// Authenticates an API key's secret for a call of `method`, and returns the key's owner.
+    pub(crate) async fn authenticate(
+        &self,
+        secret: &[u8],
+        method: &Method,
+    ) -> Result<Caller, Status> {
         let mut hash = [0; 32];
         hash.copy_from_slice(digest(&SHA256, secret).as_ref());
         let key = PublicKey::of_program(hash);
@@ -90,13 +72,15 @@ impl<RT: AsyncRuntime> ApiKeys<RT> {
             }
             let found = view.centre().admitted_by(&key, now);
             found.map(|found| {
-                let may_call = check_access(view.centre(), &found.principal, path).is_ok();
+                let may_call = method.check_access(view.centre(), &found.principal).is_ok();
                 (found.principal.clone(), found.name.clone(), may_call)
             })
         };
         match found {
             // Without a quorum, reads fall back to the local state, as they do for users.
-            Some((principal, name, may_call)) if is_current || is_read_only(path) => {
+            Some((principal, name, may_call))
+                if is_current || method.api_keys == ApiKeyUse::Always =>
+            {
                 // A denied call does not count as use of the key.
                 if is_current && may_call {
                     self.audit_key_use(&key, &principal, &name).await;
@@ -158,28 +142,6 @@ mod tests {
     };
 
     use super::*;
-    use crate::api::descriptor::api_descriptor;
-
-    #[test]
-    fn session_secrets_are_accepted_by_all_methods() {
-        assert!(api_descriptor().methods().iter().all(|method| accepts_secret(b"qs_x", method)));
-    }
-
-    #[test]
-    fn api_keys_only_read_enqueue_watch_and_configure() {
-        let taken =
-            api_descriptor().methods().iter().filter(|method| accepts_secret(b"qc_x", method));
-        let (administration, taken): (Vec<_>, Vec<_>) =
-            taken.partition(|method| method.contains(".Administration/"));
-        assert_eq!(administration, ["/quorumcall.api.v1.Administration/Configure"]);
-        let mut services: Vec<_> =
-            taken.into_iter().filter_map(|method| method.split('/').nth(1)).collect();
-        services.sort_unstable();
-        services.dedup();
-        let expected = ["Contacts", "History", "Reads", "Watches"];
-        let expected = expected.map(|name| format!("quorumcall.api.v1.{name}"));
-        assert_eq!(services, expected);
-    }
 
     #[test]
     fn api_keys_configure_only_webhooks() {

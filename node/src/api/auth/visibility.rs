@@ -8,7 +8,6 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use acd::{Centre, level};
 use acd::contact::Contact;
 use acd::event::{ContactEvent, Event, ObjectKind};
 use acd::ids::{AgentId, ContactId, PrincipalId, QueueId};
@@ -16,6 +15,7 @@ use acd::record::{ContactRecord, Record};
 use acd::roles::Role;
 use acd::scope::Scope;
 use acd::text::Attributes;
+use acd::{Centre, level};
 use storage::records::RecordStore;
 
 use super::permissions::{AUDITOR_ROLES, scope_of};
@@ -26,12 +26,12 @@ use crate::replica::ReplicaState;
 const CACHED_DECISIONS_MAX: usize = 10_000;
 
 /// Returns whether the queue with this id is in scope.
-pub(super) fn has_queue(scope: &Scope, id: &str) -> bool {
+pub(crate) fn has_queue(scope: &Scope, id: &str) -> bool {
     QueueId::new(id).is_ok_and(|id| scope.has_queue(&id))
 }
 
 /// The part of the centre that a principal may see.
-pub(super) struct VisibleScope {
+pub(crate) struct VisibleScope {
     scope: Scope,
     /// Whether the principal may see the audit log.
     can_read_audit: bool,
@@ -111,7 +111,7 @@ impl VisibleScope {
 }
 
 /// Returns whether a live contact is or was in `scope`.
-pub(super) fn is_live_contact_in_scope(scope: &Scope, centre: &Centre, contact: &Contact) -> bool {
+pub(crate) fn is_live_contact_in_scope(scope: &Scope, centre: &Centre, contact: &Contact) -> bool {
     let history = &contact.way;
     centre.covers(scope, contact)
         || history.queues().any(|queue| scope.has_queue(queue))
@@ -129,7 +129,7 @@ fn supervises_any<'a>(
 }
 
 /// Filters events for a scoped caller. Reads records, so it must run on a blocking thread.
-pub(super) struct ScopedEventFilter {
+pub(crate) struct ScopedEventFilter {
     visible_scope: VisibleScope,
     records: Arc<RecordStore>,
     /// Caches whether each closed contact was in scope.

@@ -42,8 +42,9 @@ use tonic::{Request, Response, Status, Streaming};
 
 use self::version::DashboardVersion;
 use self::window::{Page, RowWindow};
-use super::permissions::check_access;
-use super::reads::{ReadsService, Viewer, agents, cluster, contacts, queues, wait_explanation};
+use super::auth::core_methods::check_access;
+use super::reads::live::{agents, cluster, contacts, queues, wait_explanation};
+use super::reads::service::{ReadsService, Viewer};
 use crate::streams::{caller, first_message};
 
 /// The gRPC path of `Boards.Follow`, as listed in the access table.

@@ -16,10 +16,10 @@ use proto::api::v1::follow_request::{AgentWindow, ContactWindow, Rows};
 use proto::api::v1::{AgentOrder, ContactOrder};
 use tonic::Status;
 
-use crate::api::reads::agents::AgentFilter;
-use crate::api::reads::text_filter::TextFilter;
-use crate::api::reads::wait_explanation::rule_subject;
-use crate::api::reads::{malformed, page, page_rows, parse_search_text};
+use crate::api::reads::live::agents::AgentFilter;
+use crate::api::reads::live::wait_explanation::rule_subject;
+use crate::api::reads::service::text_filter::TextFilter;
+use crate::api::reads::service::{malformed, page, page_rows, parse_search_text};
 
 /// The rows that a client has requested.
 #[derive(Default)]

@@ -17,7 +17,7 @@ use proto::api::v1 as api;
 use proto::api::v1::gateway_certificates_server::GatewayCertificates;
 use tonic::{Request, Response, Status};
 
-use super::intake::authenticated_caller;
+use crate::api::common::intake::authenticated_caller;
 use crate::identity::{
     CLOCK_SKEW, CertificateInfo, SecretStore, SigningRequest, Subject, Validity, node_principal,
 };
@@ -31,7 +31,7 @@ const RENEWAL_WINDOW: Millis = Millis::days(90);
 /// The validity period of a renewed gateway certificate.
 const RENEWED_VALIDITY: Millis = Millis::days(365);
 
-pub(super) struct GatewayCertificatesService<RT: AsyncRuntime> {
+pub(crate) struct GatewayCertificatesService<RT: AsyncRuntime> {
     pub node: Node<RT>,
     pub secret_store: Arc<dyn SecretStore>,
 }

@@ -33,8 +33,10 @@ use proto::stored::v1::identity_command;
 use proto::stored::v1::submission::Command as Group;
 use tonic::{Request, Response, Status};
 
-use super::intake::{Intake, admin_submission, authenticated_caller, refused, rejection_response};
-use super::reads::{freshness, page_rows};
+use crate::api::common::intake::{
+    Intake, admin_submission, authenticated_caller, refused, rejection_response,
+};
+use crate::api::reads::service::{freshness, page_rows};
 use crate::identity::{
     CertificateAuthority, SecretStore, SigningRequest, Subject, Validity, fingerprint,
     to_serial_number,
@@ -53,7 +55,7 @@ const VALIDITY_DAYS_MAX: u32 = 3_650;
 /// cannot sign.
 const ADDRESSES_MAX: usize = 5;
 
-pub(super) struct IdentitiesService<RT: AsyncRuntime> {
+pub(crate) struct IdentitiesService<RT: AsyncRuntime> {
     pub node: Node<RT>,
     pub intake: Intake<RT>,
     /// Provides the CA key, if this node has it.

@@ -17,18 +17,22 @@ use proto::api::v1::administration_server::Administration;
 use proto::stored::v1 as stored;
 use proto::stored::v1::submission::Command as Group;
 use proto::stored::v1::{cluster_command, contact_command, drill_command};
-use tonic::{Request, Response, Status};
 use storage::StorageError;
 use storage::records::{ErasedCustomers, RecordStore};
+use tonic::{Request, Response, Status};
 
-use super::access::check_admission;
-use super::api_keys::is_allowed_for_api_key;
-use super::intake::{Intake, admin_submission, authenticated_caller, caller, refused, rejection_response};
-use super::missing_records::{TRY_ANOTHER_NODE, not_found_message, retry_later_response, unreadable_response};
 use super::monitoring::PendingMonitorRequest;
-use super::reads::contacts::latest_records;
-use super::reads::remaining_quorum;
-use super::visibility::VisibleScope;
+use crate::api::auth::admission::check_admission;
+use crate::api::auth::api_keys::is_allowed_for_api_key;
+use crate::api::auth::visibility::VisibleScope;
+use crate::api::common::intake::{
+    Intake, admin_submission, authenticated_caller, caller, refused, rejection_response,
+};
+use crate::api::common::missing_records::{
+    TRY_ANOTHER_NODE, not_found_message, retry_later_response, unreadable_response,
+};
+use crate::api::reads::live::contacts::latest_records;
+use crate::api::reads::remaining_quorum;
 use crate::leader::Leadership;
 use crate::node::Node;
 use crate::replica::ReplicaState;
@@ -37,12 +41,12 @@ use crate::submit::{Answer as SubmitAnswer, answer_to_wire};
 
 /// Prefix of error messages which tell the client that this node did not start to execute its
 /// request.
-pub(super) const NOT_EXECUTED_PREFIX: &str = "nothing was done: ";
+pub(crate) const NOT_EXECUTED_PREFIX: &str = "nothing was done: ";
 /// Maximum time that a drain waits for leadership to leave the site.
 const LEADER_TRANSFER_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Applies administrative changes to the contact centre and the cluster.
-pub(super) struct AdministrationService<RT: AsyncRuntime> {
+pub(crate) struct AdministrationService<RT: AsyncRuntime> {
     pub intake: Intake<RT>,
     pub node: Node<RT>,
     pub leadership: Leadership<RT>,
@@ -62,7 +66,7 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
     }
 
     /// Submits an administrative command. A request id is required to make retries idempotent.
-    pub(super) async fn administer(
+    pub(crate) async fn administer(
         &self,
         caller: Caller,
         request: Option<stored::Request>,
@@ -131,7 +135,7 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
     ///
     /// Returns `None` if the caller may proceed, or an "unavailable" response if the node cannot
     /// catch up.
-    pub(super) async fn check_still_admitted(
+    pub(crate) async fn check_still_admitted(
         &self,
         caller: &Caller,
     ) -> Result<Option<SubmitAnswer>, Status> {
@@ -264,7 +268,7 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
 
 /// Rejection for an administrative command without a request id, whose retries could not be
 /// deduplicated.
-pub(super) const NO_REQUEST: Rejection = Rejection::RequestMissing {
+pub(crate) const NO_REQUEST: Rejection = Rejection::RequestMissing {
     why: "an administrative command must include a request id (random) and the time it was first \
           issued",
 };

@@ -9,9 +9,9 @@ use proto::stored::v1::contact_command::Command;
 use proto::stored::v1::submission::Command as Group;
 use tonic::{Request, Response, Status};
 
-use super::intake::{Intake, caller, commands};
+use crate::api::common::intake::{Intake, caller, commands};
 
-pub(super) struct ContactsService<RT: AsyncRuntime>(pub(super) Intake<RT>);
+pub(crate) struct ContactsService<RT: AsyncRuntime>(pub(crate) Intake<RT>);
 
 impl<RT: AsyncRuntime> ContactsService<RT> {
     async fn submit<M>(

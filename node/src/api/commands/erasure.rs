@@ -33,15 +33,17 @@ use proto::stored::v1 as stored;
 use proto::stored::v1::cluster_command;
 use proto::stored::v1::submission::Command as Group;
 use rand::RngExt;
-use tonic::metadata::MetadataValue;
-use tonic::{Request, Response, Status};
 use storage::StorageError;
 use storage::records::{LoggedRecord, RecordStore, SearchKey};
+use tonic::metadata::MetadataValue;
+use tonic::{Request, Response, Status};
 
 use super::administration::{AdministrationService, NOT_EXECUTED_PREFIX};
-use super::intake::{authenticated_caller, refused};
-use super::missing_records::{may_be_on_peer, retry_later_response, unreadable_response};
-use super::reads::{has_any, original_response};
+use crate::api::common::intake::{authenticated_caller, refused};
+use crate::api::common::missing_records::{
+    may_be_on_peer, retry_later_response, unreadable_response,
+};
+use crate::api::reads::{has_any, original_response};
 use crate::submit::answer_to_wire;
 
 /// Response metadata key that is set when a customer's erasure succeeded, but some records are
@@ -61,7 +63,7 @@ type LogIndexRanges = [RangeInclusive<u64>];
 impl<RT: AsyncRuntime> AdministrationService<RT> {
     /// Erases a customer. Sets `RECORDS_MISSING` if recordings referenced only by missing records
     /// may remain.
-    pub(super) async fn erase(
+    pub(crate) async fn erase(
         &self,
         message: Request<api::EraseCustomerRequest>,
     ) -> Result<Response<api::Answer>, Status> {

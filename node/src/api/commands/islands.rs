@@ -20,7 +20,7 @@ use rand::RngExt as _;
 use tonic::{Request, Response, Status};
 
 use super::administration::NO_REQUEST;
-use super::intake::{admin_submission, authenticated_caller};
+use crate::api::common::intake::{admin_submission, authenticated_caller};
 use crate::identity::node_principal;
 use crate::island::{IslandError, Islands, has_rejoined};
 use crate::node::Node;
@@ -31,7 +31,7 @@ use crate::rpc::Caller;
 const MERGED_ISLANDS_MAX: usize = 50;
 
 /// Starts, ends and reports on this node's islands.
-pub(super) struct IslandsService<RT: AsyncRuntime> {
+pub(crate) struct IslandsService<RT: AsyncRuntime> {
     pub node: Node<RT>,
     pub islands: Islands<RT>,
 }

@@ -20,7 +20,7 @@ use proto::api::v1::{Answer, answer};
 use proto::stored::v1 as stored;
 use tonic::Response;
 
-use super::intake::rejection_response;
+use crate::api::common::intake::rejection_response;
 use crate::replica::{ReplicaState, Watch};
 
 /// How long to wait for the ingress to report whether a monitoring supervisor's phone rings. After
@@ -29,7 +29,7 @@ use crate::replica::{ReplicaState, Watch};
 const INGRESS_REPORT_TIMEOUT: Duration = Duration::from_millis(900);
 
 /// A pending request to monitor a call, or play a recording, on the requester's phone.
-pub(super) struct PendingMonitorRequest {
+pub(crate) struct PendingMonitorRequest {
     contact: String,
     phone: stored::Phone,
     watch: Watch,

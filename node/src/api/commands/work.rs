@@ -12,13 +12,13 @@ use proto::stored::v1::work_command::Command;
 use tonic::metadata::MetadataMap;
 use tonic::{Request, Response, Status};
 
-use super::intake::{Intake, caller, commands, refused, rejection_response};
+use crate::api::common::intake::{Intake, caller, commands, refused, rejection_response};
 
 /// Metadata key for the agent's session epoch, in decimal.
 pub const SESSION_METADATA_KEY: &str = "quorumcall-session";
 
-pub(super) struct WorkService<RT: AsyncRuntime> {
-    pub(super) intake: Intake<RT>,
+pub(crate) struct WorkService<RT: AsyncRuntime> {
+    pub(crate) intake: Intake<RT>,
 }
 
 impl<RT: AsyncRuntime> WorkService<RT> {

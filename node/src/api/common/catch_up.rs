@@ -24,7 +24,7 @@ const RETRY_DELAY: Duration = Duration::from_millis(50);
 /// # Errors
 ///
 /// Returns `Unavailable` if the node cannot catch up in time; another node may be able to answer.
-pub(super) async fn ensure_erasures_applied<RT: AsyncRuntime>(
+pub(crate) async fn ensure_erasures_applied<RT: AsyncRuntime>(
     node: &Node<RT>,
 ) -> Result<(), Status> {
     if node.streams().is_admitting() && node.freshness().lag <= NORMAL_LAG_MAX {

@@ -17,12 +17,12 @@ use storage::records::{LoggedRecord, RecordQuery, RecordStore, SearchKey};
 
 /// Maximum number of contact history events that one response takes from history chunks, about 300
 /// KB. Any excess is replaced by a count.
-pub(super) const CHUNK_EVENTS_MAX: usize = 10_000;
+pub(crate) const CHUNK_EVENTS_MAX: usize = 10_000;
 /// Number of history chunks read per page.
 const CHUNKS_PER_PAGE: usize = 100;
 
 /// Reads history chunks from disk and from memory.
-pub(super) struct HistoryReader<'a> {
+pub(crate) struct HistoryReader<'a> {
     records: &'a RecordStore,
     /// Recent history chunks, some of which may also be on disk.
     recent: Vec<&'a LoggedRecord>,
@@ -136,7 +136,7 @@ impl<'a> HistoryReader<'a> {
 }
 
 /// Appends to a closed contact's history the later wrap-up of an agent who had transferred it.
-pub(super) fn append_late_wrap_up(record: &mut ContactRecord, agent: &AgentId, at: LogTime) {
+pub(crate) fn append_late_wrap_up(record: &mut ContactRecord, agent: &AgentId, at: LogTime) {
     let after = at.since(record.arrived);
     record.way.push(HistoryEntry { after, what: HistoryEvent::WrappedUp(agent.clone()) });
 }
@@ -155,7 +155,7 @@ mod tests {
     use acd::event_history::SimpleEvent;
     use acd::time::Millis;
     use storage::records::MemoryIndex;
-    use storage::testing::{contact, chunk_summary, history_chunk};
+    use storage::testing::{chunk_summary, contact, history_chunk};
 
     use super::*;
     use crate::environment::RealDisk;

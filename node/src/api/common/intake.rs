@@ -21,9 +21,9 @@ use crate::submit::{
 
 /// Maximum request size for unary services, in bytes. The largest command, a calendar of 3,200
 /// intervals, takes 58 KB.
-pub(super) const MESSAGE_BYTES_MAX: usize = 256 << 10;
+pub(crate) const MESSAGE_BYTES_MAX: usize = 256 << 10;
 
-pub(super) struct Intake<RT: AsyncRuntime> {
+pub(crate) struct Intake<RT: AsyncRuntime> {
     router: CommandRouter<RT>,
 }
 
@@ -34,24 +34,24 @@ impl<RT: AsyncRuntime> Clone for Intake<RT> {
 }
 
 impl<RT: AsyncRuntime> Intake<RT> {
-    pub(super) fn new(router: CommandRouter<RT>) -> Self {
+    pub(crate) fn new(router: CommandRouter<RT>) -> Self {
         Self { router }
     }
 
     /// Returns whether `principal` is a gateway. Gateways distinguish their agents' sessions
     /// themselves.
-    pub(super) fn is_gateway(&self, principal: &PrincipalId) -> bool {
+    pub(crate) fn is_gateway(&self, principal: &PrincipalId) -> bool {
         self.router.is_gateway(principal)
     }
 
     /// Returns the age of a delayed event as it is written to the log, or `None` if the event is on
     /// time or the feature level has no such field.
-    pub(super) fn loggable_age(&self, age_ms: u64) -> Option<u64> {
+    pub(crate) fn loggable_age(&self, age_ms: u64) -> Option<u64> {
         self.router.loggable_age(age_ms)
     }
 
     /// Submits a command and waits up to [`crate::submit::COMMAND_DEADLINE`] for its outcome.
-    pub(super) async fn submit(&self, submission: stored::Submission) -> Response<api::Answer> {
+    pub(crate) async fn submit(&self, submission: stored::Submission) -> Response<api::Answer> {
         match submission_from_stored(submission) {
             Ok(submission) => self.submit_decoded(&submission).await,
             Err(rejection) => rejection_response(&rejection),
@@ -63,7 +63,7 @@ impl<RT: AsyncRuntime> Intake<RT> {
     /// A repeated enqueue gets the original response. If the contact has already ended, the
     /// response says so and its [metadata](CONTACT_OVER) gives the contact's age, because anything
     /// that the customer has written since will reach no agent.
-    pub(super) async fn submit_decoded(&self, submission: &Submission) -> Response<api::Answer> {
+    pub(crate) async fn submit_decoded(&self, submission: &Submission) -> Response<api::Answer> {
         let ended = self.router.closed_seq(submission);
         let answer = self.router.call(submission).await;
         let over = is_already_closed(ended, &answer);
@@ -86,7 +86,7 @@ impl<RT: AsyncRuntime> Intake<RT> {
 /// # Errors
 ///
 /// Returns any error from [`submission_from_stored`].
-pub(super) fn admin_submission(
+pub(crate) fn admin_submission(
     centre: &Centre,
     caller: &Caller,
     request: Option<stored::Request>,
@@ -103,23 +103,23 @@ pub(super) fn admin_submission(
 }
 
 /// Builds a rejection for a command that never reached the log.
-pub(super) fn refused(code: &str, message: impl Into<String>) -> Response<api::Answer> {
+pub(crate) fn refused(code: &str, message: impl Into<String>) -> Response<api::Answer> {
     Response::new(answer_to_wire(Answer::rejected_locally(code, message)))
 }
 
 /// Builds the response for a state machine `Rejection` of a command that never reached the log.
-pub(super) fn rejection_response(rejection: &Rejection) -> Response<api::Answer> {
+pub(crate) fn rejection_response(rejection: &Rejection) -> Response<api::Answer> {
     Response::new(answer_to_wire(Answer::refused(0, rejection)))
 }
 
 /// Returns the authenticated caller and its credential.
-pub(super) fn authenticated_caller<T>(request: &Request<T>) -> Result<Caller, Status> {
+pub(crate) fn authenticated_caller<T>(request: &Request<T>) -> Result<Caller, Status> {
     // The server attaches the caller to each request.
     let caller = request.extensions().get::<Caller>().cloned();
     caller.ok_or_else(|| Status::unauthenticated("no client certificate was presented"))
 }
 
-pub(super) fn caller<T>(request: &Request<T>) -> Result<PrincipalId, Status> {
+pub(crate) fn caller<T>(request: &Request<T>) -> Result<PrincipalId, Status> {
     Ok(authenticated_caller(request)?.principal)
 }
 
@@ -140,4 +140,4 @@ macro_rules! commands {
         }
     };
 }
-pub(super) use commands;
+pub(crate) use commands;

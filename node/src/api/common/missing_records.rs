@@ -5,16 +5,16 @@ use std::ops::RangeInclusive;
 
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
+use storage::StorageError;
 use tonic::metadata::{MetadataMap, MetadataValue};
 use tonic::{Response, Status};
-use storage::StorageError;
 
 use crate::node::Node;
 use crate::submit::{Answer, answer_to_wire};
 
 /// Error message of a node that lacks some records, which makes clients fail over to a node that
 /// may have them.
-pub(super) const TRY_ANOTHER_NODE: &str =
+pub(crate) const TRY_ANOTHER_NODE: &str =
     "this node is still receiving historical records; try another node";
 
 /// The retry delay, in seconds, that a node with missing records suggests to clients.
@@ -22,7 +22,7 @@ const RETRY_DELAY_S: &str = "10";
 
 /// Returns `message`, a plain not-found message, with a note that records are missing on every
 /// node. Returns `None` if another node may have the records that this node lacks.
-pub(super) fn not_found_message<RT: AsyncRuntime>(
+pub(crate) fn not_found_message<RT: AsyncRuntime>(
     node: &Node<RT>,
     message: &str,
 ) -> Option<String> {
@@ -44,7 +44,7 @@ pub(super) fn not_found_message<RT: AsyncRuntime>(
 ///
 /// `plain_message` is used if the records are complete, and `incomplete` indicates that some may be
 /// missing.
-pub(super) fn not_found<RT: AsyncRuntime>(
+pub(crate) fn not_found<RT: AsyncRuntime>(
     node: &Node<RT>,
     plain_message: &str,
     incomplete: bool,
@@ -59,7 +59,7 @@ pub(super) fn not_found<RT: AsyncRuntime>(
 }
 
 /// Builds the error for unreadable records.
-pub(super) fn unreadable_error(error: &StorageError) -> Status {
+pub(crate) fn unreadable_error(error: &StorageError) -> Status {
     match error {
         // Clients retry until the index is ready.
         StorageError::Unindexed { .. } => Status::unavailable(error.to_string()),
@@ -69,7 +69,7 @@ pub(super) fn unreadable_error(error: &StorageError) -> Status {
 
 /// Builds the response to a command that was not started because the records are unreadable.
 /// `prefix` starts the message.
-pub(super) fn unreadable_response(prefix: &str, error: &StorageError) -> Response<api::Answer> {
+pub(crate) fn unreadable_response(prefix: &str, error: &StorageError) -> Response<api::Answer> {
     let status = unreadable_error(error);
     let why = format!("{prefix}{}", status.message());
     let mut answer = Response::new(answer_to_wire(Answer::unavailable(&why, None)));
@@ -78,14 +78,14 @@ pub(super) fn unreadable_response(prefix: &str, error: &StorageError) -> Respons
 }
 
 /// Builds an `Unavailable` error with a retry delay.
-pub(super) fn retry_later_error(why: &str) -> Status {
+pub(crate) fn retry_later_error(why: &str) -> Status {
     let mut status = Status::unavailable(why);
     add_retry_delay(status.metadata_mut());
     status
 }
 
 /// Builds the response to a command that this node cannot execute yet and has not started.
-pub(super) fn retry_later_response(why: &str) -> Response<api::Answer> {
+pub(crate) fn retry_later_response(why: &str) -> Response<api::Answer> {
     // Omit the leader hint, since the leader may lack the same records.
     let mut answer = Response::new(answer_to_wire(Answer::unavailable(why, None)));
     add_retry_delay(answer.metadata_mut());
@@ -99,7 +99,7 @@ fn add_retry_delay(metadata: &mut MetadataMap) {
 
 /// Returns whether another node may have records that this node lacks, given each node's missing
 /// log ranges.
-pub(super) fn may_be_on_peer<'a>(
+pub(crate) fn may_be_on_peer<'a>(
     own_gaps: &[RangeInclusive<u64>],
     mut peer_gaps: impl Iterator<Item = &'a [RangeInclusive<u64>]>,
 ) -> bool {

@@ -20,7 +20,7 @@ use crate::node::Node;
 /// How often a health watch checks for a quorum, because losing the quorum raises no event.
 const QUORUM_CHECK_INTERVAL: Duration = Duration::from_millis(250);
 
-pub(super) struct HealthService<RT: AsyncRuntime>(pub(super) Node<RT>);
+pub(crate) struct HealthService<RT: AsyncRuntime>(pub(crate) Node<RT>);
 
 fn is_served(service: &str) -> bool {
     service.is_empty() || api_descriptor().services().iter().any(|name| name == service)

@@ -13,7 +13,7 @@ use tonic::{Code, Request, Response, Status, Streaming};
 
 use super::descriptor::api_descriptor;
 
-pub(super) struct ReflectionService;
+pub(crate) struct ReflectionService;
 
 #[tonic::async_trait]
 impl ServerReflection for ReflectionService {

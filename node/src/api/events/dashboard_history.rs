@@ -10,12 +10,13 @@ use acd::time::LogTime;
 use openraft_rt::{AsyncRuntime, Instant as _};
 use prost::Message;
 use proto::api::v1 as api;
-use tonic::Status;
 use storage::dashboard_snapshots::StoredDashboardSnapshot;
 use storage::records::RecordStore;
+use tonic::Status;
 
-use super::reads::freshness::is_current;
-use super::reads::{ReadsService, Viewer, cluster, queues};
+use crate::api::reads::live::{cluster, queues};
+use crate::api::reads::service::freshness::is_current;
+use crate::api::reads::service::{ReadsService, Viewer};
 use crate::node::Node;
 
 /// Interval between dashboard snapshots.

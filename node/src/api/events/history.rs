@@ -17,19 +17,20 @@ use prost::Message;
 use proto::api::v1 as api;
 use proto::api::v1::get_curve_response::Point;
 use proto::api::v1::history_server::History;
-use tokio::sync::Semaphore;
-use tonic::{Request, Response, Status};
 use storage::dashboard_snapshots::{RETENTION_HOURS, StoredDashboardSnapshot};
 use storage::events::names_erased_customer;
 use storage::records::{ErasedCustomers, RecordStore};
+use tokio::sync::Semaphore;
+use tonic::{Request, Response, Status};
 
-use super::catch_up::ensure_erasures_applied;
-use super::intake::{authenticated_caller, caller};
-use super::permissions::{READER_ROLES, STATS_READER_ROLES};
-use super::reads::cluster::{is_in_service, restrict_to_scope};
-use super::reads::{audit_customer_read, page_rows};
-use super::visibility::{ScopedEventFilter, VisibleScope, has_queue};
 use super::watches::EventKindSet;
+use crate::api::auth::permissions::{READER_ROLES, STATS_READER_ROLES};
+use crate::api::auth::visibility::{ScopedEventFilter, VisibleScope, has_queue};
+use crate::api::common::catch_up::ensure_erasures_applied;
+use crate::api::common::intake::{authenticated_caller, caller};
+use crate::api::reads::audit_customer_read;
+use crate::api::reads::live::cluster::{is_in_service, restrict_to_scope};
+use crate::api::reads::service::page_rows;
 use crate::node::Node;
 
 /// Maximum number of points in a time series. Exceeds the number of columns on a wallboard.
@@ -45,14 +46,14 @@ const SCANNED_ENTRIES_MAX: usize = 500_000;
 /// Maximum number of contact record lookups per response to a scoped caller.
 const RECORD_LOOKUPS_MAX: usize = 5_000;
 
-pub(super) struct HistoryService<RT: AsyncRuntime> {
+pub(crate) struct HistoryService<RT: AsyncRuntime> {
     node: Node<RT>,
     records: Arc<RecordStore>,
     read_permit: Arc<Semaphore>,
 }
 
 impl<RT: AsyncRuntime> HistoryService<RT> {
-    pub(super) fn new(node: Node<RT>, records: Arc<RecordStore>) -> Self {
+    pub(crate) fn new(node: Node<RT>, records: Arc<RecordStore>) -> Self {
         Self { node, records, read_permit: Arc::new(Semaphore::new(1)) }
     }
 

@@ -21,15 +21,15 @@ use proto::api::v1 as api;
 use proto::api::v1::watch_request::Kind;
 use proto::api::v1::watch_response::{Ended as Over, Entry, News, Started, Why};
 use proto::api::v1::watches_server::Watches;
-use tonic::{Request, Response, Status};
 use storage::events::{EntryEvents, EventStore, EventsGone, names_erased_customer};
 use storage::records::{ErasedCustomers, RecordStore};
+use tonic::{Request, Response, Status};
 
-use super::catch_up::ensure_erasures_applied;
-use super::intake::authenticated_caller;
-use super::permissions::READER_ROLES;
-use super::reads::audit_customer_read;
-use super::visibility::{ScopedEventFilter, VisibleScope};
+use crate::api::auth::permissions::READER_ROLES;
+use crate::api::auth::visibility::{ScopedEventFilter, VisibleScope};
+use crate::api::common::catch_up::ensure_erasures_applied;
+use crate::api::common::intake::authenticated_caller;
+use crate::api::reads::audit_customer_read;
 use crate::node::Node;
 use crate::replica::{ReplicaState, Watch, WatchEnd, WatchToken};
 
@@ -44,9 +44,9 @@ const WATCH_PATH: &str = "/quorumcall.api.v1.Watches/Watch";
 /// Maximum number of event kinds in a watch filter, including duplicates.
 const KINDS_MAX: usize = 64;
 
-pub(super) struct WatchesService<RT: AsyncRuntime>(
-    pub(super) Node<RT>,
-    pub(super) Arc<RecordStore>,
+pub(crate) struct WatchesService<RT: AsyncRuntime>(
+    pub(crate) Node<RT>,
+    pub(crate) Arc<RecordStore>,
 );
 
 #[tonic::async_trait]
@@ -320,11 +320,11 @@ fn ended_response(token: WatchToken, why: WatchEnd) -> api::WatchResponse {
 
 /// A set of event kinds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct EventKindSet(u32);
+pub(crate) struct EventKindSet(u32);
 
 impl EventKindSet {
     /// Parses a watch request's list of event kinds. An empty list selects all kinds.
-    pub(super) fn parse(kinds: &[i32]) -> Result<Self, Status> {
+    pub(crate) fn parse(kinds: &[i32]) -> Result<Self, Status> {
         if kinds.is_empty() {
             return Ok(Self(u32::MAX));
         }
@@ -343,11 +343,11 @@ impl EventKindSet {
     }
 
     /// Returns whether events of these kinds can contain customer data.
-    pub(super) fn has_customer_data(self) -> bool {
+    pub(crate) fn has_customer_data(self) -> bool {
         self.0 & 1 << Kind::Contact as u32 != 0
     }
 
-    pub(super) fn contains(self, event: &Event) -> bool {
+    pub(crate) fn contains(self, event: &Event) -> bool {
         let kind = match event {
             Event::Contact { .. } => Kind::Contact,
             Event::Agent { .. } => Kind::Agent,

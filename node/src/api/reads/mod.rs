@@ -10,220 +10,31 @@
 //! never to scan all agents or contacts or to compute the state hash. At most four scans run at
 //! once; further reads wait for a permit.
 
-mod access;
-pub(super) mod agents;
-mod audit;
-pub(super) mod cluster;
-mod completeness;
-mod configuration;
-pub(super) mod contacts;
-mod customers;
-mod drills;
-mod erasures;
-pub(super) mod freshness;
-mod impact;
-mod links;
-mod list_position;
-mod outcome;
-pub(super) mod pagination;
-mod preview;
-pub(super) mod queues;
-mod read_audit;
+pub(super) mod live;
 mod records;
-mod repeats;
 pub(super) mod report;
-mod search;
-mod state_history;
-#[cfg(test)]
-mod testing;
-pub(super) mod text_filter;
-mod text_search;
-mod unreached;
-pub(super) mod wait_explanation;
-mod webhooks;
+pub(super) mod service;
 
-pub use configuration::{objects_to_wire, rules_to_wire};
-pub(super) use impact::remaining_quorum;
-pub(super) use outcome::original_response;
-pub(super) use preview::REQUEST_BYTES_MAX;
-pub use preview::preview_to_wire;
-pub(super) use read_audit::audit_customer_read;
-pub use read_audit::submit_read_audits;
-pub(super) use search::has_any;
+pub use live::configuration::{objects_to_wire, rules_to_wire};
+pub(super) use live::impact::remaining_quorum;
+pub(super) use live::outcome::original_response;
+pub(super) use live::preview::REQUEST_BYTES_MAX;
+pub use live::preview::preview_to_wire;
+pub(super) use records::read_audit::audit_customer_read;
+pub use records::read_audit::submit_read_audits;
+pub(super) use records::search::has_any;
+pub use service::{ReadsService, Viewer};
 
-use std::cmp::Ordering;
-use std::sync::Arc;
-use std::time::Duration;
-
-use acd::Centre;
-use acd::board::Board;
-use acd::ids::{PrincipalId, QueueId, SiteId};
-use acd::limits::LABEL_BYTES_MAX;
-use acd::rejection::Rejection;
-use acd::scope::Scope;
-use acd::time::LogTime;
 use futures::stream::BoxStream;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::api::v1::reads_server::Reads;
-use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tonic::{Request, Response, Status};
 
-use crate::api::intake::{authenticated_caller, caller};
-use crate::api::permissions::{READER_ROLES, STATS_READER_ROLES, scope_of};
-use crate::island::Islands;
-use crate::node::Node;
-use crate::storage::records::RecordStore;
-
-/// Maximum number of concurrent scans of all agents or contacts. Each takes a few milliseconds of
-/// CPU time.
-const CONCURRENT_SCANS_MAX: usize = 4;
-/// Maximum time that a read waits for a concurrency permit.
-const PERMIT_TIMEOUT: Duration = Duration::from_secs(10);
-/// The default number of rows on a page.
-const PAGE_ROWS: u32 = 100;
-/// Maximum number of rows per page. 1,000 agents with 64 skills and queues each take about 5 MB.
-const PAGE_ROWS_MAX: u32 = 1_000;
-
-/// The reader whose scope applies to a query.
-#[derive(Clone, Copy)]
-pub enum Viewer<'a> {
-    /// A caller, who may be scoped to part of the centre.
-    Caller(&'a PrincipalId),
-    /// A caller who reads only statistics, and who may be scoped to part of the centre.
-    Statistics(&'a PrincipalId),
-    /// No scope applies: the access table denies scoped callers, the data is the caller's own, or
-    /// the result stays inside this node.
-    Unscoped,
-}
-
-impl Viewer<'_> {
-    fn scope(self, centre: &Centre) -> Result<Scope, Status> {
-        let scope = match self {
-            Self::Caller(principal) => scope_of(centre, principal, READER_ROLES),
-            // A caller with a full read role keeps that role's scope.
-            Self::Statistics(principal) => scope_of(centre, principal, READER_ROLES)
-                .or_else(|_| scope_of(centre, principal, STATS_READER_ROLES)),
-            Self::Unscoped => Ok(Scope::default()),
-        };
-        scope.map_err(|why| Status::permission_denied(format!("reading {why}")))
-    }
-}
-
-/// Serves reads of the contact centre and the cluster. Clones share the concurrency limits.
-pub struct ReadsService<RT: AsyncRuntime> {
-    node: Node<RT>,
-    records: Arc<RecordStore>,
-    /// The islands that this node may have to merge.
-    islands: Option<Islands<RT>>,
-    scan_permits: Arc<Semaphore>,
-    report_permits: Arc<Semaphore>,
-    preview_permits: Arc<Semaphore>,
-}
-
-impl<RT: AsyncRuntime> Clone for ReadsService<RT> {
-    fn clone(&self) -> Self {
-        let Self { node, records, islands, scan_permits, report_permits, preview_permits } = self;
-        Self {
-            node: node.clone(),
-            records: records.clone(),
-            islands: islands.clone(),
-            scan_permits: scan_permits.clone(),
-            report_permits: report_permits.clone(),
-            preview_permits: preview_permits.clone(),
-        }
-    }
-}
-
-impl<RT: AsyncRuntime> ReadsService<RT> {
-    pub fn new(node: Node<RT>, records: Arc<RecordStore>) -> Self {
-        let turns = |count| Arc::new(Semaphore::new(count));
-        let (scan_permits, report_permits, preview_permits) =
-            (turns(CONCURRENT_SCANS_MAX), turns(1), turns(1));
-        Self { node, records, islands: None, scan_permits, report_permits, preview_permits }
-    }
-
-    /// Sets this node's islands, so that reads report their not yet merged records as missing.
-    pub fn with_islands(self, islands: Option<Islands<RT>>) -> Self {
-        Self { islands, ..self }
-    }
-
-    pub(super) fn node(&self) -> &Node<RT> {
-        &self.node
-    }
-
-    /// If `linearizable`, waits until this replica has applied everything committed before the
-    /// call.
-    async fn read_barrier(&self, linearizable: bool) -> Result<(), Status> {
-        if linearizable {
-            let caught_up = self.node.catch_up().await;
-            drop(caught_up.map_err(|why| Status::unavailable(why.to_string()))?);
-        }
-        Ok(())
-    }
-
-    /// Runs `extract` on the current state and returns the result with its freshness. Blocks the
-    /// apply loop while it runs.
-    fn read_current_state<T>(
-        &self,
-        viewer: Viewer<'_>,
-        extract: impl FnOnce(&Centre, &Scope) -> Result<T, Status>,
-    ) -> Result<(api::Freshness, T), Status> {
-        let freshness = self.node.freshness();
-        let view = self.node.state().view();
-        let taken = extract(view.centre(), &viewer.scope(view.centre())?)?;
-        Ok((freshness::to_wire(&self.node, freshness, &view), taken))
-    }
-
-    async fn read_state<T>(
-        &self,
-        viewer: Viewer<'_>,
-        linearizable: bool,
-        take: impl FnOnce(&Centre, &Scope) -> Result<T, Status>,
-    ) -> Result<(api::Freshness, T), Status> {
-        self.read_barrier(linearizable).await?;
-        self.read_current_state(viewer, take)
-    }
-
-    async fn acquire_permit(turns: &Arc<Semaphore>) -> Result<OwnedSemaphorePermit, Status> {
-        let turn = RT::timeout(PERMIT_TIMEOUT, turns.clone().acquire_owned()).await;
-        let busy = || Status::unavailable("this node is busy with other queries; try again");
-        // The semaphore is never closed.
-        turn.map_err(|_| busy())?.map_err(|_| busy())
-    }
-
-    /// Takes a copy of the state's tables, reads further data with `extract`, and then runs
-    /// `build_response` on a blocking thread. Both closures receive the viewer's scope.
-    pub async fn scan<T, A>(
-        &self,
-        viewer: Viewer<'_>,
-        linearizable: bool,
-        extract: impl FnOnce(&Centre, &Scope) -> Result<T, Status> + Send,
-        build_response: impl FnOnce(&Board, &Scope, T) -> A + Send + 'static,
-    ) -> Result<(api::Freshness, A), Status>
-    where
-        T: Send + 'static,
-        A: Send + 'static,
-    {
-        // Catch up before taking a permit, so that a read stalled without a leader does not block
-        // dashboards.
-        self.read_barrier(linearizable).await?;
-        let turn = Self::acquire_permit(&self.scan_permits).await?;
-        let (freshness, (taken, scope, board)) = self
-            .read_current_state(viewer, |centre, scope| {
-                Ok((extract(centre, scope)?, scope.clone(), centre.board()))
-            })?;
-        let board = board.at(LogTime(freshness.now_ms));
-        let build_response = RT::spawn_blocking(move || {
-            let build_response = build_response(&board, &scope, taken);
-            drop(turn);
-            build_response
-        });
-        let build_response =
-            build_response.await.map_err(|error| Status::internal(error.to_string()))?;
-        Ok((freshness, build_response))
-    }
-}
+use self::live::configuration;
+use self::records::access;
+use super::auth::permissions::{READER_ROLES, scope_of};
+use super::common::intake::{authenticated_caller, caller};
 
 #[tonic::async_trait]
 impl<RT: AsyncRuntime> Reads for ReadsService<RT> {
@@ -395,116 +206,5 @@ impl<RT: AsyncRuntime> Reads for ReadsService<RT> {
         request: Request<api::GetOutcomeRequest>,
     ) -> Result<Response<api::GetOutcomeResponse>, Status> {
         self.outcome(request.into_inner()).await.map(Response::new)
-    }
-}
-
-// -- Request parsing ------------------------------------------------------------------------------
-
-/// Builds the error for an invalid request field.
-pub(super) fn malformed(why: Rejection) -> Status {
-    Status::invalid_argument(why.to_string())
-}
-
-fn not_found_status(what: &str, id: &str) -> Status {
-    Status::not_found(format!("there is no {what} {id}"))
-}
-
-/// Checks that the queue and site in a filter exist.
-fn check_filter_targets(
-    centre: &Centre,
-    queue: Option<&QueueId>,
-    site: Option<&SiteId>,
-) -> Result<(), Status> {
-    match (queue, site) {
-        (Some(id), _) if centre.queue(id).is_none() => Err(not_found_status("queue", id.as_str())),
-        (_, Some(id)) if centre.site(id).is_none() => Err(not_found_status("site", id.as_str())),
-        _ => Ok(()),
-    }
-}
-
-/// Parses an optional id.
-fn parse_optional_id<T>(
-    id: Option<String>,
-    new: impl FnOnce(&str) -> Result<T, Rejection>,
-) -> Result<Option<T>, Status> {
-    id.map(|id| new(&id)).transpose().map_err(malformed)
-}
-
-pub(super) fn page_rows(requested: u32) -> Result<usize, Status> {
-    match requested {
-        0 => Ok(PAGE_ROWS as usize),
-        1..=PAGE_ROWS_MAX => Ok(requested as usize),
-        _ => Err(Status::invalid_argument(format!(
-            "the page size must be at most {PAGE_ROWS_MAX} rows"
-        ))),
-    }
-}
-
-/// Validates a search text and [folds](i18n::fold) it for comparison.
-pub(super) fn parse_search_text(text: &str) -> Result<String, Status> {
-    if text.len() > LABEL_BYTES_MAX {
-        let message = format!("the search text must be at most {LABEL_BYTES_MAX} bytes long");
-        return Err(Status::invalid_argument(message));
-    }
-    Ok(i18n::fold(text))
-}
-
-/// Checks that `value`, if present, is one of `allowed`. `field` names the value in the error.
-fn check_one_of(value: Option<&str>, field: &str, allowed: &[&'static str]) -> Result<(), Status> {
-    match value {
-        Some(value) if !allowed.contains(&value) => {
-            let allowed = allowed.join(", ");
-            Err(Status::invalid_argument(format!("{field} must be one of: {allowed}")))
-        }
-        _ => Ok(()),
-    }
-}
-
-/// Returns up to `size` rows in sorted order, skipping the first `skip`.
-pub(super) fn page<R>(
-    mut rows: Vec<R>,
-    skip: usize,
-    size: usize,
-    order: impl Fn(&R, &R) -> Ordering,
-) -> Vec<R> {
-    let end = skip.saturating_add(size).min(rows.len());
-    if skip >= end {
-        return Vec::new();
-    }
-    // Sort only the rows on the page.
-    if end < rows.len() {
-        rows.select_nth_unstable_by(end, &order);
-        rows.truncate(end);
-    }
-    if skip > 0 {
-        rows.select_nth_unstable_by(skip, &order);
-        rows.drain(..skip);
-    }
-    rows.sort_unstable_by(order);
-    rows
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn page_is_slice_of_sorted_rows() {
-        let all: Vec<u32> = (0..100).map(|n| n * 37 % 101).collect();
-        let mut sorted = all.clone();
-        sorted.sort_unstable();
-        for (skip, size) in [(0, 10), (5, 10), (90, 10), (95, 10), (100, 1), (200, 5), (0, 1_000)] {
-            let expected: Vec<_> = sorted.iter().copied().skip(skip).take(size).collect();
-            assert_eq!(page(all.clone(), skip, size, u32::cmp), expected, "{skip}, {size}");
-        }
-        assert_eq!(page(Vec::<u32>::new(), 0, 10, u32::cmp), Vec::<u32>::new());
-        assert_eq!(page(all, usize::MAX, 10, u32::cmp), Vec::<u32>::new());
-    }
-
-    #[test]
-    fn page_size_is_bounded() {
-        assert_eq!(page_rows(0).unwrap(), 100);
-        assert_eq!(page_rows(1_000).unwrap(), 1_000);
-        assert!(page_rows(1_001).is_err());
     }
 }

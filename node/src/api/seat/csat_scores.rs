@@ -7,9 +7,8 @@ use std::sync::Arc;
 use acd::ids::{AgentId, ContactId};
 use acd::record::{Amended, Record};
 use acd::time::LogTime;
-
-use crate::storage::StorageError;
-use crate::storage::records::{LoggedRecord, RecordStore};
+use storage::StorageError;
+use storage::records::{LoggedRecord, RecordStore};
 
 /// One day's CSAT scores. Read incrementally, unless records were missing on the previous read.
 #[derive(Default)]
@@ -104,12 +103,12 @@ impl CsatScores {
 #[cfg(test)]
 mod tests {
     use acd::record::{Amendment, ContactRecord};
+    use storage::records::MemoryIndex;
+    use storage::testing::contact;
     use tempfile::TempDir;
 
     use super::*;
     use crate::environment::RealDisk;
-    use crate::storage::records::MemoryIndex;
-    use crate::storage::records::tests::contact;
 
     const DAY: LogTime = LogTime(1_000);
 

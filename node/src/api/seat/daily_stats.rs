@@ -20,7 +20,7 @@ use tonic::Status;
 
 use super::WorkspaceService;
 use super::csat_scores::CsatScores;
-use crate::api::missing_records::unreadable_error;
+use crate::api::common::missing_records::unreadable_error;
 use crate::api::reads::report::AgentsToday;
 
 /// How long today's aggregated agent statistics are cached. Computing them takes about 0.3 s of CPU

@@ -14,13 +14,13 @@ use acd::ids::AgentId;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::api::v1::seat_server::Seat;
+use storage::records::RecordStore;
 use tonic::{Request, Response, Status};
 
 use self::daily_stats::DailyStatsCache;
-use super::intake::caller;
-use super::reads::{ReadsService, malformed};
+use super::common::intake::caller;
+use super::reads::service::{ReadsService, malformed};
 use crate::island::HostResources;
-use crate::storage::records::RecordStore;
 
 pub(super) struct WorkspaceService<RT: AsyncRuntime> {
     reads: ReadsService<RT>,

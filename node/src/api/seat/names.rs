@@ -5,7 +5,7 @@ use proto::api::v1 as api;
 use tonic::Status;
 
 use super::WorkspaceService;
-use crate::api::reads::{Viewer, page_rows};
+use crate::api::reads::service::{Viewer, page_rows};
 
 impl<RT: AsyncRuntime> WorkspaceService<RT> {
     pub(super) async fn names(&self, request: api::GetNamesRequest) -> Result<api::Names, Status> {

@@ -12,14 +12,14 @@ use acd::time::{LogTime, Millis};
 use bytes::Bytes;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
+use storage::StorageError;
+use storage::records::{ErasedCustomers, LoggedRecord, RecordStore};
 use tonic::Status;
 
 use super::WorkspaceService;
-use crate::api::contact_history::{CHUNK_EVENTS_MAX, HistoryReader};
-use crate::api::missing_records::{not_found, unreadable_error};
-use crate::api::reads::{Viewer, malformed};
-use crate::storage::StorageError;
-use crate::storage::records::{ErasedCustomers, LoggedRecord, RecordStore};
+use crate::api::common::contact_history::{CHUNK_EVENTS_MAX, HistoryReader};
+use crate::api::common::missing_records::{not_found, unreadable_error};
+use crate::api::reads::service::{Viewer, malformed};
 
 impl<RT: AsyncRuntime> WorkspaceService<RT> {
     pub(super) async fn reassigned_contact(

@@ -10,15 +10,15 @@ use acd::time::LogTime;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::api::v1::card::{Past, Why};
+use storage::records::{ErasedCustomers, LoggedRecord, RecordStore, SearchKey};
 use tonic::Status;
 
 use super::WorkspaceService;
-use crate::api::catch_up::ensure_erasures_applied;
-use crate::api::reads::pagination::{PageRequest, read_page};
-use crate::api::reads::{Viewer, malformed};
+use crate::api::common::catch_up::ensure_erasures_applied;
+use crate::api::reads::service::pagination::{PageRequest, read_page};
+use crate::api::reads::service::{Viewer, malformed};
 use crate::island::HostResources;
 use crate::replica::ReplicaState;
-use crate::storage::records::{ErasedCustomers, LoggedRecord, RecordStore, SearchKey};
 
 /// Maximum number of earlier contacts shown in a screen pop.
 const PAST_CONTACTS_MAX: usize = 10;

@@ -11,7 +11,7 @@ use proto::api::v1::targets::{Colleague, Queue};
 use tonic::Status;
 
 use super::WorkspaceService;
-use crate::api::reads::{Viewer, parse_search_text};
+use crate::api::reads::service::{Viewer, parse_search_text};
 
 /// Maximum number of queues, and of colleagues, listed as transfer targets in one response. Agents
 /// filter by name to find the rest.

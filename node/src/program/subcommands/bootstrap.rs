@@ -4,12 +4,12 @@ use std::process::ExitCode;
 
 use i18n::tr;
 
-use super::BootstrapArguments;
-use super::failure::Failure;
-use super::output::{command, detail, say};
-use crate::environment::{SystemClock, WallClock};
 use crate::bootstrap::{ClusterPlan, NewCluster, OPERATOR_FILE};
+use crate::environment::{SystemClock, WallClock};
 use crate::identity::Validity;
+use crate::program::arguments::BootstrapArguments;
+use crate::program::failure::Failure;
+use crate::program::output::{command, detail, say};
 
 pub fn bootstrap_cluster(arguments: &BootstrapArguments) -> ExitCode {
     match try_bootstrap(arguments) {

@@ -2,14 +2,14 @@
 
 use std::process::ExitCode;
 
-use crate::environment::{SystemClock, WallClock};
-use crate::recovery::{DirReport, EntryRange, LogPosition, MemberReport, VoteReport, inspect_dir};
 use i18n::{Language, format_date, localise_or_quote, localise_received, localise_static, tr};
 
-use super::exit_codes::REJECTED;
-use super::failure::Failure;
-use super::output::say;
-use super::{CheckArguments, OutputFormat};
+use crate::environment::{SystemClock, WallClock};
+use crate::program::arguments::{CheckArguments, OutputFormat};
+use crate::program::exit_codes::REJECTED;
+use crate::program::failure::Failure;
+use crate::program::output::say;
+use crate::recovery::{DirReport, EntryRange, LogPosition, MemberReport, VoteReport, inspect_dir};
 
 /// Minimum width of the name column in the `node check` report.
 const NAME_WIDTH: usize = 12;
@@ -39,12 +39,12 @@ fn try_check(arguments: &CheckArguments) -> Result<DirReport, Failure> {
 }
 
 /// Formats a log position in the user's language.
-pub(super) fn format_position(position: Option<LogPosition>) -> String {
+pub(crate) fn format_position(position: Option<LogPosition>) -> String {
     position.map_or(tr!("value-nothing").to_owned(), |position| position.to_string())
 }
 
 /// Formats a timestamp as human-readable UTC, to the second.
-pub(super) fn format_time(ms: u64) -> String {
+pub(crate) fn format_time(ms: u64) -> String {
     let seconds = i64::try_from(ms / 1_000).ok();
     let at = seconds.and_then(|seconds| time::OffsetDateTime::from_unix_timestamp(seconds).ok());
     let Some(at) = at else { return tr!("check-time-since-epoch", ms) };
@@ -147,9 +147,8 @@ fn text(report: &DirReport) -> String {
 
 #[cfg(test)]
 mod tests {
-    use crate::recovery::{Finding, LogReport, RecordReport};
-
     use super::*;
+    use crate::recovery::{Finding, LogReport, RecordReport};
 
     /// Returns a detailed sample report on a data directory.
     fn report() -> DirReport {

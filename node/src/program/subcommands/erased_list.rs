@@ -11,7 +11,7 @@ use proto::erased::{self, ErasedList};
 /// recording has a long name.
 const LIST_BYTES_MAX: u64 = 64 << 20;
 
-pub(super) fn read(path: &Path) -> Result<ErasedList, BackupError> {
+pub(crate) fn read(path: &Path) -> Result<ErasedList, BackupError> {
     let failed = |error| BackupError::File { path: path.to_owned(), error };
     let text = proto::files::open(path)
         .and_then(|file| proto::text_file::read_from(file, LIST_BYTES_MAX))
@@ -21,7 +21,7 @@ pub(super) fn read(path: &Path) -> Result<ErasedList, BackupError> {
 
 /// Prompts for the path of the list of erased customers. Returns `None` if the command is not
 /// interactive or the user has no list.
-pub(super) fn prompt_for_path() -> Result<Option<PathBuf>, BackupError> {
+pub(crate) fn prompt_for_path() -> Result<Option<PathBuf>, BackupError> {
     let prompt = tr!("restore-erased-list-prompt");
     let answer = prompt_if_interactive(prompt);
     let answer = answer.map_err(|error| BackupError::File { path: "-".into(), error })?;

@@ -14,7 +14,7 @@ use crate::identity::Credentials;
 
 /// Installs the SIGHUP handler. If standard error is a regular file, each SIGHUP reopens it by
 /// name, as logrotate expects.
-pub(super) fn reopen_log_on_hangup() -> io::Result<()> {
+pub(crate) fn reopen_log_on_hangup() -> io::Result<()> {
     let mut hangup = signal(SignalKind::hangup())?;
     // Pipes, terminals and the journal have no file to reopen; nor is the name known without /proc.
     let Some(path) = fs::read_link("/proc/self/fd/2").ok().filter(|path| path.is_file()) else {
@@ -46,7 +46,7 @@ fn reopen_log(path: &Path) -> io::Result<()> {
 }
 
 /// Reloads the node's certificates from its directory at each signal.
-pub(super) async fn reload_certificates(
+pub(crate) async fn reload_certificates(
     mut hangup: Signal,
     dir: PathBuf,
     credentials: Credentials,

@@ -5,15 +5,17 @@ use std::process::ExitCode;
 use acd::text::is_loopback;
 use i18n::tr;
 
+use super::owner::check_owner;
+use crate::bootstrap::{
+    CertificateValidities, ClusterPlan, NewCluster, OPERATOR_FILE, PlannedNode,
+};
 use crate::config::is_unspecified;
 use crate::environment::{SystemClock, WallClock};
 use crate::explain::Explanation;
-use crate::bootstrap::{CertificateValidities, ClusterPlan, NewCluster, OPERATOR_FILE, PlannedNode};
 use crate::identity::Validity;
-use super::InitArguments;
-use super::failure::Failure;
-use super::output::{command, detail, say};
-use super::owner::check_owner;
+use crate::program::arguments::InitArguments;
+use crate::program::failure::Failure;
+use crate::program::output::{command, detail, say};
 
 /// Bootstraps a single-node cluster that other nodes can join.
 pub fn init(arguments: &InitArguments) -> ExitCode {
@@ -24,7 +26,7 @@ pub fn init(arguments: &InitArguments) -> ExitCode {
 }
 
 /// Returns the address to advertise to peers and clients for a node that listens on `listen`.
-pub(super) fn address(listen: &str, address: Option<&String>) -> Result<String, Failure> {
+pub(crate) fn address(listen: &str, address: Option<&String>) -> Result<String, Failure> {
     match address {
         Some(address) => Ok(address.clone()),
         None if is_unspecified(listen) => Err(Explanation::new(

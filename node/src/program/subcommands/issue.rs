@@ -3,16 +3,16 @@
 use std::process::ExitCode;
 use std::time::Duration;
 
-use crate::environment::{SystemClock, WallClock};
-use crate::explain::Explanation;
-use crate::identity::{CertificateAuthority, IdentityError, Validity};
 use acd::ids::NodeId;
 use i18n::tr;
 use proto::files::{self, Output};
 
-use super::IssueArguments;
-use super::failure::Failure;
-use super::output::{detail, say};
+use crate::environment::{SystemClock, WallClock};
+use crate::explain::Explanation;
+use crate::identity::{CertificateAuthority, IdentityError, Validity};
+use crate::program::arguments::IssueArguments;
+use crate::program::failure::Failure;
+use crate::program::output::{detail, say};
 
 pub fn issue(arguments: &IssueArguments) -> ExitCode {
     match try_issue(arguments) {
@@ -21,7 +21,7 @@ pub fn issue(arguments: &IssueArguments) -> ExitCode {
     }
 }
 
-pub(super) fn try_issue(arguments: &IssueArguments) -> Result<(), Failure> {
+pub(crate) fn try_issue(arguments: &IssueArguments) -> Result<(), Failure> {
     let IssueArguments { authority: ca, principal, node, p256, endpoints, out } = arguments;
     if files::would_overwrite(out) {
         // The existing identity may be in use.

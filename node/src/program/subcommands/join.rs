@@ -5,26 +5,27 @@ use std::pin::pin;
 use std::process::ExitCode;
 use std::sync::Arc;
 
-use storage::DiskIdentity;
 use acd::text::is_loopback;
 use futures::future::{Either, select};
 use i18n::{localise_static, tr};
 use rand::RngExt;
+use storage::DiskIdentity;
 
-use crate::runtime::TokioRuntime;
+use super::init::address;
+use super::owner::check_owner;
+use super::progress;
+use super::run::{exit, load, run_to_completion, serve, shutdown_signal};
+use crate::bootstrap::CONFIG_FILE;
 use crate::config::NodeConfig;
 use crate::daemon::create_data_dir;
 use crate::environment::{SystemClock, TcpAcceptor, TcpConnector};
 use crate::explain::Explanation;
-use crate::bootstrap::CONFIG_FILE;
 use crate::joining::{JoinError, JoinGrant, PendingJoin, Token, request_join};
-use super::{JoinArguments, progress};
-use super::failure::{Failure, exit_on_panic};
-use super::init::address;
-use super::logging::start_logging;
-use super::output::{detail, say};
-use super::owner::check_owner;
-use super::run::{exit, load, run_to_completion, serve, shutdown_signal};
+use crate::program::arguments::JoinArguments;
+use crate::program::failure::{Failure, exit_on_panic};
+use crate::program::logging::start_logging;
+use crate::program::output::{detail, say};
+use crate::runtime::TokioRuntime;
 
 /// Maximum size of a join token read from a file or standard input, in bytes.
 const TOKEN_FILE_BYTES_MAX: u64 = 64 * 1024;

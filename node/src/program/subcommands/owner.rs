@@ -2,11 +2,11 @@
 
 use std::path::Path;
 
-use crate::dir::is_foreign_owned;
-use crate::explain::Explanation;
 use i18n::tr;
 
-use super::failure::Failure;
+use crate::dir::is_foreign_owned;
+use crate::explain::Explanation;
+use crate::program::failure::Failure;
 
 /// Rejects a directory owned by another user, such as the service's directory when running as root.
 pub fn check_owner(data_dir: &Path) -> Result<(), Failure> {

@@ -9,8 +9,8 @@ use i18n::tr;
 use openraft_rt::watch::WatchReceiver;
 
 use crate::node::Node;
+use crate::program::output::say;
 use crate::runtime::TokioRuntime;
-use super::output::say;
 
 /// Interval between checks of a joining node's progress.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);

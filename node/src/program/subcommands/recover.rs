@@ -6,15 +6,15 @@ use std::process::ExitCode;
 use i18n::{localise_received, tr};
 use rand::RngExt;
 
-use crate::environment::{SystemClock, WallClock};
-use crate::bootstrap;
-use crate::recovery::{self, DirInspection, DirReport, RecoveryError, RecoveryPlan, inspect_dir};
-use super::RecoverArguments;
 use super::check::{format_position, format_time};
-use super::failure::Failure;
-use super::output::{command, detail, say};
 use super::owner::check_owner;
 use super::run::build_runtime;
+use crate::bootstrap;
+use crate::environment::{SystemClock, WallClock};
+use crate::program::arguments::RecoverArguments;
+use crate::program::failure::Failure;
+use crate::program::output::{command, detail, say};
+use crate::recovery::{self, DirInspection, DirReport, RecoveryError, RecoveryPlan, inspect_dir};
 
 /// Maximum size of a surviving node's report file for cluster recovery, in bytes.
 const REPORT_BYTES_MAX: u64 = 8 << 20;

@@ -8,17 +8,18 @@ use i18n::tr;
 use proto::files;
 use rand::RngExt;
 
-use crate::backup::{BackupError, Passphrase, Request, restore as restore_backup};
-use crate::environment::{SystemClock, WallClock};
-use crate::bootstrap::{CertificateValidities, OPERATOR_FILE};
-use crate::identity::{CertificateAuthority, Validity};
-use super::{RestoreArguments, erased_list};
 use super::check::format_time;
-use super::failure::Failure;
+use super::erased_list;
 use super::init::address;
-use super::output::{detail, say};
 use super::owner::check_owner;
 use super::run::build_runtime;
+use crate::backup::{BackupError, Passphrase, Request, restore as restore_backup};
+use crate::bootstrap::{CertificateValidities, OPERATOR_FILE};
+use crate::environment::{SystemClock, WallClock};
+use crate::identity::{CertificateAuthority, Validity};
+use crate::program::arguments::RestoreArguments;
+use crate::program::failure::Failure;
+use crate::program::output::{detail, say};
 
 /// Creates a new node's data directory from a backup.
 pub fn restore(arguments: &RestoreArguments) -> ExitCode {

@@ -11,20 +11,20 @@ use tokio::runtime::{Builder, Handle, Runtime};
 use tokio::signal::unix::{SignalKind, signal};
 use tracing::info;
 
-use crate::{config, dir};
+use super::hangup::{reload_certificates, reopen_log_on_hangup};
+use crate::bootstrap::IDENTITY_FILE;
 use crate::daemon::{Daemon, FileSecretStore, FinalState};
 use crate::environment::{SystemClock, TcpAcceptor, WallClock};
-use crate::bootstrap::IDENTITY_FILE;
 use crate::identity::Identity;
 use crate::joining::renew_at_start;
-use crate::panics::exit_after_timeout;
-use crate::setup::NodeSetup;
 use crate::node::Node;
+use crate::panics::exit_after_timeout;
+use crate::program::arguments::{RunArguments, RunOptions};
+use crate::program::failure::{Failure, exit_on_panic};
+use crate::program::logging::{flush_log, start_logging};
 use crate::runtime::TokioRuntime;
-use super::failure::{Failure, exit_on_panic};
-use super::hangup::{reload_certificates, reopen_log_on_hangup};
-use super::logging::{flush_log, start_logging};
-use super::{RunArguments, RunOptions};
+use crate::setup::NodeSetup;
+use crate::{config, dir};
 
 /// Runs a node until it receives a shutdown signal.
 pub fn run(arguments: &RunArguments) -> ExitCode {
@@ -32,7 +32,7 @@ pub fn run(arguments: &RunArguments) -> ExitCode {
 }
 
 /// Flushes the log, reports any failure and returns the exit code.
-pub(super) fn exit(result: Result<(), Failure>) -> ExitCode {
+pub(crate) fn exit(result: Result<(), Failure>) -> ExitCode {
     end_foreground(result.as_ref().err().map(|failure| failure.code));
     match result {
         Ok(()) => ExitCode::SUCCESS,
@@ -68,7 +68,7 @@ fn try_run(arguments: &RunArguments) -> Result<(), Failure> {
 
 /// Loads a node's data directory. If the certificate expired while the node was down and the node
 /// holds the CA key, renews the certificate first.
-pub(super) fn load(data_dir: &Path) -> Result<NodeSetup, Failure> {
+pub(crate) fn load(data_dir: &Path) -> Result<NodeSetup, Failure> {
     let now_ms = SystemClock.now_ms();
     // A missing directory is reported below.
     if let Err(error) = dir::restrict_permissions(data_dir)
@@ -89,7 +89,7 @@ pub(super) fn load(data_dir: &Path) -> Result<NodeSetup, Failure> {
 
 /// Builds a node's runtime with the configured thread count. With one thread, all short tasks run
 /// on the calling thread. The log, records, snapshots and long queries have their own threads.
-pub(super) fn build_runtime(threads: Option<usize>) -> Result<Runtime, Failure> {
+pub(crate) fn build_runtime(threads: Option<usize>) -> Result<Runtime, Failure> {
     let mut builder = match config::threads(threads) {
         1 => Builder::new_current_thread(),
         threads => {
@@ -102,7 +102,7 @@ pub(super) fn build_runtime(threads: Option<usize>) -> Result<Runtime, Failure> 
 }
 
 /// Runs a node on its own runtime. Shutdown does not wait for long-running disk searches.
-pub(super) fn run_to_completion(
+pub(crate) fn run_to_completion(
     threads: Option<usize>,
     node: impl Future<Output = Result<(), Failure>>,
 ) -> Result<(), Failure> {
@@ -113,7 +113,7 @@ pub(super) fn run_to_completion(
 }
 
 /// Runs the node until `stop` completes or the node fails. `background` runs concurrently.
-pub(super) async fn serve<B: Future<Output = ()> + Send + 'static>(
+pub(crate) async fn serve<B: Future<Output = ()> + Send + 'static>(
     setup: NodeSetup,
     acceptor: TcpAcceptor,
     stop: impl Future<Output = &'static str>,
@@ -190,7 +190,7 @@ pub fn run_in_foreground<T, F: Future<Output = T>>(
 }
 
 /// Returns a future that resolves with the reason when the process is asked to stop.
-pub(super) fn shutdown_signal(
+pub(crate) fn shutdown_signal(
     stop_on_stdin_eof: bool,
 ) -> io::Result<impl Future<Output = &'static str>> {
     // Register before anything else starts, so that no early signal is lost.

@@ -4,13 +4,13 @@ use std::sync::Arc;
 
 use acd::time::LogTime;
 use node::environment::RealDisk;
-use node::storage::dashboard_snapshots::{ScreenStore, StoredDashboardSnapshot};
 use prost::Message;
 use proto::api::v1 as api;
 use proto::api::v1::history_client::HistoryClient;
 use proto::api::v1::watch_request::Kind;
 use proto::api::v1::watch_response::News;
 use proto::stored::v1::event;
+use storage::dashboard_snapshots::{ScreenStore, StoredDashboardSnapshot};
 use tonic::Code;
 
 use super::centre::*;

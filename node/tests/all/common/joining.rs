@@ -8,17 +8,17 @@ use acd::site::NodeRole;
 use acd::time::Millis;
 use data_encoding::BASE64URL_NOPAD;
 use node::TokioRuntime;
+use node::bootstrap::{CA_FILE, NewCluster};
 use node::daemon::{Daemon, create_data_dir};
 use node::environment::{SystemClock, TcpAcceptor, TcpConnector, WallClock};
-use node::founding::{CA_FILE, NewCluster};
 use node::identity::{CertificateAuthority, ClusterId, sha256};
 use node::joining::{JoinError, JoinGrant, PendingJoin, Token, TokenKey, request_join};
 use node::setup::NodeSetup;
-use node::storage::DiskIdentity;
 use openraft_rt::watch::WatchReceiver;
 use prost::Message;
 use proto::api::v1 as api;
 use proto::stored::v1::NodeRole as StoredRole;
+use storage::DiskIdentity;
 
 use super::*;
 

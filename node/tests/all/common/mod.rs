@@ -19,22 +19,22 @@ use acd::roles::{Role, Roles};
 use acd::time::LogTime;
 use futures::stream;
 use node::TokioRuntime;
+use node::bootstrap::{CONFIG_FILE, CertificateValidities, ClusterPlan, NewCluster, PlannedNode};
 use node::config::Profile;
 use node::daemon::Daemon;
 use node::drill::Fence;
 use node::environment::{SystemClock, TcpAcceptor, TcpConnector, WallClock};
-use node::founding::{CONFIG_FILE, CertificateValidities, ClusterPlan, NewCluster, PlannedNode};
 use node::identity::{Credentials, Identity, Validity, client_config, node_name};
 use node::peers::{MemberDirectory, PeerTimeouts, Peers};
 use node::raft::Member;
 use node::rpc::{Channel, DialConfig, Timer};
 use node::setup::NodeSetup;
-use node::storage::DiskIdentity;
 use node::submit::{Answer, outcome_from_wire};
 use proto::api::v1::administration_client::AdministrationClient;
 use proto::api::v1::commands_client::CommandsClient;
 use proto::api::v1::{SubmitRequest, submit_request};
 use proto::stored::v1 as stored;
+use storage::DiskIdentity;
 pub use test_support::{label, principal};
 
 pub type TestChannel = Channel<TokioRuntime>;
@@ -413,7 +413,7 @@ pub async fn wait_for_leader(cluster: &Cluster) -> u64 {
 pub async fn stop_for_restart(daemon: Daemon, data: &Path) -> node::daemon::FinalState {
     let stopped = daemon.stop().await;
     let log = node::environment::RealDisk::new(data);
-    let free = || node::storage::FileLog::<TokioRuntime>::verify(&log).is_ok();
+    let free = || storage::FileLog::<TokioRuntime>::verify(&log).is_ok();
     wait_until("the log is let go", free).await;
     stopped
 }

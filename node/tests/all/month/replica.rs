@@ -19,9 +19,9 @@ use node::raft::{Entry, EntryBytes, LogId, Payload, Types};
 use node::replica::{
     ObservedEntry, Observer, ReplicaState, SegmentWriter, StateMachine, StateMachineParts,
 };
-use node::storage::events::{EventRetention, EventStore};
-use node::storage::{FileLog, LogSettings, RecordStore, SnapshotStore, SortedIndex};
 use openraft::storage::{RaftLogReader, RaftLogStorage, RaftSnapshotBuilder, RaftStateMachine};
+use storage::events::{EventRetention, EventStore};
+use storage::{FileLog, LogSettings, RecordStore, SnapshotStore, SortedIndex};
 
 /// Capacity of the replica's in-memory event buffer for watches, which the simulation does not use.
 const WATCH_EVENTS: usize = 100;

@@ -13,7 +13,7 @@ use acd::config::{
 use acd::ids::{AgentId, NodeId, PrincipalId, QueueId, SiteId};
 use acd::roles::{Role, Roles};
 use acd::time::{LogTime, Millis};
-use node::storage::events::EventRetention;
+use storage::events::EventRetention;
 use test_support::{label, principal};
 
 use super::actors::{Actors, Step};

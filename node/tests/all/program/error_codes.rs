@@ -29,6 +29,7 @@ fn every_error_code_is_documented() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let mut found = BTreeSet::new();
     walk(&root.join("src"), &mut found);
+    walk(&root.join("../crates/storage/src"), &mut found);
     assert!(found.len() > 20, "{found:?}");
     let docs = fs::read_to_string(root.join("../docs/errors.md")).unwrap();
     let entries: BTreeSet<_> = docs

@@ -3,7 +3,7 @@
 use std::os::unix::fs::MetadataExt;
 
 use super::*;
-use crate::storage::failing_disk::FailingDisk;
+use crate::testing::FailingDisk;
 
 #[test]
 fn log_replay_restores_events_after_crash_during_cleanup() {

@@ -14,7 +14,7 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use super::super::compression::{PIECE_BYTES, decompress};
 use super::{LoggedRecord, SegmentHeader, Segments};
-use crate::environment::DiskFile;
+use crate::disk::DiskFile;
 
 pub(super) const RECORD_HEADER_BYTES: usize = 12;
 /// The field number of `record` in [`SegmentRecord`](v1::SegmentRecord).

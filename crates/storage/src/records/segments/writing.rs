@@ -15,9 +15,10 @@ use super::{
     FORMAT, LoggedRecord, RECORD_DIR, Segment, SegmentHeader, SegmentIdentity, Segments, name,
     segment_file,
 };
-use crate::environment::Disk;
-use crate::storage::framed::{self, TEMPORARY_SUFFIX, path};
-use crate::storage::{StorageError, yield_cpu};
+use crate::disk::Disk;
+use crate::error::StorageError;
+use crate::framed::{self, TEMPORARY_SUFFIX, path};
+use crate::yielding::yield_cpu;
 
 /// Typical size of an encoded record in a segment, in bytes.
 const RECORD_BYTES: usize = 512;

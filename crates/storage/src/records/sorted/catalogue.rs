@@ -6,15 +6,13 @@
 //! on corrupt data, and such panics are [`contained`](contain_panic).
 
 use std::collections::BTreeMap;
-use std::fs;
-use std::io;
 use std::path::Path;
 use std::sync::{Mutex, PoisonError};
-use std::thread;
 use std::time::{Duration, Instant};
+use std::{fs, io, thread};
 
+use crate::error::StorageError;
 use crate::panics::contain_panic;
-use crate::storage::StorageError;
 
 /// Size in bytes of the `sled` cache for the catalogue of index files. More than enough for 1,000
 /// files.
@@ -25,7 +23,7 @@ const LOCK_TIMEOUT: Duration = Duration::from_secs(10);
 const LOCK_POLL_INTERVAL: Duration = Duration::from_millis(5);
 
 /// The catalogue of index files. It is empty if there is no directory, as with a simulated
-/// [`Disk`](crate::environment::Disk).
+/// [`Disk`](crate::disk::Disk).
 #[derive(Default)]
 pub struct Catalogue {
     /// The open database. `None` if the catalogue has no directory, or after a failed write.

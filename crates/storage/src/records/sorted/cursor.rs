@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use super::block::{BlockRef, Child, LeafEntry};
 use super::file::IndexFile;
-use crate::storage::StorageError;
-use crate::storage::records::segments::SegmentIdentity;
+use crate::error::StorageError;
+use crate::records::segments::SegmentIdentity;
 
 /// A cursor in an index file.
 pub(super) struct Cursor {

@@ -15,11 +15,12 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use super::SORTED_INDEX_DIR;
 use super::block::{BlockRef, Child, LeafEntry, separator};
-use crate::environment::{Disk, DiskFile};
-use crate::storage::framed::{self, FRAME_BYTES, FileFormat, TEMPORARY_SUFFIX, path};
-use crate::storage::records::keys::{KeyNumbers, encode_key};
-use crate::storage::records::segments::SegmentIdentity;
-use crate::storage::{StorageError, yield_cpu};
+use crate::disk::{Disk, DiskFile};
+use crate::error::StorageError;
+use crate::framed::{self, FRAME_BYTES, FileFormat, TEMPORARY_SUFFIX, path};
+use crate::records::keys::{KeyNumbers, encode_key};
+use crate::records::segments::SegmentIdentity;
+use crate::yielding::yield_cpu;
 
 /// Bytes per write to an index file: about 8,000 keys, or one millisecond of work. The thread
 /// yields after each write.

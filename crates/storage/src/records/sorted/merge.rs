@@ -9,9 +9,9 @@ use std::sync::Arc;
 use super::cursor::{Cursor, MergeCursor};
 use super::file::{IndexFile, IndexHeader, IndexWriter};
 use super::{IndexParams, LiveFile};
-use crate::environment::Disk;
-use crate::storage::StorageError;
-use crate::storage::records::segments::SegmentIdentity;
+use crate::disk::Disk;
+use crate::error::StorageError;
+use crate::records::segments::SegmentIdentity;
 
 /// Number of index files combined by one merge.
 pub(super) const FAN_IN: usize = 8;

@@ -35,9 +35,9 @@ use self::reverse_cursor::ReverseCursor;
 use super::index::{IndexPair, KINDS, RecordIndex, RecordPosition};
 use super::keys::SegmentKeys;
 use super::segments::SegmentIdentity;
-use crate::environment::{Disk, RealDisk};
-use crate::storage::StorageError;
-use crate::storage::framed;
+use crate::disk::{Disk, RealDisk};
+use crate::error::StorageError;
+use crate::framed;
 
 /// The index subdirectory of the data directory.
 pub const SORTED_INDEX_DIR: &str = "sorted-index";

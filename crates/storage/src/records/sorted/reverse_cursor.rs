@@ -8,7 +8,7 @@ use super::super::index::{IndexPair, RecordPosition};
 use super::block::{BlockRef, Child, LeafEntry};
 use super::cursor::{live_segment_start, read_children};
 use super::file::IndexFile;
-use crate::storage::StorageError;
+use crate::error::StorageError;
 
 /// A cursor that moves backwards through an index file.
 pub(super) struct ReverseCursor {

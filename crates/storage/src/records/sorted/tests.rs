@@ -13,10 +13,9 @@ use rand::{RngExt, SeedableRng};
 
 use super::catalogue::wait_for_lock;
 use super::*;
-use crate::storage::failing_disk::FailingDisk;
-use crate::storage::records::keys::{KeyNumbers, encode_key};
-use crate::storage::records::tests::contact;
-use crate::storage::records::{LoggedRecord, MemoryIndex, SearchKey};
+use crate::records::keys::{KeyNumbers, encode_key};
+use crate::records::{LoggedRecord, MemoryIndex, SearchKey};
+use crate::testing::{FailingDisk, contact};
 
 /// Index parameters with small blocks and merges, so that a few hundred keys exercise every case.
 const SMALL: IndexParams = IndexParams { kinds: KINDS, block_bytes: 60, fan_in: 3 };

@@ -3,7 +3,7 @@
 use std::os::unix::fs::FileExt;
 
 use super::*;
-use crate::storage::failing_disk::FailingDisk;
+use crate::testing::FailingDisk;
 
 /// Number of disk operations in writing a segment: create, two writes, sync, rename and two
 /// directory syncs.

@@ -1,63 +1,8 @@
 //! Tests for history chunks: the early parts of a long history, recorded while the contact is still
 //! open.
 
-use acd::contact::Origin;
-use acd::event_history::{CarryOver, ChunkSummary, HistoryChunk};
-use acd::record::{Amended, Amendment};
-
 use super::*;
-
-/// Returns the state that a waiting contact carries over from one history chunk to the next.
-fn carry_over() -> CarryOver {
-    CarryOver {
-        queue: QueueId::new("billing").unwrap(),
-        entered: Millis::ZERO,
-        is_call: false,
-        with: None,
-        wrap_ups: Vec::new(),
-    }
-}
-
-/// Returns a history chunk of `contact`. `earlier` is the number of history entries that precede
-/// the chunk.
-pub(crate) fn history_chunk(
-    contact: &ContactRecord,
-    earlier: u32,
-    entries: Vec<HistoryEntry>,
-) -> Record {
-    let chunk = HistoryChunk {
-        arrived: contact.arrived,
-        origin: Origin { channel: contact.channel, site: contact.site.clone() },
-        channel: contact.channel,
-        is_question: false,
-        earlier,
-        carried: carry_over(),
-        moments: entries,
-        targets: Vec::new(),
-    };
-    let what = Amended::Passage(Box::new(chunk));
-    Record::Amendment(Box::new(Amendment { contact: contact.contact.clone(), what }))
-}
-
-/// Returns a contact record's summary of history chunks that hold `entry_count` entries in total.
-pub(crate) fn chunk_summary(entry_count: u32) -> Option<Box<ChunkSummary>> {
-    let (queues, agents, sites) = (Vec::new(), Vec::new(), Vec::new());
-    Some(Box::new(ChunkSummary {
-        moments: entry_count,
-        queues,
-        agents,
-        sites,
-        carried: carry_over(),
-    }))
-}
-
-/// Returns a history in which Anna in Lviv declines the contact `after` its arrival.
-pub(crate) fn declined_history(after: Millis) -> Vec<HistoryEntry> {
-    let (agent, site) = (AgentId::new("anna").unwrap(), SiteId::new("lviv").unwrap());
-    let history =
-        [HistoryEvent::Offered { agent, site }, HistoryEvent::OfferEnded(OfferEnd::Declined)];
-    history.map(|what| HistoryEntry { after, what }).to_vec()
-}
+use crate::testing::{chunk_summary, declined_history, history_chunk};
 
 /// Places each record in its own log entry, one second apart.
 fn log_one_per_second(records: Vec<Record>) -> Vec<LoggedRecord> {

@@ -3,7 +3,7 @@
 use std::os::unix::fs::FileExt;
 
 use super::*;
-use crate::storage::records::upkeep::INLINE_RECORDS_MAX;
+use crate::records::upkeep::INLINE_RECORDS_MAX;
 
 /// An index that records the start key of each search.
 #[derive(Default)]

@@ -20,11 +20,12 @@ use std::time::Duration;
 use acd::command::{OperationsCommand, Submission};
 use acd::ids::PrincipalId;
 use acd::password::Invitation;
+use acd::roles::Role::Gateway;
 use acd::ssh_key::PublicKey;
 use futures::stream::BoxStream;
 use openraft_rt::{AsyncRuntime, Instant as _};
 use proto::api::v1 as api;
-use proto::api::v1::sign_in_server::SignIn;
+use proto::api::v1::sign_in_server::{SignIn, SignInServer};
 use rand::RngExt;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tonic::metadata::MetadataValue;
@@ -33,10 +34,15 @@ use tonic::{Code, Request, Response, Status, Streaming};
 use self::provider::RelyingParty;
 use self::rate_limit::{SignInAttempt, SignInLimiter};
 use self::recording::{SignInRecorder, user_profile};
-use super::intake::authenticated_caller;
+use crate::api::auth::permissions::AccessRule::{AnyOf, Authenticated};
+use crate::api::auth::permissions::Method;
+use crate::api::auth::permissions::ScopePolicy::Irrelevant;
+use crate::api::common::intake::MESSAGE_BYTES_MAX;
+use crate::api::common::intake::authenticated_caller;
+use crate::api::context::ServiceContext;
 use crate::identity::sha256;
 use crate::node::Node;
-use crate::rpc::{Caller, CallerCredential, not_started};
+use crate::rpc::{Caller, CallerCredential, Routes, not_started};
 use crate::sessions::Sessions;
 use crate::submit::answer_to_wire;
 
@@ -47,7 +53,21 @@ const HASH_PERMIT_TIMEOUT: Duration = Duration::from_secs(5);
 /// Maximum length of a gateway's browser identifier, in bytes.
 const BROWSER_ID_BYTES_MAX: usize = 64;
 
-pub(super) struct SignInService<RT: AsyncRuntime> {
+pub(super) const METHODS: &[Method] = &[
+    Method::new("/quorumcall.api.v1.SignIn/WithPassword", AnyOf(&[Gateway]), Irrelevant),
+    Method::new("/quorumcall.api.v1.SignIn/WithInvitation", AnyOf(&[Gateway]), Irrelevant),
+    Method::new("/quorumcall.api.v1.SignIn/GetProvider", AnyOf(&[Gateway]), Irrelevant),
+    Method::new("/quorumcall.api.v1.SignIn/WithProvider", AnyOf(&[Gateway]), Irrelevant),
+    Method::new("/quorumcall.api.v1.SignIn/GetPerson", Authenticated, Irrelevant),
+    Method::new("/quorumcall.api.v1.SignIn/SignOut", Authenticated, Irrelevant),
+];
+
+pub(super) fn add_to<RT: AsyncRuntime>(routes: Routes, context: &ServiceContext<RT>) -> Routes {
+    let service = SignInService::new(context.node.clone(), context.sessions.clone());
+    routes.add_service(SignInServer::new(service).max_decoding_message_size(MESSAGE_BYTES_MAX))
+}
+
+struct SignInService<RT: AsyncRuntime> {
     recorder: SignInRecorder<RT>,
     relying_party: Arc<RelyingParty<RT>>,
     limiter: Arc<Mutex<SignInLimiter<RT::Instant>>>,

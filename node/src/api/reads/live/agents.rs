@@ -18,12 +18,12 @@ use proto::api::v1 as api;
 use proto::api::v1::follow_request::AgentWindow;
 use tonic::Status;
 
-use super::text_filter::TextFilter;
-use super::{
+use crate::api::auth::permissions::{READER_ROLES, scope_of};
+use crate::api::reads::service::text_filter::TextFilter;
+use crate::api::reads::service::{
     ReadsService, Viewer, check_filter_targets, check_one_of, malformed, not_found_status, page,
     page_rows, parse_optional_id, parse_search_text,
 };
-use crate::api::permissions::{READER_ROLES, scope_of};
 
 const PRESENCE_NAMES: [&str; 4] = ["offline", "ready", "not-ready", "unreachable"];
 
@@ -116,7 +116,7 @@ fn not_ready_kind_and_text(reason: &NotReadyReason) -> (&'static str, &str) {
 }
 
 impl<RT: AsyncRuntime> ReadsService<RT> {
-    pub(super) async fn agents(
+    pub(crate) async fn agents(
         &self,
         caller: &PrincipalId,
         request: api::ListAgentsRequest,
@@ -159,7 +159,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         Ok(api::ListAgentsResponse { freshness: Some(freshness), agents, total })
     }
 
-    pub(super) async fn agent(
+    pub(crate) async fn agent(
         &self,
         caller: &PrincipalId,
         request: api::GetAgentRequest,
@@ -224,6 +224,6 @@ fn redact_for_wallboard(agent: api::AgentStatus) -> api::AgentStatus {
     api::AgentStatus { work: Vec::new(), metrics: None, outgoing: None, phone: None, ..agent }
 }
 
-pub(super) fn teams(agent: &Agent) -> Vec<String> {
+pub(crate) fn teams(agent: &Agent) -> Vec<String> {
     agent.teams.iter().map(|team| team.as_str().to_owned()).collect()
 }

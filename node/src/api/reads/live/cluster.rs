@@ -4,7 +4,10 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use acd::board::{AgentStateCounts, Board, BusyAgentCounts, SiteRow};
-use acd::codec::{alarm_to_stored, drain_to_stored, drill_to_stored, node_role_to_stored, queue_metrics_to_stored, site_state_to_stored, token_to_stored};
+use acd::codec::{
+    alarm_to_stored, drain_to_stored, drill_to_stored, node_role_to_stored,
+    queue_metrics_to_stored, site_state_to_stored, token_to_stored,
+};
 use acd::ids::{PrincipalId, SiteId};
 use acd::scope::Scope;
 use acd::site::CutOff;
@@ -13,19 +16,19 @@ use openraft_rt::AsyncRuntime;
 use openraft_rt::watch::WatchReceiver;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
-use tonic::Status;
 use storage::records::Period;
+use tonic::Status;
 
-use super::freshness::{is_current, time_zone};
 use super::links::inter_site_links;
-use super::{ReadsService, Viewer};
-use crate::api::visibility::has_queue;
+use crate::api::auth::visibility::has_queue;
+use crate::api::reads::service::freshness::{is_current, time_zone};
+use crate::api::reads::service::{ReadsService, Viewer};
 use crate::environment::DiskSpace;
 use crate::node::Node;
 use crate::peers::RollbackState;
 
 impl<RT: AsyncRuntime> ReadsService<RT> {
-    pub(super) async fn cluster(
+    pub(crate) async fn cluster(
         &self,
         caller: &PrincipalId,
         request: api::GetClusterRequest,
@@ -256,7 +259,7 @@ fn site_status(row: SiteRow<'_>) -> api::SiteStatus {
     }
 }
 
-pub(super) fn agent_counts(stats: AgentStateCounts) -> api::AgentCounts {
+pub(crate) fn agent_counts(stats: AgentStateCounts) -> api::AgentCounts {
     let AgentStateCounts { free, busy, not_ready, unreachable, offline, out_of_service } = stats;
     api::AgentCounts { free, busy, not_ready, unreachable, offline, out_of_service }
 }

@@ -21,12 +21,12 @@ use proto::api::v1::get_rules_response::{
 use tonic::Status;
 
 use super::agents::teams;
-use super::{ReadsService, Viewer};
+use crate::api::reads::service::{ReadsService, Viewer};
 
 impl<RT: AsyncRuntime> ReadsService<RT> {
     /// Streams the configuration, encoding one object at a time. A slow client only keeps an old
     /// copy of the configuration in memory.
-    pub(super) async fn configuration(
+    pub(crate) async fn configuration(
         &self,
         api::GetConfigurationRequest { whole }: api::GetConfigurationRequest,
     ) -> Result<BoxStream<'static, Result<api::ConfiguredObject, Status>>, Status> {
@@ -77,7 +77,7 @@ fn to_wire((object, revision): (Configured, Revision)) -> api::ConfiguredObject 
 }
 
 /// Returns the reason and disposition codes available to agents.
-pub(super) fn agent_codes(centre: &Centre) -> api::GetRulesResponse {
+pub(crate) fn agent_codes(centre: &Centre) -> api::GetRulesResponse {
     let choices = centre.codes().map(choice_to_stored).collect();
     api::GetRulesResponse { version: centre.version(), choices, ..Default::default() }
 }

@@ -4,7 +4,10 @@ use std::collections::VecDeque;
 
 use acd::board::Board;
 use acd::channel::Channel;
-use acd::codec::{amendment_to_stored, channel_to_stored, closed_contact_to_stored, contact_record_to_stored, engagement_to_stored, moment_to_stored};
+use acd::codec::{
+    amendment_to_stored, channel_to_stored, closed_contact_to_stored, contact_record_to_stored,
+    engagement_to_stored, moment_to_stored,
+};
 use acd::contact::Contact;
 use acd::ids::{ContactId, PrincipalId, QueueId, SiteId};
 use acd::limits::CUSTOMER_BYTES_MAX;
@@ -17,15 +20,18 @@ use openraft_rt::AsyncRuntime;
 use prost::Message;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
-use tonic::Status;
 use storage::StorageError;
 use storage::records::{ErasedCustomers, LoggedRecord, RecordStore, SearchKey};
+use tonic::Status;
 
-use super::{PAGE_ROWS_MAX, ReadsService, Viewer, check_filter_targets, check_one_of, malformed, not_found_status, page, page_rows, parse_optional_id, parse_search_text};
-use crate::api::catch_up::ensure_erasures_applied;
-use crate::api::contact_history::{CHUNK_EVENTS_MAX, HistoryReader, append_late_wrap_up};
-use crate::api::missing_records::{not_found, unreadable_error};
-use crate::api::visibility::{VisibleScope, is_live_contact_in_scope};
+use crate::api::auth::visibility::{VisibleScope, is_live_contact_in_scope};
+use crate::api::common::catch_up::ensure_erasures_applied;
+use crate::api::common::contact_history::{CHUNK_EVENTS_MAX, HistoryReader, append_late_wrap_up};
+use crate::api::common::missing_records::{not_found, unreadable_error};
+use crate::api::reads::service::{
+    PAGE_ROWS_MAX, ReadsService, Viewer, check_filter_targets, check_one_of, malformed,
+    not_found_status, page, page_rows, parse_optional_id, parse_search_text,
+};
 
 const STAGES: [&str; 8] =
     ["scheduled", "queued", "stranded", "offered", "accepted", "connected", "held", "wrap-up"];
@@ -50,7 +56,7 @@ impl LiveContactFilter {
 }
 
 impl<RT: AsyncRuntime> ReadsService<RT> {
-    pub(super) async fn contacts(
+    pub(crate) async fn contacts(
         &self,
         caller: &PrincipalId,
         request: api::ListContactsRequest,
@@ -84,7 +90,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         Ok(api::ListContactsResponse { freshness: Some(freshness), contacts, total })
     }
 
-    pub(super) async fn contact(
+    pub(crate) async fn contact(
         &self,
         caller: &PrincipalId,
         request: api::GetContactRequest,
@@ -146,7 +152,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
 }
 
 /// Returns the matching live contacts, ordered by sequence number.
-pub(super) fn matching_live_contacts(
+pub(crate) fn matching_live_contacts(
     board: &Board,
     scope: &Scope,
     consultations: bool,
@@ -349,7 +355,7 @@ mod tests {
     use storage::testing::contact;
 
     use super::*;
-    use crate::api::reads::testing::store_of;
+    use crate::api::reads::service::testing::store_of;
 
     /// Returns a customer rating recorded at log index `index`.
     fn rating(index: u64) -> LoggedRecord {

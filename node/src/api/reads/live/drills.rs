@@ -9,10 +9,10 @@ use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use tonic::Status;
 
-use super::{ReadsService, Viewer, not_found_status};
+use crate::api::reads::service::{ReadsService, Viewer, not_found_status};
 
 impl<RT: AsyncRuntime> ReadsService<RT> {
-    pub(super) async fn drill(
+    pub(crate) async fn drill(
         &self,
         request: api::GetDrillRequest,
     ) -> Result<api::GetDrillResponse, Status> {
@@ -30,7 +30,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         Ok(api::GetDrillResponse { freshness: Some(freshness), drill })
     }
 
-    pub(super) async fn drills(
+    pub(crate) async fn drills(
         &self,
         caller: &PrincipalId,
         request: api::ListDrillsRequest,

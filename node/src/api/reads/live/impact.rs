@@ -14,13 +14,13 @@ use proto::api::v1::site_impact as wire;
 use tonic::Status;
 
 use super::cluster::agent_counts;
-use super::{ReadsService, Viewer, malformed, not_found_status};
+use crate::api::reads::service::{ReadsService, Viewer, malformed, not_found_status};
 use crate::node::Node;
 use crate::peers::UNREACHABLE_TIMEOUT;
 use crate::raft::NodeId;
 
 impl<RT: AsyncRuntime> ReadsService<RT> {
-    pub(super) async fn site_impact(
+    pub(crate) async fn site_impact(
         &self,
         request: api::GetSiteImpactRequest,
     ) -> Result<api::GetSiteImpactResponse, Status> {

@@ -15,7 +15,7 @@ const SITES_MAX: usize = 16;
 ///
 /// A shortened list omits healthy links that do not involve `own_site`. `reported` holds each
 /// node's links and the age of its report.
-pub(super) fn inter_site_links(
+pub(crate) fn inter_site_links(
     own_site: &str,
     sites: &BTreeMap<NodeId, &str>,
     reported: &BTreeMap<NodeId, (NodeLinks, Duration)>,

@@ -8,11 +8,11 @@ use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use tonic::Status;
 
-use super::{ReadsService, Viewer};
+use crate::api::reads::service::{ReadsService, Viewer};
 use crate::submit::{self, Answer};
 
 impl<RT: AsyncRuntime> ReadsService<RT> {
-    pub(super) async fn outcome(
+    pub(crate) async fn outcome(
         &self,
         request: api::GetOutcomeRequest,
     ) -> Result<api::GetOutcomeResponse, Status> {
@@ -34,7 +34,7 @@ pub(in crate::api) fn original_response(centre: &Centre, id: RequestId) -> Optio
 }
 
 /// Encodes a command's result as a response without a log index.
-pub(super) fn answer_to_wire(result: &Result<Reply, Rejection>) -> api::Answer {
+pub(crate) fn answer_to_wire(result: &Result<Reply, Rejection>) -> api::Answer {
     submit::answer_to_wire(match result {
         Ok(reply) => Answer::Committed { index: 0, reply: reply.clone() },
         Err(why) => Answer::refused(0, why),

@@ -29,8 +29,8 @@ use tonic::Status;
 
 use super::cluster::agent_counts;
 use super::outcome::answer_to_wire;
-use super::{ReadsService, Viewer, malformed, parse_optional_id};
-use crate::api::visibility::{ScopedEventFilter, VisibleScope, has_queue};
+use crate::api::auth::visibility::{ScopedEventFilter, VisibleScope, has_queue};
+use crate::api::reads::service::{ReadsService, Viewer, malformed, parse_optional_id};
 use crate::rpc::Caller;
 
 /// Maximum size of a preview request in bytes: a full log entry of commands at 800 bytes each.
@@ -57,7 +57,7 @@ struct PreviewPlan {
 }
 
 impl<RT: AsyncRuntime> ReadsService<RT> {
-    pub(super) async fn preview_of(
+    pub(crate) async fn preview_of(
         &self,
         caller: Caller,
         request: api::PreviewRequest,

@@ -12,10 +12,10 @@ use proto::api::v1 as api;
 use tonic::Status;
 
 use super::cluster::agent_counts;
-use super::{ReadsService, Viewer, not_found_status, parse_optional_id};
+use crate::api::reads::service::{ReadsService, Viewer, not_found_status, parse_optional_id};
 
 impl<RT: AsyncRuntime> ReadsService<RT> {
-    pub(super) async fn queues(
+    pub(crate) async fn queues(
         &self,
         caller: &PrincipalId,
         request: api::ListQueuesRequest,

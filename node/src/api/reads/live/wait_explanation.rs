@@ -11,10 +11,10 @@ use proto::api::v1 as api;
 use proto::api::v1::explain_contact_response::{ExcludedAgent, Exclusion};
 use tonic::Status;
 
-use super::{ReadsService, Viewer, malformed, not_found_status};
+use crate::api::reads::service::{ReadsService, Viewer, malformed, not_found_status};
 
 impl<RT: AsyncRuntime> ReadsService<RT> {
-    pub(super) async fn explain(
+    pub(crate) async fn explain(
         &self,
         caller: &PrincipalId,
         request: api::ExplainContactRequest,

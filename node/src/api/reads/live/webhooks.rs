@@ -7,11 +7,11 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use tonic::Status;
 
-use super::{ReadsService, Viewer};
+use crate::api::reads::service::{ReadsService, Viewer};
 use crate::rpc::Caller;
 
 impl<RT: AsyncRuntime> ReadsService<RT> {
-    pub(super) async fn webhooks(
+    pub(crate) async fn webhooks(
         &self,
         caller: &Caller,
         request: api::ListWebhooksRequest,

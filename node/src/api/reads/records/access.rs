@@ -31,7 +31,7 @@ const KEY_COMMIT_TIMEOUT: Duration = Duration::from_secs(1);
 const KEY_POLL_INTERVAL: Duration = Duration::from_millis(10);
 
 /// One read of customer data, to be audited before the response is sent.
-pub(super) struct CustomerDataRead {
+pub(crate) struct CustomerDataRead {
     kind: AccessKind,
     contact: Option<String>,
     /// The search criteria that do not identify a customer, as name and value pairs.
@@ -45,7 +45,7 @@ pub(super) struct CustomerDataRead {
 }
 
 /// Returns whether the client has marked the request as an export.
-pub(super) fn is_export<T>(request: &Request<T>) -> bool {
+pub(crate) fn is_export<T>(request: &Request<T>) -> bool {
     request.metadata().contains_key(proto::EXPORT)
 }
 
@@ -146,7 +146,7 @@ async fn wait_for_key<RT: AsyncRuntime>(node: &Node<RT>) {
 }
 
 /// Records a `GetContact` call in the audit log.
-pub(super) async fn audit_record<RT: AsyncRuntime>(
+pub(crate) async fn audit_record<RT: AsyncRuntime>(
     node: &Node<RT>,
     caller: &Caller,
     contact: &str,
@@ -170,7 +170,7 @@ pub(super) async fn audit_record<RT: AsyncRuntime>(
 }
 
 /// Records one page of `ListRecords` results in the audit log.
-pub(super) async fn audit_search<RT: AsyncRuntime>(
+pub(crate) async fn audit_search<RT: AsyncRuntime>(
     node: &Node<RT>,
     caller: &Caller,
     request: api::ListRecordsRequest,
@@ -247,7 +247,7 @@ fn criteria_of(request: &api::ListRecordsRequest) -> Vec<(&'static str, String)>
 
 /// Audits one page of `ListContacts` if it is a search or an export. Plain lists of live contacts
 /// are not audited.
-pub(super) async fn audit_live_list<RT: AsyncRuntime>(
+pub(crate) async fn audit_live_list<RT: AsyncRuntime>(
     node: &Node<RT>,
     caller: &Caller,
     request: api::ListContactsRequest,

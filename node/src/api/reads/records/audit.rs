@@ -6,11 +6,11 @@ use acd::record::Record;
 use acd::time::LogTime;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
-use tonic::Status;
 use storage::records::{Expiry, LoggedRecord, SearchKey};
+use tonic::Status;
 
-use super::pagination::{PageRequest, read_page, refused};
-use super::{ReadsService, Viewer, page_rows, parse_optional_id};
+use crate::api::reads::service::pagination::{PageRequest, read_page, refused};
+use crate::api::reads::service::{ReadsService, Viewer, page_rows, parse_optional_id};
 
 fn entry(logged: &LoggedRecord, principal: Option<&PrincipalId>) -> Option<api::AuditEntry> {
     let Record::Audit(audit_record) = &logged.record else { return None };
@@ -21,7 +21,7 @@ fn entry(logged: &LoggedRecord, principal: Option<&PrincipalId>) -> Option<api::
 }
 
 impl<RT: AsyncRuntime> ReadsService<RT> {
-    pub(super) async fn audit(
+    pub(crate) async fn audit(
         &self,
         request: api::ListAuditRequest,
     ) -> Result<api::ListAuditResponse, Status> {
@@ -78,7 +78,7 @@ mod tests {
     use acd::record::AuditRecord;
 
     use super::*;
-    use crate::api::reads::testing::store_of;
+    use crate::api::reads::service::testing::store_of;
 
     fn audit_record(index: u64, who: &str) -> LoggedRecord {
         let timestamp = LogTime(100 + index);

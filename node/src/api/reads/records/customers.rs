@@ -15,7 +15,7 @@ use storage::records::{LoggedRecord, RecordQuery, RecordStore, SearchKey};
 /// Number of a customer's contacts read per page. Most customers have only a few.
 const CONTACTS_PER_PAGE: usize = 10;
 
-pub(super) struct CustomerLookup<'a> {
+pub(crate) struct CustomerLookup<'a> {
     records: &'a RecordStore,
     /// Recent contact records, keyed by each of their customer's ids.
     recent: BTreeMap<String, Vec<&'a LoggedRecord>>,

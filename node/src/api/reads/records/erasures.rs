@@ -9,7 +9,7 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use tonic::Status;
 
-use super::{ReadsService, Viewer};
+use crate::api::reads::service::{ReadsService, Viewer};
 
 /// Maximum number of erased customers per response: at most 1 MB with 20 recordings each.
 const PAGE_ROWS: usize = 1_000;
@@ -17,7 +17,7 @@ const PAGE_ROWS: usize = 1_000;
 const RECORDINGS_PER_RESPONSE_MAX: usize = 10_000;
 
 impl<RT: AsyncRuntime> ReadsService<RT> {
-    pub(super) async fn erasures(
+    pub(crate) async fn erasures(
         &self,
         caller: &PrincipalId,
         request: api::ListErasuresRequest,

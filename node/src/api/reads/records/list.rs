@@ -3,32 +3,32 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use acd::{Centre, level};
 use acd::codec::{amendment_to_stored, contact_record_to_stored};
 use acd::config::Retention;
 use acd::contact::Contact;
 use acd::ids::{ContactId, PrincipalId};
 use acd::record::{Amended, ContactRecord, Record};
 use acd::time::{LogTime, Millis};
+use acd::{Centre, level};
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
-use tonic::Status;
 use storage::StorageError;
 use storage::records::{ErasedCustomers, Expiry, LoggedRecord, RecordStore, SearchKey, cursor_of};
+use tonic::Status;
 
-use super::contacts::matching_live_contacts;
 use super::customers::CustomerLookup;
 use super::list_position::ListPositions;
-use super::pagination::{self, PageRequest};
 use super::repeats::RepeatFilter;
-use super::report::targets;
 use super::search::{SearchPlan, has_any};
 use super::text_search::{TextMatcher, TextQuery};
 use super::unreached::UnreachedFilter;
-use super::{ReadsService, Viewer, page_rows};
-use crate::api::catch_up::ensure_erasures_applied;
-use crate::api::contact_history::{CHUNK_EVENTS_MAX, HistoryReader, append_late_wrap_up};
-use crate::api::visibility::VisibleScope;
+use crate::api::auth::visibility::VisibleScope;
+use crate::api::common::catch_up::ensure_erasures_applied;
+use crate::api::common::contact_history::{CHUNK_EVENTS_MAX, HistoryReader, append_late_wrap_up};
+use crate::api::reads::live::contacts::matching_live_contacts;
+use crate::api::reads::report::targets;
+use crate::api::reads::service::pagination::{self, PageRequest};
+use crate::api::reads::service::{ReadsService, Viewer, page_rows};
 
 /// Returns the retention cutoff if contacts since `from` have been deleted. Returns `None` if all
 /// are retained or the query has no start time.
@@ -51,7 +51,7 @@ fn recorded_before(centre: &Centre, end: LogTime) -> LogTime {
 }
 
 impl<RT: AsyncRuntime> ReadsService<RT> {
-    pub(super) async fn closed_contacts(
+    pub(crate) async fn closed_contacts(
         &self,
         caller: &PrincipalId,
         request: api::ListRecordsRequest,
@@ -291,7 +291,7 @@ mod tests {
     use storage::testing::contact;
 
     use super::*;
-    use crate::api::reads::testing::store_of;
+    use crate::api::reads::service::testing::store_of;
 
     #[test]
     fn ratings_stay_with_their_contact_after_id_reuse() {

@@ -19,11 +19,11 @@ use storage::StorageError;
 use storage::records::{LoggedRecord, RecordStore, SearchKey};
 
 use super::search::RecordFilter;
-use crate::api::contact_history::HistoryReader;
+use crate::api::common::contact_history::HistoryReader;
 
 /// Decides where each contact appears in a list of closed contacts: at the log position of its
 /// contact record, or at that of one of its history chunks.
-pub(super) struct ListPositions<'a> {
+pub(crate) struct ListPositions<'a> {
     records: &'a RecordStore,
     recent: &'a [Arc<LoggedRecord>],
     histories: &'a HistoryReader<'a>,
@@ -167,12 +167,12 @@ impl<'a> ListPositions<'a> {
 mod tests {
     use acd::time::Millis;
     use proto::api::v1 as api;
-    use storage::testing::{contact, chunk_summary, declined_history, history_chunk};
+    use storage::testing::{chunk_summary, contact, declined_history, history_chunk};
 
     use super::*;
-    use crate::api::reads::pagination::{PageRequest, drill_down_page};
-    use crate::api::reads::search::SearchPlan;
-    use crate::api::reads::testing::store_of;
+    use crate::api::reads::records::search::SearchPlan;
+    use crate::api::reads::service::pagination::{PageRequest, drill_down_page};
+    use crate::api::reads::service::testing::store_of;
 
     /// Pages through the contacts that the agent Anna declined in the given period, and returns
     /// their ids.

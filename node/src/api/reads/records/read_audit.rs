@@ -9,12 +9,12 @@ use acd::record::Record;
 use acd::roles::OF_MACHINES;
 use acd::time::LogTime;
 use openraft_rt::AsyncRuntime;
-use tonic::Status;
 use storage::StorageError;
 use storage::records::{LoggedRecord, RecordStore, SearchKey};
+use tonic::Status;
 
-use super::pagination::{PageRequest, read_page};
-use super::{PAGE_ROWS_MAX, malformed};
+use crate::api::reads::service::pagination::{PageRequest, read_page};
+use crate::api::reads::service::{PAGE_ROWS_MAX, malformed};
 use crate::node::Node;
 use crate::read_index::ReadError;
 use crate::rpc::{Caller, not_started};
@@ -71,7 +71,7 @@ pub(in crate::api) async fn audit_customer_read<RT: AsyncRuntime>(
 }
 
 /// Builds the error for a read whose audit entry cannot be stored.
-pub(super) fn audit_write_error(error: StorageError) -> Status {
+pub(crate) fn audit_write_error(error: StorageError) -> Status {
     tracing::error!(%error, "customer data read denied: audit write failed");
     not_started("this node cannot record reads in the audit log; try another node")
 }
@@ -185,7 +185,7 @@ mod tests {
     use acd::record::AuditRecord;
 
     use super::*;
-    use crate::api::reads::testing::store_of;
+    use crate::api::reads::service::testing::store_of;
 
     #[test]
     fn audited_read_is_found_on_disk_or_in_memory() {

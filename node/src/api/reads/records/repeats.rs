@@ -17,7 +17,7 @@ use super::customers::CustomerLookup;
 
 /// How a contact counts in a queue's repeat-contact statistics.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum RepeatKind {
+pub(crate) enum RepeatKind {
     /// A repeat contact: the same customer was already answered in this queue within the repeat
     /// window.
     Repeat,
@@ -31,7 +31,7 @@ pub(super) enum RepeatKind {
     UnknownCustomer,
 }
 
-pub(super) struct RepeatFilter<'a> {
+pub(crate) struct RepeatFilter<'a> {
     /// Looks up the other contacts of the same customer.
     pub customers: CustomerLookup<'a>,
     /// The queue to consider, or `None` for all queues.
@@ -123,7 +123,7 @@ mod tests {
     use storage::testing::contact;
 
     use super::*;
-    use crate::api::reads::testing::store_of;
+    use crate::api::reads::service::testing::store_of;
 
     #[test]
     fn repeats_are_found_on_disk_and_in_memory() {

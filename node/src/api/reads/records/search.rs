@@ -12,12 +12,12 @@ use acd::record::{ContactRecord, Outcome};
 use acd::report::{Counter, ReportFigure, Sums};
 use acd::time::{LogTime, Millis};
 use proto::api::v1 as api;
-use tonic::Status;
 use storage::records::{ContactFlag, FlagScope, SearchKey};
+use tonic::Status;
 
 use super::repeats::RepeatKind;
-use super::report::{expand_to_quarters, repeat_window};
-use super::{malformed, parse_optional_id};
+use crate::api::reads::report::{expand_to_quarters, repeat_window};
+use crate::api::reads::service::{malformed, parse_optional_id};
 
 /// The report figure to drill down into.
 #[derive(Clone, Copy)]
@@ -83,7 +83,7 @@ fn index_tag_for(counted_as: api::CountedAs) -> Option<ContactFlag> {
 }
 
 /// The criteria that a closed contact must meet to appear in search results.
-pub(super) struct RecordFilter {
+pub(crate) struct RecordFilter {
     pub queue: Option<QueueId>,
     agent: Option<AgentId>,
     /// The site that must have hosted a contact's media. Contacts that count towards `figure` match
@@ -130,7 +130,7 @@ pub(in crate::api) fn has_any(customers: &[String], wanted_ids: &[String]) -> bo
 }
 
 /// The query plan for a search of closed contacts.
-pub(super) struct SearchPlan {
+pub(crate) struct SearchPlan {
     pub filter: RecordFilter,
     /// The most selective index key for the search. `filter` also checks everything that this key
     /// guarantees.

@@ -10,9 +10,9 @@ use acd::record::{Amended, ContactRecord, Record};
 use acd::text::{Attributes, Notes};
 use i18n::{SearchTerm, fold};
 use proto::api::v1 as api;
-use tonic::Status;
 use storage::StorageError;
 use storage::records::{LoggedRecord, RecordStore};
+use tonic::Status;
 
 /// Maximum length of a search text, in bytes.
 const TEXT_BYTES_MAX: usize = 200;
@@ -21,7 +21,7 @@ const TEXT_BYTES_MAX: usize = 200;
 const FULL_NUMBER_DIGITS_MIN: usize = 7;
 
 /// The search terms that a contact must match.
-pub(super) struct TextQuery {
+pub(crate) struct TextQuery {
     /// The words or word fragments that a contact must contain.
     terms: Vec<SearchTerm>,
     disposition: Option<String>,
@@ -70,7 +70,7 @@ fn drop_prefix(groups: &mut [String]) {
 
 /// Matches contacts against search terms, including notes and dispositions added after the contact
 /// closed.
-pub(super) struct TextMatcher<'a> {
+pub(crate) struct TextMatcher<'a> {
     query: TextQuery,
     records: &'a RecordStore,
     /// Records that may not be in a segment yet, by contact.
@@ -169,7 +169,7 @@ mod tests {
     use storage::testing::contact;
 
     use super::*;
-    use crate::api::reads::testing::store_of;
+    use crate::api::reads::service::testing::store_of;
 
     /// Returns the sequence numbers of the contacts that match `text` and `disposition`.
     fn matching(all: &[LoggedRecord], text: &str, disposition: Option<&str>) -> Vec<u64> {

@@ -21,7 +21,7 @@ use super::customers::CustomerLookup;
 /// assumed to be shared by a company.
 const OTHER_CONTACTS_MAX: usize = 100;
 
-pub(super) struct UnreachedFilter<'a> {
+pub(crate) struct UnreachedFilter<'a> {
     customers: CustomerLookup<'a>,
     /// The centre's state tables, which provide the telephone numbering plans.
     board: &'a Board,
@@ -160,13 +160,13 @@ mod tests {
     use acd::time::Millis;
     use proto::api::v1 as api;
     use proto::stored::v1 as stored;
-    use storage::testing::{contact, chunk_summary, declined_history, history_chunk};
+    use storage::testing::{chunk_summary, contact, declined_history, history_chunk};
 
     use super::*;
-    use crate::api::contact_history::HistoryReader;
-    use crate::api::reads::list_position::ListPositions;
-    use crate::api::reads::search::SearchPlan;
-    use crate::api::reads::testing::{board_for_country, store_of};
+    use crate::api::common::contact_history::HistoryReader;
+    use crate::api::reads::records::list_position::ListPositions;
+    use crate::api::reads::records::search::SearchPlan;
+    use crate::api::reads::service::testing::{board_for_country, store_of};
 
     #[test]
     fn customer_answered_under_any_name_is_reached() {

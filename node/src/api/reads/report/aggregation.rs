@@ -19,10 +19,10 @@ use acd::report::{
 };
 use acd::time::{LogTime, Millis};
 use hours::Zone;
+use storage::StorageError;
+use storage::records::{ErasedCustomers, LoggedRecord, RecordQuery, RecordStore, SearchKey};
 
 use super::DAY;
-use crate::storage::StorageError;
-use crate::storage::records::{ErasedCustomers, LoggedRecord, RecordQuery, RecordStore, SearchKey};
 
 /// Number of records read into memory at once. With 2,500 agents, one interval statistics record
 /// takes about 0.5 MB.

@@ -1,6 +1,7 @@
 //! Historical reports.
 
 mod aggregation;
+mod state_history;
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -19,18 +20,18 @@ use acd::time::{LogTime, Millis};
 use hours::{TimeOutOfRange, Zone, day_starts, daypart_starts, week_starts};
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
+use storage::records::{ErasedCustomers, LoggedRecord, RecordStore};
 use tonic::Status;
 
 use self::aggregation::{
     AggregationError, ComparisonPeriod, RepeatsQuery, ReportInputs, aggregate_with_comparison,
     days_later,
 };
-use super::state_history::current_state_record;
-use super::{PERMIT_TIMEOUT, ReadsService, Viewer, malformed};
-use crate::api::missing_records::unreadable_error;
-use crate::api::visibility::{VisibleScope, has_queue};
+use super::service::{PERMIT_TIMEOUT, ReadsService, Viewer, malformed};
+use crate::api::auth::visibility::{VisibleScope, has_queue};
+use crate::api::common::missing_records::unreadable_error;
 use crate::leader::time_zone;
-use crate::storage::records::{ErasedCustomers, LoggedRecord, RecordStore};
+use state_history::current_state_record;
 
 const DAY: Millis = Millis::days(1);
 const HALF_HOUR: Millis = Millis::minutes(30);

@@ -11,16 +11,16 @@ use acd::time::LogTime;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
-use tonic::Status;
 use storage::StorageError;
 use storage::records::{LoggedRecord, RecordStore, SearchKey};
+use tonic::Status;
 
-use super::pagination::{Page, PageRequest, read_page, refused};
-use super::{ReadsService, Viewer, malformed, not_found_status, page_rows};
+use crate::api::reads::service::pagination::{Page, PageRequest, read_page, refused};
+use crate::api::reads::service::{ReadsService, Viewer, malformed, not_found_status, page_rows};
 
 /// Returns an agent's current state as if it ended at `now`, or `None` if the agent is not logged
 /// in.
-pub(super) fn current_state_record(agent: &Agent, now: LogTime) -> Option<AgentRecord> {
+pub(crate) fn current_state_record(agent: &Agent, now: LogTime) -> Option<AgentRecord> {
     let StatePeriod { state, site, began: started, set_by, .. } = agent.stretch.as_deref()?.clone();
     Some(AgentRecord { agent: agent.id().clone(), site, state, began: started, ended: now, set_by })
 }
@@ -52,7 +52,7 @@ fn past_states(
 }
 
 impl<RT: AsyncRuntime> ReadsService<RT> {
-    pub(super) async fn agent_states(
+    pub(crate) async fn agent_states(
         &self,
         caller: &PrincipalId,
         request: api::ListAgentStatesRequest,
@@ -109,7 +109,7 @@ mod tests {
     use acd::record::AgentState;
 
     use super::*;
-    use crate::api::reads::testing::store_of;
+    use crate::api::reads::service::testing::store_of;
 
     /// Returns an agent state record that spans one hour and is logged at its end.
     fn hour_state(index: u64, agent_id: &str) -> LoggedRecord {

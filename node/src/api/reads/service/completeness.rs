@@ -97,7 +97,7 @@ fn unreported_since(centre: &Centre) -> Option<LogTime> {
 
 impl<RT: AsyncRuntime> ReadsService<RT> {
     /// Returns whether a disconnected ingress may still report hang-ups from before `end`.
-    pub(super) fn awaits_hang_ups_before(&self, end: LogTime) -> bool {
+    pub(crate) fn awaits_hang_ups_before(&self, end: LogTime) -> bool {
         unreported_since(self.node.state().view().centre()).is_some_and(|since| since < end)
     }
 

@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use acd::report::LATE_AFTER;
 use acd::time::LogTime;
-use tonic::Status;
 use storage::StorageError;
 use storage::records::{LoggedRecord, RecordQuery, RecordStore, SearchKey, cursor_at};
+use tonic::Status;
 
-use crate::api::missing_records::unreadable_error;
+use crate::api::common::missing_records::unreadable_error;
 
 /// Maximum number of pages of on-disk records scanned per response, since few records may match.
 const PAGES_MAX: usize = 10;
@@ -134,7 +134,7 @@ fn record_position(logged: &LoggedRecord) -> (u64, u32) {
 
 /// Returns a page of the contacts that count towards a report figure: first those recorded soon
 /// after the figure's period, then those recorded later.
-pub(super) fn drill_down_page<T>(
+pub(crate) fn drill_down_page<T>(
     records: &RecordStore,
     recent: &[Arc<LoggedRecord>],
     request: PageRequest,
@@ -165,7 +165,7 @@ pub(super) fn drill_down_page<T>(
 }
 
 /// Converts a storage error into a gRPC status.
-pub(super) fn refused(error: StorageError) -> Status {
+pub(crate) fn refused(error: StorageError) -> Status {
     match error {
         StorageError::BadCursor { .. } => Status::invalid_argument(error.to_string()),
         error => unreadable_error(&error),
@@ -195,7 +195,7 @@ mod tests {
     use storage::testing::contact;
 
     use super::*;
-    use crate::api::reads::testing::store_of;
+    use crate::api::reads::service::testing::store_of;
 
     /// Returns the log indexes of the records on all pages, in log order.
     fn read_all(

@@ -9,14 +9,14 @@ use acd::config::{NumberPlan, WholeSettings};
 use acd::ids::{PrincipalId, SiteId};
 use acd::text::Label;
 use acd::time::LogTime;
-use tempfile::TempDir;
 use storage::records::{LoggedRecord, MemoryIndex, RecordStore};
+use tempfile::TempDir;
 
 use crate::environment::RealDisk;
 
 /// Creates a store in a temporary directory, with `records` in a single file, or no file if
 /// `records` is empty.
-pub(super) fn store_of(records: &[LoggedRecord]) -> (TempDir, RecordStore) {
+pub(crate) fn store_of(records: &[LoggedRecord]) -> (TempDir, RecordStore) {
     let dir = tempfile::tempdir().unwrap();
     let disk = Arc::new(RealDisk::new(dir.path()));
     let store = RecordStore::open(disk, Box::new(MemoryIndex::default())).unwrap();
@@ -28,7 +28,7 @@ pub(super) fn store_of(records: &[LoggedRecord]) -> (TempDir, RecordStore) {
 
 /// Returns the state tables (`Board`) of a centre that uses the numbering plan of the given country
 /// code.
-pub(super) fn board_for_country(country: &str) -> Board {
+pub(crate) fn board_for_country(country: &str) -> Board {
     let mut centre = Centre::new();
     let olena = PrincipalId::new("olena").unwrap();
     let init = ClusterCommand::Init {

@@ -5,13 +5,12 @@ use acd::limits::INTERVAL;
 use acd::record::{AgentRecord, AgentState, ContactRecord};
 use acd::report::{RepeatCounters, Row};
 use acd::text::Attributes;
+use storage::records::{MemoryIndex, segment_file};
+use storage::testing::{contact, declined_history, history_chunk};
 
 use super::*;
-use crate::api::reads::testing::store_of;
+use crate::api::reads::service::testing::store_of;
 use crate::environment::RealDisk;
-use crate::storage::records::tests::contact;
-use crate::storage::records::tests::history_chunks::{declined_history, history_chunk};
-use crate::storage::records::{MemoryIndex, segment_file};
 
 /// Returns an agent state record for one minute in which the agent Anna was ready.
 fn ready_minute(number: u64) -> AgentRecord {

@@ -1,0 +1,85 @@
+//! Admission: whether a caller's certificate, key or session is still valid.
+
+use acd::Centre;
+use acd::identity::CertificateSubject;
+use acd::ssh_key::PublicKey;
+use acd::time::LogTime;
+
+use crate::identity::{CertificateInfo, utc_date};
+use crate::rpc::{Caller, CallerCredential};
+
+/// Checks whether a non-node caller is admitted and returns when its admission expires, if ever.
+///
+/// # Errors
+///
+/// Returns a human-readable reason if the caller is rejected.
+pub(crate) fn check_admission(
+    centre: &Centre,
+    caller: &Caller,
+    now: LogTime,
+) -> Result<Option<LogTime>, String> {
+    let Caller { principal, credential, .. } = caller;
+    match credential {
+        CallerCredential::Certificate(CertificateInfo { serial, signed_at }) => {
+            if centre.admits_signed(principal, *serial, *signed_at) {
+                return Ok(None);
+            }
+            let removed = |subject: &CertificateSubject| {
+                subject.unlisted.is_some() && subject.is_past(*signed_at)
+            };
+            Err(match centre.subject(principal).is_some_and(removed) {
+                true => format!(
+                    "certificate {serial:032x} of {principal} is invalid: a principal with this \
+                     name was removed; issue a new certificate with `quorumcall identity issue`"
+                ),
+                false => format!("certificate {serial:032x} of {principal} has been revoked"),
+            })
+        }
+        CallerCredential::Key(key) => match centre.owner_of(key, now) {
+            Some((owner, until)) if owner == principal => Ok(until),
+            _ => {
+                if let Some(why) = expired_key_message(centre, key, now) {
+                    return Err(why);
+                }
+                let kind = match (key.is_api_key(), key.is_session()) {
+                    (true, _) => "key",
+                    (_, true) => "session",
+                    _ => "SSH key",
+                };
+                Err(format!("the {kind} of {principal} has been revoked or has expired"))
+            }
+        },
+        CallerCredential::SshCertificate(from) if centre.admits_by_ssh(principal, *from) => {
+            Ok(None)
+        }
+        CallerCredential::SshCertificate(_) if centre.is_revoked(principal) => {
+            Err(format!("access for {principal} has been revoked"))
+        }
+        CallerCredential::SshCertificate(_) => Err(format!(
+            "the SSH certificate of {principal} was issued before that principal was revoked or \
+             removed"
+        )),
+        CallerCredential::Unrecorded { verified, session } => match centre.owner_of(session, now) {
+            Some((owner, until)) if owner == principal => Ok(until),
+            _ => check_admission(
+                centre,
+                &Caller::new(principal.clone(), CallerCredential::clone(verified)),
+                now,
+            ),
+        },
+    }
+}
+
+/// Returns the rejection message for an API key or SSH key that has expired.
+pub(crate) fn expired_key_message(
+    centre: &Centre,
+    key: &PublicKey,
+    now: LogTime,
+) -> Option<String> {
+    let listed = centre.ssh_keys().find(key).filter(|listed| !listed.is_good(now))?;
+    let date = utc_date(listed.expires?);
+    Some(match key.is_api_key() {
+        true => acd::alarm::api_key_expired(&listed.principal, date),
+        false => acd::alarm::ssh_key_expired(&listed.principal, date),
+    })
+}

@@ -1,0 +1,9 @@
+//! Services that submit commands.
+
+pub(crate) mod administration;
+pub(crate) mod backups;
+pub(crate) mod contacts;
+pub(crate) mod erasure;
+pub(crate) mod islands;
+pub(crate) mod monitoring;
+pub(crate) mod work;

@@ -1,0 +1,19 @@
+//! The core services on which a feature builds its own.
+
+use std::sync::Arc;
+
+use openraft_rt::AsyncRuntime;
+
+use super::commands::administration::AdministrationService;
+use super::reads::ReadsService;
+use crate::node::Node;
+use crate::sessions::Sessions;
+
+pub(super) struct ServiceContext<RT: AsyncRuntime> {
+    pub node: Node<RT>,
+    pub sessions: Sessions<RT>,
+    /// Reads the state within the caller's scope, with [`ReadsService::read_state`].
+    pub reads: ReadsService<RT>,
+    /// Submits audited commands, with [`AdministrationService::administer`].
+    pub administration: Arc<AdministrationService<RT>>,
+}

@@ -1,0 +1,5 @@
+//! Services that stream events and serve past events and dashboard snapshots.
+
+pub(crate) mod dashboard_history;
+pub(crate) mod history;
+pub(crate) mod watches;

@@ -1,0 +1,14 @@
+//! Queries of the current state.
+
+pub(crate) mod agents;
+pub(crate) mod cluster;
+pub(crate) mod configuration;
+pub(crate) mod contacts;
+pub(crate) mod drills;
+pub(crate) mod impact;
+pub(crate) mod links;
+pub(crate) mod outcome;
+pub(crate) mod preview;
+pub(crate) mod queues;
+pub(crate) mod wait_explanation;
+pub(crate) mod webhooks;

@@ -1,0 +1,14 @@
+//! The subcommands of `quorumcall node`, and their helpers.
+
+pub(super) mod bootstrap;
+pub(super) mod check;
+pub(super) mod erased_list;
+mod hangup;
+pub(super) mod init;
+pub(super) mod issue;
+pub(super) mod join;
+pub(super) mod owner;
+mod progress;
+pub(super) mod recover;
+pub(super) mod restore;
+pub(super) mod run;
