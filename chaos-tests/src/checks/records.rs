@@ -9,7 +9,7 @@ use acd::codec::{decode_record, encode_record};
 use acd::event::{AgentEvent, ContactEvent, Event};
 use acd::record::{Amended, Amendment, Record};
 use acd::time::LogTime;
-use node::storage::records::LoggedRecord;
+use storage::records::LoggedRecord;
 
 use super::erasures::Erasures;
 use super::{Findings, Verdict, ledger};

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use acd::codec::decode_entry;
 use acd::time::LogTime;
 use node::raft::{Member, Payload};
-use node::storage::SnapshotStore;
+use storage::SnapshotStore;
 
 use crate::sim::{Host, SimDisk, SimIslands, SimKeeper, SimLog, World};
 

@@ -35,8 +35,8 @@ use acd::ids::{AgentId, ContactId, OfferToken};
 use acd::rejection::Rejection;
 use acd::reply::Reply;
 use acd::time::LogTime;
-use node::storage::records::LoggedRecord;
 use node::submit;
+use storage::records::LoggedRecord;
 
 pub use log::{AgreedLog, Conflict, InitialState};
 pub use members::{Membership, MembershipHistory};

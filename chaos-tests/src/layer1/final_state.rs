@@ -1,6 +1,6 @@
 //! Collects the final state of the nodes for the checks.
 
-use node::storage::records::{ErasedCustomers, UnrecordedContacts};
+use storage::records::{ErasedCustomers, UnrecordedContacts};
 
 use crate::cluster::Cluster;
 use crate::history::{FinalNode, FinalRecords, contacts_of};

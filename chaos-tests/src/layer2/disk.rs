@@ -14,10 +14,10 @@ use acd::codec::{decode_entry, decode_submission, event_from_stored, event_to_st
 use acd::event::Event;
 use node::environment::RealDisk;
 use node::raft::Payload;
-use node::storage::records::{MemoryIndex, RecordStore};
-use node::storage::{FileLog, LogSettings};
 use openraft::storage::{RaftLogReader, RaftLogStorage};
 use openraft_rt_tokio::TokioRuntime;
+use storage::records::{MemoryIndex, RecordStore};
+use storage::{FileLog, LogSettings};
 
 use super::RunError;
 use crate::history::{AppliedEntry, FinalRecords, ReplicaAction, ReplicaRun};

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use node::founding::IDENTITY_FILE;
+use node::bootstrap::IDENTITY_FILE;
 use node::identity::{Credentials, Identity, NewKey};
 use node::joining::{JOINED_FILE, JoinError, JoinedRecord, PendingJoin, Token, request_join};
 use openraft_rt::AsyncRuntime;

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
 use node::replica::Observer;
-use node::storage::StorageError;
-use node::storage::records::{MemoryIndex, RecordStore};
 use node::{IslandDir, IslandDirs};
+use storage::StorageError;
+use storage::records::{MemoryIndex, RecordStore};
 
 use super::{Host, SimDisk, SimLog, World, lock};
 

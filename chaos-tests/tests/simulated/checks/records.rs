@@ -8,8 +8,8 @@ use acd::text::Attributes;
 use acd::time::LogTime;
 use chaos_tests::checks::{Invariant, Verdict};
 use chaos_tests::history::{FinalNode, FinalRecords, History, ReplicaAction};
-use node::storage::records::LoggedRecord;
 use proto::erased::hashed;
+use storage::records::LoggedRecord;
 
 use super::{BOTH_REPLICAS, served_call_history};
 use crate::history_builder::{
