@@ -9,7 +9,7 @@ use std::{env, fs};
 use flate2::Compression;
 use flate2::write::GzEncoder;
 
-const PAGES: &str = "pages";
+const PAGES: &str = "../../web";
 /// File extensions of the web app's assets. Other files, such as editor backups, are left out of
 /// the build.
 const ASSET_EXTENSIONS: [&str; 4] = ["css", "html", "js", "svg"];
@@ -39,7 +39,7 @@ fn main() {
         }
     }
     for language in ["uk", "ru"] {
-        let texts = format!("../crates/i18n/texts/{language}/pages.ftl");
+        let texts = format!("../i18n/texts/{language}/pages.ftl");
         files.insert(format!("{language}.ftl"), read(Path::new(&texts)));
     }
     let into = PathBuf::from(env::var_os("OUT_DIR").expect("Cargo sets OUT_DIR"));
@@ -55,7 +55,7 @@ fn main() {
             .expect("OUT_DIR is writable");
         list += &format!("({:?}, include_bytes!({path:?})),\n", url_path(name));
     }
-    // Included by `src/http/pages.rs`.
+    // Included by `src/browser/static_files.rs`.
     fs::write(into.join("files.rs"), format!("&[{list}]")).expect("OUT_DIR is writable");
 }
 

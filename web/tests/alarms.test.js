@@ -4,7 +4,7 @@ import './browser.js'
 
 globalThis.navigator ??= {languages: ['en']}
 globalThis.document = {documentElement: {}, querySelectorAll: () => []}
-const {adviceOn, lineOf} = await import('../../pages/alarms.js')
+const {adviceOn, lineOf} = await import('../alarms.js')
 
 const lost = {
   id: 'site-lost:lviv',

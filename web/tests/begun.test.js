@@ -14,7 +14,7 @@ Object.assign(location, {pathname: '/wall', reload: () => (loaded += 1)})
 
 test('a wallboard whose script does not begin is loaded again as soon as its gateway answers', async () => {
   mock.timers.enable({apis: ['setInterval']})
-  await import('../../pages/begun.js')
+  await import('../begun.js')
   const minute = async () => {
     mock.timers.tick(60_000)
     await settle()

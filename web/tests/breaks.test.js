@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import {test} from 'node:test'
-import {timeOfBreaks} from '../../pages/breaks.js'
+import {timeOfBreaks} from '../breaks.js'
 
 test('only breaks that agents chose count as breaks', () => {
   const reasons = [{id: 'lunch', name: 'Lunch'}, {id: 'training', name: 'Training', is_work: true}]

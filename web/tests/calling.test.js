@@ -39,8 +39,8 @@ globalThis.fetch = async url => {
   const found = queues.filter(({id}) => id.includes(filter)).slice(0, 100)
   return {ok: true, json: async () => ({queues: found, colleagues: []})}
 }
-const {callSomebody, isToCall} = await import('../../pages/calling.js')
-const {numberIn} = await import('../../pages/targets.js')
+const {callSomebody, isToCall} = await import('../calling.js')
+const {numberIn} = await import('../targets.js')
 
 /** Opens the form, and closes it again. */
 async function look() {

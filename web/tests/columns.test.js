@@ -4,8 +4,8 @@ import './browser.js'
 
 globalThis.navigator ??= {languages: ['en']}
 globalThis.document = {documentElement: {}, querySelectorAll: () => []}
-const {OF_CONTACTS, OF_REPEATS, rowOf, sum} = await import('../../pages/columns.js')
-const {write} = await import('../../pages/figures.js')
+const {OF_CONTACTS, OF_REPEATS, rowOf, sum} = await import('../columns.js')
+const {write} = await import('../figures.js')
 
 /** What the gateway says of a queue. */
 const counted = (offered, answered, repeats) => ({

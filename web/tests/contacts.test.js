@@ -6,7 +6,7 @@ kept.set('quorumcall.language', 'en')
 Object.defineProperty(globalThis, 'navigator', {value: {languages: []}})
 const element = () => ({addEventListener() {}})
 globalThis.document = {documentElement: {}, querySelectorAll: () => [], getElementById: element, addEventListener() {}}
-const {contacts, live, noted} = await import('../../pages/contacts.js')
+const {contacts, live, noted} = await import('../contacts.js')
 
 /** A list whose first page is here, and a gateway that has so many others of this size. */
 function list(pages, size) {

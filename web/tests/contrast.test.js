@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import {readFileSync} from 'node:fs'
 import {test} from 'node:test'
 
-const look = readFileSync(new URL('../../pages/look.css', import.meta.url), 'utf8')
+const look = readFileSync(new URL('../look.css', import.meta.url), 'utf8')
 /** The colours of the light and of the dark look, by their names. */
 const looks = [...look.matchAll(/:root\{([^}]*)\}/g)].map(([, rules]) =>
   Object.fromEntries([...rules.matchAll(/--(\w+):(#\w+)/g)].map(([, name, colour]) => [name, colour])),

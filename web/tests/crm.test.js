@@ -28,7 +28,7 @@ globalThis.document = {
   addEventListener: () => {},
   createElement: () => ({dataset: {}, append: () => {}, contentWindow: {open}}),
 }
-const {expectCustomers, openCustomer, showCustomer} = await import('../../pages/crm.js')
+const {expectCustomers, openCustomer, showCustomer} = await import('../crm.js')
 
 /** The place of a contact on the page, with the link to its customer and the box beside that. */
 function arrive() {

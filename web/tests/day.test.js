@@ -19,7 +19,7 @@ const element = () => {
   }
 }
 globalThis.document = {documentElement: {}, querySelectorAll: () => [], createElement: element}
-const {followDay, showDay} = await import('../../pages/day.js')
+const {followDay, showDay} = await import('../day.js')
 
 test('an agent sees that the numbers of the day may be too small', async () => {
   globalThis.setInterval = () => {}

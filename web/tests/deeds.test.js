@@ -5,7 +5,7 @@ import {kept} from './browser.js'
 kept.set('quorumcall.language', 'en')
 Object.defineProperty(globalThis, 'navigator', {value: {languages: []}})
 globalThis.document = {documentElement: {}, querySelectorAll: () => [], addEventListener: () => {}}
-const {deeds} = await import('../../pages/deeds.js')
+const {deeds} = await import('../deeds.js')
 
 test('a customer was helped only if the agent says so, whatever the result is', async () => {
   const acts = []

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import {beforeEach, mock, test} from 'node:test'
 import {happens, kept} from './browser.js'
-import {listen} from '../../pages/events.js'
-import {learn} from '../../pages/link.js'
+import {listen} from '../events.js'
+import {learn} from '../link.js'
 
 const [KYIV, LVIV, DNIPRO] = ['https://kyiv.example', 'https://lviv.example', 'https://dnipro.example']
 const TICK_MS = 250

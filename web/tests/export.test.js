@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import {test} from 'node:test'
-import {csv, mail} from '../../pages/export.js'
+import {csv, mail} from '../export.js'
 
 test('a spreadsheet reads times, numbers and texts as they are meant', () => {
   const rows = [['Waited', 'Talked'], ['0:41', '1:02:05'], ['1,234', '24/12/2026, 10:42'], ['+380441234567', 'says "=1+1"; -2']]

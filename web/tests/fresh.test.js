@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict'
 import {mock, test} from 'node:test'
 import {kept} from './browser.js'
-import {gateways, learn} from '../../pages/link.js'
+import {gateways, learn} from '../link.js'
 
 const [KYIV, LVIV, DNIPRO] = ['https://kyiv.example', 'https://lviv.example', 'https://dnipro.example']
 const START = Date.parse('2026-12-21T18:30:00Z')
 
 let now = 0
 mock.method(performance, 'now', () => now)
-const {answered, isOld, time} = await import('../../pages/fresh.js')
+const {answered, isOld, time} = await import('../fresh.js')
 
 /** Reads every 2 s for some time, from cities whose time goes on, or stands still. */
 function read(seconds, timeOf) {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import {test} from 'node:test'
 import './browser.js'
-import {name, useKeys} from '../../pages/keys.js'
+import {name, useKeys} from '../keys.js'
 
 test('a key is the same in each layout', () => {
   assert.equal(name({key: 'h', code: 'KeyH'}), 'H')

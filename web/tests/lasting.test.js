@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import {test} from 'node:test'
 
 process.env.TZ = 'America/New_York'
-const {inCentre, lasts} = await import('../../pages/lasting.js')
+const {inCentre, lasts} = await import('../lasting.js')
 
 const KYIV = 'Europe/Kyiv'
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import {beforeEach, mock, test} from 'node:test'
 import {kept, settle} from './browser.js'
-import {Refusal, ask, askAlone, insist, isPutOff, learn, placeOf} from '../../pages/link.js'
+import {Refusal, ask, askAlone, insist, isPutOff, learn, placeOf} from '../link.js'
 
 const [KYIV, LVIV] = ['https://kyiv.example', 'https://lviv.example']
 const SIGN_IN = '/seat/sign-in'

@@ -15,7 +15,7 @@ globalThis.fetch = async url => {
   const contact = url.split('/').at(-1)
   return {ok: true, json: async () => ({contact, ...there[contact]})}
 }
-const {calls} = await import('../../pages/listen.js')
+const {calls} = await import('../listen.js')
 
 test('a call can be heard whatever else its agent does, and nothing else can', async () => {
   const contacts = Object.keys(there).map(contact => ({contact, queue: 'billing', state: 'connected'}))

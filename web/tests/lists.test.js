@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import {test} from 'node:test'
 import './browser.js'
-import {distinct} from '../../pages/lists.js'
+import {distinct} from '../lists.js'
 
 test('only what shares its name with another one has its id beside it', () => {
   const queues = [

@@ -5,9 +5,9 @@ import {kept} from './browser.js'
 kept.set('quorumcall.language', 'en')
 Object.defineProperty(globalThis, 'navigator', {value: {languages: []}})
 globalThis.document = {documentElement: {}, querySelectorAll: () => []}
-const {Refusal} = await import('../../pages/link.js')
-const {choices, plan, wanted} = await import('../../pages/move.js')
-const {hasAgent} = await import('../../pages/part.js')
+const {Refusal} = await import('../link.js')
+const {choices, plan, wanted} = await import('../move.js')
+const {hasAgent} = await import('../part.js')
 
 test('an agent stays in the queues that the supervisor does not see', () => {
   const moved = {queues: {billing: 1, support: 2}, home_site: 'kyiv', until: ''}

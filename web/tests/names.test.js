@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import {beforeEach, mock, test} from 'node:test'
 import {settle} from './browser.js'
-import {called, namesOf} from '../../pages/names.js'
+import {called, namesOf} from '../names.js'
 
 let now = 0
 mock.method(performance, 'now', () => now)

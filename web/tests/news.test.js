@@ -4,7 +4,7 @@ import './browser.js'
 
 globalThis.navigator ??= {languages: ['en']}
 globalThis.document = {documentElement: {}, querySelectorAll: () => []}
-const {news} = await import('../../pages/news.js')
+const {news} = await import('../news.js')
 
 const kyiv = {site: 'kyiv', name: 'Kyiv', state: 'active', lost_since: null}
 const billing = {

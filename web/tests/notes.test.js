@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import {beforeEach, mock, test} from 'node:test'
 import {kept, settle} from './browser.js'
-import {forgetOthers, keepFor, recall, remember} from '../../pages/kept.js'
-import {Refusal} from '../../pages/link.js'
-import {Notes, fit, isWhole, sendRest} from '../../pages/notes.js'
+import {forgetOthers, keepFor, recall, remember} from '../kept.js'
+import {Refusal} from '../link.js'
+import {Notes, fit, isWhole, sendRest} from '../notes.js'
 
 const contact = {contact: 'call 1', token: 7}
 

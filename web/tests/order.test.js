@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import {test} from 'node:test'
-import {amount, inOrder, offerOrder} from '../../pages/order.js'
+import {amount, inOrder, offerOrder} from '../order.js'
 
 globalThis.document = {}
 

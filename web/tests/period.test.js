@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import {test} from 'node:test'
 
 process.env.TZ = 'Europe/Kyiv'
-const {dayOf, daysNamed, earlier, later, presentDay} = await import('../../pages/period.js')
+const {dayOf, daysNamed, earlier, later, presentDay} = await import('../period.js')
 
 test('a day is that of the centre, wherever somebody looks from', () => {
   assert.equal(dayOf(Date.parse('2026-12-20T22:00:00Z'), 'Europe/Kyiv'), '2026-12-21')

@@ -7,12 +7,12 @@ import {kept} from './browser.js'
 kept.set('quorumcall.language', 'en')
 Object.defineProperty(globalThis, 'navigator', {value: {languages: []}})
 globalThis.document = {documentElement: {}, querySelectorAll: () => [], getElementById: () => null}
-const {plan: planClosing} = await import('../../pages/closing.js')
-const {plan: planWaiting} = await import('../../pages/waiting.js')
-const {plan: planState} = await import('../../pages/steer.js')
-const {sentences, when} = await import('../../pages/words.js')
+const {plan: planClosing} = await import('../closing.js')
+const {plan: planWaiting} = await import('../waiting.js')
+const {plan: planState} = await import('../steer.js')
+const {sentences, when} = await import('../words.js')
 
-const plans = JSON.parse(readFileSync(new URL('../../../crates/test-support/plans.json', import.meta.url), 'utf8'))
+const plans = JSON.parse(readFileSync(new URL('../../crates/test-support/plans.json', import.meta.url), 'utf8'))
 const FOR_MS = 7_200_000
 const names = new Map([['billing', 'billing'], ['general', 'general'], ['sales', 'sales']])
 

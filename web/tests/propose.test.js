@@ -14,9 +14,9 @@ globalThis.fetch = async (_, {headers}) => {
   keys.push(headers['Idempotency-Key'])
   return {ok: true, json: async () => ({done: true})}
 }
-const {Refusal} = await import('../../pages/link.js')
-const {changer, done, whyRefused} = await import('../../pages/propose.js')
-const {answered} = await import('../../pages/fresh.js')
+const {Refusal} = await import('../link.js')
+const {changer, done, whyRefused} = await import('../propose.js')
+const {answered} = await import('../fresh.js')
 
 test('a change counts for 5 s after the button was pressed, by the clock of the contact centre', async () => {
   await changer()('/v1/queues/sales/close', {})

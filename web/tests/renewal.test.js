@@ -21,7 +21,7 @@ globalThis.fetch = async url => {
   return {ok: status === 200, status, json: async () => ({code: 'x', detail: ''}), headers: new Map()}
 }
 
-const {stay} = await import('../../pages/renewal.js')
+const {stay} = await import('../renewal.js')
 let now = 0
 mock.method(performance, 'now', () => now)
 

@@ -5,7 +5,7 @@ import {kept} from './browser.js'
 kept.set('quorumcall.language', 'en')
 Object.defineProperty(globalThis, 'navigator', {value: {languages: []}})
 globalThis.document = {documentElement: {}, querySelectorAll: () => []}
-const {agentName, everyAgent, grouped, knowAgents} = await import('../../pages/roster.js')
+const {agentName, everyAgent, grouped, knowAgents} = await import('../roster.js')
 
 test('agents have their names in lists of contacts, also after somebody has looked for one of them', async () => {
   const all = [{agent: 'anna', name: 'Anna'}, {agent: 'ihor', name: 'Ihor'}]

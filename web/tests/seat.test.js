@@ -49,8 +49,8 @@ globalThis.fetch = async (url, {body, signal}) => {
 }
 const refusal = code => ({ok: false, status: 409, json: async () => ({code, detail: ''}), headers: new Map()})
 
-const {act, beAtWork, sit} = await import('../../pages/seat.js')
-const {dismiss, forgetOthers, missed} = await import('../../pages/kept.js')
+const {act, beAtWork, sit} = await import('../seat.js')
+const {dismiss, forgetOthers, missed} = await import('../kept.js')
 const state = {presence: {state: 'ready'}, pending: null, closed_media: [], contacts: []}
 let shown
 

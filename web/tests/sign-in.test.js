@@ -14,7 +14,7 @@ const body = {...element(), classList: {add: () => {}}}
 globalThis.document = {body, documentElement: {}, querySelectorAll: () => [], createElement: element}
 let asked = 0
 globalThis.fetch = async () => (asked += 1)
-const {person} = await import('../../pages/sign-in.js')
+const {person} = await import('../sign-in.js')
 
 test('a browser that is too old is told so, and no city is blamed', () => {
   AbortSignal.any = undefined

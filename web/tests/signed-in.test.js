@@ -12,7 +12,7 @@ globalThis.fetch = async () => {
   if (!answer) throw new TypeError('no line')
   return {ok: answer.status === 200, status: answer.status, json: async () => answer, headers: new Map()}
 }
-const {endsSoon, leave, watch} = await import('../../pages/signed-in.js')
+const {endsSoon, leave, watch} = await import('../signed-in.js')
 
 test('a page goes when its person is signed out, or somebody else is signed in', async () => {
   watch('olena')

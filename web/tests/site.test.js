@@ -6,8 +6,8 @@ globalThis.navigator ??= {languages: ['en']}
 globalThis.document = {documentElement: {}, querySelectorAll: () => []}
 const sites = {kyiv: 'Kyiv', lviv: 'Lviv'}
 globalThis.fetch = async () => ({ok: true, json: async () => ({agents: {}, queues: {}, sites})})
-const {namesOf} = await import('../../pages/names.js')
-const {newsOfHome, showSite} = await import('../../pages/site.js')
+const {namesOf} = await import('../names.js')
+const {newsOfHome, showSite} = await import('../site.js')
 
 test('agents are told when their city serves its callers alone, and when it is down', async () => {
   await namesOf('sites', ['kyiv', 'lviv'])

@@ -13,7 +13,7 @@ globalThis.document = {
   querySelectorAll: () => [],
   getElementById: id => (elements[id] ??= {textContent: '', children: []}),
 }
-const {showStanding} = await import('../../pages/standing.js')
+const {showStanding} = await import('../standing.js')
 
 test('nobody is offered what only works while they are at work', () => {
   const all = ['ready', 'break', 'closed', 'phone', 'leave']

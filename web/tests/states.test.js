@@ -5,7 +5,7 @@ import {kept} from './browser.js'
 kept.set('quorumcall.language', 'en')
 Object.defineProperty(globalThis, 'navigator', {value: {languages: []}})
 globalThis.document = {documentElement: {}, querySelectorAll: () => [], getElementById: () => null}
-const {linesOf} = await import('../../pages/states.js')
+const {linesOf} = await import('../states.js')
 
 /** What the gateway says of a state. */
 const state = (state, reason, counted_ms) => {

@@ -5,8 +5,8 @@ import {kept} from './browser.js'
 kept.set('quorumcall.language', 'en')
 Object.defineProperty(globalThis, 'navigator', {value: {languages: []}})
 globalThis.document = {documentElement: {}, querySelectorAll: () => []}
-const {choices, wanted} = await import('../../pages/move.js')
-const {hasAgent, hasContact, hasQueue, hasSite, leads} = await import('../../pages/part.js')
+const {choices, wanted} = await import('../move.js')
+const {hasAgent, hasContact, hasQueue, hasSite, leads} = await import('../part.js')
 
 const {parts, agents, queues, sites} = JSON.parse(await text(process.stdin))
 

@@ -6,7 +6,7 @@ const on = {}
 const store = new Map()
 globalThis.addEventListener = (name, take) => (on[name] = take)
 globalThis.caches = {open: async () => ({match: async path => store.get(path), put: async (path, answer) => store.set(path, answer)})}
-await import('../../pages/sw.js')
+await import('../sw.js')
 
 const answerOf = (text, ok = true) => {
   const headers = new Map([['etag', text]])

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import {readFileSync} from 'node:fs'
 import {test} from 'node:test'
-import {fill, id, read} from '../../pages/fluent.js'
+import {fill, id, read} from '../fluent.js'
 
-const texts = language => readFileSync(new URL(`../../../crates/i18n/texts/${language}/pages.ftl`, import.meta.url), 'utf8')
+const texts = language => readFileSync(new URL(`../../crates/i18n/texts/${language}/pages.ftl`, import.meta.url), 'utf8')
 
 test('an id is the English text with hyphens, as the crate makes it', () => {
   assert.equal(id('{count} agents wait: call them!'), 'count-agents-wait-call-them')

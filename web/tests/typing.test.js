@@ -11,7 +11,7 @@ const notes = {checkVisibility: () => true, focus: () => (focused = notes), clos
 const button = {checkVisibility: () => true, closest: () => null}
 let fields
 globalThis.document = {querySelector: () => null, querySelectorAll: () => fields}
-const {guardTyping} = await import('../../pages/typing.js')
+const {guardTyping} = await import('../typing.js')
 guardTyping()
 
 /** Presses a key, and tells whether it does what it does by itself. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import {mock, test} from 'node:test'
 import './browser.js'
-import {isReplaced} from '../../pages/version.js'
+import {isReplaced} from '../version.js'
 
 test('a page is replaced when one of its files has another version, not when its gateway is gone', async () => {
   const loaded = ['/pages/wall.js', '/pages/text.js', '/v1/queues'].map(path => ({name: `https://kyiv.example${path}`}))

@@ -5,7 +5,7 @@ import {kept} from './browser.js'
 kept.set('quorumcall.language', 'en')
 Object.defineProperty(globalThis, 'navigator', {value: {languages: []}})
 globalThis.document = {documentElement: {}, querySelectorAll: () => []}
-const {othersFor} = await import('../../pages/waiting.js')
+const {othersFor} = await import('../waiting.js')
 
 test('whoever was called back may wait on the line where nobody is called back', () => {
   const queues = [

@@ -26,10 +26,10 @@ globalThis.fetch = async () => {
   if (!isThere) throw new TypeError('no line')
   return {ok: true, headers: new Headers({etag: '"1"'}), arrayBuffer: async () => {}, json: async () => ({queues: {}})}
 }
-const {answered, failed, getSeldom, isMissing, isOld, time} = await import('../../pages/fresh.js')
-const {Refusal} = await import('../../pages/link.js')
-const {isReplaced} = await import('../../pages/version.js')
-const {warn} = await import('../../pages/warning.js')
+const {answered, failed, getSeldom, isMissing, isOld, time} = await import('../fresh.js')
+const {Refusal} = await import('../link.js')
+const {isReplaced} = await import('../version.js')
+const {warn} = await import('../warning.js')
 
 /** Reads every 2 s for some time. */
 function read(seconds) {

@@ -4,7 +4,7 @@ import './browser.js'
 
 globalThis.navigator ??= {languages: ['en']}
 globalThis.document = {documentElement: {}, querySelectorAll: () => []}
-const {beside, customer, missing, whyYou} = await import('../../pages/words.js')
+const {beside, customer, missing, whyYou} = await import('../words.js')
 
 test('a list of closed contacts says what it does not have', () => {
   assert.equal(missing({incomplete: false, deleted_before: null}), '')

@@ -7,10 +7,9 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use acd::alarm::CERTIFICATE_LEFT_MIN;
 use client::{Client, Identity};
+use http_api::TlsFiles;
 use tokio::signal::unix::Signal;
 use tokio::time::{Instant, sleep};
-
-use crate::http::TlsFiles;
 
 /// The initial backoff delay for reporting certificate expiry and for retrying a renewal. The delay
 /// doubles each time, and a certificate reload resets it.
@@ -83,7 +82,7 @@ impl CertificateUpkeep {
     /// Reloads the client identity and the outbound trust store. The HTTPS server needs no reload:
     /// it checks its files at each connection.
     fn reload(&self) {
-        crate::outbound::reload_trust_store();
+        upstream::outbound::reload_trust_store();
         match self.identity.reload(&self.identity_file) {
             Ok(()) => tracing::info!("certificates reloaded"),
             Err(error) => tracing::error!(

@@ -1,6 +1,8 @@
 //! Fatal gateway errors.
 
 use client::{CertificateExpired, ClientError, IdentityError};
+use http_api::StartError;
+use telephony::ConnectorError;
 
 /// An error that stops the gateway.
 #[derive(Debug, thiserror::Error)]
@@ -52,4 +54,23 @@ pub enum GatewayError {
     /// Another connector has taken over the ARI application on this gateway's Asterisk PBX.
     #[error("another connector has taken over this Asterisk's ARI application")]
     Replaced,
+}
+
+impl From<ConnectorError> for GatewayError {
+    fn from(error: ConnectorError) -> Self {
+        match error {
+            ConnectorError::Cluster(error) => Self::Cluster { error },
+            ConnectorError::LoginRejected { why } => Self::LoginRejected { why },
+            ConnectorError::Replaced => Self::Replaced,
+        }
+    }
+}
+
+impl From<StartError> for GatewayError {
+    fn from(error: StartError) -> Self {
+        match error {
+            StartError::Cluster(error) => Self::Cluster { error },
+            error => Self::Http { why: error.to_string() },
+        }
+    }
 }

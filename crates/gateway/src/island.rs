@@ -3,8 +3,7 @@
 //! A single task polls the nodes and decides for calls, agents and the web app together. Otherwise
 //! the cluster and the island could ring the same phone for two callers.
 
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use client::islands::{Decision, Placement, PlacementTracker, PollHistory, Side, decide};
@@ -12,9 +11,10 @@ use client::{Client, ClientError, Identity};
 use proto::api::v1::island_status::State;
 use tokio::sync::watch;
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, timeout};
+use upstream::discovery::{CALL_TIMEOUT, ClusterView, query_cluster};
+use upstream::side::SharedSide;
 
 use crate::error::GatewayError;
-use crate::nodes::{CALL_TIMEOUT, ClusterView, NodeAddress, query_cluster};
 
 /// The interval at which the gateway polls the nodes to decide whether to enter or leave island
 /// mode. Also the timeout of each poll.
@@ -22,43 +22,6 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// The interval at which a starting gateway polls the nodes to find out whether its site is in
 /// island mode.
 const STARTUP_POLL_INTERVAL: Duration = Duration::from_millis(100);
-
-/// Shared state that records whether the gateway is using the cluster or is in island mode. In
-/// island mode, a partitioned site serves its callers locally. All of the gateway's services follow
-/// this state.
-#[derive(Clone, Debug)]
-pub(crate) struct SharedSide {
-    pub current: watch::Receiver<Side>,
-    /// The cluster nodes that agent sessions and event streams should currently prefer. Empty in
-    /// island mode.
-    pub placement: watch::Receiver<Placement>,
-    /// When the cluster last executed a command from any of this gateway's services.
-    last_executed: Arc<Mutex<Option<Instant>>>,
-    is_switching: Arc<AtomicBool>,
-}
-
-impl SharedSide {
-    /// Returns whether the gateway is switching between the cluster and an island, and so cannot
-    /// serve callers for the moment.
-    pub fn is_switching(&self) -> bool {
-        self.is_switching.load(Ordering::Relaxed)
-    }
-
-    /// Records the current time as the last time that the cluster executed a command from this
-    /// gateway. Does nothing in island mode.
-    pub fn record_executed(&self) {
-        if *self.current.borrow() == Side::Cluster {
-            // Poisoning is harmless: the value is replaced as a whole.
-            *self.last_executed.lock().unwrap_or_else(PoisonError::into_inner) =
-                Some(Instant::now());
-        }
-    }
-
-    fn last_executed_ms(&self) -> Option<u64> {
-        let last = *self.last_executed.lock().unwrap_or_else(PoisonError::into_inner);
-        last.map(|at| at.elapsed().as_millis() as u64)
-    }
-}
 
 /// Polls the nodes and switches the gateway between the cluster and an island.
 pub(crate) struct IslandMonitor {
@@ -90,13 +53,11 @@ impl IslandMonitor {
         let client = client.map_err(|error| GatewayError::Cluster { error })?;
         let (side, current) = watch::channel(Side::default());
         let (placement, tracker) = (watch::Sender::default(), PlacementTracker::default());
-        let (last_executed, is_switching) = (Arc::default(), Arc::default());
-        let sides =
-            SharedSide { current, placement: placement.subscribe(), last_executed, is_switching };
+        let sides = SharedSide::new(current, placement.subscribe());
         let polls = PollHistory::new(identity.principal.as_str(), site, has_asterisk);
         let since = Instant::now();
         let (site, has_site_nodes, shared) = (site.to_owned(), false, sides.clone());
-        let mut lookout = Self {
+        let mut monitor = Self {
             identity,
             client,
             site,
@@ -108,15 +69,15 @@ impl IslandMonitor {
             placement,
             sides: shared,
         };
-        lookout.poll_once().await;
+        monitor.poll_once().await;
         // Failed polls never complete, hence the deadline.
-        while !lookout.polls.are_complete(lookout.client.nodes().count())
-            && lookout.since.elapsed() < CALL_TIMEOUT
+        while !monitor.polls.are_complete(monitor.client.nodes().count())
+            && monitor.since.elapsed() < CALL_TIMEOUT
         {
             sleep(STARTUP_POLL_INTERVAL).await;
-            lookout.poll_once().await;
+            monitor.poll_once().await;
         }
-        Ok((lookout, sides))
+        Ok((monitor, sides))
     }
 
     /// Polls the nodes once per second, and switches between the cluster and an island as needed.
@@ -194,7 +155,7 @@ impl IslandMonitor {
         let decision = decide(&seen, &side);
         // An island that is ending accepts no more commands, and is not fully merged yet.
         let is_between = seen.awaits_island() || matches!(decision, Decision::End(..));
-        self.sides.is_switching.store(is_between, Ordering::Relaxed);
+        self.sides.set_switching(is_between);
         let island = |epoch, address| Side::Island { epoch, site: self.site.clone(), address };
         Ok(match decision {
             Decision::Stay => side,
@@ -210,20 +171,5 @@ impl IslandMonitor {
                 if ended.state() == State::GivenBack { Side::Cluster } else { side }
             }
         })
-    }
-}
-
-/// Returns the identity and node addresses for connecting to `side` (the cluster or an island).
-/// `nodes` are the cluster's nodes.
-pub(crate) fn connection_params(
-    side: &Side,
-    identity: &Arc<Identity>,
-    nodes: &[NodeAddress],
-) -> (Arc<Identity>, Vec<NodeAddress>) {
-    match side {
-        Side::Cluster => (identity.clone(), nodes.to_vec()),
-        Side::Island { epoch, site, address } => {
-            (Arc::new(identity.on_island(*epoch)), vec![(site.clone(), address.clone())])
-        }
     }
 }

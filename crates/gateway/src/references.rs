@@ -7,9 +7,9 @@ use std::time::Duration;
 use client::{Client, ClientError, Identity};
 use proto::api::v1 as api;
 use tokio::time::sleep;
+use upstream::discovery::CALL_TIMEOUT;
 
 use crate::GatewayError;
-use crate::nodes::CALL_TIMEOUT;
 
 /// The retry delay for checking that the sites and queues in `gateway.toml` exist in the cluster.
 /// The check is retried while the cluster is unreachable or has no quorum.

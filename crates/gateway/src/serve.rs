@@ -10,14 +10,16 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use client::{Client, Identity};
+use http_api::{HelpPageFn, HttpConfig, HttpServer};
+use telephony::{Connector, ConnectorConfig};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::task::JoinSet;
 use tokio::time::sleep;
+use upstream::side::SharedSide;
 
 use crate::certificates::CertificateUpkeep;
-use crate::http::{HelpPageFn, HttpConfig, HttpServer};
-use crate::island::{IslandMonitor, SharedSide};
-use crate::{Connector, ConnectorConfig, GatewayError, ServicesConfig};
+use crate::island::IslandMonitor;
+use crate::{GatewayError, ServicesConfig};
 
 /// The delay before the gateway restarts a failed service (the Asterisk connector or the HTTP
 /// server).
@@ -59,12 +61,12 @@ pub async fn serve(
         identity.check_expiry().map_err(|error| GatewayError::CertificateExpired { error })?;
         let identity = Arc::new(identity);
         let site = site.as_str();
-        let (lookout, sides) =
+        let (monitor, sides) =
             IslandMonitor::start(identity.clone(), site, connector.is_some()).await?;
         // Dropping the set aborts its tasks.
         let mut tasks = JoinSet::new();
-        tasks.spawn(lookout.run());
-        let client = Client::new(&identity, &[], crate::nodes::CALL_TIMEOUT);
+        tasks.spawn(monitor.run());
+        let client = Client::new(&identity, &[], upstream::discovery::CALL_TIMEOUT);
         let upkeep = CertificateUpkeep {
             identity: identity.clone(),
             identity_file,
@@ -122,7 +124,7 @@ async fn run_connector(
     identity: &Arc<Identity>,
     sides: &SharedSide,
 ) -> Result<(), GatewayError> {
-    Connector::start(config, identity.clone(), sides.clone()).await?.run(pending()).await
+    Ok(Connector::start(config, identity.clone(), sides.clone()).await?.run(pending()).await?)
 }
 
 async fn run_http(

@@ -10,7 +10,7 @@ fn openapi_document_passes_validator() {
     }
     let dir = tempfile::tempdir().expect("a folder");
     let document = dir.path().join("openapi.json");
-    std::fs::write(&document, gateway::http::openapi()).expect("writable");
+    std::fs::write(&document, http_api::openapi()).expect("writable");
     let mut validator = Command::new("python3");
     validator.args(["-m", "openapi_spec_validator"]).arg(document).env("PYTHONPATH", library);
     let output = validator.output().expect("python3");

@@ -2,23 +2,23 @@
 
 use std::collections::BTreeMap;
 
-pub(crate) use client::labels::word;
+pub use client::labels::word;
 use client::record::Channel;
 use prost::Message;
 use proto::stored::v1 as stored;
 
 /// The name of the contact attribute that holds the customer's callback number.
-pub(crate) const CALLBACK_ATTRIBUTE: &str = "callback";
+pub const CALLBACK_ATTRIBUTE: &str = "callback";
 
 /// Decodes the attributes that the ingress set on a contact.
-pub(crate) fn decode_attributes(encoded: &[u8]) -> BTreeMap<String, String> {
+pub fn decode_attributes(encoded: &[u8]) -> BTreeMap<String, String> {
     // Nodes accept only attributes that can be decoded.
     let attributes = stored::Attributes::decode(encoded).unwrap_or_default();
     // For duplicate names, the first wins.
     attributes.items.into_iter().rev().map(|item| (item.name, item.value)).collect()
 }
 
-pub(crate) fn channel(channel: stored::Channel) -> String {
+pub fn channel(channel: stored::Channel) -> String {
     Channel::from(channel).0
 }
 

@@ -8,24 +8,22 @@ use proto::api::v1 as api;
 use proto::stored::v1::site_state::State;
 use serde::Serialize;
 
-use crate::error::GatewayError;
-
 /// The timeout for discovering the cluster's nodes at startup. When it expires, the gateway uses
 /// the nodes that it already knows. It is short because calls in progress may be waiting for the
 /// gateway to start.
 const DISCOVERY_TIMEOUT: Duration = Duration::from_secs(3);
 /// The timeout of the gateway's RPCs to the cluster: reads, and commands sent on an agent's behalf.
-pub(crate) const CALL_TIMEOUT: Duration = Duration::from_secs(10);
+pub const CALL_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long, in milliseconds, a cluster node must be unreachable from its peers before the gateway
 /// considers it down.
 const DOWN_THRESHOLD_MS: u64 = 60_000;
 
 /// A node's site and address.
-pub(crate) type NodeAddress = (String, String);
+pub type NodeAddress = (String, String);
 
 /// The cluster's nodes, feature level and site outages, as reported by one node.
 #[derive(Default)]
-pub(crate) struct ClusterView {
+pub struct ClusterView {
     pub nodes: Vec<NodeAddress>,
     /// The active feature level, or 0 if unknown.
     pub feature_level: u32,
@@ -37,12 +35,12 @@ pub(crate) struct ClusterView {
 }
 
 /// The sites that are out of service because of an unplanned outage, by site id.
-pub(crate) type Outages = BTreeMap<String, Outage>;
+pub type Outages = BTreeMap<String, Outage>;
 
 /// The kind of an unplanned site outage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub(crate) enum Outage {
+pub enum Outage {
     Lost,
     /// The site is reachable again, and will be offered contacts after a delay.
     Returning,
@@ -51,12 +49,11 @@ pub(crate) enum Outage {
 /// Discovers the cluster's nodes at startup. Returns a client, the nodes' endpoints and the
 /// cluster's feature level. Endpoints at `site` come first. The feature level is 0 if no node
 /// responded.
-pub(crate) async fn discover(
+pub async fn discover(
     identity: &Identity,
     site: &str,
-) -> Result<(Client, Vec<Endpoint>, u32), GatewayError> {
-    let failed = |error| GatewayError::Cluster { error };
-    let first = Client::new(identity, &[], DISCOVERY_TIMEOUT).map_err(failed)?;
+) -> Result<(Client, Vec<Endpoint>, u32), ClientError> {
+    let first = Client::new(identity, &[], DISCOVERY_TIMEOUT)?;
     let ClusterView { nodes, feature_level, .. } = match query_cluster(&first).await {
         Ok(cluster) => {
             identity.remember(&cluster.nodes);
@@ -68,14 +65,14 @@ pub(crate) async fn discover(
             let known = first.nodes().map(|(address, _)| (address.to_owned(), address.to_owned()));
             ClusterView { nodes: known.collect(), ..ClusterView::default() }
         }
-        Err(error) => return Err(failed(error)),
+        Err(error) => return Err(error),
     };
-    let (client, endpoints) = connect(identity, site, nodes).map_err(failed)?;
+    let (client, endpoints) = connect(identity, site, nodes)?;
     Ok((client, endpoints, feature_level))
 }
 
 /// Queries a node for the cluster's members, feature level and site outages.
-pub(crate) async fn query_cluster(client: &Client) -> Result<ClusterView, ClientError> {
+pub async fn query_cluster(client: &Client) -> Result<ClusterView, ClientError> {
     let answer = client.ask(api::GetClusterRequest::default()).await?;
     // A partitioned node reaches no peers, so its view of their liveness is meaningless.
     let has_quorum = is_current(&answer);
@@ -97,7 +94,7 @@ pub(crate) async fn query_cluster(client: &Client) -> Result<ClusterView, Client
 }
 
 /// Creates a client and endpoints for `nodes`, with those of the local site first.
-pub(crate) fn connect(
+pub fn connect(
     identity: &Identity,
     site: &str,
     nodes: Vec<NodeAddress>,

@@ -52,7 +52,7 @@ fn national() -> String {
 impl NumberPlan {
     /// Validates the numbering plans in the `[numbers]` section of `gateway.toml`. The rules are
     /// the same as for numbering plans in `centre.toml`. The error names the invalid TOML table.
-    pub(crate) fn validate_plan(&self) -> Result<(), String> {
+    pub fn validate_plan(&self) -> Result<(), String> {
         let check = |table: &str, plan: &Self| match plan.centre_plan() {
             Some(plan) => {
                 let plan = check_plan(plan).map_err(|why| format!("`{table}`: {why}"))?;
@@ -83,7 +83,7 @@ impl NumberPlan {
 
     /// Logs a warning for each numbering plan whose `country` is not an assigned calling code.
     /// Blocks until libphonenumber's data is loaded.
-    pub(crate) fn warn_of_unknown_countries(&self) {
+    pub fn warn_of_unknown_countries(&self) {
         let sites = self.sites.iter().map(|(site, plan)| (format!("numbers.sites.{site}"), plan));
         for (table, plan) in [("numbers".to_owned(), self)].into_iter().chain(sites) {
             if let Some(country) = plan.country.as_deref().filter(|code| !is_country_code(code)) {
@@ -129,7 +129,7 @@ impl NumberPlan {
 
     /// Normalises a customer's telephone number to E.164, so that every site represents it in the
     /// same way. The number comes from a person or an integration, rather than from caller id.
-    pub fn normalise_entered(&self, number: &str) -> String {
+    pub(crate) fn normalise_entered(&self, number: &str) -> String {
         self.normalise_caller_id(&without_fillers(number))
     }
 

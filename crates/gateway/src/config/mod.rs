@@ -8,43 +8,16 @@ use std::time::Duration;
 
 use acd::ids::{QueueId, SiteId};
 use acd::text::Label;
+use http_api::{HttpConfig, HttpToml, RawPagesConfig};
 use serde::Deserialize;
+use telephony::{AriLogin, ConnectorConfig, PhoneRoutes, RecordingsConfig, WaitingConfig};
+use upstream::numbers::{NumberPlan, is_keypad_number};
+use upstream::outbound::Secret;
 
-use crate::ari::AriLogin;
-use crate::http::{self, HttpConfig};
-use crate::numbers::{NumberPlan, is_keypad_number};
-use crate::outbound::Secret;
 use crate::references::References;
 
 /// The maximum size in bytes of `gateway.toml`, and of each password file that it refers to.
 const FILE_BYTES_MAX: u64 = 1 << 20;
-
-/// The configuration of a site's Asterisk connector.
-#[derive(Clone)]
-pub struct ConnectorConfig {
-    /// The site that this Asterisk belongs to.
-    pub site: SiteId,
-    /// Asterisk's address and credentials.
-    pub asterisk: AriLogin,
-    /// Whether to assume that Asterisk has the fix for its crash on phone transfers
-    /// (asterisk/asterisk#2021), regardless of its reported version.
-    pub has_transfer_fix: bool,
-    /// The local telephone numbering plan, used to normalise phone numbers to E.164.
-    pub numbers: NumberPlan,
-    /// The dial strings and ring timeouts for calls to agents' and customers' phones.
-    pub phones: PhoneRoutes,
-    /// Music, announcements and timeouts for waiting callers.
-    pub waiting: WaitingConfig,
-    /// Recording directories and DTMF controls.
-    pub recordings: RecordingsConfig,
-    /// Maps each queue's extension number to its queue id. Agents dial the extension to transfer a
-    /// caller to the queue.
-    pub queues: BTreeMap<String, String>,
-    /// Maps DTMF codes to break reasons. An agent dials the code to select the reason for a break.
-    pub breaks: BTreeMap<String, String>,
-    /// The secret used to sign CRM lookup requests, or `None` to leave them unsigned.
-    pub lookup_secret: Option<Secret>,
-}
 
 /// The services of a site's gateway: an Asterisk connector, the HTTP API, or both.
 #[derive(Clone)]
@@ -64,55 +37,6 @@ pub struct ServicesConfig {
     /// The sites and queues named in `gateway.toml`. The gateway checks that they exist in the
     /// cluster.
     pub references: References,
-}
-
-/// The dial strings, caller ID and ring timeouts for calls to agents' and customers' phones.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct PhoneRoutes {
-    /// The dial string template for each site's phones, such as `PJSIP/{phone}`. A remote site
-    /// without a template is dialled through a trunk named after it, such as `PJSIP/{phone}@kyiv`.
-    pub sites: BTreeMap<String, String>,
-    /// The dial string template for external numbers, such as `PJSIP/{number}@trunk`, or `None` if
-    /// they cannot be dialled.
-    pub outside: Option<String>,
-    /// The caller ID shown to customers on a callback.
-    pub caller_id: Option<String>,
-    /// How long an agent's phone rings after the agent has accepted on the desktop.
-    pub agent_ring_timeout: Duration,
-    /// How long a customer's phone rings for a callback or outbound call before the attempt fails.
-    pub customer_ring_timeout: Duration,
-    /// Whether agents hear a beep when a supervisor starts monitoring.
-    pub beep_on_monitor: bool,
-}
-
-/// Music, announcements and timeouts for waiting callers.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct WaitingConfig {
-    /// The Asterisk music-on-hold class for waiting callers. If empty, the channel's own class is
-    /// used.
-    pub music: String,
-    /// The interval between queue position announcements, or `None` to disable them.
-    pub announce_interval: Option<Duration>,
-    /// The DTMF digit that requests a callback.
-    pub callback_key: Option<String>,
-    /// The name of the sound file that offers waiting callers a callback, if any.
-    pub callback_prompt: Option<String>,
-    /// How long a new caller waits for the cluster to respond. After this timeout, the call returns
-    /// to the dial plan.
-    pub cluster_timeout: Duration,
-}
-
-/// Recording directories and DTMF controls.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct RecordingsConfig {
-    /// Asterisk's recording directory.
-    pub folder: PathBuf,
-    /// The directory to which recordings are copied, or `None` to make no copies.
-    pub copy_to: Option<PathBuf>,
-    /// The DTMF sequence that starts recording. Empty if disabled.
-    pub record_key: String,
-    /// The DTMF sequence that pauses and resumes recording. Empty if disabled.
-    pub pause_key: String,
 }
 
 /// An error loading `gateway.toml`.
@@ -143,8 +67,8 @@ struct GatewayToml {
     site: String,
     source: Option<IpAddr>,
     asterisk: Option<AsteriskToml>,
-    http: Option<http::HttpToml>,
-    pages: Option<http::RawPagesConfig>,
+    http: Option<HttpToml>,
+    pages: Option<RawPagesConfig>,
     #[serde(default)]
     numbers: NumberPlan,
     #[serde(default)]
@@ -331,16 +255,6 @@ impl ServicesConfig {
     }
 }
 
-impl ConnectorConfig {
-    /// Loads the Asterisk connector's settings from the `gateway.toml` at `path`. Fails if the file
-    /// has no `[asterisk]` table.
-    pub fn load(path: &Path) -> Result<Self, ConfigError> {
-        let what = "[asterisk] is missing".to_owned();
-        let missing = || ConfigError::Invalid { path: path.to_owned(), what };
-        ServicesConfig::load(path)?.connector.ok_or_else(missing)
-    }
-}
-
 fn read(path: &Path) -> Result<String, ConfigError> {
     proto::files::open(path)
         .and_then(|file| proto::text_file::read_from(file, FILE_BYTES_MAX))
@@ -490,34 +404,6 @@ impl AsteriskToml {
             password,
             application: self.application,
         })
-    }
-}
-
-impl PhoneRoutes {
-    /// Returns the dial string for a phone at `site`, as dialled from `own_site`.
-    pub fn endpoint(&self, own_site: &str, phone: &str, site: &str) -> Option<String> {
-        if phone.starts_with('+') {
-            return self.external_endpoint(phone);
-        }
-        Some(match self.sites.get(site) {
-            Some(template) => template.replace("{phone}", phone),
-            None if site == own_site => format!("PJSIP/{phone}"),
-            None => format!("PJSIP/{phone}@{site}"),
-        })
-    }
-
-    /// Returns the id of the site at the other end of a SIP trunk. Defaults to the trunk's name.
-    pub fn site_of_trunk<'a>(&'a self, trunk: &'a str) -> &'a str {
-        let leads_over =
-            |template: &str| template.rsplit_once('@').is_some_and(|(_, by)| by == trunk);
-        let named = self.sites.iter().find(|(_, template)| leads_over(template));
-        named.map_or(trunk, |(site, _)| site.as_str())
-    }
-
-    /// Returns the dial string for an external number, or `None` if it cannot be dialled.
-    pub fn external_endpoint(&self, number: &str) -> Option<String> {
-        let template = self.outside.as_ref().filter(|_| crate::numbers::is_dialable(number))?;
-        Some(template.replace("{number}", number))
     }
 }
 

@@ -9,7 +9,8 @@ fn load(text: &str) -> Result<ConnectorConfig, String> {
     let dir = tempfile::tempdir().expect("a folder");
     let path = dir.path().join("gateway.toml");
     fs::write(&path, text).expect("a file");
-    ConnectorConfig::load(&path).map_err(|error| error.to_string())
+    let services = ServicesConfig::load(&path).map_err(|error| error.to_string())?;
+    services.connector.ok_or_else(|| "[asterisk] is missing".to_owned())
 }
 
 #[test]
@@ -133,7 +134,15 @@ fn files_saved_on_windows_are_read() {
     let bytes: Vec<_> = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
     fs::write(&path, bytes).expect("a file");
     fs::write(dir.path().join("p"), "\u{feff}secret\r\n").expect("a file");
-    assert_eq!(ConnectorConfig::load(&path).expect("a configuration").asterisk.password, "secret");
+    assert_eq!(
+        ServicesConfig::load(&path)
+            .expect("a configuration")
+            .connector
+            .expect("a connector")
+            .asterisk
+            .password,
+        "secret"
+    );
 }
 
 #[test]
@@ -149,7 +158,7 @@ fn errors_never_contain_password() {
 
 #[test]
 fn sample_shows_every_key_with_its_default() {
-    let sample = include_str!("../../../deploy/asterisk/gateway.toml");
+    let sample = include_str!("../../../../deploy/asterisk/gateway.toml");
     // `#key = value` is a default or an example, `#[table]` a table header, and `# text` a comment.
     let is_key = |rest: &&str| rest.starts_with(|c: char| c == '[' || c.is_ascii_lowercase());
     let spelt_out: String = sample
@@ -174,7 +183,7 @@ fn sample_shows_every_key_with_its_default() {
 
 #[test]
 fn sample_mentions_every_accepted_key() {
-    let sample = include_str!("../../../deploy/asterisk/gateway.toml");
+    let sample = include_str!("../../../../deploy/asterisk/gateway.toml");
     let is_word = |c: char| c.is_alphanumeric() || c == '_';
     let words: BTreeSet<&str> = sample.split(|c| !is_word(c)).collect();
     let tables =

@@ -9,18 +9,19 @@ use proto::stored::v1::any_command::Command as Group;
 use schemars::JsonSchema;
 use serde::Deserialize;
 
-use super::administration::Idempotency;
-use super::problem::Problem;
-use super::query::Query;
-use super::request_context::RequestContext;
-use super::responses::{Body, ok};
-use super::views::{self, Agents, Queues, Sites};
+use crate::cluster::request_context::RequestContext;
+use crate::protocol::problem::Problem;
+use crate::protocol::query::{Parameter, Query};
+use crate::protocol::responses::{Body, ok};
+use crate::routing::docs::{COUNTER_ROLES, LIMIT, LIVE_STATUSES, READER_ROLES, SUPERVISOR_ROLES};
+use crate::routing::{Access, Change, ResourceId, Route};
+use crate::views::{self, Agent, Agents, AsOf, Queue, Queues, Site, Sites};
 
 /// The agent state requested by a supervisor.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(inline, description = "")]
-pub(super) struct NewState {
+pub(crate) struct NewState {
     state: Wanted,
     /// Reason for the audit log. Required for `not-ready`, and shown to the agent.
     #[serde(default)]
@@ -30,7 +31,7 @@ pub(super) struct NewState {
 #[derive(Clone, Copy, Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[schemars(inline)]
-pub(super) enum Wanted {
+pub(crate) enum Wanted {
     Ready,
     NotReady,
     LogOut,
@@ -49,101 +50,158 @@ impl Wanted {
 }
 
 impl NewState {
-    pub fn parse(body: &[u8]) -> Result<Self, Problem> {
-        let new: Self = serde_json::from_slice(body)
-            .map_err(|error| Problem::bad_request(error.to_string()))?;
-        match new.state {
-            Wanted::NotReady if new.reason.is_empty() => Err(Problem::bad_request(
+    fn validated(self) -> Result<Self, Problem> {
+        match self.state {
+            Wanted::NotReady if self.reason.is_empty() => Err(Problem::bad_request(
                 "a break requires a `reason`, which is shown to the agent",
             )),
-            _ => Ok(new),
+            _ => Ok(self),
         }
     }
 }
 
+pub(super) fn routes() -> Vec<Route> {
+    vec![
+        Route::get("/v1/queues", Access::KeyOrSession, list_queues)
+            .calls("Reads/ListQueues")
+            .with_docs("listQueues", "All queues", COUNTER_ROLES)
+            .with_response::<AsOf<Queues>>(LIVE_STATUSES),
+        Route::get("/wall/v1/queues", Access::Wallboard, list_queues).calls("Reads/ListQueues"),
+        Route::get("/v1/queues/{queue}", Access::KeyOrSession, get_queue)
+            .calls("Reads/ListQueues")
+            .with_docs("getQueue", "Get a queue", COUNTER_ROLES)
+            .with_response::<AsOf<Queue>>(LIVE_STATUSES),
+        Route::get("/v1/agents", Access::KeyOrSession, list_agents)
+            .calls("Reads/ListAgents")
+            .with_docs("listAgents", "List agents, sorted by ID", COUNTER_ROLES)
+            .with_parameters(&[
+                Parameter::text("queue", "Only agents who currently serve this queue."),
+                Parameter::text(
+                    "site",
+                    "Only agents working at this site, and offline agents whose home site it is.",
+                ),
+                Parameter::text("skill", "Only agents with this skill."),
+                Parameter::text("text", "Filter by a substring of the ID or name."),
+                Parameter::text(
+                    "after",
+                    "Only agents after this ID: the last ID of the previous page.",
+                ),
+                LIMIT,
+            ])
+            .with_response::<AsOf<Agents>>(LIVE_STATUSES),
+        Route::get("/wall/v1/agents", Access::Wallboard, list_agents)
+            .calls("Reads/ListAgents")
+            .with_parameters(&["after", "limit"].map(Parameter::internal)),
+        Route::get("/v1/agents/{agent}", Access::KeyOrSession, get_agent)
+            .calls("Reads/GetAgent")
+            .with_docs("getAgent", "Get an agent", READER_ROLES)
+            .with_response::<AsOf<Agent>>(LIVE_STATUSES),
+        Route::action("/v1/agents/{agent}/state", set_agent_state)
+            .calls("Administration/SteerAgent")
+            .with_docs(
+                "steerAgent",
+                "Set an agent to ready or not ready, or log the agent out",
+                SUPERVISOR_ROLES,
+            )
+            .with_body::<NewState>(),
+        Route::get("/v1/sites", Access::KeyOrSession, list_sites)
+            .calls("Reads/GetCluster")
+            .with_docs("listSites", "All sites", COUNTER_ROLES)
+            .with_response::<AsOf<Sites>>(LIVE_STATUSES),
+        Route::get("/wall/v1/sites", Access::Wallboard, list_sites).calls("Reads/GetCluster"),
+        Route::get("/v1/sites/{site}", Access::KeyOrSession, get_site)
+            .calls("Reads/GetCluster")
+            .with_docs("getSite", "Get a site", COUNTER_ROLES)
+            .with_response::<AsOf<Site>>(LIVE_STATUSES),
+    ]
+}
+
+async fn list_queues(context: RequestContext) -> Result<Response<Body>, Problem> {
+    let answer = context.queues(None).await?;
+    let queues = answer.queues.iter().map(views::queue).collect();
+    Ok(ok(&views::as_of(Queues { queues }, answer.freshness.as_ref())))
+}
+
+async fn get_queue(
+    context: RequestContext,
+    ResourceId(id): ResourceId,
+) -> Result<Response<Body>, Problem> {
+    let answer = context.queues(Some(&id)).await?;
+    let queue = answer.queues.first();
+    let queue = queue.ok_or_else(|| Problem::not_found(format!("queue {id:?} not found")))?;
+    Ok(ok(&views::as_of(views::queue(queue), answer.freshness.as_ref())))
+}
+
+async fn list_agents(context: RequestContext, query: Query) -> Result<Response<Body>, Problem> {
+    let request = api::ListAgentsRequest {
+        linearizable: false,
+        queue: query.text("queue").map(str::to_owned),
+        site: query.text("site").map(str::to_owned),
+        presence: None,
+        text: query.text("text").unwrap_or_default().to_owned(),
+        after: query.text("after").unwrap_or_default().to_owned(),
+        page_size: query.number("limit")?,
+        skill: query.text("skill").map(str::to_owned),
+    };
+    let page = context.query(request).await?;
+    let agents = page.agents.iter().map(views::agent).collect();
+    let list = Agents { agents, total: page.total };
+    Ok(ok(&views::as_of(list, page.freshness.as_ref())))
+}
+
+async fn get_agent(
+    context: RequestContext,
+    ResourceId(id): ResourceId,
+) -> Result<Response<Body>, Problem> {
+    let request = api::GetAgentRequest { linearizable: false, agent: id.clone() };
+    let answer = context.query(request).await?;
+    let agent = answer.agent.as_ref();
+    let agent = agent.ok_or_else(|| Problem::not_found(format!("agent {id:?} not found")))?;
+    Ok(ok(&views::as_of(views::agent_detail(agent), answer.freshness.as_ref())))
+}
+
+/// Changes an agent's state on behalf of a supervisor.
+async fn set_agent_state(
+    context: RequestContext,
+    ResourceId(id): ResourceId,
+    Change(idempotency, new): Change<NewState>,
+) -> Result<Response<Body>, Problem> {
+    let NewState { state, reason } = new.validated()?;
+    let command = Some(state.command(id.clone(), reason.clone()));
+    let command = Group::Agent(stored::AgentCommand { command });
+    context.submit_change(&idempotency, Some(reason), command).await
+}
+
+async fn list_sites(context: RequestContext) -> Result<Response<Body>, Problem> {
+    let (api::ClusterStatus { sites, alarms, time_zone, drill, .. }, freshness) =
+        context.cluster().await?;
+    let sites = sites.iter().map(|site| views::site(site, &alarms)).collect();
+    let now_ms = freshness.as_ref().map_or(0, |freshness| freshness.now_ms);
+    let drilled = drill.as_ref().and_then(|drill| drilled_now(drill, now_ms));
+    let list = Sites { sites, alarms: views::alarm_views(&alarms, drilled), time_zone };
+    Ok(ok(&views::as_of(list, freshness.as_ref())))
+}
+
+async fn get_site(
+    context: RequestContext,
+    ResourceId(id): ResourceId,
+) -> Result<Response<Body>, Problem> {
+    let (api::ClusterStatus { sites, alarms, .. }, freshness) = context.cluster().await?;
+    let site = sites.iter().find(|site| site.id == id);
+    let site = site.ok_or_else(|| Problem::not_found(format!("site {id:?} not found")))?;
+    Ok(ok(&views::as_of(views::site(site, &alarms), freshness.as_ref())))
+}
+
 impl RequestContext {
-    /// Changes an agent's state on behalf of a supervisor.
-    pub async fn set_agent_state(
-        &self,
-        id: &str,
-        idempotency: &Idempotency,
-        new: NewState,
-    ) -> Result<Response<Body>, Problem> {
-        let NewState { state, reason } = new;
-        let command = Some(state.command(id.to_owned(), reason.clone()));
-        let command = Group::Agent(stored::AgentCommand { command });
-        self.submit_change(idempotency, Some(reason), command).await
-    }
-
-    pub async fn list_queues(&self) -> Result<Response<Body>, Problem> {
-        let answer = self.queues(None).await?;
-        let queues = answer.queues.iter().map(views::queue).collect();
-        Ok(ok(&views::as_of(Queues { queues }, answer.freshness.as_ref())))
-    }
-
-    pub async fn get_queue(&self, id: &str) -> Result<Response<Body>, Problem> {
-        let answer = self.queues(Some(id)).await?;
-        let queue = answer.queues.first();
-        let queue = queue.ok_or_else(|| Problem::not_found(format!("queue {id:?} not found")))?;
-        Ok(ok(&views::as_of(views::queue(queue), answer.freshness.as_ref())))
-    }
-
     async fn queues(&self, only: Option<&str>) -> Result<api::ListQueuesResponse, Problem> {
         let request =
             api::ListQueuesRequest { linearizable: false, queue: only.map(str::to_owned) };
         Ok(self.query(request).await?)
     }
 
-    pub async fn list_agents(&self, query: Query) -> Result<Response<Body>, Problem> {
-        let request = api::ListAgentsRequest {
-            linearizable: false,
-            queue: query.text("queue").map(str::to_owned),
-            site: query.text("site").map(str::to_owned),
-            presence: None,
-            text: query.text("text").unwrap_or_default().to_owned(),
-            after: query.text("after").unwrap_or_default().to_owned(),
-            page_size: query.number("limit")?,
-            skill: query.text("skill").map(str::to_owned),
-        };
-        let page = self.query(request).await?;
-        let agents = page.agents.iter().map(views::agent).collect();
-        let list = Agents { agents, total: page.total };
-        Ok(ok(&views::as_of(list, page.freshness.as_ref())))
-    }
-
-    pub async fn get_agent(&self, id: &str) -> Result<Response<Body>, Problem> {
-        let request = api::GetAgentRequest { linearizable: false, agent: id.to_owned() };
-        let answer = self.query(request).await?;
-        let agent = answer.agent.as_ref();
-        let agent = agent.ok_or_else(|| Problem::not_found(format!("agent {id:?} not found")))?;
-        Ok(ok(&views::as_of(views::agent_detail(agent), answer.freshness.as_ref())))
-    }
-
-    pub async fn list_sites(&self) -> Result<Response<Body>, Problem> {
-        let (api::ClusterStatus { sites, alarms, time_zone, drill, .. }, freshness) =
-            self.cluster().await?;
-        let sites = sites.iter().map(|site| views::site(site, &alarms)).collect();
-        let now_ms = freshness.as_ref().map_or(0, |freshness| freshness.now_ms);
-        let drilled = drill.as_ref().and_then(|drill| drilled_now(drill, now_ms));
-        let list = Sites { sites, alarms: views::alarm_views(&alarms, drilled), time_zone };
-        Ok(ok(&views::as_of(list, freshness.as_ref())))
-    }
-
-    pub async fn get_site(&self, id: &str) -> Result<Response<Body>, Problem> {
-        let (api::ClusterStatus { sites, alarms, .. }, freshness) = self.cluster().await?;
-        let site = sites.iter().find(|site| site.id == id);
-        let site = site.ok_or_else(|| Problem::not_found(format!("site {id:?} not found")))?;
-        Ok(ok(&views::as_of(views::site(site, &alarms), freshness.as_ref())))
-    }
-
     async fn cluster(&self) -> Result<(api::ClusterStatus, Option<api::Freshness>), Problem> {
         let answer = self.get_cluster().await?;
         Ok((answer.cluster.unwrap_or_default(), answer.freshness))
-    }
-
-    /// Returns the cluster's status, including its sites and reporting time zone.
-    pub async fn get_cluster(&self) -> Result<api::GetClusterResponse, Problem> {
-        Ok(self.query(api::GetClusterRequest::default()).await?)
     }
 }
 
@@ -154,7 +212,8 @@ mod tests {
     #[test]
     fn forced_break_requires_reason() {
         let command = |new: &str| {
-            let NewState { state, reason } = NewState::parse(new.as_bytes())?;
+            let NewState { state, reason } =
+                crate::protocol::parse::parse_json::<NewState>(new.as_bytes())?.validated()?;
             Ok::<_, Problem>(state.command("anna".to_owned(), reason))
         };
         let (agent, reason) = ("anna".to_owned(), "training".to_owned());

@@ -3,15 +3,17 @@
 
 use std::collections::BTreeMap;
 use std::ops::Not;
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use acd::ids::ContactId;
 use acd::record::RejectReason;
 use acd::rejection::Rejection;
 use acd::reply::Reply;
+use axum::extract::{FromRequestParts, State};
 use client::ClientError;
 use hyper::header::{HeaderValue, LOCATION};
+use hyper::http::request::Parts;
 use hyper::{Response, StatusCode};
 use prost::Message;
 use proto::CONTACT_OVER;
@@ -21,17 +23,21 @@ use proto::stored::v1 as stored;
 use proto::stored::v1::contact_command::HangUp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use serde_json::json;
 use tonic::metadata::MetadataMap;
+use upstream::contact::CALLBACK_ATTRIBUTE;
+use upstream::crm::{Crm, EnrichedContact, fingerprint};
+use upstream::discovery::CALL_TIMEOUT;
+use upstream::numbers::NumberPlan;
 
-use super::problem::Problem;
-use super::query::Query;
-use super::request_context::RequestContext;
-use super::responses::{Body, json_with_status, no_content, ok};
-use super::views::{self, Attributes, Contacts, Offers, Records, Time};
-use crate::contact::CALLBACK_ATTRIBUTE;
-use crate::crm::{Crm, EnrichedContact, fingerprint};
-use crate::nodes::CALL_TIMEOUT;
-use crate::numbers::NumberPlan;
+use crate::cluster::request_context::RequestContext;
+use crate::protocol::parse::idempotency_key;
+use crate::protocol::problem::Problem;
+use crate::protocol::query::{Parameter, Query};
+use crate::protocol::responses::{Body, json_with_status, no_content, ok};
+use crate::routing::docs::{EXPORT, LIMIT, LIVE_STATUSES, READER_ROLES};
+use crate::routing::{Access, AppState, Header, Json, ResourceId, Route};
+use crate::views::{self, AsOf, Attributes, Contact, Contacts, Offers, Records, Time};
 
 /// The skill level required when a new contact lists a skill without a level.
 const DEFAULT_SKILL_LEVEL: u32 = 1;
@@ -44,10 +50,38 @@ const NUMBER_ATTRIBUTES: [&str; 2] = ["from", CALLBACK_ATTRIBUTE];
 const RETRY_WINDOW: Duration = Duration::from_secs(60);
 const _: () = assert!(CALL_TIMEOUT.as_secs() < RETRY_WINDOW.as_secs());
 
+const INGRESS_ROLES: &str = "Requires the ingress or gateway role.";
+const SKIP: Parameter = Parameter {
+    name: "skip",
+    description: "Number of items to skip.",
+    schema: || json!({ "type": "integer", "minimum": 0 }),
+};
+
+/// The `Idempotency-Key` header, without which a retried `POST` would create a second contact.
+struct RequiredKey(String);
+
+impl RequiredKey {
+    const HEADER: Header = Header {
+        name: "Idempotency-Key",
+        description: "A unique string chosen by the client. A retry with the same key does not \
+                      enqueue the contact again.",
+        required: true,
+    };
+}
+
+impl<S: Send + Sync> FromRequestParts<S> for RequiredKey {
+    type Rejection = Problem;
+
+    async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, Problem> {
+        let key = idempotency_key(&parts.headers)?.ok_or_else(Problem::no_idempotency_key)?;
+        Ok(Self(key.to_owned()))
+    }
+}
+
 /// A new contact submitted by a client.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub(super) struct NewContact {
+pub(crate) struct NewContact {
     /// Queue to place the contact in.
     queue: String,
     channel: Kind,
@@ -91,7 +125,7 @@ impl Default for Skills {
 
 /// Result of enqueuing a contact.
 #[derive(Debug, Default, Serialize, JsonSchema)]
-pub(super) struct PutIn {
+pub(crate) struct PutIn {
     contact: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(required)]
@@ -150,10 +184,6 @@ struct EnqueueReply {
 }
 
 impl NewContact {
-    pub fn parse(body: &[u8]) -> Result<Self, Problem> {
-        serde_json::from_slice(body).map_err(|error| Problem::bad_request(error.to_string()))
-    }
-
     fn enqueue_command(self, contact: &str) -> stored::Enqueue {
         let Self { queue, channel, priority, site, skills, preferred_agent, attributes } = self;
         let channel = match channel {
@@ -187,40 +217,154 @@ impl NewContact {
     }
 }
 
+pub(super) fn routes() -> Vec<Route> {
+    vec![
+        Route::get("/v1/contacts", Access::KeyOrSession, list_contacts).calls("Reads/ListContacts").with_docs("listContacts", "List waiting and active contacts in queue order", READER_ROLES)
+        .with_parameters(&[
+            Parameter::text("queue", "Filter by queue."),
+            Parameter::text("site", "Filter by site."),
+            Parameter::text("state", "Filter by state."),
+            Parameter::text("text", "Filter by a substring of the ID."),
+            EXPORT,
+            SKIP,
+            LIMIT,
+        ])
+        .with_response::<AsOf<Contacts>>(LIVE_STATUSES),
+        Route::post("/v1/contacts", Access::Key, add_contact).calls("Contacts/Enqueue").with_header(RequiredKey::HEADER).with_docs("addContact", "Enqueue a contact with a generated ID", INGRESS_ROLES)
+        .with_body::<NewContact>()
+        .with_response::<PutIn>(&[(
+            201,
+            "The contact is enqueued and persisted on a quorum of nodes. `Location` contains its \
+             URL.",
+        )]),
+        Route::put("/v1/contacts/{contact}", Access::Key, put_contact).calls("Contacts/Enqueue").with_docs("putContact", "Enqueue a contact with the given ID (idempotent)", INGRESS_ROLES)
+        .with_body::<NewContact>()
+        .with_response::<PutIn>(&[(200, "The contact is enqueued and persisted on a quorum of nodes.")]),
+        Route::get("/v1/contacts/{contact}", Access::KeyOrSession, get_contact).calls("Reads/GetContact").with_docs("getContact", "A live or closed contact", READER_ROLES)
+        .with_response::<AsOf<Contact>>(LIVE_STATUSES),
+        Route::delete("/v1/contacts/{contact}", Access::Key, withdraw_contact).calls("Contacts/HangUp").with_docs("withdrawContact", "Withdraw a contact or end its conversation", INGRESS_ROLES)
+        .with_statuses(&[(204, "The contact is withdrawn, or already was.")]),
+        Route::get("/v1/contacts/{contact}/records", Access::KeyOrSession, list_records).calls("Reads/GetContact").historical().with_docs("listRecords", "List the records of a closed contact, newest first", READER_ROLES)
+        .with_response::<AsOf<Records>>(LIVE_STATUSES),
+        Route::get("/v1/offers", Access::KeyOrSession, list_offers).calls("Reads/ListContacts").with_docs("listOffers", "List current offers to agents", READER_ROLES)
+        .with_parameters(&[Parameter::text("queue", "Filter by queue."), SKIP, LIMIT])
+        .with_response::<AsOf<Offers>>(LIVE_STATUSES),
+    ]
+}
+
+async fn list_contacts(context: RequestContext, query: Query) -> Result<Response<Body>, Problem> {
+    let request = api::ListContactsRequest {
+        linearizable: false,
+        queue: query.text("queue").map(str::to_owned),
+        site: query.text("site").map(str::to_owned),
+        stage: query.text("state").map(str::to_owned),
+        text: query.text("text").unwrap_or_default().to_owned(),
+        skip: query.number("skip")?,
+        page_size: query.number("limit")?,
+    };
+    let page = match query.parse_bool("export")? {
+        true => context.query(client::Export(request)).await?,
+        false => context.live_contacts(request).await?,
+    };
+    let contacts = page.contacts.iter().map(views::contact).collect();
+    let list = Contacts { contacts, total: page.total };
+    Ok(ok(&views::as_of(list, page.freshness.as_ref())))
+}
+
+/// Creates a contact with an id derived from the `Idempotency-Key` header. A later request with
+/// the same key always counts as a retry.
+async fn add_contact(
+    State(state): State<Arc<AppState>>,
+    context: RequestContext,
+    RequiredKey(key): RequiredKey,
+    Json(new): Json<NewContact>,
+) -> Result<Response<Body>, Problem> {
+    let id = format!("http-{}", context.key.derive(&key));
+    let enqueued = context.enqueue(&state.crm, &id, new).await?;
+    let mut response = json_with_status(StatusCode::CREATED, &PutIn::of(&id, &enqueued));
+    if let Ok(location) = HeaderValue::try_from(format!("/v1/contacts/{id}")) {
+        response.headers_mut().insert(LOCATION, location);
+    }
+    Ok(response)
+}
+
+/// Creates a contact with an id chosen by the API client. Retries are idempotent. A duplicate
+/// request is rejected if the contact has closed and `RETRY_WINDOW` has passed. Such a request
+/// is assumed to be a new customer message, which no agent would receive.
+async fn put_contact(
+    State(state): State<Arc<AppState>>,
+    context: RequestContext,
+    ResourceId(id): ResourceId,
+    Json(new): Json<NewContact>,
+) -> Result<Response<Body>, Problem> {
+    let enqueued = context.enqueue(&state.crm, &id, new).await?;
+    if enqueued.replay_age.is_some_and(|age| age > RETRY_WINDOW) {
+        return Err(Rejection::ContactOver { contact: ContactId::new(&id)? }.into());
+    }
+    Ok(json_with_status(StatusCode::OK, &PutIn::of(&id, &enqueued)))
+}
+
+async fn get_contact(
+    context: RequestContext,
+    ResourceId(id): ResourceId,
+) -> Result<Response<Body>, Problem> {
+    let found = context.look_up_contact(&id).await?;
+    let shown = match (&found.live, &found.closed, found.records.first()) {
+        (Some(live), ..) => views::contact_detail(live),
+        (None, _, Some(record)) => views::closed_contact(record),
+        (None, Some(closed), None) => views::closed(closed),
+        (None, None, None) => return Err(contact_not_found(&id)),
+    };
+    Ok(ok(&views::as_of(shown, found.freshness.as_ref())))
+}
+
+/// Withdraws a waiting contact on behalf of an API client, or ends the conversation if an agent
+/// already has the contact.
+async fn withdraw_contact(
+    context: RequestContext,
+    ResourceId(id): ResourceId,
+) -> Result<Response<Body>, Problem> {
+    let sent = context.client.command(|channel| {
+        let request = context.key.request(HangUp { contact: id.clone() });
+        async move { ContactsClient::new(channel).hang_up(request).await }
+    });
+    sent.await.map_err(Problem::for_removal_error)?;
+    Ok(no_content())
+}
+
+/// Responds with the stored history records of the contact `id` and their later amendments.
+async fn list_records(
+    context: RequestContext,
+    ResourceId(id): ResourceId,
+) -> Result<Response<Body>, Problem> {
+    let found = context.look_up_contact(&id).await?;
+    if !is_found(&found) {
+        return Err(contact_not_found(&id));
+    }
+    let list = Records {
+        records: found.records.iter().map(views::full_record).collect(),
+        later: found.amendments.iter().map(views::amendment_view).collect(),
+        incomplete: found.incomplete,
+    };
+    Ok(ok(&views::as_of(list, found.freshness.as_ref())))
+}
+
+/// Lists the offers that agents have not yet accepted or declined.
+async fn list_offers(context: RequestContext, query: Query) -> Result<Response<Body>, Problem> {
+    let request = api::ListContactsRequest {
+        queue: query.text("queue").map(str::to_owned),
+        stage: Some("offered".to_owned()),
+        skip: query.number("skip")?,
+        page_size: query.number("limit")?,
+        ..api::ListContactsRequest::default()
+    };
+    let page = context.live_contacts(request).await?;
+    let offers = page.contacts.iter().filter_map(views::offer_view).collect();
+    let list = Offers { offers, total: page.total };
+    Ok(ok(&views::as_of(list, page.freshness.as_ref())))
+}
+
 impl RequestContext {
-    /// Creates a contact with an id chosen by the API client. Retries are idempotent. A duplicate
-    /// request is rejected if the contact has closed and `RETRY_WINDOW` has passed. Such a request
-    /// is assumed to be a new customer message, which no agent would receive.
-    pub async fn put_contact(
-        &self,
-        crm: &Crm,
-        id: &str,
-        new: NewContact,
-    ) -> Result<Response<Body>, Problem> {
-        let enqueued = self.enqueue(crm, id, new).await?;
-        if enqueued.replay_age.is_some_and(|age| age > RETRY_WINDOW) {
-            return Err(Rejection::ContactOver { contact: ContactId::new(id)? }.into());
-        }
-        Ok(json_with_status(StatusCode::OK, &PutIn::of(id, &enqueued)))
-    }
-
-    /// Creates a contact with an id derived from the `Idempotency-Key` header. A later request with
-    /// the same key always counts as a retry.
-    pub async fn add_contact(
-        &self,
-        crm: &Crm,
-        idempotency_key: &str,
-        new: NewContact,
-    ) -> Result<Response<Body>, Problem> {
-        let id = format!("http-{}", self.key.derive(idempotency_key));
-        let enqueued = self.enqueue(crm, &id, new).await?;
-        let mut response = json_with_status(StatusCode::CREATED, &PutIn::of(&id, &enqueued));
-        if let Ok(location) = HeaderValue::try_from(format!("/v1/contacts/{id}")) {
-            response.headers_mut().insert(LOCATION, location);
-        }
-        Ok(response)
-    }
-
     async fn enqueue(&self, crm: &Crm, id: &str, new: NewContact) -> Result<EnqueueReply, Problem> {
         let written = new.enqueue_command(id);
         let new = normalise_numbers(written.clone(), &crm.numbers);
@@ -283,81 +427,11 @@ impl RequestContext {
         }
     }
 
-    /// Withdraws a waiting contact on behalf of an API client, or ends the conversation if an agent
-    /// already has the contact.
-    pub async fn withdraw_contact(&self, id: &str) -> Result<Response<Body>, Problem> {
-        let sent = self.client.command(|channel| {
-            let request = self.key.request(HangUp { contact: id.to_owned() });
-            async move { ContactsClient::new(channel).hang_up(request).await }
-        });
-        sent.await.map_err(Problem::for_removal_error)?;
-        Ok(no_content())
-    }
-
-    pub async fn list_contacts(&self, query: Query) -> Result<Response<Body>, Problem> {
-        let request = api::ListContactsRequest {
-            linearizable: false,
-            queue: query.text("queue").map(str::to_owned),
-            site: query.text("site").map(str::to_owned),
-            stage: query.text("state").map(str::to_owned),
-            text: query.text("text").unwrap_or_default().to_owned(),
-            skip: query.number("skip")?,
-            page_size: query.number("limit")?,
-        };
-        let page = match query.parse_bool("export")? {
-            true => self.query(client::Export(request)).await?,
-            false => self.live_contacts(request).await?,
-        };
-        let contacts = page.contacts.iter().map(views::contact).collect();
-        let list = Contacts { contacts, total: page.total };
-        Ok(ok(&views::as_of(list, page.freshness.as_ref())))
-    }
-
-    /// Lists the offers that agents have not yet accepted or declined.
-    pub async fn list_offers(&self, query: Query) -> Result<Response<Body>, Problem> {
-        let request = api::ListContactsRequest {
-            queue: query.text("queue").map(str::to_owned),
-            stage: Some("offered".to_owned()),
-            skip: query.number("skip")?,
-            page_size: query.number("limit")?,
-            ..api::ListContactsRequest::default()
-        };
-        let page = self.live_contacts(request).await?;
-        let offers = page.contacts.iter().filter_map(views::offer_view).collect();
-        let list = Offers { offers, total: page.total };
-        Ok(ok(&views::as_of(list, page.freshness.as_ref())))
-    }
-
     async fn live_contacts(
         &self,
         request: api::ListContactsRequest,
     ) -> Result<api::ListContactsResponse, Problem> {
         Ok(self.query(request).await?)
-    }
-
-    pub async fn get_contact(&self, id: &str) -> Result<Response<Body>, Problem> {
-        let found = self.look_up_contact(id).await?;
-        let shown = match (&found.live, &found.closed, found.records.first()) {
-            (Some(live), ..) => views::contact_detail(live),
-            (None, _, Some(record)) => views::closed_contact(record),
-            (None, Some(closed), None) => views::closed(closed),
-            (None, None, None) => return Err(contact_not_found(id)),
-        };
-        Ok(ok(&views::as_of(shown, found.freshness.as_ref())))
-    }
-
-    /// Responds with the stored history records of the contact `id` and their later amendments.
-    pub async fn list_records(&self, id: &str) -> Result<Response<Body>, Problem> {
-        let found = self.look_up_contact(id).await?;
-        if !is_found(&found) {
-            return Err(contact_not_found(id));
-        }
-        let list = Records {
-            records: found.records.iter().map(views::full_record).collect(),
-            later: found.amendments.iter().map(views::amendment_view).collect(),
-            incomplete: found.incomplete,
-        };
-        Ok(ok(&views::as_of(list, found.freshness.as_ref())))
     }
 
     /// Looks up a contact. A lagging node may not know a new one, so a miss is confirmed by a
@@ -419,14 +493,16 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+    use crate::mock_node::kyiv_numbers;
+    use crate::protocol::parse::parse_json;
 
     #[test]
     fn customer_numbers_are_normalised() {
         let put_in = |from: &str, site: Option<&str>| {
             let attributes = json!({ "from": from, "callback": from, "customer": from });
             let new = json!({ "queue": "support", "channel": "message", "site": site, "attributes": attributes });
-            let new = NewContact::parse(new.to_string().as_bytes()).expect("a contact");
-            let new = normalise_numbers(new.enqueue_command("t-1"), &NumberPlan::kyiv());
+            let new = parse_json::<NewContact>(new.to_string().as_bytes()).expect("a contact");
+            let new = normalise_numbers(new.enqueue_command("t-1"), &kyiv_numbers());
             let got = views::decode_attributes(&new.attributes);
             assert_eq!((&got["callback"], got["customer"].as_str()), (&got["from"], from));
             (got["from"].clone(), new.asked_for)
@@ -447,7 +523,7 @@ mod tests {
     #[test]
     fn contact_is_parsed_and_errors_are_named() {
         let new = br#"{"queue":"support","channel":"email","skills":{"english":3},"attributes":{"to":"b","from":"a"}}"#;
-        let command = NewContact::parse(new).expect("a contact").enqueue_command("t-1");
+        let command = parse_json::<NewContact>(new).expect("a contact").enqueue_command("t-1");
         assert_eq!((command.contact.as_str(), command.queue.as_str()), ("t-1", "support"));
         assert_eq!(command.channel(), stored::Channel::Email);
         assert_eq!(command.requirements[0].level, 3);
@@ -459,7 +535,7 @@ mod tests {
             (r#"{"queue":"support","channel":"email","color":1}"#, "color"),
             ("queue=support", "line 1"),
         ] {
-            let refused = NewContact::parse(invalid.as_bytes()).expect_err("a slip");
+            let refused = parse_json::<NewContact>(invalid.as_bytes()).expect_err("a slip");
             assert!(format!("{refused:?}").contains(named), "{refused:?}");
         }
     }

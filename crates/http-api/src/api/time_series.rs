@@ -8,16 +8,19 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use schemars::JsonSchema;
 use serde::Serialize;
+use serde_json::json;
 
-use super::problem::Problem;
-use super::query::Query;
-use super::request_context::RequestContext;
-use super::responses::{Body, ok};
-use super::views::{self, Time};
+use crate::cluster::request_context::RequestContext;
+use crate::protocol::problem::Problem;
+use crate::protocol::query::{Parameter, Query};
+use crate::protocol::responses::{Body, ok};
+use crate::routing::docs::COUNTER_ROLES;
+use crate::routing::{Access, Route};
+use crate::views::{self, Time};
 
 /// The default span of a queue's time series, in hours.
-pub(super) const HOURS_DEFAULT: u64 = 4;
-pub(super) const HOURS_MAX: u64 = 24;
+pub(crate) const HOURS_DEFAULT: u64 = 4;
+pub(crate) const HOURS_MAX: u64 = 24;
 /// How long after a 15-minute interval ends until its final counters are certain to be in a stored
 /// dashboard snapshot. Nodes store a snapshot every 10 s.
 const SNAPSHOT_DELAY_MS: u64 = 20_000;
@@ -25,7 +28,7 @@ const SNAPSHOT_DELAY_MS: u64 = 20_000;
 /// Recent time series of each queue.
 #[derive(Default, Serialize, JsonSchema)]
 #[schemars(inline, description = "")]
-pub(super) struct Curves {
+pub(crate) struct Curves {
     queues: BTreeMap<String, Vec<Point>>,
 }
 
@@ -39,37 +42,53 @@ struct Point {
     waiting: u32,
 }
 
-impl RequestContext {
-    pub async fn get_time_series(&self, query: &Query) -> Result<Response<Body>, Problem> {
-        let hours = match query.number::<u64>("hours")? {
-            0 => HOURS_DEFAULT,
-            hours if hours <= HOURS_MAX => hours,
-            _ => {
-                let why = format!("parameter \"hours\" must be at most {HOURS_MAX}");
-                return Err(Problem::bad_request(why));
-            }
-        };
-        let now = self.get_cluster().await?.freshness.map_or(0, |freshness| freshness.now_ms);
-        let last = now - now % INTERVAL.0;
-        let first = last.saturating_sub(hours * 3_600_000 - INTERVAL.0);
-        let mut series = Curves::default();
-        // The current interval ends in the future, and is shown as it stands now.
-        for end in (first..=last + INTERVAL.0).step_by(INTERVAL.0 as usize) {
-            let screen = self.snapshot_at(now.min(end + SNAPSHOT_DELAY_MS)).await?;
-            let Some(screen) = screen else { continue };
-            let at = screen.freshness.map_or(end, |freshness| freshness.now_ms.min(end));
-            for queue in screen.queues {
-                let id = queue.config.map(|config| config.id).unwrap_or_default();
-                if let Some(counters) = interval_counters(queue.metrics, end) {
-                    let level = views::service_level(counters);
-                    let point = Point { at: views::format_time(at), level, waiting: queue.waiting };
-                    series.queues.entry(id).or_default().push(point);
-                }
+pub(super) fn routes() -> Vec<Route> {
+    vec![
+        Route::get("/v1/curves", Access::KeyOrSession, get_time_series).calls("History/GetScreen").historical().with_docs("getCurves", "Recent time series of each queue", COUNTER_ROLES)
+        .with_parameters(&[Parameter {
+            name: "hours",
+            description: "Number of hours to return.",
+            schema: || json!({ "type": "integer", "minimum": 1, "maximum": HOURS_MAX, "default": HOURS_DEFAULT }),
+        }])
+        .with_response::<Curves>(&[(
+            200,
+            "One point at the end of each 15-minute interval. The last point is the current time.",
+        )]),
+        Route::get("/wall/v1/curves", Access::Wallboard, get_time_series).calls("History/GetScreen").historical().with_parameters(&[Parameter::internal("hours")]),
+    ]
+}
+
+async fn get_time_series(context: RequestContext, query: Query) -> Result<Response<Body>, Problem> {
+    let hours = match query.number::<u64>("hours")? {
+        0 => HOURS_DEFAULT,
+        hours if hours <= HOURS_MAX => hours,
+        _ => {
+            let why = format!("parameter \"hours\" must be at most {HOURS_MAX}");
+            return Err(Problem::bad_request(why));
+        }
+    };
+    let now = context.get_cluster().await?.freshness.map_or(0, |freshness| freshness.now_ms);
+    let last = now - now % INTERVAL.0;
+    let first = last.saturating_sub(hours * 3_600_000 - INTERVAL.0);
+    let mut series = Curves::default();
+    // The current interval ends in the future, and is shown as it stands now.
+    for end in (first..=last + INTERVAL.0).step_by(INTERVAL.0 as usize) {
+        let screen = context.snapshot_at(now.min(end + SNAPSHOT_DELAY_MS)).await?;
+        let Some(screen) = screen else { continue };
+        let at = screen.freshness.map_or(end, |freshness| freshness.now_ms.min(end));
+        for queue in screen.queues {
+            let id = queue.config.map(|config| config.id).unwrap_or_default();
+            if let Some(counters) = interval_counters(queue.metrics, end) {
+                let level = views::service_level(counters);
+                let point = Point { at: views::format_time(at), level, waiting: queue.waiting };
+                series.queues.entry(id).or_default().push(point);
             }
         }
-        Ok(ok(&series))
     }
+    Ok(ok(&series))
+}
 
+impl RequestContext {
     /// Returns the stored dashboard snapshot for the time `at_ms`, or `None` if there is none.
     async fn snapshot_at(&self, at_ms: u64) -> Result<Option<api::Screen>, Problem> {
         Ok(self.query(api::GetScreenRequest { at_ms }).await?.screen)

@@ -7,18 +7,23 @@ use proto::stored::v1::contact_command::{self, Move, Remove};
 use schemars::JsonSchema;
 use serde::Deserialize;
 
-use super::administration::{Idempotency, wrap_config_command, wrap_contact_command};
-use super::extract::parse_time;
-use super::problem::Problem;
-use super::request_context::RequestContext;
-use super::responses::Body;
 use super::supervision::{EarlyEnd, required_reason};
+use crate::cluster::administration::{wrap_config_command, wrap_contact_command};
+use crate::cluster::request_context::RequestContext;
+use crate::protocol::parse::parse_time;
+use crate::protocol::problem::Problem;
+use crate::protocol::responses::Body;
+use crate::routing::docs::SUPERVISOR_ROLES;
+use crate::routing::{Change, ResourceId, Route};
+
+const CLOSE_ROLES: &str = "Requires the supervisor or operator role and a user session, not an API key. Recorded in \
+     the audit log.";
 
 /// A move of a contact to another queue.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(inline)]
-pub(super) struct NewQueue {
+pub(crate) struct NewQueue {
     queue: String,
     reason: Option<String>,
 }
@@ -27,7 +32,7 @@ pub(super) struct NewQueue {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(inline)]
-pub(super) struct Removal {
+pub(crate) struct Removal {
     reason: String,
 }
 
@@ -35,7 +40,7 @@ pub(super) struct Removal {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(inline)]
-pub(super) struct Closure {
+pub(crate) struct Closure {
     /// Time at which the queue reopens automatically.
     #[schemars(extend("format" = "date-time"))]
     until: String,
@@ -65,57 +70,85 @@ impl Closure {
     }
 }
 
-impl RequestContext {
-    pub async fn move_contact(
-        &self,
-        id: &str,
-        once: &Idempotency,
-        to: NewQueue,
-    ) -> Result<Response<Body>, Problem> {
-        let NewQueue { queue: to, reason } = to;
-        let command = contact_command::Command::Move(Move { contact: id.to_owned(), to });
-        self.submit_change(once, reason, wrap_contact_command(command)).await
-    }
+pub(super) fn routes() -> Vec<Route> {
+    vec![
+        Route::action("/v1/contacts/{contact}/move", move_contact)
+            .calls("Administration/SteerContact")
+            .with_docs(
+                "moveContact",
+                "Move an unanswered contact to another queue",
+                SUPERVISOR_ROLES,
+            )
+            .with_body::<NewQueue>(),
+        Route::action("/v1/contacts/{contact}/remove", remove_contact)
+            .calls("Administration/SteerContact")
+            .with_docs(
+                "removeContact",
+                "Reject an unanswered contact and remove it from its queue",
+                SUPERVISOR_ROLES,
+            )
+            .with_body::<Removal>(),
+        Route::action("/v1/queues/{queue}/close", close_queue)
+            .calls("Administration/Configure")
+            .with_docs(
+                "closeQueue",
+                "Close a queue until a given time, overriding its opening hours",
+                CLOSE_ROLES,
+            )
+            .with_body::<Closure>(),
+        Route::action("/v1/queues/{queue}/reopen", reopen_queue)
+            .calls("Administration/Configure")
+            .with_docs("reopenQueue", "Reopen a closed queue early", CLOSE_ROLES)
+            .with_body::<EarlyEnd>(),
+    ]
+}
 
-    /// Removes a waiting contact from its queue on behalf of a supervisor, who must give a reason
-    /// for the audit log.
-    pub async fn remove_contact(
-        &self,
-        id: &str,
-        idempotency: &Idempotency,
-        removal: Removal,
-    ) -> Result<Response<Body>, Problem> {
-        let command = contact_command::Command::Remove(Remove { contact: id.to_owned() });
-        self.submit_change(
-            idempotency,
+async fn move_contact(
+    context: RequestContext,
+    ResourceId(id): ResourceId,
+    Change(idempotency, to): Change<NewQueue>,
+) -> Result<Response<Body>, Problem> {
+    let NewQueue { queue: to, reason } = to;
+    let command = contact_command::Command::Move(Move { contact: id.clone(), to });
+    context.submit_change(&idempotency, reason, wrap_contact_command(command)).await
+}
+
+/// Removes a waiting contact from its queue on behalf of a supervisor, who must give a reason
+/// for the audit log.
+async fn remove_contact(
+    context: RequestContext,
+    ResourceId(id): ResourceId,
+    Change(idempotency, removal): Change<Removal>,
+) -> Result<Response<Body>, Problem> {
+    let command = contact_command::Command::Remove(Remove { contact: id.clone() });
+    context
+        .submit_change(
+            &idempotency,
             required_reason(removal.reason)?,
             wrap_contact_command(command),
         )
         .await
-    }
+}
 
-    pub async fn close_queue(
-        &self,
-        id: &str,
-        once: &Idempotency,
-        closure: Closure,
-    ) -> Result<Response<Body>, Problem> {
-        let (command, reason) = closure.into_command(id)?;
-        self.submit_change(once, reason, wrap_config_command(command)).await
-    }
+async fn close_queue(
+    context: RequestContext,
+    ResourceId(id): ResourceId,
+    Change(idempotency, closure): Change<Closure>,
+) -> Result<Response<Body>, Problem> {
+    let (command, reason) = closure.into_command(&id)?;
+    context.submit_change(&idempotency, reason, wrap_config_command(command)).await
+}
 
-    /// Reopens a temporarily closed queue early, on behalf of a supervisor.
-    pub async fn reopen_queue(
-        &self,
-        id: &str,
-        idempotency: &Idempotency,
-        end: EarlyEnd,
-    ) -> Result<Response<Body>, Problem> {
-        let EarlyEnd { revision, reason } = end;
-        let reopen = ReopenQueue { queue: id.to_owned(), expected: Some(revision) };
-        let command = wrap_config_command(config_command::Command::ReopenQueue(reopen));
-        self.submit_change(idempotency, reason, command).await
-    }
+/// Reopens a temporarily closed queue early, on behalf of a supervisor.
+async fn reopen_queue(
+    context: RequestContext,
+    ResourceId(id): ResourceId,
+    Change(idempotency, end): Change<EarlyEnd>,
+) -> Result<Response<Body>, Problem> {
+    let EarlyEnd { revision, reason } = end;
+    let reopen = ReopenQueue { queue: id.clone(), expected: Some(revision) };
+    let command = wrap_config_command(config_command::Command::ReopenQueue(reopen));
+    context.submit_change(&idempotency, reason, command).await
 }
 
 #[cfg(test)]

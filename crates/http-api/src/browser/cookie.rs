@@ -86,20 +86,14 @@ const VALUE_BYTES_MAX: usize = 4_000;
 const RESERVED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_');
 
 /// Returns the user's session secret from a request's cookies.
-pub(in crate::http) fn session(
-    web_app: &WebAppConfig,
-    headers: &HeaderMap,
-) -> Option<SessionSecret> {
+pub(crate) fn session(web_app: &WebAppConfig, headers: &HeaderMap) -> Option<SessionSecret> {
     values_named(headers, &prefixed_name(web_app, &SESSION))
         .filter_map(SessionSecret::parse)
         .next_back()
 }
 
 /// Returns a wallboard's credentials from a request's cookies: its API key, or else a user session.
-pub(in crate::http) fn wallboard_credentials(
-    web_app: &WebAppConfig,
-    headers: &HeaderMap,
-) -> Option<Bearer> {
+pub(crate) fn wallboard_credentials(web_app: &WebAppConfig, headers: &HeaderMap) -> Option<Bearer> {
     let key = values_named(headers, &prefixed_name(web_app, &WALLBOARD_KEY))
         .filter_map(ApiKey::parse)
         .next_back();
@@ -108,28 +102,28 @@ pub(in crate::http) fn wallboard_credentials(
 }
 
 /// Sets the session cookie.
-pub(super) fn set_session(web_app: &WebAppConfig, secret: &SessionSecret, headers: &mut HeaderMap) {
+pub(crate) fn set_session(web_app: &WebAppConfig, secret: &SessionSecret, headers: &mut HeaderMap) {
     set_cookie(web_app, &SESSION, Some(secret.reveal()), headers);
 }
 
 /// Expires the session cookie.
-pub(super) fn clear_session(web_app: &WebAppConfig, headers: &mut HeaderMap) {
+pub(crate) fn clear_session(web_app: &WebAppConfig, headers: &mut HeaderMap) {
     set_cookie(web_app, &SESSION, None, headers);
 }
 
 /// Sets the wallboard's API key cookie.
-pub(super) fn set_wallboard_key(web_app: &WebAppConfig, key: &ApiKey, headers: &mut HeaderMap) {
+pub(crate) fn set_wallboard_key(web_app: &WebAppConfig, key: &ApiKey, headers: &mut HeaderMap) {
     set_cookie(web_app, &WALLBOARD_KEY, Some(key.reveal()), headers);
 }
 
 /// Expires the wallboard's API key cookie.
-pub(super) fn clear_wallboard_key(web_app: &WebAppConfig, headers: &mut HeaderMap) {
+pub(crate) fn clear_wallboard_key(web_app: &WebAppConfig, headers: &mut HeaderMap) {
     set_cookie(web_app, &WALLBOARD_KEY, None, headers);
 }
 
 /// Reassembles the refresh token from a request's cookies. Returns `None` if any of its cookies is
 /// missing.
-pub(super) fn read_refresh_token(web_app: &WebAppConfig, headers: &HeaderMap) -> Option<String> {
+pub(crate) fn read_refresh_token(web_app: &WebAppConfig, headers: &HeaderMap) -> Option<String> {
     let mut token = String::new();
     for kind in &REFRESH_TOKEN_PARTS {
         let part = value(web_app, headers, kind)?;
@@ -143,7 +137,7 @@ pub(super) fn read_refresh_token(web_app: &WebAppConfig, headers: &HeaderMap) ->
 }
 
 /// Sets the cookies for a refresh token. Returns `false`, and sets none, if the token is too long.
-pub(super) fn set_refresh_token(
+pub(crate) fn set_refresh_token(
     web_app: &WebAppConfig,
     token: &str,
     headers: &mut HeaderMap,
@@ -168,7 +162,7 @@ pub(super) fn set_refresh_token(
 
 /// Expires the OpenID refresh token cookie. If the token was split, also expires the additional
 /// cookies found in `request`.
-pub(super) fn clear_refresh_token(
+pub(crate) fn clear_refresh_token(
     web_app: &WebAppConfig,
     request: &HeaderMap,
     response: &mut HeaderMap,
@@ -182,30 +176,30 @@ pub(super) fn clear_refresh_token(
 
 /// Reads the OpenID sign-in state from a request's cookies. Used when the provider redirects the
 /// browser back to the gateway.
-pub(super) fn oidc_state(web_app: &WebAppConfig, headers: &HeaderMap) -> Option<String> {
+pub(crate) fn oidc_state(web_app: &WebAppConfig, headers: &HeaderMap) -> Option<String> {
     text(web_app, headers, &OIDC_STATE)
 }
 
 /// Sets the OpenID sign-in state cookie before redirecting to the provider.
-pub(super) fn set_oidc_state(web_app: &WebAppConfig, state: &str, headers: &mut HeaderMap) {
+pub(crate) fn set_oidc_state(web_app: &WebAppConfig, state: &str, headers: &mut HeaderMap) {
     let state = utf8_percent_encode(state, RESERVED).to_string();
     set_cookie(web_app, &OIDC_STATE, Some(&state), headers);
 }
 
 /// Expires the OpenID sign-in state cookie.
-pub(super) fn clear_oidc_state(web_app: &WebAppConfig, headers: &mut HeaderMap) {
+pub(crate) fn clear_oidc_state(web_app: &WebAppConfig, headers: &mut HeaderMap) {
     set_cookie(web_app, &OIDC_STATE, None, headers);
 }
 
 /// Returns the value of a request's device cookie. This cookie lists the users who have previously
 /// signed in from the browser.
-pub(super) fn known_users(web_app: &WebAppConfig, headers: &HeaderMap) -> Option<String> {
+pub(crate) fn known_users(web_app: &WebAppConfig, headers: &HeaderMap) -> Option<String> {
     text(web_app, headers, &KNOWN_USERS)
 }
 
 /// Sets the device cookie to `users`. This cookie lists the users who have previously signed in
 /// from the browser.
-pub(super) fn set_known_users(web_app: &WebAppConfig, users: &str, headers: &mut HeaderMap) {
+pub(crate) fn set_known_users(web_app: &WebAppConfig, users: &str, headers: &mut HeaderMap) {
     let users = utf8_percent_encode(users, RESERVED).to_string();
     set_cookie(web_app, &KNOWN_USERS, Some(&users), headers);
 }

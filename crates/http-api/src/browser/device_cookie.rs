@@ -13,7 +13,7 @@ const USERS_MAX: usize = 16;
 ///
 /// Nodes count wrong passwords from known browsers separately, so that an attacker elsewhere cannot
 /// lock the user out. `derive` is this gateway's keyed derivation function.
-pub(super) fn browser_id(
+pub(crate) fn browser_id(
     cookie: Option<&str>,
     user: &str,
     derive: impl Fn(&str) -> String,
@@ -26,7 +26,7 @@ pub(super) fn browser_id(
 
 /// Adds `user` to the device cookie after a successful sign-in, and returns the cookie's new value.
 /// This cookie lists the users who have signed in from the browser.
-pub(super) fn add_user(
+pub(crate) fn add_user(
     cookie: Option<&str>,
     user: &str,
     derive: impl Fn(&str) -> String,

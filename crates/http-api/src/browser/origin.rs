@@ -16,8 +16,8 @@ use hyper::header::{
 use hyper::{Method, Response, StatusCode};
 use serde::Deserialize;
 
-use crate::http::problem::Problem;
-use crate::http::responses::{Body, no_content};
+use crate::protocol::problem::Problem;
+use crate::protocol::responses::{Body, no_content};
 
 /// Minimum number of DNS labels in the parent domain that all gateways share. Browsers reject
 /// cookies set for a single-label domain such as `example`.
@@ -40,7 +40,7 @@ pub struct WebAppConfig {
 /// The unvalidated `[pages]` section of `gateway.toml`, which configures the web app.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct RawPagesConfig {
+pub struct RawPagesConfig {
     address: String,
     #[serde(default)]
     others: Vec<String>,
@@ -178,7 +178,7 @@ fn common_domain(origins: &[Origin]) -> Result<Option<String>, String> {
 
 impl WebAppConfig {
     #[cfg(test)]
-    pub(in crate::http) fn of(address: &str, others: &[&str]) -> Result<Self, String> {
+    pub(crate) fn of(address: &str, others: &[&str]) -> Result<Self, String> {
         let others = others.iter().map(|other| (*other).to_owned()).collect();
         let has_certificate = address.starts_with("https");
         let address = address.to_owned();
@@ -187,18 +187,18 @@ impl WebAppConfig {
     }
 
     /// Returns the origins of all gateways, this one first.
-    pub(in crate::http) fn gateways(&self) -> &[String] {
+    pub(crate) fn gateways(&self) -> &[String] {
         &self.gateways
     }
 
     /// Returns the URL of `path` on this gateway.
-    pub(super) fn url_of(&self, path: &str) -> String {
+    pub(crate) fn url_of(&self, path: &str) -> String {
         self.gateways.first().map_or(String::new(), |own| format!("{own}{path}"))
     }
 
     /// Returns the OpenID client secret, if any. The file is read each time, since the secret may
     /// have been rotated.
-    pub(super) fn client_secret(&self) -> io::Result<Option<String>> {
+    pub(crate) fn client_secret(&self) -> io::Result<Option<String>> {
         const SECRET_FILE_BYTES_MAX: u64 = 64 << 10;
         let Some(file) = &self.client_secret else { return Ok(None) };
         let text = proto::text_file::read(file, SECRET_FILE_BYTES_MAX).inspect_err(|error| {
@@ -207,22 +207,18 @@ impl WebAppConfig {
         Ok(text.lines().next().map(|secret| secret.trim().to_owned()))
     }
 
-    pub(in crate::http) fn is_https(&self) -> bool {
+    pub(crate) fn is_https(&self) -> bool {
         self.is_https
     }
 
     /// Returns the session cookie's domain, or `None` if the cookie is host-only.
-    pub(in crate::http) fn domain(&self) -> Option<&str> {
+    pub(crate) fn domain(&self) -> Option<&str> {
         self.domain.as_deref()
     }
 
     /// Protects against cross-site request forgery (CSRF) by checking a request's origin. Fails
     /// with HTTP 403 unless the request comes from the web app of a configured gateway.
-    pub(in crate::http) fn check_csrf(
-        &self,
-        method: &Method,
-        headers: &HeaderMap,
-    ) -> Result<(), Problem> {
+    pub(crate) fn check_csrf(&self, method: &Method, headers: &HeaderMap) -> Result<(), Problem> {
         let reads = method == Method::GET;
         let is_ours = match headers.get(ORIGIN) {
             Some(origin) => self.gateways.iter().any(|other| other.as_bytes() == origin.as_bytes()),
@@ -249,7 +245,7 @@ impl WebAppConfig {
 
     /// Returns whether browsers would send the session cookie to `url`. They do if the URL has a
     /// gateway's host name, on any port. They also do if its host is within the cookie's domain.
-    pub(in crate::http) fn is_in_cookie_scope(&self, url: &str) -> bool {
+    pub(crate) fn is_in_cookie_scope(&self, url: &str) -> bool {
         let end = url.find("://").map_or(0, |at| at + 3);
         let end = url[end..].find(['/', '?', '#']).map_or(url.len(), |at| end + at);
         let Some(Origin { host, .. }) = Origin::parse(&url[..end]) else { return true };
@@ -268,10 +264,7 @@ impl WebAppConfig {
 
     /// Responds to a CORS preflight request. Returns `None` unless `origin` is another site's
     /// gateway.
-    pub(in crate::http) fn preflight(
-        &self,
-        origin: Option<&HeaderValue>,
-    ) -> Option<Response<Body>> {
+    pub(crate) fn preflight(&self, origin: Option<&HeaderValue>) -> Option<Response<Body>> {
         origin.filter(|origin| self.is_peer_gateway(origin))?;
         let mut response = no_content();
         let headers = response.headers_mut();
@@ -283,11 +276,7 @@ impl WebAppConfig {
     }
 
     /// Adds the CORS headers that let another site's web app read a response.
-    pub(in crate::http) fn add_cors_headers(
-        &self,
-        origin: Option<&HeaderValue>,
-        headers: &mut HeaderMap,
-    ) {
+    pub(crate) fn add_cors_headers(&self, origin: Option<&HeaderValue>, headers: &mut HeaderMap) {
         if self.gateways.len() > 1 {
             headers.append(VARY, HeaderValue::from_static("origin"));
         }

@@ -11,11 +11,11 @@ use hyper::header::{
 };
 use hyper::{Response, StatusCode};
 
-use super::responses::{Body, build_response, whole};
-use super::workspace::WebAppConfig;
+use super::origin::WebAppConfig;
+use crate::protocol::responses::{Body, build_response, whole};
 
 /// The web app's static files by path, gzip-compressed by `build.rs`. None of them is confidential.
-pub(super) const FILES: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/files.rs"));
+pub(crate) const FILES: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/files.rs"));
 
 /// Returns the `Content-Type` of a static file, based on the extension of `path`.
 fn content_type(path: &str) -> &'static str {
@@ -54,7 +54,7 @@ const WORKSPACE_PATH: &str = "/";
 const OPENER_POLICY: &str = "cross-origin-opener-policy";
 
 /// Serves the web app's static files, which are embedded in the binary.
-pub(super) struct StaticFiles {
+pub(crate) struct StaticFiles {
     /// The web app's content security policy.
     csp: String,
     /// The HTTP response headers for every static file, apart from the content security policy.
@@ -194,7 +194,7 @@ mod tests {
             let answer = files.respond("/pages/agent.js", &headers, String::new).expect("a file");
             assert_eq!(answer.headers()[VARY], "accept-encoding");
             assert_eq!(answer.headers().contains_key(CONTENT_ENCODING), is_compressed, "{taken}");
-            let Ok(body) = answer.into_body().collect().await;
+            let body = answer.into_body().collect().await.expect("a body");
             let expected = if is_compressed { size } else { text.len() };
             assert_eq!(body.to_bytes().len(), expected, "{taken}");
         }

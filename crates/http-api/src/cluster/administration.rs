@@ -5,6 +5,7 @@ use std::time::Duration;
 use acd::reply::Reply;
 use client::{Bearer, ClientError, administer_at};
 use data_encoding::HEXLOWER;
+use hyper::Response;
 use hyper::body::Bytes;
 use hyper::http::request::Parts;
 use proto::stored::v1 as stored;
@@ -12,9 +13,10 @@ use proto::stored::v1::any_command::Command as Group;
 use proto::stored::v1::config_command::Command;
 use proto::stored::v1::contact_command;
 
-use super::extract::idempotency_key;
-use super::problem::Problem;
 use super::request_context::RequestContext;
+use crate::protocol::parse::idempotency_key;
+use crate::protocol::problem::Problem;
+use crate::protocol::responses::{Body, DONE, ok};
 
 /// The error code with which the cluster rejects a duplicate request id.
 const REQUEST_REUSED: &str = "request-reused";
@@ -27,7 +29,7 @@ const DEADLINE_PARAMETER: &str = "\";until=";
 /// The idempotency key and deadline of an HTTP request. Retries of the request carry the same
 /// values. The default has no key and no deadline; such a request is never treated as a retry.
 #[derive(Default)]
-pub(super) struct Idempotency {
+pub(crate) struct Idempotency {
     /// The `Idempotency-Key` header concatenated with the request's method, URI and body, or `None`
     /// if the request has no such header.
     fingerprint: Option<String>,
@@ -57,7 +59,7 @@ impl Idempotency {
 }
 
 /// The outcome of an administrative command that the cluster has committed.
-pub(super) struct CommittedChange {
+pub(crate) struct CommittedChange {
     pub reply: Reply,
     /// Whether the request was a retry, and an earlier attempt had already committed the change.
     pub is_repeat: bool,
@@ -65,7 +67,7 @@ pub(super) struct CommittedChange {
 
 /// Returns the `too-late` error for a request that arrived after its deadline. This can happen if
 /// the client's machine was suspended.
-pub(super) fn deadline_exceeded() -> ClientError {
+pub(crate) fn deadline_exceeded() -> ClientError {
     let (code, message) =
         ("too-late".to_owned(), "the request arrived too late and was not executed".to_owned());
     ClientError::Refused { code, message }
@@ -115,6 +117,18 @@ impl RequestContext {
         first.ok_or(error)
     }
 
+    /// Commits a supervisor's command idempotently, with `reason` for the audit log, and responds
+    /// with a bare acknowledgement.
+    pub async fn submit_change(
+        &self,
+        idempotency: &Idempotency,
+        reason: Option<String>,
+        command: Group,
+    ) -> Result<Response<Body>, Problem> {
+        self.commit(idempotency, reason, command).await?;
+        Ok(ok(&DONE))
+    }
+
     /// Returns the outcome of an idempotent request's first attempt, or `None` if there was none in
     /// the last ten minutes.
     pub async fn first_outcome(
@@ -133,11 +147,11 @@ impl RequestContext {
     }
 }
 
-pub(super) fn wrap_config_command(command: Command) -> Group {
+pub(crate) fn wrap_config_command(command: Command) -> Group {
     Group::Config(stored::ConfigCommand { command: Some(command) })
 }
 
-pub(super) fn wrap_contact_command(command: contact_command::Command) -> Group {
+pub(crate) fn wrap_contact_command(command: contact_command::Command) -> Group {
     Group::Contact(stored::ContactCommand { command: Some(command) })
 }
 
@@ -146,9 +160,9 @@ mod tests {
     use client::ApiKey;
 
     use super::*;
-    use crate::http::limits::RequestClass;
-    use crate::http::nodes::Nodes;
-    use crate::http::workspace::tests::node::{MockNode, key};
+    use crate::cluster::nodes::Nodes;
+    use crate::mock_node::{MockNode, key};
+    use crate::protocol::limits::RequestClass;
 
     #[tokio::test]
     async fn outcome_is_unknown_while_no_node_responds() {

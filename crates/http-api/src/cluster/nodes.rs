@@ -13,14 +13,13 @@ use client::islands::{Placement, Side};
 use client::{Client, ClientError, Endpoint, Identity};
 use hyper::StatusCode;
 use tokio::sync::watch;
-
-use super::limits::RequestClass;
-use super::problem::Problem;
-use crate::error::GatewayError;
-use crate::island::connection_params;
-use crate::nodes::{
+use upstream::discovery::{
     CALL_TIMEOUT, ClusterView, NodeAddress, Outages, connect, discover, query_cluster,
 };
+use upstream::side::connection_params;
+
+use crate::protocol::limits::RequestClass;
+use crate::protocol::problem::Problem;
 
 /// The interval at which the gateway polls the cluster for its node list and site outages.
 /// Wallboards poll at the same rate.
@@ -36,7 +35,7 @@ const ISLAND_CALL_TIMEOUT: Duration = Duration::from_secs(3);
 /// and a session that is moving between nodes uses two.
 const SESSIONS_PER_LANE_MAX: usize = 240;
 
-pub(super) struct Nodes {
+pub(crate) struct Nodes {
     identity: Arc<Identity>,
     site: String,
     side: watch::Receiver<Side>,
@@ -92,7 +91,7 @@ impl Connections {
 }
 
 /// A set of node connections shared by up to `SESSIONS_PER_LANE_MAX` agent sessions.
-pub(super) struct SessionLane {
+pub(crate) struct SessionLane {
     pub endpoints: Vec<Endpoint>,
     pub placement: watch::Receiver<Placement>,
     side: Side,
@@ -117,11 +116,10 @@ impl Nodes {
         site: &str,
         side: watch::Receiver<Side>,
         placement: watch::Receiver<Placement>,
-    ) -> Result<Self, GatewayError> {
+    ) -> Result<Self, ClientError> {
         let (reads, endpoints, feature_level) = discover(&identity, site).await?;
         let nodes = endpoints.into_iter().map(|node| (node.site, node.address)).collect();
-        let connections = Connections::new(&identity, nodes, reads);
-        let connections = connections.map_err(|error| GatewayError::Cluster { error })?;
+        let connections = Connections::new(&identity, nodes, reads)?;
         let source = format!("//{}.quorumcall.internal", identity.cluster);
         let (connections, feature_level) =
             (RwLock::new(connections), AtomicU32::new(feature_level));

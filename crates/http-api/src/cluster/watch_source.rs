@@ -18,7 +18,7 @@ const NODE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The parameters for subscribing to the cluster's events: the nodes to try, the credentials and
 /// the event kinds.
-pub(super) struct WatchSource {
+pub(crate) struct WatchSource {
     pub nodes: Arc<Nodes>,
     /// The API key or session used to subscribe to the cluster's events. If `None`, the gateway's
     /// own identity is used.
@@ -27,7 +27,7 @@ pub(super) struct WatchSource {
 }
 
 /// The result of one attempt to subscribe to the cluster's events. An attempt tries each node once.
-pub(super) enum WatchAttempt {
+pub(crate) enum WatchAttempt {
     Established(Box<Watch>),
     /// The requested events have expired on every node. Holds the earliest log position from which
     /// a subscription can still resume, if a node reported one.

@@ -1,6 +1,7 @@
 //! A mock node. It has one user per role, and returns an empty response to every call unless a test
 //! needs more.
 
+mod fixtures;
 mod sign_in;
 mod wire;
 
@@ -14,7 +15,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use client::Identity;
 use futures::{StreamExt, stream};
-use http_body_util::{BodyExt, StreamBody};
+use http_body_util::StreamBody;
 use hyper::body::{Bytes, Frame, Incoming};
 use hyper::header::{AUTHORIZATION, HeaderValue};
 use hyper::server::conn::http2::Builder;
@@ -41,12 +42,13 @@ use tokio::sync::mpsc::{UnboundedSender, unbounded_channel};
 use tokio_rustls::TlsAcceptor;
 use tonic::Code;
 
+pub(crate) use self::fixtures::{identity, kyiv_numbers};
 use self::sign_in::{password_sign_in, person, query_provider};
 use self::wire::{
     Messages, committed, framed, grpc, ok_reply, refuse, refused, reply, revised_reply,
 };
-use crate::http::responses::Body;
-use crate::http::views::now_ms;
+use crate::protocol::responses::Body;
+use crate::views::now_ms;
 
 const CLUSTER: &str = "00000000000000000000000000000007";
 /// The password that the mock node accepts for every test user.
@@ -55,7 +57,7 @@ pub const PASSWORD: &str = "correct horse battery";
 /// The RBAC table that lists the roles allowed to call each RPC method. Any one listed role is
 /// enough. The real node is tested against the same table, so the mock node and the real node
 /// authorise alike.
-const PERMISSIONS: &str = include_str!("../../../../../crates/test-support/permissions");
+const PERMISSIONS: &str = include_str!("../../../test-support/permissions");
 
 /// Returns the session secret that the mock node accepts for the test user who has `role`.
 pub fn secret(role: &str) -> String {
@@ -156,7 +158,7 @@ impl MockNode {
         let mut config = config.expect("a certificate");
         config.alpn_protocols = vec![b"h2".to_vec()];
         let address = listener.local_addr().expect("bound");
-        let identity = identity(&address.to_string(), &certificate.pem());
+        let identity = trusting_identity(&address.to_string(), &certificate.pem());
         let node = Self::default();
         tokio::spawn(node.clone().serve(listener, TlsAcceptor::from(Arc::new(config))));
         (node, identity)
@@ -432,7 +434,7 @@ impl MockNode {
                 let first = framed(&api::WatchResponse { news, ..api::WatchResponse::default() });
                 let first = stream::iter([Ok::<_, Infallible>(Frame::data(first))]);
                 // No events follow.
-                grpc(StreamBody::new(first.chain(stream::pending())).boxed_unsync())
+                grpc(Body::new(StreamBody::new(first.chain(stream::pending()))))
             }
             _ => reply(&api::GetClusterResponse::default()),
         }
@@ -461,7 +463,7 @@ impl MockNode {
             let _watch = &watch;
             Ok::<_, Infallible>(frame)
         });
-        grpc(StreamBody::new(frames).boxed_unsync())
+        grpc(Body::new(StreamBody::new(frames)))
     }
 
     /// Handles a configuration change RPC on the mock node, checking the caller's `role`. Changes
@@ -561,12 +563,12 @@ impl MockNode {
             let event: api::DesktopEvent = told.recv().await?;
             Some((Ok::<_, Infallible>(Frame::data(framed(&event))), told))
         });
-        grpc(StreamBody::new(events).boxed_unsync())
+        grpc(Body::new(StreamBody::new(events)))
     }
 }
 
 /// Creates a gateway identity that connects to `node_address` and trusts the PEM certificate `ca`.
-fn identity(node_address: &str, ca: &str) -> Identity {
+fn trusting_identity(node_address: &str, ca: &str) -> Identity {
     let dir = tempfile::tempdir().expect("a folder");
     let name = format!("spiffe://{CLUSTER}.quorumcall.internal/principal/gateway");
     let mut parameters = CertificateParams::default();

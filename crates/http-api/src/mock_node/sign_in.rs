@@ -3,7 +3,7 @@
 use std::convert::Infallible;
 
 use futures::stream;
-use http_body_util::{BodyExt, StreamBody};
+use http_body_util::StreamBody;
 use hyper::Response;
 use hyper::body::{Bytes, Frame};
 use hyper::header::{HeaderMap, HeaderValue};
@@ -16,7 +16,7 @@ use tonic::Code;
 
 use super::wire::{Messages, framed, grpc, refuse, reply};
 use super::{PASSWORD, secret};
-use crate::http::responses::Body;
+use crate::protocol::responses::Body;
 
 pub(super) fn person(role: &str) -> api::Person {
     let stored_role = stored::Role::from_str_name(&format!("ROLE_{}", role.to_uppercase()));
@@ -81,7 +81,7 @@ pub(super) fn query_provider(mut messages: Messages) -> Response<Body> {
         let frame: Frame<Bytes> = receiver.recv().await?;
         Some((Ok::<_, Infallible>(frame), receiver))
     });
-    grpc(StreamBody::new(frames).boxed_unsync())
+    grpc(Body::new(StreamBody::new(frames)))
 }
 
 /// Handles a password sign-in on the mock node. For the user `hasty`, a wrong password yields a

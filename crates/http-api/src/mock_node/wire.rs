@@ -13,7 +13,7 @@ use proto::api::v1::with_provider_request::Message as Wanted;
 use proto::stored::v1 as stored;
 use tonic::Code;
 
-use crate::http::responses::{Body, whole};
+use crate::protocol::responses::{Body, whole};
 
 /// A reader of the gRPC messages in the body of a request to the mock node.
 pub(super) struct Messages {
@@ -65,7 +65,7 @@ pub(super) fn reply(message: &impl Message) -> Response<Body> {
     let mut status = HeaderMap::new();
     status.insert("grpc-status", HeaderValue::from_static("0"));
     let frames = [Frame::data(framed(message)), Frame::trailers(status)];
-    grpc(StreamBody::new(stream::iter(frames).map(Ok::<_, Infallible>)).boxed_unsync())
+    grpc(Body::new(StreamBody::new(stream::iter(frames).map(Ok::<_, Infallible>))))
 }
 
 pub(super) fn refuse(code: Code, why: &str) -> Response<Body> {

@@ -13,77 +13,77 @@ use super::problem::Problem;
 
 /// Maximum number of concurrent HTTP connections, sized for 2,500 agent workspaces with two or
 /// three connections each.
-pub(super) const CONNECTIONS_MAX: usize = 8_192;
+pub(crate) const CONNECTIONS_MAX: usize = 8_192;
 /// Maximum number of concurrent HTTP connections that have not yet presented a valid API key or
 /// session.
-pub(super) const UNAUTHENTICATED_MAX: usize = 4_096;
+pub(crate) const UNAUTHENTICATED_MAX: usize = 4_096;
 /// Maximum number of unauthenticated HTTP connections per source address. It is high because a
 /// whole office may share one address. As a result, four addresses at this limit exhaust
 /// `UNAUTHENTICATED_MAX` and lock out all new clients.
-pub(super) const UNAUTHENTICATED_PER_ADDRESS_MAX: usize = 1_024;
+pub(crate) const UNAUTHENTICATED_PER_ADDRESS_MAX: usize = 1_024;
 /// Maximum size of an HTTP request head (request line and headers). Also limits each connection's
 /// write buffer.
-pub(super) const HEAD_BYTES_MAX: usize = 16 << 10;
+pub(crate) const HEAD_BYTES_MAX: usize = 16 << 10;
 /// Maximum number of request headers.
-pub(super) const HEADERS_MAX: usize = 64;
+pub(crate) const HEADERS_MAX: usize = 64;
 /// Timeout for receiving an HTTP request's headers. Also serves as the idle timeout between
 /// requests on a connection.
-pub(super) const HEAD_TIMEOUT: Duration = Duration::from_secs(30);
+pub(crate) const HEAD_TIMEOUT: Duration = Duration::from_secs(30);
 /// Maximum size of an HTTP request body. It fits 4,096 bytes of contact attributes even if JSON
 /// escapes every byte as `\u0000`.
-pub(super) const BODY_BYTES_MAX: usize = 32 << 10;
+pub(crate) const BODY_BYTES_MAX: usize = 32 << 10;
 /// Timeout for receiving an HTTP request body.
-pub(super) const BODY_TIMEOUT: Duration = Duration::from_secs(10);
+pub(crate) const BODY_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long a write to an HTTP client may make no progress before the connection is closed.
-pub(super) const WRITE_TIMEOUT: Duration = Duration::from_secs(30);
+pub(crate) const WRITE_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long data sent to an HTTP client may remain unacknowledged (`TCP_USER_TIMEOUT`). Detects an
 /// agent's sleeping or disconnected computer, so that the agent soon stops getting offers.
-pub(super) const TCP_ACK_TIMEOUT: Duration = Duration::from_secs(10);
+pub(crate) const TCP_ACK_TIMEOUT: Duration = Duration::from_secs(10);
 /// Maximum lifetime of an HTTP connection. A request still in progress at that point gets a grace
 /// period of the same length.
-pub(super) const CONNECTION_TIMEOUT: Duration = Duration::from_secs(2 * 3_600);
+pub(crate) const CONNECTION_TIMEOUT: Duration = Duration::from_secs(2 * 3_600);
 /// Maximum number of concurrent event streams per API key.
-pub(super) const STREAMS_PER_KEY_MAX: usize = 8;
+pub(crate) const STREAMS_PER_KEY_MAX: usize = 8;
 /// Maximum number of concurrent API event streams on this gateway. All streams share one connection
 /// to a node, and a node accepts 256 concurrent gRPC calls per connection.
-pub(super) const STREAMS_MAX: usize = 200;
+pub(crate) const STREAMS_MAX: usize = 200;
 /// Maximum number of concurrent agent workspace event streams. It allows one stream for each of
 /// 2,500 agents. The rest is headroom for failover from a lost site and for streams that are
 /// closing.
-pub(super) const WORKSPACES_MAX: usize = 4_000;
+pub(crate) const WORKSPACES_MAX: usize = 4_000;
 /// Maximum number of concurrent agent workspace event streams per sign-in session. More than one
 /// can overlap briefly, but each new stream ends the earlier ones.
-pub(super) const WORKSPACES_PER_SESSION_MAX: usize = 4;
+pub(crate) const WORKSPACES_PER_SESSION_MAX: usize = 4;
 
 /// Maximum number of concurrent HTTP read requests, which leaves CPU time for contact and agent
 /// commands.
-pub(super) const READS_MAX: usize = 32;
+pub(crate) const READS_MAX: usize = 32;
 /// How long a read request waits for a concurrency permit.
-pub(super) const READ_PERMIT_TIMEOUT: Duration = Duration::from_secs(10);
+pub(crate) const READ_PERMIT_TIMEOUT: Duration = Duration::from_secs(10);
 /// Maximum concurrent sign-ins, since password verification is deliberately slow.
-pub(super) const SIGN_INS_MAX: usize = 32;
+pub(crate) const SIGN_INS_MAX: usize = 32;
 /// How long a sign-in waits for a concurrency permit.
-pub(super) const SIGN_IN_PERMIT_TIMEOUT: Duration = Duration::from_secs(30);
+pub(crate) const SIGN_IN_PERMIT_TIMEOUT: Duration = Duration::from_secs(30);
 /// Maximum number of concurrent session revalidations with the OpenID provider. 2,500 agents
 /// generate 60 revalidations per second, and each holds its permit until the provider responds.
-pub(super) const RENEWALS_MAX: usize = 64;
+pub(crate) const RENEWALS_MAX: usize = 64;
 /// How long a session's revalidation with the OpenID provider waits for a concurrency permit.
-pub(super) const RENEWAL_PERMIT_TIMEOUT: Duration = Duration::from_secs(5);
+pub(crate) const RENEWAL_PERMIT_TIMEOUT: Duration = Duration::from_secs(5);
 /// Maximum number of concurrent cluster lookups to validate unknown sign-in sessions. It protects
 /// the leader from floods of forged session secrets. A rate limit would not suit, because all users
 /// of a lost site fail over at once.
-pub(super) const SESSION_LOOKUPS_MAX: usize = 64;
+pub(crate) const SESSION_LOOKUPS_MAX: usize = 64;
 /// How long a request waits for a concurrency permit to validate its sign-in session with the
 /// cluster. Applies only to sessions that this gateway has not validated yet.
-pub(super) const SESSION_LOOKUP_WAIT: Duration = Duration::from_secs(5);
+pub(crate) const SESSION_LOOKUP_WAIT: Duration = Duration::from_secs(5);
 /// Maximum number of concurrent report requests, which bounds memory use. A report of the maximum
 /// 100,000 rows takes 100 MB, or 200 MB with a comparison period. A large report counts towards the
 /// limit until it has almost been sent.
-pub(super) const REPORTS_MAX: usize = 2;
+pub(crate) const REPORTS_MAX: usize = 2;
 /// Timeout for downloading a report: enough for 100 MB at 3 Mbit/s, or 200 MB at 6 Mbit/s.
-pub(super) const REPORT_DOWNLOAD_TIMEOUT: Duration = Duration::from_secs(300);
+pub(crate) const REPORT_DOWNLOAD_TIMEOUT: Duration = Duration::from_secs(300);
 /// How long a report request waits for a concurrency permit.
-pub(super) const REPORT_PERMIT_TIMEOUT: Duration = Duration::from_secs(10);
+pub(crate) const REPORT_PERMIT_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The rate limiter's charge for one request, as token bucket refill time. It limits each API key
 /// to 100 requests per second.
@@ -109,7 +109,7 @@ const KEYS_MAX: usize = 16_384;
 /// bucket per key and its own node connections, so that reports cannot starve contact or agent
 /// commands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum RequestClass {
+pub(crate) enum RequestClass {
     Reads,
     /// Requests that create contacts, and all agent actions.
     Writes,
@@ -144,7 +144,7 @@ impl TokenBucket {
     }
 }
 
-pub(super) struct RateLimiter(Mutex<UsageState>);
+pub(crate) struct RateLimiter(Mutex<UsageState>);
 
 struct UsageState {
     /// The token buckets of each validated API key or session: one for reads and one for writes.

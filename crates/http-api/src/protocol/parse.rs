@@ -1,11 +1,12 @@
 //! Parsing of request headers and bodies.
 
+use axum::body::{Body, Bytes};
 use client::ApiKey;
 use http_body_util::{BodyExt, LengthLimitError, Limited};
 use hyper::StatusCode;
-use hyper::body::{Bytes, Incoming};
 use hyper::header::{AUTHORIZATION, HeaderMap};
 use jiff::Timestamp;
+use serde::de::DeserializeOwned;
 use tokio::time::timeout;
 
 use super::limits;
@@ -16,13 +17,13 @@ use super::problem::Problem;
 const BOM: &[u8] = "\u{feff}".as_bytes();
 
 /// Returns the value of the header `name`, if present. Fails if the value is not ASCII.
-pub(super) fn text<'a>(headers: &'a HeaderMap, name: &str) -> Result<Option<&'a str>, Problem> {
+pub(crate) fn text<'a>(headers: &'a HeaderMap, name: &str) -> Result<Option<&'a str>, Problem> {
     let text = headers.get(name).map(|value| value.to_str()).transpose();
     text.map_err(|_| Problem::bad_request(format!("header {name} contains non-ASCII characters")))
 }
 
 /// Returns a request's bearer API key (RFC 6750).
-pub(super) fn api_key(headers: &HeaderMap) -> Result<ApiKey, Problem> {
+pub(crate) fn api_key(headers: &HeaderMap) -> Result<ApiKey, Problem> {
     let refused = |code, why| Problem::new(StatusCode::UNAUTHORIZED, code, why);
     let Some(header) = headers.get(AUTHORIZATION) else {
         return Err(refused("key-missing", "an API key is required: `Authorization: Bearer qc_…`"));
@@ -35,13 +36,13 @@ pub(super) fn api_key(headers: &HeaderMap) -> Result<ApiKey, Problem> {
 
 /// Returns a request's `Idempotency-Key` header (draft-ietf-httpapi-idempotency-key-header) without
 /// any surrounding quotes. Requests with the same key are executed only once.
-pub(super) fn idempotency_key(headers: &HeaderMap) -> Result<Option<&str>, Problem> {
+pub(crate) fn idempotency_key(headers: &HeaderMap) -> Result<Option<&str>, Problem> {
     let key = text(headers, "idempotency-key")?.map(|key| key.trim().trim_matches('"'));
     Ok(key.filter(|key| !key.is_empty()))
 }
 
 /// Parses an RFC 3339 timestamp into log time (milliseconds since the Unix epoch).
-pub(super) fn parse_time(text: &str) -> Result<u64, Problem> {
+pub(crate) fn parse_time(text: &str) -> Result<u64, Problem> {
     let at = text.parse::<Timestamp>().map_err(|_| {
         Problem::bad_request(format!(
             "{text:?} is not a valid timestamp: use the format 2026-12-21T18:30:00Z"
@@ -51,7 +52,13 @@ pub(super) fn parse_time(text: &str) -> Result<u64, Problem> {
     Ok(u64::try_from(at.as_millisecond()).unwrap_or(0))
 }
 
-pub(super) async fn read_body(body: Incoming) -> Result<Bytes, Problem> {
+/// Parses a JSON request body.
+pub(crate) fn parse_json<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
+    serde_json::from_slice(body).map_err(|error| Problem::bad_request(error.to_string()))
+}
+
+/// Reads a request body within the size and time limits, and strips any byte-order mark.
+pub(crate) async fn read_body(body: Body) -> Result<Bytes, Problem> {
     let whole = Limited::new(body, limits::BODY_BYTES_MAX).collect();
     match timeout(limits::BODY_TIMEOUT, whole).await {
         Ok(Ok(body)) => {

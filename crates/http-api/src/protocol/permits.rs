@@ -4,8 +4,14 @@
 use std::collections::HashMap;
 use std::hash::Hash;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
 
-pub(super) struct Permits<K: Eq + Hash> {
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio::time::timeout;
+
+use super::problem::Problem;
+
+pub(crate) struct Permits<K: Eq + Hash> {
     per_holder_max: usize,
     total_max: usize,
     taken: Mutex<HashMap<K, usize>>,
@@ -14,7 +20,7 @@ pub(super) struct Permits<K: Eq + Hash> {
 /// The reason why a semaphore permit was denied: either the per-holder limit or the total limit was
 /// reached.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum LimitReached {
+pub(crate) enum LimitReached {
     /// The holder already has its maximum number of permits.
     PerHolder,
     Total,
@@ -50,7 +56,7 @@ impl<K: Eq + Hash> Permits<K> {
     }
 }
 
-pub(super) struct Permit<K: Eq + Hash> {
+pub(crate) struct Permit<K: Eq + Hash> {
     permits: Arc<Permits<K>>,
     holder: K,
 }
@@ -64,6 +70,20 @@ impl<K: Eq + Hash> Drop for Permit<K> {
                 taken.remove(&self.holder);
             }
         }
+    }
+}
+
+/// Acquires a semaphore permit, waiting up to `wait_max`. On timeout, fails with 429 Too Many
+/// Requests and the message `detail`.
+pub(crate) async fn acquire_permit(
+    permits: &Arc<Semaphore>,
+    wait_max: Duration,
+    detail: &str,
+) -> Result<OwnedSemaphorePermit, Problem> {
+    match timeout(wait_max, permits.clone().acquire_owned()).await {
+        Ok(Ok(permit)) => Ok(permit),
+        // The semaphore is never closed.
+        Ok(Err(_)) | Err(_) => Err(Problem::too_many_requests(detail, Duration::from_secs(1))),
     }
 }
 

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use acd::rejection::Rejection;
+use axum::response::IntoResponse;
 use client::ClientError;
 use hyper::header::{ALLOW, CONTENT_TYPE, HeaderValue, RETRY_AFTER, WWW_AUTHENTICATE};
 use hyper::{Response, StatusCode};
@@ -21,7 +22,7 @@ use super::responses::{Body, json_with_status};
 const TRANSLATED_BYTES_MAX: usize = 400;
 
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct Problem {
+pub(crate) struct Problem {
     status: StatusCode,
     /// The error code, which is also the name of its help page.
     code: String,
@@ -39,7 +40,7 @@ pub(super) struct Problem {
 /// Problem details (RFC 9457).
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "Problem")]
-pub(super) struct ProblemDetails {
+pub(crate) struct ProblemDetails {
     /// URL of a page that explains the error and its remedy.
     #[serde(rename = "type")]
     page: String,
@@ -68,6 +69,11 @@ impl Problem {
         let why = "send a unique `Idempotency-Key` and reuse it on retries, or enqueue the \
                    contact under your own ID: PUT /v1/contacts/ID";
         Self::new(StatusCode::BAD_REQUEST, "idempotency-key-missing", why)
+    }
+
+    /// Creates the 400 error for a path or query that is not UTF-8 after percent-decoding.
+    pub fn invalid_url_encoding() -> Self {
+        Self::bad_request("the URL is not valid UTF-8")
     }
 
     pub fn not_found(detail: impl Into<String>) -> Self {
@@ -165,6 +171,13 @@ impl Problem {
         &self.code
     }
 
+    /// Recovers the problem that a handler or an inner middleware returned, or passes any other
+    /// response through.
+    pub fn recover(mut response: Response<Body>) -> Result<Response<Body>, Self> {
+        response.extensions_mut().remove::<Self>().map_or(Ok(response), Err)
+    }
+
+    /// Renders the final response, which middleware does not translate or otherwise revise.
     pub fn response(self) -> Response<Body> {
         let Self { status, code, detail, rejection, retry_after, allow } = self;
         let page = format!("/v1/errors/{code}");
@@ -182,6 +195,16 @@ impl Problem {
         if status == StatusCode::UNAUTHORIZED {
             headers.insert(WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"));
         }
+        response
+    }
+}
+
+/// Attaches the problem to its response, so that middleware can [`recover`](Problem::recover) and
+/// revise it.
+impl IntoResponse for Problem {
+    fn into_response(self) -> Response<Body> {
+        let mut response = self.clone().response();
+        response.extensions_mut().insert(self);
         response
     }
 }

@@ -3,11 +3,33 @@
 use std::collections::BTreeMap;
 use std::str::FromStr;
 
+use percent_encoding::percent_decode_str;
+use serde_json::{Value, json};
+
 use super::problem::Problem;
-use super::routes::{Parameter, percent_decode};
+
+/// A query parameter that a route accepts, with its OpenAPI description and schema.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Parameter {
+    pub name: &'static str,
+    pub description: &'static str,
+    pub schema: fn() -> Value,
+}
+
+impl Parameter {
+    /// Declares a parameter of type string.
+    pub const fn text(name: &'static str, description: &'static str) -> Self {
+        Self { name, description, schema: || json!({ "type": "string" }) }
+    }
+
+    /// Declares a parameter that only the web app sends, and that needs no description.
+    pub const fn internal(name: &'static str) -> Self {
+        Self::text(name, "")
+    }
+}
 
 /// The query parameters of a request.
-pub(super) struct Query(BTreeMap<String, String>);
+pub(crate) struct Query(BTreeMap<String, String>);
 
 impl Query {
     /// Parses a query string. Parameters not in `allowed` are rejected rather than silently
@@ -53,15 +75,20 @@ impl Query {
     }
 }
 
+/// Percent-decodes a URL component.
+fn percent_decode(component: &str) -> Result<String, Problem> {
+    let text = percent_decode_str(component).decode_utf8();
+    text.map(String::from).map_err(|_| Problem::invalid_url_encoding())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::http::routes::internal_parameter;
 
     #[test]
     fn unknown_or_duplicate_parameters_are_rejected() {
         let parse =
-            |query| Query::parse(Some(query), &["text", "limit", "skip"].map(internal_parameter));
+            |query| Query::parse(Some(query), &["text", "limit", "skip"].map(Parameter::internal));
         let query = parse("text=a+b%26c&limit=7").expect("good");
         assert_eq!(query.text("text"), Some("a b&c"));
         assert_eq!((query.number::<u32>("limit"), query.number::<u64>("skip")), (Ok(7), Ok(0)));

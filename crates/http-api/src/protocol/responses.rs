@@ -2,10 +2,9 @@
 
 use std::convert::Infallible;
 
+pub(crate) use axum::body::Body;
 use futures::{Stream, StreamExt};
-use http_body_util::combinators::UnsyncBoxBody;
-use http_body_util::{BodyExt, Full, StreamBody};
-use hyper::body::{Bytes, Frame};
+use hyper::body::Bytes;
 use hyper::header::{
     CACHE_CONTROL, CONTENT_SECURITY_POLICY, CONTENT_TYPE, HeaderName, HeaderValue,
     X_CONTENT_TYPE_OPTIONS, X_FRAME_OPTIONS,
@@ -14,20 +13,17 @@ use hyper::{Response, StatusCode};
 use schemars::JsonSchema;
 use serde::Serialize;
 
-/// A response body, either buffered or streamed.
-pub(super) type Body = UnsyncBoxBody<Bytes, Infallible>;
-
 /// Result of an action.
 #[derive(Serialize, JsonSchema)]
 #[schemars(inline, description = "")]
-pub(super) struct Done {
+pub(crate) struct Done {
     done: bool,
 }
 
-pub(super) const DONE: Done = Done { done: true };
+pub(crate) const DONE: Done = Done { done: true };
 
 /// Builds a response with a content type and the default security headers.
-pub(super) fn build_response(
+pub(crate) fn build_response(
     status: StatusCode,
     content_type: &'static str,
     body: Body,
@@ -52,9 +48,8 @@ pub(super) fn build_response(
 }
 
 /// Builds an unbuffered response of server-sent events.
-pub(super) fn event_stream(events: impl Stream<Item = Bytes> + Send + 'static) -> Response<Body> {
-    let frames = events.map(|event| Ok::<_, Infallible>(Frame::data(event)));
-    let body = StreamBody::new(frames).boxed_unsync();
+pub(crate) fn event_stream(events: impl Stream<Item = Bytes> + Send + 'static) -> Response<Body> {
+    let body = Body::from_stream(events.map(Ok::<_, Infallible>));
     let mut response = build_response(StatusCode::OK, "text/event-stream", body);
     // nginx buffers responses unless they opt out (`proxy_buffering`).
     let buffering = HeaderName::from_static("x-accel-buffering");
@@ -63,23 +58,28 @@ pub(super) fn event_stream(events: impl Stream<Item = Bytes> + Send + 'static) -
 }
 
 /// Builds a 204 No Content response.
-pub(super) fn no_content() -> Response<Body> {
+pub(crate) fn no_content() -> Response<Body> {
     let mut response = Response::new(whole(""));
     *response.status_mut() = StatusCode::NO_CONTENT;
     response
 }
 
-pub(super) fn whole(text: impl Into<Bytes>) -> Body {
-    Full::new(text.into()).boxed_unsync()
+pub(crate) fn whole(text: impl Into<Bytes>) -> Body {
+    Body::from(text.into())
 }
 
-pub(super) fn json_with_status(status: StatusCode, value: &impl Serialize) -> Response<Body> {
+/// Serialises a JSON response body, which ends with a line break.
+pub(crate) fn json_text(value: &impl Serialize) -> Bytes {
     // Cannot fail: all keys are strings.
     let mut text = serde_json::to_string(value).unwrap_or_default();
     text.push('\n');
-    build_response(status, "application/json", whole(text))
+    text.into()
 }
 
-pub(super) fn ok(value: &impl Serialize) -> Response<Body> {
+pub(crate) fn json_with_status(status: StatusCode, value: &impl Serialize) -> Response<Body> {
+    build_response(status, "application/json", whole(json_text(value)))
+}
+
+pub(crate) fn ok(value: &impl Serialize) -> Response<Body> {
     json_with_status(StatusCode::OK, value)
 }

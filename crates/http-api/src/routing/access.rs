@@ -1,152 +1,217 @@
-//! The request pipeline: routing, authentication, rate limiting and dispatch.
+//! Authentication and rate limiting, as middleware in front of each handler.
+//!
+//! The gateway only identifies the caller. The node that serves the request checks the caller's
+//! roles.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use acd::ssh_key::PublicKey;
-use client::Bearer;
-use http_body_util::BodyExt;
-use hyper::body::Incoming;
-use hyper::header::{ACCEPT_LANGUAGE, AUTHORIZATION, HeaderMap, ORIGIN};
-use hyper::http::request::Parts;
-use hyper::{Method, Request, Response, StatusCode};
-use i18n::Language;
-use tokio::sync::{OwnedSemaphorePermit, Semaphore};
-use tokio::time::timeout;
+use axum::Extension;
+use axum::extract::{Request, State};
+use axum::middleware::Next;
+use client::{Bearer, SessionSecret};
+use hyper::header::{AUTHORIZATION, HeaderMap};
+use hyper::{Method, Response, StatusCode};
+use tokio::sync::OwnedSemaphorePermit;
 
-use super::administration::Idempotency;
-use super::contacts::NewContact;
-use super::events::Subscription;
-use super::extract::{api_key, idempotency_key, read_body, text};
-use super::limits::{self, RequestClass};
-use super::permits::LimitReached;
-use super::problem::Problem;
-use super::query::Query;
-use super::report_body::ReportBody;
-use super::request_context::RequestContext;
-use super::responses::{Body, build_response, whole};
-use super::routes::{ApiOperation, Handler, Route, find_route};
-use super::webhooks::NewWebhook;
-use super::{RemotePeer, Server, feed, openapi, workspace};
+use super::extract::ResourceId;
+use super::state::{AppState, RemotePeer};
+use crate::browser::cookie;
+use crate::cluster::request_context::RequestContext;
+use crate::protocol::limits::{self, RequestClass};
+use crate::protocol::parse::api_key;
+use crate::protocol::permits::acquire_permit;
+use crate::protocol::problem::Problem;
+use crate::protocol::query::{Parameter, Query};
+use crate::protocol::responses::Body;
 
-impl Server {
-    pub(super) async fn handle(
-        &self,
-        request: Request<Incoming>,
-        peer: &RemotePeer,
-    ) -> Response<Body> {
-        let origin = request.headers().get(ORIGIN).cloned();
-        let language = language_of(request.headers());
-        let answer = self.handle_request(request, peer).await;
-        let mut response = answer.unwrap_or_else(|problem| problem.translate(language).response());
-        if let Some((pages, _)) = &self.pages {
-            pages.add_cors_headers(origin.as_ref(), response.headers_mut());
+/// The credentials that a route requires.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Access {
+    /// API: no credentials.
+    Public,
+    /// API: an API key. Session cookies are ignored.
+    Key,
+    /// API: an API key, or else a user's session cookie.
+    KeyOrSession,
+    /// API: a user's session cookie. API keys are rejected.
+    Session,
+    /// Web app: a wallboard's cookie, or else a user's session cookie. A wallboard is on public
+    /// display, so its key opens no other routes in a browser, whatever its owner's roles.
+    Wallboard,
+    /// Web app: a navigation to or from the OpenID provider, which is exempt from the CSRF check.
+    Navigation,
+    /// Web app: no credentials, or credentials that the handler checks.
+    Anonymous,
+    /// Web app: a user's session cookie.
+    User,
+    /// Web app: a user's session cookie, which the handler matches with an agent session on this
+    /// gateway. No node may see the cookie, so the response is no evidence of its validity.
+    AgentSession,
+}
+
+impl Access {
+    /// Returns whether the route belongs to the public API. Other routes exist only if the web app
+    /// is enabled, and are not in the OpenAPI document.
+    pub fn is_api(self) -> bool {
+        matches!(self, Self::Public | Self::Key | Self::KeyOrSession | Self::Session)
+    }
+}
+
+/// The checks that precede a route's handler.
+#[derive(Clone)]
+pub(crate) struct Policy {
+    pub access: Access,
+    /// The allowed query parameters.
+    pub parameters: Vec<Parameter>,
+    pub is_historical: bool,
+    pub has_own_limit: bool,
+}
+
+/// Enforces a route's policy, and provides the handler with its [`RequestContext`] and [`Query`].
+/// A malformed path is rejected before the credentials are examined.
+pub(super) async fn authenticate(
+    State((state, policy)): State<(Arc<AppState>, Arc<Policy>)>,
+    Extension(peer): Extension<Arc<RemotePeer>>,
+    _: ResourceId,
+    mut request: Request,
+    next: Next,
+) -> Result<Response<Body>, Problem> {
+    request.extensions_mut().insert(policy.clone());
+    let (access, method, headers) = (policy.access, request.method(), request.headers());
+    // `HEAD` is checked like `GET`.
+    let method = if method == Method::HEAD { Method::GET } else { method.clone() };
+    if !access.is_api() && access != Access::Navigation {
+        state.web_app()?.check_csrf(&method, headers)?;
+    }
+    let key = match access {
+        Access::Public => return Ok(next.run(request).await),
+        Access::Navigation | Access::Anonymous => {
+            state.nodes.check_keys_enforced()?;
+            return Ok(next.run(request).await);
         }
+        Access::User | Access::AgentSession => {
+            state.nodes.check_keys_enforced()?;
+            return run_as_user(&state, &policy, &peer, request, next).await;
+        }
+        Access::Wallboard => cookie::wallboard_credentials(state.web_app()?, headers)
+            .ok_or_else(Problem::not_signed_in)?,
+        Access::Key => Bearer::Program(api_key(headers)?),
+        Access::KeyOrSession | Access::Session => state.key_or_session(&method, headers)?,
+    };
+    if access == Access::Session && matches!(key, Bearer::Program(_)) {
+        let why = "this operation requires a signed-in user, not an API key";
+        return Err(Problem::new(StatusCode::FORBIDDEN, "not-permitted", why));
+    }
+    state.nodes.check_keys_enforced()?;
+    let class = if method == Method::GET { RequestClass::Reads } else { RequestClass::Writes };
+    run_as_caller(&state, &policy, &peer, (key, class), request, next).await
+}
+
+/// Runs an API or wallboard handler on behalf of the owner of `key`.
+async fn run_as_caller(
+    state: &AppState,
+    policy: &Policy,
+    peer: &RemotePeer,
+    (key, class): (Bearer, RequestClass),
+    mut request: Request,
+    next: Next,
+) -> Result<Response<Body>, Problem> {
+    let (nodes, public) = (&state.nodes, key.public());
+    let _lookup = state.admit(&public, class, peer).await?;
+    Query::parse(request.uri().query(), &policy.parameters)?;
+    let needs_cluster = !public.is_session() || policy.is_historical;
+    let client = if needs_cluster { nodes.client(class) } else { nodes.client_for_users(class) };
+    request.extensions_mut().insert(RequestContext { client, key: key.used_from(peer.address) });
+    let _read = match class {
+        RequestClass::Reads if !policy.has_own_limit => Some(state.acquire_read_permit().await?),
+        _ => None,
+    };
+    let response = Problem::recover(next.run(request).await);
+    let response = response.map_err(|problem| match problem.key_validity() {
+        // The cluster does not know the sessions created since this site was partitioned.
+        Some(false) if public.is_session() && needs_cluster && nodes.is_island() => {
+            Problem::unavailable()
+        }
+        _ if !public.is_session() && nodes.is_island() => problem.with_island_hint(nodes.site()),
+        _ => problem,
+    });
+    state.record_auth_result(&public, &response, peer);
+    response.map_err(|problem| if public.is_session() { problem.for_user() } else { problem })
+}
+
+/// Runs a web app handler on behalf of the signed-in user.
+async fn run_as_user(
+    state: &AppState,
+    policy: &Policy,
+    peer: &RemotePeer,
+    mut request: Request,
+    next: Next,
+) -> Result<Response<Body>, Problem> {
+    let user = UserRequest::admit(state, request.headers(), peer).await?;
+    Query::parse(request.uri().query(), &policy.parameters)?;
+    request.extensions_mut().insert(user.secret.clone());
+    request.extensions_mut().insert(user.context.clone());
+    let response = Problem::recover(next.run(request).await);
+    if policy.access == Access::AgentSession {
         response
+    } else {
+        user.finish(state, response, peer)
+    }
+}
+
+/// A web app request that carries a session cookie and has passed the rate limits.
+pub(crate) struct UserRequest {
+    pub context: RequestContext,
+    secret: SessionSecret,
+    _lookup: Option<OwnedSemaphorePermit>,
+}
+
+impl UserRequest {
+    /// Reads the session cookie and applies the rate limits. All such requests count as writes,
+    /// since an agent loads the screen pop while a customer waits.
+    pub async fn admit(
+        state: &AppState,
+        headers: &HeaderMap,
+        peer: &RemotePeer,
+    ) -> Result<Self, Problem> {
+        let secret =
+            cookie::session(state.web_app()?, headers).ok_or_else(Problem::not_signed_in)?;
+        let _lookup = state.admit(&secret.public(), RequestClass::Writes, peer).await?;
+        let context =
+            RequestContext { client: state.command_client(), key: Bearer::Person(secret.clone()) };
+        Ok(Self { context, secret, _lookup })
     }
 
-    async fn handle_request(
-        &self,
-        request: Request<Incoming>,
+    /// Records whether `response` shows the session to be valid, and words any problem for a user.
+    pub fn finish(
+        self,
+        state: &AppState,
+        response: Result<Response<Body>, Problem>,
         peer: &RemotePeer,
     ) -> Result<Response<Body>, Problem> {
-        let (mut head, body) = request.into_parts();
-        let path = head.uri.path();
-        if let Some((pages, files)) = &self.pages {
-            let answer = match head.method {
-                Method::GET | Method::HEAD => files.respond(path, &head.headers, || {
-                    let framed = self.crm.frame_origins().into_iter();
-                    let safe: Vec<_> =
-                        framed.filter(|server| !pages.is_in_cookie_scope(server)).collect();
-                    safe.join(" ")
-                }),
-                Method::OPTIONS => pages.preflight(head.headers.get(ORIGIN)),
-                _ => None,
-            };
-            if let Some(answer) = answer {
-                return Ok(answer);
-            }
-        }
-        let (route, name) = find_route(&head.method, path, self.pages.is_some())?;
-        if head.method == Method::HEAD {
-            // Handle as GET; the connection omits the body.
-            head.method = Method::GET;
-        }
-        let (what, key) = match (route.handler, &self.pages) {
-            (Handler::OpenApi, _) => {
-                return Ok(build_response(StatusCode::OK, "application/json", whole(openapi())));
-            }
-            (Handler::ErrorHelp, _) => return self.help_page(&name),
-            (Handler::WebApp(what), Some((pages, _))) => {
-                if !what.is_oidc_navigation() {
-                    pages.check_csrf(&head.method, &head.headers)?;
-                }
-                self.nodes.check_keys_enforced()?;
-                return self.serve_web_app(pages, (route, what), &head, body, peer).await;
-            }
-            (Handler::Wallboard(what), Some((pages, _))) => {
-                pages.check_csrf(&head.method, &head.headers)?;
-                let viewer = workspace::cookie::wallboard_credentials(pages, &head.headers);
-                (what, viewer.ok_or_else(Problem::not_signed_in)?)
-            }
-            (Handler::WebApp(_) | Handler::Wallboard(_), None) => {
-                return Err(Problem::not_found("the web app is not enabled on this gateway"));
-            }
-            (Handler::Api(what), _) => (what, self.bearer(route, &head)?),
-        };
-        self.nodes.check_keys_enforced()?;
-        let public = key.public();
-        let _newcomer = self.admit(&public, route.request_class(), peer).await?;
-        let query = Query::parse(head.uri.query(), route.parameters)?;
-        let key = key.used_from(peer.address);
-        let asks_cluster = !public.is_session() || route.is_historical();
-        let client = match asks_cluster {
-            true => self.nodes.client(route.request_class()),
-            false => self.nodes.client_for_users(route.request_class()),
-        };
-        let context = RequestContext { client, key };
-        let answer = self.dispatch_to_cluster(what, &name, &head, query, body, context).await;
-        let answer = answer.map_err(|problem| match problem.key_validity() {
-            // The cluster does not know the sessions created since this site was partitioned.
-            Some(false) if public.is_session() && asks_cluster && self.nodes.is_island() => {
-                Problem::unavailable()
-            }
-            _ if !public.is_session() && self.nodes.is_island() => {
-                problem.with_island_hint(self.nodes.site())
-            }
-            _ => problem,
-        });
-        self.record_auth_result(&public, &answer, peer);
-        answer.map_err(|problem| if public.is_session() { problem.for_user() } else { problem })
+        state.record_auth_result(&self.secret.public(), &response, peer);
+        response.map_err(Problem::for_user)
     }
+}
 
-    /// Returns a request's API key or user session.
-    fn bearer(&self, route: &Route, head: &Parts) -> Result<Bearer, Problem> {
-        let signed_in = match &self.pages {
-            // A key in the header takes precedence.
-            Some((pages, _)) if !head.headers.contains_key(AUTHORIZATION) => {
-                workspace::cookie::session(pages, &head.headers).map(|session| (pages, session))
-            }
-            _ => None,
-        };
-        let bearer = match signed_in.filter(|_| route.accepts_sessions()) {
-            Some((pages, session)) => {
-                pages.check_csrf(&head.method, &head.headers)?;
-                Bearer::Person(session)
-            }
-            None => Bearer::Program(api_key(&head.headers)?),
-        };
-        if route.requires_session() && matches!(bearer, Bearer::Program(_)) {
-            let why = "this operation requires a signed-in user, not an API key";
-            return Err(Problem::new(StatusCode::FORBIDDEN, "not-permitted", why));
+impl AppState {
+    /// Returns a request's API key or, if it has no `Authorization` header, its user session.
+    fn key_or_session(&self, method: &Method, headers: &HeaderMap) -> Result<Bearer, Problem> {
+        if let Some((web_app, _)) = &self.pages
+            && !headers.contains_key(AUTHORIZATION)
+            && let Some(session) = cookie::session(web_app, headers)
+        {
+            web_app.check_csrf(method, headers)?;
+            return Ok(Bearer::Person(session));
         }
-        Ok(bearer)
+        api_key(headers).map(Bearer::Program)
     }
 
     /// Applies the rate limits to an HTTP request. A sign-in session that this gateway has not
     /// validated yet must be looked up in the cluster. In that case, also waits for a concurrency
     /// permit for the lookup and returns it.
-    pub(super) async fn admit(
+    async fn admit(
         &self,
         key: &PublicKey,
         class: RequestClass,
@@ -162,7 +227,7 @@ impl Server {
 
     /// Records whether a request's API key or session was valid, judging by `response`. The rate
     /// limiter and the connection limits use the result.
-    pub(super) fn record_auth_result(
+    pub(crate) fn record_auth_result(
         &self,
         key: &PublicKey,
         response: &Result<Response<Body>, Problem>,
@@ -178,124 +243,9 @@ impl Server {
         }
     }
 
-    /// Dispatches a request to the cluster on behalf of the key's or session's owner.
-    async fn dispatch_to_cluster(
-        &self,
-        operation: ApiOperation,
-        name: &str,
-        head: &Parts,
-        query: Query,
-        body: Incoming,
-        context: RequestContext,
-    ) -> Result<Response<Body>, Problem> {
-        let _turn = match operation {
-            // These have their own limits.
-            ApiOperation::Watch | ApiOperation::GetReport(_) => None,
-            _ if head.method == Method::GET => {
-                let why = "this gateway is handling too many reads: retry shortly";
-                Some(acquire_permit(&self.reads, limits::READ_PERMIT_TIMEOUT, why).await?)
-            }
-            _ => None,
-        };
-        match operation {
-            ApiOperation::ListContacts => context.list_contacts(query).await,
-            ApiOperation::AddContact => {
-                let once =
-                    idempotency_key(&head.headers)?.ok_or_else(Problem::no_idempotency_key)?;
-                context
-                    .add_contact(&self.crm, once, NewContact::parse(&read_body(body).await?)?)
-                    .await
-            }
-            ApiOperation::PutContact => {
-                context
-                    .put_contact(&self.crm, name, NewContact::parse(&read_body(body).await?)?)
-                    .await
-            }
-            ApiOperation::GetContact => context.get_contact(name).await,
-            ApiOperation::WithdrawContact => context.withdraw_contact(name).await,
-            ApiOperation::ListRecords => context.list_records(name).await,
-            ApiOperation::ListOffers => context.list_offers(query).await,
-            ApiOperation::ListQueues => context.list_queues().await,
-            ApiOperation::GetQueue => context.get_queue(name).await,
-            ApiOperation::ListAgents => context.list_agents(query).await,
-            ApiOperation::GetAgent => context.get_agent(name).await,
-            ApiOperation::ListAgentStates => context.list_agent_states(name, query).await,
-            ApiOperation::Supervisor(operation) => {
-                let body = read_body(body).await?;
-                context.supervise(operation, name, &Idempotency::of(head, &body)?, &body).await
-            }
-            ApiOperation::ListSites => context.list_sites().await,
-            ApiOperation::GetSite => context.get_site(name).await,
-            ApiOperation::GetReport(subject) => {
-                let why = "this gateway is busy generating other reports: retry shortly";
-                let permit =
-                    acquire_permit(&self.reports, limits::REPORT_PERMIT_TIMEOUT, why).await?;
-                let (head, body) = context.get_report(subject, query).await?.into_parts();
-                let Ok(report) = body.collect().await;
-                let body = ReportBody::new(report.to_bytes(), permit);
-                Ok(Response::from_parts(head, body.boxed_unsync()))
-            }
-            ApiOperation::ListClosedContacts => context.list_closed_contacts(query).await,
-            ApiOperation::GetTimeSeries => context.get_time_series(&query).await,
-            ApiOperation::ListWebhooks => context.list_webhooks().await,
-            ApiOperation::GetWebhook => context.get_webhook(name).await,
-            ApiOperation::PutWebhook => {
-                let body = read_body(body).await?;
-                context
-                    .put_webhook(name, &Idempotency::of(head, &body)?, NewWebhook::parse(&body)?)
-                    .await
-            }
-            ApiOperation::DeleteWebhook => {
-                context
-                    .delete_webhook(name, &Idempotency::of(head, &[])?, query.text("reason"))
-                    .await
-            }
-            ApiOperation::Watch => {
-                let last = text(&head.headers, "last-event-id")?;
-                let wanted = Subscription::parse(last, query.text("about"))?;
-                let permit = self.streams.acquire(&context.key.public()).map_err(|full| {
-                    let why = match full {
-                        LimitReached::PerHolder => {
-                            "this API key already has 8 open event streams: close one first"
-                        }
-                        LimitReached::Total => {
-                            "this gateway has reached its event stream limit: use another gateway"
-                        }
-                    };
-                    Problem::too_many_requests(why, Duration::from_secs(1))
-                })?;
-                feed::open(self.nodes.clone(), context.key, wanted, permit).await
-            }
-        }
-    }
-
-    /// Responds with the Markdown help page for an error code. The `type` field of an error
-    /// response (RFC 9457) links to this page.
-    fn help_page(&self, code: &str) -> Result<Response<Body>, Problem> {
-        let page = (self.help_page)(code);
-        let page =
-            page.ok_or_else(|| Problem::not_found(format!("unknown error code {code:?}")))?;
-        Ok(build_response(StatusCode::OK, "text/markdown; charset=utf-8", whole(page)))
-    }
-}
-
-/// Returns the first supported language in `Accept-Language`, defaulting to English.
-fn language_of(headers: &HeaderMap) -> Language {
-    let wanted = headers.get(ACCEPT_LANGUAGE).and_then(|wanted| wanted.to_str().ok());
-    let mut all = wanted.unwrap_or_default().split([',', ';']);
-    all.find_map(|one| Language::of_locale(one.trim())).unwrap_or(Language::English)
-}
-
-/// Acquires a semaphore permit, waiting up to `wait_max`. On timeout, fails with 429 Too Many
-/// Requests and the message `detail`.
-pub(super) async fn acquire_permit(
-    permits: &Arc<Semaphore>,
-    wait_max: Duration,
-    detail: &str,
-) -> Result<OwnedSemaphorePermit, Problem> {
-    match timeout(wait_max, permits.clone().acquire_owned()).await {
-        Ok(Ok(permit)) => Ok(permit),
-        // The semaphore is never closed.
-        Ok(Err(_)) | Err(_) => Err(Problem::too_many_requests(detail, Duration::from_secs(1))),
+    /// Waits for a permit under the limit on concurrent reads.
+    pub(crate) async fn acquire_read_permit(&self) -> Result<OwnedSemaphorePermit, Problem> {
+        let why = "this gateway is handling too many reads: retry shortly";
+        acquire_permit(&self.reads, limits::READ_PERMIT_TIMEOUT, why).await
     }
 }

@@ -4,10 +4,10 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use serde::Deserialize;
+use upstream::numbers::NumberPlan;
+use upstream::outbound::Secret;
 
-use super::workspace::{RawPagesConfig, WebAppConfig};
-use crate::numbers::NumberPlan;
-use crate::outbound::Secret;
+use crate::browser::origin::{RawPagesConfig, WebAppConfig};
 
 /// The configuration of the HTTP API.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -37,7 +37,7 @@ pub struct TlsFiles {
 /// The unvalidated `[http]` section of `gateway.toml`.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct HttpToml {
+pub struct HttpToml {
     listen: String,
     certificate: Option<PathBuf>,
     key: Option<PathBuf>,
@@ -45,7 +45,7 @@ pub(crate) struct HttpToml {
 
 impl HttpToml {
     /// Validates the `[http]` and `[pages]` sections. Relative paths are resolved against `dir`.
-    pub(crate) fn validate_http(
+    pub fn validate_http(
         self,
         pages: Option<RawPagesConfig>,
         dir: &Path,

@@ -1,62 +1,25 @@
-//! The public REST API for integrations such as a CRM, and the web app for agents and supervisors.
-//!
-//! ```text
-//!  client ─── HTTPS, `Bearer qc_…` ──▶ [routes] ─▶ [contacts] [centre] [reports] [events]
-//!  browser ── HTTPS, a cookie ───────▶          ─▶ [pages] [seat]          │ gRPC, with the same key
-//!                                              the owner's roles ◀── any node of the cluster
-//! ```
-//!
-//! Callers never act with the gateway's own privileges. Each call to a node carries their API key
-//! or session, and the node authorises its owner. `views` serialises the cluster's responses as
-//! JSON and `problem` its rejections; `openapi` describes both, derived from the routes and
-//! types. Only `webhooks` reads events as the gateway itself.
+//! The HTTP server: accepts connections within their limits, and serves each with the router.
 
-mod administration;
-mod centre;
 mod config;
-mod contacts;
-mod events;
-mod extract;
-mod feed;
-mod limits;
-mod nodes;
-mod openapi;
-mod pages;
-mod permits;
-mod preview;
-mod problem;
-mod query;
-mod report_body;
-mod reports;
-mod request_context;
-mod requests;
-mod responses;
-mod routes;
-mod supervision;
-#[cfg(test)]
-mod tests;
-mod time_series;
+pub(crate) mod openapi;
+mod router;
 mod tls;
-mod views;
-mod waiting;
-mod watch_source;
-mod webhooks;
-mod workspace;
 mod write_timeout;
 
 use std::convert::Infallible;
 use std::future::Future;
 use std::io;
-use std::net::{IpAddr, Ipv6Addr, SocketAddr};
+use std::net::SocketAddr;
 use std::pin::pin;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
-use acd::ssh_key::PublicKey;
-use client::Identity;
+use axum::Router;
 use client::islands::{Placement, Side};
+use client::{ClientError, Identity};
 use hyper::Request;
 use hyper::body::Incoming;
+use hyper::header::CONTENT_LENGTH;
 use hyper::server::conn::http1::Builder;
 use hyper::service::service_fn;
 use hyper_util::rt::{TokioIo, TokioTimer};
@@ -66,83 +29,49 @@ use tokio::sync::{Semaphore, watch};
 use tokio::task::JoinSet;
 use tokio::time::timeout;
 use tokio_rustls::TlsAcceptor;
+use tower_service::Service;
 
-pub(crate) use self::config::HttpToml;
-pub use self::config::{HttpConfig, TlsFiles};
-use self::limits::{RateLimiter, RequestClass};
-use self::nodes::Nodes;
-pub use self::openapi::openapi;
-use self::pages::StaticFiles;
-use self::permits::{Permit, Permits};
-pub use self::routes::{Parameter, ROUTES, Route};
-use self::tls::Certificates;
-pub(crate) use self::workspace::RawPagesConfig;
-pub use self::workspace::WebAppConfig;
-use self::workspace::WorkspaceSessions;
+pub use self::config::{HttpConfig, HttpToml, TlsFiles};
+pub use self::openapi::{api_routes, openapi};
+pub(crate) use self::tls::Certificates;
 use self::write_timeout::WriteTimeout;
-use crate::crm::Crm;
-use crate::error::GatewayError;
-use crate::numbers::NumberPlan;
-use crate::outbound::Secret;
+use crate::api::run_webhooks;
+use crate::browser::origin::WebAppConfig;
+use crate::cluster::nodes::Nodes;
+use crate::protocol::limits::{self, RequestClass};
+use crate::protocol::permits::Permits;
+use crate::routing::{AppState, HelpPageFn, RemotePeer, connection_limit_key};
 
 /// Backoff after a failed `accept`, for example when out of file descriptors.
 const ACCEPT_BACKOFF: Duration = Duration::from_millis(100);
 
-/// A function that returns the Markdown help page for an error code, or `None` if the code is
-/// unknown.
-pub type HelpPageFn = fn(&str) -> Option<&'static str>;
+/// An error that prevents the HTTP server from starting.
+#[derive(Debug, thiserror::Error)]
+pub enum StartError {
+    /// The HTTPS certificate or its key cannot be used.
+    #[error("{0}")]
+    Certificate(String),
+    /// The address cannot be bound.
+    #[error("cannot listen on {0}: {1}")]
+    Listen(SocketAddr, io::Error),
+    /// No client for the cluster can be created, or the cluster rejects the gateway's identity.
+    #[error(transparent)]
+    Cluster(#[from] ClientError),
+}
 
 /// The gateway's HTTP server for the REST API and the web app, bound to its address and ready to
 /// run.
 pub struct HttpServer {
     listener: TcpListener,
-    server: Arc<Server>,
+    state: Arc<AppState>,
+    certificates: Option<Certificates>,
 }
 
-struct Server {
-    nodes: Arc<Nodes>,
-    rate_limiter: RateLimiter,
-    connections: Arc<Semaphore>,
-    unauthenticated: Arc<Permits<IpAddr>>,
-    /// Permits that limit concurrent API event streams, per key and in total.
-    streams: Arc<Permits<PublicKey>>,
-    /// Permits that limit concurrent agent workspace event streams, per sign-in session and in
-    /// total.
-    workspace_streams: Arc<Permits<PublicKey>>,
-    reads: Arc<Semaphore>,
-    reports: Arc<Semaphore>,
-    sign_ins: Arc<Semaphore>,
-    renewals: Arc<Semaphore>,
-    session_lookups: Arc<Semaphore>,
-    workspaces: Arc<WorkspaceSessions>,
-    crm: Arc<Crm>,
-    numbers: NumberPlan,
+/// What each connection needs to serve its requests.
+struct Endpoint {
+    router: Router,
     /// The TLS certificate and key, or `None` for plain HTTP.
     certificates: Option<Certificates>,
-    /// The web app's configuration and static files, or `None` if the web app is disabled.
-    pages: Option<(WebAppConfig, StaticFiles)>,
-    help_page: HelpPageFn,
-}
-
-/// The client of an HTTP connection: its IP address and whether it has authenticated.
-struct RemotePeer {
-    address: IpAddr,
-    /// This connection's permit under the per-address limit on unauthenticated connections. `None`
-    /// once the client has authenticated.
-    unauthenticated_permit: Mutex<Option<Permit<IpAddr>>>,
-}
-
-impl RemotePeer {
-    fn network(&self) -> IpAddr {
-        connection_limit_key(self.address)
-    }
-
-    /// Marks the connection as authenticated, so that it no longer counts towards the limits on
-    /// unauthenticated connections.
-    fn mark_authenticated(&self) {
-        // Poisoning is harmless: the value is replaced as a whole.
-        *self.unauthenticated_permit.lock().unwrap_or_else(PoisonError::into_inner) = None;
-    }
 }
 
 impl HttpServer {
@@ -161,14 +90,12 @@ impl HttpServer {
         side: watch::Receiver<Side>,
         placement: watch::Receiver<Placement>,
         help_page: HelpPageFn,
-    ) -> Result<Self, GatewayError> {
+    ) -> Result<Self, StartError> {
         let HttpConfig { listen, tls, pages, lookup_secret, numbers } = config;
         let certificates = tls.map(Certificates::load).transpose();
-        let certificates = certificates.map_err(|why| GatewayError::Http { why })?;
+        let certificates = certificates.map_err(StartError::Certificate)?;
         let listener = TcpListener::bind(listen).await;
-        let listener = listener.map_err(|error| GatewayError::Http {
-            why: format!("cannot listen on {listen}: {error}"),
-        })?;
+        let listener = listener.map_err(|error| StartError::Listen(listen, error))?;
         let nodes = Arc::new(Nodes::discover(identity, site, side, placement).await?);
         tracing::info!(%listen, pages = pages.is_some(), "HTTP server listening");
         if let Some(domain) = pages.as_ref().and_then(WebAppConfig::domain) {
@@ -176,8 +103,16 @@ impl HttpServer {
                        host only gateways";
             tracing::info!(domain, "{why}");
         }
-        let server = Server::new(nodes, certificates, pages, help_page, lookup_secret, numbers);
-        Ok(Self { listener, server: Arc::new(server) })
+        let state = AppState::new(nodes, pages, help_page, lookup_secret, numbers);
+        Ok(Self::new(listener, state, certificates))
+    }
+
+    pub(crate) fn new(
+        listener: TcpListener,
+        state: AppState,
+        certificates: Option<Certificates>,
+    ) -> Self {
+        Self { listener, state: Arc::new(state), certificates }
     }
 
     /// Returns the bound address, including the port that the system chose if 0 was configured.
@@ -192,20 +127,24 @@ impl HttpServer {
     /// Serves HTTP requests until `stop` completes. Requests still in progress are then aborted,
     /// and their clients must retry on this or another gateway.
     pub async fn run(self, stop: impl Future<Output = ()>) {
-        let Self { listener, server } = self;
+        let Self { listener, state, certificates } = self;
+        let endpoint = Arc::new(Endpoint { router: router::router(&state), certificates });
+        let connections = Arc::new(Semaphore::new(limits::CONNECTIONS_MAX));
+        let unauthenticated =
+            Permits::new(limits::UNAUTHENTICATED_PER_ADDRESS_MAX, limits::UNAUTHENTICATED_MAX);
         let mut stop = pin!(stop);
         // Dropping the set aborts the tasks.
         let mut tasks = JoinSet::new();
-        let nodes = server.nodes.clone();
+        let nodes = state.nodes.clone();
         tasks.spawn(async move { nodes.poll_cluster().await });
-        let (nodes, crm) = (server.nodes.clone(), server.crm.clone());
+        let (nodes, crm) = (state.nodes.clone(), state.crm.clone());
         tasks.spawn(async move {
             loop {
                 crm.read_rules(&nodes.client(RequestClass::Reads)).await;
                 tokio::time::sleep(crm.refresh_delay()).await;
             }
         });
-        tasks.spawn(webhooks::run_webhooks(server.nodes.clone()));
+        tasks.spawn(run_webhooks(state.nodes.clone()));
         loop {
             let accepted = tokio::select! {
                 accepted = listener.accept() => accepted,
@@ -220,71 +159,31 @@ impl HttpServer {
                 }
             };
             while tasks.try_join_next().is_some() {}
-            let Ok(permit) = server.connections.clone().try_acquire_owned() else {
+            let Ok(permit) = connections.clone().try_acquire_owned() else {
                 tracing::warn!(%from, "HTTP connection rejected: connection limit reached");
                 continue;
             };
-            let unauthenticated_permit = match server
-                .unauthenticated
+            let unauthenticated_permit = match unauthenticated
                 .acquire(&connection_limit_key(from.ip()))
             {
-                Ok(unauthenticated_permit) => Mutex::new(Some(unauthenticated_permit)),
+                Ok(permit) => permit,
                 Err(full) => {
                     tracing::warn!(%from, ?full, "HTTP connection rejected: too many new connections");
                     continue;
                 }
             };
-            let peer = RemotePeer { address: from.ip().to_canonical(), unauthenticated_permit };
-            let server = server.clone();
+            let peer = Arc::new(RemotePeer::new(from.ip(), unauthenticated_permit));
+            let endpoint = endpoint.clone();
             tasks.spawn(async move {
                 let _permit = permit;
-                server.serve(stream, &peer).await;
+                endpoint.serve(stream, &peer).await;
             });
         }
     }
 }
 
-impl Server {
-    fn new(
-        nodes: Arc<Nodes>,
-        certificates: Option<Certificates>,
-        pages: Option<WebAppConfig>,
-        help_page: HelpPageFn,
-        lookup_secret: Option<Secret>,
-        numbers: NumberPlan,
-    ) -> Self {
-        let at_once = |most| Arc::new(Semaphore::new(most));
-        Self {
-            nodes,
-            rate_limiter: RateLimiter::default(),
-            connections: at_once(limits::CONNECTIONS_MAX),
-            unauthenticated: Permits::new(
-                limits::UNAUTHENTICATED_PER_ADDRESS_MAX,
-                limits::UNAUTHENTICATED_MAX,
-            ),
-            streams: Permits::new(limits::STREAMS_PER_KEY_MAX, limits::STREAMS_MAX),
-            workspace_streams: Permits::new(
-                limits::WORKSPACES_PER_SESSION_MAX,
-                limits::WORKSPACES_MAX,
-            ),
-            reads: at_once(limits::READS_MAX),
-            reports: at_once(limits::REPORTS_MAX),
-            sign_ins: at_once(limits::SIGN_INS_MAX),
-            renewals: at_once(limits::RENEWALS_MAX),
-            session_lookups: at_once(limits::SESSION_LOOKUPS_MAX),
-            workspaces: Arc::default(),
-            crm: Arc::new(Crm::new(lookup_secret, numbers.clone())),
-            numbers,
-            certificates,
-            pages: pages.map(|pages| {
-                let files = StaticFiles::new(&pages);
-                (pages, files)
-            }),
-            help_page,
-        }
-    }
-
-    async fn serve(&self, stream: TcpStream, peer: &RemotePeer) {
+impl Endpoint {
+    async fn serve(&self, stream: TcpStream, peer: &Arc<RemotePeer>) {
         // A failure only adds latency.
         let _ = stream.set_nodelay(true);
         // A failure only delays the detection of a dead peer.
@@ -305,9 +204,20 @@ impl Server {
         }
     }
 
-    async fn serve_http(&self, stream: impl AsyncRead + AsyncWrite + Unpin, peer: &RemotePeer) {
-        let service = service_fn(|request: Request<Incoming>| async {
-            Ok::<_, Infallible>(self.handle(request, peer).await)
+    async fn serve_http(
+        &self,
+        stream: impl AsyncRead + AsyncWrite + Unpin,
+        peer: &Arc<RemotePeer>,
+    ) {
+        let service = service_fn(|mut request: Request<Incoming>| async {
+            request.extensions_mut().insert(peer.clone());
+            let Ok(mut response) = self.router.clone().call(request).await;
+            // axum announces a length of 0 even in a 304 response to `HEAD`, which RFC 9110 (section
+            // 8.6) forbids. hyper restores the header wherever it is valid.
+            if response.headers().get(CONTENT_LENGTH).is_some_and(|length| length == "0") {
+                response.headers_mut().remove(CONTENT_LENGTH);
+            }
+            Ok::<_, Infallible>(response)
         });
         let mut connection = pin!(
             Builder::new()
@@ -327,15 +237,5 @@ impl Server {
             Ok(Err(error)) => tracing::debug!(%error, "HTTP connection failed"),
             Err(_) => tracing::debug!("HTTP request reached its time limit"),
         }
-    }
-}
-
-/// Returns the key that identifies a client in per-address connection limits. For IPv4, this is the
-/// address itself. For IPv6, it is the /64 prefix, since one subscriber holds a whole /64 (RFC
-/// 6177).
-fn connection_limit_key(address: IpAddr) -> IpAddr {
-    match address.to_canonical() {
-        IpAddr::V6(address) => Ipv6Addr::from_bits(address.to_bits() & (!0 << 64)).into(),
-        address => address,
     }
 }

@@ -18,7 +18,7 @@ use super::config::TlsFiles;
 /// makes a file readable.
 type FileTimestamps = [Option<[i64; 4]>; 2];
 
-pub(super) struct Certificates {
+pub(crate) struct Certificates {
     files: TlsFiles,
     loaded: Mutex<LoadedCertificate>,
 }
@@ -69,7 +69,7 @@ impl Certificates {
 impl TlsFiles {
     /// Returns when the server certificate expires, in ms since 1970, or `None` if the files are
     /// unusable.
-    pub(crate) fn expires_ms(&self) -> Option<u64> {
+    pub fn expires_ms(&self) -> Option<u64> {
         load_server_config(self).ok()?;
         client::certificate_expiry_ms(&CertificateDer::from_pem_file(&self.certificate).ok()?)
     }

@@ -18,8 +18,8 @@ use proto::stored::v1::contact_event::{
 use serde_json::{Value, json};
 use tonic::Code;
 
-use crate::http::events::format_entry;
-use crate::http::problem::Problem;
+use crate::api::events::format_entry;
+use crate::protocol::problem::Problem;
 
 const STAMP_MS: u64 = 1_797_877_800_123;
 const STAMP: &str = "2026-12-21T18:30:00.123Z";
@@ -223,6 +223,6 @@ async fn problems_match_released_format() {
 async fn body(problem: Problem) -> Value {
     let response = problem.response();
     assert_eq!(response.headers()["content-type"], "application/problem+json");
-    let Ok(body) = response.into_body().collect().await;
+    let body = response.into_body().collect().await.expect("a body");
     serde_json::from_slice(&body.to_bytes()).expect("JSON")
 }

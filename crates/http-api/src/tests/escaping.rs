@@ -12,10 +12,10 @@ use proto::stored::v1 as stored;
 use serde_json::{Value, json};
 use test_support::arbitrary_text;
 
-use crate::http::events::format_entry;
-use crate::http::query::Query;
-use crate::http::routes::internal_parameter;
-use crate::http::views;
+use crate::api::events::format_entry;
+use crate::protocol::query::Parameter;
+use crate::protocol::query::Query;
+use crate::views;
 
 proptest! {
     #![proptest_config(ProptestConfig { failure_persistence: None, ..Default::default() })]
@@ -45,7 +45,7 @@ proptest! {
         let attributes = Attributes::new(&encoded).expect("few");
         if let Some(url) = page.of(&contact, Channel::Voice, &attributes) {
             let query = url.split_once('?').map(|(_, query)| query);
-            let query = Query::parse(query, &["name", "id"].map(internal_parameter)).expect("a query");
+            let query = Query::parse(query, &["name", "id"].map(Parameter::internal)).expect("a query");
             prop_assert_eq!(query.text("name"), Some(text.as_str()));
         }
     }

@@ -2,35 +2,30 @@
 
 mod compatibility;
 mod escaping;
+mod routing;
+mod web_app;
 
-use std::fs::{self, File, Permissions};
+use std::fs::{self, File};
 use std::net::Ipv4Addr;
-use std::os::unix::fs::PermissionsExt;
+use std::net::SocketAddr;
 use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
 use std::time::SystemTime;
 
-use rcgen::{CertificateParams, KeyPair, SanType};
+use rcgen::{CertificateParams, KeyPair};
 use serde_json::Value;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::{TcpListener, TcpStream};
+use upstream::numbers::NumberPlan;
 
-use super::*;
+use crate::cluster::nodes::Nodes;
+use crate::mock_node::identity;
+use crate::protocol::limits;
+use crate::routing::{AppState, HelpPageFn, connection_limit_key};
+use crate::server::{Certificates, HttpServer, TlsFiles, openapi};
 
 const KEY: &str = "Authorization: Bearer qc_aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa\r\n";
-
-/// Creates a gateway identity, stored in `dir`, for a fictitious cluster whose only node is at
-/// `endpoint`.
-pub(super) fn identity(dir: &Path, endpoint: SocketAddr) -> Identity {
-    let mut parameters = CertificateParams::default();
-    let name = format!("spiffe://{:032x}.quorumcall.internal/principal/gateway", 7);
-    parameters.subject_alt_names = vec![SanType::URI(name.try_into().expect("ASCII"))];
-    let key = KeyPair::generate().expect("a key");
-    let certificate = parameters.self_signed(&key).expect("a certificate").pem();
-    let text = format!("endpoint: {endpoint}\n{certificate}{certificate}{}", key.serialize_pem());
-    let path = dir.join("identity");
-    fs::write(&path, text).expect("writable");
-    fs::set_permissions(&path, Permissions::from_mode(0o600)).expect("ours");
-    Identity::load(&path).expect("an identity")
-}
 
 /// A test gateway whose only cluster node accepts connections but never responds.
 struct IsolatedGateway {
@@ -48,9 +43,9 @@ impl IsolatedGateway {
         let nodes =
             Arc::new(Nodes::without_discovery(identity, Duration::from_millis(50), feature_level));
         let explain: HelpPageFn = |code| (code == "key-missing").then_some("Send your key.");
-        let server = Server::new(nodes, None, None, explain, None, NumberPlan::default());
+        let state = AppState::new(nodes, None, explain, None, NumberPlan::default());
         let listener = TcpListener::bind(localhost).await.expect("a port");
-        let http = HttpServer { listener, server: Arc::new(server) };
+        let http = HttpServer::new(listener, state, None);
         let address = http.address().expect("bound");
         tokio::spawn(http.run(std::future::pending()));
         Self { address, _unresponsive: unresponsive }

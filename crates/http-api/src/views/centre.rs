@@ -19,14 +19,14 @@ use super::{Time, format_time};
 /// All queues.
 #[derive(Debug, Serialize, JsonSchema)]
 #[schemars(inline, description = "")]
-pub(in crate::http) struct Queues {
+pub(crate) struct Queues {
     pub queues: Vec<Queue>,
 }
 
 /// A page of agents.
 #[derive(Debug, Serialize, JsonSchema)]
 #[schemars(inline, description = "")]
-pub(in crate::http) struct Agents {
+pub(crate) struct Agents {
     pub agents: Vec<Agent>,
     /// Total count across all pages.
     pub total: u64,
@@ -35,7 +35,7 @@ pub(in crate::http) struct Agents {
 /// All sites.
 #[derive(Debug, Serialize, JsonSchema)]
 #[schemars(inline, description = "")]
-pub(in crate::http) struct Sites {
+pub(crate) struct Sites {
     pub sites: Vec<Site>,
     /// Active alarms, excluding shelved ones.
     pub alarms: Vec<Alarm>,
@@ -46,7 +46,7 @@ pub(in crate::http) struct Sites {
 /// An alarm.
 #[derive(Debug, Serialize, JsonSchema)]
 #[schemars(inline)]
-pub(in crate::http) struct Alarm {
+pub(crate) struct Alarm {
     /// Translations, keyed by language code.
     texts: BTreeMap<String, String>,
     /// What the alarm means, and when it clears.
@@ -65,7 +65,7 @@ pub(in crate::http) struct Alarm {
 
 /// Current state of a queue.
 #[derive(Debug, Serialize, JsonSchema)]
-pub(in crate::http) struct Queue {
+pub(crate) struct Queue {
     queue: String,
     channels: Vec<Channel>,
     /// End of a closure by a supervisor or operator; null if there is none.
@@ -89,7 +89,7 @@ pub(in crate::http) struct Queue {
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 #[schemars(inline)]
-pub(in crate::http) enum WhenClosed {
+pub(crate) enum WhenClosed {
     Reject,
     Callback,
     Queue(String),
@@ -107,7 +107,7 @@ impl From<Option<stored::Overflow>> for WhenClosed {
 
 /// An agent and the agent's current activity.
 #[derive(Debug, Serialize, JsonSchema)]
-pub(in crate::http) struct Agent {
+pub(crate) struct Agent {
     agent: String,
     /// The agent's usual queues, ignoring any temporary move.
     queues: Vec<String>,
@@ -144,7 +144,7 @@ struct Details {
 /// An agent's priority for a queue: agents with grade 1 are chosen first.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize, JsonSchema)]
 #[schemars(inline)]
-pub(in crate::http) struct Grade(#[schemars(range(min = 1, max = 10))] pub u32);
+pub(crate) struct Grade(#[schemars(range(min = 1, max = 10))] pub u32);
 
 #[derive(Debug, Serialize, JsonSchema)]
 #[schemars(inline)]
@@ -168,11 +168,11 @@ struct Work {
 #[schemars(inline, extend(
     "enum" = ["logged-in", "rona", "said", "supervisor", "phone-off", "other-call", "other"]
 ))]
-pub(in crate::http) struct ReasonKind(&'static str);
+pub(crate) struct ReasonKind(&'static str);
 
 /// Current state of a site.
 #[derive(Debug, Serialize, JsonSchema)]
-pub(in crate::http) struct Site {
+pub(crate) struct Site {
     site: String,
     /// Time at which the site was lost; null if it is not lost.
     lost_since: Option<Time>,
@@ -184,7 +184,7 @@ pub(in crate::http) struct Site {
 
 /// Returns a queue's service level from the counters of one 15-minute interval, or `None` if no
 /// contact finished waiting in that interval.
-pub(in crate::http) fn service_level(counters: stored::QueueCounters) -> Option<f64> {
+pub(crate) fn service_level(counters: stored::QueueCounters) -> Option<f64> {
     share(QueueCounters::of(Some(counters)).sums().service_level().negative)
 }
 
@@ -196,7 +196,7 @@ fn combined_service_level(metrics: &stored::QueueMetrics) -> Option<f64> {
     share(both.service_level().negative)
 }
 
-pub(in crate::http) fn queue(queue: &api::QueueStatus) -> Queue {
+pub(crate) fn queue(queue: &api::QueueStatus) -> Queue {
     let config = queue.config.clone().unwrap_or_default();
     let channels = config.channels().map(Into::into).collect();
     Queue {
@@ -215,15 +215,13 @@ pub(in crate::http) fn queue(queue: &api::QueueStatus) -> Queue {
 
 /// Splits an agent's not-ready reason into its kind and its optional text, as shown in the HTTP
 /// API.
-pub(in crate::http) fn reason_kind_and_text(
-    reason: &stored::NotReadyReason,
-) -> (ReasonKind, Option<&str>) {
+pub(crate) fn reason_kind_and_text(reason: &stored::NotReadyReason) -> (ReasonKind, Option<&str>) {
     let (kind, text) = not_ready(reason).unwrap_or(("other", None));
     (ReasonKind(kind), text)
 }
 
 /// Returns the JSON summary of an agent, as shown in agent lists.
-pub(in crate::http) fn agent(agent: &api::AgentStatus) -> Agent {
+pub(crate) fn agent(agent: &api::AgentStatus) -> Agent {
     let config = agent.config.clone().unwrap_or_default();
     let presence = agent.presence.as_ref().and_then(|presence| presence.presence.as_ref());
     let why = match presence {
@@ -264,7 +262,7 @@ fn queue_grades(queues: &[stored::Assignment]) -> BTreeMap<String, Grade> {
 
 /// Returns the detailed JSON view of an agent. It adds the configuration revision and the usual
 /// queues, which a supervisor needs in order to reassign the agent.
-pub(in crate::http) fn agent_detail(status: &api::AgentStatus) -> Agent {
+pub(crate) fn agent_detail(status: &api::AgentStatus) -> Agent {
     let usual = status.config.as_ref().map_or(&[][..], |config| &config.queues[..]);
     let details = Details { revision: status.revision, usual_queues: queue_grades(usual) };
     Agent { details: Some(details), ..agent(status) }
@@ -273,10 +271,7 @@ pub(in crate::http) fn agent_detail(status: &api::AgentStatus) -> Agent {
 /// Returns the JSON views of the active alarms, omitting shelved (temporarily suppressed) ones.
 /// During a failure drill, `drill` holds the isolated site and the drill's id, so that the alarms'
 /// advice can take the drill into account.
-pub(in crate::http) fn alarm_views(
-    alarms: &[stored::Alarm],
-    drill: Option<(&str, u64)>,
-) -> Vec<Alarm> {
+pub(crate) fn alarm_views(alarms: &[stored::Alarm], drill: Option<(&str, u64)>) -> Vec<Alarm> {
     let open = alarms.iter().filter(|alarm| alarm.shelved_until_ms.is_none());
     let alarm = |alarm: &stored::Alarm| {
         let advice = || Advice::for_alarm_in_drill(drill, &alarm.id);
@@ -303,7 +298,7 @@ pub(in crate::http) fn alarm_views(
 
 /// Returns the JSON view of a site. If the site is down, the outage's start time is taken from its
 /// `site-lost` alarm in `alarms`.
-pub(in crate::http) fn site(site: &api::SiteStatus, alarms: &[stored::Alarm]) -> Site {
+pub(crate) fn site(site: &api::SiteStatus, alarms: &[stored::Alarm]) -> Site {
     let lost = format!("site-lost:{}", site.id);
     let lost = alarms.iter().find(|alarm| alarm.id == lost);
     Site {

@@ -13,7 +13,7 @@ use super::{Attributes, Time, decode_attributes, format_time, merge_variants, ou
 /// A page of contacts.
 #[derive(Debug, Serialize, JsonSchema)]
 #[schemars(inline, description = "")]
-pub(in crate::http) struct Contacts {
+pub(crate) struct Contacts {
     pub contacts: Vec<Contact>,
     /// Total count across all pages.
     pub total: u64,
@@ -22,7 +22,7 @@ pub(in crate::http) struct Contacts {
 /// A page of offers.
 #[derive(Debug, Serialize, JsonSchema)]
 #[schemars(inline, description = "")]
-pub(in crate::http) struct Offers {
+pub(crate) struct Offers {
     pub offers: Vec<Offer>,
     /// Total count across all pages.
     pub total: u64,
@@ -31,7 +31,7 @@ pub(in crate::http) struct Offers {
 /// All records of a contact.
 #[derive(Debug, Serialize, JsonSchema)]
 #[schemars(inline, description = "")]
-pub(in crate::http) struct Records {
+pub(crate) struct Records {
     pub records: Vec<Record>,
     /// Amendments made after the contact closed.
     #[serde(serialize_with = "without_nulls")]
@@ -45,7 +45,7 @@ pub(in crate::http) struct Records {
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(untagged)]
 #[schemars(transform = merge_variants)]
-pub(in crate::http) enum Contact {
+pub(crate) enum Contact {
     Live(Live),
     Recorded {
         state: String,
@@ -58,7 +58,7 @@ pub(in crate::http) enum Contact {
 
 #[derive(Debug, Serialize, JsonSchema)]
 #[schemars(inline)]
-pub(in crate::http) struct Live {
+pub(crate) struct Live {
     contact: String,
     /// Contact state: queued, offered, accepted, connected, held, wrap-up, scheduled, stranded or
     /// closed.
@@ -92,7 +92,7 @@ struct Details {
 
 #[derive(Debug, Serialize, JsonSchema)]
 #[schemars(inline)]
-pub(in crate::http) struct Closed {
+pub(crate) struct Closed {
     contact: String,
     state: String,
     channel: Channel,
@@ -105,7 +105,7 @@ pub(in crate::http) struct Closed {
 
 /// An offer of a contact to an agent.
 #[derive(Debug, PartialEq, Eq, Serialize, JsonSchema)]
-pub(in crate::http) struct Offer {
+pub(crate) struct Offer {
     contact: String,
     queue: String,
     channel: Channel,
@@ -117,7 +117,7 @@ pub(in crate::http) struct Offer {
 
 /// The record of a closed contact.
 #[derive(Debug, Serialize, JsonSchema)]
-pub(in crate::http) struct Record {
+pub(crate) struct Record {
     contact: String,
     /// The contact's last queue.
     queue: String,
@@ -159,7 +159,7 @@ struct Written {
 /// Information added after a contact closed.
 #[derive(Debug, Serialize, JsonSchema)]
 #[schemars(inline)]
-pub(in crate::http) struct Later {
+pub(crate) struct Later {
     #[serde(flatten)]
     known: Amendment,
     /// External transfer destination (`passed_out` in reports).
@@ -173,7 +173,7 @@ const RESOLVED: &str = "resolved";
 
 /// Serialises a contact's history entries or amendments as a JSON array, omitting null fields. A
 /// null `resolved` is kept if the entry has a disposition.
-pub(in crate::http) fn without_nulls<T: Serialize, S: Serializer>(
+pub(crate) fn without_nulls<T: Serialize, S: Serializer>(
     entries: &[T],
     serializer: S,
 ) -> Result<S::Ok, S::Error> {
@@ -187,7 +187,7 @@ pub(in crate::http) fn without_nulls<T: Serialize, S: Serializer>(
 
 /// Adjusts the JSON schema of an array whose elements omit null fields. Used for arrays that are
 /// serialised with `without_nulls`.
-pub(in crate::http) fn never_null(schema: &mut Schema) {
+pub(crate) fn never_null(schema: &mut Schema) {
     let Some(one) = schema.get_mut("items") else { return };
     let mut always = Vec::new();
     for (name, field) in one["properties"].as_object_mut().into_iter().flatten() {
@@ -201,12 +201,12 @@ pub(in crate::http) fn never_null(schema: &mut Schema) {
 }
 
 /// Returns the JSON summary of a live contact, as shown in contact lists.
-pub(in crate::http) fn contact(contact: &api::ContactStatus) -> Contact {
+pub(crate) fn contact(contact: &api::ContactStatus) -> Contact {
     Contact::Live(live_contact(contact, None))
 }
 
 /// Returns the detailed JSON view of a live contact, including the agents' notes.
-pub(in crate::http) fn contact_detail(contact: &api::ContactStatus) -> Contact {
+pub(crate) fn contact_detail(contact: &api::ContactStatus) -> Contact {
     let notes = Some(contact.notes.clone()).filter(|notes| !notes.is_empty());
     Contact::Live(live_contact(contact, Some(Details { ahead: contact.ahead, notes })))
 }
@@ -227,7 +227,7 @@ fn live_contact(contact: &api::ContactStatus, details: Option<Details>) -> Live 
 }
 
 /// Returns the JSON view of a recently closed contact for which no full record is available.
-pub(in crate::http) fn closed(contact: &stored::ClosedContact) -> Contact {
+pub(crate) fn closed(contact: &stored::ClosedContact) -> Contact {
     Contact::Closed(Closed {
         contact: contact.id.clone(),
         state: "closed".to_owned(),
@@ -241,13 +241,13 @@ pub(in crate::http) fn closed(contact: &stored::ClosedContact) -> Contact {
 }
 
 /// Returns the JSON view of a closed contact from its full stored record.
-pub(in crate::http) fn closed_contact(record: &stored::ContactRecord) -> Contact {
+pub(crate) fn closed_contact(record: &stored::ContactRecord) -> Contact {
     Contact::Recorded { state: "closed".to_owned(), record: full_record(record) }
 }
 
 /// Returns the JSON view of a contact's offer to an agent, or `None` if the contact has no agent.
 /// Field names match the `contact.offered` event.
-pub(in crate::http) fn offer_view(contact: &api::ContactStatus) -> Option<Offer> {
+pub(crate) fn offer_view(contact: &api::ContactStatus) -> Option<Offer> {
     let with = contact.with.as_ref()?;
     Some(Offer {
         contact: contact.id.clone(),
@@ -260,7 +260,7 @@ pub(in crate::http) fn offer_view(contact: &api::ContactStatus) -> Option<Offer>
 }
 
 /// Returns the JSON summary of a closed contact's record, as sent in `contact.closed` events.
-pub(in crate::http) fn record_view(record: &stored::ContactRecord) -> Record {
+pub(crate) fn record_view(record: &stored::ContactRecord) -> Record {
     Record {
         contact: record.contact.clone(),
         queue: record.queue.clone(),
@@ -286,7 +286,7 @@ pub(in crate::http) fn record_view(record: &stored::ContactRecord) -> Record {
 }
 
 /// Returns the view of a contact record, including its history and the agents' notes.
-pub(in crate::http) fn full_record(record: &stored::ContactRecord) -> Record {
+pub(crate) fn full_record(record: &stored::ContactRecord) -> Record {
     let history = record.way.iter().filter_map(Moment::of).collect();
     let written = Some(Written { notes: record.notes.clone(), way: history });
     Record { written, ..self::record_view(record) }
@@ -295,7 +295,7 @@ pub(in crate::http) fn full_record(record: &stored::ContactRecord) -> Record {
 /// Returns the JSON view of an amendment: a later addition to a contact's record, such as a CSAT
 /// score. The view is empty if the record already includes the amendment, or if the amendment comes
 /// from a newer release.
-pub(in crate::http) fn amendment_view(amendment: &stored::Amendment) -> Later {
+pub(crate) fn amendment_view(amendment: &stored::Amendment) -> Later {
     let mut known = Amendment::of(amendment).unwrap_or_default();
     Later { passed_out_to: known.passed_out.take(), known }
 }

@@ -20,19 +20,19 @@ use proto::stored::v1 as stored;
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
+pub(crate) use upstream::contact::{channel, decode_attributes, word};
 
-pub(super) use self::centre::{
+pub(crate) use self::centre::{
     Agent, Agents, Grade, Queue, Queues, ReasonKind, Site, Sites, WhenClosed, agent, agent_detail,
     alarm_views, queue, reason_kind_and_text, service_level, site,
 };
-pub(super) use self::contacts::{
+pub(crate) use self::contacts::{
     Contact, Contacts, Offers, Record, Records, amendment_view, closed, closed_contact, contact,
     contact_detail, full_record, never_null, offer_view, record_view, without_nulls,
 };
-pub(super) use crate::contact::{channel, decode_attributes, word};
 
 /// Returns the system time in Unix milliseconds.
-pub(super) fn now_ms() -> u64 {
+pub(crate) fn now_ms() -> u64 {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     now.as_millis() as u64
 }
@@ -40,16 +40,16 @@ pub(super) fn now_ms() -> u64 {
 /// An RFC 3339 timestamp.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[schemars(inline, extend("format" = "date-time"))]
-pub(super) struct Time(String);
+pub(crate) struct Time(String);
 
 /// Formats a log time (milliseconds since the Unix epoch) in RFC 3339. Returns `None` if it is out
 /// of range.
-pub(super) fn format_time(ms: u64) -> Option<Time> {
+pub(crate) fn format_time(ms: u64) -> Option<Time> {
     let ms = i64::try_from(ms).ok()?;
     Timestamp::from_millisecond(ms).ok().map(|time| Time(time.to_string()))
 }
 
-pub(super) fn outcome(outcome: stored::Outcome) -> String {
+pub(crate) fn outcome(outcome: stored::Outcome) -> String {
     Outcome::from(outcome).0
 }
 
@@ -57,11 +57,11 @@ pub(super) fn outcome(outcome: stored::Outcome) -> String {
 /// to the customer's earlier contacts.
 #[derive(Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[schemars(inline, extend("maxProperties" = ATTRIBUTES_MAX))]
-pub(super) struct Attributes(pub BTreeMap<String, String>);
+pub(crate) struct Attributes(pub BTreeMap<String, String>);
 
 /// An API response with an `as_of` timestamp, which shows how fresh its data is.
 #[derive(Debug, Serialize)]
-pub(super) struct AsOf<T> {
+pub(crate) struct AsOf<T> {
     #[serde(flatten)]
     answer: T,
     as_of: Option<Time>,
@@ -89,7 +89,7 @@ impl<T: JsonSchema> JsonSchema for AsOf<T> {
 }
 
 /// Wraps `response` with an `as_of` timestamp, which shows how fresh its data is.
-pub(super) fn as_of<T>(response: T, freshness: Option<&api::Freshness>) -> AsOf<T> {
+pub(crate) fn as_of<T>(response: T, freshness: Option<&api::Freshness>) -> AsOf<T> {
     AsOf { answer: response, as_of: freshness.and_then(|freshness| format_time(freshness.now_ms)) }
 }
 

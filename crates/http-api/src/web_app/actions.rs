@@ -12,13 +12,13 @@ use proto::stored::v1::work_command as work;
 use proto::stored::v1::work_command::Command;
 use serde::Deserialize;
 use tokio::time::Instant;
+use upstream::numbers::NumberPlan;
 
 use super::state::medium_label;
-use crate::http::administration::deadline_exceeded;
-use crate::http::extract::parse_time;
-use crate::http::problem::Problem;
-use crate::http::views::now_ms;
-use crate::numbers::NumberPlan;
+use crate::cluster::administration::deadline_exceeded;
+use crate::protocol::parse::parse_time;
+use crate::protocol::problem::Problem;
+use crate::views::now_ms;
 
 /// An agent action sent by the agent workspace, such as hold or transfer. It may have a deadline,
 /// after which it must not be executed.
@@ -287,10 +287,11 @@ fn parse_medium(text: &str) -> Result<i32, Problem> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::mock_node::kyiv_numbers;
 
     fn request(action: &str) -> Result<Request, Problem> {
         let written = TimedAction::parse(action.as_bytes())?;
-        written.act.into_request("kyiv", &NumberPlan::kyiv(), None)
+        written.act.into_request("kyiv", &kyiv_numbers(), None)
     }
 
     #[test]
@@ -372,7 +373,7 @@ mod tests {
         ] {
             let (contact, queue) = ("c-1".to_owned(), "support".to_owned());
             let action = AgentAction::Call { contact, queue, number: written.to_owned() };
-            match action.into_request("kyiv", &NumberPlan::kyiv(), Some(site)) {
+            match action.into_request("kyiv", &kyiv_numbers(), Some(site)) {
                 Ok(Request::Call(call)) => assert_eq!(call.number, number, "{site}: {written}"),
                 other => panic!("{written}: {other:?}"),
             }

@@ -12,8 +12,8 @@ use tokio::time::{Instant, sleep, timeout};
 use tonic::transport::Channel;
 use tonic::{Code, Response, Status};
 
-use crate::http::problem::Problem;
-use crate::http::request_context::RequestContext;
+use crate::cluster::request_context::RequestContext;
+use crate::protocol::problem::Problem;
 
 /// Timeout for one node to verify a password, which is deliberately slow and may be queued.
 const NODE_TIMEOUT: Duration = Duration::from_secs(5);
@@ -222,7 +222,7 @@ mod tests {
     use std::net::{Ipv4Addr, SocketAddr};
 
     use super::*;
-    use crate::http::tests::identity;
+    use crate::mock_node::identity;
 
     #[tokio::test]
     async fn unimplemented_call_falls_through_to_next_node() {

@@ -1,8 +1,10 @@
 //! Supporting data for the agent workspace: the screen pop, today's statistics, code lists, names
 //! and the phone.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+use std::sync::Arc;
 
+use axum::extract::State;
 use hyper::Response;
 use proto::api::v1 as api;
 use proto::api::v1::card::{Past, Why};
@@ -10,104 +12,134 @@ use proto::api::v1::day::Numbers;
 use proto::stored::v1 as stored;
 use serde_json::{Value, json};
 
-use super::WebAppConfig;
 use super::calls::{accepts_callbacks, home_and_queues_of, phone_of};
-use crate::http::problem::Problem;
-use crate::http::query::Query;
-use crate::http::request_context::RequestContext;
-use crate::http::responses::{Body, ok};
-use crate::http::views::{channel, decode_attributes, format_time, outcome, word};
+use crate::browser::origin::WebAppConfig;
+use crate::cluster::request_context::RequestContext;
+use crate::protocol::problem::Problem;
+use crate::protocol::query::{Parameter, Query};
+use crate::protocol::responses::{Body, ok};
+use crate::routing::{Access, AppState, Route, WebApp};
+use crate::views::{channel, decode_attributes, format_time, outcome, word};
 
-impl RequestContext {
-    pub(super) async fn get_screen_pop(
-        &self,
-        pages: &WebAppConfig,
-        query: &Query,
-    ) -> Result<Response<Body>, Problem> {
-        let contact = query.text("contact").unwrap_or_default().to_owned();
-        let token = query.number("token")?;
-        Ok(ok(&screen_pop_json(pages, &self.query(api::GetCardRequest { contact, token }).await?)))
-    }
+pub(super) fn routes() -> Vec<Route> {
+    vec![
+        Route::get("/seat/card", Access::User, get_screen_pop)
+            .calls("Seat/GetCard")
+            .with_parameters(&[Parameter::internal("contact"), Parameter::internal("token")]),
+        Route::get("/seat/returned", Access::User, get_returned)
+            .calls("Seat/GetReturned")
+            .with_parameters(&[Parameter::internal("contact")]),
+        Route::get("/seat/day", Access::User, get_daily_stats).calls("Seat/GetDay"),
+        Route::get("/seat/targets", Access::User, list_targets)
+            .calls("Seat/ListTargets")
+            .with_parameters(&[Parameter::internal("filter")]),
+        Route::get("/seat/choices", Access::User, list_codes).calls("Reads/GetRules"),
+        Route::get("/seat/names", Access::User, get_names).calls("Seat/GetNames").with_parameters(
+            &[
+                Parameter::internal("agents"),
+                Parameter::internal("queues"),
+                Parameter::internal("sites"),
+            ],
+        ),
+        Route::get("/seat/phone", Access::User, get_phone).calls("SignIn/GetPerson"),
+        Route::get("/seat/callbacks", Access::User, get_callbacks)
+            .calls("SignIn/GetPerson")
+            .with_parameters(&[Parameter::internal("queue")]),
+    ]
+}
 
-    pub(super) async fn get_returned(&self, query: &Query) -> Result<Response<Body>, Problem> {
-        let contact = query.text("contact").unwrap_or_default().to_owned();
-        Ok(ok(&returned_json(&self.query(api::GetReturnedRequest { contact }).await?)))
-    }
+async fn get_screen_pop(
+    WebApp(web_app): WebApp,
+    context: RequestContext,
+    query: Query,
+) -> Result<Response<Body>, Problem> {
+    let contact = query.text("contact").unwrap_or_default().to_owned();
+    let token = query.number("token")?;
+    Ok(ok(&screen_pop_json(
+        &web_app,
+        &context.query(api::GetCardRequest { contact, token }).await?,
+    )))
+}
 
-    pub(super) async fn get_daily_stats(&self) -> Result<Response<Body>, Problem> {
-        let api::Day { own, team, incomplete } = self.query(api::GetDayRequest {}).await?;
-        let (own, team) = (stats_json(&own.unwrap_or_default()), team.as_ref().map(stats_json));
-        Ok(ok(&json!({ "own": own, "team": team, "incomplete": incomplete })))
-    }
+async fn get_returned(context: RequestContext, query: Query) -> Result<Response<Body>, Problem> {
+    let contact = query.text("contact").unwrap_or_default().to_owned();
+    Ok(ok(&returned_json(&context.query(api::GetReturnedRequest { contact }).await?)))
+}
 
-    pub(super) async fn list_targets(&self, query: &Query) -> Result<Response<Body>, Problem> {
-        let filter = query.text("filter").unwrap_or_default().to_owned();
-        let api::Targets { queues, colleagues } =
-            self.query(api::ListTargetsRequest { filter }).await?;
-        let queues = queues.iter().map(|queue| {
-            json!({
-                "id": queue.id,
-                "name": queue.name,
-                "waiting": queue.waiting,
-                "longest_wait_ms": queue.longest_wait_ms,
-                "open": queue.open,
-                "needs_you": queue.needs_you,
-            })
-        });
-        let colleagues = colleagues.iter().map(|agent| {
+async fn get_daily_stats(context: RequestContext) -> Result<Response<Body>, Problem> {
+    let api::Day { own, team, incomplete } = context.query(api::GetDayRequest {}).await?;
+    let (own, team) = (stats_json(&own.unwrap_or_default()), team.as_ref().map(stats_json));
+    Ok(ok(&json!({ "own": own, "team": team, "incomplete": incomplete })))
+}
+
+async fn list_targets(context: RequestContext, query: Query) -> Result<Response<Body>, Problem> {
+    let filter = query.text("filter").unwrap_or_default().to_owned();
+    let api::Targets { queues, colleagues } =
+        context.query(api::ListTargetsRequest { filter }).await?;
+    let queues = queues.iter().map(|queue| {
+        json!({
+            "id": queue.id,
+            "name": queue.name,
+            "waiting": queue.waiting,
+            "longest_wait_ms": queue.longest_wait_ms,
+            "open": queue.open,
+            "needs_you": queue.needs_you,
+        })
+    });
+    let colleagues = colleagues.iter().map(|agent| {
             json!({ "id": agent.id, "name": agent.name, "ready": agent.ready, "site": agent.site })
         });
-        let (queues, colleagues) = (queues.collect::<Vec<_>>(), colleagues.collect::<Vec<_>>());
-        Ok(ok(&json!({ "queues": queues, "colleagues": colleagues })))
-    }
+    let (queues, colleagues) = (queues.collect::<Vec<_>>(), colleagues.collect::<Vec<_>>());
+    Ok(ok(&json!({ "queues": queues, "colleagues": colleagues })))
+}
 
-    /// Responds with the options for the agent workspace's menus: break reasons, disposition codes
-    /// and `sites`. Also reports the agent's home site, and whether the agent serves any of
-    /// `window_queues`. Those are the queues whose screen pop opens in a separate window.
-    pub(super) async fn list_codes(
-        &self,
-        sites: BTreeSet<String>,
-        window_queues: &BTreeSet<String>,
-    ) -> Result<Response<Body>, Problem> {
-        let mut lists = codes_json(&self.query(api::GetRulesRequest {}).await?.choices);
-        lists["cities"] = json!(sites);
-        let api::Person { principal, agent_name, .. } = self.current_user().await?;
-        let (home, queues) = match agent_name {
-            Some(_) => home_and_queues_of(&self.client, &principal).await?,
-            None => Default::default(),
-        };
-        lists["home"] = json!(home);
-        lists["has_window"] = json!(queues.iter().any(|queue| window_queues.contains(queue)));
-        Ok(ok(&lists))
-    }
+/// Responds with the options for the agent workspace's menus: break reasons, disposition codes and
+/// sites. Also reports the agent's home site, and whether the agent serves a queue whose screen pop
+/// opens in a separate window.
+async fn list_codes(
+    State(state): State<Arc<AppState>>,
+    context: RequestContext,
+) -> Result<Response<Body>, Problem> {
+    let window_queues = state.crm.windowed_pop_queues().await;
+    let sites = state.nodes.sites();
+    let mut lists = codes_json(&context.query(api::GetRulesRequest {}).await?.choices);
+    lists["cities"] = json!(sites);
+    let api::Person { principal, agent_name, .. } = context.current_user().await?;
+    let (home, queues) = match agent_name {
+        Some(_) => home_and_queues_of(&context.client, &principal).await?,
+        None => Default::default(),
+    };
+    lists["home"] = json!(home);
+    lists["has_window"] = json!(queues.iter().any(|queue| window_queues.contains(queue)));
+    Ok(ok(&lists))
+}
 
-    /// Responds with the display names of agents, queues and sites. The query parameters `agents`,
-    /// `queues` and `sites` are comma-separated lists of ids.
-    pub(super) async fn get_names(&self, query: &Query) -> Result<Response<Body>, Problem> {
-        let ids = |kind: &str| {
-            let ids = query.text(kind).unwrap_or_default().split(',');
-            ids.filter(|id| !id.is_empty()).map(str::to_owned).collect()
-        };
-        let (agents, queues, sites) = (ids("agents"), ids("queues"), ids("sites"));
-        let request = api::GetNamesRequest { agents, queues, sites };
-        Ok(ok(&names_json(&request, self.query(request.clone()).await?)))
-    }
+/// Responds with the display names of agents, queues and sites. The query parameters `agents`,
+/// `queues` and `sites` are comma-separated lists of ids.
+async fn get_names(context: RequestContext, query: Query) -> Result<Response<Body>, Problem> {
+    let ids = |kind: &str| {
+        let ids = query.text(kind).unwrap_or_default().split(',');
+        ids.filter(|id| !id.is_empty()).map(str::to_owned).collect()
+    };
+    let (agents, queues, sites) = (ids("agents"), ids("queues"), ids("sites"));
+    let request = api::GetNamesRequest { agents, queues, sites };
+    Ok(ok(&names_json(&request, context.query(request.clone()).await?)))
+}
 
-    /// Responds with the signed-in agent's phone settings: the phone's name and site, and whether
-    /// the agent is phone-only. The JSON fields are the same as in a request to change the phone.
-    pub(super) async fn get_phone(&self) -> Result<Response<Body>, Problem> {
-        let (phone, is_phone_only) = phone_of(&self.client, &self.agent().await?).await?;
-        let (name, site) = phone.map(|phone| (phone.name, phone.site)).unzip();
-        Ok(ok(&json!({ "phone": name, "site": site, "alone": is_phone_only })))
-    }
+/// Responds with the signed-in agent's phone settings: the phone's name and site, and whether
+/// the agent is phone-only. The JSON fields are the same as in a request to change the phone.
+async fn get_phone(context: RequestContext) -> Result<Response<Body>, Problem> {
+    let (phone, is_phone_only) = phone_of(&context.client, &context.agent().await?).await?;
+    let (name, site) = phone.map(|phone| (phone.name, phone.site)).unzip();
+    Ok(ok(&json!({ "phone": name, "site": site, "alone": is_phone_only })))
+}
 
-    /// Responds with whether agents may schedule callbacks in a queue. The `queue` query parameter
-    /// names the queue.
-    pub(super) async fn get_callbacks(&self, query: &Query) -> Result<Response<Body>, Problem> {
-        self.agent().await?;
-        let queue = query.text("queue").unwrap_or_default();
-        Ok(ok(&json!({ "taken": accepts_callbacks(&self.client, queue).await? })))
-    }
+/// Responds with whether agents may schedule callbacks in a queue. The `queue` query parameter
+/// names the queue.
+async fn get_callbacks(context: RequestContext, query: Query) -> Result<Response<Body>, Problem> {
+    context.agent().await?;
+    let queue = query.text("queue").unwrap_or_default();
+    Ok(ok(&json!({ "taken": accepts_callbacks(&context.client, queue).await? })))
 }
 
 fn screen_pop_json(pages: &WebAppConfig, screen_pop: &api::Card) -> Value {

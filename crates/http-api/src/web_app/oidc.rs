@@ -9,12 +9,14 @@
 //!
 //! The gateway is stateless here: all state is in `HttpOnly` cookies.
 
+use std::sync::Arc;
 use std::time::Duration;
 
+use axum::Extension;
+use axum::extract::State;
 use data_encoding::BASE64URL_NOPAD;
 use hyper::header::{HeaderMap, HeaderValue, LOCATION};
-use hyper::http::request::Parts;
-use hyper::{Response, StatusCode};
+use hyper::{Response, StatusCode, Uri};
 use proto::api::v1 as api;
 use proto::api::v1::with_provider_request::{Begin, Finish, Leave, Message as Wanted, Renew};
 use proto::api::v1::with_provider_response::{Admitted, Message as Said};
@@ -22,18 +24,21 @@ use serde_json::json;
 use tokio::time::timeout;
 use tonic::{Code, Status};
 
-use super::origin::WebAppConfig;
-use super::{cookie, tunnel};
-use crate::http::limits::{self, RequestClass};
-use crate::http::problem::Problem;
-use crate::http::query::Query;
-use crate::http::requests::acquire_permit;
-use crate::http::responses::{Body, build_response, ok, whole};
-use crate::http::routes::Route;
-use crate::http::{RemotePeer, Server};
+use super::tunnel;
+use crate::browser::cookie;
+use crate::browser::origin::WebAppConfig;
+use crate::protocol::limits::{self, RequestClass};
+use crate::protocol::permits::acquire_permit;
+use crate::protocol::problem::Problem;
+use crate::protocol::query::{Parameter, Query};
+use crate::protocol::responses::{Body, build_response, ok, whole};
+use crate::routing::{Access, AppState, Peer, RemotePeer, Route, WebApp};
 
 /// The path of the OpenID redirect URI, which must be registered with the provider.
 const CALLBACK_PATH: &str = "/seat/oidc/back";
+/// The parameters of the redirect from the OpenID provider that the gateway reads.
+const CALLBACK_PARAMETERS: [Parameter; 3] =
+    [Parameter::internal("code"), Parameter::internal("state"), Parameter::internal("error")];
 /// The path that signs a browser out at the OpenID provider.
 pub(super) const SIGN_OUT_PATH: &str = "/seat/oidc/leave";
 /// The paths of the web app pages on which users sign in. An OpenID sign-in may redirect back only
@@ -44,154 +49,167 @@ const FRAGMENT_BYTES_MAX: usize = 500;
 /// The timeout for looking up the OpenID provider's sign-out URL.
 const SIGN_OUT_URL_TIMEOUT: Duration = Duration::from_secs(5);
 
-impl Server {
-    /// Responds with the name of the OpenID provider for single sign-on (SSO). The name is null if
-    /// no provider is configured.
-    pub(super) async fn list_sign_in_methods(&self) -> Result<Response<Body>, Problem> {
-        let why = "this gateway is handling too many reads: retry shortly";
-        let _turn = acquire_permit(&self.reads, limits::READ_PERMIT_TIMEOUT, why).await?;
-        let response =
-            self.nodes.client(RequestClass::Reads).ask(api::GetProviderRequest {}).await?;
-        Ok(ok(&json!({ "provider": response.name })))
-    }
+pub(super) fn routes() -> Vec<Route> {
+    vec![
+        Route::get("/seat/ways", Access::Anonymous, list_sign_in_methods)
+            .calls("SignIn/GetProvider"),
+        Route::get("/seat/oidc", Access::Navigation, redirect_to_provider)
+            .calls("SignIn/WithProvider")
+            .with_parameters(&[Parameter::internal("to")]),
+        Route::get(CALLBACK_PATH, Access::Navigation, oidc_callback).calls("SignIn/WithProvider"),
+        Route::post("/seat/oidc/renew", Access::Anonymous, renew_session)
+            .calls("SignIn/WithProvider"),
+        Route::get(SIGN_OUT_PATH, Access::Navigation, sign_out_at_provider)
+            .calls("SignIn/WithProvider"),
+    ]
+}
 
-    /// Redirects the browser to the OpenID provider to sign in.
-    pub(super) async fn redirect_to_provider(
-        &self,
-        web_app: &WebAppConfig,
-        query: &Query,
-    ) -> Result<Response<Body>, Problem> {
-        let to = sanitise_return_path(query.text("to").unwrap_or_default());
-        let (state, verifier) = (random_secret(), random_secret());
-        let oidc_state = format!("{state}.{verifier}.{to}");
-        let begin = Begin { redirect_uri: web_app.url_of(CALLBACK_PATH), state, verifier };
-        let mut response = match self.call_provider(Wanted::Begin(begin)).await {
-            Ok(Said::GoTo(provider)) => redirect(&provider)?,
-            Ok(_) => return Err(odd()),
-            Err(status) => return redirect(&sign_in_error_url(to, &status)),
-        };
-        cookie::set_oidc_state(web_app, &oidc_state, response.headers_mut());
-        Ok(response)
-    }
+/// Responds with the name of the OpenID provider for single sign-on (SSO). The name is null if
+/// no provider is configured.
+async fn list_sign_in_methods(State(app): State<Arc<AppState>>) -> Result<Response<Body>, Problem> {
+    let _permit = app.acquire_read_permit().await?;
+    let response = app.nodes.client(RequestClass::Reads).ask(api::GetProviderRequest {}).await?;
+    Ok(ok(&json!({ "provider": response.name })))
+}
 
-    /// Handles the redirect back from the OpenID provider and signs the user in.
-    pub(super) async fn oidc_callback(
-        &self,
-        web_app: &WebAppConfig,
-        route: &Route,
-        head: &Parts,
-        peer: &RemotePeer,
-    ) -> Result<Response<Body>, Problem> {
-        // Providers send extra parameters, which are ignored.
-        let said = head.uri.query().unwrap_or_default().split('&');
-        let is_allowed = |pair: &&str| {
-            let name = pair.split('=').next().unwrap_or_default();
-            route.parameters.iter().any(|parameter| parameter.name == name)
-        };
-        let said = said.filter(is_allowed).collect::<Vec<_>>().join("&");
-        let query = Query::parse(Some(&said), route.parameters)?;
-        let oidc_state = cookie::oidc_state(web_app, &head.headers).unwrap_or_default();
-        let mut oidc_state = oidc_state.splitn(3, '.').map(str::to_owned);
-        let state = oidc_state.next().filter(|state| !state.is_empty());
-        let verifier = oidc_state.next().unwrap_or_default();
-        let to = oidc_state.next().unwrap_or_default();
-        let to = sanitise_return_path(&to);
+/// Redirects the browser to the OpenID provider to sign in.
+async fn redirect_to_provider(
+    State(app): State<Arc<AppState>>,
+    WebApp(web_app): WebApp,
+    query: Query,
+) -> Result<Response<Body>, Problem> {
+    let to = sanitise_return_path(query.text("to").unwrap_or_default());
+    let (state, verifier) = (random_secret(), random_secret());
+    let oidc_state = format!("{state}.{verifier}.{to}");
+    let begin = Begin { redirect_uri: web_app.url_of(CALLBACK_PATH), state, verifier };
+    let mut response = match app.call_provider(Wanted::Begin(begin)).await {
+        Ok(Said::GoTo(provider)) => redirect(&provider)?,
+        Ok(_) => return Err(odd()),
+        Err(status) => return redirect(&sign_in_error_url(to, &status)),
+    };
+    cookie::set_oidc_state(&web_app, &oidc_state, response.headers_mut());
+    Ok(response)
+}
 
-        let mut cookies = HeaderMap::new();
-        cookie::clear_oidc_state(web_app, &mut cookies);
-        let is_same = state.is_some_and(|state| query.text("state") == Some(state.as_str()));
-        let outcome = match (query.text("code").filter(|_| is_same), web_app.client_secret()) {
-            (Some(code), Ok(client_secret)) => {
-                let finish = Finish {
-                    redirect_uri: web_app.url_of(CALLBACK_PATH),
-                    code: code.to_owned(),
-                    verifier,
-                    address: peer.address.to_string(),
-                    client_secret,
-                };
-                self.call_provider(Wanted::Finish(finish)).await
-            }
-            (Some(_), Err(error)) => Err(Status::unavailable(error.to_string())),
-            (None, _) => {
-                let why = query
-                    .text("error")
-                    .unwrap_or("the sign-in has expired or was started in another browser");
-                Err(Status::unauthenticated(why))
-            }
-        };
-        let mut response = match outcome {
-            Ok(Said::Admitted(admitted)) => {
-                self.set_session_cookies(web_app, admitted, peer, &mut cookies)?;
-                redirect(to)?
-            }
-            Ok(_) => return Err(odd()),
-            Err(status) => redirect(&sign_in_error_url(to, &status))?,
-        };
-        response.headers_mut().extend(cookies);
-        Ok(response)
-    }
+/// Handles the redirect back from the OpenID provider and signs the user in.
+async fn oidc_callback(
+    State(app): State<Arc<AppState>>,
+    WebApp(web_app): WebApp,
+    Extension(peer): Peer,
+    uri: Uri,
+    headers: HeaderMap,
+) -> Result<Response<Body>, Problem> {
+    // Providers send extra parameters, which are ignored.
+    let said = uri.query().unwrap_or_default().split('&');
+    let is_allowed = |pair: &&str| {
+        let name = pair.split('=').next().unwrap_or_default();
+        CALLBACK_PARAMETERS.iter().any(|parameter| parameter.name == name)
+    };
+    let said = said.filter(is_allowed).collect::<Vec<_>>().join("&");
+    let query = Query::parse(Some(&said), &CALLBACK_PARAMETERS)?;
+    let oidc_state = cookie::oidc_state(&web_app, &headers).unwrap_or_default();
+    let mut oidc_state = oidc_state.splitn(3, '.').map(str::to_owned);
+    let state = oidc_state.next().filter(|state| !state.is_empty());
+    let verifier = oidc_state.next().unwrap_or_default();
+    let to = oidc_state.next().unwrap_or_default();
+    let to = sanitise_return_path(&to);
 
-    /// Renews a single sign-on user's session by presenting the refresh token to the OpenID
-    /// provider. Fails if the provider rejects the token.
-    pub(super) async fn renew_session(
-        &self,
-        web_app: &WebAppConfig,
-        head: &Parts,
-        peer: &RemotePeer,
-    ) -> Result<Response<Body>, Problem> {
-        let session = cookie::session(web_app, &head.headers).ok_or_else(Problem::not_signed_in)?;
-        let refresh_token = cookie::read_refresh_token(web_app, &head.headers);
-        let refresh_token = refresh_token.ok_or_else(Problem::not_signed_in)?;
-        let key = session.public();
-        self.rate_limiter.charge(&key, RequestClass::Writes, peer.network())?;
-        let why = "too many pending requests to the OpenID provider: retry shortly";
-        let _turn = acquire_permit(&self.renewals, limits::RENEWAL_PERMIT_TIMEOUT, why).await?;
-        let client_secret = web_app.client_secret().map_err(|_| Problem::unavailable())?;
-        let session = session.reveal().to_owned();
-        let renew = Renew { session, refresh_token, client_secret };
-        match tunnel::relay_via_nodes(&self.command_client(), &Wanted::Renew(renew)).await {
-            Ok(Said::Admitted(admitted)) => {
-                let mut cookies = HeaderMap::new();
-                let person = self.set_session_cookies(web_app, admitted, peer, &mut cookies)?;
-                let mut response = ok(&self.user_json(web_app, &person));
-                response.headers_mut().extend(cookies);
-                Ok(response)
-            }
-            Ok(_) => Err(odd()),
-            Err(status) if status.code() == Code::Unauthenticated => {
-                tracing::info!(%status, "session renewal rejected; user signed out");
-                self.rate_limiter.refuse(&key, peer.network());
-                Err(Problem::not_signed_in())
-            }
-            Err(status) => {
-                tracing::debug!(%status, "session renewal failed: could not verify the user");
-                Err(Problem::unavailable())
-            }
+    let mut cookies = HeaderMap::new();
+    cookie::clear_oidc_state(&web_app, &mut cookies);
+    let is_same = state.is_some_and(|state| query.text("state") == Some(state.as_str()));
+    let outcome = match (query.text("code").filter(|_| is_same), web_app.client_secret()) {
+        (Some(code), Ok(client_secret)) => {
+            let finish = Finish {
+                redirect_uri: web_app.url_of(CALLBACK_PATH),
+                code: code.to_owned(),
+                verifier,
+                address: peer.address.to_string(),
+                client_secret,
+            };
+            app.call_provider(Wanted::Finish(finish)).await
+        }
+        (Some(_), Err(error)) => Err(Status::unavailable(error.to_string())),
+        (None, _) => {
+            let why = query
+                .text("error")
+                .unwrap_or("the sign-in has expired or was started in another browser");
+            Err(Status::unauthenticated(why))
+        }
+    };
+    let mut response = match outcome {
+        Ok(Said::Admitted(admitted)) => {
+            app.set_session_cookies(&web_app, admitted, &peer, &mut cookies)?;
+            redirect(to)?
+        }
+        Ok(_) => return Err(odd()),
+        Err(status) => redirect(&sign_in_error_url(to, &status))?,
+    };
+    response.headers_mut().extend(cookies);
+    Ok(response)
+}
+
+/// Renews a single sign-on user's session by presenting the refresh token to the OpenID
+/// provider. Fails if the provider rejects the token.
+async fn renew_session(
+    State(app): State<Arc<AppState>>,
+    WebApp(web_app): WebApp,
+    Extension(peer): Peer,
+    headers: HeaderMap,
+) -> Result<Response<Body>, Problem> {
+    let session = cookie::session(&web_app, &headers).ok_or_else(Problem::not_signed_in)?;
+    let refresh_token = cookie::read_refresh_token(&web_app, &headers);
+    let refresh_token = refresh_token.ok_or_else(Problem::not_signed_in)?;
+    let key = session.public();
+    app.rate_limiter.charge(&key, RequestClass::Writes, peer.network())?;
+    let why = "too many pending requests to the OpenID provider: retry shortly";
+    let _turn = acquire_permit(&app.renewals, limits::RENEWAL_PERMIT_TIMEOUT, why).await?;
+    let client_secret = web_app.client_secret().map_err(|_| Problem::unavailable())?;
+    let session = session.reveal().to_owned();
+    let renew = Renew { session, refresh_token, client_secret };
+    match tunnel::relay_via_nodes(&app.command_client(), &Wanted::Renew(renew)).await {
+        Ok(Said::Admitted(admitted)) => {
+            let mut cookies = HeaderMap::new();
+            let person = app.set_session_cookies(&web_app, admitted, &peer, &mut cookies)?;
+            let mut response = ok(&app.user_json(&web_app, &person));
+            response.headers_mut().extend(cookies);
+            Ok(response)
+        }
+        Ok(_) => Err(odd()),
+        Err(status) if status.code() == Code::Unauthenticated => {
+            tracing::info!(%status, "session renewal rejected; user signed out");
+            app.rate_limiter.refuse(&key, peer.network());
+            Err(Problem::not_signed_in())
+        }
+        Err(status) => {
+            tracing::debug!(%status, "session renewal failed: could not verify the user");
+            Err(Problem::unavailable())
         }
     }
+}
 
-    /// Redirects a signed-out user to the OpenID provider's sign-out page. Other websites cannot
-    /// trigger this, since browsers would not send the refresh token cookie.
-    pub(super) async fn sign_out_at_provider(
-        &self,
-        web_app: &WebAppConfig,
-        headers: &HeaderMap,
-    ) -> Result<Response<Body>, Problem> {
-        let sign_out_url = async {
-            let refresh_token = cookie::read_refresh_token(web_app, headers)?;
-            let client_secret = web_app.client_secret().ok()?;
-            let leave = Leave { refresh_token, return_to: web_app.url_of("/"), client_secret };
-            match self.call_provider(Wanted::Leave(leave)).await {
-                Ok(Said::GoTo(provider)) => Some(provider),
-                _ => None,
-            }
-        };
-        let sign_out_url = timeout(SIGN_OUT_URL_TIMEOUT, sign_out_url).await.ok().flatten();
-        let mut response = redirect(sign_out_url.as_deref().unwrap_or(SIGN_IN_PAGES[0]))?;
-        cookie::clear_refresh_token(web_app, headers, response.headers_mut());
-        Ok(response)
-    }
+/// Redirects a signed-out user to the OpenID provider's sign-out page. Other websites cannot
+/// trigger this, since browsers would not send the refresh token cookie.
+async fn sign_out_at_provider(
+    State(app): State<Arc<AppState>>,
+    WebApp(web_app): WebApp,
+    headers: HeaderMap,
+) -> Result<Response<Body>, Problem> {
+    let sign_out_url = async {
+        let refresh_token = cookie::read_refresh_token(&web_app, &headers)?;
+        let client_secret = web_app.client_secret().ok()?;
+        let leave = Leave { refresh_token, return_to: web_app.url_of("/"), client_secret };
+        match app.call_provider(Wanted::Leave(leave)).await {
+            Ok(Said::GoTo(provider)) => Some(provider),
+            _ => None,
+        }
+    };
+    let sign_out_url = timeout(SIGN_OUT_URL_TIMEOUT, sign_out_url).await.ok().flatten();
+    let mut response = redirect(sign_out_url.as_deref().unwrap_or(SIGN_IN_PAGES[0]))?;
+    cookie::clear_refresh_token(&web_app, &headers, response.headers_mut());
+    Ok(response)
+}
 
+impl AppState {
     /// Has a cluster node send `request` to the OpenID provider. Waits first if too many sign-ins
     /// are in progress.
     async fn call_provider(&self, request: Wanted) -> Result<Said, Status> {

@@ -13,19 +13,21 @@ use proto::stored::v1::contact_command::{self, Move, Remove};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::administration::{wrap_config_command, wrap_contact_command};
-use super::centre::Wanted;
-use super::extract::parse_time;
-use super::problem::Problem;
-use super::request_context::RequestContext;
-use super::responses::{Body, ok};
-use super::supervision::{Grades, move_command};
-use super::views::{self, WhenClosed};
+use super::json::PrivateJson;
+use crate::api::centre::Wanted;
+use crate::api::supervision::{Grades, move_command};
+use crate::cluster::administration::{wrap_config_command, wrap_contact_command};
+use crate::cluster::request_context::RequestContext;
+use crate::protocol::parse::parse_time;
+use crate::protocol::problem::Problem;
+use crate::protocol::responses::{Body, ok};
+use crate::routing::{Access, Route};
+use crate::views::{self, WhenClosed};
 
 /// A supervisor action to preview.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
-pub(super) enum PreviewAction {
+enum PreviewAction {
     Move { contact: String, queue: String },
     Remove { contact: String },
     Close { queue: String, until: String, flush: bool },
@@ -71,26 +73,29 @@ impl PreviewAction {
     }
 }
 
-impl RequestContext {
-    /// Predicts a supervisor action's effect on contacts, queues and agents without executing it.
-    /// An invalid action is rejected exactly as it would be if executed.
-    pub async fn preview(&self, action: PreviewAction) -> Result<Response<Body>, Problem> {
-        let commands = vec![stored::AnyCommand { command: Some(action.into_command()?) }];
-        let request = api::PreviewRequest { linearizable: true, commands, ..Default::default() };
-        let api::PreviewResponse { answers, fates: effects, staffing, agents, newcomers, .. } =
-            self.query(request).await?;
-        let answer = answers.into_iter().next().and_then(|answer| answer.answer);
-        if let Some(Answer::Refused(refused)) = answer {
-            return Err(refused.into());
-        }
-        let effects: Vec<_> = effects.into_iter().map(contact_effect).collect();
-        let queues: Vec<_> = staffing.into_iter().map(staffing_json).collect();
-        let agents: Vec<_> = agents.into_iter().map(agent).collect();
-        let newcomers: Vec<_> = newcomers.into_iter().map(arrivals_effect).collect();
-        Ok(ok(
-            &json!({ "fates": effects, "queues": queues, "agents": agents, "newcomers": newcomers }),
-        ))
+pub(super) fn routes() -> Vec<Route> {
+    vec![Route::post("/seat/forecast", Access::User, preview).calls("Reads/Preview")]
+}
+
+/// Predicts a supervisor action's effect on contacts, queues and agents without executing it.
+/// An invalid action is rejected exactly as it would be if executed.
+async fn preview(
+    context: RequestContext,
+    PrivateJson(action): PrivateJson<PreviewAction>,
+) -> Result<Response<Body>, Problem> {
+    let commands = vec![stored::AnyCommand { command: Some(action.into_command()?) }];
+    let request = api::PreviewRequest { linearizable: true, commands, ..Default::default() };
+    let api::PreviewResponse { answers, fates: effects, staffing, agents, newcomers, .. } =
+        context.query(request).await?;
+    let answer = answers.into_iter().next().and_then(|answer| answer.answer);
+    if let Some(Answer::Refused(refused)) = answer {
+        return Err(refused.into());
     }
+    let effects: Vec<_> = effects.into_iter().map(contact_effect).collect();
+    let queues: Vec<_> = staffing.into_iter().map(staffing_json).collect();
+    let agents: Vec<_> = agents.into_iter().map(agent).collect();
+    let newcomers: Vec<_> = newcomers.into_iter().map(arrivals_effect).collect();
+    Ok(ok(&json!({ "fates": effects, "queues": queues, "agents": agents, "newcomers": newcomers })))
 }
 
 fn contact_effect(effect: Fate) -> Value {

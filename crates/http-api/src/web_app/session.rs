@@ -34,16 +34,16 @@ use proto::api::v1::desktop_request::{LogOut, Request};
 use serde_json::{Value, json};
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::time::{Instant, sleep_until};
+use upstream::discovery::Outages;
 
 use super::calls::session_epoch_of;
 use super::state::WorkspaceState;
-use crate::http::limits::RequestClass;
-use crate::http::nodes::{Nodes, SessionLane};
-use crate::http::permits::Permit;
-use crate::http::problem::Problem;
-use crate::http::responses::{Body, event_stream};
-use crate::http::views::{format_time, now_ms};
-use crate::nodes::Outages;
+use crate::cluster::nodes::{Nodes, SessionLane};
+use crate::protocol::limits::RequestClass;
+use crate::protocol::permits::Permit;
+use crate::protocol::problem::Problem;
+use crate::protocol::responses::{Body, event_stream};
+use crate::views::{format_time, now_ms};
 
 /// How long an agent session survives with no workspace connected.
 const LINGER: Duration = Duration::from_secs(10);
@@ -90,9 +90,7 @@ enum WorkspaceRequest {
 
 /// The agent sessions open on this gateway. Each is keyed by the user's web sign-in session.
 #[derive(Default)]
-pub(in crate::http) struct WorkspaceSessions(
-    Mutex<HashMap<PublicKey, mpsc::Sender<WorkspaceRequest>>>,
-);
+pub(crate) struct WorkspaceSessions(Mutex<HashMap<PublicKey, mpsc::Sender<WorkspaceRequest>>>);
 
 impl WorkspaceSessions {
     fn all(&self) -> MutexGuard<'_, HashMap<PublicKey, mpsc::Sender<WorkspaceRequest>>> {
@@ -552,7 +550,7 @@ fn event(name: &str, data: &Value) -> Bytes {
 }
 
 /// The server-sent event stream that carries an agent's state to one workspace (a web app page).
-pub(in crate::http) struct WorkspaceStream {
+pub(crate) struct WorkspaceStream {
     published: watch::Receiver<PublishedState>,
     stream_id: u64,
     /// When the next keep-alive is due on the workspace's event stream.
@@ -612,7 +610,7 @@ mod tests {
     use proto::api::v1::desktop_event::Opened;
 
     use super::*;
-    use crate::http::workspace::tests::node::{MockNode, secret};
+    use crate::mock_node::{MockNode, secret};
 
     /// Creates an agent's workspace session for a test. `side` chooses whether the gateway uses the
     /// cluster or an island.

@@ -8,7 +8,7 @@ use proto::stored::v1::presence::Presence;
 use serde_json::{Value, json};
 use tokio::time::Instant;
 
-use crate::http::views::{channel, decode_attributes, format_time, reason_kind_and_text, word};
+use crate::views::{channel, decode_attributes, format_time, reason_kind_and_text, word};
 
 pub(super) struct WorkspaceState {
     /// The epoch (fencing number) of the agent's session, which the workspace sends back when it

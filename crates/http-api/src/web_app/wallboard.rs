@@ -1,27 +1,146 @@
-//! Turns an admin's current browser into a wallboard, with its own API key that can read only
-//! statistics.
+//! Wallboards: browsers that sign in with their own API key, which can read only statistics.
 
 use std::net::IpAddr;
+use std::sync::Arc;
 
 use acd::rejection::Rejection;
-use client::ApiKey;
+use axum::Extension;
+use axum::extract::State;
+use client::{ApiKey, Bearer};
+use hyper::header::HeaderMap;
+use hyper::{Response, Uri};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use proto::stored::v1::any_command::Command as Group;
 use proto::stored::v1::config_command::{self, PutPrincipal};
 use proto::stored::v1::identity_command::{self, PutSshKey};
+use serde::Deserialize;
 
-use crate::http::administration::{Idempotency, wrap_config_command};
-use crate::http::problem::Problem;
-use crate::http::request_context::RequestContext;
+use super::json::PrivateJson;
+use crate::browser::cookie;
+use crate::browser::origin::WebAppConfig;
+use crate::cluster::administration::{Idempotency, wrap_config_command};
+use crate::cluster::request_context::RequestContext;
+use crate::protocol::limits::RequestClass;
+use crate::protocol::problem::Problem;
+use crate::protocol::query::Query;
+use crate::protocol::responses::{Body, DONE, ok};
+use crate::routing::{Access, AppState, Peer, RemotePeer, Route, UserRequest, WebApp};
 
 /// The principal that owns all wallboard keys. It has only the wallboard role.
 const WALLBOARD_PRINCIPAL: &str = "wallboards";
 
+/// The JSON body of a wallboard's sign-in request. It holds the API key from the wallboard's URL,
+/// `/wall#key=qc_…`.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct WallboardKey {
+    key: String,
+}
+
+pub(super) fn routes() -> Vec<Route> {
+    vec![
+        Route::post("/seat/key", Access::Anonymous, sign_in).calls("Reads/GetCluster"),
+        Route::post("/seat/screen", Access::User, create_wallboard)
+            .calls("Administration/SteerIdentity"),
+        Route::get("/wall/seat/me", Access::Anonymous, get_viewer).calls("SignIn/GetPerson"),
+    ]
+}
+
+async fn sign_in(
+    State(state): State<Arc<AppState>>,
+    WebApp(web_app): WebApp,
+    Extension(peer): Peer,
+    PrivateJson(WallboardKey { key }): PrivateJson<WallboardKey>,
+) -> Result<Response<Body>, Problem> {
+    let key = ApiKey::parse(&key).ok_or_else(Problem::not_signed_in)?;
+    let mut response = state.authenticate_wallboard(&web_app, &key, &peer).await?;
+    cookie::set_wallboard_key(&web_app, &key, response.headers_mut());
+    Ok(response)
+}
+
+/// Turns an admin's browser into a wallboard: creates an API key, and stores it in a cookie.
+async fn create_wallboard(
+    WebApp(web_app): WebApp,
+    Extension(peer): Peer,
+    context: RequestContext,
+) -> Result<Response<Body>, Problem> {
+    let key = context.create_wallboard_key(peer.address).await?;
+    let mut response = ok(&DONE);
+    cookie::set_wallboard_key(&web_app, &key, response.headers_mut());
+    Ok(response)
+}
+
+/// Responds with the viewer of a wallboard: an anonymous user for a wallboard's key, or else the
+/// signed-in user.
+async fn get_viewer(
+    State(state): State<Arc<AppState>>,
+    WebApp(web_app): WebApp,
+    Extension(peer): Peer,
+    uri: Uri,
+    headers: HeaderMap,
+) -> Result<Response<Body>, Problem> {
+    if let Some(Bearer::Program(key)) = cookie::wallboard_credentials(&web_app, &headers) {
+        return state.serve_wallboard(&web_app, &key, &peer).await;
+    }
+    let request = UserRequest::admit(&state, &headers, &peer).await?;
+    Query::parse(uri.query(), &[])?;
+    let user = request.context.current_user().await;
+    request.finish(&state, user.map(|user| ok(&state.user_json(&web_app, &user))), &peer)
+}
+
+impl AppState {
+    /// Authenticates a wallboard by its API key, and responds with an anonymous user who has the
+    /// viewer role. A valid key's cookie is renewed. An invalid key's cookie is removed, so that a
+    /// user can sign in on that browser instead.
+    async fn serve_wallboard(
+        &self,
+        web_app: &WebAppConfig,
+        key: &ApiKey,
+        peer: &RemotePeer,
+    ) -> Result<Response<Body>, Problem> {
+        match self.authenticate_wallboard(web_app, key, peer).await {
+            Err(problem) if problem.key_validity() == Some(false) => {
+                let mut response = problem.response();
+                cookie::clear_wallboard_key(web_app, response.headers_mut());
+                Ok(response)
+            }
+            // Renew the cookie, so that it never expires while the wallboard is in use.
+            Ok(mut response) => {
+                cookie::set_wallboard_key(web_app, key, response.headers_mut());
+                Ok(response)
+            }
+            refused => refused,
+        }
+    }
+
+    /// Checks that a wallboard's API key is valid and has read access. On success, responds with
+    /// the JSON of an anonymous user who has the viewer role.
+    async fn authenticate_wallboard(
+        &self,
+        web_app: &WebAppConfig,
+        key: &ApiKey,
+        peer: &RemotePeer,
+    ) -> Result<Response<Body>, Problem> {
+        let public = key.public();
+        self.rate_limiter.charge(&public, RequestClass::Reads, peer.network())?;
+        let context =
+            RequestContext { client: self.nodes.client(RequestClass::Reads), key: key.into() };
+        let answer = context.get_cluster().await.map(|_| {
+            let roles = vec![stored::Role::Viewer.into()];
+            // The key's expiry is left for its creator to track.
+            let anonymous = api::Person { roles, until_ms: u64::MAX, ..api::Person::default() };
+            ok(&self.user_json(web_app, &anonymous))
+        });
+        self.record_auth_result(&public, &answer, peer);
+        answer
+    }
+}
+
 impl RequestContext {
     /// Creates an API key for a wallboard, valid until revoked. The browser's IP `address` is used
     /// only in the key's name.
-    pub(super) async fn create_wallboard_key(&self, address: IpAddr) -> Result<ApiKey, Problem> {
+    async fn create_wallboard_key(&self, address: IpAddr) -> Result<ApiKey, Problem> {
         self.check_wallboard_principal().await?;
         // Each wallboard gets its own key, so no request is a retry.
         let once = Idempotency::default();

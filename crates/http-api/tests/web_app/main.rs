@@ -1,6 +1,5 @@
-//! Runs the web app's JavaScript tests in `pages/` under Node.js, without a browser.
+//! Runs the web app's JavaScript tests in `web/tests` under Node.js, without a browser.
 
-#[path = "pages/supervisors.rs"]
 mod supervisors;
 
 use std::path::{Path, PathBuf};
@@ -28,7 +27,7 @@ fn has_node() -> bool {
 
 /// Returns the directory that holds the web app's JavaScript tests.
 fn scripts_dir() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/pages")
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../web/tests")
 }
 
 #[test]

@@ -41,7 +41,7 @@ fn extract_html_strings(source: &str) -> Vec<String> {
 #[test]
 fn every_web_app_text_is_translated() {
     let mut texts = BTreeMap::new();
-    for entry in fs::read_dir(workspace_root().join("gateway/pages")).expect("a directory") {
+    for entry in fs::read_dir(workspace_root().join("web")).expect("a directory") {
         let path = entry.expect("an entry").path().display().to_string();
         let read = || fs::read_to_string(&path).expect("a source");
         let found = match path.rsplit_once('.') {

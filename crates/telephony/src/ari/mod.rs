@@ -16,8 +16,10 @@ mod request;
 mod sockets;
 mod version;
 
+#[cfg(test)]
+pub use event::Caller;
 pub use event::{
-    Bridge, Caller, Channel, Endpoint, Event, MONITOR_TOKEN, Transfer, is_customer_channel,
+    Bridge, Channel, Endpoint, Event, MONITOR_TOKEN, Transfer, is_customer_channel,
     is_monitor_channel, phone_of,
 };
 pub use link::{AriLink, AriLogin, AriMessage};

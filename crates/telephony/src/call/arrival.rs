@@ -10,14 +10,14 @@ use prost::Message;
 use proto::stored::v1 as stored;
 use proto::stored::v1::contact_command::{BridgeFailed, Command};
 use proto::stored::v1::work_command as work;
+use upstream::contact::CALLBACK_ATTRIBUTE;
+use upstream::numbers::is_keypad_number;
 
 use super::customer::{Customer, CustomerOrigin};
 use super::pbx_state::ChannelAudio;
 use super::{Call, CallAction, CallContext, CallKind, CallTimer, ContactState};
 use crate::ari::cause::ANSWERED_ELSEWHERE;
 use crate::ari::{Channel, Request};
-use crate::contact::CALLBACK_ATTRIBUTE;
-use crate::numbers::is_keypad_number;
 
 /// How long the caller hears ringback while waiting for the cluster, before music starts.
 const RINGBACK_DURATION: Duration = Duration::from_secs(1);

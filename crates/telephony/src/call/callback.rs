@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use proto::stored::v1 as stored;
 use proto::stored::v1::contact_command::{Command, RequestCallback, WithdrawCallback};
+use upstream::numbers::is_callback_number;
 
 use super::customer::{Customer, CustomerOrigin};
 use super::leg::AcceptStage;
@@ -12,7 +13,6 @@ use super::pbx_state::ChannelAudio;
 use super::{Call, CallAction, CallKind, RequestPurpose};
 use crate::ari::Request;
 use crate::ari::cause::ANSWERED_ELSEWHERE;
-use crate::numbers::is_callback_number;
 
 impl Call {
     /// Handles a DTMF digit from a caller or an agent.

@@ -2,6 +2,7 @@
 //! The customer may stay with them when the agent leaves.
 
 use proto::stored::v1 as stored;
+use upstream::numbers::is_dialable;
 
 use super::consult::ConsultedParty;
 use super::customer::{Customer, UNATTENDED_TALK_MAX};
@@ -9,7 +10,6 @@ use super::leg::{AcceptStage, Leg, LegStage, PhoneLocation};
 use super::pbx_state::ChannelAudio;
 use super::{Call, CallAction, RequestPurpose};
 use crate::ari::Request;
-use crate::numbers::is_dialable;
 
 /// The prefix of an external party's pseudo agent id, `tel:NUMBER`. It cannot clash with real agent
 /// ids, which never contain a colon.

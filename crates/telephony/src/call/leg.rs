@@ -1,6 +1,15 @@
 //! The leg to an agent's phone, and its stages.
 
+use std::time::Duration;
+
 use super::hold::Hold;
+
+/// Timeout for the cluster to complete a transfer requested from an agent's phone. Long enough for
+/// a leader election.
+///
+/// A further limit applies if the customer's call is on another site's PBX. That site's dial plan
+/// ends the channel 7 s after the phone hangs up.
+pub const TRANSFER_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The stages of a call leg to an agent's phone, in chronological order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

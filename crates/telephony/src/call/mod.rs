@@ -25,23 +25,19 @@ mod announcements;
 mod arrival;
 mod callback;
 mod causes;
-mod channels;
 mod conference;
 mod consult;
 mod customer;
 mod external;
 mod hold;
 mod leg;
-mod leg_end;
+mod legs;
 mod monitoring;
 mod outbound;
 mod pbx_state;
-mod phones;
 mod reconcile;
 mod recording;
-mod requester;
 mod resume;
-mod ringing;
 mod verdict;
 
 #[cfg(test)]
@@ -59,21 +55,20 @@ use proto::stored::v1::work_command::{self as work, Command as WorkCommand};
 use crate::ari::Request;
 use crate::ari::cause::{ANSWERED_ELSEWHERE, NORMAL};
 use crate::config::ConnectorConfig;
-
-use consult::Consult;
-use customer::Customer;
-use leg::{Leg, PhoneLocation, PhoneTransfer};
-use monitoring::Monitor;
-use outbound::OutboundOrigin;
-use pbx_state::PbxState;
-use recording::Recording;
+use crate::requester::ListenRequester;
 
 pub use action::{CallAction, CallTimer, RequestPurpose};
 pub use announcements::QueueEstimate;
 pub use arrival::Arrival;
-pub use leg_end::TRANSFER_TIMEOUT;
+use consult::Consult;
+use customer::Customer;
+pub use leg::TRANSFER_TIMEOUT;
+use leg::{Leg, PhoneLocation, PhoneTransfer};
+use monitoring::Monitor;
+use outbound::OutboundOrigin;
+use pbx_state::PbxState;
 pub use recording::NewPart;
-pub use requester::ListenRequester;
+use recording::Recording;
 pub use resume::Inventory;
 
 /// Placeholder for an unknown hang-up cause. Used when a channel ended, or failed to be created,

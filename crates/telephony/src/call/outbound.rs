@@ -3,13 +3,13 @@
 use std::sync::Arc;
 
 use proto::stored::v1 as stored;
+use upstream::numbers::{is_callback_number, is_dialable};
 
 use super::customer::Customer;
 use super::leg::{AcceptStage, Leg, LegStage};
 use super::{Arrival, Call, CallAction, CallContext, CallKind};
 use crate::ari::cause::BUSY;
 use crate::ari::{Channel, Request};
-use crate::numbers::{is_callback_number, is_dialable};
 
 /// How an agent started an outbound call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

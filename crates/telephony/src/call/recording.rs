@@ -48,19 +48,53 @@ pub(super) struct Recording {
     is_wanted: bool,
     /// Whether the agent has paused recording, for example while taking a card number.
     is_paused: bool,
-    /// Whether a confirmation beep is still due for the agent's request to start or pause
-    /// recording.
-    awaits_beep: bool,
     /// The agent's most recent DTMF digits, which are matched against the record and pause key
     /// sequences.
     digits: String,
-    /// The total number of DTMF digits that the agent has pressed. The timer for the recording
-    /// confirmation beeps stores this count, and is ignored if the count has changed.
+    beeps: ConfirmationBeeps,
+}
+
+/// The beeps that confirm an agent's request to start or pause recording. They play once the
+/// agent's last DTMF digit has ended.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+struct ConfirmationBeeps {
+    /// Whether a request still awaits its outcome.
+    is_requested: bool,
+    /// The number of beeps to play.
+    pending: usize,
+    /// The number of DTMF digits that the agent has pressed. A timer stores this count, and is
+    /// ignored if the count has changed.
     digit_count: u32,
     /// The duration of the agent's last DTMF digit.
     digit_duration: Duration,
-    /// The number of recording confirmation beeps to play once the agent's last DTMF digit ends.
-    pending_beeps: usize,
+}
+
+impl ConfirmationBeeps {
+    fn on_digit(&mut self, duration: Duration) {
+        self.digit_count = self.digit_count.wrapping_add(1);
+        self.digit_duration = duration;
+    }
+
+    /// Settles the outstanding request: one beep if the call is being recorded, and two if it is
+    /// not. Returns `false` if there was no request.
+    fn confirm(&mut self, is_recorded: bool) -> bool {
+        let was_requested = std::mem::take(&mut self.is_requested);
+        if was_requested {
+            self.pending = if is_recorded { 1 } else { 2 };
+        }
+        was_requested
+    }
+
+    /// Returns the delay and the timer for the pending beeps, if there are any.
+    fn timer(&self) -> Option<(Duration, CallTimer)> {
+        let delay = self.digit_duration.clamp(DTMF_DURATION_MIN, DTMF_DURATION_MAX) + BEEP_DELAY;
+        (self.pending > 0).then_some((delay, CallTimer::Beep(self.digit_count)))
+    }
+
+    /// Returns whether beeps are pending, and no digit has followed the timer with `digit_count`.
+    fn are_due(&self, digit_count: u32) -> bool {
+        digit_count == self.digit_count && self.pending > 0
+    }
 }
 
 impl Recording {
@@ -290,8 +324,7 @@ impl Call {
     /// Handles a DTMF digit from the current agent, which may complete the key sequence that starts
     /// or pauses recording.
     pub(super) fn on_agent_dtmf(&mut self, digit: &str, duration: Duration) {
-        self.recording.digit_count = self.recording.digit_count.wrapping_add(1);
-        self.recording.digit_duration = duration;
+        self.recording.beeps.on_digit(duration);
         self.schedule_beeps();
         if self.recording.digits.len() >= DTMF_DIGITS_MAX {
             self.recording.digits.remove(0);
@@ -317,7 +350,7 @@ impl Call {
     }
 
     fn pause_recording(&mut self) {
-        self.recording.awaits_beep = true;
+        self.recording.beeps.is_requested = true;
         self.recording.is_paused = true;
         if let Some(name) = self.recording_name() {
             self.request(Request::pause_recording(&name, true));
@@ -329,7 +362,7 @@ impl Call {
     /// Resumes recording. If `is_wanted` is set, also records conversations that the queue's
     /// sampling would skip.
     fn resume_recording(&mut self, is_wanted: bool) {
-        self.recording.awaits_beep = true;
+        self.recording.beeps.is_requested = true;
         self.recording.is_wanted |= is_wanted;
         let recorded = self.recording_name();
         let was_paused = std::mem::take(&mut self.recording.is_paused);
@@ -344,19 +377,15 @@ impl Call {
     }
 
     /// Schedules the beeps that confirm the agent's pending request to start or pause recording.
-    /// One beep means that the call is being recorded, and two mean that it is not.
     fn beep(&mut self, is_recorded: bool) {
-        if std::mem::take(&mut self.recording.awaits_beep) {
-            self.recording.pending_beeps = if is_recorded { 1 } else { 2 };
+        if self.recording.beeps.confirm(is_recorded) {
             self.schedule_beeps();
         }
     }
 
     fn schedule_beeps(&mut self) {
-        let Recording { pending_beeps, digit_duration, digit_count, .. } = self.recording;
-        if pending_beeps > 0 {
-            let after = digit_duration.clamp(DTMF_DURATION_MIN, DTMF_DURATION_MAX) + BEEP_DELAY;
-            self.set_timer(after, CallTimer::Beep(digit_count));
+        if let Some((delay, timer)) = self.recording.beeps.timer() {
+            self.set_timer(delay, timer);
         }
     }
 
@@ -365,11 +394,11 @@ impl Call {
     /// `digit_count` is the number of DTMF digits pressed when the beeps were scheduled. Does
     /// nothing if the agent has pressed another key since.
     pub(super) fn play_pending_beeps(&mut self, digit_count: u32) {
-        if digit_count != self.recording.digit_count || self.recording.pending_beeps == 0 {
+        if !self.recording.beeps.are_due(digit_count) {
             return;
         }
         let Some(phone) = self.leg.as_ref().map(|leg| leg.channel.clone()) else { return };
-        let beeps = vec![BEEP.to_owned(); std::mem::take(&mut self.recording.pending_beeps)];
+        let beeps = vec![BEEP.to_owned(); std::mem::take(&mut self.recording.beeps.pending)];
         let playback = self.new_id("say");
         self.request(Request::play(&phone, &playback, &beeps));
     }

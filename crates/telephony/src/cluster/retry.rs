@@ -9,7 +9,7 @@ use tokio::time::Instant;
 /// from the cluster is being handled. The timestamp is when the reported event, such as a hang-up,
 /// occurred.
 #[derive(Debug)]
-pub(super) struct Retry<C>(Option<(C, Instant)>);
+pub(crate) struct Retry<C>(Option<(C, Instant)>);
 
 impl<C> Default for Retry<C> {
     fn default() -> Self {

@@ -10,7 +10,7 @@ use super::retry::Retry;
 
 /// The connector's streams to the cluster, with the log index of the last event received and the
 /// commands that await a response.
-pub(super) struct Streams {
+pub(crate) struct Streams {
     pub current: Ingress,
     /// Streams to a new set of nodes, which replace the current streams once they are open.
     pub successor: Option<Ingress>,

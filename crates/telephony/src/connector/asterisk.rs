@@ -11,7 +11,7 @@ use super::{Connector, Scheduled};
 use crate::ari::{AriLink, AriMessage, Event, Request};
 use crate::call::{Call, RequestPurpose};
 use crate::config::ConnectorConfig;
-use crate::error::GatewayError;
+use crate::error::ConnectorError;
 
 /// How long Asterisk may be unreachable before its waiting callers stop being offered to agents.
 const UNREACHABLE_TIMEOUT: Duration = Duration::from_secs(1);
@@ -79,7 +79,10 @@ impl Asterisk {
 }
 
 impl Connector {
-    pub(super) fn on_asterisk_message(&mut self, message: AriMessage) -> Result<(), GatewayError> {
+    pub(super) fn on_asterisk_message(
+        &mut self,
+        message: AriMessage,
+    ) -> Result<(), ConnectorError> {
         match message {
             AriMessage::Connected => {
                 // Start-up scripts wait for this exact message.
@@ -117,7 +120,7 @@ impl Connector {
             AriMessage::Disconnected { why, has_exited } => self.on_asterisk_lost(&why, has_exited),
             AriMessage::Rejected { why } => {
                 if let AsteriskState::NeverConnected { .. } = self.asterisk.state {
-                    return Err(GatewayError::LoginRejected { why });
+                    return Err(ConnectorError::LoginRejected { why });
                 }
                 self.asterisk.state = AsteriskState::Disconnected { refused_since: None };
                 tracing::error!(why, "Asterisk rejected the connector");
@@ -165,7 +168,7 @@ impl Connector {
         };
     }
 
-    fn on_ari_event(&mut self, event: Event) -> Result<(), GatewayError> {
+    fn on_ari_event(&mut self, event: Event) -> Result<(), ConnectorError> {
         match event {
             Event::StasisStart { args, channel, replace_channel } => match replace_channel {
                 Some(replaced) => self.on_channel_replaced(&replaced.id, &channel),
@@ -264,7 +267,7 @@ impl Connector {
                 let (name, cause) = (recording.name, recording.cause);
                 tracing::error!(name, cause, "call recording failed");
             }
-            Event::ApplicationReplaced {} => return Err(GatewayError::Replaced),
+            Event::ApplicationReplaced {} => return Err(ConnectorError::Replaced),
             Event::Answer { .. } | Event::ChannelUserevent {} | Event::Other => {}
         }
         Ok(())

@@ -10,17 +10,25 @@ use proto::stored::v1::transfer_target::Target;
 use proto::stored::v1::work_command::Command as WorkCommand;
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 use tokio::time::Instant;
+use upstream::crm::EnrichedContact;
+use upstream::discovery::NodeAddress;
 
 use super::Connector;
 use super::orphaned_customers::OrphanAction;
-use super::retry::Retry;
-use crate::ari::Request;
+use crate::ari::{Channel, Request};
 use crate::call::{Call, NewPart, QueueEstimate};
-use crate::crm::EnrichedContact;
-use crate::directory::DialDecision;
-use crate::nodes::NodeAddress;
+use crate::cluster::directory::{DialDecision, Directory};
+use crate::cluster::retry::Retry;
 use crate::phone_agents::KeypadRequest;
 use crate::recordings::RetentionPeriods;
+
+/// An outbound call dialled on an agent's phone.
+pub(super) struct DialledCall {
+    pub line: Channel,
+    pub agent: Option<String>,
+    pub queue: String,
+    pub number: String,
+}
 
 /// The result of a background task, such as a query to the cluster. It is delivered to the
 /// connector's event loop.
@@ -63,7 +71,7 @@ pub(super) enum BackgroundResult {
     /// channel `line`.
     PlaybackParts { line: String, parts: Vec<String> },
     /// An outbound call that an agent dialled on the phone.
-    AgentDialled(super::dial::DialledCall),
+    AgentDialled(DialledCall),
     /// Whether the cluster allows the agent's outbound call.
     OutboundVerdict { contact: String, is_allowed: bool },
     /// The cluster's current nodes.
@@ -235,6 +243,14 @@ impl Connector {
         }
     }
 
+    /// Runs a background request that reads from the cluster through the directory.
+    pub(super) fn spawn_lookup<F>(&self, lookup: impl FnOnce(Directory) -> F)
+    where
+        F: Future<Output = Option<BackgroundResult>> + Send + 'static,
+    {
+        self.spawn_request(lookup(self.cluster.directory.clone()));
+    }
+
     /// Submits `command` to the cluster in the background on an agent's behalf. The result goes to
     /// the call for `contact`.
     pub(super) fn submit_for_agent(&self, contact: &str, command: WorkCommand) {
@@ -254,8 +270,8 @@ impl Connector {
     }
 
     pub(super) fn look_up_estimate(&self, contact: &str) {
-        let (directory, contact) = (self.cluster.directory.clone(), contact.to_owned());
-        self.spawn_request(async move {
+        let contact = contact.to_owned();
+        self.spawn_lookup(|directory| async move {
             // Without an estimate, the caller keeps hearing music.
             let estimate = directory.estimate(&contact).await.ok().flatten();
             Some(BackgroundResult::Estimate { contact, estimate })
@@ -263,8 +279,8 @@ impl Connector {
     }
 
     pub(super) fn look_up_external_number(&self, contact: &str, consultation: String) {
-        let (directory, contact) = (self.cluster.directory.clone(), contact.to_owned());
-        self.spawn_request(async move {
+        let contact = contact.to_owned();
+        self.spawn_lookup(|directory| async move {
             match directory.dial_decision(&consultation, None).await {
                 Ok(DialDecision::CallBack(number)) => {
                     Some(BackgroundResult::ExternalNumber { contact, consultation, number })
@@ -281,8 +297,8 @@ impl Connector {
     }
 
     pub(super) fn look_up_number(&self, contact: &str, token: u64) {
-        let (directory, contact) = (self.cluster.directory.clone(), contact.to_owned());
-        self.spawn_request(async move {
+        let contact = contact.to_owned();
+        self.spawn_lookup(|directory| async move {
             match directory.dial_decision(&contact, Some(token)).await {
                 Ok(DialDecision::CallBack(number)) => {
                     Some(BackgroundResult::DialAllowed { contact, token, number })

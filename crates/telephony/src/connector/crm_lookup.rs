@@ -7,12 +7,12 @@ use client::{ClientError, Committed};
 use proto::stored::v1::Enqueue;
 use proto::stored::v1::contact_command::Command;
 use tokio::time::Instant;
+use upstream::contact::{CALLBACK_ATTRIBUTE, decode_attributes};
+use upstream::crm::{Crm, EnrichedContact};
 
 use super::background_requests::BackgroundResult;
 use super::{Connector, Scheduled};
 use crate::config::ConnectorConfig;
-use crate::contact::{CALLBACK_ATTRIBUTE, decode_attributes};
-use crate::crm::{Crm, EnrichedContact};
 
 /// The state of the CRM lookups that are made for new callers before they are enqueued.
 pub(super) struct NewCallers {

@@ -1,17 +1,14 @@
 //! The Asterisk connector: routes events and commands between Asterisk, the cluster streams and the
 //! calls.
 
-mod arrivals;
 mod asterisk;
 mod background_requests;
 mod busy_guard;
 mod channel_ends;
-mod cluster;
 mod crm_lookup;
-mod dial;
 mod early_hang_ups;
 mod external_pairs;
-mod feature_codes;
+mod inbound;
 mod nodes;
 mod offline;
 mod open_lines;
@@ -23,8 +20,6 @@ mod reconciliation;
 mod recording;
 mod recording_playback;
 mod remote;
-mod retry;
-mod streams;
 mod transfer_fault;
 mod transfers;
 
@@ -37,13 +32,14 @@ use client::{Identity, Ingress, IngressUpdate, Timeline};
 use proto::stored::v1 as stored;
 use proto::stored::v1::contact_command::{Command, Reattach};
 use tokio::time::Instant;
+use upstream::side::SharedSide;
 
 use crate::ari::Request;
 use crate::ari::cause::NORMAL;
 use crate::call::{Call, CallAction, CallContext, CallTimer, RequestPurpose};
+use crate::cluster::streams::Streams;
 use crate::config::ConnectorConfig;
-use crate::error::GatewayError;
-use crate::island::SharedSide;
+use crate::error::ConnectorError;
 use crate::recordings::Archive;
 
 use asterisk::{Asterisk, AsteriskState, EXITED_TIMEOUT};
@@ -55,7 +51,6 @@ use owners::{ChannelOwners, UnownedChannels};
 use phones::SitePhones;
 use reconciliation::Reconciliation;
 use remote::EndedConversation;
-use streams::Streams;
 use transfers::Transfers;
 
 /// Interval at which the connector reconciles its calls with Asterisk's channels.
@@ -138,11 +133,11 @@ pub struct Connector {
 impl Connector {
     /// Discovers the cluster's nodes and starts connecting to Asterisk. While no node responds,
     /// callers hear music and eventually return to the dial plan.
-    pub(crate) async fn start(
+    pub async fn start(
         config: ConnectorConfig,
         identity: Arc<Identity>,
         mut sides: SharedSide,
-    ) -> Result<Self, GatewayError> {
+    ) -> Result<Self, ConnectorError> {
         let side = sides.current.borrow_and_update().clone();
         let cluster = ClusterAccess::discover(identity, config.site.as_str(), side).await?;
         let background = BackgroundRequests::default();
@@ -173,7 +168,7 @@ impl Connector {
     }
 
     /// Runs until `stop` completes. Calls stay up in Asterisk, and the next connector resumes them.
-    pub async fn run(mut self, stop: impl Future<Output = ()>) -> Result<(), GatewayError> {
+    pub async fn run(mut self, stop: impl Future<Output = ()>) -> Result<(), ConnectorError> {
         let mut stop = pin!(stop);
         loop {
             tokio::select! {

@@ -10,14 +10,14 @@ use std::time::Duration;
 
 use client::islands::Side;
 use client::{Client, ClientError, Endpoint, Identity, Ingress, IngressUpdate};
+use upstream::discovery::{NodeAddress, connect, discover, query_cluster};
+use upstream::side::{SharedSide, connection_params};
 
 use super::Connector;
 use super::background_requests::BackgroundResult;
 use crate::call::Call;
-use crate::directory::Directory;
-use crate::error::GatewayError;
-use crate::island::{SharedSide, connection_params};
-use crate::nodes::{NodeAddress, connect, discover, query_cluster};
+use crate::cluster::directory::Directory;
+use crate::error::ConnectorError;
 
 /// The number of sites to which the connector keeps a stream open. With a stream to a node at each,
 /// losing one site causes no interruption.
@@ -45,7 +45,7 @@ impl ClusterAccess {
         identity: Arc<Identity>,
         site: &str,
         side: Side,
-    ) -> Result<Self, GatewayError> {
+    ) -> Result<Self, ConnectorError> {
         let name = identity.principal.as_str().to_owned();
         let (client, endpoints, _) = discover(&identity, site).await?;
         let nodes = endpoints.iter().map(|node| (node.site.clone(), node.address.clone()));
@@ -54,7 +54,7 @@ impl ClusterAccess {
         let mut found =
             Self { identity, name, nodes, side: initial_side, endpoints, client, directory };
         if side != found.side {
-            found.switch_side(site, side).map_err(|error| GatewayError::Cluster { error })?;
+            found.switch_side(site, side)?;
         }
         Ok(found)
     }

@@ -9,10 +9,10 @@ use std::time::Duration;
 
 use proto::stored::v1::contact_command::{Command, OnTheLine};
 use tokio::time::Instant;
+use upstream::numbers::is_callback_number;
 
 use super::{Connector, Scheduled};
 use crate::ari::Channel;
-use crate::numbers::is_callback_number;
 
 /// How long to wait after a contact ends before reporting to the cluster that the customer's
 /// channel is still up. The dial plan usually hangs up sooner.

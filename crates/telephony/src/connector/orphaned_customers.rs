@@ -163,8 +163,8 @@ impl Connector {
         let saved = line.map(|line| {
             self.read_variable(&line, Request::get_variable(&line, SECOND_CALL_VARIABLE))
         });
-        let (directory, contact) = (self.cluster.directory.clone(), contact.to_owned());
-        self.spawn_request(async move {
+        let contact = contact.to_owned();
+        self.spawn_lookup(|directory| async move {
             // If the lookup fails, assume that the agent hung up.
             let live = directory.contact(&contact, true).await.unwrap_or_default();
             let saved = match saved {

@@ -14,6 +14,7 @@ use proto::stored::v1::agent_command::{Command, PhoneInUse};
 use proto::stored::v1::contact_event::{Accepted, Event as Happened, OfferEnded, Overheard, Ring};
 use tokio::sync::mpsc;
 use tokio::time::Instant;
+use upstream::side::SharedSide;
 
 use super::background_requests::BackgroundResult;
 use super::nodes::ClusterAccess;
@@ -22,9 +23,9 @@ use super::remote::RemoteCalls;
 use super::{Connector, Scheduled};
 use crate::ari::{Channel, Request, is_monitor_channel};
 use crate::busy_phones::OtherCalls;
-use crate::call::{Call, ListenRequester};
-use crate::island::SharedSide;
+use crate::call::Call;
 use crate::phone_agents::{PhoneAgentEvent, PhoneAgents};
+use crate::requester::ListenRequester;
 
 /// How long a non-ACD call (one that the cluster did not route) must last to make the agent
 /// unavailable. Shorter calls, such as feature codes and wrong numbers, are ignored.

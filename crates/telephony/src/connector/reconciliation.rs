@@ -293,8 +293,8 @@ impl Connector {
     /// without a connector.
     pub(super) fn find_lost_calls(&self) {
         let site = self.context.config.site.as_str().to_owned();
-        let (directory, name) = (self.cluster.directory.clone(), self.cluster.name.clone());
-        self.spawn_request(async move {
+        let name = self.cluster.name.clone();
+        self.spawn_lookup(|directory| async move {
             match directory.calls_of(&name, &site).await {
                 Ok(calls) => Some(BackgroundResult::ClusterCalls(calls)),
                 Err(error) => {
@@ -315,8 +315,8 @@ impl Connector {
             return;
         }
         let site = self.context.config.site.as_str().to_owned();
-        let (directory, sender) = (self.cluster.directory.clone(), self.background.sender.clone());
-        self.spawn_request(async move {
+        let sender = self.background.sender.clone();
+        self.spawn_lookup(|directory| async move {
             let left = directory.disconnected_agents(&site).await.unwrap_or_default();
             for (agent, phone) in left {
                 let phone = phone.name;

@@ -30,8 +30,8 @@ pub(super) fn open_archive(
 
 impl Connector {
     pub(super) fn look_up_recording(&self, contact: &str, part: NewPart) {
-        let (directory, contact) = (self.cluster.directory.clone(), contact.to_owned());
-        self.spawn_request(async move {
+        let contact = contact.to_owned();
+        self.spawn_lookup(|directory| async move {
             let rules = directory.recording_rules(&part.queue).await;
             let is_on = |share| part.is_wanted || is_sampled(&contact, share);
             let before = || part.prefix.clone().unwrap_or_else(|| name_prefix(&contact));
@@ -55,15 +55,13 @@ impl Connector {
 
     pub(super) fn review_recordings(&mut self) {
         self.timeline.schedule(Instant::now() + REVIEW_INTERVAL, Scheduled::ReviewRecordings);
-        let directory = self.cluster.directory.clone();
-        self.spawn_request(async move {
+        self.spawn_lookup(|directory| async move {
             // Without the rules nothing is deleted until the next review.
             let keep = directory.retention().await.ok()?;
             (!keep.is_empty()).then_some(BackgroundResult::Retention(keep))
         });
-        let directory = self.cluster.directory.clone();
         let site = self.context.config.site.to_string();
-        self.spawn_request(async move {
+        self.spawn_lookup(|directory| async move {
             // A cluster that has not been upgraded has no erasures.
             let places = directory.erased_recordings(&site).await.ok()?;
             (!places.is_empty()).then_some(BackgroundResult::ErasedRecordings(places))

@@ -10,7 +10,7 @@ use super::Connector;
 use super::background_requests::BackgroundResult;
 use crate::ari::cause::NORMAL;
 use crate::ari::{Channel, Request};
-use crate::call::ListenRequester;
+use crate::requester::ListenRequester;
 
 /// Tracks the channels that play call recordings to supervisors' phones.
 #[derive(Default)]

@@ -25,6 +25,7 @@ use proto::stored::v1::transfer_target::Target;
 use proto::stored::v1::work_command as work;
 use tokio::sync::oneshot;
 use tokio::time::{Instant, sleep, timeout};
+use upstream::numbers::{is_dialable, is_keypad_number};
 
 use super::background_requests::{BackgroundResult, send_work_command};
 use super::channel_ends::ChannelEnds;
@@ -33,7 +34,6 @@ use super::remote::Conversation;
 use super::{Connector, Scheduled};
 use crate::ari::cause::NORMAL;
 use crate::ari::{Channel, Request, Transfer, is_customer_channel, phone};
-use crate::numbers::{is_dialable, is_keypad_number};
 
 /// The window for deduplicating transfer events, since Asterisk reports each transfer twice.
 const DUPLICATE_EVENT_WINDOW: Duration = Duration::from_millis(500);

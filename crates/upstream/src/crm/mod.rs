@@ -54,7 +54,7 @@ const RETRY_INTERVAL: Duration = Duration::from_secs(2);
 /// The CRM lookup and screen pop settings of each queue that has any, by queue id.
 type CrmRules = BTreeMap<String, ScreenPopRules>;
 
-pub(crate) struct Crm {
+pub struct Crm {
     outbound: OutboundClient,
     /// The secret that signs lookups, or `None` to leave them unsigned.
     secret: Option<Secret>,
@@ -75,7 +75,7 @@ pub(crate) struct Crm {
 /// A new contact's enqueue command, with any priority, skills, preferred agent and attributes that
 /// the CRM lookup added.
 #[derive(Debug)]
-pub(crate) struct EnrichedContact {
+pub struct EnrichedContact {
     pub contact: stored::Enqueue,
     /// The enqueue command as it was before the CRM lookup, or `None` if the CRM added nothing. It
     /// is the fallback if the cluster rejects the enriched command.
@@ -329,7 +329,7 @@ impl Crm {
 
 /// Returns a hash of an enqueue command that is the same on every gateway. The cluster uses it to
 /// distinguish a retry from a different contact with the same id.
-pub(crate) fn fingerprint(enqueue: &stored::Enqueue) -> u64 {
+pub fn fingerprint(enqueue: &stored::Enqueue) -> u64 {
     let hash = digest(&SHA256, &enqueue.encode_to_vec());
     // Nodes decode numbers of up to 63 bits faster.
     hash.as_ref().iter().take(7).fold(0, |hash, byte| hash << 8 | u64::from(*byte))

@@ -115,7 +115,7 @@ impl Connection {
     }
 
     /// Returns `false` if the connection is known to be closed.
-    pub fn is_open(&self) -> bool {
+    pub(crate) fn is_open(&self) -> bool {
         !self.sender.is_closed()
     }
 

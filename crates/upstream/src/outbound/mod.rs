@@ -49,7 +49,7 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// An outbound HTTP `POST` request with a JSON body, sent to a CRM or a webhook receiver.
 #[derive(Clone, Copy)]
-pub(crate) struct Post<'a> {
+pub struct Post<'a> {
     /// The request URL.
     pub url: &'a str,
     /// The private IP addresses to which this request may connect. Plain HTTP is permitted only to
@@ -68,14 +68,14 @@ pub(crate) struct Post<'a> {
 /// The status code and body of an external server's response to a `POST` request. The status may be
 /// an error.
 #[derive(Debug)]
-pub(crate) struct PostResponse {
+pub struct PostResponse {
     pub status: StatusCode,
     pub body: Bytes,
 }
 
 /// The reason why an outbound `POST` request produced no usable response.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum PostError {
+pub enum PostError {
     #[error("no response before the timeout")]
     TimedOut,
     #[error("the URL has no host")]
@@ -104,7 +104,7 @@ static RELOADED_TLS: Mutex<Option<TlsConnector>> = Mutex::new(None);
 
 /// Reloads the system's CA certificates for new connections. Keeps the current ones if the trust
 /// store is empty or unreadable.
-pub(crate) fn reload_trust_store() {
+pub fn reload_trust_store() {
     let authorities = connection::system_roots();
     if !authorities.is_empty()
         && let Ok(tls) = connection::tls_connector(authorities)
@@ -115,7 +115,7 @@ pub(crate) fn reload_trust_store() {
 
 /// An HTTP client with connection pooling, for requests to external servers such as CRMs and
 /// webhook receivers.
-pub(crate) struct OutboundClient {
+pub struct OutboundClient {
     tls: Result<TlsConnector, rustls::Error>,
     pool: Arc<Pool>,
     /// Semaphores that limit concurrent connection attempts. There is one per server, so that an
@@ -214,7 +214,7 @@ impl OutboundClient {
 
     /// Opens a connection to the server of `url` in advance, so that the next request need not wait
     /// for a handshake. Does nothing if the pool already has a usable connection.
-    pub async fn warm_up(&self, url: &str, private_allowlist: &[IpAddr]) {
+    pub(crate) async fn warm_up(&self, url: &str, private_allowlist: &[IpAddr]) {
         let Some(server) = url.parse::<Uri>().ok().and_then(|url| RemoteServer::of(&url)) else {
             return;
         };

@@ -21,7 +21,7 @@ impl fmt::Debug for Secret {
 
 impl Secret {
     /// Parses a secret. Returns `None` if it is malformed.
-    pub(crate) fn new(text: &str) -> Option<Self> {
+    pub fn new(text: &str) -> Option<Self> {
         let bytes = BASE64.decode(text.strip_prefix("whsec_")?.as_bytes()).ok()?;
         (24..=64).contains(&bytes.len()).then_some(Self(bytes))
     }
@@ -29,7 +29,7 @@ impl Secret {
     /// Returns the Standard Webhooks headers (`webhook-id`, `webhook-timestamp` and
     /// `webhook-signature`) for a request with this `body`. The message `id` must be ASCII, and the
     /// same for retries.
-    pub(crate) fn sign(&self, id: &str, timestamp: SystemTime, body: &[u8]) -> HeaderMap {
+    pub fn sign(&self, id: &str, timestamp: SystemTime, body: &[u8]) -> HeaderMap {
         let seconds =
             timestamp.duration_since(UNIX_EPOCH).unwrap_or_default().as_secs().to_string();
         let mut signed = Context::with_key(&Key::new(HMAC_SHA256, &self.0));

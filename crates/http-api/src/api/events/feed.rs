@@ -21,12 +21,12 @@ use proto::api::v1 as api;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
-use super::events::{Subscription, checkpoint, format_entry};
-use super::nodes::Nodes;
-use super::permits::Permit;
-use super::problem::Problem;
-use super::responses::{Body, event_stream};
-use super::watch_source::{WatchAttempt, WatchSource};
+use super::{Subscription, checkpoint, format_entry};
+use crate::cluster::nodes::Nodes;
+use crate::cluster::watch_source::{WatchAttempt, WatchSource};
+use crate::protocol::permits::Permit;
+use crate::protocol::problem::Problem;
+use crate::protocol::responses::{Body, event_stream};
 
 /// The interval between keep-alives on a server-sent event stream, which lets a client detect a
 /// failed gateway within two seconds.
@@ -56,7 +56,7 @@ struct EventFeed {
     _permit: Permit<PublicKey>,
 }
 
-pub(super) async fn open(
+pub(crate) async fn open(
     nodes: Arc<Nodes>,
     key: Bearer,
     wanted: Subscription,

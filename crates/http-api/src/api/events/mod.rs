@@ -6,6 +6,9 @@
 //! share an id, which is attached to the last of them so that none is skipped. If a stream breaks
 //! mid-entry, the next one repeats the entry with the same CloudEvent ids.
 
+mod feed;
+mod stream;
+
 use std::collections::HashMap;
 
 use client::record::Channel;
@@ -18,8 +21,9 @@ use proto::stored::v1::{agent_event, contact_event};
 use schemars::JsonSchema;
 use serde::{Serialize, Serializer};
 
-use super::problem::Problem;
-use super::views::{self, Record, Time, format_time, word};
+pub(super) use self::stream::routes;
+use crate::protocol::problem::Problem;
+use crate::views::{self, Record, Time, format_time, word};
 
 /// The event kinds that an API event stream carries by default. Each is paired with its name in the
 /// `about` query parameter, which filters the stream.
@@ -27,7 +31,7 @@ const DEFAULT_KINDS: [(&str, Kind); 2] = [("contact", Kind::Contact), ("agent", 
 
 /// An API client's subscription to the event stream: the log position to resume after, and the
 /// event kinds to send.
-pub(super) struct Subscription {
+pub(crate) struct Subscription {
     pub after: Option<api::Token>,
     pub kinds: Vec<Kind>,
 }
@@ -60,13 +64,13 @@ impl Subscription {
 
 /// Formats a position in the cluster's log as a server-sent event id, `<epoch>-<index>`. Clients
 /// resume a stream by sending this id in `Last-Event-ID`.
-pub(super) fn format_event_id(token: api::Token) -> String {
+pub(crate) fn format_event_id(token: api::Token) -> String {
     format!("{}-{}", token.epoch, token.index)
 }
 
 /// A contact, agent or webhook event in CloudEvents 1.0 format.
 #[derive(Debug, Serialize, JsonSchema)]
-pub(super) struct CloudEvent<'a> {
+pub(crate) struct CloudEvent<'a> {
     specversion: &'static str,
     /// Event ID, identical across gateways and redeliveries.
     pub id: String,
@@ -86,7 +90,7 @@ pub(super) struct CloudEvent<'a> {
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(untagged)]
 #[schemars(inline)]
-pub(super) enum Data<'a> {
+pub(crate) enum Data<'a> {
     /// Payload of `contact.enqueued`.
     Enqueued { queue: &'a str, channel: Channel, priority: u32, site: &'a str, put_in_by: &'a str },
     /// Payload of `contact.queued`.
@@ -127,7 +131,7 @@ pub(super) enum Data<'a> {
 /// Period whose events could not be delivered to a webhook in time.
 #[derive(Debug, Serialize, JsonSchema)]
 #[schemars(inline)]
-pub(super) struct Missed {
+pub(crate) struct Missed {
     #[schemars(required)]
     from: Option<Time>,
     #[schemars(required)]
@@ -178,7 +182,7 @@ impl<'a> CloudEvent<'a> {
 
 /// Converts the events of a log entry to CloudEvents, and returns each original with its
 /// conversion. Events that are not exposed to API clients are skipped.
-pub(super) fn cloud_events<'a>(
+pub(crate) fn cloud_events<'a>(
     watch_entry: &'a WatchEntry,
     token: api::Token,
     source: &'a str,
@@ -210,7 +214,7 @@ pub(super) fn cloud_events<'a>(
 /// its `id`. The data is a CloudEvent, since some clients decode every message. The message has an
 /// event name, so `onmessage` handlers do not receive it. No space follows `data:`, so scripts that
 /// match `data: ` skip checkpoints.
-pub(super) fn checkpoint(token: api::Token, source: &str) -> String {
+pub(crate) fn checkpoint(token: api::Token, source: &str) -> String {
     let position = format_event_id(token);
     let event = serde_json::json!({
         "specversion": "1.0",
@@ -226,7 +230,7 @@ pub(super) fn checkpoint(token: api::Token, source: &str) -> String {
 
 /// Formats a log entry as server-sent events. An entry without events becomes a `checkpoint`
 /// message. Returns `None` if all of the entry's events are hidden from API clients.
-pub(super) fn format_entry(
+pub(crate) fn format_entry(
     watch_entry: &WatchEntry,
     token: api::Token,
     source: &str,

@@ -9,7 +9,7 @@ use hyper::body::{Body, Bytes, Frame, SizeHint};
 use tokio::sync::OwnedSemaphorePermit;
 use tokio::time::Instant;
 
-use super::limits;
+use crate::protocol::limits;
 
 /// The size of each chunk of a report's response body. Hyper polls the next chunk when the previous
 /// one is nearly sent.
@@ -18,7 +18,7 @@ const CHUNK_BYTES: usize = 64 << 10;
 /// reports.
 const SMALL_BODY_BYTES_MAX: usize = 1 << 20;
 
-pub(super) struct ReportBody {
+pub(crate) struct ReportBody {
     rest: Bytes,
     permit: Option<OwnedSemaphorePermit>,
     /// The deadline for the client to download the report, after which the rest of the body is

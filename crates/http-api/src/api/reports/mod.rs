@@ -1,38 +1,86 @@
 //! Historical reports by queue, agent or site, and the contacts behind their figures. Field names
 //! and units match `quorumcall report -o json`.
 
-pub(super) mod parameters;
+mod body;
+mod parameters;
 mod states;
 
+use std::sync::Arc;
 use std::time::Duration;
 
+use axum::extract::State;
 use client::ClientError;
 use client::counters::ReportRow;
+use client::labels::{all, counted_as};
 use client::record::{self, Amendment};
 use hyper::{Response, StatusCode};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use proto::api::v1 as api;
+use proto::api::v1::{CountedAs, ReportSubject};
+use proto::stored::v1 as stored;
 use schemars::JsonSchema;
 use serde::Serialize;
+use serde_json::json;
 use tonic::Code;
 
-use self::parameters::{Period, records_request, report_request};
-pub(super) use self::states::States;
-use super::problem::Problem;
-use super::query::Query;
-use super::request_context::RequestContext;
-use super::responses::{Body, ok};
-use super::views::{self, Attributes, Time, decode_attributes, never_null, without_nulls};
+use self::body::ReportBody;
+use self::parameters::{
+    COMPARE_DAYS_MAX, Period, REPEAT_DAYS, REPEAT_DAYS_MAX, records_request, report_request,
+};
+use self::states::{States, list_agent_states};
+use crate::cluster::request_context::RequestContext;
+use crate::protocol::limits;
+use crate::protocol::permits::acquire_permit;
+use crate::protocol::problem::Problem;
+use crate::protocol::query::{Parameter, Query};
+use crate::protocol::responses::{Body, build_response, json_text, ok};
+use crate::routing::docs::{EXPORT, LIMIT, READER_ROLES, one_of};
+use crate::routing::{Access, AppState, Route, Statuses};
+use crate::views::{
+    self, AsOf, Attributes, Time, channel, decode_attributes, never_null, outcome, without_nulls,
+};
 
 /// Timeout for generating a historical report, including retries on other nodes. A node computes
 /// one report at a time, which can take seconds.
 const REPORT_TIMEOUT: Duration = Duration::from_secs(60);
 
+const REPORT_DESCRIPTION: &str = "Requires one of these roles: viewer, supervisor, operator, admin, gateway. Limited to 400 \
+     days and 100,000 rows, in whole 15-minute intervals.";
+const REPORT_STATUSES: Statuses = &[(200, "Statistics up to the time in `as_of`.")];
+const FROM: Parameter = Parameter::text(
+    "from",
+    "Start of the period: a date in the centre's calendar, such as `2026-12-21`, or an RFC 3339 \
+     timestamp. Defaults to the start of today.",
+);
+const TO: Parameter = Parameter::text(
+    "to",
+    "End of the period, in the same format as `from`; a date means the start of that day. \
+     Defaults to now.",
+);
+const BY: Parameter = Parameter::text(
+    "by",
+    "Interval per row: `15m`, `30m`, `1h` …, `day` or `week`. It must be a multiple of 15 \
+     minutes that divides 24 hours evenly, or a week, which starts on Monday. Defaults to one \
+     row for the whole period.",
+);
+const NEXT: Parameter = Parameter::text("after", "The `next` cursor of the previous page.");
+const CHANNEL: Parameter = Parameter {
+    name: "channel",
+    description: "Only contacts of this kind at the time they closed.",
+    schema: || one_of(all::<stored::Channel>().map(channel)),
+};
+const COMPARE_DAYS: Parameter = Parameter {
+    name: "compare_days",
+    description: "Offset in days of a comparison period, returned as `earlier` in each row: 7 for the \
+            previous week.",
+    schema: || json!({ "type": "integer", "minimum": 1, "maximum": COMPARE_DAYS_MAX }),
+};
+
 /// Statistics for a period.
 #[derive(Serialize, JsonSchema)]
 #[schemars(description = "")]
-pub(super) struct Report {
+pub(crate) struct Report {
     /// Rows sorted by interval, then by ID. Rows without activity are omitted.
     rows: Vec<ReportRow>,
     /// Whether the responding node may lack records for the period, so that counts may be too low.
@@ -43,7 +91,7 @@ pub(super) struct Report {
 /// A page of closed contacts.
 #[derive(Serialize, JsonSchema)]
 #[schemars(inline, description = "")]
-pub(super) struct ClosedContacts {
+pub(crate) struct ClosedContacts {
     contacts: Vec<ClosedContact>,
     /// Cursor to pass as `after` for the next page; null on the last page. A short or empty page
     /// may still have one.
@@ -84,59 +132,174 @@ impl ClosedContact {
     }
 }
 
-impl RequestContext {
-    /// Responds with a historical report of contact statistics, grouped by `subject`: queue, agent
-    /// or site.
-    pub async fn get_report(
-        &self,
-        subject: api::ReportSubject,
-        query: Query,
-    ) -> Result<Response<Body>, Problem> {
-        let base_request = report_request(subject, &query)?;
-        let (from_ms, to_ms) = self.resolve_period(Period::parse(&query)?).await?;
-        let request = api::GetReportRequest { from_ms, to_ms, ..base_request };
-        let client = self.client.clone().with_deadline(REPORT_TIMEOUT);
-        let answer = client.ask_for(&self.key, request).await?;
-        let row = |row| ReportRow::of(row, request.repeat_days.is_some());
-        Ok(ok(&Report {
-            rows: answer.rows.into_iter().map(row).collect(),
-            incomplete: answer.incomplete,
-            as_of: answer.freshness.and_then(|freshness| views::format_time(freshness.now_ms)),
-        }))
-    }
+pub(super) fn routes() -> Vec<Route> {
+    vec![
+        report_route("/v1/reports/queues", ReportSubject::Queues).with_docs("reportQueues", "Report contact statistics by queue", REPORT_DESCRIPTION)
+        .with_parameters(&[
+            FROM,
+            TO,
+            BY,
+            CHANNEL,
+            COMPARE_DAYS,
+            // Repeat contacts are counted for queues only.
+            Parameter {
+                name: "repeat_days",
+                description: "Window in days after an answered contact for counting repeat contacts, \
+                        returned as `repeats` in each row. Requires contact records from that \
+                        many days before `from`.",
+                schema: || json!({ "type": "integer", "minimum": 1, "maximum": REPEAT_DAYS_MAX }),
+            },
+        ]),
+        report_route("/v1/reports/agents", ReportSubject::Agents).with_docs(
+        "reportAgents",
+        "Report activity and state times by agent",
+        REPORT_DESCRIPTION,
+    ),
+        report_route("/v1/reports/sites", ReportSubject::Sites).with_docs(
+        "reportSites",
+        "Report statistics by site",
+        REPORT_DESCRIPTION,
+    ),
+        Route::get("/v1/reports/contacts", Access::KeyOrSession, list_closed_contacts).calls("Reads/ListRecords").historical().with_docs(
+            "reportContacts",
+            "Search closed contacts, or list those behind a report figure",
+            READER_ROLES,
+        )
+        .with_parameters(&[
+            FROM,
+            TO,
+            Parameter::text("queue", "Only contacts that were in this queue."),
+            Parameter::text("agent", "Only contacts that this agent answered or was the last to handle."),
+            Parameter::text("site", "Only contacts whose media was at this site."),
+            CHANNEL,
+            Parameter {
+                name: "outcome",
+                description: "Filter by outcome.",
+                schema: || one_of(all::<stored::Outcome>().map(outcome)),
+            },
+            Parameter {
+                name: "counted_as",
+                description: "Only contacts counted in this report figure. `queue`, `agent` and `site` \
+                        then select the figure's row, and `from` and `to` its period; the \
+                        contacts may have closed later.",
+                schema: || one_of(all::<CountedAs>().map(counted_as)),
+            },
+            Parameter {
+                name: "repeat_days",
+                description: "Window in days after an answered contact, for `repeat`, `first-contact`, \
+                        `resolved`, `too-early` and `unknown-customer`.",
+                schema: || json!({ "type": "integer", "minimum": 1, "maximum": REPEAT_DAYS_MAX, "default": REPEAT_DAYS }),
+            },
+            Parameter {
+                name: "call_back",
+                description: "Only customers to call back: those who abandoned (or whose contact ended \
+                        with `outcome`), have not been answered since, and have a known number \
+                        or ID. Each customer appears once, with their latest such contact.",
+                schema: || json!({ "type": "boolean", "default": false }),
+            },
+            Parameter::text(
+                "text",
+                "Only contacts whose attributes or notes contain all these words or word \
+                 fragments, such as `refund 4567`.",
+            ),
+            Parameter::text("disposition", "Filter by the last disposition that an agent set."),
+            EXPORT,
+            Parameter {
+                name: "newest_first",
+                description: "Whether to sort newest first and page backwards in time. The default is \
+                        oldest first.",
+                schema: || json!({ "type": "boolean", "default": false }),
+            },
+            NEXT,
+            LIMIT,
+        ])
+        .with_response::<AsOf<ClosedContacts>>(&[(
+            200,
+            "Contacts closed in the period, or counted in the given figure.",
+        )]),
+        Route::get("/v1/agents/{agent}/states", Access::KeyOrSession, list_agent_states).calls("Reads/ListAgentStates").historical().with_docs("listAgentStates", "List an agent's state history with reasons, oldest first", READER_ROLES)
+        .with_parameters(&[FROM, TO, NEXT, LIMIT])
+        .with_response::<AsOf<States>>(&[(
+            200,
+            "The states in the period. Time spent logged out has no entries.",
+        )]),
+    ]
+}
 
-    /// Lists closed contacts, for report drill-down or search.
-    pub async fn list_closed_contacts(&self, query: Query) -> Result<Response<Body>, Problem> {
-        let wanted = records_request(&query)?;
-        let (from_ms, to_ms) = self.resolve_period(Period::parse(&query)?).await?;
-        let request = api::ListRecordsRequest { from_ms, to_ms, ..wanted };
-        let page = match query.parse_bool("export")? {
-            true => self.query(client::Export(request.clone())).await,
-            false => self.query(request.clone()).await,
-        };
-        let page = page.map_err(|error| match error {
-            // The other parameters were accepted for the first page, so `after` must be at fault.
-            ClientError::Failed { code: Code::InvalidArgument, message }
-                if request.after.is_some() =>
-            {
-                Problem::bad_request(format!("invalid parameter \"after\": {message}"))
-            }
-            error => error.into(),
-        })?;
-        if (request.text.is_some() || request.disposition.is_some()) && !page.has_looked {
-            let why = "nodes of the previous release cannot search by text or disposition: complete \
-                 the upgrade";
-            return Err(Problem::new(StatusCode::CONFLICT, "needs-upgrade", why));
+fn report_route(path: &'static str, subject: ReportSubject) -> Route {
+    let handler = move |state: State<Arc<AppState>>, context: RequestContext, query: Query| {
+        get_report(subject, state, context, query)
+    };
+    Route::get(path, Access::KeyOrSession, handler)
+        .calls("Reads/GetReport")
+        .historical()
+        .with_own_limit()
+        .with_parameters(&[FROM, TO, BY, CHANNEL, COMPARE_DAYS])
+        .with_response::<Report>(REPORT_STATUSES)
+}
+
+/// Responds with a historical report of contact statistics, grouped by `subject`: queue, agent
+/// or site.
+async fn get_report(
+    subject: ReportSubject,
+    State(state): State<Arc<AppState>>,
+    context: RequestContext,
+    query: Query,
+) -> Result<Response<Body>, Problem> {
+    let why = "this gateway is busy generating other reports: retry shortly";
+    let permit = acquire_permit(&state.reports, limits::REPORT_PERMIT_TIMEOUT, why).await?;
+    let base_request = report_request(subject, &query)?;
+    let (from_ms, to_ms) = context.resolve_period(Period::parse(&query)?).await?;
+    let request = api::GetReportRequest { from_ms, to_ms, ..base_request };
+    let client = context.client.clone().with_deadline(REPORT_TIMEOUT);
+    let answer = client.ask_for(&context.key, request).await?;
+    let row = |row| ReportRow::of(row, request.repeat_days.is_some());
+    let report = json_text(&Report {
+        rows: answer.rows.into_iter().map(row).collect(),
+        incomplete: answer.incomplete,
+        as_of: answer.freshness.and_then(|freshness| views::format_time(freshness.now_ms)),
+    });
+    Ok(build_response(
+        StatusCode::OK,
+        "application/json",
+        Body::new(ReportBody::new(report, permit)),
+    ))
+}
+
+/// Lists closed contacts, for report drill-down or search.
+async fn list_closed_contacts(
+    context: RequestContext,
+    query: Query,
+) -> Result<Response<Body>, Problem> {
+    let wanted = records_request(&query)?;
+    let (from_ms, to_ms) = context.resolve_period(Period::parse(&query)?).await?;
+    let request = api::ListRecordsRequest { from_ms, to_ms, ..wanted };
+    let page = match query.parse_bool("export")? {
+        true => context.query(client::Export(request.clone())).await,
+        false => context.query(request.clone()).await,
+    };
+    let page = page.map_err(|error| match error {
+        // The other parameters were accepted for the first page, so `after` must be at fault.
+        ClientError::Failed { code: Code::InvalidArgument, message } if request.after.is_some() => {
+            Problem::bad_request(format!("invalid parameter \"after\": {message}"))
         }
-        let list = ClosedContacts {
-            contacts: page.contacts.iter().filter_map(ClosedContact::of).collect(),
-            next: page.next,
-            incomplete: page.incomplete,
-            deleted_before: page.deleted_before_ms.and_then(views::format_time),
-        };
-        Ok(ok(&views::as_of(list, page.freshness.as_ref())))
+        error => error.into(),
+    })?;
+    if (request.text.is_some() || request.disposition.is_some()) && !page.has_looked {
+        let why = "nodes of the previous release cannot search by text or disposition: complete \
+                 the upgrade";
+        return Err(Problem::new(StatusCode::CONFLICT, "needs-upgrade", why));
     }
+    let list = ClosedContacts {
+        contacts: page.contacts.iter().filter_map(ClosedContact::of).collect(),
+        next: page.next,
+        incomplete: page.incomplete,
+        deleted_before: page.deleted_before_ms.and_then(views::format_time),
+    };
+    Ok(ok(&views::as_of(list, page.freshness.as_ref())))
+}
 
+impl RequestContext {
     /// Resolves a report period to its start and optional end, in Unix milliseconds. Uses the
     /// cluster's clock and reporting time zone.
     async fn resolve_period(&self, period: Period) -> Result<(u64, Option<u64>), Problem> {

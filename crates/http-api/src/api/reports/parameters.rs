@@ -11,23 +11,22 @@ use jiff::tz::TimeZone;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 
-use crate::http::problem::Problem;
-use crate::http::query::Query;
-use crate::http::views;
+use crate::protocol::problem::Problem;
+use crate::protocol::query::Query;
+use crate::routing::docs::PAGE_SIZE_MAX;
+use crate::views;
 
 const DAY: Millis = Millis::days(1);
 const WEEK: Millis = Millis::days(7);
-/// Maximum number of closed contacts per page of results.
-pub(in crate::http) const CONTACTS_MAX: u32 = 1_000;
 /// The default repeat-contact window in reports, in days. A contact counts as a repeat if the same
 /// customer had a contact answered within this window.
-pub(in crate::http) const REPEAT_DAYS: u32 = 7;
+pub(crate) const REPEAT_DAYS: u32 = 7;
 /// The longest repeat-contact window that nodes accept, in days. It limits the `repeat_days`
 /// parameter of reports.
-pub(in crate::http) const REPEAT_DAYS_MAX: u32 = 31;
+pub(crate) const REPEAT_DAYS_MAX: u32 = 31;
 /// The maximum offset, in days, between a report's period and its earlier comparison period. It
 /// limits the `compare_days` parameter.
-pub(in crate::http) const COMPARE_DAYS_MAX: u32 = 400;
+pub(crate) const COMPARE_DAYS_MAX: u32 = 400;
 
 /// A time given in a report's query parameters.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -180,8 +179,8 @@ pub(super) fn report_request(
 /// parameters. The period is left unset, for the caller to fill in.
 pub(super) fn records_request(query: &Query) -> Result<api::ListRecordsRequest, Problem> {
     let page_size = query.number::<u32>("limit")?;
-    if page_size > CONTACTS_MAX {
-        let why = format!("parameter \"limit\" must be at most {CONTACTS_MAX}");
+    if page_size > PAGE_SIZE_MAX {
+        let why = format!("parameter \"limit\" must be at most {PAGE_SIZE_MAX}");
         return Err(Problem::bad_request(why));
     }
     let outcome = query.text("outcome").map(parse_outcome).transpose()?;
@@ -211,13 +210,13 @@ pub(super) fn records_request(query: &Query) -> Result<api::ListRecordsRequest, 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::http::routes::internal_parameter;
+    use crate::protocol::query::Parameter;
 
     /// Resolves the `from` and `to` parameters in `query` to a report period, as if the current
     /// time were 14:00 on 2026-12-21 in Kyiv.
     fn resolve_period(query: &str) -> Result<(u64, Option<u64>), Problem> {
-        let query =
-            Query::parse(Some(query), &["from", "to"].map(internal_parameter)).expect("parameters");
+        let query = Query::parse(Some(query), &["from", "to"].map(Parameter::internal))
+            .expect("parameters");
         let zone = TimeZone::get("Europe/Kyiv").expect("the time zone is built in");
         let now = Timestamp::from_millisecond(1_797_854_400_000).expect("a time");
         Period::parse(&query)?.range(&zone, now)
@@ -275,7 +274,7 @@ mod tests {
     fn call_back_filter_defaults_to_abandoned() {
         let wanted = |query| {
             let query =
-                Query::parse(Some(query), &["call_back", "outcome"].map(internal_parameter))
+                Query::parse(Some(query), &["call_back", "outcome"].map(Parameter::internal))
                     .expect("parameters");
             records_request(&query).map(|wanted| (wanted.unreached, wanted.outcomes))
         };
@@ -289,7 +288,7 @@ mod tests {
     #[test]
     fn day_counts_are_bounded_by_node_limits() {
         let days = |query| {
-            let query = Query::parse(Some(query), &["compare_days"].map(internal_parameter))
+            let query = Query::parse(Some(query), &["compare_days"].map(Parameter::internal))
                 .expect("parameters");
             parse_days(&query, "compare_days", COMPARE_DAYS_MAX)
         };

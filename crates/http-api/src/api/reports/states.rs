@@ -10,16 +10,17 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use super::Period;
-use crate::http::problem::Problem;
-use crate::http::query::Query;
-use crate::http::request_context::RequestContext;
-use crate::http::responses::{Body, ok};
-use crate::http::views::{self, ReasonKind, Time};
+use crate::cluster::request_context::RequestContext;
+use crate::protocol::problem::Problem;
+use crate::protocol::query::Query;
+use crate::protocol::responses::{Body, ok};
+use crate::routing::ResourceId;
+use crate::views::{self, ReasonKind, Time};
 
 /// A page of agent states.
 #[derive(Serialize, JsonSchema)]
 #[schemars(inline, description = "")]
-pub(in crate::http) struct States {
+pub(crate) struct States {
     states: Vec<AgentState>,
     /// Cursor to pass as `after` for the next page; null on the last page. A short or empty page
     /// may still have one.
@@ -76,31 +77,29 @@ impl AgentState {
     }
 }
 
-impl RequestContext {
-    /// Responds with the history of an agent's presence states (ready, not ready, unreachable) in
-    /// the requested period, oldest first.
-    pub async fn list_agent_states(
-        &self,
-        id: &str,
-        query: Query,
-    ) -> Result<Response<Body>, Problem> {
-        let (from_ms, to_ms) = self.resolve_period(Period::parse(&query)?).await?;
-        let request = api::ListAgentStatesRequest {
-            linearizable: false,
-            agent: id.to_owned(),
-            from_ms,
-            to_ms,
-            page_size: query.number("limit")?,
-            after: query.text("after").map(str::to_owned),
-        };
-        let page = self.query(request).await?;
-        let time = from_ms..to_ms.unwrap_or(u64::MAX);
-        let over = page.states.iter().map(|record| AgentState::of(record, &time, false));
-        let present = page.present.iter().map(|record| AgentState::of(record, &time, true));
-        let states = over.chain(present).collect();
-        let list = States { states, next: page.next, incomplete: page.incomplete };
-        Ok(ok(&views::as_of(list, page.freshness.as_ref())))
-    }
+/// Responds with the history of an agent's presence states (ready, not ready, unreachable) in
+/// the requested period, oldest first.
+pub(super) async fn list_agent_states(
+    context: RequestContext,
+    ResourceId(id): ResourceId,
+    query: Query,
+) -> Result<Response<Body>, Problem> {
+    let (from_ms, to_ms) = context.resolve_period(Period::parse(&query)?).await?;
+    let request = api::ListAgentStatesRequest {
+        linearizable: false,
+        agent: id.clone(),
+        from_ms,
+        to_ms,
+        page_size: query.number("limit")?,
+        after: query.text("after").map(str::to_owned),
+    };
+    let page = context.query(request).await?;
+    let time = from_ms..to_ms.unwrap_or(u64::MAX);
+    let over = page.states.iter().map(|record| AgentState::of(record, &time, false));
+    let present = page.present.iter().map(|record| AgentState::of(record, &time, true));
+    let states = over.chain(present).collect();
+    let list = States { states, next: page.next, incomplete: page.incomplete };
+    Ok(ok(&views::as_of(list, page.freshness.as_ref())))
 }
 
 #[cfg(test)]

@@ -28,10 +28,10 @@ use tokio::time::{Instant, sleep_until};
 use super::event_reader::EntryEvents;
 use super::lanes::{Backoff, Lanes, PendingEvent};
 use super::receiver::{DeliveryError, WebhookReceiver, message_id};
-use crate::http::events::{CloudEvent, Data};
-use crate::http::limits::RequestClass;
-use crate::http::nodes::Nodes;
-use crate::http::views::now_ms;
+use crate::api::events::{CloudEvent, Data};
+use crate::cluster::nodes::Nodes;
+use crate::protocol::limits::RequestClass;
+use crate::views::now_ms;
 
 const DAY_MS: u64 = 86_400_000;
 /// How long delivery of a webhook event is retried, in milliseconds. Nodes retain events for the

@@ -15,9 +15,9 @@ use tokio::time::{sleep, timeout};
 
 use super::lanes::PendingEvent;
 use super::receiver::message_id;
-use crate::http::events::cloud_events;
-use crate::http::limits::RequestClass;
-use crate::http::watch_source::{WatchAttempt, WatchSource};
+use crate::api::events::cloud_events;
+use crate::cluster::watch_source::{WatchAttempt, WatchSource};
+use crate::protocol::limits::RequestClass;
 
 /// Timeout for passing events to a webhook's delivery task while its channel is full. After the
 /// timeout, the reader closes its subscription to the cluster's events. An unread subscription
@@ -246,8 +246,8 @@ mod tests {
     use proto::stored::v1::contact_event::{Enqueued, Event as E, Nothing, Transferred};
 
     use super::*;
-    use crate::http::nodes::Nodes;
-    use crate::http::tests::identity;
+    use crate::cluster::nodes::Nodes;
+    use crate::mock_node::identity;
 
     fn enqueued(queue: &str) -> E {
         E::Enqueued(Enqueued { queue: queue.to_owned(), ..Default::default() })

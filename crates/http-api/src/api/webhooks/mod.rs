@@ -32,16 +32,16 @@ use proto::stored::v1::config_command::{Command, ReportWebhook};
 use tokio::sync::{mpsc, watch};
 use tokio::task::{AbortHandle, JoinSet};
 use tokio::time::{Instant, sleep, timeout, timeout_at};
+use upstream::outbound::OutboundClient;
 
 use self::delivery::{Delivery, sanitise_label};
 use self::event_reader::Reader;
 use self::lanes::Backoff;
 use self::receiver::WebhookReceiver;
-pub(super) use self::registry::{NewWebhook, Registered, Webhook, Webhooks};
-use super::limits::RequestClass;
-use super::nodes::Nodes;
-use super::watch_source::WatchSource;
-use crate::outbound::OutboundClient;
+pub(super) use self::registry::routes;
+use crate::cluster::nodes::Nodes;
+use crate::cluster::watch_source::WatchSource;
+use crate::protocol::limits::RequestClass;
 
 /// The interval at which the gateway polls the cluster for the list of registered webhooks.
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
@@ -75,7 +75,7 @@ struct LeasedWebhook {
 
 /// Runs webhook delivery on this gateway; never returns. A webhook is skipped while another gateway
 /// holds its lease.
-pub(super) async fn run_webhooks(nodes: Arc<Nodes>) {
+pub(crate) async fn run_webhooks(nodes: Arc<Nodes>) {
     let name = format!("{} {:08x}", nodes.principal(), rand::random::<u32>());
     let outbound = Arc::new(OutboundClient::new());
     let sender = Arc::new(WebhookSender { nodes, name, outbound });

@@ -10,8 +10,7 @@ use hyper::body::Bytes;
 use hyper::header::{CONTENT_TYPE, HeaderValue};
 use proto::stored::v1 as stored;
 use ring::digest::{SHA256, digest};
-
-use crate::outbound::{OutboundClient, Post, Secret};
+use upstream::outbound::{OutboundClient, Post, Secret};
 
 /// Timeout for a webhook receiver to respond to an event. The Standard Webhooks specification
 /// suggests 15 to 30 s.

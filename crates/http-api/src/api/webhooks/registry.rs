@@ -10,17 +10,22 @@ use proto::stored::v1::config_command::{Command, DeleteWebhook, PutWebhook};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::http::administration::{CommittedChange, Idempotency, wrap_config_command};
-use crate::http::events::{self, Missed};
-use crate::http::problem::Problem;
-use crate::http::request_context::RequestContext;
-use crate::http::responses::{Body, json_with_status, no_content, ok};
-use crate::http::views::{self, Time, format_time};
+use crate::api::events::{self, Missed};
+use crate::cluster::administration::{CommittedChange, Idempotency, wrap_config_command};
+use crate::cluster::request_context::RequestContext;
+use crate::protocol::problem::Problem;
+use crate::protocol::query::{Parameter, Query};
+use crate::protocol::responses::{Body, json_with_status, no_content, ok};
+use crate::routing::docs::LIVE_STATUSES;
+use crate::routing::{Access, Change, Header, ResourceId, Route};
+use crate::views::{self, AsOf, Time, format_time};
+
+const WEBHOOK_READER_ROLES: &str = "Requires one of these roles: operator, admin, gateway.";
 
 /// The desired configuration of a webhook.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub(in crate::http) struct NewWebhook {
+struct NewWebhook {
     /// Delivery URL. Plain `http` is allowed only for addresses listed in `addresses`.
     url: String,
     /// Events to deliver: `contact`, `agent`, or types such as `contact.closed`. Empty means all.
@@ -42,7 +47,7 @@ pub(in crate::http) struct NewWebhook {
 
 /// A created or updated webhook.
 #[derive(Debug, Serialize, JsonSchema)]
-pub(in crate::http) struct Registered {
+struct Registered {
     webhook: String,
     /// Revision number, incremented on every change.
     revision: Option<u64>,
@@ -54,13 +59,13 @@ pub(in crate::http) struct Registered {
 /// All webhooks.
 #[derive(Debug, Serialize, JsonSchema)]
 #[schemars(inline, description = "")]
-pub(in crate::http) struct Webhooks {
+struct Webhooks {
     webhooks: Vec<Webhook>,
 }
 
 /// A webhook and its delivery status.
 #[derive(Debug, Serialize, JsonSchema)]
-pub(in crate::http) struct Webhook {
+struct Webhook {
     webhook: String,
     /// Delivery URL. Plain `http` is allowed only for addresses listed in `addresses`.
     url: String,
@@ -89,10 +94,9 @@ pub(in crate::http) struct Webhook {
 }
 
 impl NewWebhook {
-    pub fn parse(body: &[u8]) -> Result<Self, Problem> {
-        let mut new: Self = serde_json::from_slice(body)
-            .map_err(|error| Problem::bad_request(error.to_string()))?;
-        for event in &mut new.events {
+    /// Checks the event types, and replaces each by its canonical name.
+    fn validated(mut self) -> Result<Self, Problem> {
+        for event in &mut self.events {
             let name = event_name(event).ok_or_else(|| {
                 let types = EVENTS.join(", ");
                 let why = format!(
@@ -102,74 +106,116 @@ impl NewWebhook {
             })?;
             *event = name.to_owned();
         }
-        Ok(new)
+        Ok(self)
     }
 }
 
+pub(crate) fn routes() -> Vec<Route> {
+    vec![
+        Route::get("/v1/webhooks", Access::KeyOrSession, list_webhooks)
+            .calls("Reads/ListWebhooks")
+            .with_docs(
+                "listWebhooks",
+                "List webhooks and their delivery progress",
+                WEBHOOK_READER_ROLES,
+            )
+            .with_response::<AsOf<Webhooks>>(LIVE_STATUSES),
+        Route::get("/v1/webhooks/{webhook}", Access::KeyOrSession, get_webhook)
+            .calls("Reads/ListWebhooks")
+            .with_docs("getWebhook", "Get a webhook", WEBHOOK_READER_ROLES)
+            .with_response::<AsOf<Webhook>>(LIVE_STATUSES),
+        Route::put("/v1/webhooks/{webhook}", Access::KeyOrSession, put_webhook)
+            .calls("Administration/Configure")
+            .with_header(Header::IDEMPOTENCY_KEY)
+            .with_docs(
+                "putWebhook",
+                "Create or update a webhook",
+                "Requires the admin role. A test event is sent to the webhook. An existing webhook \
+             resumes from its current position. Recorded in the audit log.",
+            )
+            .with_body::<NewWebhook>()
+            .with_response::<Registered>(&[
+                (200, "The webhook was updated."),
+                (201, "The webhook was created."),
+            ]),
+        Route::delete("/v1/webhooks/{webhook}", Access::KeyOrSession, delete_webhook)
+            .calls("Administration/Configure")
+            .with_header(Header::IDEMPOTENCY_KEY)
+            .with_docs(
+                "deleteWebhook",
+                "Remove a webhook",
+                "Requires the admin role. Recorded in the audit log.",
+            )
+            .with_parameters(&[Parameter::text("reason", "Reason for the audit log.")])
+            .with_statuses(&[(204, "Success.")]),
+    ]
+}
+
+async fn list_webhooks(context: RequestContext) -> Result<Response<Body>, Problem> {
+    let api::ListWebhooksResponse { freshness, webhooks } = context.webhooks(false).await?;
+    let now_ms = freshness.as_ref().map_or(0, |freshness| freshness.now_ms);
+    let webhooks = webhooks.iter().map(|webhook| webhook_view(webhook, now_ms)).collect();
+    Ok(ok(&views::as_of(Webhooks { webhooks }, freshness.as_ref())))
+}
+
+async fn get_webhook(
+    context: RequestContext,
+    ResourceId(id): ResourceId,
+) -> Result<Response<Body>, Problem> {
+    let mut answer = context.webhooks(false).await?;
+    // A lagging node may not know a new webhook.
+    if find(&answer, &id).is_none() {
+        answer = context.webhooks(true).await?;
+    }
+    let webhook = find(&answer, &id);
+    let webhook = webhook.ok_or_else(|| Problem::not_found(format!("webhook {id:?} not found")))?;
+    let freshness = answer.freshness.as_ref();
+    let now_ms = freshness.map_or(0, |freshness| freshness.now_ms);
+    Ok(ok(&views::as_of(webhook_view(webhook, now_ms), freshness)))
+}
+
+/// Registers or updates a webhook. An update keeps the signing secret unless the request asks
+/// for a new one.
+async fn put_webhook(
+    context: RequestContext,
+    ResourceId(id): ResourceId,
+    Change(idempotency, new): Change<NewWebhook>,
+) -> Result<Response<Body>, Problem> {
+    let new = new.validated()?;
+    // Answer a retry first, since the read below may no longer succeed.
+    if let Some(first) = context.first_outcome(&idempotency).await? {
+        return Ok(registration_response(&id, &first, None));
+    }
+    let existing = context.webhooks(true).await?;
+    let old = find(&existing, &id);
+    let NewWebhook { url, events, queues, addresses, new_secret: renews, reason } = new;
+    let secret = (old.is_none() || renews).then(|| new_secret().reveal().to_owned());
+    let config = Some(stored::WebhookConfig { id: id.clone(), url, events, queues, addresses });
+    // Guard against concurrent registrations, one of which would get an unused secret.
+    let expected = Some(old.map_or(0, |old| old.revision));
+    let put = PutWebhook { config, secret: secret.clone(), expected };
+    let change =
+        context.commit(&idempotency, reason, wrap_config_command(Command::PutWebhook(put))).await?;
+    Ok(registration_response(&id, &change, secret.as_deref()))
+}
+
+/// Deletes the webhook `id`, with `reason` for the audit log. Responds with 404 if there is no
+/// such webhook.
+async fn delete_webhook(
+    context: RequestContext,
+    ResourceId(id): ResourceId,
+    query: Query,
+    idempotency: Idempotency,
+) -> Result<Response<Body>, Problem> {
+    let reason = query.text("reason");
+    let delete = Command::DeleteWebhook(DeleteWebhook { webhook: id.clone(), expected: None });
+    let change =
+        context.commit(&idempotency, reason.map(str::to_owned), wrap_config_command(delete)).await;
+    change.map_err(Problem::for_removal_error)?;
+    Ok(no_content())
+}
+
 impl RequestContext {
-    pub async fn list_webhooks(&self) -> Result<Response<Body>, Problem> {
-        let api::ListWebhooksResponse { freshness, webhooks } = self.webhooks(false).await?;
-        let now_ms = freshness.as_ref().map_or(0, |freshness| freshness.now_ms);
-        let webhooks = webhooks.iter().map(|webhook| webhook_view(webhook, now_ms)).collect();
-        Ok(ok(&views::as_of(Webhooks { webhooks }, freshness.as_ref())))
-    }
-
-    pub async fn get_webhook(&self, id: &str) -> Result<Response<Body>, Problem> {
-        let mut answer = self.webhooks(false).await?;
-        // A lagging node may not know a new webhook.
-        if find(&answer, id).is_none() {
-            answer = self.webhooks(true).await?;
-        }
-        let webhook = find(&answer, id);
-        let webhook =
-            webhook.ok_or_else(|| Problem::not_found(format!("webhook {id:?} not found")))?;
-        let freshness = answer.freshness.as_ref();
-        let now_ms = freshness.map_or(0, |freshness| freshness.now_ms);
-        Ok(ok(&views::as_of(webhook_view(webhook, now_ms), freshness)))
-    }
-
-    /// Registers or updates a webhook. An update keeps the signing secret unless the request asks
-    /// for a new one.
-    pub async fn put_webhook(
-        &self,
-        id: &str,
-        idempotency: &Idempotency,
-        new: NewWebhook,
-    ) -> Result<Response<Body>, Problem> {
-        // Answer a retry first, since the read below may no longer succeed.
-        if let Some(first) = self.first_outcome(idempotency).await? {
-            return Ok(registration_response(id, &first, None));
-        }
-        let existing = self.webhooks(true).await?;
-        let old = find(&existing, id);
-        let NewWebhook { url, events, queues, addresses, new_secret: renews, reason } = new;
-        let secret = (old.is_none() || renews).then(|| new_secret().reveal().to_owned());
-        let config =
-            Some(stored::WebhookConfig { id: id.to_owned(), url, events, queues, addresses });
-        // Guard against concurrent registrations, one of which would get an unused secret.
-        let expected = Some(old.map_or(0, |old| old.revision));
-        let put = PutWebhook { config, secret: secret.clone(), expected };
-        let change =
-            self.commit(idempotency, reason, wrap_config_command(Command::PutWebhook(put))).await?;
-        Ok(registration_response(id, &change, secret.as_deref()))
-    }
-
-    /// Deletes the webhook `id`, with `reason` for the audit log. Responds with 404 if there is no
-    /// such webhook.
-    pub async fn delete_webhook(
-        &self,
-        id: &str,
-        idempotency: &Idempotency,
-        reason: Option<&str>,
-    ) -> Result<Response<Body>, Problem> {
-        let delete =
-            Command::DeleteWebhook(DeleteWebhook { webhook: id.to_owned(), expected: None });
-        let change =
-            self.commit(idempotency, reason.map(str::to_owned), wrap_config_command(delete)).await;
-        change.map_err(Problem::for_removal_error)?;
-        Ok(no_content())
-    }
-
     async fn webhooks(&self, linearizable: bool) -> Result<api::ListWebhooksResponse, ClientError> {
         self.query(api::ListWebhooksRequest { linearizable }).await
     }
@@ -226,19 +272,22 @@ mod tests {
     use serde_json::{Value, json};
 
     use super::*;
+    use crate::protocol::parse::parse_json;
 
     #[test]
     fn event_names_accept_optional_product_prefix() {
         let parse = |events: &str| {
             let body = format!(r#"{{"url":"https://crm.example/hook","events":{events}}}"#);
-            NewWebhook::parse(body.as_bytes()).map(|new| new.events)
+            parse_json(body.as_bytes()).and_then(NewWebhook::validated).map(|new| new.events)
         };
         let names = parse(r#"["quorumcall.contact.closed","agent"]"#);
         assert_eq!(names, Ok(vec!["contact.closed".to_owned(), "agent".to_owned()]));
         for invalid in [r#"["contacts"]"#, r#"[""]"#, r#""agent""#] {
             assert_eq!(parse(invalid).unwrap_err().code(), "bad-request", "{invalid}");
         }
-        assert!(NewWebhook::parse(br#"{"url":"https://crm.example","event":"agent"}"#).is_err());
+        assert!(
+            parse_json::<NewWebhook>(br#"{"url":"https://crm.example","event":"agent"}"#).is_err()
+        );
     }
 
     #[test]

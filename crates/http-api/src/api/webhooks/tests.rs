@@ -15,14 +15,14 @@ use hyper_util::rt::TokioIo;
 use serde_json::{Value, json};
 use tokio::net::{TcpListener, TcpSocket};
 use tokio::sync::oneshot;
+use upstream::outbound::Secret;
 
 use super::event_reader::EntryEvents;
 use super::lanes::PendingEvent;
 use super::*;
-use crate::http::tests::identity;
-use crate::http::views::now_ms;
-use crate::http::workspace::tests::node::MockNode;
-use crate::outbound::Secret;
+use crate::mock_node::MockNode;
+use crate::mock_node::identity;
+use crate::views::now_ms;
 
 const SECRET: &str = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw";
 const BACKOFF: Backoff =

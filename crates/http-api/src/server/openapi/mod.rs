@@ -2,14 +2,16 @@
 
 use std::sync::LazyLock;
 
+use hyper::{Response, StatusCode};
 use schemars::SchemaGenerator;
 use schemars::generate::SchemaSettings;
-use serde_json::{Value, json};
+use serde_json::{Map, Value, json};
 
-use super::ROUTES;
-use super::events::CloudEvent;
-use super::problem::ProblemDetails;
-use super::routes::{ApiOperation, Handler, Route};
+use crate::api;
+use crate::api::events::CloudEvent;
+use crate::protocol::problem::ProblemDetails;
+use crate::protocol::responses::{Body, build_response, whole};
+use crate::routing::{Access, Header, Route};
 
 /// The OpenAPI document as JSON. Line breaks that its descriptions inherit from doc comments are
 /// replaced by spaces.
@@ -29,6 +31,23 @@ const ERROR_STATUSES: &str = "400 malformed request · 401 missing or invalid AP
      node failed, safe to retry · 503 cluster unavailable, nothing was changed, see \
      `Retry-After` · 504 outcome unknown, retry the request.";
 
+/// Returns the route of the OpenAPI document, followed by those of the API's resources.
+pub(crate) fn routes() -> Vec<Route> {
+    let document = Route::get("/v1/openapi.json", Access::Public, get_document)
+        .with_docs("describe", "Get this OpenAPI document", "")
+        .with_response::<Map<String, Value>>(&[(200, "OpenAPI 3.1.")]);
+    [document].into_iter().chain(api::routes()).collect()
+}
+
+async fn get_document() -> Response<Body> {
+    build_response(StatusCode::OK, "application/json", whole(openapi()))
+}
+
+/// Returns the routes of the public API, which the OpenAPI document describes.
+pub fn api_routes() -> Vec<Route> {
+    routes().into_iter().filter(|route| route.policy.access.is_api()).collect()
+}
+
 /// Returns the OpenAPI document as JSON.
 pub fn openapi() -> &'static str {
     &DOCUMENT
@@ -42,8 +61,8 @@ fn document() -> Value {
     let mut taken = settings().into_generator();
     let mut answered = settings().for_serialize().into_generator();
     let mut paths = json!({});
-    for route in ROUTES {
-        let operation = operation(route, &mut taken, &mut answered);
+    for route in api_routes() {
+        let operation = operation(&route, &mut taken, &mut answered);
         paths[route.path][route.method.to_ascii_lowercase()] = operation;
     }
     let problem = answered.subschema_for::<ProblemDetails>();
@@ -107,25 +126,21 @@ fn operation(route: &Route, taken: &mut SchemaGenerator, answered: &mut SchemaGe
     if !route.docs.description.is_empty() {
         operation["description"] = json!(route.docs.description);
     }
-    if route.node_method.is_none() {
+    if route.policy.access == Access::Public {
         operation["security"] = json!([]);
     }
     let parameters = parameters(route);
     if !parameters.is_empty() {
         operation["parameters"] = json!(parameters);
     }
-    if let Some(body) = route.request_schema {
+    if let Some(body) = route.docs.request_schema {
         let content = json!({ "application/json": { "schema": body(taken) } });
         operation["requestBody"] = json!({ "required": true, "content": content });
     }
-    let kind = match route.handler {
-        Handler::ErrorHelp => "text/markdown",
-        Handler::Api(ApiOperation::Watch) => "text/event-stream",
-        _ => "application/json",
-    };
-    for (status, about) in route.statuses {
+    let kind = route.docs.media_type.unwrap_or("application/json");
+    for (status, about) in route.docs.statuses {
         let mut answer = json!({ "description": about });
-        if let Some(schema) = route.response_schema {
+        if let Some(schema) = route.docs.response_schema {
             answer["content"] = json!({ kind: { "schema": schema(answered) } });
         }
         operation["responses"][status.to_string()] = answer;
@@ -148,30 +163,11 @@ fn parameters(route: &Route) -> Vec<Value> {
         };
         json!({ "name": name, "in": "path", "required": true, "description": about, "schema": text() })
     });
-    let in_query = route.parameters.iter().map(|parameter| {
+    let in_query = route.policy.parameters.iter().map(|parameter| {
         let (name, about, schema) = (parameter.name, parameter.description, (parameter.schema)());
         json!({ "name": name, "in": "query", "description": about, "schema": schema })
     });
-    let in_head = match route.handler {
-        Handler::Api(ApiOperation::AddContact) => Some((
-            "Idempotency-Key",
-            "A unique string chosen by the client. A retry with the same key does not enqueue \
-             the contact again.",
-        )),
-        Handler::Api(
-            ApiOperation::Supervisor(_) | ApiOperation::PutWebhook | ApiOperation::DeleteWebhook,
-        ) => Some((
-            "Idempotency-Key",
-            "A unique string chosen by the client. For ten minutes, retrying the same request \
-             with the same key has no further effect.",
-        )),
-        Handler::Api(ApiOperation::Watch) => {
-            Some(("Last-Event-ID", "ID of the last event received."))
-        }
-        _ => None,
-    };
-    let in_head = in_head.map(|(name, about)| {
-        let required = route.handler == Handler::Api(ApiOperation::AddContact);
+    let in_head = route.docs.header.map(|Header { name, description: about, required }| {
         json!({ "name": name, "in": "header", "required": required, "description": about, "schema": text() })
     });
     in_path.chain(in_query).chain(in_head).collect()
@@ -179,13 +175,11 @@ fn parameters(route: &Route) -> Vec<Value> {
 
 #[cfg(test)]
 mod tests {
-    use serde_json::Map;
-
     use super::*;
 
     /// The OpenAPI document as of commit 5d74c742, without its descriptions: the baseline for
     /// backward compatibility checks.
-    const RELEASED: &str = include_str!("openapi/released.json");
+    const RELEASED: &str = include_str!("released.json");
 
     /// Returns the elements of a JSON array. Any other value is returned as a one-element list.
     fn as_list(value: Option<&Value>) -> Vec<&Value> {

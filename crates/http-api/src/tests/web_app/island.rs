@@ -4,9 +4,9 @@ use client::islands::Side;
 use serde_json::{Value, json};
 use tokio::sync::watch;
 
-use super::node::{MockNode, key};
 use super::{Gateway, TEST_TIMEOUT};
-use crate::http::nodes::Nodes;
+use crate::cluster::nodes::Nodes;
+use crate::mock_node::{MockNode, key};
 
 #[tokio::test]
 async fn users_follow_island_while_api_clients_stay_on_cluster() {

@@ -1,14 +1,19 @@
 //! Tests of the web app's backend against a mock node.
 
 mod island;
-pub mod node;
 mod roles;
+mod routing;
 mod sign_in;
 
+use std::future::ready;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 use std::time::Duration;
 
+use hyper::Response;
+use hyper::server::conn::http1;
+use hyper::service::service_fn;
+use hyper_util::rt::TokioIo;
 use prost::Message;
 use proto::api::v1::desktop_event::{Ended, Event, Standing, Why};
 use proto::api::v1::get_rules_response::Card;
@@ -20,12 +25,11 @@ use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::{Instant, timeout};
 
-use self::node::{MockNode, key, secret};
-use super::WebAppConfig;
-use crate::http::nodes::Nodes;
-use crate::http::{HttpServer, Server};
-use crate::numbers::NumberPlan;
-use crate::outbound::tests::{MockBehaviour, MockServer};
+use crate::browser::origin::WebAppConfig;
+use crate::cluster::nodes::Nodes;
+use crate::mock_node::{MockNode, key, kyiv_numbers, secret};
+use crate::routing::{AppState, Route};
+use crate::server::HttpServer;
 
 /// The web app origin configured for the gateway under test.
 const OWN_ORIGIN: &str = "http://127.0.0.1:8080";
@@ -33,6 +37,28 @@ const OWN_ORIGIN: &str = "http://127.0.0.1:8080";
 const OTHER_ORIGIN: &str = "http://127.0.0.1:8081";
 /// The timeout for steps in these tests, long enough that only a failing test reaches it.
 const TEST_TIMEOUT: Duration = Duration::from_secs(60);
+
+/// Returns the routes of the API and of the web app.
+fn all_routes() -> Vec<Route> {
+    crate::server::openapi::routes().into_iter().chain(crate::web_app::routes()).collect()
+}
+
+/// Starts a CRM that answers every lookup with `answer`, and returns its URL.
+async fn start_crm(answer: String) -> String {
+    let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.expect("a port");
+    let url = format!("http://{}/look-up", listener.local_addr().expect("bound"));
+    tokio::spawn(async move {
+        while let Ok((stream, _)) = listener.accept().await {
+            let respond = service_fn(|_| ready(Response::builder().body(answer.clone())));
+            // The gateway may close the connection at any time.
+            let _ = http1::Builder::new()
+                .keep_alive(false)
+                .serve_connection(TokioIo::new(stream), respond)
+                .await;
+        }
+    });
+    url
+}
 
 /// A gateway with the web app enabled, connected to a mock node.
 struct Gateway {
@@ -99,11 +125,10 @@ impl Gateway {
     async fn with_node(node: MockNode, nodes: Nodes) -> Self {
         let nodes = Arc::new(nodes);
         let pages = WebAppConfig::of(OWN_ORIGIN, &[OTHER_ORIGIN]).expect("good");
-        let numbers = NumberPlan::kyiv();
-        let server =
-            Server::new(nodes, None, Some(pages), |_| Some("It means this."), None, numbers);
+        let numbers = kyiv_numbers();
+        let state = AppState::new(nodes, Some(pages), |_| Some("It means this."), None, numbers);
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.expect("a port");
-        let http = HttpServer { listener, server: Arc::new(server) };
+        let http = HttpServer::new(listener, state, None);
         let address = http.address().expect("bound");
         tokio::spawn(http.run(std::future::pending()));
         Self { address, node }
@@ -344,9 +369,9 @@ async fn contact_keeps_crm_data_that_cluster_accepts() {
     let new = json!({ "queue": "support", "channel": "email" }).to_string();
     for (agent, expected) in [("anna", vec![7]), ("nobody", vec![7, 7])] {
         let answer = json!({ "priority": 7, "preferred_agent": agent }).to_string();
-        let crm = MockServer::start(MockBehaviour::Respond(200, answer)).await;
+        let url = start_crm(answer).await;
         let addresses = vec!["127.0.0.1".to_owned()];
-        let look_up = Some(stored::LookUp { url: crm.url(), within_ms: 5_000, addresses });
+        let look_up = Some(stored::LookUp { url, within_ms: 5_000, addresses });
         let rules = Some(stored::CardRules { page: None, look_up });
         let gateway =
             Gateway::with_screen_pops(vec![Card { queue: "support".to_owned(), rules }]).await;

@@ -4,11 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Value, json};
 
-use super::Gateway;
-use super::node::{PASSWORD, key};
-use crate::http::pages::FILES;
-use crate::http::routes::WEB_APP_ROUTES;
-use crate::http::{ROUTES, openapi};
+use super::{Gateway, all_routes};
+use crate::browser::static_files::FILES;
+use crate::mock_node::{PASSWORD, key};
+use crate::server::{api_routes, openapi};
 
 /// The expected access control for every page and API route. Each line lists the roles that are
 /// allowed; any one is enough. `everybody` means that no sign-in is needed. A line without roles
@@ -97,7 +96,7 @@ async fn every_route_allows_exactly_its_intended_roles() {
             Some(((fields.next()?, fields.next()?), fields.collect()))
         })
         .collect();
-    let routes = ROUTES.iter().chain(WEB_APP_ROUTES).map(|route| (route.method, route.path));
+    let routes = all_routes().into_iter().map(|route| (route.method, route.path));
     let files = FILES.iter().map(|&(path, _)| match path {
         path if path.starts_with("/pages/") => (path, "/pages/{name}"),
         path if path.starts_with("/texts/") => (path, "/texts/{name}"),
@@ -149,7 +148,8 @@ async fn lists_match_openapi_fields() {
     let gateway = Gateway::start().await;
     let document: Value = serde_json::from_str(openapi()).expect("JSON");
     let mut lists = 0;
-    for path in ROUTES.iter().map(|route| route.path).filter(|path| !path.contains('{')) {
+    for path in api_routes().into_iter().map(|route| route.path).filter(|path| !path.contains('{'))
+    {
         let answer = &document["paths"][path]["get"]["responses"]["200"]["content"];
         let schema = &answer["application/json"]["schema"];
         let named = schema["$ref"].as_str().and_then(|name| document.pointer(&name[1..]));

@@ -2,10 +2,8 @@
 
 use proto::stored::v1::config_command::PutPrincipal;
 
-use super::node::PASSWORD;
 use super::*;
-use crate::http::ROUTES;
-use crate::http::routes::WEB_APP_ROUTES;
+use crate::mock_node::PASSWORD;
 
 #[tokio::test]
 async fn password_sign_in_creates_session() {
@@ -163,7 +161,7 @@ async fn wallboard_key_opens_only_wallboard() {
     let seen = gateway.send("GET /wall/seat/me", &headers, "").await;
     let again = seen.header("set-cookie").expect("the cookie is extended");
     assert!(again.starts_with(cookie) && again.contains("; Max-Age=34560000"), "{again}");
-    for route in ROUTES.iter().chain(WEB_APP_ROUTES).filter(|route| route.node_method.is_some()) {
+    for route in all_routes().into_iter().filter(|route| route.node_method.is_some()) {
         let path = route.path.replace(['{', '}'], "");
         if path.starts_with("/seat/") && !matches!(&*path, "/seat/me" | "/seat/events") {
             continue;

@@ -4,11 +4,11 @@ use std::time::Duration;
 
 use proto::stored::v1 as stored;
 
-use super::customer::Customer;
-use super::leg::{AcceptStage, LegStage, PhoneLocation};
-use super::{Call, CallTimer, NO_RING_TIMEOUT, RequestPurpose};
 use crate::ari::Request;
 use crate::ari::cause::{ANSWERED_ELSEWHERE, NORMAL};
+use crate::call::customer::Customer;
+use crate::call::leg::{AcceptStage, LegStage, PhoneLocation};
+use crate::call::{Call, CallTimer, NO_RING_TIMEOUT, RequestPurpose};
 
 /// Maximum time for which an agent's phone rings for an offer. Equals the longest possible offer,
 /// 10 minutes.

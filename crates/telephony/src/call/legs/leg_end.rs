@@ -6,19 +6,13 @@ use proto::stored::v1 as stored;
 use proto::stored::v1::transfer_target::Target;
 use proto::stored::v1::work_command as work;
 
-use super::causes::CHANNEL_LOST_CAUSES;
-use super::customer::Customer;
-use super::leg::{AcceptStage, Leg, LegStage, PhoneTransfer};
-use super::{Call, CallAction, CallTimer};
 use crate::ari::Request;
 use crate::ari::cause::{BUSY, NORMAL};
+use crate::call::causes::CHANNEL_LOST_CAUSES;
+use crate::call::customer::Customer;
+use crate::call::leg::{AcceptStage, Leg, LegStage, PhoneTransfer, TRANSFER_TIMEOUT};
+use crate::call::{Call, CallAction, CallTimer};
 
-/// Timeout for the cluster to complete a transfer requested from an agent's phone. Long enough for
-/// a leader election.
-///
-/// A further limit applies if the customer's call is on another site's PBX. That site's dial plan
-/// ends the channel 7 s after the phone hangs up.
-pub const TRANSFER_TIMEOUT: Duration = Duration::from_secs(5);
 /// The grace period after a phone's transfer is rejected. If the agent's phone hangs up within this
 /// period, the customer is requeued. The phone is assumed to have hung up without waiting for the
 /// transfer's result.
@@ -68,7 +62,7 @@ impl Call {
     }
 
     /// Transfers the customer on the agent's behalf.
-    pub(super) fn transfer_to(&mut self, to: Target, token: u64) {
+    pub(in crate::call) fn transfer_to(&mut self, to: Target, token: u64) {
         let to = Some(stored::TransferTarget { target: Some(to) });
         let contact = self.contact.clone();
         self.actions.push(CallAction::SubmitWork(work::Command::Transfer(work::Transfer {
@@ -80,7 +74,7 @@ impl Call {
 
     /// Requeues the customer when a transfer times out. The transferring agent's phone has hung up,
     /// but the cluster has not completed the transfer.
-    pub(super) fn on_transfer_timeout(&mut self, token: u64) {
+    pub(in crate::call) fn on_transfer_timeout(&mut self, token: u64) {
         if self.leg.as_ref().is_some_and(|leg| leg.token == token && leg.has_ended()) {
             self.notify_transfer_outcome(false);
         }
@@ -88,7 +82,7 @@ impl Call {
 
     /// Cancels a rejected transfer, so that the conversation continues with the same agent. Called
     /// if the agent's phone is still connected shortly after the rejection.
-    pub(super) fn keep_with_agent(&mut self, token: u64) {
+    pub(in crate::call) fn keep_with_agent(&mut self, token: u64) {
         let was_refused =
             |leg: &&mut Leg| leg.token == token && leg.transfer == PhoneTransfer::Rejected;
         if let Some(leg) = self.leg.as_mut().filter(was_refused) {
@@ -100,7 +94,7 @@ impl Call {
 
     /// Handles the end of the offer `token`: the agent's phone stops ringing with the Q.850
     /// `cause`, and the customer returns to the queue.
-    pub(super) fn on_offer_ended(&mut self, token: u64, cause: u32) {
+    pub(in crate::call) fn on_offer_ended(&mut self, token: u64, cause: u32) {
         if self.leg.as_ref().is_some_and(|leg| leg.token == token) {
             let rings = matches!(self.customer, Customer::Ringing { .. });
             self.drop_leg(cause);
@@ -113,7 +107,7 @@ impl Call {
         }
     }
 
-    pub(super) fn on_leg_gone(&mut self, channel: &str, cause: u32) {
+    pub(in crate::call) fn on_leg_gone(&mut self, channel: &str, cause: u32) {
         if self.standby_leg.take_if(|spare| spare.channel == channel).is_some() {
             return;
         }
@@ -159,7 +153,7 @@ impl Call {
 
     /// Reports an unanswered offer to the cluster. If the agent's phone was busy or rejected the
     /// call, the offer counts as declined. Any other `cause` counts as a failure.
-    pub(super) fn refuse(&mut self, contact: &str, leg: Leg, cause: u32) {
+    pub(in crate::call) fn refuse(&mut self, contact: &str, leg: Leg, cause: u32) {
         let token = leg.token;
         // Busy or rejected on the phone counts as declining the contact.
         if leg.acceptance == AcceptStage::NotAccepted && matches!(cause, BUSY | 21) {
@@ -174,7 +168,7 @@ impl Call {
     }
 
     /// Hangs up the agent's leg, whether ringing or connected, with the Q.850 `cause`.
-    pub(super) fn drop_leg(&mut self, cause: u32) {
+    pub(in crate::call) fn drop_leg(&mut self, cause: u32) {
         if let Some(leg) = self.leg.take() {
             // Cancel the callback, or the customer would answer to silence.
             if let Customer::Ringing { channel } = &self.customer {
@@ -187,7 +181,7 @@ impl Call {
         }
     }
 
-    pub(super) fn hang_up_leg(&mut self, leg: Leg, cause: u32) {
+    pub(in crate::call) fn hang_up_leg(&mut self, leg: Leg, cause: u32) {
         let channel = &leg.channel;
         let end = match leg.stage {
             // The phone hangs up by itself.

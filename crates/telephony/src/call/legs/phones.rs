@@ -1,9 +1,10 @@
 //! Queries about which phones a call occupies, used before ringing them for other calls.
 
-use super::customer::{Customer, CustomerOrigin};
-use super::leg::{Leg, LegStage, PhoneLocation};
-use super::{Call, ContactState, PendingConfirmation};
-use crate::numbers::is_callback_number;
+use upstream::numbers::is_callback_number;
+
+use crate::call::customer::{Customer, CustomerOrigin};
+use crate::call::leg::{Leg, LegStage, PhoneLocation};
+use crate::call::{Call, ContactState, PendingConfirmation};
 
 impl Call {
     /// Returns the legs of an orphaned conversation, each as a channel id, phone name and agent id.

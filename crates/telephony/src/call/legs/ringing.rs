@@ -4,15 +4,15 @@ use proto::stored::v1 as stored;
 use proto::stored::v1::contact_command::{BridgeFailed, Bridged, Command};
 use proto::stored::v1::work_command as work;
 
-use super::hold::Hold;
-use super::leg::{AcceptStage, Leg, LegStage, PhoneLocation};
-use super::{Call, CallAction, CallKind, RequestPurpose};
 use crate::ari::Request;
 use crate::ari::cause::{ANSWERED_ELSEWHERE, NORMAL};
+use crate::call::hold::Hold;
+use crate::call::leg::{AcceptStage, Leg, LegStage, PhoneLocation};
+use crate::call::{Call, CallAction, CallKind, RequestPurpose};
 
 impl Call {
     /// Rings an agent's phone for an offer.
-    pub(super) fn ring(
+    pub(in crate::call) fn ring(
         &mut self,
         token: u64,
         agent: &str,
@@ -58,7 +58,7 @@ impl Call {
 
     /// Creates the leg that rings `agent` on `phone` for the offer `token`. If there is no route to
     /// the phone, reports the failure to the cluster and returns `None`.
-    pub(super) fn create_leg(
+    pub(in crate::call) fn create_leg(
         &mut self,
         contact: &str,
         token: u64,
@@ -135,7 +135,7 @@ impl Call {
     }
 
     /// Handles the cluster's confirmation that `agent` has accepted the offer `token`.
-    pub(super) fn on_accepted(&mut self, token: u64, agent: &str) {
+    pub(in crate::call) fn on_accepted(&mut self, token: u64, agent: &str) {
         if let Some(phone) = self.default_phone(token, agent) {
             self.ring(token, agent, &phone, false);
         }
@@ -151,7 +151,7 @@ impl Call {
 
     /// Handles an agent or consulted colleague answering the phone on `channel`. Answering accepts
     /// the offer, unless it was already accepted on the desktop.
-    pub(super) fn on_phone_answered(&mut self, channel: &str) {
+    pub(in crate::call) fn on_phone_answered(&mut self, channel: &str) {
         let Some((contact, leg)) = self.offers().find(|(_, leg)| leg.channel == channel) else {
             return;
         };
@@ -168,7 +168,7 @@ impl Call {
 
     /// Reports to the cluster whether Asterisk bridged the parties of the offer `token`. `is_done`
     /// is `true` on success.
-    pub(super) fn on_bridged(&mut self, token: u64, is_done: bool) {
+    pub(in crate::call) fn on_bridged(&mut self, token: u64, is_done: bool) {
         let is_own = self.leg.as_ref().is_some_and(|leg| leg.token == token);
         let contact = match self.consult_for_offer(token) {
             _ if is_own => self.contact.clone(),
@@ -194,12 +194,12 @@ impl Call {
 
     // -- Phones that do not ring ------------------------------------------------------------------------
 
-    pub(super) fn on_no_channel(&mut self, token: u64) {
+    pub(in crate::call) fn on_no_channel(&mut self, token: u64) {
         self.fail_offer(token, Leg::unreachable_failure);
     }
 
     /// Fails an offer whose phone has not started ringing in time.
-    pub(super) fn on_ring_timeout(&mut self, token: u64) {
+    pub(in crate::call) fn on_ring_timeout(&mut self, token: u64) {
         let is_silent = |leg: &&Leg| leg.token == token && leg.stage < LegStage::Ringing;
         let stage = self.legs().find(is_silent).map(|leg| leg.stage);
         match stage {

@@ -19,11 +19,11 @@ use acd::reply::{Reply, Verdict};
 use acd::time::LogTime;
 use client::{ClientError, Committed};
 use proto::stored::v1::contact_event::{self as event, OfferEnded, Offered, Ring, Transferred};
+use upstream::numbers::NumberPlan;
 
 use super::*;
 use crate::ari::{AriLogin, Caller, Channel};
 use crate::config::{PhoneRoutes, RecordingsConfig, WaitingConfig};
-use crate::numbers::NumberPlan;
 
 const CALLER: &str = "pbx1-1.0";
 

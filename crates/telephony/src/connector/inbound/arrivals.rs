@@ -1,13 +1,13 @@
 //! Handles channels entering the application: callers, phones dialling feature codes, and channels
 //! that the connector created.
 
-use super::Connector;
 use crate::ari::cause::NORMAL;
 use crate::ari::{Channel, Request};
 use crate::call::{Arrival, Call};
+use crate::connector::Connector;
 
 impl Connector {
-    pub(super) fn on_channel_started(&mut self, args: &[String], channel: &Channel) {
+    pub(in crate::connector) fn on_channel_started(&mut self, args: &[String], channel: &Channel) {
         self.untrack_phone_channel(&channel.id);
         match args.first().map(String::as_str) {
             Some("call") => self.on_caller_arrived(args, channel),
@@ -30,7 +30,7 @@ impl Connector {
         }
     }
 
-    pub(super) fn on_caller_arrived(&mut self, args: &[String], channel: &Channel) {
+    pub(in crate::connector) fn on_caller_arrived(&mut self, args: &[String], channel: &Channel) {
         let owner = self.call_for_channel(&channel.id);
         if owner.is_some_and(|call| call.has_customer_channel(&channel.id)) {
             return; // Already found by reconciliation.
@@ -52,7 +52,7 @@ impl Connector {
     }
 
     /// Enqueues a waiting caller again after their contact was closed.
-    pub(super) fn re_enqueue(
+    pub(in crate::connector) fn re_enqueue(
         &mut self,
         previous_contact: &str,
         channel_id: String,

@@ -5,13 +5,14 @@ use proto::stored::v1 as stored;
 use proto::stored::v1::contact_command::{Command, HangUp};
 use proto::stored::v1::contact_event::{Event as Happened, Overheard};
 
-use super::Connector;
 use crate::ari::Request;
-use crate::call::{Call, ListenRequester};
+use crate::call::Call;
+use crate::connector::Connector;
 use crate::phone_agents::PhoneAgentEvent;
+use crate::requester::ListenRequester;
 
 impl Connector {
-    pub(super) fn on_cluster_event(&mut self, news: IngressUpdate) {
+    pub(in crate::connector) fn on_cluster_event(&mut self, news: IngressUpdate) {
         match news {
             IngressUpdate::Attached { endpoint, streams } => {
                 tracing::info!(endpoint, streams, "connected to the cluster");
@@ -95,7 +96,7 @@ impl Connector {
             && self.calls.contains_key(&new.contact)
     }
 
-    pub(super) fn happened(&mut self, contact: &str, what: Happened) {
+    pub(in crate::connector) fn happened(&mut self, contact: &str, what: Happened) {
         match &what {
             Happened::Closed(record) => tracing::debug!(contact, closed = ?record.outcome()),
             what => tracing::debug!(contact, happened = ?what),
@@ -136,7 +137,7 @@ impl Connector {
         self.with_call(contact, |call| call.happened(contact, what));
     }
 
-    pub(super) fn on_phone_agent_event(&mut self, news: PhoneAgentEvent) {
+    pub(in crate::connector) fn on_phone_agent_event(&mut self, news: PhoneAgentEvent) {
         match news {
             PhoneAgentEvent::Outcome { line, succeeded } => {
                 self.answer_feature_code(line, succeeded)
@@ -162,7 +163,7 @@ impl Connector {
 
     /// Reports a hang-up for each of `contacts` that no longer has a call on this connector.
     /// `contacts` are the ids that the cluster considers live.
-    pub(super) fn hang_up_lost(&mut self, contacts: Vec<String>) {
+    pub(in crate::connector) fn hang_up_lost(&mut self, contacts: Vec<String>) {
         for contact in contacts {
             let is_here = self.calls.get(&contact).is_some_and(|call| !call.is_awaiting_callback());
             if !is_here && !self.consultations.contains_key(&contact) {

@@ -3,22 +3,14 @@
 
 use proto::stored::v1::agent_command::{Call as Calls, Command};
 
-use super::Connector;
-use super::background_requests::BackgroundResult;
 use crate::ari::cause::BUSY;
 use crate::ari::{Channel, Request};
 use crate::call::Call;
-
-/// An outbound call dialled on an agent's phone.
-pub(super) struct DialledCall {
-    line: Channel,
-    agent: Option<String>,
-    queue: String,
-    number: String,
-}
+use crate::connector::Connector;
+use crate::connector::background_requests::{BackgroundResult, DialledCall};
 
 impl Connector {
-    pub(super) fn on_agent_dialled(&mut self, args: &[String], line: &Channel) {
+    pub(in crate::connector) fn on_agent_dialled(&mut self, args: &[String], line: &Channel) {
         if !self.unowned.feature_codes.insert(line.id.clone()) {
             return; // Already found by reconciliation.
         }
@@ -47,7 +39,7 @@ impl Connector {
 
     /// Continues an outbound call once its agent is known. The cluster must approve the call before
     /// the customer is dialled.
-    pub(super) fn continue_outbound_call(&mut self, dialled: DialledCall) {
+    pub(in crate::connector) fn continue_outbound_call(&mut self, dialled: DialledCall) {
         let DialledCall { line, agent, queue, number } = dialled;
         // The phone may have hung up.
         if !self.unowned.feature_codes.remove(&line.id) {

@@ -8,11 +8,11 @@ use proto::stored::v1::agent_command::{Command, NotReady};
 use proto::stored::v1::contact_command::{Command as ContactCommand, RecordCsat};
 use tokio::time::{Instant, timeout};
 
-use super::background_requests::BackgroundResult;
-use super::{Connector, Scheduled};
 use crate::ari::cause::BUSY;
 use crate::ari::{Channel, Request};
-use crate::directory::{Directory, LoginKind};
+use crate::cluster::directory::{Directory, LoginKind};
+use crate::connector::background_requests::BackgroundResult;
+use crate::connector::{Connector, Scheduled};
 use crate::phone_agents::{Disposition, KeypadRequest, REQUEST_TIMEOUT};
 
 /// How long a channel stays up to play the tone that confirms a feature code.
@@ -60,7 +60,7 @@ impl FeatureCode {
 
 impl Connector {
     /// Handles a feature code from an agent's phone: `Stasis(quorumcall,duty,VERB,PHONE[,KEY])`.
-    pub(super) fn on_feature_code(&mut self, args: &[String], channel: &Channel) {
+    pub(in crate::connector) fn on_feature_code(&mut self, args: &[String], channel: &Channel) {
         if !self.unowned.feature_codes.insert(channel.id.clone()) {
             return; // Already found by reconciliation.
         }
@@ -137,7 +137,7 @@ impl Connector {
     }
 
     /// Executes a feature code once the agent is known.
-    pub(super) fn execute_feature_code(
+    pub(in crate::connector) fn execute_feature_code(
         &mut self,
         agent: &str,
         phone: String,
@@ -154,7 +154,11 @@ impl Connector {
 
     /// Responds to the feature code dialled on `channel_id`: plays a confirmation tone if it
     /// `succeeded`, and otherwise hangs up as busy.
-    pub(super) fn answer_feature_code(&mut self, channel_id: String, succeeded: bool) {
+    pub(in crate::connector) fn answer_feature_code(
+        &mut self,
+        channel_id: String,
+        succeeded: bool,
+    ) {
         if !self.unowned.feature_codes.contains(&channel_id) {
             return; // The phone has hung up.
         }
@@ -172,7 +176,7 @@ impl Connector {
 
     /// Handles a customer's rating from 1 (worst) to 5 (best):
     /// `Stasis(quorumcall,csat,CONTACT,KEY)`.
-    pub(super) fn on_csat_rating(&mut self, args: &[String], channel: &Channel) {
+    pub(in crate::connector) fn on_csat_rating(&mut self, args: &[String], channel: &Channel) {
         let key = args.get(2).and_then(|key| key.parse::<u32>().ok());
         if let (Some(contact), Some(key @ 1..=5)) = (args.get(1), key) {
             let (contact, score) = (contact.clone(), (key - 1) * 25);

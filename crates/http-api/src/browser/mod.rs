@@ -1,0 +1,6 @@
+//! What browsers need from the gateway: origin checks, cookies and the web app's static files.
+
+pub(crate) mod cookie;
+pub(crate) mod device_cookie;
+pub(crate) mod origin;
+pub(crate) mod static_files;

@@ -1,0 +1,41 @@
+//! The public REST API for integrations such as a CRM, and the backend of the web app.
+//!
+//! ```text
+//!  client ─── `Bearer qc_…` ──▶ [server] ─▶ [routing] ─▶ [api]     ─▶ [cluster] ─▶ any node, over
+//!  browser ── session cookie ─▶                       ─▶ [web_app]       gRPC with the same key
+//! ```
+//!
+//! Callers never act with the gateway's own privileges. Each call to a node carries their API key
+//! or session, and the node authorises its owner. Only webhook delivery reads events as the gateway
+//! itself.
+//!
+//! | module | purpose |
+//! |---|---|
+//! | `server` | the listener, TLS, the axum router and the OpenAPI document |
+//! | `api`, `web_app` | the routes and their handlers, by subject |
+//! | `routing` | route declarations, authentication middleware and extractors |
+//! | `cluster` | connections to the nodes, and requests on a caller's behalf |
+//! | `browser` | origins, cookies and static files |
+//! | `views` | the JSON representations of the contact centre |
+//! | `protocol` | problem details, responses, parsing and limits |
+//!
+//! To add a resource, create a module in `api` with its handlers and a `routes` function that
+//! declares each [`Route`], and list that function in `api::routes`. The router, authentication and
+//! the OpenAPI document follow from the declarations.
+
+mod api;
+mod browser;
+mod cluster;
+#[cfg(test)]
+mod mock_node;
+mod protocol;
+mod routing;
+mod server;
+#[cfg(test)]
+mod tests;
+mod views;
+mod web_app;
+
+pub use browser::origin::{RawPagesConfig, WebAppConfig};
+pub use routing::{HelpPageFn, Route};
+pub use server::{HttpConfig, HttpServer, HttpToml, StartError, TlsFiles, api_routes, openapi};

@@ -1,0 +1,8 @@
+//! HTTP building blocks: problem details, responses, request parsing and limits.
+
+pub(crate) mod limits;
+pub(crate) mod parse;
+pub(crate) mod permits;
+pub(crate) mod problem;
+pub(crate) mod query;
+pub(crate) mod responses;

@@ -1,0 +1,7 @@
+//! The life cycle of a call's legs: ringing, channel events and hang-ups, and the phones that the
+//! legs occupy.
+
+mod channels;
+mod leg_end;
+mod phones;
+mod ringing;

@@ -1,0 +1,5 @@
+//! The connector's access to the cluster: streams, retries and cached lookups.
+
+pub(crate) mod directory;
+pub(crate) mod retry;
+pub(crate) mod streams;

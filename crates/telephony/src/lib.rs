@@ -1,0 +1,37 @@
+//! The Asterisk connector: the ingress for voice calls.
+//!
+//! ```text
+//!  callers, agents' phones ⇄ Asterisk ⇄ [ari] websockets ⇄ [connector] ⇄ the cluster
+//!                                                     │
+//!                                                   [call] per-call state machine
+//! ```
+//!
+//! One connector runs beside each Asterisk. It makes no routing decisions: the cluster picks the
+//! agent, and the connector rings that agent's phone and bridges the call. It keeps nothing on
+//! disk: Asterisk's channels carry the contact and offer ids, and the connector reads them back
+//! after a restart. Calls therefore survive a connector restart, and the connector survives the
+//! loss of any other node or site.
+//!
+//! | module | purpose |
+//! |---|---|
+//! | `call`, `connector` | the sans-I/O state machine of a call; the driver that executes its actions |
+//! | `ari` | Asterisk requests and events |
+//! | `cluster` | streams to the cluster, retries and cached lookups |
+//! | `phone_agents`, `busy_phones` | phone-only agents; phones busy with non-ACD calls |
+//! | `recordings`, `requester` | recording files; pending requests for monitoring and playback |
+
+mod ari;
+mod busy_phones;
+mod call;
+mod cluster;
+mod config;
+mod connector;
+mod error;
+mod phone_agents;
+mod recordings;
+mod requester;
+
+pub use ari::AriLogin;
+pub use config::{ConnectorConfig, PhoneRoutes, RecordingsConfig, WaitingConfig};
+pub use connector::Connector;
+pub use error::ConnectorError;

@@ -1,0 +1,16 @@
+//! Clients of the systems upstream of a gateway: the cluster's nodes, and external HTTP servers
+//! such as CRMs. The Asterisk connector and the HTTP API share them.
+//!
+//! | module | purpose |
+//! |---|---|
+//! | [`discovery`], [`side`] | which nodes to call: the cluster's, or an island's during a partition |
+//! | [`outbound`] | signed HTTP requests to CRMs and webhook receivers |
+//! | [`crm`] | CRM lookups and screen pops |
+//! | [`contact`], [`numbers`] | the contact attributes and telephone numbers that these systems exchange |
+
+pub mod contact;
+pub mod crm;
+pub mod discovery;
+pub mod numbers;
+pub mod outbound;
+pub mod side;
