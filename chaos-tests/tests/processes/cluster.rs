@@ -209,7 +209,7 @@ impl Cluster {
     /// Waits until a node has started or exited, and returns whether it is running.
     pub fn wait_for_startup(&mut self, node: u64) -> bool {
         let deadline = Instant::now() + WAIT_TIMEOUT;
-        while !self.log(node).contains("\"the node runs\"") {
+        while !self.log(node).contains("\"node is running\"") {
             let child = self.at(node).as_mut().expect("the process was started");
             if child.try_wait().expect("the child process can be waited for").is_some() {
                 return false;
