@@ -7,8 +7,10 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use acd::ids::{QueueId, SiteId};
+use acd::rejection::Rejection;
 use acd::text::Label;
 use http_api::{HttpConfig, HttpToml, RawPagesConfig};
+use i18n::{Language, refusal};
 use serde::Deserialize;
 use telephony::{AriLogin, ConnectorConfig, PhoneRoutes, RecordingsConfig, WaitingConfig};
 use upstream::numbers::{NumberPlan, is_keypad_number};
@@ -207,7 +209,7 @@ impl ServicesConfig {
             toml::from_str(&text).map_err(|error| invalid(format_parse_error(&text, &error)))?;
         let dir = path.parent().unwrap_or(Path::new(""));
         let site = SiteId::new(&written.site);
-        let site = site.map_err(|error| invalid(format!("`site`: {error}")))?;
+        let site = site.map_err(|error| invalid(describe_rejection("site", &error)))?;
         written.numbers.validate_plan().map_err(invalid)?;
         let references = written.references().map_err(invalid)?;
         let pages = written.pages.take();
@@ -273,6 +275,12 @@ fn format_parse_error(text: &str, error: &toml::de::Error) -> String {
     format!("line {}: {what}", line + 1)
 }
 
+/// Describes the invalid value of `key` in English, in the wording of the message catalogue.
+fn describe_rejection(key: &str, why: &Rejection) -> String {
+    let describe = || refusal(why.code(), &why.to_string(), &BTreeMap::new()).into_owned();
+    format!("`{key}`: {}", Language::English.scope(describe))
+}
+
 fn first_line(text: &str) -> &str {
     text.lines().next().unwrap_or_default()
 }
@@ -284,19 +292,22 @@ impl GatewayToml {
         let numbers = self.numbers.sites.keys().map(|site| ("numbers", site));
         let sites = numbers.chain(self.phones.sites.keys().map(|site| ("phones", site)));
         for (table, site) in sites.clone() {
-            SiteId::new(site).map_err(|error| format!("`{table}.sites`: {error}"))?;
+            SiteId::new(site)
+                .map_err(|error| describe_rejection(&format!("{table}.sites"), &error))?;
         }
         for (number, queue) in &self.queues {
             if !is_keypad_number(number) {
                 return Err(format!("`queues`: {number:?} cannot be dialled on a phone"));
             }
-            QueueId::new(queue).map_err(|error| format!("`queues.{number}`: {error}"))?;
+            QueueId::new(queue)
+                .map_err(|error| describe_rejection(&format!("queues.{number}"), &error))?;
         }
         for (keys, reason) in &self.breaks {
             if !is_keypad_number(keys) {
                 return Err(format!("`breaks`: {keys:?} cannot be dialled on a phone"));
             }
-            Label::new(reason).map_err(|error| format!("`breaks.{keys}`: {error}"))?;
+            Label::new(reason)
+                .map_err(|error| describe_rejection(&format!("breaks.{keys}"), &error))?;
         }
         let connector_tables = [
             ("[phones]", self.phones != PhonesToml::default()),

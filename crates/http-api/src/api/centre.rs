@@ -21,7 +21,7 @@ use crate::views::{self, Agent, Agents, AsOf, Queue, Queues, Site, Sites};
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(inline, description = "")]
-pub(crate) struct NewState {
+struct NewState {
     state: Wanted,
     /// Reason for the audit log. Required for `not-ready`, and shown to the agent.
     #[serde(default)]
@@ -167,7 +167,7 @@ async fn set_agent_state(
     Change(idempotency, new): Change<NewState>,
 ) -> Result<Response<Body>, Problem> {
     let NewState { state, reason } = new.validated()?;
-    let command = Some(state.command(id.clone(), reason.clone()));
+    let command = Some(state.command(id, reason.clone()));
     let command = Group::Agent(stored::AgentCommand { command });
     context.submit_change(&idempotency, Some(reason), command).await
 }

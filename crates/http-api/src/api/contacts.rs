@@ -81,7 +81,7 @@ impl<S: Send + Sync> FromRequestParts<S> for RequiredKey {
 /// A new contact submitted by a client.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct NewContact {
+struct NewContact {
     /// Queue to place the contact in.
     queue: String,
     channel: Kind,
@@ -125,7 +125,7 @@ impl Default for Skills {
 
 /// Result of enqueuing a contact.
 #[derive(Debug, Default, Serialize, JsonSchema)]
-pub(crate) struct PutIn {
+struct PutIn {
     contact: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(required)]
@@ -219,36 +219,71 @@ impl NewContact {
 
 pub(super) fn routes() -> Vec<Route> {
     vec![
-        Route::get("/v1/contacts", Access::KeyOrSession, list_contacts).calls("Reads/ListContacts").with_docs("listContacts", "List waiting and active contacts in queue order", READER_ROLES)
-        .with_parameters(&[
-            Parameter::text("queue", "Filter by queue."),
-            Parameter::text("site", "Filter by site."),
-            Parameter::text("state", "Filter by state."),
-            Parameter::text("text", "Filter by a substring of the ID."),
-            EXPORT,
-            SKIP,
-            LIMIT,
-        ])
-        .with_response::<AsOf<Contacts>>(LIVE_STATUSES),
-        Route::post("/v1/contacts", Access::Key, add_contact).calls("Contacts/Enqueue").with_header(RequiredKey::HEADER).with_docs("addContact", "Enqueue a contact with a generated ID", INGRESS_ROLES)
-        .with_body::<NewContact>()
-        .with_response::<PutIn>(&[(
-            201,
-            "The contact is enqueued and persisted on a quorum of nodes. `Location` contains its \
-             URL.",
-        )]),
-        Route::put("/v1/contacts/{contact}", Access::Key, put_contact).calls("Contacts/Enqueue").with_docs("putContact", "Enqueue a contact with the given ID (idempotent)", INGRESS_ROLES)
-        .with_body::<NewContact>()
-        .with_response::<PutIn>(&[(200, "The contact is enqueued and persisted on a quorum of nodes.")]),
-        Route::get("/v1/contacts/{contact}", Access::KeyOrSession, get_contact).calls("Reads/GetContact").with_docs("getContact", "A live or closed contact", READER_ROLES)
-        .with_response::<AsOf<Contact>>(LIVE_STATUSES),
-        Route::delete("/v1/contacts/{contact}", Access::Key, withdraw_contact).calls("Contacts/HangUp").with_docs("withdrawContact", "Withdraw a contact or end its conversation", INGRESS_ROLES)
-        .with_statuses(&[(204, "The contact is withdrawn, or already was.")]),
-        Route::get("/v1/contacts/{contact}/records", Access::KeyOrSession, list_records).calls("Reads/GetContact").historical().with_docs("listRecords", "List the records of a closed contact, newest first", READER_ROLES)
-        .with_response::<AsOf<Records>>(LIVE_STATUSES),
-        Route::get("/v1/offers", Access::KeyOrSession, list_offers).calls("Reads/ListContacts").with_docs("listOffers", "List current offers to agents", READER_ROLES)
-        .with_parameters(&[Parameter::text("queue", "Filter by queue."), SKIP, LIMIT])
-        .with_response::<AsOf<Offers>>(LIVE_STATUSES),
+        Route::get("/v1/contacts", Access::KeyOrSession, list_contacts)
+            .calls("Reads/ListContacts")
+            .with_docs(
+                "listContacts",
+                "List waiting and active contacts in queue order",
+                READER_ROLES,
+            )
+            .with_parameters(&[
+                Parameter::text("queue", "Filter by queue."),
+                Parameter::text("site", "Filter by site."),
+                Parameter::text("state", "Filter by state."),
+                Parameter::text("text", "Filter by a substring of the ID."),
+                EXPORT,
+                SKIP,
+                LIMIT,
+            ])
+            .with_response::<AsOf<Contacts>>(LIVE_STATUSES),
+        Route::post("/v1/contacts", Access::Key, add_contact)
+            .calls("Contacts/Enqueue")
+            .with_header(RequiredKey::HEADER)
+            .with_docs("addContact", "Enqueue a contact with a generated ID", INGRESS_ROLES)
+            .with_body::<NewContact>()
+            .with_response::<PutIn>(&[(
+                201,
+                "The contact is enqueued and persisted on a quorum of nodes. `Location` contains \
+                 its URL.",
+            )]),
+        Route::put("/v1/contacts/{contact}", Access::Key, put_contact)
+            .calls("Contacts/Enqueue")
+            .with_docs(
+                "putContact",
+                "Enqueue a contact with the given ID (idempotent)",
+                INGRESS_ROLES,
+            )
+            .with_body::<NewContact>()
+            .with_response::<PutIn>(&[(
+                200,
+                "The contact is enqueued and persisted on a quorum of nodes.",
+            )]),
+        Route::get("/v1/contacts/{contact}", Access::KeyOrSession, get_contact)
+            .calls("Reads/GetContact")
+            .with_docs("getContact", "A live or closed contact", READER_ROLES)
+            .with_response::<AsOf<Contact>>(LIVE_STATUSES),
+        Route::delete("/v1/contacts/{contact}", Access::Key, withdraw_contact)
+            .calls("Contacts/HangUp")
+            .with_docs(
+                "withdrawContact",
+                "Withdraw a contact or end its conversation",
+                INGRESS_ROLES,
+            )
+            .with_statuses(&[(204, "The contact is withdrawn, or already was.")]),
+        Route::get("/v1/contacts/{contact}/records", Access::KeyOrSession, list_records)
+            .calls("Reads/GetContact")
+            .historical()
+            .with_docs(
+                "listRecords",
+                "List the records of a closed contact, newest first",
+                READER_ROLES,
+            )
+            .with_response::<AsOf<Records>>(LIVE_STATUSES),
+        Route::get("/v1/offers", Access::KeyOrSession, list_offers)
+            .calls("Reads/ListContacts")
+            .with_docs("listOffers", "List current offers to agents", READER_ROLES)
+            .with_parameters(&[Parameter::text("queue", "Filter by queue."), SKIP, LIMIT])
+            .with_response::<AsOf<Offers>>(LIVE_STATUSES),
     ]
 }
 

@@ -27,7 +27,7 @@ pub(crate) type Grades = BTreeMap<String, Grade>;
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(inline, description = "")]
-pub(crate) struct Move {
+struct Move {
     /// All queues that the agent will serve, each with a grade.
     queues: Grades,
     /// The agent's home site in reports; null leaves it unchanged.
@@ -44,7 +44,7 @@ pub(crate) struct Move {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(inline, description = "")]
-pub(crate) struct EarlyEnd {
+pub(super) struct EarlyEnd {
     /// Expected revision of the agent or queue. The request is rejected if it has changed.
     pub revision: u64,
     /// Reason for the audit log.
@@ -55,7 +55,7 @@ pub(crate) struct EarlyEnd {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(inline, description = "")]
-pub(crate) struct Ear {
+struct Ear {
     /// Name of the phone in its site's PBX, or a number beginning with `+`.
     phone: String,
     /// Site of the phone.
@@ -78,7 +78,7 @@ enum How {
 }
 
 /// Validates the reason that a supervisor must give for the audit log. An empty reason is rejected.
-pub(crate) fn required_reason(reason: String) -> Result<Option<String>, Problem> {
+pub(super) fn required_reason(reason: String) -> Result<Option<String>, Problem> {
     match reason.is_empty() {
         true => Err(Problem::bad_request("a `reason` is required for the audit log")),
         false => Ok(Some(reason)),
@@ -137,7 +137,7 @@ async fn move_agent(
 ) -> Result<Response<Body>, Problem> {
     let Move { queues, home_site, for_ms, revision, reason } = to;
     let reason = required_reason(reason)?;
-    let command = move_command(id.clone(), queues, home_site, for_ms, Some(revision));
+    let command = move_command(id, queues, home_site, for_ms, Some(revision));
     context.submit_change(&idempotency, reason, wrap_config_command(command)).await
 }
 
@@ -148,7 +148,7 @@ async fn end_agent_move(
     Change(idempotency, end): Change<EarlyEnd>,
 ) -> Result<Response<Body>, Problem> {
     let EarlyEnd { revision, reason } = end;
-    let end = EndMove { agent: id.clone(), expected: Some(revision) };
+    let end = EndMove { agent: id, expected: Some(revision) };
     context.submit_change(&idempotency, reason, wrap_config_command(Command::EndMove(end))).await
 }
 

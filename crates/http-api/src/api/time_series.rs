@@ -19,16 +19,28 @@ use crate::routing::{Access, Route};
 use crate::views::{self, Time};
 
 /// The default span of a queue's time series, in hours.
-pub(crate) const HOURS_DEFAULT: u64 = 4;
-pub(crate) const HOURS_MAX: u64 = 24;
+const HOURS_DEFAULT: u64 = 4;
+const HOURS_MAX: u64 = 24;
 /// How long after a 15-minute interval ends until its final counters are certain to be in a stored
 /// dashboard snapshot. Nodes store a snapshot every 10 s.
 const SNAPSHOT_DELAY_MS: u64 = 20_000;
+const HOURS: Parameter = Parameter {
+    name: "hours",
+    description: "Number of hours to return.",
+    schema: || {
+        json!({
+            "type": "integer",
+            "minimum": 1,
+            "maximum": HOURS_MAX,
+            "default": HOURS_DEFAULT,
+        })
+    },
+};
 
 /// Recent time series of each queue.
 #[derive(Default, Serialize, JsonSchema)]
 #[schemars(inline, description = "")]
-pub(crate) struct Curves {
+struct Curves {
     queues: BTreeMap<String, Vec<Point>>,
 }
 
@@ -44,17 +56,20 @@ struct Point {
 
 pub(super) fn routes() -> Vec<Route> {
     vec![
-        Route::get("/v1/curves", Access::KeyOrSession, get_time_series).calls("History/GetScreen").historical().with_docs("getCurves", "Recent time series of each queue", COUNTER_ROLES)
-        .with_parameters(&[Parameter {
-            name: "hours",
-            description: "Number of hours to return.",
-            schema: || json!({ "type": "integer", "minimum": 1, "maximum": HOURS_MAX, "default": HOURS_DEFAULT }),
-        }])
-        .with_response::<Curves>(&[(
-            200,
-            "One point at the end of each 15-minute interval. The last point is the current time.",
-        )]),
-        Route::get("/wall/v1/curves", Access::Wallboard, get_time_series).calls("History/GetScreen").historical().with_parameters(&[Parameter::internal("hours")]),
+        Route::get("/v1/curves", Access::KeyOrSession, get_time_series)
+            .calls("History/GetScreen")
+            .historical()
+            .with_docs("getCurves", "Recent time series of each queue", COUNTER_ROLES)
+            .with_parameters(&[HOURS])
+            .with_response::<Curves>(&[(
+                200,
+                "One point at the end of each 15-minute interval. The last point is the current \
+                 time.",
+            )]),
+        Route::get("/wall/v1/curves", Access::Wallboard, get_time_series)
+            .calls("History/GetScreen")
+            .historical()
+            .with_parameters(&[Parameter::internal("hours")]),
     ]
 }
 

@@ -16,14 +16,14 @@ use crate::protocol::responses::Body;
 use crate::routing::docs::SUPERVISOR_ROLES;
 use crate::routing::{Change, ResourceId, Route};
 
-const CLOSE_ROLES: &str = "Requires the supervisor or operator role and a user session, not an API key. Recorded in \
-     the audit log.";
+const CLOSE_ROLES: &str = "Requires the supervisor or operator role and a user session, not an \
+     API key. Recorded in the audit log.";
 
 /// A move of a contact to another queue.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(inline)]
-pub(crate) struct NewQueue {
+struct NewQueue {
     queue: String,
     reason: Option<String>,
 }
@@ -32,7 +32,7 @@ pub(crate) struct NewQueue {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(inline)]
-pub(crate) struct Removal {
+struct Removal {
     reason: String,
 }
 
@@ -40,7 +40,7 @@ pub(crate) struct Removal {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(inline)]
-pub(crate) struct Closure {
+struct Closure {
     /// Time at which the queue reopens automatically.
     #[schemars(extend("format" = "date-time"))]
     until: String,
@@ -109,7 +109,7 @@ async fn move_contact(
     Change(idempotency, to): Change<NewQueue>,
 ) -> Result<Response<Body>, Problem> {
     let NewQueue { queue: to, reason } = to;
-    let command = contact_command::Command::Move(Move { contact: id.clone(), to });
+    let command = contact_command::Command::Move(Move { contact: id, to });
     context.submit_change(&idempotency, reason, wrap_contact_command(command)).await
 }
 
@@ -120,7 +120,7 @@ async fn remove_contact(
     ResourceId(id): ResourceId,
     Change(idempotency, removal): Change<Removal>,
 ) -> Result<Response<Body>, Problem> {
-    let command = contact_command::Command::Remove(Remove { contact: id.clone() });
+    let command = contact_command::Command::Remove(Remove { contact: id });
     context
         .submit_change(
             &idempotency,
@@ -146,7 +146,7 @@ async fn reopen_queue(
     Change(idempotency, end): Change<EarlyEnd>,
 ) -> Result<Response<Body>, Problem> {
     let EarlyEnd { revision, reason } = end;
-    let reopen = ReopenQueue { queue: id.clone(), expected: Some(revision) };
+    let reopen = ReopenQueue { queue: id, expected: Some(revision) };
     let command = wrap_config_command(config_command::Command::ReopenQueue(reopen));
     context.submit_change(&idempotency, reason, command).await
 }

@@ -120,23 +120,29 @@ impl Nodes {
         let (reads, endpoints, feature_level) = discover(&identity, site).await?;
         let nodes = endpoints.into_iter().map(|node| (node.site, node.address)).collect();
         let connections = Connections::new(&identity, nodes, reads)?;
-        let source = format!("//{}.quorumcall.internal", identity.cluster);
-        let (connections, feature_level) =
-            (RwLock::new(connections), AtomicU32::new(feature_level));
-        let (site, outages) = (site.to_owned(), watch::Sender::default());
-        let (island, lanes) = (Mutex::default(), Mutex::default());
-        Ok(Self {
+        Ok(Self::new(identity, site, connections, feature_level, side, placement))
+    }
+
+    fn new(
+        identity: Arc<Identity>,
+        site: &str,
+        connections: Connections,
+        feature_level: u32,
+        side: watch::Receiver<Side>,
+        placement: watch::Receiver<Placement>,
+    ) -> Self {
+        Self {
+            source: format!("//{}.quorumcall.internal", identity.cluster),
             identity,
-            site,
+            site: site.to_owned(),
             side,
             placement,
-            source,
-            connections,
-            island,
-            lanes,
-            feature_level,
-            outages,
-        })
+            connections: RwLock::new(connections),
+            island: Mutex::default(),
+            lanes: Mutex::default(),
+            feature_level: AtomicU32::new(feature_level),
+            outages: watch::Sender::default(),
+        }
     }
 
     /// Connects to the nodes listed in `identity` without discovery, assuming that `feature_level`
@@ -145,29 +151,16 @@ impl Nodes {
     pub fn without_discovery(identity: Identity, deadline: Duration, feature_level: u32) -> Self {
         let reads =
             Client::new(&identity, &[], deadline).expect("the identity lists at least one node");
-        let (site, source) = ("kyiv".to_owned(), "//c".to_owned());
+        let site = "kyiv".to_owned();
         let nodes = reads.nodes().map(|(address, _)| (site.clone(), address.to_owned())).collect();
         let connections = Connections::new(&identity, nodes, reads)
             .expect("the identity lists at least one node");
         let connections = connections.with_timeout(deadline);
-        let (connections, feature_level) =
-            (RwLock::new(connections), AtomicU32::new(feature_level));
-        let (island, lanes, outages) =
-            (Mutex::default(), Mutex::default(), watch::Sender::default());
-        let (identity, side) = (Arc::new(identity), watch::channel(Side::default()).1);
+        let side = watch::channel(Side::default()).1;
         let placement = watch::Sender::default().subscribe();
-        Self {
-            identity,
-            site,
-            side,
-            placement,
-            source,
-            connections,
-            island,
-            lanes,
-            feature_level,
-            outages,
-        }
+        let nodes =
+            Self::new(Arc::new(identity), &site, connections, feature_level, side, placement);
+        Self { source: "//c".to_owned(), ..nodes }
     }
 
     /// Sets the watch channel that reports whether the site is in island mode. In island mode, web

@@ -7,10 +7,8 @@ mod wire;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
-use std::fs::{self, Permissions};
 use std::iter;
 use std::net::Ipv4Addr;
-use std::os::unix::fs::PermissionsExt;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use client::Identity;
@@ -32,7 +30,7 @@ use proto::stored::v1 as stored;
 use proto::stored::v1::config_command::Command as Change;
 use proto::stored::v1::contact_command::Command as Steered;
 use proto::stored::v1::work_command::Command as Work;
-use rcgen::{CertificateParams, KeyPair, SanType};
+use rcgen::{CertificateParams, KeyPair};
 use rustls::ServerConfig;
 use rustls::crypto::ring::default_provider;
 use rustls::pki_types::PrivateKeyDer;
@@ -42,6 +40,7 @@ use tokio::sync::mpsc::{UnboundedSender, unbounded_channel};
 use tokio_rustls::TlsAcceptor;
 use tonic::Code;
 
+use self::fixtures::{CLUSTER, trusting_identity};
 pub(crate) use self::fixtures::{identity, kyiv_numbers};
 use self::sign_in::{password_sign_in, person, query_provider};
 use self::wire::{
@@ -50,7 +49,6 @@ use self::wire::{
 use crate::protocol::responses::Body;
 use crate::views::now_ms;
 
-const CLUSTER: &str = "00000000000000000000000000000007";
 /// The password that the mock node accepts for every test user.
 pub const PASSWORD: &str = "correct horse battery";
 
@@ -158,7 +156,7 @@ impl MockNode {
         let mut config = config.expect("a certificate");
         config.alpn_protocols = vec![b"h2".to_vec()];
         let address = listener.local_addr().expect("bound");
-        let identity = trusting_identity(&address.to_string(), &certificate.pem());
+        let identity = trusting_identity(address, &certificate.pem());
         let node = Self::default();
         tokio::spawn(node.clone().serve(listener, TlsAcceptor::from(Arc::new(config))));
         (node, identity)
@@ -565,19 +563,4 @@ impl MockNode {
         });
         grpc(Body::new(StreamBody::new(events)))
     }
-}
-
-/// Creates a gateway identity that connects to `node_address` and trusts the PEM certificate `ca`.
-fn trusting_identity(node_address: &str, ca: &str) -> Identity {
-    let dir = tempfile::tempdir().expect("a folder");
-    let name = format!("spiffe://{CLUSTER}.quorumcall.internal/principal/gateway");
-    let mut parameters = CertificateParams::default();
-    parameters.subject_alt_names = vec![SanType::URI(name.try_into().expect("ASCII"))];
-    let key = KeyPair::generate().expect("a key");
-    let certificate = parameters.self_signed(&key).expect("a certificate").pem();
-    let text = format!("endpoint: {node_address}\n{certificate}{ca}{}", key.serialize_pem());
-    let path = dir.path().join("identity");
-    fs::write(&path, text).expect("writable");
-    fs::set_permissions(&path, Permissions::from_mode(0o600)).expect("ours");
-    Identity::load(&path).expect("an identity")
 }

@@ -24,8 +24,8 @@ pub(crate) const LIMIT: Parameter = Parameter {
 };
 pub(crate) const EXPORT: Parameter = Parameter {
     name: "export",
-    description: "Whether the result will be saved to a file or printed, so that the audit log records \
-            an export.",
+    description: "Whether the result will be saved to a file or printed, so that the audit log \
+                  records an export.",
     schema: || json!({ "type": "boolean", "default": false }),
 };
 

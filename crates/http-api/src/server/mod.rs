@@ -212,8 +212,8 @@ impl Endpoint {
         let service = service_fn(|mut request: Request<Incoming>| async {
             request.extensions_mut().insert(peer.clone());
             let Ok(mut response) = self.router.clone().call(request).await;
-            // axum announces a length of 0 even in a 304 response to `HEAD`, which RFC 9110 (section
-            // 8.6) forbids. hyper restores the header wherever it is valid.
+            // axum announces a length of 0 even in a 304 response to `HEAD`, which RFC 9110
+            // (section 8.6) forbids. hyper restores the header wherever it is valid.
             if response.headers().get(CONTENT_LENGTH).is_some_and(|length| length == "0") {
                 response.headers_mut().remove(CONTENT_LENGTH);
             }

@@ -123,6 +123,12 @@ pub struct OutboundClient {
     connect_permits: Mutex<HashMap<RemoteServer, Arc<Semaphore>>>,
 }
 
+impl Default for OutboundClient {
+    fn default() -> Self {
+        Self::new()
+    }
+}
+
 impl OutboundClient {
     /// Creates a client that uses the system trust store.
     pub fn new() -> Self {

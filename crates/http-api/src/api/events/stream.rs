@@ -22,24 +22,31 @@ const LAST_EVENT_ID: Header = Header {
     description: "ID of the last event received.",
     required: false,
 };
+const ABOUT: Parameter = Parameter {
+    name: "about",
+    description: "Filter by event subject.",
+    schema: || one_of(["contact", "agent"].into_iter()),
+};
 
 pub(crate) fn routes() -> Vec<Route> {
     vec![
-        Route::get("/v1/events", Access::KeyOrSession, watch).calls("Watches/Watch").with_own_limit().with_header(LAST_EVENT_ID).with_media_type("text/event-stream").with_docs(
-            "watch",
-            "Stream contact and agent events as server-sent events in CloudEvents 1.0 format",
-            READER_ROLES,
-        )
-        .with_parameters(&[Parameter {
-            name: "about",
-            description: "Filter by event subject.",
-            schema: || one_of(["contact", "agent"].into_iter()),
-        }])
-        .with_response::<String>(&[(
-            200,
-            "The stream stays open until the client disconnects, for at most one hour. Reconnect \
-             to any gateway with `Last-Event-ID`. Each `data` field is a `CloudEvent`.",
-        )]),
+        Route::get("/v1/events", Access::KeyOrSession, watch)
+            .calls("Watches/Watch")
+            .with_own_limit()
+            .with_header(LAST_EVENT_ID)
+            .with_media_type("text/event-stream")
+            .with_docs(
+                "watch",
+                "Stream contact and agent events as server-sent events in CloudEvents 1.0 format",
+                READER_ROLES,
+            )
+            .with_parameters(&[ABOUT])
+            .with_response::<String>(&[(
+                200,
+                "The stream stays open until the client disconnects, for at most one hour. \
+                 Reconnect to any gateway with `Last-Event-ID`. Each `data` field is a \
+                 `CloudEvent`.",
+            )]),
     ]
 }
 

@@ -18,7 +18,7 @@ const CHUNK_BYTES: usize = 64 << 10;
 /// reports.
 const SMALL_BODY_BYTES_MAX: usize = 1 << 20;
 
-pub(crate) struct ReportBody {
+pub(super) struct ReportBody {
     rest: Bytes,
     permit: Option<OwnedSemaphorePermit>,
     /// The deadline for the client to download the report, after which the rest of the body is

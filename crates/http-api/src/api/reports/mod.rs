@@ -45,8 +45,8 @@ use crate::views::{
 /// one report at a time, which can take seconds.
 const REPORT_TIMEOUT: Duration = Duration::from_secs(60);
 
-const REPORT_DESCRIPTION: &str = "Requires one of these roles: viewer, supervisor, operator, admin, gateway. Limited to 400 \
-     days and 100,000 rows, in whole 15-minute intervals.";
+const REPORT_DESCRIPTION: &str = "Requires one of these roles: viewer, supervisor, operator, \
+     admin, gateway. Limited to 400 days and 100,000 rows, in whole 15-minute intervals.";
 const REPORT_STATUSES: Statuses = &[(200, "Statistics up to the time in `as_of`.")];
 const FROM: Parameter = Parameter::text(
     "from",
@@ -72,15 +72,61 @@ const CHANNEL: Parameter = Parameter {
 };
 const COMPARE_DAYS: Parameter = Parameter {
     name: "compare_days",
-    description: "Offset in days of a comparison period, returned as `earlier` in each row: 7 for the \
-            previous week.",
+    description: "Offset in days of a comparison period, returned as `earlier` in each row: 7 for \
+                  the previous week.",
     schema: || json!({ "type": "integer", "minimum": 1, "maximum": COMPARE_DAYS_MAX }),
+};
+/// Repeat contacts are counted for queues only.
+const COUNT_REPEATS: Parameter = Parameter {
+    name: "repeat_days",
+    description: "Window in days after an answered contact for counting repeat contacts, returned \
+                  as `repeats` in each row. Requires contact records from that many days before \
+                  `from`.",
+    schema: || json!({ "type": "integer", "minimum": 1, "maximum": REPEAT_DAYS_MAX }),
+};
+const OUTCOME: Parameter = Parameter {
+    name: "outcome",
+    description: "Filter by outcome.",
+    schema: || one_of(all::<stored::Outcome>().map(outcome)),
+};
+const COUNTED_AS: Parameter = Parameter {
+    name: "counted_as",
+    description: "Only contacts counted in this report figure. `queue`, `agent` and `site` then \
+                  select the figure's row, and `from` and `to` its period; the contacts may have \
+                  closed later.",
+    schema: || one_of(all::<CountedAs>().map(counted_as)),
+};
+const REPEAT_WINDOW: Parameter = Parameter {
+    name: "repeat_days",
+    description: "Window in days after an answered contact, for `repeat`, `first-contact`, \
+                  `resolved`, `too-early` and `unknown-customer`.",
+    schema: || {
+        json!({
+            "type": "integer",
+            "minimum": 1,
+            "maximum": REPEAT_DAYS_MAX,
+            "default": REPEAT_DAYS,
+        })
+    },
+};
+const CALL_BACK: Parameter = Parameter {
+    name: "call_back",
+    description: "Only customers to call back: those who abandoned (or whose contact ended with \
+                  `outcome`), have not been answered since, and have a known number or ID. Each \
+                  customer appears once, with their latest such contact.",
+    schema: || json!({ "type": "boolean", "default": false }),
+};
+const NEWEST_FIRST: Parameter = Parameter {
+    name: "newest_first",
+    description: "Whether to sort newest first and page backwards in time. The default is oldest \
+                  first.",
+    schema: || json!({ "type": "boolean", "default": false }),
 };
 
 /// Statistics for a period.
 #[derive(Serialize, JsonSchema)]
 #[schemars(description = "")]
-pub(crate) struct Report {
+struct Report {
     /// Rows sorted by interval, then by ID. Rows without activity are omitted.
     rows: Vec<ReportRow>,
     /// Whether the responding node may lack records for the period, so that counts may be too low.
@@ -91,7 +137,7 @@ pub(crate) struct Report {
 /// A page of closed contacts.
 #[derive(Serialize, JsonSchema)]
 #[schemars(inline, description = "")]
-pub(crate) struct ClosedContacts {
+struct ClosedContacts {
     contacts: Vec<ClosedContact>,
     /// Cursor to pass as `after` for the next page; null on the last page. A short or empty page
     /// may still have one.
@@ -134,95 +180,69 @@ impl ClosedContact {
 
 pub(super) fn routes() -> Vec<Route> {
     vec![
-        report_route("/v1/reports/queues", ReportSubject::Queues).with_docs("reportQueues", "Report contact statistics by queue", REPORT_DESCRIPTION)
-        .with_parameters(&[
-            FROM,
-            TO,
-            BY,
-            CHANNEL,
-            COMPARE_DAYS,
-            // Repeat contacts are counted for queues only.
-            Parameter {
-                name: "repeat_days",
-                description: "Window in days after an answered contact for counting repeat contacts, \
-                        returned as `repeats` in each row. Requires contact records from that \
-                        many days before `from`.",
-                schema: || json!({ "type": "integer", "minimum": 1, "maximum": REPEAT_DAYS_MAX }),
-            },
-        ]),
+        report_route("/v1/reports/queues", ReportSubject::Queues)
+            .with_docs("reportQueues", "Report contact statistics by queue", REPORT_DESCRIPTION)
+            .with_parameters(&[FROM, TO, BY, CHANNEL, COMPARE_DAYS, COUNT_REPEATS]),
         report_route("/v1/reports/agents", ReportSubject::Agents).with_docs(
-        "reportAgents",
-        "Report activity and state times by agent",
-        REPORT_DESCRIPTION,
-    ),
+            "reportAgents",
+            "Report activity and state times by agent",
+            REPORT_DESCRIPTION,
+        ),
         report_route("/v1/reports/sites", ReportSubject::Sites).with_docs(
-        "reportSites",
-        "Report statistics by site",
-        REPORT_DESCRIPTION,
-    ),
-        Route::get("/v1/reports/contacts", Access::KeyOrSession, list_closed_contacts).calls("Reads/ListRecords").historical().with_docs(
-            "reportContacts",
-            "Search closed contacts, or list those behind a report figure",
-            READER_ROLES,
-        )
-        .with_parameters(&[
-            FROM,
-            TO,
-            Parameter::text("queue", "Only contacts that were in this queue."),
-            Parameter::text("agent", "Only contacts that this agent answered or was the last to handle."),
-            Parameter::text("site", "Only contacts whose media was at this site."),
-            CHANNEL,
-            Parameter {
-                name: "outcome",
-                description: "Filter by outcome.",
-                schema: || one_of(all::<stored::Outcome>().map(outcome)),
-            },
-            Parameter {
-                name: "counted_as",
-                description: "Only contacts counted in this report figure. `queue`, `agent` and `site` \
-                        then select the figure's row, and `from` and `to` its period; the \
-                        contacts may have closed later.",
-                schema: || one_of(all::<CountedAs>().map(counted_as)),
-            },
-            Parameter {
-                name: "repeat_days",
-                description: "Window in days after an answered contact, for `repeat`, `first-contact`, \
-                        `resolved`, `too-early` and `unknown-customer`.",
-                schema: || json!({ "type": "integer", "minimum": 1, "maximum": REPEAT_DAYS_MAX, "default": REPEAT_DAYS }),
-            },
-            Parameter {
-                name: "call_back",
-                description: "Only customers to call back: those who abandoned (or whose contact ended \
-                        with `outcome`), have not been answered since, and have a known number \
-                        or ID. Each customer appears once, with their latest such contact.",
-                schema: || json!({ "type": "boolean", "default": false }),
-            },
-            Parameter::text(
-                "text",
-                "Only contacts whose attributes or notes contain all these words or word \
-                 fragments, such as `refund 4567`.",
-            ),
-            Parameter::text("disposition", "Filter by the last disposition that an agent set."),
-            EXPORT,
-            Parameter {
-                name: "newest_first",
-                description: "Whether to sort newest first and page backwards in time. The default is \
-                        oldest first.",
-                schema: || json!({ "type": "boolean", "default": false }),
-            },
-            NEXT,
-            LIMIT,
-        ])
-        .with_response::<AsOf<ClosedContacts>>(&[(
-            200,
-            "Contacts closed in the period, or counted in the given figure.",
-        )]),
-        Route::get("/v1/agents/{agent}/states", Access::KeyOrSession, list_agent_states).calls("Reads/ListAgentStates").historical().with_docs("listAgentStates", "List an agent's state history with reasons, oldest first", READER_ROLES)
-        .with_parameters(&[FROM, TO, NEXT, LIMIT])
-        .with_response::<AsOf<States>>(&[(
-            200,
-            "The states in the period. Time spent logged out has no entries.",
-        )]),
+            "reportSites",
+            "Report statistics by site",
+            REPORT_DESCRIPTION,
+        ),
+        Route::get("/v1/reports/contacts", Access::KeyOrSession, list_closed_contacts)
+            .calls("Reads/ListRecords")
+            .historical()
+            .with_docs(
+                "reportContacts",
+                "Search closed contacts, or list those behind a report figure",
+                READER_ROLES,
+            )
+            .with_parameters(&[
+                FROM,
+                TO,
+                Parameter::text("queue", "Only contacts that were in this queue."),
+                Parameter::text(
+                    "agent",
+                    "Only contacts that this agent answered or was the last to handle.",
+                ),
+                Parameter::text("site", "Only contacts whose media was at this site."),
+                CHANNEL,
+                OUTCOME,
+                COUNTED_AS,
+                REPEAT_WINDOW,
+                CALL_BACK,
+                Parameter::text(
+                    "text",
+                    "Only contacts whose attributes or notes contain all these words or word \
+                     fragments, such as `refund 4567`.",
+                ),
+                Parameter::text("disposition", "Filter by the last disposition that an agent set."),
+                EXPORT,
+                NEWEST_FIRST,
+                NEXT,
+                LIMIT,
+            ])
+            .with_response::<AsOf<ClosedContacts>>(&[(
+                200,
+                "Contacts closed in the period, or counted in the given figure.",
+            )]),
+        Route::get("/v1/agents/{agent}/states", Access::KeyOrSession, list_agent_states)
+            .calls("Reads/ListAgentStates")
+            .historical()
+            .with_docs(
+                "listAgentStates",
+                "List an agent's state history with reasons, oldest first",
+                READER_ROLES,
+            )
+            .with_parameters(&[FROM, TO, NEXT, LIMIT])
+            .with_response::<AsOf<States>>(&[(
+                200,
+                "The states in the period. Time spent logged out has no entries.",
+            )]),
     ]
 }
 

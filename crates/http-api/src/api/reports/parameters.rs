@@ -20,13 +20,13 @@ const DAY: Millis = Millis::days(1);
 const WEEK: Millis = Millis::days(7);
 /// The default repeat-contact window in reports, in days. A contact counts as a repeat if the same
 /// customer had a contact answered within this window.
-pub(crate) const REPEAT_DAYS: u32 = 7;
+pub(super) const REPEAT_DAYS: u32 = 7;
 /// The longest repeat-contact window that nodes accept, in days. It limits the `repeat_days`
 /// parameter of reports.
-pub(crate) const REPEAT_DAYS_MAX: u32 = 31;
+pub(super) const REPEAT_DAYS_MAX: u32 = 31;
 /// The maximum offset, in days, between a report's period and its earlier comparison period. It
 /// limits the `compare_days` parameter.
-pub(crate) const COMPARE_DAYS_MAX: u32 = 400;
+pub(super) const COMPARE_DAYS_MAX: u32 = 400;
 
 /// A time given in a report's query parameters.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

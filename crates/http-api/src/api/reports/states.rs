@@ -20,7 +20,7 @@ use crate::views::{self, ReasonKind, Time};
 /// A page of agent states.
 #[derive(Serialize, JsonSchema)]
 #[schemars(inline, description = "")]
-pub(crate) struct States {
+pub(super) struct States {
     states: Vec<AgentState>,
     /// Cursor to pass as `after` for the next page; null on the last page. A short or empty page
     /// may still have one.
@@ -87,7 +87,7 @@ pub(super) async fn list_agent_states(
     let (from_ms, to_ms) = context.resolve_period(Period::parse(&query)?).await?;
     let request = api::ListAgentStatesRequest {
         linearizable: false,
-        agent: id.clone(),
+        agent: id,
         from_ms,
         to_ms,
         page_size: query.number("limit")?,

@@ -208,7 +208,7 @@ async fn delete_webhook(
     idempotency: Idempotency,
 ) -> Result<Response<Body>, Problem> {
     let reason = query.text("reason");
-    let delete = Command::DeleteWebhook(DeleteWebhook { webhook: id.clone(), expected: None });
+    let delete = Command::DeleteWebhook(DeleteWebhook { webhook: id, expected: None });
     let change =
         context.commit(&idempotency, reason.map(str::to_owned), wrap_config_command(delete)).await;
     change.map_err(Problem::for_removal_error)?;
