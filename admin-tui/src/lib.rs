@@ -24,112 +24,43 @@
 //! **Throttled drawing.** Input, alarms, site states and loss of the leader are drawn immediately,
 //! and new snapshots at most four times a second. The wallboard and lists with running timers are
 //! drawn less often, to avoid saturating slow links.
+//!
+//! **Layers.** Each module imports only from the rows below it.
+//!
+//! | module | purpose |
+//! |---|---|
+//! | `session` | the event loop, which performs effects and runs commands |
+//! | `feed`, `terminal` | snapshots from the nodes; terminal output |
+//! | `update` | handles keys, the mouse and other messages (pure) |
+//! | `view` | draws the frame, tabs, wallboard and dialogs (pure) |
+//! | `keymap` | key bindings |
+//! | `state` | the model, messages and effects |
+//! | `command_line` | parsing and completion at the `:` prompt |
+//! | `data` | dashboard snapshots and history |
+//! | `components` | canvas, theme, lists, charts and text input |
 
-mod actions;
-mod backlog;
-mod bindings;
-mod canvas;
-mod completion;
-mod dashboard;
-mod demonstration;
-mod digits;
-mod drill_observations;
-mod explanation;
-mod failover;
+mod command_line;
+mod components;
+mod data;
 mod feed;
-mod first_step;
-mod frame_diff;
-mod frames;
-mod graph;
-mod islands;
-mod key;
-mod key_handling;
-mod kpi;
-mod list;
-mod marks;
-mod model;
-mod mouse;
-mod navigation;
-mod nodes;
-mod operations;
-mod overlong;
-mod partial_command;
-mod past_event;
-mod prompt;
-mod queue_problems;
-mod raw_terminal;
-mod recent_events;
-mod screen;
-mod search;
-mod service_levels;
+mod keymap;
 mod session;
-mod subscription;
-mod text_input;
-mod theme;
-mod timeline;
+mod state;
+mod terminal;
 mod update;
 mod view;
-mod views;
-mod wait_reasons;
-mod worker;
 
-use std::borrow::Cow;
-use std::ffi::OsStr;
 use std::io::{self, IsTerminal};
 
-use clap::Args;
+use cli::{ErrorCode, Failure, Options, is_dumb};
 use i18n::{Language, tr};
 use tokio::sync::mpsc;
 
-pub use demonstration::{DemoChannels, DemoFault, Narration};
-pub use explanation::register_explainer;
-pub use prompt::SHELL_COMMANDS;
-pub use theme::Theme;
-
-use crate::failure::{ErrorCode, Failure};
-use crate::options::Options;
-use crate::terminal::is_dumb;
-use theme::Appearance;
-
-/// Arguments of `quorumcall console`.
-#[derive(Clone, Debug, Default, Args)]
-pub struct ConsoleArgs {
-    /// Colour theme. Default: blue and orange, or no colours if NO_COLOR is set.
-    #[arg(long, value_enum)]
-    pub theme: Option<Theme>,
-    /// Use ASCII characters only. This is the default if the locale is not UTF-8.
-    #[arg(long)]
-    pub ascii: bool,
-    /// Open the wall display: a static view that is legible from four metres.
-    #[arg(long)]
-    pub wall: bool,
-    /// Lines of welcome text to show on the wallboard.
-    #[arg(skip)]
-    pub welcome: Vec<String>,
-    /// Set by the demo.
-    #[arg(skip)]
-    pub demonstration: Option<DemoChannels>,
-}
-
-impl ConsoleArgs {
-    /// Returns the console's display settings, from the arguments or else the environment.
-    fn appearance(&self) -> Appearance {
-        let is_set = |name| std::env::var_os(name).is_some_and(|value| !value.is_empty());
-        let by_environment = if is_set("NO_COLOR") { Theme::Mono } else { Theme::Default };
-        // The first variable that is set wins, as in the C library.
-        let locale = ["LC_ALL", "LC_CTYPE", "LANG"].into_iter().find(|name| is_set(name));
-        let locale = locale.and_then(std::env::var_os);
-        let unicode = !self.ascii && is_utf8(locale.as_deref().map(OsStr::to_string_lossy));
-        Appearance { theme: self.theme.unwrap_or(by_environment), unicode }
-    }
-}
-
-/// Returns whether a terminal with this locale supports UTF-8. Defaults to `true`: SSH often sends
-/// no locale, and nearly all terminals support it.
-fn is_utf8(locale: Option<Cow<'_, str>>) -> bool {
-    let names_it = |locale: String| locale.contains("utf-8") || locale.contains("utf8");
-    locale.is_none_or(|locale| names_it(locale.to_lowercase()))
-}
+pub use self::command_line::explanation::register_explainer;
+pub use self::command_line::prompt::SHELL_COMMANDS;
+pub use self::components::theme::Theme;
+pub use self::session::args::ConsoleArgs;
+pub use self::state::demo::{DemoChannels, DemoFault, Narration};
 
 /// Runs the console on this process's terminal until the operator quits or the sender of `notes` is
 /// dropped. Each note is shown at the bottom until a key is pressed.

@@ -4,12 +4,12 @@ use std::ffi::OsString;
 use std::io::{self, IsTerminal, Write};
 use std::process::ExitCode;
 
-use admin_tui::cli::Cli;
-use admin_tui::console::{self, ConsoleArgs};
-use admin_tui::import::ImportVerb;
-use admin_tui::{CommandOutput, ErrorCode, Failure, Options, Output};
+use admin_tui::ConsoleArgs;
 use clap::error::ErrorKind;
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
+use cli::Cli;
+use cli::import::ImportVerb;
+use cli::{CommandOutput, ErrorCode, Failure, Options, Output};
 use client::ssh_login::SshSession;
 use i18n::{Language, tr};
 use lab::bench::BenchArgs;
@@ -38,7 +38,7 @@ pub struct CommandLine {
 #[derive(Debug, Subcommand)]
 enum Command {
     #[command(flatten)]
-    Ask(admin_tui::cli::Command),
+    Ask(cli::Command),
     /// Import a contact centre from another system's configuration.
     #[command(subcommand)]
     Import(ImportVerb),
@@ -124,7 +124,7 @@ pub fn run_daemon(arguments: Vec<OsString>) -> ExitCode {
     if Language::current() != Language::English
         && let Err(error) = node::program::Arguments::try_parse_from(&arguments)
     {
-        return admin_tui::print_usage(&error, &mut io::stdout(), &mut io::stderr());
+        return cli::print_usage(&error, &mut io::stdout(), &mut io::stderr());
     }
     node::program::main(arguments)
 }
@@ -139,7 +139,7 @@ fn parse(mut arguments: Vec<OsString>) -> Result<CommandLine, clap::Error> {
         {
             // A daemon subcommand gets here only if options precede it.
             let message = tr!("node-daemon-options-misplaced", verb);
-            return Err(admin_tui::usage_error(whole(), ErrorKind::ArgumentConflict, &message));
+            return Err(cli::usage_error(whole(), ErrorKind::ArgumentConflict, &message));
         }
         CommandLine::from_arg_matches(&matches)
     };
@@ -155,12 +155,12 @@ fn parse(mut arguments: Vec<OsString>) -> Result<CommandLine, clap::Error> {
 
 /// Runs the `quorumcall` command line, writing output to `out` and errors to `err`.
 pub fn run(arguments: Vec<OsString>, out: &mut impl Write, err: &mut impl Write) -> ExitCode {
-    console::register_explainer(explain::explanation);
-    admin_tui::codes::register_codes(explain::error_codes);
+    admin_tui::register_explainer(explain::explanation);
+    cli::register_codes(explain::error_codes);
     i18n::set_language_from_args(&arguments);
     let program = match parse(arguments) {
         Ok(program) => program,
-        Err(error) => return admin_tui::print_usage(&error, out, err),
+        Err(error) => return cli::print_usage(&error, out, err),
     };
     program.options.set_process_language();
     let Command::Ssh(SshVerb::Enter { ticket, socket }) = &program.command else {
@@ -168,7 +168,7 @@ pub fn run(arguments: Vec<OsString>, out: &mut impl Write, err: &mut impl Write)
     };
     let (session, requested_args) = match ssh::log_in(ticket, socket) {
         Ok(entered) => entered,
-        Err(failure) => return admin_tui::finish(Err(failure), out, err),
+        Err(failure) => return cli::finish(Err(failure), out, err),
     };
     let code = run_for_ssh_user(session.clone(), requested_args, out, err);
     session.leave();
@@ -185,7 +185,7 @@ fn run_for_ssh_user(
     i18n::set_language_from_args(&requested_args);
     let mut program = match parse(requested_args) {
         Ok(program) => program,
-        Err(error) => return admin_tui::print_usage(&error, out, err),
+        Err(error) => return cli::print_usage(&error, out, err),
     };
     program.options.set_process_language();
     if !matches!(program.command, Command::Ask(_) | Command::Console(_) | Command::Explain(_)) {
@@ -195,7 +195,7 @@ fn run_for_ssh_user(
             tr!("ssh-local-command-cause"),
             tr!("ssh-local-command-remedy"),
         );
-        return admin_tui::finish(Err(failure), out, err);
+        return cli::finish(Err(failure), out, err);
     }
     program.options.visit = Some(session);
     dispatch(program, out, err)
@@ -205,23 +205,23 @@ fn dispatch(program: CommandLine, out: &mut impl Write, err: &mut impl Write) ->
     let CommandLine { options, command } = program;
     options.set_process_time_zone();
     if let Command::Ask(command) = command {
-        admin_tui::set_machine_readable(!io::stdout().is_terminal());
-        return admin_tui::run(Cli { options, command }, out, err);
+        cli::set_machine_readable(!io::stdout().is_terminal());
+        return cli::run(Cli { options, command }, out, err);
     }
     if command.output().unwrap_or(options.output) == Output::Markdown {
-        return admin_tui::report_usage_error(
+        return cli::report_usage_error(
             ErrorKind::InvalidValue,
-            admin_tui::no_markdown_message(),
+            cli::no_markdown_message(),
             out,
             err,
         );
     }
     if options.watch.is_some() {
         let message = match command.loads_existing_cluster() {
-            true => admin_tui::watch_mutation_message(),
-            false => admin_tui::watch_offline_message(),
+            true => cli::watch_mutation_message(),
+            false => cli::watch_offline_message(),
         };
-        return admin_tui::report_usage_error(ErrorKind::ArgumentConflict, message, out, err);
+        return cli::report_usage_error(ErrorKind::ArgumentConflict, message, out, err);
     }
     let done = match command {
         // The demo streams its output and chooses its own exit code.
@@ -247,11 +247,11 @@ fn dispatch(program: CommandLine, out: &mut impl Write, err: &mut impl Write) ->
         Command::Console(args) => {
             // Keep the sender alive, since dropping it would close the console.
             let (_end, notes) = tokio::sync::mpsc::unbounded_channel();
-            console::run(&options, &args, notes).map(|()| CommandOutput::from(String::new()))
+            admin_tui::run(&options, &args, notes).map(|()| CommandOutput::from(String::new()))
         }
         Command::Ask(_) => unreachable!("handled above"),
     };
-    admin_tui::finish(done, out, err)
+    cli::finish(done, out, err)
 }
 
 #[cfg(test)]

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use admin_tui::ErrorCode;
+use cli::ErrorCode;
 use i18n::{Language, rejection_message, tr};
 use node::program::exit_code;
 
@@ -342,8 +342,10 @@ mod tests {
             let path = entry.expect("an entry").path();
             if path.is_dir() {
                 collect_words(&path, words);
-            } else if !path.ends_with("program/exit_codes.rs") {
-                // This file is not `exit_codes.rs`, which lists error codes without producing any.
+            } else if path.extension().is_some_and(|extension| extension == "rs")
+                && !path.ends_with("program/exit_codes.rs")
+            {
+                // `exit_codes.rs` lists error codes without producing any.
                 let source = fs::read_to_string(path).expect("a source");
                 let is_part = |c: char| c.is_ascii_alphanumeric() || c == '-';
                 words.extend(source.split(|c| !is_part(c)).map(str::to_owned));
@@ -364,10 +366,15 @@ mod tests {
             .collect();
         assert_eq!(texts, codes);
         let mut used = BTreeSet::new();
-        for dir in
-            ["acd/src", "admin-tui/src", "client/src", "gateway/src", "crates/lab/src", "node/src"]
-        {
-            collect_words(&root.join(dir), &mut used);
+        let parents = [root.clone(), root.join("crates")].into_iter();
+        let members = parents.flat_map(|dir| fs::read_dir(dir).expect("a directory"));
+        for member in members.map(|entry| entry.expect("an entry").path()) {
+            // This package lists the codes and the fault tests expect them; neither produces them.
+            let is_excluded =
+                ["quorumcall", "chaos-tests"].iter().any(|name| member.ends_with(name));
+            if member.join("Cargo.toml").exists() && !is_excluded {
+                collect_words(&member.join("src"), &mut used);
+            }
         }
         let unused: Vec<_> = codes.difference(&used).collect();
         assert!(unused.is_empty(), "no program has these codes: {unused:?}");

@@ -1,7 +1,7 @@
 //! `quorumcall explain`: describes an error code or alarm offline.
 
-use admin_tui::{CommandOutput, Output};
 use clap::Args;
+use cli::{CommandOutput, Output};
 use i18n::{Advice, tr};
 use serde_json::json;
 

@@ -2,8 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use admin_tui::{CommandOutput, ErrorCode, Failure, expired_identity, unusable_identity};
 use clap::Subcommand;
+use cli::{CommandOutput, ErrorCode, Failure, expired_identity, unusable_identity};
 use gateway::{ConfigError, GatewayError, ServicesConfig, serve};
 use i18n::{localise_or_quote, localise_received, tr};
 use node::program::{RunOptions, end_foreground, run_in_foreground};

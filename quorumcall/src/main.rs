@@ -2,8 +2,9 @@
 //!
 //! ```text
 //! quorumcall node run|init|join|…    → node       the daemon; also `quorumcall-node run|…`
-//! quorumcall NOUN VERB, console      → admin-tui  manages a cluster
-//! quorumcall import SYSTEM           → admin-tui  generates a centre.toml
+//! quorumcall NOUN VERB               → cli        manages a cluster
+//! quorumcall console                 → admin-tui  monitors and manages a cluster interactively
+//! quorumcall import SYSTEM           → cli        generates a centre.toml
 //! quorumcall gateway run             → gateway    Asterisk connector, web app, HTTP API
 //! quorumcall demo|replay|bench       → lab        spawns this binary as its nodes
 //! quorumcall ssh …                   → ssh        handles SSH logins

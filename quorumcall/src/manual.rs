@@ -3,9 +3,9 @@
 use std::io;
 use std::path::PathBuf;
 
-use admin_tui::{CommandOutput, ErrorCode, Failure};
 use clap::Args;
 use clap_mangen::Man;
+use cli::{CommandOutput, ErrorCode, Failure};
 use i18n::tr;
 
 use crate::command::whole;

@@ -15,8 +15,8 @@ use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 
 use acd::ids::PrincipalId;
-use admin_tui::{CommandOutput, ErrorCode, Failure};
 use clap::Subcommand;
+use cli::{CommandOutput, ErrorCode, Failure};
 use client::ssh_login::{SshSession, ticket_for_certificate, ticket_for_key};
 use i18n::{localise_received, tr};
 

@@ -4,7 +4,7 @@
 use std::sync::OnceLock;
 
 /// The console command that explains an error code.
-pub(super) const EXPLAIN: &str = "explain";
+pub(crate) const EXPLAIN: &str = "explain";
 
 /// The process-wide function that explains an error code.
 static EXPLAINER: OnceLock<fn(&str) -> String> = OnceLock::new();
@@ -17,7 +17,7 @@ pub fn register_explainer(explain: fn(&str) -> String) {
 }
 
 /// Returns the explanation if `line` is an `explain` command.
-pub(super) fn explanation_for(line: &[String]) -> Option<String> {
+pub(crate) fn explanation_for(line: &[String]) -> Option<String> {
     let [word, code] = line else { return None };
     let explain = EXPLAINER.get().filter(|_| word == EXPLAIN)?;
     Some(explain(code))

@@ -5,13 +5,13 @@ use std::sync::LazyLock;
 
 use clap::builder::StyledStr;
 use clap::{Arg, ArgAction, CommandFactory};
+use cli::Cli;
+use cli::failure::explainable_codes;
 use i18n::{localise_static, tr};
 
 use super::explanation::EXPLAIN;
-use super::key::KeyPress;
-use super::views::View;
-use crate::cli::Cli;
-use crate::codes::explainable_codes;
+use crate::components::key::KeyPress;
+use crate::data::views::View;
 
 /// The command that switches the theme.
 pub(super) const THEME: &str = "theme";
@@ -60,7 +60,7 @@ fn is_free_text(before: &str) -> bool {
 
 /// Maps a key typed on a Cyrillic layout to the Latin letter at the same position, unless free text
 /// is expected after `before`.
-pub(super) fn transliterate_key(before: &str, key: KeyPress) -> KeyPress {
+pub(crate) fn transliterate_key(before: &str, key: KeyPress) -> KeyPress {
     match key {
         KeyPress::Char(c) if !c.is_ascii() && !is_free_text(before) => key.shortcut(),
         key => key,
@@ -100,7 +100,7 @@ fn is_offered_in_console(command: &str) -> bool {
 }
 
 /// Translates a CLI help text into the operator's language.
-pub(super) fn translate_help(about: Option<&StyledStr>) -> String {
+pub(crate) fn translate_help(about: Option<&StyledStr>) -> String {
     about.map(|about| i18n::text(&about.to_string()).into_owned()).unwrap_or_default()
 }
 
@@ -191,7 +191,7 @@ pub(crate) fn partial_value(before: &str) -> Option<(String, &str)> {
 }
 
 /// Returns whether `line` ends with an option that is missing its value.
-pub(super) fn lacks_value(line: &str) -> bool {
+pub(crate) fn lacks_value(line: &str) -> bool {
     let line = format!("{} ", line.trim_end());
     let named = PartialCommand::of(&line);
     named.argument().is_some_and(|argument| !argument.is_positional())
@@ -244,7 +244,7 @@ pub(crate) fn suggestions(
 }
 
 /// Returns the subcommand that `words` starts with.
-pub(super) fn find_subcommand<'a>(words: impl IntoIterator<Item = &'a str>) -> clap::Command {
+pub(crate) fn find_subcommand<'a>(words: impl IntoIterator<Item = &'a str>) -> clap::Command {
     let mut command = Cli::command();
     for word in words {
         let Some(next) = command.find_subcommand(word).cloned() else { break };
@@ -254,7 +254,7 @@ pub(super) fn find_subcommand<'a>(words: impl IntoIterator<Item = &'a str>) -> c
 }
 
 /// Returns whether the command supports `--dry-run`.
-pub(super) fn supports_dry_run(line: &[String]) -> bool {
+pub(crate) fn supports_dry_run(line: &[String]) -> bool {
     let command = find_subcommand(line.iter().map(String::as_str));
     command.get_arguments().any(|argument| argument.get_long() == Some("dry-run"))
 }

@@ -3,15 +3,15 @@
 use acd::text::Label;
 use acd::time::Millis;
 use clap::{CommandFactory, Parser, ValueEnum};
+use cli::commands::{NodeVerb, SnapshotVerb};
+use cli::runner::usage;
+use cli::{Cli, Command, Options};
 use i18n::{format_rejection, tr};
 
 use super::explanation::EXPLAIN;
 use super::partial_command::{LOCAL_COMMANDS, THEME, strip_binary_name, supports_dry_run};
-use super::theme::Theme;
-use super::views::View;
-use crate::cli::{Cli, Command, NodeVerb, SnapshotVerb};
-use crate::options::Options;
-use crate::usage;
+use crate::components::theme::Theme;
+use crate::data::views::View;
 
 /// A parsed prompt line.
 #[derive(Debug)]
@@ -178,7 +178,7 @@ fn view(name: &str) -> Option<View> {
 fn parse_elevate(text: &str) -> Result<PromptLine, String> {
     let how = tr!("console-elevate-usage");
     let (duration, reason) = text.trim().split_once(' ').ok_or(how)?;
-    let duration: crate::centre_file::Duration = duration.parse().map_err(|_| how)?;
+    let duration: centre_file::Duration = duration.parse().map_err(|_| how)?;
     let reason = Label::new(reason.trim())
         .map_err(|why| tr!("console-reason-too-long", why = format_rejection(&why)))?;
     Ok(PromptLine::Elevate(duration.0, reason))
@@ -194,8 +194,9 @@ fn condense_error(error: &clap::Error) -> String {
 
 #[cfg(test)]
 mod tests {
+    use cli::commands::AgentVerb;
+
     use super::*;
-    use crate::cli::AgentVerb;
 
     #[test]
     fn line_parses_as_view_or_command() {

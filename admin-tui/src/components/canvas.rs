@@ -6,16 +6,16 @@
 
 use std::borrow::Cow;
 
+use cli::text::sanitise;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use super::theme::{Appearance, Tone};
-use crate::output::sanitise;
 
 /// A line of text and its tone (semantic colour and style).
-pub(super) type StyledLine<'a> = (Cow<'a, str>, Tone);
+pub(crate) type StyledLine<'a> = (Cow<'a, str>, Tone);
 
 /// A region of the screen to draw on.
 pub(crate) struct Canvas<'a> {
@@ -162,7 +162,7 @@ fn to_ascii(c: char) -> char {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::console::theme::Theme;
+    use crate::components::theme::Theme;
 
     fn render(text: &str, width: u16, unicode: bool) -> Vec<String> {
         let mut buffer = Buffer::empty(Rect::new(0, 0, width + 2, 1));

@@ -91,7 +91,7 @@ fn cell(appearance: Appearance, upper: bool, lower: bool) -> char {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::console::theme::Theme;
+    use crate::components::theme::Theme;
 
     #[test]
     fn digits_render_in_each_size_and_charset() {

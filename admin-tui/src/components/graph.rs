@@ -54,7 +54,7 @@ pub(crate) fn bar(appearance: Appearance, value: u64, total: u64, width: u16) ->
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::console::theme::Theme;
+    use crate::components::theme::Theme;
 
     #[test]
     fn sparkline_has_cell_per_value_and_gaps() {

@@ -3,10 +3,10 @@
 use ratatui::layout::Rect;
 
 /// The minimum usable terminal width, in cells.
-pub(super) const WIDTH_MIN: u16 = 40;
-pub(super) const HEIGHT_MIN: u16 = 10;
+pub(crate) const WIDTH_MIN: u16 = 40;
+pub(crate) const HEIGHT_MIN: u16 = 10;
 /// Minimum height at which the breadcrumbs get their own line.
-pub(super) const BREADCRUMB_HEIGHT_MIN: u16 = 16;
+pub(crate) const BREADCRUMB_HEIGHT_MIN: u16 = 16;
 
 /// Returns whether the terminal is too small to use, in which case keys must be ignored.
 pub(crate) fn is_too_small((width, height): (u16, u16)) -> bool {
@@ -14,7 +14,7 @@ pub(crate) fn is_too_small((width, height): (u16, u16)) -> bool {
 }
 
 /// Returns the number of lines above the view.
-pub(super) fn header_height(height: u16) -> u16 {
+pub(crate) fn header_height(height: u16) -> u16 {
     if height < BREADCRUMB_HEIGHT_MIN { 2 } else { 3 }
 }
 

@@ -6,11 +6,11 @@
 use std::collections::VecDeque;
 use std::time::Duration;
 
+use cli::Failure;
+use cli::connection::ClusterConnection;
 use client::{Client, ClientError};
 
 use super::dashboard::Dashboard;
-use crate::connection::ClusterConnection;
-use crate::failure::Failure;
 
 /// Minimum interval between backlog samples. Slightly under a second, because some dashboard
 /// snapshots arrive once a second by a different clock.
@@ -153,7 +153,7 @@ impl BacklogSearch {
 
 /// Queries the nodes for when the backlog present at `moment_ms` was cleared, given that it was
 /// cleared by `until_ms`. Returns `None` if no node can tell.
-pub(super) fn query_backlog_cleared(
+pub(crate) fn query_backlog_cleared(
     connection: &ClusterConnection,
     moment_ms: u64,
     until_ms: u64,

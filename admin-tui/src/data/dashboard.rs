@@ -2,15 +2,16 @@
 
 use std::time::Duration;
 
+use cli::Failure;
+use cli::commands::QueueRow;
+use cli::output::{Freshness, missing_field_failure, note_zone};
+use cli::status::{AgentRow, LinkRow, NodeRow, SiteRow};
 use client::CURRENT_MS_MAX;
 use i18n::tr;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 
 use super::overlong;
-use crate::cli::{AgentRow, LinkRow, NodeRow, QueueRow, SiteRow};
-use crate::failure::Failure;
-use crate::output::{Freshness, missing_field_failure, note_zone};
 
 /// A dashboard snapshot. Everything on screen comes from the same snapshot.
 pub(crate) struct Dashboard {

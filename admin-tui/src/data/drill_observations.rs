@@ -2,8 +2,9 @@
 
 use std::time::Duration;
 
+use cli::options::DrillObservation;
+
 use super::dashboard::Dashboard;
-use crate::cli::DrillObservation;
 
 /// Observations of the most recent drill seen in a snapshot.
 #[derive(Default)]

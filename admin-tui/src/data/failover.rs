@@ -3,6 +3,11 @@
 //! The cluster records drills itself. For unplanned losses and drains, the console derives the
 //! phases from the nodes' event history.
 
+use cli::commands::drill_report;
+use cli::connection::ClusterConnection;
+use cli::output::missing_field_failure;
+use cli::text::labels;
+use cli::{ErrorCode, Failure};
 use client::labels::drilled_site;
 use client::{Client, ClientError};
 use i18n::tr;
@@ -12,12 +17,6 @@ use proto::stored::v1 as stored;
 use stored::contact_event::Event as OfContact;
 use stored::drill::NewLeader;
 use stored::event::Event;
-
-use crate::cli::drill_report;
-use crate::connection::ClusterConnection;
-use crate::failure::{ErrorCode, Failure};
-use crate::labels;
-use crate::output::missing_field_failure;
 
 /// How far back to search the event history for a site's loss.
 const LOOKBACK_MS: u64 = 24 * 3_600_000;
@@ -194,7 +193,7 @@ impl FailoverProgress {
 }
 
 /// Reads the progress of a drill, site loss or drain from the cluster.
-pub(super) fn read(
+pub(crate) fn read(
     connection: &ClusterConnection,
     loss: &Loss,
     now_ms: u64,
@@ -325,9 +324,10 @@ async fn first_offer(
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use stored::event::{SiteChanged, TermStarted};
     use stored::site_state::{Active, Lost, Returning, State, Suspect};
+
+    use super::*;
 
     fn at(at_ms: u64, event: Event) -> api::PastEvent {
         api::PastEvent { at_ms, index: at_ms, event: Some(stored::Event { event: Some(event) }) }

@@ -2,12 +2,12 @@
 
 use acd::alarm::JUDGED_MIN;
 use acd::metrics::{QueueCounters, Ratio};
+use cli::output::{duration, percent, round_for_display};
+use cli::status::{LinkRow, SiteRow};
 use i18n::{localise_static, tr};
 
 use super::dashboard::Dashboard;
-use super::theme::Tone;
-use crate::cli::{LinkRow, SiteRow};
-use crate::output::{duration, percent, round_for_display};
+use crate::components::theme::Tone;
 
 /// The highest acceptable abandon rate, in thousandths. This is a common industry target.
 const ABANDONED_PER_MILLE_MAX: u64 = 50;
@@ -108,7 +108,7 @@ pub(crate) fn kpis(dashboard: &Dashboard) -> [Kpi; KPI_COUNT] {
     };
     // Count only sites in service: agents elsewhere cannot take any load.
     let in_service: Vec<_> = dashboard.sites.iter().filter(|site| site.is_serving()).collect();
-    let sum = |count: fn(&crate::output::AgentCounts) -> u32| -> u64 {
+    let sum = |count: fn(&cli::output::AgentCounts) -> u32| -> u64 {
         in_service.iter().map(|site| u64::from(count(&site.agents_by_state))).sum()
     };
     let (busy, free) = (sum(|agents| agents.busy), sum(|agents| agents.free));

@@ -1,15 +1,16 @@
 //! Operations in progress: drains, drills, islands, closed queues, temporary moves, joining nodes,
 //! and this console's commands.
 
+use cli::audit_log::AuditRow;
+use cli::output::duration;
+use cli::status::{AgentRow, IslandRow, MergeRow};
 use client::labels::{drilled_now, drilled_site};
 use i18n::{localise_static, tr};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 
 use super::dashboard::Dashboard;
-use super::theme::Tone;
-use crate::cli::{AgentRow, AuditRow, IslandRow, MergeRow};
-use crate::output::duration;
+use crate::components::theme::Tone;
 
 /// How long an island stays listed after its merge.
 const ISLAND_LISTED_MS: u64 = 24 * 3_600_000;

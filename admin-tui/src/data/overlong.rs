@@ -3,18 +3,17 @@
 
 use acd::board::{ActivityBaseline, AgentActivity};
 use acd::time::Millis;
+use cli::Failure;
+use cli::output::QueueMetrics;
+use cli::status::AgentRow;
 use proto::api::v1 as api;
-
-use crate::cli::AgentRow;
-use crate::failure::Failure;
-use crate::output::QueueMetrics;
 
 /// Converts a snapshot's agents to rows.
 ///
 /// # Errors
 ///
 /// Fails if an agent lacks a required field.
-pub(super) fn rows(
+pub(crate) fn rows(
     agents: Vec<api::AgentStatus>,
     queues: &[api::QueueStatus],
 ) -> Result<Vec<AgentRow>, Failure> {

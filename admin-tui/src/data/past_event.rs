@@ -2,17 +2,17 @@
 
 use std::collections::BTreeMap;
 
+use cli::audit_log::AuditRow;
+use cli::output::duration;
+use cli::text::labels;
 use i18n::{localise_received, localise_static, tr};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use proto::stored::v1::contact_event::Event as OfContact;
 use proto::stored::v1::event::Event;
 
-use super::theme::Tone;
 use super::views::View;
-use crate::cli::AuditRow;
-use crate::labels;
-use crate::output::duration;
+use crate::components::theme::Tone;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct PastEvent {

@@ -6,10 +6,11 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use cli::commands::{QueueRow, UNSERVED_PREFIX};
+
 use super::dashboard::Dashboard;
 use super::kpi::wait_tone;
-use super::theme::Tone;
-use crate::cli::{QueueRow, UNSERVED_PREFIX};
+use crate::components::theme::Tone;
 
 /// How long a queue's state must stay improved before the queue moves down the wallboard's ranking.
 const RECOVERY_DELAY: Duration = Duration::from_secs(60);

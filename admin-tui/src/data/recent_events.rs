@@ -63,7 +63,7 @@ impl RecentEvents {
 }
 
 /// Reads events from the cluster, newest first.
-pub(super) async fn read(
+pub(crate) async fn read(
     client: &Client,
     from_ms: u64,
     to_ms: u64,

@@ -3,12 +3,11 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use cli::Failure;
+use cli::commands::QueueRow;
+use cli::connection::ClusterConnection;
+use cli::output::QueueCounters;
 use proto::api::v1 as api;
-
-use crate::cli::QueueRow;
-use crate::connection::ClusterConnection;
-use crate::failure::Failure;
-use crate::output::QueueCounters;
 
 /// The number of 15-minute service level intervals to read, enough for the longest sparkline.
 pub(crate) const INTERVAL_COUNT: u16 = 32;
@@ -81,7 +80,7 @@ impl ServiceLevelHistory {
 }
 
 /// Reads the queues' statistics by 15-minute interval, up to `to_ms` or, if `None`, now.
-pub(super) fn read(
+pub(crate) fn read(
     connection: &ClusterConnection,
     from_ms: u64,
     to_ms: Option<u64>,

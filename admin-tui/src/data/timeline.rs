@@ -6,6 +6,8 @@
 
 use std::time::Duration;
 
+use cli::Failure;
+use cli::connection::ClusterConnection;
 use client::ClientError;
 use proto::api::v1 as api;
 use proto::api::v1::get_curve_response::Point;
@@ -14,8 +16,6 @@ use proto::api::v1::watch_request::Kind;
 use super::dashboard::Dashboard;
 use super::past_event::PastEvent;
 use super::service_levels::ServiceLevelHistory;
-use crate::connection::ClusterConnection;
-use crate::failure::Failure;
 
 const MINUTE_MS: u64 = 60_000;
 const HOUR_MS: u64 = 60 * MINUTE_MS;
@@ -247,7 +247,7 @@ impl Timeline {
 }
 
 /// Fetches the history for `window`. With `before`, fetches only events before that log index.
-pub(super) fn read(
+pub(crate) fn read(
     connection: &ClusterConnection,
     window: Window,
     before: Option<u64>,

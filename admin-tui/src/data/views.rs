@@ -1,9 +1,9 @@
 //! The console's views, which [`view`](super::view) renders.
 
+use cli::audit_log::shell_join;
 use i18n::{localise_static, tr};
 
 use super::failover::{LAST_DRILL, Loss};
-use crate::cli::shell_join;
 
 /// A wallboard row: its view and its id there. An empty id stands for the overflow line.
 pub(crate) type WallboardRow = (View, String);
@@ -13,7 +13,7 @@ const DRY_RUN: &str = "--dry-run";
 
 /// Index of the agent state column, the default sort order. Within a state, the longest duration
 /// comes first.
-pub(super) const BY_STATE: usize = 3;
+pub(crate) const BY_STATE: usize = 3;
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum View {

@@ -52,7 +52,7 @@ impl WaitReasons {
 }
 
 /// Reads why the first contact in `queue` is waiting. Returns `None` if no contact is waiting.
-pub(super) async fn read(client: &Client, queue: &str) -> Result<Option<WaitReason>, ClientError> {
+pub(crate) async fn read(client: &Client, queue: &str) -> Result<Option<WaitReason>, ClientError> {
     for stage in ["queued", "stranded"] {
         let request = api::ListContactsRequest {
             queue: Some(queue.to_owned()),

@@ -9,6 +9,8 @@
 //!                └ stream broken? try the next node at once; all failed? report the outage
 //! ```
 
+pub(crate) mod nodes;
+
 use std::time::Duration;
 
 use client::ssh_login::THIS_MACHINE;
@@ -19,8 +21,8 @@ use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep, timeout};
 use tonic::transport::Channel;
 
-use super::nodes::Nodes;
-use super::update::Message;
+use self::nodes::Nodes;
+use crate::state::message::Message;
 
 /// The timeout for receiving each dashboard snapshot from a node, including the first.
 const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(3);
@@ -322,14 +324,14 @@ mod tests {
     use std::path::PathBuf;
     use std::thread;
 
+    use cli::Options;
     use client::ssh_login::SshSession;
     use client::{Client, Identity};
     use proto::stored::v1 as stored;
+    use test_node::{ADMIN, Fault, TestNode};
     use tokio::runtime::Runtime;
 
     use super::*;
-    use crate::options::Options;
-    use crate::testing::{ADMIN, Fault, TestNode};
 
     #[test]
     fn partitioned_site_shows_island_until_quorum_returns() {

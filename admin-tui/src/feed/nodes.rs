@@ -5,20 +5,19 @@ use std::slice;
 use std::time::Duration;
 
 use api::island_status::State;
+use cli::Options;
+use cli::connection::{QUERY_TIMEOUT, addresses};
+use cli::options::IslandConnection;
 use client::{Client, Identity, is_current};
 use proto::api::v1 as api;
 use tokio::sync::watch;
 use tonic::transport::Channel;
 
-use crate::access::addresses;
-use crate::cli::QUERY_TIMEOUT;
-use crate::options::{IslandConnection, Options};
-
 /// The timeout of a lightweight query to a site in island mode.
 const READ_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The known nodes, and the clients that the session shares for lightweight queries.
-pub(super) struct Nodes {
+pub(crate) struct Nodes {
     /// The client for the cluster's members.
     members: watch::Sender<Client>,
     /// The client for the cluster or island on screen.
@@ -34,7 +33,7 @@ pub(super) struct Nodes {
 
 impl Nodes {
     /// Creates the node set from the session's `options`.
-    pub(super) fn new(client: Client, identity: Identity, options: &Options) -> Self {
+    pub(crate) fn new(client: Client, identity: Identity, options: &Options) -> Self {
         Self {
             members: watch::Sender::new(client.clone()),
             shown: watch::Sender::new(client),
@@ -47,22 +46,22 @@ impl Nodes {
 
     /// Subscribes to the client for the cluster or island on screen, which is replaced when the
     /// nodes change.
-    pub(super) fn client(&self) -> watch::Receiver<Client> {
+    pub(crate) fn client(&self) -> watch::Receiver<Client> {
         self.shown.subscribe()
     }
 
     /// Subscribes to the client for the cluster's members.
-    pub(super) fn members(&self) -> watch::Receiver<Client> {
+    pub(crate) fn members(&self) -> watch::Receiver<Client> {
         self.members.subscribe()
     }
 
     /// Subscribes to the island on screen, which is `None` for the cluster.
-    pub(super) fn island(&self) -> watch::Receiver<Option<IslandConnection>> {
+    pub(crate) fn island(&self) -> watch::Receiver<Option<IslandConnection>> {
         self.island.subscribe()
     }
 
     /// Returns the endpoint and channel of each member, in order of preference.
-    pub(super) fn all(&self) -> Vec<(String, Channel)> {
+    pub(crate) fn all(&self) -> Vec<(String, Channel)> {
         let client = self.members.borrow();
         client.nodes().map(|(endpoint, channel)| (endpoint.to_owned(), channel.clone())).collect()
     }

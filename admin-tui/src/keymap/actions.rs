@@ -3,17 +3,15 @@
 //! Help and hints are generated from the same [table](super::bindings), and commands are described
 //! by the CLI's own help, so they cannot diverge.
 
+use cli::audit_log::shell_quote;
 use i18n::{localise_static, tr};
 
 use super::bindings::BINDINGS;
-use super::demonstration::DemoFault;
-use super::failover::Loss;
-use super::key::KeyPress;
-use super::model::Model;
-use super::partial_command::{find_subcommand, translate_help};
-use super::view;
-use super::views::View;
-use crate::cli::shell_quote;
+use crate::command_line::partial_command::{find_subcommand, translate_help};
+use crate::components::key::KeyPress;
+use crate::data::failover::Loss;
+use crate::data::views::View;
+use crate::state::demo::DemoFault;
 
 /// The console views in which a key binding applies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -125,9 +123,9 @@ pub(crate) struct KeyBinding {
     pub on: BindingScope,
     pub action: KeyAction,
     /// A short label for hints.
-    pub(super) name: &'static str,
+    pub(crate) name: &'static str,
     /// A one-sentence description for help. Empty for commands, which use the CLI's help.
-    pub(super) help: &'static str,
+    pub(crate) help: &'static str,
 }
 
 impl KeyBinding {
@@ -150,18 +148,6 @@ impl KeyBinding {
         let [one, all] = ["ROW", "ROWS"].map(|any| row.as_deref().unwrap_or(any));
         let shown = line.replace("{one}", one).replace("{all}", all).replace(" _", " …");
         format!("{}: `{shown}`", command_description(line))
-    }
-
-    /// Returns whether the binding is currently available.
-    pub(crate) fn is_available(&self, model: &Model) -> bool {
-        match (self.on, self.action) {
-            (BindingScope::Demo, _) => model.demo.is_some(),
-            // The wallboard has other rows besides alarms.
-            (BindingScope::View("wallboard"), KeyAction::FirstStep) => {
-                view::selected_alarm(model).is_some()
-            }
-            _ => true,
-        }
     }
 
     pub(crate) fn applies_to(&self, view: &View) -> bool {
@@ -250,12 +236,12 @@ pub(crate) fn fill_template(
 #[cfg(test)]
 mod tests {
     use clap::Parser;
+    use cli::Cli;
     use i18n::Language;
 
     use super::*;
-    use crate::cli::Cli;
-    use crate::console::key::KeyPress::Char;
-    use crate::console::partial_command::commands;
+    use crate::command_line::partial_command::commands;
+    use crate::components::key::KeyPress::Char;
 
     #[test]
     fn every_bound_command_line_parses() {

@@ -1,8 +1,8 @@
 //! The table of key bindings.
 
 use super::actions::{BindingScope, CursorMove, KeyAction, KeyBinding, TimelineMove};
-use super::demonstration::DemoFault;
-use super::key::KeyPress::{self, Char, Ctrl};
+use crate::components::key::KeyPress::{self, Char, Ctrl};
+use crate::state::demo::DemoFault;
 
 const fn binding(
     keys: &'static [KeyPress],

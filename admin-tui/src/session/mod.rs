@@ -1,12 +1,23 @@
 //! The event loop of a session on this process's terminal: it turns input and responses into frames
 //! and effects.
 
+pub(crate) mod args;
+pub(crate) mod worker;
+
 use std::collections::VecDeque;
 use std::future::{pending, ready};
 use std::io;
 use std::pin::pin;
 use std::time::Duration;
 
+use cli::audit_log::recent_entries;
+use cli::commands::last_drills;
+use cli::connection::{Access, ClusterConnection};
+use cli::options::IslandConnection;
+use cli::process::StopSignals;
+use cli::status::Islands;
+use cli::text::sanitise;
+use cli::{ErrorCode, Failure, Options};
 use client::{Client, ClientError};
 use crossterm::event::{Event, EventStream};
 use crossterm::terminal::size;
@@ -19,34 +30,20 @@ use tokio::sync::{mpsc, watch};
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep_until, timeout};
 
-use super::ConsoleArgs;
-use super::backlog;
-use super::completion;
-use super::demonstration::{self, DemoChannels, DemoFault, DemoState};
-use super::failover;
-use super::feed;
-use super::frames::FrameScheduler;
-use super::key::KeyDecoder;
-use super::model::{AUDIT_ENTRIES_MAX, Model};
-use super::mouse::MouseAction;
-use super::nodes::Nodes;
-use super::raw_terminal::{JobControl, RawTerminal};
-use super::recent_events;
-use super::search;
-use super::service_levels;
-use super::theme::Appearance;
-use super::timeline;
-use super::update::{Effect, Message, RequestRecord};
-use super::views::View;
-use super::wait_reasons;
-use super::worker::{self, NullTerminal, PendingPrompts};
-use crate::access::Access;
-use crate::cli::{Islands, last_drills, recent_entries};
-use crate::connection::ClusterConnection;
-use crate::failure::{ErrorCode, Failure};
-use crate::options::{IslandConnection, Options};
-use crate::output::sanitise;
-use crate::stop::StopSignals;
+use self::args::ConsoleArgs;
+use self::worker::{NullTerminal, PendingPrompts, run_search};
+use crate::components::key::KeyDecoder;
+use crate::components::theme::Appearance;
+use crate::data::views::View;
+use crate::data::{backlog, failover, recent_events, service_levels, timeline, wait_reasons};
+use crate::feed;
+use crate::feed::nodes::Nodes;
+use crate::state::demo::{DemoChannels, DemoFault, DemoState};
+use crate::state::message::{Effect, Message, MouseAction, RequestRecord};
+use crate::state::model::{AUDIT_ENTRIES_MAX, Model};
+use crate::state::{completion, demo as demonstration};
+use crate::terminal::raw_terminal::{JobControl, RawTerminal};
+use crate::update::frames::FrameScheduler;
 
 /// The interval between the timer ticks of the console's event loop.
 const TICK_INTERVAL: Duration = Duration::from_secs(1);
@@ -346,7 +343,7 @@ impl EffectExecutor {
                 })
             }
             Effect::Find { number, line } => self.spawn_request(move |options| {
-                Some(Message::Found { number, found: search::run_search(options, &line) })
+                Some(Message::Found { number, found: run_search(options, &line) })
             }),
             Effect::ReadFailoverTimeline { number, loss, now_ms } => {
                 self.spawn_request(move |options| {

@@ -1,38 +1,36 @@
 //! Runs a session's commands, each on its own thread, with the same plans, prompts and outcomes as
 //! the CLI.
 
-use std::io;
-use std::panic::AssertUnwindSafe;
+use std::panic::{self, AssertUnwindSafe};
 use std::sync::{Arc, Mutex, PoisonError, mpsc as answers};
-use std::{panic, thread};
+use std::{io, thread};
 
 use acd::text::Label;
 use clap::Parser;
+use cli::records::FindOutput;
+use cli::runner::dispatch;
+use cli::terminal::Terminal;
+use cli::{Cli, ErrorCode, Failure, Options, Output, failure};
 use futures::executor::block_on;
 use i18n::{Language, tr};
 use tokio::sync::mpsc;
 use tokio::task::unconstrained;
 
-use super::explanation::explanation_for;
-use super::model::{CommandPrompt, PromptAnswer};
-use super::text_input::TextInput;
-use super::update::Message;
-use crate::cli::Cli;
-use crate::dispatch::dispatch;
-use crate::failure::{self, ErrorCode, Failure};
-use crate::options::{Options, Output};
-use crate::terminal::Terminal;
+use crate::command_line::explanation::explanation_for;
+use crate::components::text_input::TextInput;
+use crate::state::message::Message;
+use crate::state::model::{CommandPrompt, PromptAnswer};
 
 /// Sends a prompt's answer to a command. `None` means no answer.
 type AnswerSender = answers::Sender<Option<String>>;
 
 /// The commands waiting for an answer from the operator.
 #[derive(Clone, Default)]
-pub(super) struct PendingPrompts(Arc<Mutex<Vec<(u64, AnswerSender)>>>);
+pub(crate) struct PendingPrompts(Arc<Mutex<Vec<(u64, AnswerSender)>>>);
 
 impl PendingPrompts {
     /// Answers a command's prompt. `None` means no answer.
-    pub(super) fn answer(&self, task: u64, text: Option<String>) {
+    pub(crate) fn answer(&self, task: u64, text: Option<String>) {
         let mut waiting = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(at) = waiting.iter().position(|(other, _)| *other == task) {
             // Fails only if the command has already ended.
@@ -135,7 +133,7 @@ impl Terminal for DialogTerminal {
     }
 }
 
-pub(super) fn spawn_command(
+pub(crate) fn spawn_command(
     options: &Options,
     elevation: u64,
     task: u64,
@@ -204,7 +202,7 @@ pub(super) fn parse_line(
 }
 
 /// Runs a command line, returning its output and failure, if any.
-pub(super) fn run_line(
+pub(crate) fn run_line(
     options: &Options,
     elevation: Option<u64>,
     line: &[String],
@@ -241,7 +239,7 @@ pub(super) fn run_line(
 }
 
 /// A non-interactive terminal for read-only commands.
-pub(super) struct NullTerminal;
+pub(crate) struct NullTerminal;
 
 impl Terminal for NullTerminal {
     fn is_attended(&self) -> bool {
@@ -255,4 +253,12 @@ impl Terminal for NullTerminal {
     fn say(&mut self, _line: &str) {}
 
     fn progress(&mut self, _done: usize, _all: usize) {}
+}
+
+/// Runs a search command. Returns `None` if `line` is not a search.
+pub(crate) fn run_search(
+    options: &Options,
+    line: &[String],
+) -> Result<Option<Box<FindOutput>>, Failure> {
+    Ok(parse_line(options, Some(0), line)?.run_search()?.map(Box::new))
 }

@@ -5,9 +5,9 @@ use client::{Client, ClientError};
 use i18n::localise_received;
 use proto::api::v1 as api;
 
+use super::message::Effect;
 use super::model::{InputLine, Model};
-use super::partial_command;
-use super::update::Effect;
+use crate::command_line::partial_command;
 
 /// The value name of agent arguments in the CLI's help.
 const AGENT: &str = "AGENT";
@@ -65,7 +65,7 @@ pub(crate) fn candidates(model: &Model, value: &str) -> Vec<(String, String)> {
 }
 
 /// Requests the agents that may complete the word being typed.
-pub(super) fn request_agents(model: &mut Model, effects: &mut Vec<Effect>) {
+pub(crate) fn request_agents(model: &mut Model, effects: &mut Vec<Effect>) {
     let Some(InputLine::Command(typing, _)) = &model.input else { return };
     let Some((value, prefix)) = partial_command::partial_value(typing.before_cursor()) else {
         return;
@@ -77,7 +77,7 @@ pub(super) fn request_agents(model: &mut Model, effects: &mut Vec<Effect>) {
 }
 
 /// Reads the agents whose ids sort after `text`, so that those with this prefix come first.
-pub(super) async fn read_agents(
+pub(crate) async fn read_agents(
     client: &Client,
     text: &str,
 ) -> Result<Vec<(String, String)>, ClientError> {

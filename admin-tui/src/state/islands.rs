@@ -3,10 +3,11 @@
 
 use std::time::Duration;
 
+use cli::status::{IslandRow, Islands, MergeRow, is_island_alarm};
+
+use super::message::Effect;
 use super::model::Model;
-use super::update::Effect;
-use super::views::View;
-use crate::cli::{IslandRow, Islands, MergeRow, is_island_alarm};
+use crate::data::views::View;
 
 /// The interval at which the console polls the nodes for island status.
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
@@ -41,13 +42,13 @@ impl KnownIslands {
         self.status.now.iter().find(|island| island.number == epoch)
     }
 
-    pub(super) fn store(&mut self, status: Islands) {
+    pub(crate) fn store(&mut self, status: Islands) {
         (self.status, self.in_flight) = (status, false);
     }
 }
 
 /// Polls for islands if one may exist and a poll is due.
-pub(super) fn poll_if_due(model: &mut Model, effects: &mut Vec<Effect>) {
+pub(crate) fn poll_if_due(model: &mut Model, effects: &mut Vec<Effect>) {
     let may_be = model.dashboard().is_some_and(|dashboard| {
         dashboard.alarms.iter().any(|alarm| is_island_alarm(&alarm.id))
             || !dashboard.freshness.has_recent_leader()

@@ -5,33 +5,32 @@ use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
 
 use acd::text::Label;
+use cli::audit_log::AuditRow;
+use cli::status::Islands;
 use proto::api::v1 as api;
 
-use super::backlog::BacklogTracker;
 use super::completion::Completion;
-use super::dashboard::Dashboard;
-use super::demonstration::DemoState;
-use super::drill_observations::DrillObservations;
-use super::failover::{FailoverProgress, Loss};
+use super::demo::DemoState;
 use super::islands::KnownIslands;
-use super::key::KeyPress;
-use super::kpi::{KPI_COUNT, kpis};
-use super::list::ListState;
-use super::operations::{Operation, operations};
-use super::queue_problems::QueueProblems;
-use super::recent_events::RecentEvents;
-use super::search::SearchResults;
-use super::service_levels::ServiceLevelHistory;
-use super::text_input::TextInput;
-use super::theme::Appearance;
-use super::timeline::Timeline;
-use super::views::{BY_STATE, View, WallboardRow};
-use super::wait_reasons::WaitReasons;
-use crate::cli::{AuditRow, Islands};
+use crate::components::key::KeyPress;
+use crate::components::list::ListState;
+use crate::components::text_input::TextInput;
+use crate::components::theme::Appearance;
+use crate::data::backlog::BacklogTracker;
+use crate::data::dashboard::Dashboard;
+use crate::data::drill_observations::DrillObservations;
+use crate::data::failover::{FailoverProgress, Loss};
+use crate::data::kpi::{KPI_COUNT, kpis};
+use crate::data::operations::{Operation, operations};
+use crate::data::queue_problems::QueueProblems;
+use crate::data::recent_events::RecentEvents;
+use crate::data::search::SearchResults;
+use crate::data::service_levels::ServiceLevelHistory;
+use crate::data::timeline::Timeline;
+use crate::data::views::{BY_STATE, View, WallboardRow};
+use crate::data::wait_reasons::WaitReasons;
 
-mod tasks;
-
-pub(crate) use tasks::{CommandPrompt, Notice, Outcome, PromptAnswer, Severity, Task};
+pub(crate) use super::tasks::{CommandPrompt, Notice, Outcome, PromptAnswer, Severity, Task};
 
 /// The maximum number of entries in the command history.
 const HISTORY_MAX: usize = 100;
@@ -133,7 +132,7 @@ pub(crate) struct Model {
     pub outage: Option<FeedOutage>,
     /// The navigation stack, with the open view last. Never empty.
     views: Vec<View>,
-    list_states: BTreeMap<View, ListState>,
+    pub(super) list_states: BTreeMap<View, ListState>,
     /// The wallboard row that the operator moved to, if any.
     pub wallboard_cursor: Option<WallboardRow>,
     /// The row and field index last copied to the clipboard.
@@ -149,8 +148,8 @@ pub(crate) struct Model {
     pub reason_expected_at: Option<Duration>,
     /// Keystrokes buffered for an expected prompt for a reason or note.
     pub type_ahead: Vec<KeyPress>,
-    tasks: Vec<Task>,
-    last_task: u64,
+    pub(super) tasks: Vec<Task>,
+    pub(super) last_task: u64,
     pub outcomes: VecDeque<Outcome>,
     pub notice: Option<Notice>,
     pub page: Page,

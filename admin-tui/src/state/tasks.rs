@@ -4,12 +4,12 @@ use std::collections::VecDeque;
 use std::time::Duration;
 
 use acd::ids::RequestId;
+use cli::audit_log::shell_join;
+use cli::{ErrorCode, Failure};
 use i18n::tr;
 
-use super::Model;
-use crate::cli::shell_join;
-use crate::console::text_input::TextInput;
-use crate::failure::{ErrorCode, Failure};
+use super::model::Model;
+use crate::components::text_input::TextInput;
 
 /// The maximum number of finished commands whose outcomes are kept.
 const OUTCOMES_MAX: usize = 20;

@@ -13,12 +13,12 @@ use super::screen::Screen;
 const FRAME_BYTES: usize = 64 << 10;
 
 /// This process's terminal, in raw mode.
-pub(super) struct RawTerminal {
-    pub(super) screen: Screen<BufWriter<Stdout>>,
+pub(crate) struct RawTerminal {
+    pub(crate) screen: Screen<BufWriter<Stdout>>,
 }
 
 impl RawTerminal {
-    pub(super) fn enter() -> io::Result<Self> {
+    pub(crate) fn enter() -> io::Result<Self> {
         let screen = Screen::new(BufWriter::with_capacity(FRAME_BYTES, io::stdout()), size()?);
         enable_raw_mode()?;
         let mut terminal = Self { screen };
@@ -28,7 +28,7 @@ impl RawTerminal {
 
     /// Re-enters raw mode after a suspension, since the shell may have changed the terminal's
     /// modes.
-    pub(super) fn reenter_raw_mode(&mut self) -> io::Result<()> {
+    pub(crate) fn reenter_raw_mode(&mut self) -> io::Result<()> {
         disable_raw_mode()?;
         enable_raw_mode()?;
         self.screen.open()?;
@@ -51,20 +51,20 @@ impl Drop for RawTerminal {
 }
 
 /// Job control: suspending and resuming this process.
-pub(super) struct JobControl {
+pub(crate) struct JobControl {
     stopped: unix::Signal,
     continued: unix::Signal,
 }
 
 impl JobControl {
     /// Installs the handlers for the suspend and resume signals.
-    pub(super) fn listen() -> io::Result<Self> {
+    pub(crate) fn listen() -> io::Result<Self> {
         let listen = |kind: Signal| signal(SignalKind::from_raw(kind.as_raw()));
         Ok(Self { stopped: listen(Signal::TSTP)?, continued: listen(Signal::CONT)? })
     }
 
     /// Waits for a signal. Returns `true` for a request to suspend, and `false` on being resumed.
-    pub(super) async fn next_signal(&mut self) -> bool {
+    pub(crate) async fn next_signal(&mut self) -> bool {
         tokio::select! {
             _ = self.stopped.recv() => true,
             _ = self.continued.recv() => false,
@@ -72,7 +72,7 @@ impl JobControl {
     }
 
     /// Restores the terminal and suspends this process. Returns when it is resumed.
-    pub(super) async fn suspend(&mut self, terminal: &mut RawTerminal) -> io::Result<()> {
+    pub(crate) async fn suspend(&mut self, terminal: &mut RawTerminal) -> io::Result<()> {
         if !has_job_control_shell() {
             return Ok(());
         }

@@ -13,10 +13,10 @@ use ratatui::backend::{self, CrosstermBackend};
 use ratatui::buffer::{Buffer, CellWidth};
 use ratatui::layout::Rect;
 
-use super::canvas::Canvas;
 use super::frame_diff::diff_cells;
-use super::model::Model;
-use super::view;
+use crate::components::canvas::Canvas;
+use crate::state::model::Model;
+use crate::view;
 
 /// The sequence that disables mouse reporting.
 const DISABLE_MOUSE: &[u8] = b"\x1b[?1006l\x1b[?1000l";

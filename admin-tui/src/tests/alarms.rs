@@ -7,7 +7,7 @@ use stored::site_state::{Drained, Lost, State};
 
 use super::screens::APPEARANCE;
 use super::{Session, sample};
-use crate::console::update::{Effect, Message};
+use crate::state::message::{Effect, Message};
 
 /// Returns a snapshot with all sites in service and no alarms.
 fn healthy_snapshot() -> api::FollowResponse {

@@ -10,10 +10,10 @@ use proto::api::v1 as api;
 use ratatui::style::{Color, Modifier};
 
 use super::{Session, sample};
-use crate::console::frames::FrameScheduler;
-use crate::console::screen::Screen;
-use crate::console::theme::{Appearance, Theme};
-use crate::console::update::Message;
+use crate::components::theme::{Appearance, Theme};
+use crate::state::message::Message;
+use crate::terminal::screen::Screen;
+use crate::update::frames::FrameScheduler;
 
 /// The number of agents in the simulated centre. Only a window of the agent list is transferred.
 const AGENTS: u64 = 10_000;

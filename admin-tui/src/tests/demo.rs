@@ -2,16 +2,16 @@
 
 use std::time::Duration;
 
+use cli::{ErrorCode, Failure};
 use proto::stored::v1 as stored;
 use proto::stored::v1::site_state::{Active, State};
 
 use super::screens::APPEARANCE;
 use super::{Session, sample};
-use crate::console::demonstration::{DemoFault, DemoState, Narration};
-use crate::console::failover::{FailoverProgress, Loss};
-use crate::console::update::{Effect, Message};
-use crate::console::views::View;
-use crate::failure::{ErrorCode, Failure};
+use crate::data::failover::{FailoverProgress, Loss};
+use crate::data::views::View;
+use crate::state::demo::{DemoFault, DemoState, Narration};
+use crate::state::message::{Effect, Message};
 
 const NARRATION: &str = "12 waiting: all positions kept. 6 conversations continue. 0 lost.";
 

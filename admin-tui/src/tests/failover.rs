@@ -1,15 +1,15 @@
 //! Tests of the failover view, for drills and real failovers.
 
+use cli::options::DrillObservation;
 use i18n::Language;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 
 use super::{Session, sample, terminals};
-use crate::cli::DrillObservation;
-use crate::console::failover::{FailoverProgress, LAST_DRILL, Loss};
-use crate::console::theme::{Appearance, Theme};
-use crate::console::update::{Effect, Message};
-use crate::console::views::View;
+use crate::components::theme::{Appearance, Theme};
+use crate::data::failover::{FailoverProgress, LAST_DRILL, Loss};
+use crate::data::views::View;
+use crate::state::message::{Effect, Message};
 
 /// Returns a drill, started a minute ago, that simulates the loss of Lviv, the leader's site.
 pub(super) fn drill() -> stored::Drill {

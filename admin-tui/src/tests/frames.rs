@@ -8,9 +8,9 @@ use stored::site_state::{State, Suspect};
 
 use super::screens::APPEARANCE;
 use super::{Session, sample};
-use crate::console::frames::FrameScheduler;
-use crate::console::key::KeyPress;
-use crate::console::update::Message;
+use crate::components::key::KeyPress;
+use crate::state::message::Message;
+use crate::update::frames::FrameScheduler;
 
 /// A session that records frame times instead of drawing. All times are in milliseconds.
 struct FrameRecorder {

@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
+use cli::status::{IslandRow, Islands, MergeRow};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 
 use super::{Session, sample};
-use crate::cli::{IslandRow, Islands, MergeRow};
-use crate::console::update::{Effect, Message};
+use crate::state::message::{Effect, Message};
 
 const EPOCH: u64 = 0xfeed;
 

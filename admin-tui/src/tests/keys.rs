@@ -4,23 +4,24 @@
 use std::time::Duration;
 
 use acd::ids::RequestId;
+use cli::{ErrorCode, Failure};
 use i18n::Language;
+use proto::api::v1 as api;
+use proto::api::v1::AgentOrder;
 use proto::api::v1::follow_request::Rows;
-use proto::api::v1::{self as api, AgentOrder};
 use proto::stored::v1 as stored;
 
 use super::screens::APPEARANCE;
 use super::{Session, sample};
-use crate::console::actions::{BindingScope, KeyAction, bindings_for};
-use crate::console::bindings::BINDINGS;
-use crate::console::model::{CommandPrompt, InputLine, PromptAnswer};
-use crate::console::text_input::TextInput;
-use crate::console::update::{Effect, Message, RequestRecord};
-use crate::console::views::View;
-use crate::failure::{ErrorCode, Failure};
+use crate::components::text_input::TextInput;
+use crate::data::views::View;
+use crate::keymap::actions::{BindingScope, KeyAction, bindings_for};
+use crate::keymap::bindings::BINDINGS;
+use crate::state::message::{Effect, Message, RequestRecord};
+use crate::state::model::{CommandPrompt, InputLine, PromptAnswer};
 
 /// The console manual, which lists keys in backticks.
-const MANUAL: &str = include_str!("../../../../docs/console.md");
+const MANUAL: &str = include_str!("../../../docs/console.md");
 
 impl Session {
     pub(super) fn elevate(&mut self) {

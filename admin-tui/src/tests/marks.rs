@@ -1,13 +1,12 @@
 //! Tests for marking multiple rows in a list that is being reordered.
 
+use cli::{ErrorCode, Failure};
 use proto::api::v1 as api;
 use proto::api::v1::follow_request::Rows;
 
 use super::{Session, sample};
-use crate::console::model::PromptAnswer;
-use crate::console::mouse::MouseAction;
-use crate::console::update::Message;
-use crate::failure::{ErrorCode, Failure};
+use crate::state::message::{Message, MouseAction};
+use crate::state::model::PromptAnswer;
 
 /// Returns a response that lists these agents in order.
 fn agents_response(ids: &[&str]) -> api::FollowResponse {

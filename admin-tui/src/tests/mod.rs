@@ -28,13 +28,14 @@ use proto::api::v1::follow_request::Rows;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
-use super::canvas::Canvas;
-use super::key::KeyPress;
-use super::model::Model;
-use super::theme::{Appearance, Theme};
-use super::update::{Effect, Message, update};
-use super::view;
-use super::views::View;
+use crate::components::canvas::Canvas;
+use crate::components::key::KeyPress;
+use crate::components::theme::{Appearance, Theme};
+use crate::data::views::View;
+use crate::state::message::{Effect, Message};
+use crate::state::model::Model;
+use crate::update::update;
+use crate::view;
 
 #[test]
 fn missing_locale_is_treated_as_utf8() {
@@ -45,7 +46,7 @@ fn missing_locale_is_treated_as_utf8() {
         (Some("C"), false),
         (Some("uk_UA.KOI8-U"), false),
     ] {
-        assert_eq!(super::is_utf8(locale.map(Into::into)), takes_it, "{locale:?}");
+        assert_eq!(crate::session::args::is_utf8(locale.map(Into::into)), takes_it, "{locale:?}");
     }
 }
 

@@ -11,12 +11,11 @@ use vt100::MouseProtocolMode;
 
 use super::screens::APPEARANCE;
 use super::{Session, sample};
-use crate::console::model::PromptAnswer;
-use crate::console::mouse::MouseAction;
-use crate::console::screen::Screen;
-use crate::console::update::{Effect, Message};
-use crate::console::view;
-use crate::console::views::View;
+use crate::data::views::View;
+use crate::state::message::{Effect, Message, MouseAction};
+use crate::state::model::PromptAnswer;
+use crate::terminal::screen::Screen;
+use crate::view;
 
 impl Session {
     /// Clicks the first screen line that starts with `prefix`.

@@ -12,20 +12,20 @@ use acd::ids::{AgentId, AlarmId, ContactId, NodeId, QueueId, SiteId};
 use acd::roles::{Role, Roles};
 use acd::text::Label;
 use acd::time::LogTime;
+use cli::Options;
+use cli::audit_log::recent_entries;
+use cli::connection::ClusterConnection;
 use hours::Zone;
 use jiff::civil::Time;
 use proto::api::v1 as api;
+use test_node::{ADMIN, TestNode, principal};
 use tokio::sync::mpsc;
 
 use super::screens::APPEARANCE;
 use super::{Session, sample};
-use crate::cli::recent_entries;
-use crate::connection::ClusterConnection;
-use crate::console::model::AUDIT_ENTRIES_MAX;
-use crate::console::update::{Effect, Message};
-use crate::console::worker::{self, PendingPrompts};
-use crate::options::Options;
-use crate::testing::{ADMIN, TestNode, principal};
+use crate::session::worker::{self, PendingPrompts};
+use crate::state::message::{Effect, Message};
+use crate::state::model::AUDIT_ENTRIES_MAX;
 
 /// How long a test waits for a console command to finish.
 const COMMAND_TIMEOUT: Duration = Duration::from_secs(60);

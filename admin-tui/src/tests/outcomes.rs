@@ -2,12 +2,11 @@
 
 use std::sync::LazyLock;
 
+use cli::{Failure, Options};
 use i18n::Language;
+use test_node::{ADMIN, TestNode};
 
-use crate::console::worker::{NullTerminal, run_line};
-use crate::failure::Failure;
-use crate::options::Options;
-use crate::testing::{ADMIN, TestNode};
+use crate::session::worker::{NullTerminal, run_line};
 
 /// Command lines as typed, each with the extra flags needed to run non-interactively. The node
 /// rejects the first.

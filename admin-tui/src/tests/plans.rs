@@ -1,18 +1,33 @@
 //! Tests for plan rendering in every language.
 
+use std::process::ExitCode;
+
+use clap::Parser;
+use cli::Cli;
 use i18n::{Language, tr};
+use test_node::{ADMIN, TestNode};
 use unicode_width::UnicodeWidthStr;
 
 use super::{Session, sample, terminals};
-use crate::console::model::{CommandPrompt, PromptAnswer};
-use crate::console::text_input::TextInput;
-use crate::console::update::Message;
-use crate::testing::TestNode;
+use crate::components::text_input::TextInput;
+use crate::state::message::Message;
+use crate::state::model::{CommandPrompt, PromptAnswer};
+
+/// Runs a command as the initial operator, asserts that it succeeds, and returns its output.
+fn run_cli(node: &TestNode, args: &[&str]) -> String {
+    let identity = node.identity(ADMIN, &[node.address]);
+    let common = ["quorumcall", "--identity", identity.to_str().expect("a UTF-8 path")];
+    let command = Cli::try_parse_from(common.iter().chain(args)).expect("a valid command");
+    let (mut out, mut err) = (Vec::new(), Vec::new());
+    let code = cli::run(command, &mut out, &mut err);
+    assert_eq!((code, &*String::from_utf8_lossy(&err)), (ExitCode::SUCCESS, ""));
+    String::from_utf8(out).expect("UTF-8")
+}
 
 /// Returns the plan of a command, from a dry run against `node`.
 fn dry_run_plan(node: &TestNode, line: &str) -> String {
     let args: Vec<_> = line.split(' ').chain(["--dry-run"]).collect();
-    let plan = node.run(&args).assert_ok().out;
+    let plan = run_cli(node, &args);
     // Drop the last line, because the data age varies.
     let (plan, _) = plan.trim_end().rsplit_once('\n').expect("a plan");
     plan.to_owned()
@@ -58,7 +73,7 @@ fn plan_renders_at_every_size() {
 fn move_plan_fits_standard_terminal() {
     let node = TestNode::with_live_work();
     let serve = "agent move anna --serve billing=1,general=2,post=3 --reason mail --yes";
-    node.run(&serve.split(' ').collect::<Vec<_>>()).assert_ok();
+    run_cli(&node, &serve.split(' ').collect::<Vec<_>>());
     node.refresh_dashboard();
     for language in Language::ALL {
         let plan =

@@ -2,19 +2,19 @@
 //! names.
 
 use api::explain_contact_response::Exclusion;
+use centre_file::reconcile::FieldChange;
+use cli::audit_log::AuditRow;
+use cli::output::{AgentCounts, PropertyList, time};
 use i18n::{localise_static, tr};
 use proto::api::v1 as api;
 use proto::api::v1::get_curve_response::Point;
 use proto::stored::v1 as stored;
 use stored::presence::Presence as State;
 
-use crate::cli::AuditRow;
-use crate::console::failover::FailoverProgress;
-use crate::console::model::{CommandPrompt, PromptAnswer};
-use crate::console::timeline::WindowHistory;
-use crate::console::wait_reasons::WaitReason;
-use crate::output::{AgentCounts, PropertyList, time};
-use crate::reconcile::FieldChange;
+use crate::data::failover::FailoverProgress;
+use crate::data::timeline::WindowHistory;
+use crate::data::wait_reasons::WaitReason;
+use crate::state::model::{CommandPrompt, PromptAnswer};
 
 /// Returns the confirmation prompt of a site drain.
 pub(super) fn drain_prompt(task: u64, answer: PromptAnswer) -> CommandPrompt {

@@ -9,10 +9,10 @@ use unicode_width::UnicodeWidthStr;
 
 use super::outcomes::{FinishedCommand, finished_commands};
 use super::{Session, operations, sample, terminals};
-use crate::console::theme::{Appearance, Theme};
-use crate::console::update::Message;
-use crate::console::view;
-use crate::console::views::View;
+use crate::components::theme::{Appearance, Theme};
+use crate::data::views::View;
+use crate::state::message::Message;
+use crate::view;
 
 pub(super) const APPEARANCE: Appearance = Appearance { theme: Theme::Default, unicode: true };
 

@@ -6,20 +6,19 @@ use std::mem;
 use std::time::Duration;
 
 use clap::Parser;
+use cli::Cli;
 use i18n::localise_static;
 use prost::Message as _;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
+use test_node::{ADMIN, TestNode, wall_time};
 use unicode_width::UnicodeWidthStr;
 
 use super::{Session, sample, terminals};
-use crate::cli::Cli;
-use crate::console::search;
-use crate::console::update::{Effect, Message};
-use crate::console::view;
-use crate::console::views::View;
-use crate::console::worker::{NullTerminal, run_line};
-use crate::testing::{ADMIN, TestNode, wall_time};
+use crate::data::views::View;
+use crate::session::worker::{NullTerminal, run_line, run_search};
+use crate::state::message::{Effect, Message};
+use crate::view;
 
 /// The test's current time: 14:00 on 2026-12-21 in Kyiv.
 const NOW_MS: u64 = 1_797_854_400_000;
@@ -77,7 +76,7 @@ impl Session {
         for effect in mem::take(&mut self.effects) {
             let message = match effect {
                 Effect::Find { number, line } => {
-                    Message::Found { number, found: search::run_search(&options, &line) }
+                    Message::Found { number, found: run_search(&options, &line) }
                 }
                 Effect::ReadPage { number, lines, .. } => {
                     let text =

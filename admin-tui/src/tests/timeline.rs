@@ -2,15 +2,14 @@
 
 use std::time::Duration;
 
+use cli::{ErrorCode, Failure};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 
 use super::{Session, sample, terminals};
-use crate::console::mouse::MouseAction;
-use crate::console::timeline::{Window, WindowHistory};
-use crate::console::update::{Effect, Message};
-use crate::console::views::View;
-use crate::failure::{ErrorCode, Failure};
+use crate::data::timeline::{Window, WindowHistory};
+use crate::data::views::View;
+use crate::state::message::{Effect, Message, MouseAction};
 
 impl Session {
     /// Returns the number and window of the latest history request.

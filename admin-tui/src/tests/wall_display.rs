@@ -8,8 +8,8 @@ use proto::stored::v1 as stored;
 
 use super::screens::APPEARANCE;
 use super::{Session, sample};
-use crate::console::update::{Effect, Message};
-use crate::console::views::View;
+use crate::data::views::View;
+use crate::state::message::{Effect, Message};
 
 /// Returns a session showing `snapshot` on the wall display.
 fn wall_display_session(size: (u16, u16), snapshot: api::FollowResponse) -> Session {

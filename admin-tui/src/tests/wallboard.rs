@@ -9,8 +9,8 @@ use proto::stored::v1 as stored;
 
 use super::screens::{APPEARANCE, events_message, screen};
 use super::{Session, sample};
-use crate::console::update::{Effect, Message};
-use crate::console::views::View;
+use crate::data::views::View;
+use crate::state::message::{Effect, Message};
 
 #[test]
 fn welcome_text_stays_on_wallboard() {

@@ -3,9 +3,10 @@
 
 use std::time::Duration;
 
-use super::model::Model;
-use super::update::{Effect, Message, update};
-use super::views::View;
+use super::update;
+use crate::data::views::View;
+use crate::state::message::{Effect, Message};
+use crate::state::model::Model;
 
 /// Returns the interval between routine frames. Lists with a running timer in every row would
 /// otherwise saturate a slow link.
@@ -16,15 +17,6 @@ fn frame_interval(view: &View) -> Duration {
         View::WallDisplay => Duration::from_millis(1_250),
         View::Agents => Duration::from_secs(1),
         _ => Duration::from_millis(250),
-    }
-}
-
-/// Returns how old the dashboard snapshot on screen can get before the next is drawn.
-pub(super) fn snapshot_age_max(view: &View) -> Duration {
-    match view {
-        View::Wallboard => Duration::from_secs(3),
-        View::WallDisplay => Duration::from_secs(1),
-        _ => Duration::ZERO,
     }
 }
 
@@ -44,7 +36,7 @@ fn snapshot_redraw_delay(view: &View) -> Option<Duration> {
 /// Schedules the frames of a console session. It reads no clock: times are passed in, relative to
 /// the start of the session.
 #[derive(Default)]
-pub(super) struct FrameScheduler {
+pub(crate) struct FrameScheduler {
     /// When the last frame was drawn.
     last_drawn: Duration,
     next: NextFrame,
@@ -62,7 +54,7 @@ enum NextFrame {
 
 impl FrameScheduler {
     /// Returns when the next frame is due, or `None` if nothing has changed.
-    pub(super) fn next_at(&self, view: &View) -> Option<Duration> {
+    pub(crate) fn next_at(&self, view: &View) -> Option<Duration> {
         match self.next {
             NextFrame::AfterChange => None,
             NextFrame::Throttled => Some(self.last_drawn + frame_interval(view)),
@@ -71,12 +63,12 @@ impl FrameScheduler {
     }
 
     /// Records that a frame was drawn.
-    pub(super) fn record_draw(&mut self, now: Duration) {
+    pub(crate) fn record_draw(&mut self, now: Duration) {
         (self.last_drawn, self.next) = (now, NextFrame::AfterChange);
     }
 
     /// Applies a message to the model and schedules the next frame.
-    pub(super) fn update(
+    pub(crate) fn update(
         &mut self,
         model: &mut Model,
         now: Duration,

@@ -2,27 +2,27 @@
 
 use std::time::Duration;
 
+use cli::audit_log::shell_quote;
 use i18n::tr;
 
-use super::actions::{self, FilledTemplate, KeyAction};
-use super::completion;
-use super::demonstration;
-use super::failover::{LAST_DRILL, Loss};
-use super::first_step;
-use super::key::KeyPress;
-use super::marks;
-use super::model::{CommandPrompt, InputLine, Model, PromptAnswer, RecalledCommand};
+use super::demo::inject_fault;
 use super::navigation::{
     close_view, go, go_back, move_cursor, navigate_timeline, open, open_selected, open_timeline,
     reject_without_row, row_under_cursor, sort,
 };
-use super::partial_command;
-use super::prompt::{self, PromptLine};
-use super::text_input::TextInput;
-use super::update::Effect;
-use super::view;
-use super::views::View;
-use crate::cli::shell_quote;
+use super::{first_step, marks};
+use crate::command_line::partial_command;
+use crate::command_line::prompt::{self, PromptLine};
+use crate::components::key::KeyPress;
+use crate::components::layout;
+use crate::components::text_input::TextInput;
+use crate::data::failover::{LAST_DRILL, Loss};
+use crate::data::views::View;
+use crate::keymap::actions::{self, FilledTemplate, KeyAction};
+use crate::state::completion;
+use crate::state::message::Effect;
+use crate::state::model::{CommandPrompt, InputLine, Model, PromptAnswer, RecalledCommand};
+use crate::view;
 
 /// How long a plan must be visible before a single key can confirm it.
 const CONFIRM_DELAY: Duration = Duration::from_millis(400);
@@ -30,9 +30,9 @@ const CONFIRM_DELAY: Duration = Duration::from_millis(400);
 /// reason.
 const REASON_PROMPT_TIMEOUT: Duration = Duration::from_secs(1);
 
-pub(super) fn on_key(model: &mut Model, key: KeyPress, effects: &mut Vec<Effect>) {
+pub(crate) fn on_key(model: &mut Model, key: KeyPress, effects: &mut Vec<Effect>) {
     // Keys must not act on what the operator cannot see.
-    if view::is_too_small(model.size) {
+    if layout::is_too_small(model.size) {
         if matches!(key.shortcut(), KeyPress::Char('q') | KeyPress::Ctrl('c')) {
             quit(model, effects);
         }
@@ -59,7 +59,7 @@ pub(super) fn is_prompt_visible(model: &Model) -> bool {
 }
 
 pub(super) fn on_paste(model: &mut Model, text: &str) {
-    if view::is_too_small(model.size) {
+    if layout::is_too_small(model.size) {
         return;
     }
     if is_prompt_visible(model) {
@@ -383,7 +383,7 @@ fn on_shortcut(model: &mut Model, key: KeyPress, effects: &mut Vec<Effect>) {
             });
         }
         KeyAction::Command(line) => run_or_prefill_command(model, line, effects),
-        KeyAction::InjectFault(mishap) => demonstration::inject_fault(model, mishap, effects),
+        KeyAction::InjectFault(mishap) => inject_fault(model, mishap, effects),
         KeyAction::WallDisplay => open(model, View::WallDisplay, effects),
         KeyAction::Timeline => open_timeline(model, effects),
         KeyAction::MoveTimeline(travel) => navigate_timeline(model, travel, effects),

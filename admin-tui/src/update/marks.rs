@@ -6,11 +6,11 @@
 
 use i18n::tr;
 
-use super::actions::CursorMove;
-use super::list::{ListState, MARKED_MAX};
-use super::model::Model;
 use super::navigation::{move_cursor, reject_without_row};
-use super::view;
+use crate::components::list::{ListState, MARKED_MAX};
+use crate::keymap::actions::CursorMove;
+use crate::state::model::Model;
+use crate::view;
 
 /// Toggles whether the row under the cursor is marked for a bulk command, and moves to the next
 /// row.
@@ -76,7 +76,7 @@ pub(super) fn finish_mark_all(model: &mut Model) {
 }
 
 /// Clears the open list's multi-selection.
-pub(super) fn clear(model: &mut Model) {
+pub(crate) fn clear(model: &mut Model) {
     let mut place = model.list_state();
     place.marked.clear();
     model.set_list_state(place);
@@ -138,7 +138,7 @@ impl Model {
 impl ListState {
     /// Keeps the multi-selection after the command `line` completes and moves the cursor into it,
     /// so that the next command applies to the same rows.
-    pub(super) fn keep_marks(&mut self, line: &[String]) {
+    pub(crate) fn keep_marks(&mut self, line: &[String]) {
         let Self { marked, selected, last_marked, is_done, .. } = self;
         if marked.is_empty() || !marked.iter().all(|id| line.contains(id)) {
             // Rows marked in the meantime belong to another command.

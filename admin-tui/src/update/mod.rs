@@ -3,35 +3,36 @@
 //! It has no access to a clock, terminal or network, so the same messages always yield the same
 //! screen.
 
+mod demo;
+mod first_step;
+pub(crate) mod frames;
+mod key_handling;
+mod marks;
+mod mouse;
+mod navigation;
+pub(crate) mod subscription;
+
 use std::time::Duration;
 
-use acd::ids::RequestId;
 use acd::limits::REQUEST_WINDOW;
-use acd::text::Label;
-use acd::time::Millis;
-use client::ClientError;
+use cli::audit_log::shell_join;
 use i18n::tr;
-use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 
-use super::completion;
-use super::dashboard::Dashboard;
-use super::demonstration::{self, DemoFault, Narration};
-use super::failover::{FailoverProgress, Loss};
-use super::islands;
-use super::key::KeyPress;
-use super::key_handling::{execute_plan, on_key, on_paste, replay_type_ahead};
-use super::list::ListState;
-use super::marks;
-use super::model::{CommandPrompt, ElevationGrant, Model, Notice};
-use super::mouse::{MouseAction, on_mouse};
-use super::search::SearchResults;
-use super::timeline::{Window, WindowHistory};
-use super::view;
-use super::views::View;
-use super::wait_reasons::WaitReason;
-use crate::cli::{AuditRow, DrillObservation, FindOutput, Islands, shell_join};
-use crate::failure::Failure;
+use self::demo::{on_narration, suggest_fault};
+use self::key_handling::{execute_plan, on_key, on_paste, replay_type_ahead};
+use self::mouse::on_mouse;
+use crate::components::layout;
+use crate::components::list::ListState;
+use crate::data::dashboard::Dashboard;
+use crate::data::failover::{FailoverProgress, Loss};
+use crate::data::search::SearchResults;
+use crate::data::views::View;
+use crate::state::demo::{current_narration, is_outdated};
+use crate::state::message::{Effect, Message, RequestRecord};
+use crate::state::model::{ElevationGrant, Model, Notice};
+use crate::state::{completion, islands};
+use crate::view;
 
 /// Idle time after which the session drops write access.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(300);
@@ -41,214 +42,6 @@ const WALL_NOTICE_DURATION: Duration = Duration::from_secs(60);
 const LOOKUP_INTERVAL: Duration = Duration::from_secs(5);
 /// The maximum age of a request; the cluster rejects one that arrives later.
 const REQUEST_EXPIRY: Duration = Duration::from_millis(REQUEST_WINDOW.0);
-
-/// An input to the session.
-pub(crate) enum Message {
-    Key(KeyPress),
-    /// A mouse action.
-    Mouse(MouseAction),
-    Pasted(String),
-    /// The terminal's new width and height.
-    Resized(u16, u16),
-    /// A periodic timer tick.
-    Tick,
-    /// A dashboard snapshot from a node.
-    Snapshot {
-        response: Box<api::FollowResponse>,
-        /// When the snapshot arrived. Its processing may have been delayed by a stalled terminal.
-        received_at: Duration,
-    },
-    /// No node is sending snapshots. `access_denied` is set if nodes are reachable but deny this
-    /// user access.
-    FeedDown {
-        reason: String,
-        access_denied: bool,
-    },
-    /// A prompt from a running command.
-    Prompt(CommandPrompt),
-    /// A progress message from a running command.
-    TaskProgress {
-        task: u64,
-        text: String,
-    },
-    TaskFinished {
-        task: u64,
-        text: String,
-        failure: Option<Failure>,
-    },
-    /// The content of a text view, in response to a read request.
-    PageText {
-        number: u64,
-        text: String,
-    },
-    /// Search results for request `number`. `None` if the command was not a search.
-    Found {
-        number: u64,
-        found: Result<Option<Box<FindOutput>>, Failure>,
-    },
-    /// The timeline of a drill or failover, for request `number`.
-    Failover {
-        number: u64,
-        progress: Result<Box<FailoverProgress>, Failure>,
-    },
-    /// Recent drill reports, for request `number`.
-    Drills {
-        number: u64,
-        drills: Result<Vec<api::DrillReport>, Failure>,
-    },
-    /// Island status reported by the nodes.
-    Islands(Islands),
-    /// New audit entries, newest first.
-    AuditLog {
-        number: u64,
-        entries: Result<Vec<AuditRow>, Failure>,
-    },
-    /// Events up to log time `to_ms`, newest first, for request `number`.
-    Events {
-        number: u64,
-        to_ms: u64,
-        events: Result<Vec<api::PastEvent>, ClientError>,
-    },
-    /// Queue statistics in 15-minute intervals. `rows` is `None` if the read failed.
-    Hours {
-        /// The log time at which the reported range ends. `None` for the present.
-        to_ms: Option<u64>,
-        rows: Option<Vec<api::ReportRow>>,
-    },
-    /// Why a queue's first contact is waiting. `None` if the queue is empty or the read failed.
-    WaitReason(Option<WaitReason>),
-    /// Completion candidates for an agent id.
-    Agents(Vec<(String, String)>),
-    /// Historical state for request `number`.
-    History {
-        number: u64,
-        history: Result<Box<WindowHistory>, Failure>,
-    },
-    /// When the backlog present at `moment_ms` was cleared. `cleared_ms` is `None` if no node
-    /// knows.
-    BacklogCleared {
-        moment_ms: u64,
-        cleared_ms: Option<u64>,
-    },
-    /// The result of looking up a command with an unknown outcome.
-    LookupResult {
-        task: u64,
-        record: RequestRecord,
-    },
-    /// The response to a request for write access.
-    Elevated(Result<stored::Elevation, Failure>),
-    /// A notice from the code that opened the console.
-    Notice(String),
-    /// The demo's summary of how a site loss affects callers.
-    Narration(Narration),
-    /// An external request to end the session.
-    Shutdown,
-}
-
-/// The cluster's record of a request.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum RequestRecord {
-    /// The request was applied.
-    Applied,
-    /// The request was rejected for the given reason.
-    Rejected(String),
-    /// The request has not arrived yet.
-    None,
-    /// No node could be queried.
-    Unavailable,
-}
-
-/// A side effect for the session runtime to perform.
-#[derive(Debug)]
-pub(crate) enum Effect {
-    /// Changes the rows requested from the node.
-    Subscribe(api::FollowRequest),
-    /// Runs a CLI command under the write-access grant `elevation`, or under none if that is 0.
-    Run {
-        task: u64,
-        line: Vec<String>,
-        elevation: u64,
-        /// Default reason, used unless the operator gives another.
-        reason: Option<Label>,
-    },
-    /// Answers a command's prompt. `None` cancels the command.
-    Answer {
-        task: u64,
-        text: Option<String>,
-    },
-    /// Reads the content of a text view by running the commands in `lines`. `observations` holds
-    /// what this console observed of a drill.
-    ReadPage {
-        number: u64,
-        lines: Vec<Vec<String>>,
-        observations: Option<DrillObservation>,
-    },
-    /// Reads recent drill reports.
-    ReadDrills(u64),
-    /// Queries all nodes for sites in island mode.
-    ReadIslands,
-    /// Runs a search command.
-    Find {
-        number: u64,
-        line: Vec<String>,
-    },
-    /// Reads the timeline of a drill or failover.
-    ReadFailoverTimeline {
-        number: u64,
-        loss: Loss,
-        now_ms: u64,
-    },
-    /// Reads the audit log from log time `from_ms`, or the last day if `None`.
-    ReadAuditLog {
-        number: u64,
-        from_ms: Option<u64>,
-    },
-    /// Reads the events in a range of log time.
-    ReadEventRange {
-        number: u64,
-        from_ms: u64,
-        to_ms: u64,
-    },
-    /// Reads completion candidates for a partial agent id.
-    ReadAgents(String),
-    /// Reads why the queue's first contact is waiting.
-    ReadWaitReason(String),
-    /// Reads queue service levels in 15-minute intervals, up to `to_ms` or the present.
-    ReadServiceLevels {
-        from_ms: u64,
-        to_ms: Option<u64>,
-    },
-    /// Reads historical state, or only the events before log index `before`.
-    ReadHistory {
-        number: u64,
-        window: Window,
-        before: Option<u64>,
-    },
-    /// Reads when the backlog present at `moment_ms` was cleared. It is known to be clear by
-    /// `until_ms`.
-    ReadBacklogCleared {
-        moment_ms: u64,
-        until_ms: u64,
-    },
-    /// Looks up a command's outcome by request id.
-    LookUp {
-        task: u64,
-        request: RequestId,
-    },
-    Elevate(Millis, Label),
-    DropElevation(u64),
-    /// Injects a site failure in the demo.
-    InjectFault(DemoFault),
-    /// Copies text to the terminal's clipboard.
-    Copy(String),
-    /// Enables or disables mouse capture.
-    CaptureMouse(bool),
-    /// Redraws the whole screen.
-    Redraw,
-    /// Suspends the process until the shell resumes it.
-    Suspend,
-    Quit,
-}
 
 /// Applies a message and returns the resulting effects. `now` is the time since the session
 /// started.
@@ -320,8 +113,8 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
             if model.page.complete_request(number) {
                 match progress {
                     // The events do not yet include the loss being narrated.
-                    Ok(progress) if demonstration::is_outdated(model, &progress) => {}
-                    Err(_) if demonstration::current_narration(model).is_some() => {}
+                    Ok(progress) if is_outdated(model, &progress) => {}
+                    Err(_) if current_narration(model).is_some() => {}
                     Ok(progress) => {
                         // The request was for the latest drill, whose id is now known.
                         if let Some(drill) = &progress.drill {
@@ -408,15 +201,13 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
             model.refuse(format!("{}: {}", failure.what, failure.why));
         }
         Message::Notice(text) => model.say(text),
-        Message::Narration(narration) => {
-            demonstration::on_narration(model, narration, &mut effects)
-        }
+        Message::Narration(narration) => on_narration(model, narration, &mut effects),
         Message::Shutdown => effects.push(Effect::Quit),
     }
     // Hold back a prompt while the operator is typing or answering another command's prompts, so
     // that keys meant for one cannot answer the other.
     if let (Some(prompt), None) = (model.prompts.front_mut(), &model.input)
-        && !view::is_too_small(model.size)
+        && !layout::is_too_small(model.size)
         && model.last_answered.is_none_or(|task| task == prompt.task)
     {
         prompt.shown_at.get_or_insert(now);
@@ -489,7 +280,7 @@ fn on_tick(model: &mut Model, effects: &mut Vec<Effect>) {
     if *model.view() == View::WallDisplay {
         model.notice.take_if(is_outdated);
     }
-    demonstration::suggest_fault(model);
+    suggest_fault(model);
     read_view(model, effects);
     look_up_outcomes(model, effects);
 }

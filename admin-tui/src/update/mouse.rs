@@ -2,59 +2,24 @@
 
 use std::time::Duration;
 
-use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
-
-use super::actions::CursorMove;
-use super::key::KeyPress;
 use super::key_handling::{is_prompt_visible, on_key};
-use super::list::{ListState, column_at};
-use super::marks;
-use super::model::Model;
 use super::navigation::{go, move_cursor, open, sort_by};
-use super::update::{Effect, read_history};
-use super::view;
-use super::views::View;
+use super::{marks, read_history};
+use crate::components::key::KeyPress;
+use crate::components::layout;
+use crate::components::list::{ListState, column_at};
+use crate::data::views::View;
+use crate::keymap::actions::CursorMove;
+use crate::state::message::{Effect, MouseAction};
+use crate::state::model::Model;
+use crate::view;
 
-/// The number of rows scrolled per step of the mouse wheel.
-const WHEEL_ROWS: isize = 3;
 /// Two clicks within this time are a double click.
 const DOUBLE_CLICK_WINDOW: Duration = Duration::from_millis(400);
 
-/// A mouse action.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum MouseAction {
-    /// A click at this column and line.
-    Click(u16, u16),
-    /// Ctrl-click: adds the row on this screen line to the multi-selection.
-    Mark(u16),
-    /// Alt-click: extends the multi-selection to the row on this screen line.
-    MarkRange(u16),
-    /// Scrolls down by this many rows, or up if negative.
-    Wheel(isize),
-}
-
-impl MouseAction {
-    /// Converts a terminal event. Returns `None` for events that the console does not use.
-    pub(crate) fn of(event: &MouseEvent) -> Option<Self> {
-        let has_modifier = |key| event.modifiers.contains(key);
-        match event.kind {
-            MouseEventKind::Down(MouseButton::Left) if has_modifier(KeyModifiers::CONTROL) => {
-                Some(Self::Mark(event.row))
-            }
-            MouseEventKind::Down(MouseButton::Left) if has_modifier(KeyModifiers::ALT) => {
-                Some(Self::MarkRange(event.row))
-            }
-            MouseEventKind::Down(MouseButton::Left) => Some(Self::Click(event.column, event.row)),
-            MouseEventKind::ScrollDown => Some(Self::Wheel(WHEEL_ROWS)),
-            MouseEventKind::ScrollUp => Some(Self::Wheel(-WHEEL_ROWS)),
-            _ => None,
-        }
-    }
-}
-
 /// Handles a mouse action. The mouse is ignored while the operator is typing.
 pub(super) fn on_mouse(model: &mut Model, action: MouseAction, effects: &mut Vec<Effect>) {
-    if view::is_too_small(model.size) || model.input.is_some() {
+    if layout::is_too_small(model.size) || model.input.is_some() {
         return;
     }
     match action {

@@ -2,13 +2,14 @@
 
 use i18n::tr;
 
-use super::actions::{CursorMove, TimelineMove};
-use super::list::ListState;
-use super::model::Model;
 use super::subscription::node_sorted_columns;
-use super::update::{Effect, read_history, read_view};
-use super::view;
-use super::views::{View, WallboardRow};
+use super::{read_history, read_view};
+use crate::components::list::ListState;
+use crate::data::views::{View, WallboardRow};
+use crate::keymap::actions::{CursorMove, TimelineMove};
+use crate::state::message::Effect;
+use crate::state::model::Model;
+use crate::view;
 
 pub(super) fn go(model: &mut Model, view: View, effects: &mut Vec<Effect>) {
     unfreeze(model);
@@ -16,7 +17,7 @@ pub(super) fn go(model: &mut Model, view: View, effects: &mut Vec<Effect>) {
     read_view(model, effects);
 }
 
-pub(super) fn open(model: &mut Model, view: View, effects: &mut Vec<Effect>) {
+pub(crate) fn open(model: &mut Model, view: View, effects: &mut Vec<Effect>) {
     unfreeze(model);
     model.open(view);
     read_view(model, effects);

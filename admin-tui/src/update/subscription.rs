@@ -3,24 +3,26 @@
 use acd::board::AgentActivity;
 use acd::ids::{QueueId, SiteId};
 use acd::limits::LABEL_BYTES_MAX;
+use cli::status::{SiteRow, state_keywords};
+use cli::text::labels;
 use i18n::{SearchTerm, localise_static, tr};
 use proto::api::v1 as api;
 use proto::api::v1::follow_request::{AgentWindow, ContactWindow, Rows, Word};
 use proto::stored::v1::Channel;
 
-use super::list::{ListState, MARKED_MAX};
-use super::model::Model;
-use super::view;
-use super::views::{BY_STATE, View};
-use crate::cli::{SiteRow, state_keywords};
-use crate::labels;
+use crate::components::layout;
+use crate::components::list::{ListState, MARKED_MAX};
+use crate::data::views::View;
+use crate::state::columns::{AGENT_COLUMNS, CONTACT_COLUMNS};
+use crate::state::model::Model;
+use crate::view;
 
 impl Model {
     /// Returns the subscription request for the open view. It covers more rows than fit on screen,
     /// so that scrolling is immediate.
     pub(crate) fn subscription(&self) -> api::FollowRequest {
         let place = self.list_state();
-        let height = usize::from(view::body_height(self.size)).max(1);
+        let height = usize::from(layout::body_height(self.size)).max(1);
         // Align to whole screens, so that the request does not change on every step.
         let skip = ((place.top / height).saturating_sub(1) * height) as u64;
         let size = (height * 4).min(1_000) as u32;
@@ -70,9 +72,6 @@ impl Model {
         *self.view() == View::Agents && loaded.start <= needed.start && needed.end <= loaded.end
     }
 }
-
-/// The agent columns that the node can sort by, matching `AGENT_ORDERS` by position.
-pub(super) const AGENT_COLUMNS: &[usize] = &[1, 2, BY_STATE, 4, 6, 7, 8, 9];
 const AGENT_ORDERS: [api::AgentOrder; 8] = [
     api::AgentOrder::Name,
     api::AgentOrder::Site,
@@ -83,8 +82,6 @@ const AGENT_ORDERS: [api::AgentOrder; 8] = [
     api::AgentOrder::Queues,
     api::AgentOrder::Moved,
 ];
-/// The contact columns that the node can sort by, matching `CONTACT_ORDERS` by position.
-pub(super) const CONTACT_COLUMNS: &[usize] = &[1, 2, 3, 4, 5, 6];
 const CONTACT_ORDERS: [api::ContactOrder; 6] = [
     api::ContactOrder::Id,
     api::ContactOrder::Channel,

@@ -2,14 +2,14 @@
 
 use std::borrow::Cow;
 
+use cli::audit_log::shell_line;
 use i18n::{localise_static, tr};
 use ratatui::layout::Rect;
 
-use super::page::wrap_line;
-use crate::cli::shell_line;
-use crate::console::canvas::Canvas;
-use crate::console::model::{CommandPrompt, Model, PromptAnswer};
-use crate::console::theme::Tone;
+use crate::components::canvas::Canvas;
+use crate::components::theme::Tone;
+use crate::components::wrap::wrap_line;
+use crate::state::model::{CommandPrompt, Model, PromptAnswer};
 
 /// The dialog's lines other than the plan and prompt: the command, a separator, the input and the
 /// key hints.

@@ -10,28 +10,32 @@
 
 use std::time::Duration;
 
+use cli::audit_log::shell_join;
+use cli::commands::UNSERVED_PREFIX;
+use cli::output::duration;
+use cli::status::quorum_shortfall;
+use cli::text::labels;
 use i18n::{localise_received, localise_static, tr};
 use ratatui::layout::Rect;
 use unicode_width::UnicodeWidthStr;
 
-use super::layout::{
+use super::tabs::{alarm_details, failover};
+use super::{dialog, listing, page, timeline, wall_display, wallboard};
+use crate::command_line::partial_command::{console_command, expected_value, suggestions};
+use crate::components::canvas::Canvas;
+use crate::components::layout::{
     BREADCRUMB_HEIGHT_MIN, HEIGHT_MIN, WIDTH_MIN, body_area, header_height, is_too_small,
 };
-use super::{alarms, dialog, failover, listing, page, timeline, wall_display, wallboard};
-use crate::cli::{UNSERVED_PREFIX, quorum_shortfall, shell_join};
-use crate::console::actions::{BindingScope, KeyAction, bindings_for};
-use crate::console::canvas::Canvas;
-use crate::console::completion;
-use crate::console::dashboard::Dashboard;
-use crate::console::frames::snapshot_age_max;
-use crate::console::list::{self, ListState};
-use crate::console::model::{FeedOutage, InputLine, Model, Severity};
-use crate::console::operations::drill_banner;
-use crate::console::partial_command::{console_command, expected_value, suggestions};
-use crate::console::theme::Tone;
-use crate::console::views::View;
-use crate::labels;
-use crate::output::duration;
+use crate::components::list::{self, ListState};
+use crate::components::theme::Tone;
+use crate::components::wrap::wrap_line;
+use crate::data::dashboard::Dashboard;
+use crate::data::operations::drill_banner;
+use crate::data::views::View;
+use crate::keymap::actions::{BindingScope, KeyAction, bindings_for};
+use crate::state::completion;
+use crate::state::model::{FeedOutage, InputLine, Model, Severity};
+use crate::state::refresh::snapshot_age_max;
 
 /// Below this width the header is abbreviated, with the cluster, site and role first.
 const FULL_HEADER_WIDTH_MIN: u16 = 70;
@@ -94,7 +98,7 @@ fn draw_startup(canvas: &mut Canvas<'_>, model: &Model) {
             tr!("console-no-response", time, why = reason)
         }
     };
-    let mut lines = page::wrap_line(label.into(), width.into(), Tone::Plain);
+    let mut lines = wrap_line(label.into(), width.into(), Tone::Plain);
     lines.push((tr!("console-retrying").into(), Tone::Dim));
     for (y, (line, tone)) in (2..).zip(&lines) {
         canvas.text(0, y, width, line, *tone);
@@ -106,7 +110,9 @@ fn draw_view(canvas: &mut Canvas<'_>, model: &Model, dashboard: &Dashboard) {
     match (model.view(), listing(model, model.view(), &place)) {
         (View::Timeline, Some(listing)) => timeline::draw(canvas, model, &listing, &place),
         (View::Failover(_), Some(listing)) => failover::draw(canvas, model, &listing, &place),
-        (View::Alarms, Some(listing)) => alarms::draw(canvas, model, dashboard, &listing, &place),
+        (View::Alarms, Some(listing)) => {
+            alarm_details::draw(canvas, model, dashboard, &listing, &place)
+        }
         (_, Some(listing)) => list::draw(canvas, &listing, &place),
         (View::Wallboard, _) => wallboard::draw(canvas, model, dashboard),
         (View::WallDisplay, _) => wall_display::draw(canvas, model, dashboard),

@@ -4,14 +4,14 @@
 use i18n::{localise_static, tr};
 
 use super::{display_name, wallboard};
-use crate::console::actions::{BindingScope, KeyBinding, bindings_for};
-use crate::console::bindings::BINDINGS;
-use crate::console::canvas::StyledLine;
-use crate::console::key::KeyPress;
-use crate::console::model::Model;
-use crate::console::partial_command::commands;
-use crate::console::theme::Tone;
-use crate::console::views::View;
+use crate::command_line::partial_command::commands;
+use crate::components::canvas::StyledLine;
+use crate::components::key::KeyPress;
+use crate::components::theme::Tone;
+use crate::data::views::View;
+use crate::keymap::actions::{BindingScope, KeyBinding, bindings_for};
+use crate::keymap::bindings::BINDINGS;
+use crate::state::model::Model;
 
 /// Returns general notes that apply to all keys and commands.
 fn general_notes() -> [&'static str; 3] {

@@ -1,44 +1,37 @@
 //! Rendering of all views. Nothing here mutates the model.
 
-mod agents;
-mod alarms;
-mod audit;
-mod contacts;
+mod availability;
 mod dialog;
-mod failover;
 mod frame;
 mod help;
-mod layout;
-mod local_list;
-mod nodes;
-mod operations;
 mod page;
-mod queues;
-mod search_results;
-mod sites;
+mod tabs;
 mod timeline;
 mod wall_display;
 mod wallboard;
 
+use cli::audit_log::shell_join;
 use ratatui::layout::Rect;
 
-pub(super) use self::contacts::reasons;
-use crate::cli::shell_join;
-use crate::console::failover::Loss;
-use crate::console::list::{ListState, Listing};
-use crate::console::model::Model;
-use crate::console::search::SearchResults;
-use crate::console::views::{View, WallboardRow};
+use self::tabs::{
+    agents, alarm_details, alarms, audit, contacts, failover, nodes, operations, queues,
+    search_results, sites,
+};
+use crate::components::layout::body_area;
+use crate::components::list::{ListState, Listing};
+use crate::data::failover::Loss;
+use crate::data::search::SearchResults;
+use crate::data::views::{View, WallboardRow};
+use crate::state::model::Model;
 
-pub(crate) use dialog::scroll_max;
-pub(crate) use failover::{current_outage, phases_text, report_view};
-pub(crate) use frame::draw;
-use layout::body_area;
-pub(crate) use layout::{body_height, is_too_small};
-pub(crate) use page::{page_line_count, page_text};
-pub(crate) use queues::{has_waiting, worst as worst_queue};
-pub(crate) use timeline::{cell_at, chart_width, moment};
-pub(crate) use wallboard::{
+pub(crate) use self::dialog::scroll_max;
+pub(crate) use self::frame::draw;
+pub(crate) use self::page::{page_line_count, page_text};
+pub(super) use self::tabs::contacts::reasons;
+pub(crate) use self::tabs::failover::{current_outage, phases_text, report_view};
+pub(crate) use self::tabs::queues::{has_waiting, worst as worst_queue};
+pub(crate) use self::timeline::{cell_at, chart_width, moment};
+pub(crate) use self::wallboard::{
     has_agents, has_events, has_lists, list_at, selectable_rows, selected_alarm, selected_row,
 };
 
@@ -93,7 +86,7 @@ pub(crate) fn list_area(model: &Model) -> Rect {
     match model.view() {
         View::Timeline => timeline::list_area(model.size),
         View::Failover(_) => failover::list_area(model.size),
-        View::Alarms => alarms::list_area(model.size),
+        View::Alarms => alarm_details::list_area(model.size),
         _ => body_area(model.size),
     }
 }

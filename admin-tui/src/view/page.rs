@@ -1,18 +1,16 @@
 //! Text views: command output, outcomes and help.
 
-use std::borrow::Cow;
-
+use cli::audit_log::shell_line;
+use cli::text::sanitise;
 use i18n::{SearchTerm, localise_static, tr};
-use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use super::help;
-use super::local_list::NO_MATCH;
-use crate::cli::shell_line;
-use crate::console::canvas::{Canvas, StyledLine};
-use crate::console::model::{Model, Outcome, Task};
-use crate::console::theme::Tone;
-use crate::console::views::View;
-use crate::output::sanitise;
+use super::tabs::local_list::NO_MATCH;
+use crate::components::canvas::{Canvas, StyledLine};
+use crate::components::theme::Tone;
+use crate::components::wrap::wrap_line;
+use crate::data::views::View;
+use crate::state::model::{Model, Outcome, Task};
 
 /// Returns the displayed text, wrapped to the screen width.
 fn wrapped_lines(model: &Model) -> Vec<StyledLine<'_>> {
@@ -35,40 +33,6 @@ fn wrapped_lines(model: &Model) -> Vec<StyledLine<'_>> {
 /// Returns whether a line is a table header, that is, several upper-case words.
 fn is_table_header(line: &str) -> bool {
     line.contains("  ") && line.contains(char::is_uppercase) && !line.contains(char::is_lowercase)
-}
-
-/// Wraps a line with a hanging indent. Words wider than the screen continue unindented so that they
-/// can be copied.
-pub(super) fn wrap_line(line: Cow<'_, str>, width: usize, tone: Tone) -> Vec<StyledLine<'_>> {
-    const INDENT: &str = "    ";
-    if line.width() <= width || width <= INDENT.len() * 2 {
-        return vec![(line, tone)];
-    }
-    let mut all = Vec::new();
-    let mut row = String::new();
-    for word in line.split_inclusive(' ') {
-        if row.width() + word.trim_end().width() > width && !row.trim().is_empty() {
-            all.push(std::mem::replace(&mut row, INDENT.into()));
-        }
-        // Do not carry column padding over to the next row.
-        if word == " " && !all.is_empty() && row.trim().is_empty() {
-            continue;
-        }
-        if word.trim_end().width() > width {
-            row.clear();
-        }
-        let mut taken = row.width();
-        for c in word.chars() {
-            taken += c.width().unwrap_or(0);
-            if taken > width && c != ' ' {
-                all.push(std::mem::take(&mut row));
-                taken = c.width().unwrap_or(0);
-            }
-            row.push(c);
-        }
-    }
-    all.push(row);
-    all.into_iter().map(|row| (row.trim_end().to_owned().into(), tone)).collect()
 }
 
 fn text(model: &Model) -> Vec<StyledLine<'_>> {
@@ -134,7 +98,7 @@ fn task_lines(task: &Task) -> Vec<StyledLine<'_>> {
     all
 }
 
-pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model) {
+pub(crate) fn draw(canvas: &mut Canvas<'_>, model: &Model) {
     let lines = wrapped_lines(model);
     let (width, height) = (canvas.area.width, usize::from(canvas.area.height));
     let from = model.page.scroll.min(lines.len().saturating_sub(1));
@@ -154,11 +118,6 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model) {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    fn rows(line: &str, width: usize) -> Vec<String> {
-        let rows = wrap_line(line.into(), width, Tone::Plain);
-        rows.into_iter().map(|(row, _)| row.into_owned()).collect()
-    }
 
     #[test]
     fn warnings_are_highlighted_in_every_language() {
@@ -185,17 +144,5 @@ mod tests {
         for other in ["anna  12", "  +380441234567  12", "VIP", ""] {
             assert!(!is_table_header(other), "{other}");
         }
-    }
-
-    #[test]
-    fn wrapping_loses_no_characters() {
-        assert_eq!(rows("one two three four", 13), ["one two three", "    four"]);
-        let token = "a".repeat(30);
-        let line = format!("token: {token} end");
-        assert_eq!(rows(&line, 20), ["token:", &token[..20], &format!("{} end", &token[20..])]);
-        assert_eq!(rows("電話受付の担当者です", 10), ["電話受付の", "担当者です"]);
-        assert_eq!(rows("as it is ", 20), ["as it is "]);
-        let table = format!("  STATE{}OUTCOME", " ".repeat(20));
-        assert_eq!(rows(&table, 14), ["  STATE", "    OUTCOME"]);
     }
 }

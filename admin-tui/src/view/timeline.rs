@@ -1,22 +1,22 @@
 //! The timeline view: a chart of recent hours, the events up to the selected moment, and the
 //! wallboard at that moment.
 
+use cli::output::{duration, time};
 use i18n::{CollationKey, SearchTerm, fold, localise_received, tr};
 use proto::api::v1::get_curve_response::Point;
 use ratatui::layout::Rect;
 
-use super::layout::body_area;
-use super::local_list::NO_MATCH;
+use super::tabs::local_list::NO_MATCH;
 use super::wallboard;
-use crate::console::canvas::Canvas;
-use crate::console::graph::sparkline;
-use crate::console::list::{self, Column, ListState, Listing, cell, styled_cell, text, wide};
-use crate::console::model::Model;
-use crate::console::past_event::PastEvent;
-use crate::console::theme::Tone;
-use crate::console::timeline::{LISTED_EVENTS_MAX, Window};
-use crate::console::views::View;
-use crate::output::{duration, time};
+use crate::components::canvas::Canvas;
+use crate::components::graph::sparkline;
+use crate::components::layout::body_area;
+use crate::components::list::{self, Column, ListState, Listing, cell, styled_cell, text, wide};
+use crate::components::theme::Tone;
+use crate::data::past_event::PastEvent;
+use crate::data::timeline::{LISTED_EVENTS_MAX, Window};
+use crate::data::views::View;
+use crate::state::model::Model;
 
 /// Width of the series labels.
 const LABEL_WIDTH: u16 = 9;

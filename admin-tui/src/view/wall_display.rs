@@ -9,22 +9,23 @@
 
 use std::iter::repeat_n;
 
+use cli::commands::QueueRow;
+use cli::output::duration;
 use i18n::{localise_static, tr};
 use ratatui::layout::Rect;
 use unicode_width::UnicodeWidthStr;
 
-use super::local_list::elapsed_text;
-use super::{queues, sites, wallboard};
-use crate::cli::QueueRow;
-use crate::console::canvas::Canvas;
-use crate::console::dashboard::Dashboard;
-use crate::console::digits::{DigitSize, render_digits};
-use crate::console::graph::{chart, sparkline};
-use crate::console::kpi::{Kpi, level_tone, wait_tone};
-use crate::console::model::Model;
-use crate::console::service_levels::INTERVAL_COUNT;
-use crate::console::theme::Tone;
-use crate::output::duration;
+use super::tabs::local_list::elapsed_text;
+use super::tabs::{queues, sites};
+use super::wallboard;
+use crate::components::canvas::Canvas;
+use crate::components::digits::{DigitSize, render_digits};
+use crate::components::graph::{chart, sparkline};
+use crate::components::theme::Tone;
+use crate::data::dashboard::Dashboard;
+use crate::data::kpi::{Kpi, level_tone, wait_tone};
+use crate::data::service_levels::INTERVAL_COUNT;
+use crate::state::model::Model;
 
 /// Minimum width and height for large KPIs.
 const LARGE_KPI_SIZE_MIN: (u16, u16) = (100, 30);

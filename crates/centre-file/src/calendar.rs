@@ -26,8 +26,8 @@ use jiff::civil::Date;
 use serde::de::{Deserializer, Error as _};
 use serde::{Deserialize, Serialize};
 
-use super::compile::compile;
-use super::text::{Instant, Text};
+use crate::compile::compile;
+use crate::text::{Instant, Text};
 
 /// A named set of opening hours.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

@@ -13,7 +13,7 @@ use acd::rejection::Rejection;
 use acd::text::Label;
 use serde::{Deserialize, Serialize};
 
-use super::text::Text;
+use crate::text::Text;
 
 type Names = BTreeMap<Text<Language>, Text<Label>>;
 

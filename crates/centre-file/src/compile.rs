@@ -5,7 +5,7 @@ use acd::rejection::Rejection;
 use acd::time::LogTime;
 use hours::CompiledHours;
 
-use super::calendar::{CalendarEntry, OpeningHours};
+use crate::calendar::{CalendarEntry, OpeningHours};
 
 /// Builds the calendar for `entry`, compiling local hours at `from` with [`hours::compile`].
 ///

@@ -12,6 +12,9 @@
 //! Local times are converted to instants before they reach the cluster ([`compile`]), so all nodes
 //! have the same hours regardless of their time zone data. The instants cover the next
 //! [`COMPILED_DAYS`] days; the leader extends them using the rules stored in the cluster.
+//!
+//! [`reconcile`] builds on the file format, and plans the changes that make a running centre match a
+//! file. The crate has no user interface.
 
 mod calendar;
 mod codes;
@@ -22,6 +25,7 @@ mod object_entry;
 mod parts;
 mod plan;
 mod queue;
+pub mod reconcile;
 mod roster;
 mod sign_in;
 mod site_entries;
@@ -37,28 +41,28 @@ use i18n::numbers::is_country_code;
 use i18n::tr;
 use serde::{Deserialize, Serialize};
 
-pub use calendar::{CalendarEntry, InstantHours, OpenEntry, OpeningHours};
-pub use codes::{BreakEntry, DispositionEntry};
-pub use compile::compile;
-pub use duration::{Duration, InvalidDuration};
-pub use error::CentreFileError;
+pub use self::calendar::{CalendarEntry, InstantHours, OpenEntry, OpeningHours};
+pub use self::codes::{BreakEntry, DispositionEntry};
+pub use self::compile::compile;
+pub use self::duration::{Duration, InvalidDuration};
+pub use self::error::CentreFileError;
+pub use self::object_entry::{ObjectEntry, agent_file_form, queue_file_form};
+pub(crate) use self::parts::{limit_to_level, next_command};
+pub(crate) use self::plan::{referenced_queues, without_queue_references};
+pub use self::queue::{
+    CallbacksEntry, HeadStartEntry, OverflowEntry, PriorityKey, QueueEntry, RecordingEntry,
+    ScreenPopEntry, SitePolicyEntry, StepEntry, TargetEntry,
+};
+pub use self::roster::{AgentEntry, PhoneEntry, PrincipalEntry, ScopeEntry};
+pub use self::sign_in::SignInEntry;
+pub use self::site_entries::{
+    IslandAfter, NumbersEntry, RetentionEntry, ReturnAfter, SettingsEntry, SiteEntry, SkillEntry,
+};
+pub use self::text::{Instant, Keyword, Named, Parsed, Text};
 pub use hours::{
     COMPILED_DAYS, Day, DayHours, InvalidDay, InvalidHours, InvalidZone, LocalHours, Opening,
     WeeklyHours, Zone, day_starts,
 };
-pub(crate) use object_entry::{ObjectEntry, agent_file_form, queue_file_form};
-pub(crate) use parts::{limit_to_level, next_command};
-pub(crate) use plan::{referenced_queues, without_queue_references};
-pub use queue::{
-    CallbacksEntry, HeadStartEntry, OverflowEntry, PriorityKey, QueueEntry, RecordingEntry,
-    ScreenPopEntry, SitePolicyEntry, StepEntry, TargetEntry,
-};
-pub use roster::{AgentEntry, PhoneEntry, PrincipalEntry, ScopeEntry};
-pub use sign_in::SignInEntry;
-pub use site_entries::{
-    IslandAfter, NumbersEntry, RetentionEntry, ReturnAfter, SettingsEntry, SiteEntry, SkillEntry,
-};
-pub use text::{Instant, Keyword, Named, Parsed, Text};
 
 /// The declarative configuration of a contact centre, as written in `centre.toml`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -129,7 +133,7 @@ impl CentreFile {
     }
 
     /// Returns a warning for each setting that is valid but probably a mistake.
-    pub(crate) fn warnings(&self) -> Vec<String> {
+    pub fn warnings(&self) -> Vec<String> {
         let general = self.settings.iter().map(|it| ("settings".to_owned(), &it.numbers));
         let sites = self.sites.iter().map(|it| (format!("site {}", it.id.0), &it.numbers));
         let warnings = general.chain(sites).filter_map(|(entry, numbers)| {
@@ -152,7 +156,7 @@ impl CentreFile {
     ///
     /// Local hours are compiled from the day of `now`, the operator's current time. A file yields
     /// the same objects throughout a day.
-    pub(crate) fn to_objects(&self, now: LogTime) -> Result<Vec<Object>, CentreFileError> {
+    pub fn to_objects(&self, now: LogTime) -> Result<Vec<Object>, CentreFileError> {
         plan::objects(self, now)
     }
 

@@ -8,10 +8,11 @@ use acd::rejection::Rejection;
 use i18n::tr;
 use proto::stored::v1 as stored;
 use serde::ser::{Error as _, Serialize, Serializer};
-use stored::config_command::{self as config, put};
+use stored::config_command as config;
+use stored::config_command::put;
 use toml::{Table, Value};
 
-use super::{
+use crate::{
     AgentEntry, BreakEntry, CalendarEntry, DispositionEntry, Duration, PrincipalEntry, QueueEntry,
     SettingsEntry, SiteEntry, SkillEntry,
 };
@@ -42,12 +43,12 @@ pub(super) const DURATION_FIELDS: [&str; 14] = [
 /// A configuration object in its `centre.toml` form. In JSON, durations become milliseconds:
 /// `wrap_up = "30s"` becomes `"wrap_up_ms": 30000`.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct ObjectEntry(Table);
+pub struct ObjectEntry(Table);
 
 impl ObjectEntry {
     /// Converts a configuration object to its `centre.toml` form. Returns `None` if it cannot be
     /// serialised.
-    pub(crate) fn of(object: &Object) -> Option<Self> {
+    pub fn of(object: &Object) -> Option<Self> {
         // Every validated object can be serialised. Only the roles `node` and `agent` lack
         // keywords, and those are never assigned manually.
         Table::try_from(Entry::of(object)).ok().map(Self)
@@ -55,7 +56,7 @@ impl ObjectEntry {
 
     /// Returns each field with its value as TOML, except the id and the lists of instants, which
     /// can have thousands of entries.
-    pub(crate) fn fields(&self) -> Vec<(String, String)> {
+    pub fn fields(&self) -> Vec<(String, String)> {
         let mut fields = Vec::new();
         for (name, value) in &self.0 {
             match value {
@@ -125,7 +126,7 @@ impl Entry {
 
 /// Returns a queue in its `centre.toml` form, without the settings that its status does not
 /// include.
-pub(crate) fn queue_file_form(
+pub fn queue_file_form(
     config: stored::QueueConfig,
     options: Option<stored::QueueOptions>,
 ) -> Result<ObjectEntry, Rejection> {
@@ -137,7 +138,7 @@ pub(crate) fn queue_file_form(
 }
 
 /// Returns an agent in its `centre.toml` form, without phone and teams.
-pub(crate) fn agent_file_form(
+pub fn agent_file_form(
     config: stored::AgentConfig,
     options: Option<stored::AgentOptions>,
 ) -> Result<ObjectEntry, Rejection> {
@@ -213,7 +214,7 @@ mod tests {
     use acd::time::LogTime;
 
     use super::*;
-    use crate::centre_file::CentreFile;
+    use crate::CentreFile;
 
     const FILE: &str = include_str!("../../../docs/centre-file.md");
 
@@ -238,7 +239,7 @@ mod tests {
                 Entry::Calendar(entry) => {
                     // The rules that extend the hours are reported separately.
                     let Object::Calendar(calendar) = &object else { panic!("{object:?}") };
-                    let config = super::super::compile(&entry, LogTime(0)).expect("checked");
+                    let config = crate::compile(&entry, LogTime(0)).expect("checked");
                     WholeCalendar { config, ..(**calendar).clone() }.into()
                 }
                 Entry::Queue(entry) => entry.to_object().expect("checked").into(),

@@ -13,7 +13,7 @@ use acd::scope::Scope;
 use acd::time::LogTime;
 use i18n::tr;
 
-use super::{CentreFile, CentreFileError, Parsed, Text};
+use crate::{CentreFile, CentreFileError, Parsed, Text};
 
 /// Validates everything that is independent of the current time.
 pub(super) fn check_file(file: &CentreFile) -> Result<(), CentreFileError> {

@@ -19,8 +19,8 @@ use serde::de::{Deserializer, Error as _};
 use serde::ser::Serializer;
 use serde::{Deserialize, Serialize};
 
-use super::duration::Duration;
-use super::text::{Named, Text};
+use crate::duration::Duration;
+use crate::text::{Named, Text};
 
 /// The default timeout of a CRM lookup.
 const DEFAULT_LOOKUP_TIMEOUT: Millis = Millis(300);

@@ -9,8 +9,8 @@ use acd::text::Label;
 use i18n::tr;
 use serde::{Deserialize, Serialize};
 
-use super::ScopeEntry;
-use super::text::{Named, Text};
+use crate::ScopeEntry;
+use crate::text::{Named, Text};
 
 /// The ID token claim that holds the username, unless another is configured.
 const DEFAULT_USERNAME_CLAIM: &str = "preferred_username";

@@ -15,9 +15,9 @@ use serde::de::{Deserializer, Error as _};
 use serde::ser::Serializer;
 use serde::{Deserialize, Serialize};
 
-use super::duration::Duration;
-use super::sign_in::SignInEntry;
-use super::text::{Instant, Text};
+use crate::duration::Duration;
+use crate::sign_in::SignInEntry;
+use crate::text::{Instant, Text};
 
 /// A site. Omitted values default to those of [`SiteConfig::new`].
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

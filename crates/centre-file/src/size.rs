@@ -7,7 +7,7 @@ use acd::limits::AGENTS_MAX;
 use toml_parser::Source;
 use toml_parser::lexer::TokenKind;
 
-use super::CentreFileError;
+use crate::CentreFileError;
 
 /// The maximum number of TOML tokens in a centre file, including white space. A typical agent
 /// takes 70.
@@ -59,8 +59,8 @@ pub(super) fn check_size(text: &str) -> Result<(), CentreFileError> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::CentreFile;
     use super::*;
+    use crate::CentreFile;
 
     #[test]
     fn an_oversized_file_is_rejected_before_it_is_parsed() {

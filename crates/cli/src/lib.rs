@@ -1,145 +1,53 @@
-//! The operator CLI and console.
+//! The operator command line, `quorumcall NOUN VERB`.
 //!
 //! A command takes its arguments and returns its output or a [`Failure`]. Only [`run`] writes
 //! output and chooses the exit code. Prompts and progress are the exception: they go straight to
 //! the terminal.
 //!
+//! Each module imports only from the rows below it.
+//!
 //! | module | purpose |
 //! |---|---|
-//! | [`cli`] | the CLI, one file per noun: plan, prompt, command, outcome |
-//! | [`console`] | the operator console: a pure core, its views and its command runner |
-//! | [`centre_file`] | `centre.toml` and the commands it translates to |
-//! | [`import`] | generates `centre.toml` from an Asterisk configuration |
-//! | [`names`] | derives ids from names in other systems |
-//! | [`codes`] | error and alarm codes, searched by `find` |
-//! | `dispatch`, `watch` | run a command once or repeatedly |
-//! | `reconcile` | diffs a file against a running centre and orders the changes |
-//! | `output` | formats results as tables, JSON and reports |
-//! | `labels` | labels for states, kinds and reasons |
-//! | `options`, `values` | global options; argument values |
-//! | `terminal`, [`stop`] | interactive prompts; Ctrl-C handling |
-//! | [`daemon`] | runs this binary as a node |
-//! | `access`, `connection` | a command's identity and cluster; its requests |
-//! | `island_route` | sends commands about live work to the local island during a partition |
-//! | `failure`, `client_failure` | errors with a code, a reason and a remedy |
-//! | `usage` | usage errors |
+//! | [`runner`] | runs a command once or repeatedly, and reports usage errors |
+//! | [`commands`], [`import`] | one file or directory per noun; `centre.toml` from Asterisk |
+//! | `noun`, `change` | the trait that nouns implement; plan, confirmation, request and outcome |
+//! | [`audit_log`], [`records`] | audit entries; contact records and search results |
+//! | [`status`] | the state of nodes, sites, links, islands and agents |
+//! | [`connection`] | identities, contexts and requests to a cluster or an island |
+//! | [`options`] | global options and argument values |
+//! | [`output`] | tables, JSON and report files |
+//! | [`failure`] | errors with a code, a reason and a remedy |
+//! | [`text`], [`terminal`], [`process`] | labels and sanitising; prompts; signals and child nodes |
 
-mod access;
-pub mod centre_file;
-pub mod cli;
-mod client_failure;
-pub mod codes;
-mod connection;
-pub mod console;
-pub mod daemon;
-mod dispatch;
-mod failure;
+pub mod audit_log;
+mod change;
+pub mod commands;
+pub mod connection;
+pub mod failure;
 pub mod import;
-mod island_route;
-mod labels;
-pub mod names;
-mod options;
-mod output;
-mod reconcile;
-pub mod stop;
-mod terminal;
+mod noun;
+pub mod options;
+pub mod output;
+pub mod process;
+pub mod records;
+pub mod runner;
+pub mod status;
+pub mod terminal;
+pub mod text;
+
+pub use self::commands::{Cli, Command};
+pub use self::failure::client_error::{expired_identity, unusable_identity};
+pub use self::failure::codes::register_codes;
+pub use self::failure::{CommandOutput, ErrorCode, Failure};
+pub use self::options::{Options, ReadArgs};
+pub use self::output::format::Output;
+pub use self::output::{Printable, print, set_machine_readable, write};
+pub use self::runner::usage::usage_error;
+pub use self::runner::{
+    finish, no_markdown_message, print_usage, report_usage_error, run, watch_mutation_message,
+    watch_offline_message,
+};
+pub use self::terminal::is_dumb;
+
 #[cfg(test)]
 mod testing;
-mod usage;
-mod values;
-mod watch;
-
-use std::io::{self, IsTerminal, Write};
-use std::process::ExitCode;
-
-use clap::CommandFactory;
-use clap::error::ErrorKind;
-use i18n::tr;
-
-use cli::Cli;
-pub use client_failure::{expired_identity, unusable_identity};
-use dispatch::dispatch;
-pub use failure::{CommandOutput, ErrorCode, Failure};
-pub use options::{Options, Output, ReadArgs};
-pub use output::{Printable, print, set_machine_readable, write};
-use terminal::StandardTerminal;
-pub use terminal::is_dumb;
-pub use usage::usage_error;
-use watch::DisplayMode;
-
-/// Runs a command interactively, writing output to `out` and errors to `err`.
-pub fn run(cli: Cli, out: &mut impl Write, err: &mut impl Write) -> ExitCode {
-    if cli.is_output_unsupported() {
-        return report_usage_error(ErrorKind::InvalidValue, no_markdown_message(), out, err);
-    }
-    if cli.options.watch.is_some() && !cli.command.is_query() {
-        let words = if cli.command.is_mutating() {
-            watch_mutation_message()
-        } else {
-            watch_offline_message()
-        };
-        return report_usage_error(ErrorKind::ArgumentConflict, words, out, err);
-    }
-    let done = match cli.options.watch {
-        Some(pause) => {
-            let can_draw = io::stdout().is_terminal() && !is_dumb();
-            let screen = if can_draw { DisplayMode::Redrawn } else { DisplayMode::Appended };
-            watch::watch(cli, pause, screen, out, err).map(|()| String::new().into())
-        }
-        None => dispatch(&cli, &mut StandardTerminal, out),
-    };
-    finish(done, out, err)
-}
-
-/// Returns the error message for a command that has no Markdown output.
-pub fn no_markdown_message() -> &'static str {
-    tr!("usage-markdown-unsupported")
-}
-
-/// Returns the error message for `--watch` with a mutating command.
-pub fn watch_mutation_message() -> &'static str {
-    tr!("usage-watch-read-only")
-}
-
-/// Returns the error message for `--watch` with a command that does not query a cluster.
-pub fn watch_offline_message() -> &'static str {
-    tr!("usage-watch-needs-cluster")
-}
-
-/// Reports a usage error in a command line that parsed successfully.
-pub fn report_usage_error(
-    kind: ErrorKind,
-    message: &str,
-    out: &mut impl Write,
-    err: &mut impl Write,
-) -> ExitCode {
-    print_usage(&usage_error(Cli::command(), kind, message), out, err)
-}
-
-/// Prints a command's result and returns the exit code.
-pub fn finish(
-    result: Result<CommandOutput, Failure>,
-    out: &mut impl Write,
-    err: &mut impl Write,
-) -> ExitCode {
-    let result = result.and_then(|answer| {
-        write(&answer.text, out)?;
-        answer.failure.map_or(Ok(()), Err)
-    });
-    match result {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(failure) => {
-            // Fails only if stderr is closed. The exit code still reports the result.
-            let _ = writeln!(err, "{failure}");
-            ExitCode::from(failure.code.exit_code())
-        }
-    }
-}
-
-/// Prints a parser message: help and version to `out`, usage errors to `err`.
-pub fn print_usage(error: &clap::Error, out: &mut impl Write, err: &mut impl Write) -> ExitCode {
-    let text = usage::text(error);
-    // Fails only if the stream is closed.
-    let _ = if error.use_stderr() { write!(err, "{text}") } else { write!(out, "{text}") };
-    u8::try_from(error.exit_code()).map_or(ExitCode::FAILURE, ExitCode::from)
-}

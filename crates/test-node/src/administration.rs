@@ -6,8 +6,8 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use tonic::{Request, Response, Status};
 
-use super::Fault;
-use super::server::TestService;
+use crate::Fault;
+use crate::server::TestService;
 
 #[tonic::async_trait]
 impl Administration for TestService {

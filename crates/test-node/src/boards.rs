@@ -8,7 +8,7 @@ use proto::api::v1::boards_server::Boards;
 use tokio::time::sleep;
 use tonic::{Request, Response, Status, Streaming};
 
-use super::server::TestService;
+use crate::server::TestService;
 
 const SNAPSHOT_INTERVAL: Duration = Duration::from_millis(100);
 

@@ -15,7 +15,7 @@ use acd::text::{Attributes, Label};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 
-use super::{ADMIN, TestNode, TestNodeState, principal};
+use crate::{ADMIN, TestNode, TestNodeState, principal};
 
 impl TestNode {
     /// Starts a node with live work.

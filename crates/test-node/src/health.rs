@@ -9,8 +9,8 @@ use proto::grpc::health::v1::{
 };
 use tonic::{Request, Response, Status};
 
-use super::Fault;
-use super::server::TestService;
+use crate::Fault;
+use crate::server::TestService;
 
 #[tonic::async_trait]
 impl Health for TestService {

@@ -12,8 +12,8 @@ use proto::stored::v1 as stored;
 use stored::identity_command::{Command, Issue};
 use tonic::{Request, Response, Status};
 
-use super::server::TestService;
-use super::{Fault, validity};
+use crate::server::TestService;
+use crate::{Fault, validity};
 
 #[tonic::async_trait]
 impl Identities for TestService {
@@ -60,10 +60,10 @@ impl Identities for TestService {
         if !matches!(carried_out.answer, Some(api::answer::Answer::Committed(_))) {
             return answer(Outcome::Answer(carried_out));
         }
-        let subject = Subject::Client(super::principal(&payload.principal));
+        let subject = Subject::Client(crate::principal(&payload.principal));
         let certificate = ca.sign(&subject, &key, number, validity()).expect("signed");
         let inside = self.state();
-        let roles = inside.centre.roles_of(&super::principal(&payload.principal));
+        let roles = inside.centre.roles_of(&crate::principal(&payload.principal));
         answer(Outcome::Issued(api::IssuedCertificate {
             certificate: certificate.to_vec().into(),
             authority: ca.certificate().to_vec().into(),

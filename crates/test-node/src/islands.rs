@@ -9,7 +9,7 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use tonic::{Request, Response, Status};
 
-use super::server::TestService;
+use crate::server::TestService;
 
 /// The epoch of an island started on the test node.
 const EPOCH: u64 = 0xfeed;

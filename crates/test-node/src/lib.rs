@@ -1,10 +1,11 @@
 //! An in-process test node that serves the API over TLS.
 //!
 //! A real state machine handles configuration, while tests supply the dashboard data.
+//!
+//! The tests of the command line and of the console share it.
 
 mod administration;
 mod boards;
-mod client_tests;
 mod floor;
 mod health;
 mod identities;
@@ -14,7 +15,6 @@ mod server;
 
 use std::net::SocketAddr;
 use std::path::PathBuf;
-use std::process::ExitCode;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{SystemTime, UNIX_EPOCH};
@@ -28,16 +28,14 @@ use acd::rejection::Rejection;
 use acd::reply::Reply;
 use acd::text::Label;
 use acd::time::LogTime;
-use clap::Parser;
 use node::identity::{CertificateAuthority, ClusterId, Validity};
 use proto::api::v1 as api;
 use proto::api::v1::preview_response;
 use proto::stored::v1 as stored;
 use tempfile::TempDir;
-pub use test_support::principal;
 use tokio::runtime::Runtime;
 
-use crate::cli::Cli;
+pub use test_support::principal;
 
 /// The initial operator, who has the admin role.
 pub const ADMIN: &str = "olena";
@@ -325,60 +323,12 @@ impl TestNode {
         issued.expect("keys").save_with_endpoints(&path, &endpoints).expect("writable");
         path
     }
-
-    /// Runs `quorumcall` as the initial operator.
-    pub fn run(&self, args: &[&str]) -> CliRun {
-        let identity = self.identity(ADMIN, &[self.address]);
-        run_as(&identity, args)
-    }
-}
-
-/// The output of a CLI run.
-#[derive(Debug)]
-pub struct CliRun {
-    pub out: String,
-    pub err: String,
-    pub code: ExitCode,
-}
-
-impl CliRun {
-    pub fn json(&self) -> serde_json::Value {
-        serde_json::from_str(&self.out).unwrap_or_else(|error| panic!("{error}: {self:?}"))
-    }
-
-    /// Returns the printed error code, after checking that the exit code matches.
-    pub fn error(&self) -> &str {
-        let code = self.err.strip_prefix("error ").and_then(|rest| rest.split(':').next());
-        let code = code.unwrap_or_else(|| panic!("no error: {self:?}"));
-        let listed = crate::ErrorCode::ALL.iter().find(|listed| listed.as_str() == code);
-        let exit = ExitCode::from(listed.expect("a known code").exit_code());
-        assert_eq!(self.code, exit, "{self:?}");
-        assert!(self.err.contains("\n  why: ") && self.err.contains("\n  do:  "), "{self:?}");
-        code
-    }
-
-    /// Asserts that the run succeeded.
-    pub fn assert_ok(self) -> Self {
-        assert_eq!(self.code, ExitCode::SUCCESS, "{self:?}");
-        assert_eq!(self.err, "", "{self:?}");
-        self
-    }
-}
-
-/// Runs `quorumcall` with an identity.
-pub fn run_as(identity: &std::path::Path, args: &[&str]) -> CliRun {
-    let (mut out, mut err) = (Vec::new(), Vec::new());
-    let identity = ["quorumcall".into(), "--identity".into(), identity.as_os_str().to_owned()];
-    let args = identity.into_iter().chain(args.iter().map(Into::into));
-    let code = match Cli::try_parse_from(args) {
-        Ok(cli) => crate::run(cli, &mut out, &mut err),
-        Err(error) => crate::print_usage(&error, &mut out, &mut err),
-    };
-    let text = |bytes| String::from_utf8(bytes).expect("UTF-8");
-    CliRun { out: text(out), err: text(err), code }
 }
 
 fn validity() -> Validity {
     let now = wall_time().0;
     Validity { not_before_ms: now - 3_600_000, not_after_ms: now + 3_600_000 }
 }
+
+#[cfg(test)]
+mod tests;

@@ -17,8 +17,8 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use tonic::{Request, Response, Status};
 
-use super::Fault;
-use super::server::{TestService, answer, caller};
+use crate::Fault;
+use crate::server::{TestService, answer, caller};
 
 fn drill_report(centre: &Centre, drill: &Drill) -> api::DrillReport {
     let islands = centre.islands_of(drill);

@@ -26,7 +26,7 @@ use tonic::transport::server::TcpIncoming;
 use tonic::transport::{Certificate, Identity, Server, ServerTlsConfig};
 use tonic::{Request, Response, Status};
 
-use super::{CLUSTER, Fault, TestNodeState};
+use crate::{CLUSTER, Fault, TestNodeState};
 
 /// Starts serving the API and returns its address.
 pub(super) fn serve(

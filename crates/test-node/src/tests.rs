@@ -12,7 +12,7 @@ use client::{Client, ClientError, Committed, Identity, NewKey, Secret, new_reque
 use proto::stored::v1 as stored;
 use tokio::runtime::Runtime;
 
-use super::{ADMIN, TestNode};
+use crate::{ADMIN, TestNode};
 
 /// Returns one command for each administrative method of the test node.
 fn admin_commands() -> Vec<Command> {

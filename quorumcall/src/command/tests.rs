@@ -30,7 +30,7 @@ fn console_knows_shell_only_commands() {
         others.extend(verbs.map(|verb| format!("{name} {verb}")));
     }
     others.sort();
-    assert_eq!(others, console::SHELL_COMMANDS);
+    assert_eq!(others, admin_tui::SHELL_COMMANDS);
 }
 
 #[test]

@@ -1,19 +1,19 @@
 //! The agent list, which the node sorts, filters and paginates.
 
+use cli::output::{AgentMetrics, duration};
+use cli::status::AgentRow;
+use cli::text::NotReady;
 use i18n::tr;
 
 use super::local_list::{Columns, EXTRA_WIDTH, elapsed_text, localised_columns};
-use crate::cli::AgentRow;
-use crate::console::dashboard::Dashboard;
-use crate::console::list::{Column, ListState, Listing, cell, number, styled_cell, text, wide};
-use crate::console::model::Model;
-use crate::console::subscription::AGENT_COLUMNS;
-use crate::console::theme::Tone;
-use crate::labels::NotReady;
-use crate::output::{AgentMetrics, duration};
+use crate::components::list::{Column, ListState, Listing, cell, number, styled_cell, text, wide};
+use crate::components::theme::Tone;
+use crate::data::dashboard::Dashboard;
+use crate::state::columns::AGENT_COLUMNS;
+use crate::state::model::Model;
 
 /// The columns of the agent list. Sorting is done by the node; see
-/// [`crate::console::subscription`].
+/// [`crate::update::subscription`].
 const COLUMNS: Columns = [&columns(0), &columns(EXTRA_WIDTH)];
 
 const fn columns(more: u16) -> [Column; 10] {
@@ -48,7 +48,7 @@ fn missed_text(metrics: &AgentMetrics) -> String {
     metrics.today().rona.to_string()
 }
 
-pub(super) fn listing<'a>(
+pub(crate) fn listing<'a>(
     model: &'a Model,
     dashboard: &'a Dashboard,
     place: &ListState,

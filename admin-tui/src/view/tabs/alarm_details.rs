@@ -1,17 +1,17 @@
 //! Details of the selected alarm: its meaning, first step, owner and handover note.
 
+use cli::commands::acknowledged_text;
 use i18n::tr;
 use ratatui::layout::Rect;
 
-use crate::cli::acknowledged_text;
-use crate::console::canvas::Canvas;
-use crate::console::dashboard::Dashboard;
-use crate::console::first_step;
-use crate::console::list::{self, ListState, Listing};
-use crate::console::model::Model;
-use crate::console::theme::Tone;
-use crate::console::view::layout::body_area;
-use crate::console::view::page::wrap_line;
+use crate::components::canvas::Canvas;
+use crate::components::layout::body_area;
+use crate::components::list::{self, ListState, Listing};
+use crate::components::theme::Tone;
+use crate::components::wrap::wrap_line;
+use crate::data::dashboard::Dashboard;
+use crate::state::advice::{meaning, recommended_command};
+use crate::state::model::Model;
 
 /// The minimum view height at which the selected alarm's explanation is shown.
 const MEANING_HEIGHT_MIN: u16 = 16;
@@ -28,7 +28,7 @@ fn is_tall(area: Rect) -> bool {
 }
 
 /// Returns the screen area of the alarm list, above the details pane.
-pub(in crate::console::view) fn list_area(size: (u16, u16)) -> Rect {
+pub(crate) fn list_area(size: (u16, u16)) -> Rect {
     area_above(body_area(size))
 }
 
@@ -37,7 +37,7 @@ fn area_above(area: Rect) -> Rect {
     Rect { height: area.height.saturating_sub(below), ..area }
 }
 
-pub(in crate::console::view) fn draw(
+pub(crate) fn draw(
     canvas: &mut Canvas<'_>,
     model: &Model,
     dashboard: &Dashboard,
@@ -57,7 +57,7 @@ pub(in crate::console::view) fn draw(
     if is_tall(area) {
         canvas.draw_rule(0);
         y = 1;
-        let meaning = first_step::meaning(model, &alarm.id);
+        let meaning = meaning(model, &alarm.id);
         for (line, tone) in
             wrap_line(meaning.into(), width, Tone::Plain).into_iter().take(MEANING_LINES_MAX)
         {
@@ -65,7 +65,7 @@ pub(in crate::console::view) fn draw(
             y += 1;
         }
     }
-    if let Some(line) = first_step::recommended_command(model, &alarm.id) {
+    if let Some(line) = recommended_command(model, &alarm.id) {
         let line = line.replace(" _", " …");
         canvas.text(0, y, 1, "d", Tone::Key);
         canvas.text(COMMAND_COLUMN, y, area.width, &line, Tone::Title);

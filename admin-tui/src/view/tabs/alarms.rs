@@ -1,24 +1,20 @@
 //! The alarm list, with guidance for the selected alarm below it.
 
-mod details;
-
 use std::borrow::Cow;
 use std::cmp::Reverse;
 
+use cli::commands::{UNSERVED_PREFIX, acknowledged_text, unserved_message};
+use cli::output::duration;
 use i18n::{localise_received, tr};
 use proto::stored::v1 as stored;
 use unicode_width::UnicodeWidthStr;
 
 use super::local_list::{EXTRA_WIDTH, ListSpec, SortKey, elapsed_text};
 use super::queues;
-use crate::cli::{UNSERVED_PREFIX, acknowledged_text, unserved_message};
-use crate::console::dashboard::Dashboard;
-use crate::console::list::{Column, ListState, Listing, cell, number, styled_cell, text, wide};
-use crate::console::model::Model;
-use crate::console::theme::Tone;
-use crate::output::duration;
-
-pub(super) use details::{draw, list_area};
+use crate::components::list::{Column, ListState, Listing, cell, number, styled_cell, text, wide};
+use crate::components::theme::Tone;
+use crate::data::dashboard::Dashboard;
+use crate::state::model::Model;
 
 const fn columns(more: u16) -> [Column; 5] {
     [
@@ -50,7 +46,7 @@ const SPEC: ListSpec<stored::Alarm> = ListSpec {
 };
 
 /// Returns all alarms: critical first, then newest first, with shelved alarms last.
-pub(super) fn alarms_by_severity(dashboard: &Dashboard) -> Vec<&stored::Alarm> {
+pub(crate) fn alarms_by_severity(dashboard: &Dashboard) -> Vec<&stored::Alarm> {
     let mut alarms: Vec<_> = dashboard.alarms.iter().collect();
     alarms.sort_by_key(|alarm| {
         (alarm.shelved_until_ms.is_some(), !alarm.critical, Reverse(alarm.since_ms))
@@ -71,7 +67,7 @@ pub(super) fn alarm_text<'a>(
 
 /// Returns an alarm's text, adding the age of a site loss if it fits in `width`. For views without
 /// an age column.
-pub(super) fn text_with_age<'a>(
+pub(crate) fn text_with_age<'a>(
     model: &Model,
     dashboard: &Dashboard,
     alarm: &'a stored::Alarm,
@@ -132,7 +128,7 @@ fn unserved_text(dashboard: &Dashboard, alarm: &stored::Alarm, width: u16) -> Op
 
 /// Returns who acknowledged an alarm, how long ago, and their handover note, formatted for
 /// concatenation. Missing parts are empty.
-pub(super) fn acknowledgement_parts(
+pub(crate) fn acknowledgement_parts(
     model: &Model,
     dashboard: &Dashboard,
     alarm: &stored::Alarm,
@@ -146,7 +142,7 @@ pub(super) fn acknowledgement_parts(
     [who, since, note].map(Option::unwrap_or_default)
 }
 
-pub(super) fn listing<'a>(
+pub(crate) fn listing<'a>(
     model: &'a Model,
     dashboard: &'a Dashboard,
     place: &ListState,

@@ -2,28 +2,28 @@
 
 use std::borrow::Cow;
 
+use centre_file::reconcile::FieldChange;
+use cli::audit_log::AuditRow;
+use cli::output::time;
 use i18n::tr;
 
 use super::local_list::{ListSpec, SortKey};
-use crate::cli::AuditRow;
-use crate::console::list::{Cell, Column, ListState, Listing, cell, styled_cell, text, wide};
-use crate::console::theme::Tone;
-use crate::output::time;
-use crate::reconcile::FieldChange;
+use crate::components::list::{Cell, Column, ListState, Listing, cell, styled_cell, text, wide};
+use crate::components::theme::Tone;
 
 /// Returns an audit row's id: the id shared by all commands of its action, or else its log
 /// position.
-pub(super) fn id(entry: &AuditRow) -> String {
+pub(crate) fn id(entry: &AuditRow) -> String {
     entry.action_id().map_or_else(|| format!("{}.{}", entry.index, entry.ordinal), str::to_owned)
 }
 
 /// Returns the id by which the CLI finds the action, if it has one.
-pub(super) fn request_id(entry: &AuditRow) -> Option<&str> {
+pub(crate) fn request_id(entry: &AuditRow) -> Option<&str> {
     if entry.others.is_empty() { entry.request.as_deref() } else { entry.action_id() }
 }
 
 /// Returns the undo command, including the binary name, or `None` if the action cannot be undone.
-pub(super) fn undo_command(entry: &AuditRow) -> Option<String> {
+pub(crate) fn undo_command(entry: &AuditRow) -> Option<String> {
     match entry.others.is_empty() {
         true => entry.undo.clone(),
         false => {
@@ -100,7 +100,7 @@ const SPEC: ListSpec<AuditRow> = ListSpec {
     },
 };
 
-pub(super) fn listing<'a>(entries: &'a [AuditRow], place: &ListState) -> Listing<'a> {
+pub(crate) fn listing<'a>(entries: &'a [AuditRow], place: &ListState) -> Listing<'a> {
     SPEC.build_listing(entries, place, |entry| {
         vec![
             cell(time(entry.at_ms)),

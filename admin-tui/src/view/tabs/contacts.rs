@@ -1,17 +1,17 @@
 //! A queue's waiting contacts in queue order, each with the reason it is waiting.
 
 use api::explain_contact_response::Exclusion;
+use cli::output::duration;
+use cli::status::SiteRow;
+use cli::text::labels;
 use i18n::{localise_static, tr};
 use proto::api::v1 as api;
 
 use super::local_list::{Columns, EXTRA_WIDTH, NO_MATCH, localised_columns};
-use crate::cli::SiteRow;
-use crate::console::dashboard::Dashboard;
-use crate::console::list::{Column, ListState, Listing, cell, number, text, wide};
-use crate::console::model::Model;
-use crate::console::subscription::CONTACT_COLUMNS;
-use crate::labels;
-use crate::output::duration;
+use crate::components::list::{Column, ListState, Listing, cell, number, text, wide};
+use crate::data::dashboard::Dashboard;
+use crate::state::columns::CONTACT_COLUMNS;
+use crate::state::model::Model;
 
 const COLUMNS: Columns = [&columns(0), &columns(EXTRA_WIDTH)];
 
@@ -47,7 +47,7 @@ const RULES_BY_RELEVANCE: [&str; 11] = [
 const UNAVAILABILITY_RULES: [&str; 5] =
     ["offline", "unreachable", "not-ready", "busy", "queue-not-served"];
 /// The maximum number of reasons shown for why a contact is waiting.
-pub(super) const REASONS_MAX: usize = 3;
+pub(crate) const REASONS_MAX: usize = 3;
 
 /// Returns the site whose agents `rule` excludes, or `None` unless the rule concerns the loss of
 /// exactly one site.
@@ -86,7 +86,7 @@ fn available_exclusion(excluded: &[Exclusion], available_agents: u32) -> Option<
 
 /// Formats up to `max_reasons` reasons why a contact is waiting. The reason that excludes the
 /// queue's available agents comes first, then the most informative ones.
-pub(super) fn why(
+pub(crate) fn why(
     stage: &str,
     excluded: &[Exclusion],
     sites: &[SiteRow],
@@ -153,7 +153,7 @@ fn no_agents_text() -> String {
     tr!("console-wait-reason-no-agents").into()
 }
 
-pub(super) fn listing<'a>(
+pub(crate) fn listing<'a>(
     model: &'a Model,
     dashboard: &'a Dashboard,
     place: &ListState,

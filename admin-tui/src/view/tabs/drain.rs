@@ -1,14 +1,14 @@
 //! The phases of a drain. The dashboard snapshot shows which were reached; events supply their
 //! times.
 
+use cli::output::duration;
+use cli::status::SiteRow;
 use i18n::{localise_static, tr};
 
-use super::Phase;
-use crate::cli::SiteRow;
-use crate::console::dashboard::Dashboard;
-use crate::console::failover::FailoverProgress;
-use crate::console::theme::Tone;
-use crate::output::duration;
+use super::failover::Phase;
+use crate::components::theme::Tone;
+use crate::data::dashboard::Dashboard;
+use crate::data::failover::FailoverProgress;
 
 /// Marks a phase as reached, even if its time is unknown.
 fn mark_reached(phase: Phase) -> Phase {

@@ -1,27 +1,27 @@
 //! Live view of a drill or failover, showing each phase's time since the failure and its goal.
 
-mod drain;
-
+use cli::commands::{OFFER_GOALS_MS, detection_goal_ms};
+use cli::output::{QueueCounters, duration, percent, time};
+use cli::text::sanitise;
 use client::labels::drilled_site;
 use i18n::{localise_received, localise_static, tr};
 use ratatui::layout::Rect;
 
-use super::layout::body_area;
+use super::drain;
 use super::local_list::{Columns, EXTRA_WIDTH, localised_columns};
-use crate::cli::{OFFER_GOALS_MS, detection_goal_ms};
-use crate::console::backlog::BacklogState;
-use crate::console::canvas::Canvas;
-use crate::console::dashboard::Dashboard;
-use crate::console::demonstration;
-use crate::console::failover::{FailoverProgress, Loss};
-use crate::console::graph::bar;
-use crate::console::list::{
+use crate::components::canvas::Canvas;
+use crate::components::graph::bar;
+use crate::components::layout::body_area;
+use crate::components::list::{
     self, Column, ListState, Listing, cell, number, styled_cell, text, wide,
 };
-use crate::console::model::Model;
-use crate::console::theme::{Appearance, Tone};
-use crate::console::views::View;
-use crate::output::{QueueCounters, duration, percent, sanitise, time};
+use crate::components::theme::{Appearance, Tone};
+use crate::data::backlog::BacklogState;
+use crate::data::dashboard::Dashboard;
+use crate::data::failover::{FailoverProgress, Loss};
+use crate::data::views::View;
+use crate::state::demo;
+use crate::state::model::Model;
 
 const COLUMNS: Columns = [&columns(0), &columns(EXTRA_WIDTH)];
 
@@ -54,7 +54,7 @@ pub(crate) fn current_outage(model: &Model) -> Option<Loss> {
 }
 
 /// Returns the site loss that an alarm refers to, if any.
-pub(super) fn loss_of_alarm(dashboard: &Dashboard, id: &str) -> Option<Loss> {
+pub(crate) fn loss_of_alarm(dashboard: &Dashboard, id: &str) -> Option<Loss> {
     let (kind, site) = id.split_once(':')?;
     if !matches!(kind, "site-lost" | "site-silent" | "site-returning-by-hand") {
         return None;
@@ -63,21 +63,21 @@ pub(super) fn loss_of_alarm(dashboard: &Dashboard, id: &str) -> Option<Loss> {
     Some(drill.map_or_else(|| Loss::Site(site.to_owned()), |drill| Loss::Drill(drill.id)))
 }
 
-struct Phase {
-    id: &'static str,
-    description: String,
+pub(super) struct Phase {
+    pub id: &'static str,
+    pub description: String,
     /// When the phase was reached. `None` if not reached or unknown.
-    at_ms: Option<u64>,
+    pub at_ms: Option<u64>,
     /// Time since the failure, or a placeholder.
-    elapsed: String,
-    remark: String,
+    pub elapsed: String,
+    pub remark: String,
     /// Key hint, shown only on screen. May be empty.
-    hint: &'static str,
-    tone: Tone,
+    pub hint: &'static str,
+    pub tone: Tone,
 }
 
 impl Phase {
-    fn new(
+    pub(super) fn new(
         progress: &FailoverProgress,
         id: &'static str,
         at_ms: Option<u64>,
@@ -301,7 +301,7 @@ fn recovery_phases(
     [Phase::new(progress, "back", progress.returning_ms.or(progress.active_ms), &back, ""), active]
 }
 
-pub(super) fn listing<'a>(
+pub(crate) fn listing<'a>(
     model: &'a Model,
     dashboard: &'a Dashboard,
     place: &ListState,
@@ -342,7 +342,7 @@ pub(super) fn listing<'a>(
 }
 
 /// Returns the view of the object that a phase refers to.
-pub(super) fn related_view(model: &Model, id: &str) -> Option<View> {
+pub(crate) fn related_view(model: &Model, id: &str) -> Option<View> {
     let progress = model.page.failover.as_ref()?;
     match id {
         "leader" => Some(View::for_object("node", &progress.leader.as_ref()?.node.to_string())),
@@ -360,7 +360,7 @@ pub(super) fn related_view(model: &Model, id: &str) -> Option<View> {
 }
 
 /// Returns a phase's text for copying, such as `drill 3: lviv counts as lost, 3.1s`.
-pub(super) fn name(model: &Model, id: &str) -> Option<String> {
+pub(crate) fn name(model: &Model, id: &str) -> Option<String> {
     let phases = phases(model, model.dashboard()?, model.page.failover.as_ref()?);
     let Phase { description, elapsed, .. } = phases.into_iter().find(|phase| phase.id == id)?;
     Some(format!("{}: {description}, {elapsed}", model.view().title()))
@@ -391,7 +391,7 @@ pub(crate) fn report_view(model: &Model) -> Option<View> {
 
 /// Returns the command that cancels the displayed drain or aborts the displayed drill, if still
 /// running.
-pub(super) fn cancel_command(model: &Model) -> Option<String> {
+pub(crate) fn cancel_command(model: &Model) -> Option<String> {
     if let View::Failover(Loss::Drain(site)) = model.view() {
         let row = model.latest()?.sites.iter().find(|row| row.id == *site)?;
         return row.drain.is_some().then(|| format!("site cancel-drain {site}"));
@@ -414,19 +414,19 @@ fn area_below(area: Rect) -> Rect {
 }
 
 /// Returns the screen area of the phase list.
-pub(super) fn list_area(size: (u16, u16)) -> Rect {
+pub(crate) fn list_area(size: (u16, u16)) -> Rect {
     area_below(body_area(size))
 }
 
-pub(super) fn draw(
+pub(crate) fn draw(
     canvas: &mut Canvas<'_>,
     model: &Model,
     listing: &Listing<'_>,
     place: &ListState,
 ) {
     let area = canvas.area;
-    let narration = demonstration::current_narration(model)
-        .map(|narration| (narration.text.clone(), Tone::Title));
+    let narration =
+        demo::current_narration(model).map(|narration| (narration.text.clone(), Tone::Title));
     let mut lines: Vec<_> = narration.into_iter().collect();
     match (&model.page.failover, model.dashboard()) {
         (Some(progress), Some(dashboard)) => {

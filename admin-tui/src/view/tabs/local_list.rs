@@ -1,30 +1,30 @@
 //! Fully loaded lists, which the console filters and sorts locally.
 
 use acd::metrics::Ratio;
+use cli::output::{duration, percent, round_for_display};
 use i18n::{CollationKey, Language, SearchTerm, fold};
 use unicode_width::UnicodeWidthStr;
 
-use crate::console::list::{Cell, Column, ListState, Listing};
-use crate::console::model::Model;
-use crate::console::views::View;
-use crate::output::{duration, percent, round_for_display};
+use crate::components::list::{Cell, Column, ListState, Listing};
+use crate::data::views::View;
+use crate::state::model::Model;
 
 /// A list's columns, for English and for languages with longer words.
-pub(super) type Columns = [&'static [Column]; 2];
+pub(crate) type Columns = [&'static [Column]; 2];
 
 /// Placeholder shown when the filter matches nothing.
-pub(super) const NO_MATCH: &str = "nothing matches the filter";
+pub(crate) const NO_MATCH: &str = "nothing matches the filter";
 
 /// Extra cells that words and durations need outside English: `12m 23s` becomes `12мин 23с`.
-pub(super) const EXTRA_WIDTH: u16 = 2;
+pub(crate) const EXTRA_WIDTH: u16 = 2;
 
 /// Returns the extra cells needed in the current language.
-pub(super) fn extra_width() -> u16 {
+pub(crate) fn extra_width() -> u16 {
     if Language::current() == Language::English { 0 } else { EXTRA_WIDTH }
 }
 
 /// Returns the columns for the current language.
-pub(super) fn localised_columns([english, others]: Columns) -> &'static [Column] {
+pub(crate) fn localised_columns([english, others]: Columns) -> &'static [Column] {
     if extra_width() == 0 { english } else { others }
 }
 
@@ -34,19 +34,19 @@ pub(super) fn ratio_text(ratio: Ratio) -> String {
 }
 
 /// Returns `text`, or a dash if there is no value and the placeholder text does not fit.
-pub(super) fn or_dash(value: Option<u64>, text: &str, width: usize) -> &str {
+pub(crate) fn or_dash(value: Option<u64>, text: &str, width: usize) -> &str {
     if value.is_none() && text.width() > width { "—" } else { text }
 }
 
 /// Formats a running duration. Long-lived views update it in coarse steps, since they may run over
 /// slow links.
-pub(super) fn elapsed_text(model: &Model, ms: u64) -> String {
+pub(crate) fn elapsed_text(model: &Model, ms: u64) -> String {
     let stays_open = matches!(model.view(), View::Wallboard | View::WallDisplay | View::Timeline);
     duration(if stays_open { round_for_display(ms) } else { ms })
 }
 
 /// The pseudo column index that sorts a list by severity, worst first.
-pub(super) const WORST_FIRST: usize = usize::MAX;
+pub(crate) const WORST_FIRST: usize = usize::MAX;
 
 /// The value by which a list row is sorted for a given column.
 #[derive(Clone, Debug)]

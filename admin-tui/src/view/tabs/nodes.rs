@@ -1,14 +1,14 @@
 //! The node list, with Raft state.
 
 use acd::alarm::{CERTIFICATE_LEFT_MIN, DISK_FREE_PERCENT_MIN};
+use cli::output::duration;
+use cli::status::NodeRow;
 use i18n::{localise_static, tr};
 
 use super::local_list::{EXTRA_WIDTH, ListSpec, SortKey};
-use crate::cli::NodeRow;
-use crate::console::dashboard::Dashboard;
-use crate::console::list::{Column, ListState, Listing, cell, number, styled_cell, text, wide};
-use crate::console::theme::Tone;
-use crate::output::duration;
+use crate::components::list::{Column, ListState, Listing, cell, number, styled_cell, text, wide};
+use crate::components::theme::Tone;
+use crate::data::dashboard::Dashboard;
 
 const fn columns(more: u16) -> [Column; 13] {
     [
@@ -61,7 +61,7 @@ pub(super) fn format_round_trip(us: u64) -> String {
     tr!("duration-fractional-milliseconds", whole = us / 1_000, hundredths)
 }
 
-pub(super) fn listing<'a>(dashboard: &'a Dashboard, place: &ListState) -> Listing<'a> {
+pub(crate) fn listing<'a>(dashboard: &'a Dashboard, place: &ListState) -> Listing<'a> {
     let now_ms = dashboard.freshness.now_ms;
     SPEC.build_listing(&dashboard.nodes, place, move |node| {
         let state = match node.state {

@@ -1,9 +1,9 @@
 //! The list of operations in progress.
 
 use super::local_list::{EXTRA_WIDTH, ListSpec, SortKey};
-use crate::console::list::{Column, ListState, Listing, cell, styled_cell, text, wide};
-use crate::console::model::Model;
-use crate::console::operations::Operation;
+use crate::components::list::{Column, ListState, Listing, cell, styled_cell, text, wide};
+use crate::data::operations::Operation;
+use crate::state::model::Model;
 
 /// Returns the columns of the operations list, widened by `extra_width` for translations. The kind
 /// column is dropped on the smallest terminal, where the progress text implies it.
@@ -33,7 +33,7 @@ const SPEC: ListSpec<Operation> = ListSpec {
     },
 };
 
-pub(super) fn listing<'a>(model: &'a Model, place: &ListState) -> Listing<'a> {
+pub(crate) fn listing<'a>(model: &'a Model, place: &ListState) -> Listing<'a> {
     SPEC.build_listing(&model.operations, place, |operation| {
         vec![
             styled_cell(operation.kind_text(), operation.tone),

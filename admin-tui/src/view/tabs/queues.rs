@@ -1,23 +1,23 @@
 //! The list of queues.
 
 use acd::metrics::Ratio;
+use cli::commands::QueueRow;
+use cli::output::{duration, percent};
 use i18n::{localise_static, tr};
 
 use super::local_list::{
     Columns, EXTRA_WIDTH, ListSpec, SortKey, WORST_FIRST, elapsed_text, localised_columns,
     ratio_text,
 };
-use crate::cli::QueueRow;
-use crate::console::dashboard::Dashboard;
-use crate::console::graph::sparkline;
-use crate::console::kpi::{level_tone, wait_tone};
-use crate::console::list::{
+use crate::components::graph::sparkline;
+use crate::components::list::{
     self, Column, ListState, Listing, cell, number, styled_cell, text, wide,
 };
-use crate::console::model::Model;
-use crate::console::service_levels::{INTERVAL_COUNT, ServiceLevelHistory};
-use crate::console::theme::Tone;
-use crate::output::{duration, percent};
+use crate::components::theme::Tone;
+use crate::data::dashboard::Dashboard;
+use crate::data::kpi::{level_tone, wait_tone};
+use crate::data::service_levels::{INTERVAL_COUNT, ServiceLevelHistory};
+use crate::state::model::Model;
 
 /// Index of the current service level column.
 const SERVICE_LEVEL_COLUMN: usize = 5;
@@ -107,12 +107,12 @@ const SPEC: ListSpec<QueueRow> = ListSpec {
 };
 
 /// Returns the current service level, as used by the leader's alarms and the supervisor web app.
-pub(super) fn current_service_level(queue: &QueueRow) -> Ratio {
+pub(crate) fn current_service_level(queue: &QueueRow) -> Ratio {
     queue.metrics.current().service_level().negative
 }
 
 /// Returns whether the queue is open or when it reopens, as text such as `in 80m`.
-pub(super) fn state(queue: &QueueRow, now_ms: u64) -> String {
+pub(crate) fn state(queue: &QueueRow, now_ms: u64) -> String {
     let Some(until_ms) = queue.reopens_at() else {
         return if queue.open { tr!("state-open") } else { tr!("state-closed") }.into();
     };
@@ -131,7 +131,7 @@ pub(crate) fn has_waiting(queue: &QueueRow) -> bool {
 }
 
 /// Returns all queues, most troubled first, then by id.
-pub(super) fn worst_first<'a>(model: &Model, dashboard: &'a Dashboard) -> Vec<&'a QueueRow> {
+pub(crate) fn worst_first<'a>(model: &Model, dashboard: &'a Dashboard) -> Vec<&'a QueueRow> {
     let mut queues: Vec<_> = dashboard.queues.iter().collect();
     queues.sort_by_key(|queue| model.queue_problems.problem_for(dashboard, queue));
     queues
@@ -145,7 +145,7 @@ pub(crate) fn worst<'a>(model: &Model, dashboard: &'a Dashboard) -> Option<&'a Q
 }
 
 /// Returns the history of service levels leading up to `dashboard`.
-pub(super) fn service_level_history<'a>(
+pub(crate) fn service_level_history<'a>(
     model: &'a Model,
     dashboard: &Dashboard,
 ) -> &'a ServiceLevelHistory {
@@ -158,7 +158,7 @@ fn queue_expected_wait(queue: &QueueRow) -> Option<u64> {
 }
 
 /// Formats the service level target conventionally: `80/20` means 80 % within 20 seconds.
-pub(super) fn format_target(queue: &QueueRow) -> String {
+pub(crate) fn format_target(queue: &QueueRow) -> String {
     let within = match queue.target.within_ms {
         ms @ 1_000..120_000 => (ms / 1_000).to_string(),
         // Other durations need an explicit unit.
@@ -168,7 +168,7 @@ pub(super) fn format_target(queue: &QueueRow) -> String {
 }
 
 /// Returns the queue list for a width of `width` cells.
-pub(super) fn listing<'a>(
+pub(crate) fn listing<'a>(
     model: &'a Model,
     dashboard: &'a Dashboard,
     list_state: &ListState,

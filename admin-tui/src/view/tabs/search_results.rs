@@ -1,13 +1,14 @@
 //! Search results: contacts, agents, queues, sites and codes.
 
+use cli::output::duration;
+use cli::records::{FindOutput, NO_RESULTS as NOTHING_FOUND, SearchHit, SearchHitKind};
+
 use super::local_list::{EXTRA_WIDTH, ListSpec, SortKey};
-use crate::cli::{FindOutput, NOTHING_FOUND, SearchHit, SearchHitKind};
-use crate::console::explanation::EXPLAIN;
-use crate::console::list::{Column, ListState, Listing, cell, number, styled_cell, text, wide};
-use crate::console::model::Model;
-use crate::console::theme::Tone;
-use crate::console::views::View;
-use crate::output::duration;
+use crate::command_line::explanation::EXPLAIN;
+use crate::components::list::{Column, ListState, Listing, cell, number, styled_cell, text, wide};
+use crate::components::theme::Tone;
+use crate::data::views::View;
+use crate::state::model::Model;
 
 const fn columns(more: u16) -> [Column; 10] {
     [
@@ -52,7 +53,7 @@ fn id(hit: &SearchHit) -> String {
     format!("{:?} {} {}", hit.kind, hit.arrived_ms.unwrap_or(0), hit.id)
 }
 
-pub(super) fn listing<'a>(found: &'a FindOutput, place: &ListState) -> Listing<'a> {
+pub(crate) fn listing<'a>(found: &'a FindOutput, place: &ListState) -> Listing<'a> {
     SPEC.build_listing(&found.found, place, move |hit| {
         let time = |ms: Option<u64>| ms.map(duration).unwrap_or_default();
         let live = hit.kind == SearchHitKind::Contact && hit.talk_ms.is_none();
@@ -79,7 +80,7 @@ fn find<'a>(model: &'a Model, row: &str) -> Option<&'a SearchHit> {
 }
 
 /// Returns the detail view for a row.
-pub(super) fn object(model: &Model, row: &str) -> Option<View> {
+pub(crate) fn object(model: &Model, row: &str) -> Option<View> {
     let hit = find(model, row)?;
     let id = &*hit.id;
     Some(match hit.kind {
@@ -92,6 +93,6 @@ pub(super) fn object(model: &Model, row: &str) -> Option<View> {
 }
 
 /// Returns the id of a row's object, for copying.
-pub(super) fn name(model: &Model, row: &str) -> Option<String> {
+pub(crate) fn name(model: &Model, row: &str) -> Option<String> {
     find(model, row).map(|hit| hit.id.clone())
 }

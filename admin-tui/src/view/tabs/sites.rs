@@ -1,14 +1,14 @@
 //! The site list.
 
+use cli::output::duration;
+use cli::status::SiteRow;
 use i18n::tr;
 
 use super::local_list::{EXTRA_WIDTH, ListSpec, SortKey, WORST_FIRST, ratio_text};
-use crate::cli::SiteRow;
-use crate::console::dashboard::Dashboard;
-use crate::console::list::{Column, ListState, Listing, cell, number, styled_cell, text, wide};
-use crate::console::model::Model;
-use crate::console::theme::Tone;
-use crate::output::duration;
+use crate::components::list::{Column, ListState, Listing, cell, number, styled_cell, text, wide};
+use crate::components::theme::Tone;
+use crate::data::dashboard::Dashboard;
+use crate::state::model::Model;
 
 const fn columns(more: u16) -> [Column; 12] {
     [
@@ -50,7 +50,7 @@ const SPEC: ListSpec<SiteRow> = ListSpec {
 };
 
 /// Returns the colour tone for a site's state.
-pub(super) fn tone(site: &SiteRow) -> Tone {
+pub(crate) fn tone(site: &SiteRow) -> Tone {
     match site.state {
         _ if site.is_serving() => Tone::Good,
         "lost" if !site.is_shut_down_as_planned() => Tone::Critical,
@@ -63,7 +63,7 @@ fn nodes_tone(site: &SiteRow) -> Tone {
     if site.silent_nodes > 0 { Tone::Warning } else { Tone::Plain }
 }
 
-pub(super) fn listing<'a>(
+pub(crate) fn listing<'a>(
     model: &'a Model,
     dashboard: &'a Dashboard,
     place: &ListState,

@@ -1,13 +1,13 @@
 //! Bar chart of agents by state: stacked if there is room, otherwise on one line.
 
+use cli::output::{AgentCounts, BusyCounts};
 use i18n::tr;
 use unicode_width::UnicodeWidthStr;
 
-use crate::console::canvas::Canvas;
-use crate::console::dashboard::Dashboard;
-use crate::console::graph;
-use crate::console::theme::Tone;
-use crate::output::{AgentCounts, BusyCounts};
+use crate::components::canvas::Canvas;
+use crate::components::graph;
+use crate::components::theme::Tone;
+use crate::data::dashboard::Dashboard;
 
 /// Width of the key hint for the agent list.
 const KEY_HINT_WIDTH: u16 = 1;

@@ -5,13 +5,13 @@ use std::iter::repeat_n;
 use i18n::tr;
 use ratatui::layout::Rect;
 
-use crate::console::canvas::Canvas;
-use crate::console::dashboard::Dashboard;
-use crate::console::graph::chart;
-use crate::console::model::Model;
-use crate::console::service_levels::INTERVAL_COUNT;
-use crate::console::theme::Tone;
-use crate::console::view::queues;
+use crate::components::canvas::Canvas;
+use crate::components::graph::chart;
+use crate::components::theme::Tone;
+use crate::data::dashboard::Dashboard;
+use crate::data::service_levels::INTERVAL_COUNT;
+use crate::state::model::Model;
+use crate::view::tabs::queues;
 
 /// Lines above a chart: the title and the queue.
 const HEADER_LINES: u16 = 2;

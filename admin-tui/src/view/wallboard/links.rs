@@ -1,12 +1,12 @@
 //! Status of the inter-site links.
 
+use cli::output::duration;
+use cli::status::LinkRow;
 use i18n::tr;
 use unicode_width::UnicodeWidthStr;
 
-use crate::cli::LinkRow;
-use crate::console::dashboard::Dashboard;
-use crate::console::theme::Tone;
-use crate::output::duration;
+use crate::components::theme::Tone;
+use crate::data::dashboard::Dashboard;
 
 /// Maximum rows of link status. Links that do not fit are only counted.
 const ROWS_MAX: usize = 3;

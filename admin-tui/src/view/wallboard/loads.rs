@@ -1,9 +1,9 @@
 //! Shows which sites' agents are handling the contacts that arrived at an out-of-service site.
 
+use cli::status::SiteRow;
 use i18n::tr;
 
-use crate::cli::SiteRow;
-use crate::console::dashboard::Dashboard;
+use crate::data::dashboard::Dashboard;
 
 /// Returns a line per out-of-service site, such as
 /// `contacts via lviv: 9 handled at kyiv, 5 at dnipro, 6 waiting`.

@@ -12,19 +12,19 @@ use proto::stored::v1 as stored;
 use ratatui::layout::{Position, Rect};
 use unicode_width::UnicodeWidthStr;
 
-use super::layout::body_area;
-use super::local_list::{extra_width, or_dash};
-use super::{alarms, queues};
-use crate::console::canvas::Canvas;
-use crate::console::dashboard::Dashboard;
-use crate::console::first_step;
-use crate::console::kpi::{KPI_COUNT, Kpi, SITES_KPI, kpis};
-use crate::console::model::Model;
-use crate::console::past_event::PastEvent;
-use crate::console::theme::Tone;
-use crate::console::views::{View, WallboardRow};
+use super::tabs::local_list::{extra_width, or_dash};
+use super::tabs::{alarms, queues};
+use crate::components::canvas::Canvas;
+use crate::components::layout::body_area;
+use crate::components::theme::Tone;
+use crate::data::dashboard::Dashboard;
+use crate::data::kpi::{KPI_COUNT, Kpi, SITES_KPI, kpis};
+use crate::data::past_event::PastEvent;
+use crate::data::views::{View, WallboardRow};
+use crate::state::advice::{meaning, recommended_command};
+use crate::state::model::Model;
 
-pub(crate) use panels::{has_agents, has_events};
+pub(crate) use self::panels::{has_agents, has_events};
 
 /// The minimum width and height at which the wallboard shows lists. Smaller screens show one KPI
 /// per line.
@@ -139,8 +139,8 @@ pub(crate) fn selected_alarm(model: &Model) -> Option<String> {
 /// alarm is selected or this release does not know its kind.
 fn advice(model: &Model) -> Option<(String, &'static str)> {
     let alarm = selected_alarm(model)?;
-    let line = first_step::recommended_command(model, &alarm)?;
-    Some((line.replace(" _", " …"), first_step::meaning(model, &alarm)))
+    let line = recommended_command(model, &alarm)?;
+    Some((line.replace(" _", " …"), meaning(model, &alarm)))
 }
 
 /// Draws advice for the selected alarm, or else introductory key hints.
@@ -342,7 +342,7 @@ fn draw_line(canvas: &mut Canvas<'_>, y: u16, figure: &Kpi, trend: &'static str)
     );
 }
 
-fn arrow(trend: &str, symbols: &'static crate::console::theme::Symbols) -> &'static str {
+fn arrow(trend: &str, symbols: &'static crate::components::theme::Symbols) -> &'static str {
     match trend {
         "rises" => symbols.rising,
         "falls" => symbols.falling,

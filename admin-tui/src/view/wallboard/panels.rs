@@ -8,17 +8,17 @@ use unicode_width::UnicodeWidthStr;
 use super::bars::Bars;
 use super::links::LinkSummary;
 use super::{charts, loads, recent_events};
-use crate::console::canvas::Canvas;
-use crate::console::dashboard::Dashboard;
-use crate::console::kpi::wait_tone;
-use crate::console::list::{self, ListState, Listing};
-use crate::console::model::Model;
-use crate::console::theme::Tone;
-use crate::console::view::layout::body_height;
-use crate::console::view::local_list::WORST_FIRST;
-use crate::console::view::{agents, contacts, queues, sites};
-use crate::console::views::{View, WallboardRow};
-use crate::console::wait_reasons::WaitReason;
+use crate::components::canvas::Canvas;
+use crate::components::layout::body_height;
+use crate::components::list::{self, ListState, Listing};
+use crate::components::theme::Tone;
+use crate::data::dashboard::Dashboard;
+use crate::data::kpi::wait_tone;
+use crate::data::views::{View, WallboardRow};
+use crate::data::wait_reasons::WaitReason;
+use crate::state::model::Model;
+use crate::view::tabs::local_list::WORST_FIRST;
+use crate::view::tabs::{agents, contacts, queues, sites};
 
 /// Minimum width for two lists side by side.
 const TWO_COLUMN_WIDTH_MIN: u16 = 150;

@@ -2,11 +2,11 @@
 
 use std::borrow::Cow;
 
-use crate::console::dashboard::Dashboard;
-use crate::console::list::{Column, Listing, cell, number, styled_cell, wide};
-use crate::console::model::Model;
-use crate::console::past_event::PastEvent;
-use crate::console::view::local_list::{Columns, EXTRA_WIDTH, elapsed_text, localised_columns};
+use crate::components::list::{Column, Listing, cell, number, styled_cell, wide};
+use crate::data::dashboard::Dashboard;
+use crate::data::past_event::PastEvent;
+use crate::state::model::Model;
+use crate::view::tabs::local_list::{Columns, EXTRA_WIDTH, elapsed_text, localised_columns};
 
 const COLUMNS: Columns = [&columns(0), &columns(EXTRA_WIDTH)];
 

@@ -3,7 +3,7 @@ use acd::time::LogTime;
 use jiff::civil::date;
 
 use super::*;
-use crate::centre_file::{CentreFile, CentreFileError};
+use crate::{CentreFile, CentreFileError};
 
 const HEAD: &str = "[[calendar]]\nid = \"c\"\nname = \"c\"\n";
 const KYIV: &str = "time_zone = \"Europe/Kyiv\"\n";

@@ -1,15 +1,15 @@
 use std::collections::BTreeMap;
 
+use acd::config::Interval;
 use acd::limits;
+use acd::time::Millis;
+use hours::{COMPILED_DAYS, LocalHours, Zone, day_starts};
 use jiff::Timestamp;
 use jiff::civil::{DateTime, date};
 use jiff::tz::{AmbiguousOffset, TimeZoneDatabase};
 
 use super::*;
-use crate::centre_file::CentreFile;
-use acd::config::Interval;
-use acd::time::Millis;
-use hours::{COMPILED_DAYS, LocalHours, Zone, day_starts};
+use crate::CentreFile;
 
 const HOUR: u64 = 3_600_000;
 const DAY_MINUTES: u16 = 24 * 60;

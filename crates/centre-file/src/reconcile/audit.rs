@@ -18,14 +18,14 @@ use toml::Value;
 
 use super::difference::{FieldChange, Fields, added, changed, diff_fields};
 use super::object::Object;
-use crate::output::time;
 
 /// Returns the fields that `command` changed. `inverse` is the command that undoes it or that
-/// created the previous state.
-pub(crate) fn fields_changed(
+/// created the previous state. `format_time` formats a log time for display.
+pub fn fields_changed(
     command: &Command,
     inverse: &Command,
     at: LogTime,
+    format_time: fn(u64) -> String,
 ) -> Vec<FieldChange> {
     if let Command::Config(C::PutWebhook { .. } | C::DeleteWebhook { .. }) = command {
         return diff_fields(webhook_fields(inverse), webhook_fields(command));
@@ -37,7 +37,7 @@ pub(crate) fn fields_changed(
         return diff_fields(before, after);
     }
     if opens_or_closes(inverse) && opens_or_closes(command) {
-        let [before, after] = [closed_until(inverse), closed_until(command)];
+        let [before, after] = [inverse, command].map(|it| closed_until(it).map(format_time));
         return vec![FieldChange { field: "closed_until".to_owned(), before, after }];
     }
     let change = match (object_from_command(inverse), object_from_command(command)) {
@@ -92,9 +92,9 @@ fn opens_or_closes(command: &Command) -> bool {
 }
 
 /// Returns the time until which a command closes a queue, if it does.
-fn closed_until(command: &Command) -> Option<String> {
+fn closed_until(command: &Command) -> Option<u64> {
     match command {
-        Command::Config(C::CloseQueue { until, .. }) => Some(time(until.0)),
+        Command::Config(C::CloseQueue { until, .. }) => Some(until.0),
         _ => None,
     }
 }
@@ -176,7 +176,8 @@ mod tests {
     use super::*;
 
     fn describe_changes(command: impl Into<Command>, inverse: impl Into<Command>) -> Vec<String> {
-        let fields = fields_changed(&command.into(), &inverse.into(), LogTime(0));
+        let fields =
+            fields_changed(&command.into(), &inverse.into(), LogTime(0), |ms| ms.to_string());
         let describe = |field: FieldChange| {
             let [before, after] =
                 [field.before, field.after].map(|value| value.unwrap_or_default());

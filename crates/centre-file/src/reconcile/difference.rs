@@ -16,7 +16,7 @@ use serde::Serialize;
 
 use super::object::{Object, ObjectKind};
 use super::running::RunningConfig;
-use crate::centre_file::ObjectEntry;
+use crate::ObjectEntry;
 
 /// The name of the diff's pseudo-field for the recurrence rules that generate future opening hours
 /// and reporting days.
@@ -29,7 +29,7 @@ const RULE_CHARS_MAX: usize = 60;
 const INSTANTS_SHOWN: usize = 3;
 
 #[derive(Clone, Debug)]
-pub(super) struct ObjectChange {
+pub struct ObjectChange {
     pub object: Object,
     pub kind: ChangeKind,
     /// The current revision, or 0 if the object does not exist.
@@ -45,7 +45,7 @@ pub(super) struct ObjectChange {
 /// The kind of a change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub(super) enum ChangeKind {
+pub enum ChangeKind {
     /// The object is new.
     Added,
     Changed,
@@ -56,7 +56,7 @@ pub(super) enum ChangeKind {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub(crate) struct FieldChange {
+pub struct FieldChange {
     /// The field's name in the file, dotted for nested tables.
     pub field: String,
     /// The old value as written in the file, or null.

@@ -9,7 +9,7 @@ use acd::level;
 use acd::time::Millis;
 
 use super::running::RunningConfig;
-use crate::centre_file::CentreFile;
+use crate::CentreFile;
 
 /// Default time without a quorum before a site enters island mode.
 const DEFAULT_ISLAND_DELAY: Millis = Millis::seconds(10);

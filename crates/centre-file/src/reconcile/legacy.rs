@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 
 use acd::limits;
 use proto::api::v1 as api;
-use proto::api::v1::configured_object::{self as configured, Object as Wire};
+use proto::api::v1::configured_object as configured;
+use proto::api::v1::configured_object::Object as Wire;
 use proto::stored::v1 as stored;
 use stored::config_command::put;
 

@@ -9,7 +9,7 @@ use serde::Serialize;
 /// The kinds of configuration object, in display order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub(super) enum ObjectKind {
+pub enum ObjectKind {
     Settings,
     Site,
     Skill,
@@ -23,13 +23,14 @@ pub(super) enum ObjectKind {
 
 /// Identifies a configuration object. The singleton settings object has the id `settings`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
-pub(super) struct Object {
+pub struct Object {
     pub kind: ObjectKind,
     pub id: String,
 }
 
 impl Object {
-    pub(super) fn of(object: &config::Object) -> Self {
+    /// Returns the kind and id of a configuration object.
+    pub fn of(object: &config::Object) -> Self {
         use config::Object as O;
         let (kind, id) = match object {
             O::Site(site) => (ObjectKind::Site, site.config.id.as_str()),

@@ -23,11 +23,11 @@ use acd::ids::{PrincipalId, Revision};
 use super::difference::{ChangeKind, ObjectChange, is_self};
 use super::object::ObjectKind;
 use super::running::RunningConfig;
-use crate::centre_file::{next_command, referenced_queues, without_queue_references};
+use crate::{next_command, referenced_queues, without_queue_references};
 
 /// One object's creation, update or deletion within a configuration plan.
 #[derive(Clone, Debug)]
-pub(super) struct Step {
+pub struct Step {
     /// Index of the change that this step belongs to.
     pub change: usize,
     /// The object after this step. `None` if it is deleted.
@@ -37,7 +37,7 @@ pub(super) struct Step {
 impl Step {
     /// Returns the step's next command at `feature_level` and the resulting object, or `None` if
     /// the step is complete.
-    pub(super) fn next_command(
+    pub fn next_command(
         &self,
         feature_level: u32,
         existing: Option<&Object>,
@@ -52,11 +52,11 @@ impl Step {
 }
 
 /// A batch of mutually independent steps of a configuration plan.
-pub(super) type Wave = Vec<Step>;
+pub type Wave = Vec<Step>;
 
 /// Queues that form an overflow cycle.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct OverflowCycle(pub Vec<String>);
+pub struct OverflowCycle(pub Vec<String>);
 
 /// Groups the steps of a configuration plan into batches of independent steps, to be sent in
 /// sequence.
@@ -96,7 +96,7 @@ pub(super) fn plan_waves(
 }
 
 /// Returns all commands of a plan, without expected revisions, each with the index of its change.
-pub(super) fn commands(
+pub fn commands(
     changes: &[ObjectChange],
     feature_level: u32,
     waves: &[Wave],

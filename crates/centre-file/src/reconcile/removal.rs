@@ -13,10 +13,9 @@ use i18n::tr;
 use super::difference::{ChangeKind, ObjectChange, is_self};
 use super::object::ObjectKind;
 use super::running::RunningConfig;
-use crate::failure::{ErrorCode, Failure};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Removal {
+pub struct Removal {
     /// Total number of removed objects.
     count: usize,
     /// Kinds that lose more than half of their objects, with the removed and total counts. Removing
@@ -47,34 +46,18 @@ impl Removal {
 
     /// Returns whether the plan removes more than half of the objects of some kind, so that a
     /// simple yes does not confirm it.
-    pub(super) fn is_mass_removal(&self) -> bool {
+    pub fn is_mass_removal(&self) -> bool {
         !self.mostly_removed.is_empty()
     }
 
     /// Returns the phrase that confirms the plan interactively.
-    pub(super) fn confirmation_phrase(&self) -> String {
+    pub fn confirmation_phrase(&self) -> String {
         format!("remove {}", self.count)
     }
 
-    /// Checks the count passed as `--removes`, with or without `--yes`.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the count is wrong, or is missing where `--yes` is insufficient.
-    pub(super) fn check(&self, declared: Option<usize>, yes: bool) -> Result<(), Failure> {
-        let why = match declared {
-            Some(declared) if declared != self.count => {
-                tr!("apply-removal-count-mismatch", count = self.count, said = declared)
-            }
-            None if yes && self.is_mass_removal() => tr!("apply-mass-removal-cause", what = self),
-            _ => return Ok(()),
-        };
-        Err(Failure::new(
-            ErrorCode::Removals,
-            tr!("error-nothing-changed"),
-            why,
-            tr!("apply-mass-removal-remedy", count = self.count),
-        ))
+    /// Returns the total number of removed objects.
+    pub fn count(&self) -> usize {
+        self.count
     }
 }
 

@@ -15,8 +15,6 @@ use tonic::{Response, Status};
 
 use super::legacy;
 use super::object::Object;
-use crate::failure::Failure;
-use crate::output::{Freshness, missing_field_failure};
 
 /// Maximum number of objects in a centre.
 const OBJECTS_MAX: usize = limits::SITES_MAX
@@ -28,9 +26,21 @@ const OBJECTS_MAX: usize = limits::SITES_MAX
     + limits::PRINCIPALS_MAX
     + 2;
 
-pub(super) struct RunningConfig {
+/// Why the configuration of a running centre could not be read.
+#[derive(Debug, thiserror::Error)]
+pub enum ReadError {
+    /// A request failed.
+    #[error(transparent)]
+    Request(#[from] ClientError),
+    /// The response lacks the named part.
+    #[error("{0}")]
+    Malformed(&'static str),
+}
+
+/// The configuration objects of a running centre, with their revisions.
+pub struct RunningConfig {
     /// The age of the configuration data and the state of the node that served it.
-    pub freshness: Freshness,
+    pub freshness: api::Freshness,
     /// The reference time for compiling local opening hours.
     pub now: LogTime,
     /// The cluster's feature level.
@@ -39,7 +49,7 @@ pub(super) struct RunningConfig {
 }
 
 /// A complete configuration object and its revision.
-pub(super) struct VersionedObject {
+pub struct VersionedObject {
     pub revision: Revision,
     pub whole: Whole,
 }
@@ -63,7 +73,11 @@ async fn fetch_objects(client: &Client) -> Result<Vec<api::ConfiguredObject>, Cl
 
 impl RunningConfig {
     /// Reads the whole configuration.
-    pub(super) async fn read(client: Client) -> Result<Self, Failure> {
+    ///
+    /// # Errors
+    ///
+    /// Fails if no node responds, or if the response is malformed.
+    pub async fn read(client: Client) -> Result<Self, ReadError> {
         let mut reported = fetch_objects(&client).await?;
         let mut feature_level = None;
         if !reported.iter().any(|reported| matches!(reported.object, Some(Wire::Whole(_)))) {
@@ -78,19 +92,19 @@ impl RunningConfig {
         for api::ConfiguredObject { revision, object } in reported {
             let put = match object {
                 Some(Wire::Freshness(stored)) => {
-                    freshness = Some(Freshness::of(Some(stored))?);
+                    freshness = Some(stored);
                     continue;
                 }
                 Some(Wire::Whole(put)) => put_from_stored(put).ok(),
                 _ => None,
             };
-            let put = put.ok_or_else(|| missing_field_failure(tr!("response-unknown-object")))?;
+            let put = put.ok_or_else(|| ReadError::Malformed(tr!("response-unknown-object")))?;
             feature_level.get_or_insert(put.rules);
             let (name, whole) = (Object::of(&put.object), put.object);
             objects.insert(name, VersionedObject { revision: Revision(revision), whole });
         }
         let freshness =
-            freshness.ok_or_else(|| missing_field_failure(tr!("response-lacks-freshness")))?;
+            freshness.ok_or_else(|| ReadError::Malformed(tr!("response-lacks-freshness")))?;
         let now = LogTime(freshness.now_ms);
         Ok(Self { freshness, now, feature_level: feature_level.unwrap_or_default(), objects })
     }

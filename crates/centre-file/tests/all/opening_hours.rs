@@ -10,7 +10,7 @@ use acd::reply::Reply;
 use acd::roles::{Role, Roles};
 use acd::text::{Attributes, Label};
 use acd::time::LogTime;
-use admin_tui::centre_file::CentreFile;
+use centre_file::CentreFile;
 
 const CENTRE: &str = r#"
 [settings]

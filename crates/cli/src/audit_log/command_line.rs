@@ -8,16 +8,16 @@ use acd::command::{
 use acd::config::{Assignment, Object};
 use acd::drill::{DrillPlan, Scenario, StopRule};
 use acd::site::NodeRole;
+use acd::ssh_key::PublicKey;
 use acd::time::{LogTime, Millis};
+use centre_file::Duration;
 use i18n::{localise_static, tr};
 
-use super::identity::key_id;
-use crate::centre_file::Duration;
-use crate::labels::UNKNOWN;
 use crate::output::{duration, time};
+use crate::text::labels::UNKNOWN;
 
 /// Returns a command's name in the audit log, and its target.
-pub(super) fn name_of(command: &Command) -> (&'static str, String) {
+pub(crate) fn name_of(command: &Command) -> (&'static str, String) {
     // Only a later release could audit a command that has no name here.
     (command.metadata().name.unwrap_or(UNKNOWN), describe_target(command))
 }
@@ -30,17 +30,17 @@ pub(super) fn line_of(command: &Command) -> Option<Vec<String>> {
 }
 
 /// Formats `arguments` as a shell command, including the binary name.
-pub(crate) fn shell_line(arguments: &[String]) -> String {
+pub fn shell_line(arguments: &[String]) -> String {
     format!("quorumcall {}", shell_join(arguments))
 }
 
 /// Joins `arguments` with shell quoting.
-pub(crate) fn shell_join(arguments: &[String]) -> String {
+pub fn shell_join(arguments: &[String]) -> String {
     arguments.iter().map(|argument| shell_quote(argument)).collect::<Vec<_>>().join(" ")
 }
 
 /// Quotes an argument for the shell if necessary.
-pub(crate) fn shell_quote(argument: &str) -> String {
+pub fn shell_quote(argument: &str) -> String {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_./:=,@%+".contains(c);
     match !argument.is_empty() && argument.chars().all(is_plain) {
         true => argument.to_owned(),
@@ -325,6 +325,15 @@ fn drill_command_line(plan: &DrillPlan) -> CommandLine {
         .option_if_set("abort-if", wait)
         .option_if_set("abort-if", level)
         .flag("accept-load", plan.overload)
+}
+
+/// The number of hash digits in a key's short id.
+const ID_DIGITS: usize = 12;
+
+/// Returns the short id of an API key.
+pub(crate) fn key_id(key: &PublicKey) -> &str {
+    let digits = key.as_str().split(' ').next_back().unwrap_or_default();
+    digits.get(..ID_DIGITS).unwrap_or(digits)
 }
 
 #[cfg(test)]

@@ -10,7 +10,7 @@ use client::{Client, ClientError};
 use futures::future::join_all;
 use i18n::tr;
 
-use crate::cli::flow::SentCommand;
+use super::flow::SentCommand;
 use crate::failure::{ErrorCode, Failure};
 use crate::terminal::Terminal;
 
@@ -19,7 +19,7 @@ const IN_FLIGHT_MAX: usize = 16;
 
 /// Sends the commands in concurrent batches and returns each outcome, or `None` for commands not
 /// attempted.
-pub(in crate::cli) async fn send_each(
+pub(crate) async fn send_each(
     client: &Client,
     commands: &[Command],
     reason: Option<&Label>,
@@ -48,7 +48,7 @@ pub(in crate::cli) async fn send_each(
 ///
 /// `agents` is in the same order as `sent`. `past_participle` describes the change, such as
 /// `moved`.
-pub(super) fn failure_of(
+pub(crate) fn failure_of(
     agents: &[&str],
     sent: &[Option<SentCommand>],
     past_participle: &str,

@@ -7,9 +7,10 @@ use clap::Args;
 use i18n::{format_rejection, tr};
 
 use crate::failure::{ErrorCode, Failure};
-use crate::options::{Options, Output};
+use crate::options::Options;
+use crate::options::values::parse_reason;
+use crate::output::format::Output;
 use crate::terminal::Terminal;
-use crate::values::parse_reason;
 
 /// Confirmation and audit reason options.
 #[derive(Debug, Args)]
@@ -51,7 +52,7 @@ impl Consent {
     ///
     /// Fails if there is no interactive terminal, the plan is not confirmed, or a required reason
     /// is missing.
-    pub(super) fn obtain(
+    pub(crate) fn obtain(
         &self,
         text: &str,
         confirmation: &Confirmation,
@@ -112,7 +113,7 @@ impl Consent {
 ///
 /// In the console a single key can start a change, so the prompt shows `plan` unless it was already
 /// confirmed.
-pub(super) fn obtain_reason(
+pub(crate) fn obtain_reason(
     plan: &str,
     given: Option<&Label>,
     needs_reason: bool,
@@ -140,7 +141,7 @@ pub(super) fn obtain_reason(
 }
 
 /// Returns the error for a change that lacks the reason that the audit log requires.
-pub(super) fn no_reason() -> Failure {
+pub(crate) fn no_reason() -> Failure {
     Failure::new(
         ErrorCode::NeedsReason,
         tr!("error-nothing-changed"),
@@ -150,7 +151,7 @@ pub(super) fn no_reason() -> Failure {
 }
 
 /// The error for a prompt that was interrupted or could not be shown.
-pub(super) fn prompt_failed(error: &std::io::Error) -> Failure {
+pub(crate) fn prompt_failed(error: &std::io::Error) -> Failure {
     match error.kind() {
         ErrorKind::Interrupted => not_confirmed(tr!("confirm-cancelled")),
         _ => not_confirmed(&tr!("confirm-terminal-error", error)),

@@ -20,10 +20,10 @@ use client::{Client, ClientError, Committed};
 use i18n::tr;
 use proto::stored::v1 as stored;
 
-use super::audit::attribute_stale_plan;
 use super::consent::{Confirmation, Consent};
 use super::outcome::Outcome;
 use super::plan::{Plan, PlanReport};
+use crate::audit_log::attribute_stale_plan;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
@@ -45,7 +45,7 @@ pub(crate) struct Proposal<R> {
 }
 
 /// A planned change that consists of one command.
-pub(super) struct PlannedCommand {
+pub(crate) struct PlannedCommand {
     /// The failed precondition, if any.
     pub failed_precondition: Option<Failure>,
     pub confirmation: Confirmation,
@@ -66,7 +66,7 @@ pub(crate) struct ChangeFlow<'a> {
 
 impl ChangeFlow<'_> {
     /// Confirms a change, sends its one command, and reports the outcome.
-    pub(super) fn send(
+    pub(crate) fn send(
         self,
         connection: &ClusterConnection,
         plan: impl Plan,
@@ -120,7 +120,7 @@ pub(crate) struct SentCommand {
 }
 
 impl SentCommand {
-    pub(super) fn command(
+    pub(crate) fn command(
         conversation: &ClusterConnection,
         command: &Command,
         reason: Option<&Label>,
@@ -141,7 +141,7 @@ impl SentCommand {
     }
 
     /// Sends a new request using a custom `send` function.
-    pub(super) fn send_with<F>(
+    pub(crate) fn send_with<F>(
         connection: &ClusterConnection,
         send: impl FnOnce(Client, stored::Request) -> F,
     ) -> Result<Self, Failure>
@@ -157,7 +157,7 @@ impl SentCommand {
     }
 
     /// Calls `send` with a new request, timestamped with `client`'s view of the cluster time.
-    pub(super) async fn with_new_request<F>(
+    pub(crate) async fn with_new_request<F>(
         client: &Client,
         send: impl FnOnce(stored::Request) -> F,
     ) -> Self
@@ -168,12 +168,12 @@ impl SentCommand {
         Self { request: request_id(&request.id), reply: send(request).await }
     }
 
-    pub(super) fn outcome(&self) -> Outcome {
+    pub(crate) fn outcome(&self) -> Outcome {
         Outcome::of(self.request, &self.reply)
     }
 
     /// Returns the failure or unknown outcome of `plan`, or `None` if it was committed.
-    pub(super) fn failure(&self, plan: &impl Plan) -> Option<Failure> {
+    pub(crate) fn failure(&self, plan: &impl Plan) -> Option<Failure> {
         let failure = Failure::from_error(self.reply.as_ref().err()?);
         Some(match (failure.code, plan.conflict_message()) {
             (ErrorCode::StalePlan, Some(what)) => Failure {
@@ -193,7 +193,7 @@ impl SentCommand {
     ///
     /// If the outcome is unknown, the failure states `uncertainty` (what may or may not have
     /// happened) and gives `hint` on how to check.
-    pub(super) fn committed(self, uncertainty: &str, hint: &str) -> Result<Committed, Failure> {
+    pub(crate) fn committed(self, uncertainty: &str, hint: &str) -> Result<Committed, Failure> {
         self.reply.map_err(|error| match Failure::from_error(&error) {
             failure if failure.code == ErrorCode::OutcomeUnknown => {
                 failure.with_unknown_outcome(uncertainty, &format!("`{hint}`"), self.request)
@@ -203,13 +203,15 @@ impl SentCommand {
     }
 }
 
-pub(super) fn request_id(bytes: &[u8]) -> RequestId {
+pub(crate) fn request_id(bytes: &[u8]) -> RequestId {
     RequestId(bytes.iter().fold(0, |id, byte| id << 8 | u128::from(*byte)))
 }
 
 #[cfg(test)]
 mod tests {
-    use crate::testing::{Fault, TestNode};
+    use test_node::{Fault, TestNode};
+
+    use crate::testing::RunCli;
 
     #[test]
     fn unknown_outcome_without_plan_names_its_request() {

@@ -6,12 +6,12 @@ use client::{ClientError, Committed};
 use i18n::{localise_static, tr};
 use serde::Serialize;
 
-use crate::client_failure::localised_message;
 use crate::failure::Failure;
+use crate::failure::client_error::localised_message;
 
 impl Failure {
     /// Describes an unknown outcome: what is uncertain, how to check it, and the request id.
-    pub(super) fn with_unknown_outcome(
+    pub(crate) fn with_unknown_outcome(
         self,
         uncertainty: &str,
         hint: &str,
@@ -31,7 +31,7 @@ impl Failure {
 }
 
 /// Formats a request id as it appears in the audit log.
-pub(super) fn format_request_id(RequestId(id): RequestId) -> String {
+pub(crate) fn format_request_id(RequestId(id): RequestId) -> String {
     format!("{id:032x}")
 }
 
@@ -66,7 +66,7 @@ impl Outcome {
     }
 
     /// Returns the outcome for an object that was already in the target state.
-    pub(super) fn unchanged() -> Self {
+    pub(crate) fn unchanged() -> Self {
         Self::with_label("unchanged")
     }
 
@@ -80,7 +80,7 @@ impl Outcome {
     }
 
     /// Builds the outcome from the reply to a request.
-    pub(super) fn of(request: RequestId, reply: &Result<Committed, ClientError>) -> Self {
+    pub(crate) fn of(request: RequestId, reply: &Result<Committed, ClientError>) -> Self {
         match reply {
             Ok(Committed { reply: Reply::Revised { revision }, .. }) => {
                 Self::done(request, Some(*revision))
@@ -99,7 +99,7 @@ impl Outcome {
 
     /// Returns the outcome of a command executed by a single node, which assigned the request id
     /// itself.
-    pub(super) fn done_by_node() -> Self {
+    pub(crate) fn done_by_node() -> Self {
         Self::with_label("done")
     }
 
@@ -137,7 +137,7 @@ impl Outcome {
     }
 
     /// Returns a human-readable description.
-    pub(super) fn describe(&self) -> String {
+    pub(crate) fn describe(&self) -> String {
         let mut text = localise_static(self.outcome).to_owned();
         if matches!(self.outcome, "refused" | "unknown" | "unavailable") {
             // Capitals mark outcomes that need attention.

@@ -6,15 +6,15 @@ use std::time::Instant;
 
 use acd::limits::DURATION_MAX;
 use acd::time::{LogTime, Millis};
+use centre_file::Duration;
 use i18n::tr;
 use jiff::Timestamp;
 use jiff::civil::{DateTime, Time};
 
-use super::status::StatusReport;
-use crate::centre_file::Duration;
 use crate::connection::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::output::{duration, time, zone_of_people};
+use crate::status::StatusReport;
 
 /// A duration or end time from the command line, with its permitted range.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -5,10 +5,11 @@ use serde::Serialize;
 
 use super::outcome::Outcome;
 use crate::failure::{ErrorCode, Failure};
-use crate::output::{Printable, sanitise};
+use crate::output::Printable;
+use crate::text::sanitise;
 
 #[derive(Clone, Debug, Serialize)]
-pub(super) struct Precondition {
+pub(crate) struct Precondition {
     /// Whether the precondition holds.
     pub holds: bool,
     /// A description of the current state.
@@ -16,7 +17,7 @@ pub(super) struct Precondition {
 }
 
 /// Formats preconditions and consequences for display.
-pub(super) fn format_outline(preconditions: &[Precondition], consequences: &[String]) -> String {
+pub(crate) fn format_outline(preconditions: &[Precondition], consequences: &[String]) -> String {
     let (ok, no) = (tr!("plan-check-ok"), tr!("plan-check-failed"));
     let width = ok.chars().count().max(no.chars().count());
     let mut text = String::new();
@@ -32,7 +33,7 @@ pub(super) fn format_outline(preconditions: &[Precondition], consequences: &[Str
 }
 
 /// Returns a stale-plan failure if `expected` is set and differs from `revision`.
-pub(super) fn stale_plan(object: &str, revision: u64, expected: Option<u64>) -> Option<Failure> {
+pub(crate) fn stale_plan(object: &str, revision: u64, expected: Option<u64>) -> Option<Failure> {
     expected.filter(|expected| *expected != revision).map(|expected| {
         Failure::new(
             ErrorCode::StalePlan,
@@ -43,7 +44,7 @@ pub(super) fn stale_plan(object: &str, revision: u64, expected: Option<u64>) -> 
     })
 }
 
-pub(super) trait Plan: Serialize {
+pub(crate) trait Plan: Serialize {
     /// Names the change and its target, such as `close billing`.
     fn name(&self) -> String;
 
@@ -99,14 +100,14 @@ pub(super) trait Plan: Serialize {
 
 /// A plan and its outcome.
 #[derive(Debug, Serialize)]
-pub(super) struct PlanReport<P> {
+pub(crate) struct PlanReport<P> {
     pub plan: P,
     pub outcome: Outcome,
 }
 
 impl<P: Plan> PlanReport<P> {
     /// Creates a report for a plan that has not been executed yet.
-    pub(super) fn planned(plan: P) -> Self {
+    pub(crate) fn planned(plan: P) -> Self {
         Self { plan, outcome: Outcome::planned() }
     }
 }

@@ -12,10 +12,10 @@ use proto::api::v1::preview_response::{AgentFate, Fate, Newcomers, Staffing};
 use proto::stored::v1::Outcome;
 use proto::stored::v1::overflow::Outcome as Overflow;
 
-use crate::client_failure::rejection_message;
 use crate::connection::ClusterConnection;
-use crate::labels;
+use crate::failure::client_error::rejection_message;
 use crate::output::AgentCounts;
+use crate::text::labels;
 
 /// The predicted effects of applying a sequence of commands now.
 pub(crate) struct Preview {
@@ -41,7 +41,7 @@ impl Preview {
 
     /// Requests a preview of the effects of `commands`, including those of deadlines that fall due
     /// within `horizon`. Returns `None` if no node can provide one.
-    pub(super) fn request_with_horizon<'a>(
+    pub(crate) fn request_with_horizon<'a>(
         connection: &ClusterConnection,
         commands: impl IntoIterator<Item = &'a Command>,
         horizon: Millis,
@@ -84,7 +84,7 @@ impl Preview {
     }
 
     /// Returns the rejection of the command at the given index, if any.
-    pub(super) fn rejection_of(&self, command: usize) -> Option<&Refused> {
+    pub(crate) fn rejection_of(&self, command: usize) -> Option<&Refused> {
         self.rejections.get(command)?.as_ref()
     }
 
@@ -101,14 +101,14 @@ impl Preview {
     }
 
     /// Describes the treatment of new contacts in `queue`. Empty if it does not change.
-    pub(super) fn describe_new_contacts(&self, queue: &str) -> Vec<String> {
+    pub(crate) fn describe_new_contacts(&self, queue: &str) -> Vec<String> {
         let in_queue = self.arrivals.iter().filter(|it| it.queue == queue);
         in_queue.map(|it| with_scope_prefix(None, it, describe_arrivals(overflow_of(it)))).collect()
     }
 
     /// Describes the treatment of new contacts if the reopened `queue` is full or outside its
     /// opening hours.
-    pub(super) fn describe_blocked_arrivals(&self, queue: &str) -> impl Iterator<Item = String> {
+    pub(crate) fn describe_blocked_arrivals(&self, queue: &str) -> impl Iterator<Item = String> {
         let in_queue =
             self.arrivals.iter().filter(move |it| it.queue == queue && !are_admitted(it));
         in_queue.map(|it| {
@@ -121,22 +121,22 @@ impl Preview {
     }
 
     /// Describes the treatment of new contacts in queues other than `queue`, naming each.
-    pub(super) fn describe_other_arrivals(&self, queue: &str) -> impl Iterator<Item = String> {
+    pub(crate) fn describe_other_arrivals(&self, queue: &str) -> impl Iterator<Item = String> {
         self.arrivals.iter().filter(move |it| it.queue != queue).map(format_arrivals)
     }
 
     /// Returns the number of contacts that would be offered immediately.
-    pub(super) fn offered(&self) -> u64 {
+    pub(crate) fn offered(&self) -> u64 {
         self.count(&State::Stage("offered".to_owned()))
     }
 
     /// Returns the number of contacts that would be flushed because their queue closes.
-    pub(super) fn flushed(&self) -> u64 {
+    pub(crate) fn flushed(&self) -> u64 {
         self.count(&State::Outcome(Outcome::Flushed.into()))
     }
 
     /// Returns how many contacts would remain in a closing queue: waiting, and with agents.
-    pub(super) fn remaining_contacts(&self, queue: &str) -> (u64, u64) {
+    pub(crate) fn remaining_contacts(&self, queue: &str) -> (u64, u64) {
         let (mut waiting, mut with_agents) = (0, 0);
         for effect in self.contact_effects.iter().filter(|effect| effect.queue == queue) {
             let Some(State::Stage(stage)) = &effect.state else { continue };
@@ -149,20 +149,20 @@ impl Preview {
     }
 
     /// Returns the number of contacts that would be called back.
-    pub(super) fn called_back(&self) -> u64 {
+    pub(crate) fn called_back(&self) -> u64 {
         let is_callback =
             |effect: &&Fate| effect.callback && matches!(effect.state, Some(State::Stage(_)));
         self.contact_effects.iter().filter(is_callback).map(|effect| effect.contacts).sum()
     }
 
     /// Returns the queues whose staffing would change, sorted by id.
-    pub(super) fn staffing(&self) -> &[Staffing] {
+    pub(crate) fn staffing(&self) -> &[Staffing] {
         &self.staffing
     }
 
     /// Describes the unconnected contacts that would lose their ingress. Returns `None` if there
     /// are none.
-    pub(super) fn describe_stranded(&self) -> Option<String> {
+    pub(crate) fn describe_stranded(&self) -> Option<String> {
         let stranded = State::Stage("stranded".to_owned());
         let contacts = self.count(&stranded);
         (contacts > 0).then(|| tr!("preview-contacts-stranded", contacts))
@@ -175,20 +175,20 @@ impl Preview {
     }
 
     /// Returns the effect on an agent, if any.
-    pub(super) fn agent(&self, id: &str) -> Option<&AgentFate> {
+    pub(crate) fn agent(&self, id: &str) -> Option<&AgentFate> {
         self.agent_effects.iter().find(|effect| effect.agent == id)
     }
 
     /// Returns the effect on a contact. Returns `None` if it is unaffected, or is not named
     /// individually in the preview.
-    pub(super) fn contact_effect(&self, contact: &str) -> Option<&Fate> {
+    pub(crate) fn contact_effect(&self, contact: &str) -> Option<&Fate> {
         self.contact_effects.iter().find(|effect| effect.first.iter().any(|id| id == contact))
     }
 }
 
 /// Describes the treatment of new contacts. The supervisor web app uses the same wording
-/// (`gateway/pages/closing.js`).
-pub(super) fn describe_arrivals(effect: Option<&Overflow>) -> String {
+/// (`web/closing.js`).
+pub(crate) fn describe_arrivals(effect: Option<&Overflow>) -> String {
     match effect {
         Some(Overflow::Queue(queue)) => {
             tr!("preview-overflow-queue", queue)
@@ -226,7 +226,7 @@ fn with_scope_prefix(queue: Option<&str>, arrivals: &Newcomers, text: String) ->
 }
 
 /// Describes the contacts that would be offered immediately. Returns `None` if there are none.
-pub(super) fn describe_offered(count: u64) -> Option<String> {
+pub(crate) fn describe_offered(count: u64) -> Option<String> {
     (count > 0).then(|| tr!("preview-offered-immediately", count))
 }
 
@@ -241,7 +241,7 @@ pub(crate) fn preview_caveat(preview: Option<&Preview>) -> Option<String> {
 }
 
 /// Describes a predicted rejection or, for `None`, that no preview is available.
-pub(super) fn describe_rejection(rejection: Option<&Refused>) -> String {
+pub(crate) fn describe_rejection(rejection: Option<&Refused>) -> String {
     match rejection {
         Some(refused) => tr!("preview-would-be-rejected", why = rejection_message(refused)),
         None => tr!("preview-unavailable").into(),

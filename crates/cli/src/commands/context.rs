@@ -1,5 +1,6 @@
 //! `quorumcall context`: named pairs of an identity and node addresses.
 
+use std::io::Write;
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
@@ -7,15 +8,15 @@ use client::Identity;
 use i18n::tr;
 use serde::Serialize;
 
-use crate::access::{
-    CONTEXTS_MAX, Context, ContextStore, Contexts, ENDPOINTS_MAX, Environment,
-    default_identity_path,
-};
-use crate::client_failure::unusable_identity;
-use crate::failure::{ErrorCode, Failure};
+use crate::connection::access::{Environment, default_identity_path};
+use crate::connection::contexts::{CONTEXTS_MAX, Context, ContextStore, Contexts, ENDPOINTS_MAX};
+use crate::failure::client_error::unusable_identity;
+use crate::failure::{CommandOutput, ErrorCode, Failure};
+use crate::noun::{Effect, Noun};
 use crate::options::Options;
+use crate::options::values::parse_context;
 use crate::output::{Printable, Table, left, print, whole};
-use crate::values::parse_context;
+use crate::terminal::Terminal;
 
 /// Context subcommands.
 #[derive(Debug, Subcommand)]
@@ -38,11 +39,24 @@ pub struct ContextArgs {
     pub name: String,
 }
 
-impl ContextVerb {
-    pub(crate) fn run(&self, options: &Options) -> Result<String, Failure> {
+impl Noun for ContextVerb {
+    fn effect(&self) -> Effect {
+        Effect::None
+    }
+
+    fn touches_files(&self) -> bool {
+        true
+    }
+
+    fn run(
+        &self,
+        options: &Options,
+        _terminal: &mut dyn Terminal,
+        _out: &mut dyn Write,
+    ) -> Result<CommandOutput, Failure> {
         let environment = Environment::read_process_env();
         let store = environment.store()?;
-        match self {
+        let text = match self {
             Self::Add(args) => add(options, &environment, &store, &args.name),
             Self::Use(args) => {
                 let row = store.update(|contexts| {
@@ -75,7 +89,8 @@ impl ContextVerb {
                 };
                 print(&ContextOutcome { row, text: text + "\n" }, options.output)
             }
-        }
+        };
+        text.map(CommandOutput::from)
     }
 }
 

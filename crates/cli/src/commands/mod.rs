@@ -1,85 +1,55 @@
-//! The command line, `quorumcall NOUN VERB`.
+//! The nouns of the command line.
 //!
 //! Each noun has a module with its arguments, its requests to the cluster, and its human-readable
-//! and JSON output.
+//! and JSON output. To add one, implement `Noun` for its verb enum and add a row to the `nouns!`
+//! table in this file. A noun may reuse another noun's rows, as long as the imports form no cycle.
 
 mod agent;
 mod alarm;
+mod apply;
 mod audit;
-mod centre;
 mod cluster;
-mod command_effect;
-mod command_line;
-mod consent;
 mod contact;
 mod context;
 mod customer;
 mod drill;
-mod effect;
-mod find;
-mod flow;
+pub(crate) mod find;
 mod identity;
-mod length;
-mod live;
-mod membership;
 mod node;
-mod offer;
-mod outcome;
-mod output_file;
-mod plan;
-mod preview;
 mod queue;
 mod recording;
-mod report;
+pub(crate) mod report;
 mod site;
 mod snapshot;
-mod status;
-mod token;
-mod transfer;
-mod upgrade;
 mod webhook;
 
 use clap::{Parser, Subcommand};
 
-use crate::options::{Options, Output};
+use self::alarm::AlarmVerb;
+use self::apply::args::{ApplyArgs, DiffArgs};
+use self::audit::AuditVerb;
+use self::cluster::ClusterVerb;
+use self::contact::ContactVerb;
+use self::context::ContextVerb;
+use self::customer::CustomerVerb;
+use self::drill::DrillVerb;
+use self::find::FindArgs;
+use self::identity::IdentityVerb;
+use self::queue::QueueVerb;
+use self::recording::RecordingVerb;
+use self::report::ReportVerb;
+use self::site::SiteVerb;
+use self::webhook::WebhookVerb;
+use crate::noun::{Effect, Noun};
+use crate::options::Options;
+use crate::output::format::Output;
 
-pub use agent::{AgentMoveArgs, AgentVerb};
-pub(crate) use agent::{AgentRow, state_keywords};
-pub use alarm::AlarmVerb;
-pub(crate) use alarm::{UNSERVED_PREFIX, acknowledged_text, unserved_message};
-pub use audit::AuditVerb;
-pub(crate) use audit::{AuditRow, recent_entries};
-pub(crate) use centre::STANDARD_INPUT;
-pub use centre::{ApplyArgs, DiffArgs};
-pub use cluster::ClusterVerb;
-pub(crate) use command_line::{shell_join, shell_line, shell_quote};
-pub(crate) use consent::Confirmation;
-pub use consent::Consent;
-pub use contact::ContactVerb;
-pub use context::ContextVerb;
-pub use customer::CustomerVerb;
-pub use drill::{DrillObservation, DrillVerb};
-pub(crate) use drill::{OFFER_GOALS_MS, detection_goal_ms, drill_report, last_drills};
-pub use find::FindArgs;
-pub(crate) use find::{FindOutput, NO_RESULTS as NOTHING_FOUND, SearchHit, SearchHitKind};
-pub(crate) use flow::{ChangeFlow, Proposal, SentCommand};
-pub use identity::IdentityVerb;
-pub use node::NodeVerb;
-pub(crate) use outcome::{Outcome, OutcomeError};
-pub(crate) use preview::{Preview, preview_caveat};
-pub(crate) use queue::QueueRow;
-pub use queue::QueueVerb;
-pub use recording::RecordingVerb;
-pub use report::ReportVerb;
-pub use site::SiteVerb;
-pub use snapshot::SnapshotVerb;
-pub(crate) use status::{
-    IslandRow, Islands, LinkRow, MergeRow, NodeRow, QUERY_TIMEOUT, SiteRow, is_island_alarm,
-    quorum_shortfall,
-};
-pub use transfer::TransferLeaderArgs;
-pub use upgrade::FinalizeUpgradeArgs;
-pub use webhook::WebhookVerb;
+pub use self::agent::AgentVerb;
+pub use self::alarm::{UNSERVED_PREFIX, acknowledged_text, unserved_message};
+pub use self::drill::{OFFER_GOALS_MS, detection_goal_ms, drill_report, last_drills};
+pub use self::node::NodeVerb;
+pub use self::queue::QueueRow;
+pub use self::snapshot::SnapshotVerb;
 
 /// Client commands, which query a cluster or manage connection settings. The console accepts them
 /// too.
@@ -94,9 +64,26 @@ pub struct Cli {
     pub command: Command,
 }
 
-/// Subcommand to run.
-#[derive(Debug, Subcommand)]
-pub enum Command {
+/// Declares [`Command`] with one variant for each noun, and dispatches to its [`Noun`].
+macro_rules! nouns {
+    ($($(#[$($attribute:tt)*])* $variant:ident($noun:ident),)+) => {
+        /// Subcommand to run.
+        #[derive(Debug, Subcommand)]
+        pub enum Command {
+            $($(#[$($attribute)*])* $variant($noun),)+
+        }
+
+        impl Command {
+            pub(crate) fn noun(&self) -> &dyn Noun {
+                match self {
+                    $(Self::$variant(noun) => noun,)+
+                }
+            }
+        }
+    };
+}
+
+nouns! {
     /// Manage the cluster.
     #[command(subcommand)]
     Cluster(ClusterVerb),
@@ -156,12 +143,32 @@ pub enum Command {
     Diff(DiffArgs),
 }
 
+impl Command {
+    /// Returns whether the command modifies the cluster. Reads and dry runs do not.
+    pub fn is_mutating(&self) -> bool {
+        self.noun().effect() == Effect::Change
+    }
+
+    /// Returns whether the command queries a cluster without modifying it.
+    pub fn is_query(&self) -> bool {
+        self.noun().effect() == Effect::Read
+    }
+
+    /// Returns whether the command reads or writes local files.
+    pub fn touches_files(&self) -> bool {
+        self.noun().touches_files()
+    }
+
+    /// Returns whether the command reads standard input.
+    pub fn reads_standard_input(&self) -> bool {
+        self.noun().reads_standard_input()
+    }
+}
+
 impl Cli {
     /// Returns whether the command does not support the requested output format.
-    pub(crate) fn is_output_unsupported(&self) -> bool {
-        let has_markdown =
-            matches!(self.command, Command::Drill(DrillVerb::Show(_) | DrillVerb::Run(_)));
-        self.options.output == Output::Markdown && !has_markdown
+    pub fn is_output_unsupported(&self) -> bool {
+        self.options.output == Output::Markdown && !self.command.noun().supports_markdown()
     }
 }
 

@@ -1,5 +1,7 @@
 //! `quorumcall recording`.
 
+use std::io::Write;
+
 use acd::config::PhoneName;
 use acd::ids::{ContactId, SiteId};
 use acd::text::Label;
@@ -7,12 +9,14 @@ use clap::{Args, Subcommand};
 use i18n::tr;
 use serde::Serialize;
 
-use super::flow::SentCommand;
+use crate::change::flow::SentCommand;
 use crate::connection::ClusterConnection;
-use crate::failure::Failure;
+use crate::failure::{CommandOutput, Failure};
+use crate::noun::{Effect, Noun};
 use crate::options::Options;
+use crate::options::values::{parse_contact, parse_phone, parse_reason, parse_site};
 use crate::output::{Printable, print};
-use crate::values::{parse_contact, parse_phone, parse_reason, parse_site};
+use crate::terminal::Terminal;
 
 /// Recording subcommands.
 #[derive(Debug, Subcommand)]
@@ -58,8 +62,17 @@ impl Printable for PlaybackResult {
     }
 }
 
-impl RecordingVerb {
-    pub(crate) fn run(&self, options: &Options) -> Result<String, Failure> {
+impl Noun for RecordingVerb {
+    fn effect(&self) -> Effect {
+        Effect::Change
+    }
+
+    fn run(
+        &self,
+        options: &Options,
+        _terminal: &mut dyn Terminal,
+        _out: &mut dyn Write,
+    ) -> Result<CommandOutput, Failure> {
         let Self::Play(RecordingPlayArgs { contact, phone, site, reason }) = self;
         let conversation = ClusterConnection::open(options)?;
         let sent = SentCommand::send_with(&conversation, |client, request| async move {
@@ -71,7 +84,7 @@ impl RecordingVerb {
             phone: phone.to_string(),
             site: site.as_ref().map(SiteId::to_string),
         };
-        print(&played, options.output)
+        print(&played, options.output).map(CommandOutput::from)
     }
 }
 
@@ -81,9 +94,10 @@ mod tests {
     use acd::ids::{ContactId, NodeId, SiteId};
     use acd::roles::{Role, Roles};
     use acd::text::Label;
+    use test_node::{ADMIN, TestNode, principal};
 
-    use crate::cli::tests::assert_documented;
-    use crate::testing::{ADMIN, TestNode, principal};
+    use crate::commands::tests::assert_documented;
+    use crate::testing::RunCli;
 
     #[test]
     fn recording_is_played_to_phone_if_it_exists() {

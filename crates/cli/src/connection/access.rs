@@ -1,8 +1,6 @@
 //! Resolves the operator's identity and the node addresses from the command line, the environment
 //! or a context.
 
-mod contexts;
-
 use std::ffi::OsString;
 use std::path::PathBuf;
 
@@ -10,11 +8,11 @@ use client::Identity;
 use i18n::tr;
 use proto::api::v1 as api;
 
-use crate::client_failure::{expired_identity, unusable_identity};
+use super::contexts::{Context, ContextStore};
+use crate::failure::client_error::{expired_identity, unusable_identity};
 use crate::failure::{ErrorCode, Failure};
 use crate::options::Options;
-use crate::values::parse_context;
-pub(crate) use contexts::{CONTEXTS_MAX, Context, ContextStore, Contexts, ENDPOINTS_MAX};
+use crate::options::values::parse_context;
 
 /// The environment variable that names the identity file.
 const IDENTITY_VARIABLE: &str = "QUORUMCALL_IDENTITY";
@@ -23,7 +21,7 @@ const CONTEXT_VARIABLE: &str = "QUORUMCALL_CONTEXT";
 
 /// An identity and the nodes to connect to.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Access {
+pub struct Access {
     /// The path of the identity file, which holds the certificate and its private key.
     pub identity: PathBuf,
     /// Node addresses. If empty, those in the identity file are used.
@@ -44,7 +42,7 @@ pub(crate) fn default_identity_path() -> PathBuf {
 }
 
 /// Returns the site and address of each node that is not leaving the cluster.
-pub(crate) fn addresses(cluster: &api::ClusterStatus) -> Vec<(String, String)> {
+pub fn addresses(cluster: &api::ClusterStatus) -> Vec<(String, String)> {
     let nodes = cluster.nodes.iter().filter(|node| !node.leaving);
     nodes.map(|node| (node.site.clone(), node.address.clone())).collect()
 }
@@ -55,7 +53,7 @@ impl Options {
     /// # Errors
     ///
     /// Fails if [`resolve_access`](Self::resolve_access) fails or the identity is unusable.
-    pub(crate) fn load_identity(&self) -> Result<(Identity, Access), Failure> {
+    pub fn load_identity(&self) -> Result<(Identity, Access), Failure> {
         if let Some(visit) = &self.visit {
             let access = Access { identity: PathBuf::new(), endpoints: Vec::new() };
             return Ok((Identity::of_visit(visit.clone()), access));

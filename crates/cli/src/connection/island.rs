@@ -10,8 +10,7 @@ use proto::api::v1 as api;
 use proto::api::v1::islands_client::IslandsClient;
 use tokio::time::{sleep, timeout};
 
-use crate::cli::{AgentVerb, Command, QUERY_TIMEOUT};
-use crate::connection::ClusterConnection;
+use super::ClusterConnection;
 use crate::failure::Failure;
 use crate::options::{IslandConnection, Options};
 
@@ -19,21 +18,10 @@ use crate::options::{IslandConnection, Options};
 /// cluster the first node responds in time, and no other node is contacted.
 const HEAD_START: Duration = Duration::from_millis(200);
 
-/// Returns whether a command concerns live contacts and agents, of which only the island has a
-/// current view. Commands on membership, configuration and history still go to the cluster's own
-/// node.
-fn concerns_live_work(command: &Command) -> bool {
-    match command {
-        Command::Agent(verb) => !matches!(verb, AgentVerb::History(_)),
-        Command::Alarm(_) | Command::Contact(_) | Command::Find(_) | Command::Queue(_) => true,
-        _ => false,
-    }
-}
-
-/// Returns options that address a site in island mode, if `command` should run there.
-pub(crate) fn route(command: &Command, options: &Options) -> Option<Options> {
+/// Returns options that address a site in island mode, if there is one and no node has a quorum.
+pub(crate) fn route(options: &Options) -> Option<Options> {
     // The console tracks islands itself.
-    if !concerns_live_work(command) || options.knows_nodes || options.island.is_some() {
+    if options.knows_nodes || options.island.is_some() {
         return None;
     }
     // The command itself reports an unusable identity or endpoint.
@@ -74,3 +62,6 @@ async fn find_serving_island(client: &Client, within: Duration) -> Option<Island
     }
     found
 }
+
+/// The timeout for island queries. Nodes on the other side of a partition never respond.
+pub const QUERY_TIMEOUT: Duration = Duration::from_secs(1);

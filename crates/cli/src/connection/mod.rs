@@ -1,5 +1,9 @@
 //! A command's connection to a cluster.
 
+pub(crate) mod access;
+pub(crate) mod contexts;
+pub(crate) mod island;
+
 use std::future::Future;
 use std::time::Duration;
 
@@ -11,9 +15,11 @@ use tokio::runtime::{Builder, Runtime};
 use tokio::task::JoinHandle;
 use tokio::time::timeout;
 
-use crate::access::{Access, addresses};
 use crate::failure::{ErrorCode, Failure};
 use crate::options::{IslandConnection, Options};
+
+pub use self::access::{Access, addresses};
+pub use self::island::QUERY_TIMEOUT;
 
 /// How long the CLI waits for background node discovery after a command has finished.
 const DISCOVERY_TIMEOUT: Duration = Duration::from_millis(300);
@@ -21,7 +27,7 @@ const DISCOVERY_TIMEOUT: Duration = Duration::from_millis(300);
 /// A blocking connection to the cluster named by the options, for one request at a time.
 ///
 /// A background thread keeps the connections alive while waiting for user input.
-pub(crate) struct ClusterConnection {
+pub struct ClusterConnection {
     runtime: Runtime,
     client: Client,
     identity: Identity,
@@ -35,7 +41,7 @@ pub(crate) struct ClusterConnection {
 
 impl ClusterConnection {
     /// Prepares the connection without contacting any node.
-    pub(crate) fn open(options: &Options) -> Result<Self, Failure> {
+    pub fn open(options: &Options) -> Result<Self, Failure> {
         let (identity, Access { endpoints, .. }) = options.load_identity()?;
         let (identity, endpoints) = match &options.island {
             Some(IslandConnection { endpoint, epoch }) => {
@@ -65,16 +71,16 @@ impl ClusterConnection {
         Ok(Self { runtime, client, identity, endpoints, explicit_endpoints, discovery })
     }
 
-    pub(crate) fn principal(&self) -> &PrincipalId {
+    pub fn principal(&self) -> &PrincipalId {
         &self.identity.principal
     }
 
-    pub(crate) fn identity(&self) -> &Identity {
+    pub fn identity(&self) -> &Identity {
         &self.identity
     }
 
     /// Returns the node addresses specified by the options.
-    pub(crate) fn endpoints(&self) -> &[String] {
+    pub fn endpoints(&self) -> &[String] {
         &self.endpoints
     }
 
@@ -94,12 +100,12 @@ impl ClusterConnection {
     }
 
     /// Runs a query and waits for the response.
-    pub(crate) fn read<Q: Question>(&self, query: Q) -> Result<Q::Answer, Failure> {
+    pub fn read<Q: Question>(&self, query: Q) -> Result<Q::Answer, Failure> {
         Ok(self.runtime.block_on(self.client.ask(query))?)
     }
 
     /// Sends a request and waits for the result.
-    pub(crate) fn request<T, E, F>(&self, request: impl FnOnce(Client) -> F) -> Result<T, Failure>
+    pub fn request<T, E, F>(&self, request: impl FnOnce(Client) -> F) -> Result<T, Failure>
     where
         F: Future<Output = Result<T, E>>,
         Failure: From<E>,

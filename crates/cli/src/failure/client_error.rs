@@ -8,8 +8,8 @@ use i18n::{localise_received, refusal, tr};
 use proto::api::v1::answer::Refused;
 use tonic::Code;
 
-use crate::failure::{ErrorCode, Failure};
-use crate::output::sanitise;
+use super::{ErrorCode, Failure};
+use crate::text::sanitise;
 
 /// Returns the failure for an unusable identity.
 pub fn unusable_identity(path: &Path, error: &IdentityError) -> Failure {

@@ -18,6 +18,6 @@ pub(crate) fn codes() -> Vec<&'static str> {
 }
 
 /// Returns everything that `explain` knows: error codes and alarm kinds.
-pub(crate) fn explainable_codes() -> impl Iterator<Item = &'static str> {
+pub fn explainable_codes() -> impl Iterator<Item = &'static str> {
     codes().into_iter().chain(i18n::Advice::alarm_kinds())
 }

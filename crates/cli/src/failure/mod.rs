@@ -1,11 +1,15 @@
 //! Command failures: a code, what happened, why, and the remedy.
 
-use std::fmt;
-use std::io;
+pub(crate) mod client_error;
+pub(crate) mod codes;
+
 use std::path::Path;
+use std::{fmt, io};
 
 use acd::ids::RequestId;
 use i18n::tr;
+
+pub use self::codes::explainable_codes;
 
 /// Declares the error codes, one row each: variant, name and exit code. Each is documented in
 /// `docs/errors/NAME.md`.
@@ -38,7 +42,7 @@ macro_rules! error_codes {
             /// Returns the error code's explanation and remedy as Markdown.
             pub fn text(self) -> &'static str {
                 match self {
-                    $(Self::$variant => include_str!(concat!("../../docs/errors/", $name, ".md")),)+
+                    $(Self::$variant => include_str!(concat!("../../../../docs/errors/", $name, ".md")),)+
                 }
             }
         }
@@ -195,6 +199,16 @@ impl Failure {
             tr!("file-write-failed", file = path.display()),
             error.to_string(),
             tr!("context-file-not-saved-remedy"),
+        )
+    }
+
+    /// Creates the failure for output that cannot be written to standard output or standard error.
+    pub(crate) fn output_failed(error: &io::Error) -> Self {
+        Self::new(
+            ErrorCode::Output,
+            tr!("output-write-failed"),
+            error.to_string(),
+            tr!("output-write-failed-remedy"),
         )
     }
 

@@ -9,7 +9,7 @@ use std::fmt;
 use std::path::Path;
 
 use super::config::{Config, ConfigError, Section, Setting};
-use crate::names;
+use crate::text::names;
 
 /// Files that define phones, each with the section `type` and the name of its caller ID setting.
 const PHONE_FILES: [(&str, &str, &str); 2] =

@@ -9,14 +9,13 @@ use acd::ids::SiteId;
 use acd::limits::{DURATION_MAX, LABEL_BYTES_MAX, QUEUE_LENGTH_MAX, QUEUES_PER_AGENT_MAX};
 use acd::text::Label;
 use acd::time::Millis;
-
-use super::asterisk::{Agent, Asterisk, Queue, is_false, is_true};
-use crate::centre_file::{
+use centre_file::{
     AgentEntry, CentreFile, CentreFileError, Duration, Named, Parsed, PhoneEntry, QueueEntry,
     SiteEntry, TargetEntry, Text,
 };
-use crate::names;
-use crate::output::sanitise;
+
+use super::asterisk::{Agent, Asterisk, Queue, is_false, is_true};
+use crate::text::{names, sanitise};
 
 /// The id of the site that an import creates if none is given.
 const DEFAULT_SITE: &str = "main";

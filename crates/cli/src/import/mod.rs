@@ -9,9 +9,6 @@ mod asterisk;
 mod centre;
 mod config;
 
-#[cfg(test)]
-mod tests;
-
 use std::fs::OpenOptions;
 use std::io::{ErrorKind, Write};
 use std::path::{Path, PathBuf};
@@ -21,12 +18,12 @@ use clap::{Args, Subcommand};
 use i18n::tr;
 use serde::Serialize;
 
+use self::asterisk::Asterisk;
+use self::config::ConfigError;
 use crate::failure::{ErrorCode, Failure};
-use crate::options::Output;
+use crate::options::values::parse_site;
+use crate::output::format::Output;
 use crate::output::{Printable, print};
-use crate::values::parse_site;
-use asterisk::Asterisk;
-use config::ConfigError;
 
 /// Import sources.
 #[derive(Debug, Subcommand)]
@@ -160,3 +157,6 @@ fn save(path: &Path, text: &str, force: bool) -> Result<(), Failure> {
         Failure::new(code, what, error.to_string(), remedy)
     })
 }
+
+#[cfg(test)]
+mod tests;

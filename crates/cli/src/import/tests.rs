@@ -5,18 +5,19 @@ use std::{env, fs};
 
 use acd::config::Strategy::{LeastOccupied, LongestIdle, RoundRobin};
 use acd::ids::AgentId;
+use centre_file::{AgentEntry, CentreFile, Named, QueueEntry};
 use clap::Parser;
 use proptest::prelude::*;
 use proptest::sample::select;
 use proptest::test_runner::RngSeed;
 use serde_json::{Value, json};
 use tempfile::TempDir;
+use test_node::TestNode;
 
 use super::*;
-use crate::centre_file::{AgentEntry, CentreFile, Named, QueueEntry};
-use crate::testing::TestNode;
+use crate::testing::RunCli;
 
-const MANUAL: &str = include_str!("../../../docs/asterisk-import.md");
+const MANUAL: &str = include_str!("../../../../docs/asterisk-import.md");
 
 /// A configuration that exercises most features, modelled on the `README` of the sample
 /// directories.

@@ -1,18 +1,18 @@
 //! Connection and output options shared by all commands.
 
-use std::ffi::OsStr;
+pub(crate) mod values;
+
 use std::path::PathBuf;
 use std::time::Duration;
 
-use clap::builder::{EnumValueParser, PossibleValue, TypedValueParser};
-use clap::{Arg, Args, Command, ValueEnum};
+use clap::Args;
 use client::ssh_login::SshSession;
 use hours::{InvalidZone, Zone};
 use i18n::{Language, localise_received, parse_language, tr};
 
-use crate::cli::DrillObservation;
+use self::values::parse_context;
 use crate::output::choose_zone;
-use crate::values::parse_context;
+use crate::output::format::Output;
 
 /// Connection and output options, accepted before or after the subcommand.
 #[derive(Clone, Debug, Args)]
@@ -135,50 +135,6 @@ pub struct ReadArgs {
     pub linearizable: bool,
 }
 
-/// Output format.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub enum Output {
-    /// Human-readable text.
-    Table,
-    /// Machine-readable JSON with stable fields.
-    Json,
-    /// Markdown (drill reports only).
-    Markdown,
-}
-
-impl Output {
-    /// Returns the `--output` parser for commands without Markdown output.
-    pub fn without_markdown() -> impl TypedValueParser<Value = Self> {
-        WithoutMarkdown
-    }
-}
-
-/// An `--output` parser that hides the Markdown format from the help. Error messages still list all
-/// formats.
-#[derive(Clone)]
-struct WithoutMarkdown;
-
-impl TypedValueParser for WithoutMarkdown {
-    type Value = Output;
-
-    fn parse_ref(
-        &self,
-        command: &Command,
-        arg: Option<&Arg>,
-        value: &OsStr,
-    ) -> Result<Output, clap::Error> {
-        EnumValueParser::new().parse_ref(command, arg, value)
-    }
-
-    fn possible_values(&self) -> Option<Box<dyn Iterator<Item = PossibleValue> + '_>> {
-        let values = Output::value_variants().iter().filter_map(|output| {
-            let value = output.to_possible_value()?;
-            Some(value.hide(*output == Output::Markdown))
-        });
-        Some(Box::new(values))
-    }
-}
-
 fn parse_endpoint(text: &str) -> Result<String, String> {
     let proper = text.rsplit_once(':').is_some_and(|(host, port)| {
         !host.is_empty()
@@ -193,8 +149,7 @@ fn parse_zone(text: &str) -> Result<Zone, String> {
 }
 
 fn parse_timeout(text: &str) -> Result<Duration, String> {
-    let duration: crate::centre_file::Duration =
-        text.parse().map_err(|error| format!("{error}"))?;
+    let duration: centre_file::Duration = text.parse().map_err(|error| format!("{error}"))?;
     let duration = Duration::from_millis(duration.0.0);
     if (Duration::from_millis(100)..=Duration::from_secs(3_600)).contains(&duration) {
         Ok(duration)
@@ -204,14 +159,30 @@ fn parse_timeout(text: &str) -> Result<Duration, String> {
 }
 
 fn parse_interval(text: &str) -> Result<Duration, String> {
-    let span: Option<crate::centre_file::Duration> = text.parse().ok();
+    let span: Option<centre_file::Duration> = text.parse().ok();
     span.map(|span| Duration::from_millis(span.0.0))
         .filter(|pause| (Duration::from_millis(250)..=Duration::from_secs(3_600)).contains(pause))
         .ok_or_else(|| tr!("value-watch-range").into())
 }
 
+/// What a console observed during a drill, based on the dashboard snapshots it received.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct DrillObservation {
+    /// The drill's id.
+    pub drill: u64,
+    /// The log time of the first dashboard snapshot received during the drill.
+    pub from_ms: u64,
+    /// The log time of the last dashboard snapshot received during the drill.
+    pub to_ms: u64,
+    /// The longest gap between dashboard snapshots, accurate to a second.
+    pub longest_gap_ms: u64,
+}
+
 #[cfg(test)]
 mod tests {
+    use clap::builder::EnumValueParser;
+    use clap::{Arg, Command};
+
     use super::*;
 
     #[test]

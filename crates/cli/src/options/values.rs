@@ -10,11 +10,11 @@ use i18n::{format_rejection, tr};
 use proto::api::v1::CountedAs;
 use proto::stored::v1 as stored;
 
-use crate::labels;
+use crate::text::labels;
 
 /// Parses a configurable duration, from 1 s to 400 days.
 pub(crate) fn parse_duration(text: &str) -> Result<Millis, String> {
-    let crate::centre_file::Duration(span) = text.parse().map_err(|error| format!("{error}"))?;
+    let centre_file::Duration(span) = text.parse().map_err(|error| format!("{error}"))?;
     if (Millis::seconds(1)..=acd::limits::DURATION_MAX).contains(&span) {
         Ok(span)
     } else {
@@ -56,8 +56,7 @@ pub(crate) fn parse_role(text: &str) -> Result<NodeRole, String> {
 }
 
 pub(crate) fn parse_ttl(text: &str) -> Result<Millis, String> {
-    let duration: crate::centre_file::Duration =
-        text.parse().map_err(|error| format!("{error}"))?;
+    let duration: centre_file::Duration = text.parse().map_err(|error| format!("{error}"))?;
     let ttl = Millis(duration.0.0);
     if (Millis::seconds(1)..=acd::limits::TOKEN_TTL_MAX).contains(&ttl) {
         Ok(ttl)

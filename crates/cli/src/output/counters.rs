@@ -12,7 +12,7 @@ use serde::Serialize;
 /// Agent counts by state, for JSON and table output.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(transparent)]
-pub(crate) struct AgentCounts(pub counters::AgentCounts);
+pub struct AgentCounts(pub counters::AgentCounts);
 
 impl Deref for AgentCounts {
     type Target = counters::AgentCounts;
@@ -24,12 +24,12 @@ impl Deref for AgentCounts {
 
 impl AgentCounts {
     /// Converts from the API type. `None` yields all zeros.
-    pub(crate) fn of(stored: Option<api::AgentCounts>) -> Self {
+    pub fn of(stored: Option<api::AgentCounts>) -> Self {
         Self(counters::AgentCounts::of(stored))
     }
 
     /// Formats the counts, as in `2 free, 5 busy, 1 not ready, 12 offline`.
-    pub(crate) fn describe(&self) -> String {
+    pub fn describe(&self) -> String {
         let counters::AgentCounts { free, busy, not_ready, unreachable, offline, out_of_service } =
             self.0;
         let summary = tr!("agent-state-counts", free, busy, not_ready, unreachable, offline);
@@ -42,7 +42,7 @@ impl AgentCounts {
 
 /// Busy agents by activity, each counted once.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub(crate) struct BusyCounts {
+pub struct BusyCounts {
     /// The number of agents in a call or chat, or with a customer on hold.
     pub talking: u32,
     /// The number of agents with a pending offer, or being connected.
@@ -51,7 +51,7 @@ pub(crate) struct BusyCounts {
 }
 
 impl BusyCounts {
-    pub(crate) fn of(stored: api::BusyCounts) -> Self {
+    pub fn of(stored: api::BusyCounts) -> Self {
         let api::BusyCounts { talking, ringing, wrapping_up } = stored;
         Self { talking, ringing, wrapping_up }
     }
@@ -59,7 +59,7 @@ impl BusyCounts {
 
 /// Interval and daily statistics of a queue or site.
 #[derive(Clone, Debug, Serialize)]
-pub(crate) struct QueueMetrics {
+pub struct QueueMetrics {
     interval_start_ms: u64,
     day_start_ms: u64,
     interval: QueueCounters,
@@ -69,7 +69,7 @@ pub(crate) struct QueueMetrics {
 
 impl QueueMetrics {
     /// Converts from the stored type. `None` yields all zeros.
-    pub(crate) fn of(stored: Option<stored::QueueMetrics>) -> Self {
+    pub fn of(stored: Option<stored::QueueMetrics>) -> Self {
         let stored::QueueMetrics { interval_start_ms, day_start_ms, interval, previous, today } =
             stored.unwrap_or_default();
         Self {
@@ -82,29 +82,29 @@ impl QueueMetrics {
     }
 
     /// Returns the counters for the reporting day.
-    pub(crate) fn today(&self) -> &QueueSums {
+    pub fn today(&self) -> &QueueSums {
         self.today.sums()
     }
 
     /// Returns the counters that determine the current service level.
-    pub(crate) fn current(&self) -> QueueSums {
+    pub fn current(&self) -> QueueSums {
         QueueSums::lately(self.interval(), self.previous())
     }
 
     /// Returns the counters for the current interval.
-    pub(crate) fn interval(&self) -> &QueueSums {
+    pub fn interval(&self) -> &QueueSums {
         self.interval.sums()
     }
 
     /// Returns the counters for the previous interval.
-    pub(crate) fn previous(&self) -> &QueueSums {
+    pub fn previous(&self) -> &QueueSums {
         self.previous.sums()
     }
 }
 
 /// Interval and daily statistics of an agent.
 #[derive(Clone, Debug, Serialize)]
-pub(crate) struct AgentMetrics {
+pub struct AgentMetrics {
     interval_start_ms: u64,
     day_start_ms: u64,
     interval: AgentCounters,
@@ -113,7 +113,7 @@ pub(crate) struct AgentMetrics {
 }
 
 impl AgentMetrics {
-    pub(crate) fn of(stored: stored::AgentMetrics) -> Self {
+    pub fn of(stored: stored::AgentMetrics) -> Self {
         let stored::AgentMetrics { interval_start_ms, day_start_ms, interval, previous, today } =
             stored;
         Self {
@@ -126,14 +126,14 @@ impl AgentMetrics {
     }
 
     /// Returns the counters for the reporting day.
-    pub(crate) fn today(&self) -> &AgentSums {
+    pub fn today(&self) -> &AgentSums {
         self.today.sums()
     }
 }
 
 /// Interval and daily statistics of outbound calls.
 #[derive(Clone, Debug, Serialize)]
-pub(crate) struct OutgoingMetrics {
+pub struct OutgoingMetrics {
     interval_start_ms: u64,
     day_start_ms: u64,
     interval: OutgoingCounters,
@@ -142,7 +142,7 @@ pub(crate) struct OutgoingMetrics {
 }
 
 impl OutgoingMetrics {
-    pub(crate) fn of(stored: stored::OutgoingMetrics) -> Self {
+    pub fn of(stored: stored::OutgoingMetrics) -> Self {
         let stored::OutgoingMetrics { interval_start_ms, day_start_ms, interval, previous, today } =
             stored;
         Self {
@@ -155,7 +155,7 @@ impl OutgoingMetrics {
     }
 
     /// Formats today's outbound call counts, as in `12, of them 9 reached`.
-    pub(crate) fn describe(&self) -> String {
+    pub fn describe(&self) -> String {
         let OutgoingCounters { calls, reached, .. } = self.today;
         tr!("outbound-call-counts", calls, reached)
     }

@@ -11,7 +11,7 @@ use crate::terminal::Terminal;
 
 /// A file or stream, named on the command line, to which a command is writing. A regular file is
 /// unchanged until the output is published.
-pub(super) struct OutputFile {
+pub(crate) struct OutputFile {
     path: PathBuf,
     output: Output,
 }
@@ -47,7 +47,7 @@ impl OutputFile {
 }
 
 /// Moves a command's summary to standard error if its data went to standard output.
-pub(super) fn keep_stdout_for_data(
+pub(crate) fn keep_stdout_for_data(
     path: &Path,
     mut output: CommandOutput,
     terminal: &mut dyn Terminal,

@@ -7,15 +7,16 @@ use i18n::{localise_received, localise_static, tr};
 use proto::api::v1 as api;
 use serde::Serialize;
 
-use super::{decimal_mark, duration, sanitise, time, zone};
+use super::{decimal_mark, duration, time, zone};
 use crate::failure::{ErrorCode, Failure};
+use crate::text::sanitise;
 
 /// Skew between log time and the local clock above which it is reported.
 const CLOCK_SKEW_MS_MIN: u64 = 5_000;
 
 /// The age of a response and the state of the responding node.
 #[derive(Clone, Debug, Serialize)]
-pub(crate) struct Freshness {
+pub struct Freshness {
     /// The cluster's name.
     pub cluster: String,
     /// The responding node.
@@ -54,7 +55,7 @@ impl Freshness {
     /// output.
     ///
     /// A response without freshness is rejected, because it could be arbitrarily stale.
-    pub(crate) fn of(stored: Option<api::Freshness>) -> Result<Self, Failure> {
+    pub fn of(stored: Option<api::Freshness>) -> Result<Self, Failure> {
         let Some(stored) = stored else {
             return Err(missing_field_failure(tr!("response-lacks-freshness")));
         };
@@ -111,13 +112,13 @@ impl Freshness {
 
     /// Returns whether the node has recently confirmed a leader with a quorum. Only then is its
     /// state current.
-    pub(crate) fn has_recent_leader(&self) -> bool {
+    pub fn has_recent_leader(&self) -> bool {
         self.leader.is_some() && self.age_ms.is_some_and(|age| age <= CURRENT_MS_MAX)
     }
 
     /// Returns how far the present is ahead of the response's log time, which stops advancing while
     /// the node has no quorum.
-    pub(crate) fn frozen_ms(&self) -> u64 {
+    pub fn frozen_ms(&self) -> u64 {
         self.age_ms.filter(|age| *age > CURRENT_MS_MAX).unwrap_or(0)
     }
 
@@ -173,7 +174,7 @@ pub(crate) fn incomplete_warning(incomplete: bool) -> Option<&'static str> {
 }
 
 /// Returns the failure for a response that lacks a required field.
-pub(crate) fn missing_field_failure(field: &str) -> Failure {
+pub fn missing_field_failure(field: &str) -> Failure {
     Failure::new(
         ErrorCode::NodeFailed,
         tr!("response-invalid"),

@@ -8,7 +8,7 @@ use jiff::tz::Offset;
 use super::zone;
 
 /// Formats a duration in its two largest units: `350ms`, `7.5s`, `1m 23s`, `2h 05m`, `3d 4h`.
-pub(crate) fn duration(ms: u64) -> String {
+pub fn duration(ms: u64) -> String {
     let (s, m, h, d) = (ms / 1_000, ms / 60_000, ms / 3_600_000, ms / 86_400_000);
     let [milliseconds, seconds, minutes, hours, days] =
         ["ms", "s", "m", "h", "d"].map(localise_static);
@@ -30,7 +30,7 @@ pub(crate) fn duration(ms: u64) -> String {
 
 /// Rounds a running duration down to limit screen updates: to seconds, to ten seconds from one
 /// minute, and to minutes from ten minutes.
-pub(crate) fn round_for_display(ms: u64) -> u64 {
+pub fn round_for_display(ms: u64) -> u64 {
     let step = match ms {
         0..60_000 => 1_000,
         60_000..600_000 => 10_000,
@@ -41,7 +41,7 @@ pub(crate) fn round_for_display(ms: u64) -> u64 {
 
 /// Formats a log time in the user's time zone with its UTC offset: `2027-02-01 12:00:00+02` or
 /// `2027-02-01 10:00:00Z`.
-pub(crate) fn time(ms: u64) -> String {
+pub fn time(ms: u64) -> String {
     let at = i64::try_from(ms).ok().and_then(|ms| Timestamp::from_millisecond(ms).ok());
     let format_at = |at| {
         let zone = zone::output_zone();
@@ -71,7 +71,7 @@ pub(crate) fn format_future(ms: u64, now_ms: u64) -> String {
 }
 
 /// Formats a ratio as `87.5 %`, or `no data`.
-pub(crate) fn percent(ratio: Ratio) -> String {
+pub fn percent(ratio: Ratio) -> String {
     ratio.per_mille().map_or_else(
         || tr!("value-no-data").into(),
         |tenths| format!("{}{}{} %", tenths / 10, decimal_mark(), tenths % 10),

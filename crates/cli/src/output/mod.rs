@@ -5,12 +5,13 @@
 //! and pipes keep stable columns.
 
 mod counters;
+pub(crate) mod file;
+pub(crate) mod format;
 mod freshness;
 mod human;
 mod parquet;
 mod sheet;
 mod table;
-mod text;
 mod zone;
 
 use std::io::{self, Write};
@@ -18,24 +19,26 @@ use std::io::{self, Write};
 use i18n::tr;
 use serde::Serialize;
 
+use self::format::Output;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
-use crate::options::Output;
 
-pub(crate) use client::counters::{OutgoingCounters, QueueCounters, share};
-pub(crate) use counters::{AgentCounts, AgentMetrics, BusyCounts, OutgoingMetrics, QueueMetrics};
-pub(crate) use freshness::{Freshness, incomplete_warning, missing_field_failure};
-pub(crate) use human::{
-    decimal_mark, duration, format_future, format_past, percent, round_for_display, time,
+pub(crate) use self::counters::OutgoingMetrics;
+pub use self::counters::{AgentCounts, AgentMetrics, BusyCounts, QueueMetrics};
+pub(crate) use self::freshness::incomplete_warning;
+pub use self::freshness::{Freshness, missing_field_failure};
+pub(crate) use self::human::{decimal_mark, format_future, format_past};
+pub use self::human::{duration, percent, round_for_display, time};
+pub use self::sheet::Separator;
+pub(crate) use self::sheet::{Cell, ColumnType, CsvStyle, Heading, Sheet, SheetFormat};
+pub(crate) use self::table::{Column, Table, is_machine_readable, left, right, whole};
+pub use self::table::{PropertyList, set_machine_readable};
+pub use self::zone::set_centre_zone as note_zone;
+pub(crate) use self::zone::{
+    input_zone as zone_of_people, set_user_zone as choose_zone, user_zone as chosen_zone,
+    with_machine_output,
 };
-pub use sheet::Separator;
-pub(crate) use sheet::{Cell, ColumnType, CsvStyle, Heading, Sheet, SheetFormat};
-pub use table::set_machine_readable;
-pub(crate) use table::{Column, PropertyList, Table, is_machine_readable, left, right, whole};
-pub(crate) use text::sanitise;
-pub(crate) use zone::{
-    input_zone as zone_of_people, set_centre_zone as note_zone, set_user_zone as choose_zone,
-    user_zone as chosen_zone, with_machine_output,
-};
+pub use client::counters::QueueCounters;
+pub(crate) use client::counters::{OutgoingCounters, share};
 
 /// A printable command result.
 pub trait Printable: Serialize {
@@ -80,7 +83,7 @@ pub(crate) fn to_json(result: &impl Serialize) -> Result<String, Failure> {
             tr!("error-report-bug-remedy"),
         )
     })?;
-    Ok(text::escape_json_controls(&text) + "\n")
+    Ok(crate::text::escape_json_controls(&text) + "\n")
 }
 
 /// Writes output. A broken pipe, as with `| head`, is not an error.
@@ -90,12 +93,9 @@ pub(crate) fn to_json(result: &impl Serialize) -> Result<String, Failure> {
 /// Fails on any other write error.
 pub fn write(text: &str, out: &mut dyn Write) -> Result<(), Failure> {
     match out.write_all(text.as_bytes()).and_then(|()| out.flush()) {
-        Err(error) if error.kind() != io::ErrorKind::BrokenPipe => Err(Failure::new(
-            ErrorCode::Output,
-            tr!("output-write-failed"),
-            error.to_string(),
-            tr!("output-write-failed-remedy"),
-        )),
+        Err(error) if error.kind() != io::ErrorKind::BrokenPipe => {
+            Err(Failure::output_failed(&error))
+        }
         _ => Ok(()),
     }
 }

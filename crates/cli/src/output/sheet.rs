@@ -9,7 +9,7 @@ use jiff::civil::DateTime;
 use jiff::tz::TimeZone;
 use rust_xlsxwriter::{DocProperties, ExcelDateTime, Format, Workbook, XlsxError};
 
-use super::text::without_escapes;
+use crate::text::without_escapes;
 
 const TIME_FORMAT: &str = "%Y-%m-%d %H:%M:%S";
 /// Document comment for a workbook with incomplete data.

@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use i18n::localise_static;
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
-use super::sanitise;
+use crate::text::sanitise;
 
 /// Maximum column width in cells, enough for any id. Longer text is truncated with `…`.
 const COLUMN_WIDTH_MAX: usize = 64;
@@ -190,19 +190,19 @@ impl<const N: usize> Table<N> {
 
 /// An object's properties, one per line.
 #[derive(Default)]
-pub(crate) struct PropertyList {
+pub struct PropertyList {
     properties: Vec<(String, String)>,
 }
 
 impl PropertyList {
-    pub(crate) fn fact(&mut self, name: &str, value: impl Into<String>) -> &mut Self {
+    pub fn fact(&mut self, name: &str, value: impl Into<String>) -> &mut Self {
         self.properties
             .push((sanitise(&i18n::text(name)).into_owned(), sanitise(&value.into()).into_owned()));
         self
     }
 
     /// Renders the names and values in two aligned columns.
-    pub(crate) fn text(&self) -> String {
+    pub fn text(&self) -> String {
         let width = self.properties.iter().map(|(name, _)| name.width()).max().unwrap_or(0);
         let mut text = String::new();
         for (name, value) in &self.properties {

@@ -31,7 +31,7 @@ pub(crate) fn set_user_zone(requested: Option<&Zone>) {
 /// Records the centre's zone from a response. An unknown zone is treated as UTC.
 ///
 /// An empty name is ignored, because older nodes send the zone only with the cluster status.
-pub(crate) fn set_centre_zone(name: &str) {
+pub fn set_centre_zone(name: &str) {
     CENTRE_ZONE.with_borrow_mut(|(cached_name, zone)| {
         if !name.is_empty() && *cached_name != name {
             *zone = name.parse().unwrap_or_else(|_| Zone::utc());

@@ -1,9 +1,8 @@
 //! Launches the daemon by running this binary as `quorumcall node …`.
 
-use std::env;
-use std::io;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::{env, io};
 
 /// Name of the standalone daemon binary installed by earlier releases.
 const LEGACY_BINARY: &str = "quorumcall-node";

@@ -6,12 +6,12 @@ use serde::Serialize;
 use stored::moment::{Offered, Shortened, What};
 use stored::{OverflowCause, Plain};
 
-use crate::labels;
 use crate::output::duration;
+use crate::text::labels;
 
 /// An event in a contact's history.
 #[derive(Debug, PartialEq, Eq, Serialize)]
-pub(in crate::cli) struct HistoryRow {
+pub(crate) struct HistoryRow {
     #[serde(flatten)]
     told: client::record::Moment,
     #[serde(skip)]
@@ -20,7 +20,7 @@ pub(in crate::cli) struct HistoryRow {
 
 impl HistoryRow {
     /// Converts a stored history event. Returns `None` if the event is from a later release.
-    pub(super) fn of(stored: &stored::Moment) -> Option<Self> {
+    pub(crate) fn of(stored: &stored::Moment) -> Option<Self> {
         let mut entry = client::record::Moment::of(stored)?;
         entry.what = labels::or_unknown(entry.what);
         entry.cause = entry.cause.map(labels::or_unknown);
@@ -28,7 +28,7 @@ impl HistoryRow {
     }
 
     /// Returns the time since arrival and the description, both human-readable.
-    pub(super) fn line(&self) -> (String, &str) {
+    pub(crate) fn line(&self) -> (String, &str) {
         (duration(self.told.after_ms), &self.text)
     }
 }

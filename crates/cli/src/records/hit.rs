@@ -7,14 +7,14 @@ use i18n::{SearchTerm, text, tr};
 use proto::api::v1 as api;
 use serde::Serialize;
 
-use crate::cli::AgentRow;
-use crate::cli::contact::Attribute;
-use crate::labels;
+use super::record::Attribute;
 use crate::output::time;
+use crate::status::agent::AgentRow;
+use crate::text::labels;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub(crate) enum SearchHitKind {
+pub enum SearchHitKind {
     #[default]
     Contact,
     Agent,
@@ -25,7 +25,7 @@ pub(crate) enum SearchHitKind {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub(crate) struct SearchHit {
+pub struct SearchHit {
     pub kind: SearchHitKind,
     pub id: String,
     /// The channel, for a contact.
@@ -55,7 +55,7 @@ pub(crate) struct SearchHit {
 
 impl SearchHit {
     /// Creates a result for a contact, taking the customer's name and number from `attributes`.
-    pub(in crate::cli) fn contact(id: &str, channel: &str, attributes: &[Attribute]) -> Self {
+    pub fn contact(id: &str, channel: &str, attributes: &[Attribute]) -> Self {
         let value = |name: &str| {
             let found = attributes.iter().find(|attribute| attribute.name == name);
             found.map(|attribute| attribute.value.clone())
@@ -72,11 +72,11 @@ impl SearchHit {
     }
 
     /// Sets the contact's stage or outcome.
-    pub(in crate::cli) fn with_state(self, state: &str) -> Self {
+    pub(crate) fn with_state(self, state: &str) -> Self {
         Self { state: state.to_owned(), state_text: text(state).into_owned(), ..self }
     }
 
-    pub(super) fn agent(agent: &AgentRow) -> Self {
+    pub fn agent(agent: &AgentRow) -> Self {
         Self {
             kind: SearchHitKind::Agent,
             id: agent.id.clone(),
@@ -88,7 +88,7 @@ impl SearchHit {
     }
 
     /// Creates a search result for a queue. Returns `None` if the queue has no configuration.
-    pub(super) fn queue(queue: &api::QueueStatus) -> Option<Self> {
+    pub fn queue(queue: &api::QueueStatus) -> Option<Self> {
         let config = queue.config.as_ref()?;
         let found = Self {
             kind: SearchHitKind::Queue,
@@ -105,7 +105,7 @@ impl SearchHit {
         })
     }
 
-    pub(super) fn site(site: api::SiteStatus) -> Self {
+    pub fn site(site: api::SiteStatus) -> Self {
         let state = labels::site_state(site.state.as_ref());
         let found = Self {
             kind: SearchHitKind::Site,
@@ -116,25 +116,25 @@ impl SearchHit {
         found.with_state(state)
     }
 
-    pub(super) fn code(code: &'static str) -> Self {
+    pub fn code(code: &'static str) -> Self {
         // Show the command that gives the details.
         let state_text = format!("explain {code}");
         Self { kind: SearchHitKind::Code, id: code.to_owned(), state_text, ..Self::default() }
     }
 
     /// Returns whether every word occurs in the id or name.
-    pub(super) fn matches_all(&self, terms: &[SearchTerm]) -> bool {
+    pub(crate) fn matches_all(&self, terms: &[SearchTerm]) -> bool {
         let name = self.name.as_deref().unwrap_or_default();
         let text = i18n::fold(&format!("{} {name}", self.id));
         terms.iter().all(|word| word.occurs_in(&text))
     }
 
-    pub(super) fn number_ends_with(&self, digits: &str) -> bool {
+    pub(crate) fn number_ends_with(&self, digits: &str) -> bool {
         self.number.as_ref().is_some_and(|number| plain(number).ends_with(digits))
     }
 
     /// Returns the human-readable kind. For a contact, this is its channel.
-    pub(crate) fn kind_text(&self) -> Cow<'_, str> {
+    pub fn kind_text(&self) -> Cow<'_, str> {
         text(match self.kind {
             SearchHitKind::Contact => self.channel.as_deref().unwrap_or("contact"),
             SearchHitKind::Agent => "agent",

@@ -9,11 +9,11 @@ use proto::stored::v1 as stored;
 use serde::Serialize;
 
 use super::history::{HistoryRow, agents_in_wrap_up};
-use crate::labels;
 use crate::output::{PropertyList, duration, format_past};
+use crate::text::labels;
 
 /// Returns whether `record` already contains everything in the amendment.
-pub(super) fn is_already_applied(amendment: &Amendment, record: &ClosedContact) -> bool {
+pub(crate) fn is_already_applied(amendment: &Amendment, record: &ClosedContact) -> bool {
     let is_covered = |recorded: &Option<String>, amendment: &Option<String>| {
         amendment.is_none() || amendment == recorded
     };
@@ -26,7 +26,7 @@ pub(super) fn is_already_applied(amendment: &Amendment, record: &ClosedContact) 
 }
 
 /// Formats an amendment to a record.
-pub(super) fn format_amendment(amendment: &Amendment) -> String {
+pub(crate) fn format_amendment(amendment: &Amendment) -> String {
     let mut facts = PropertyList::default();
     if let Some(score) = amendment.csat {
         facts.fact("customer rating", tr!("contact-survey-score", score));
@@ -54,14 +54,14 @@ fn yes_or_no(holds: bool) -> &'static str {
 }
 
 #[derive(Debug, Serialize)]
-pub(in crate::cli) struct Attribute {
+pub struct Attribute {
     pub name: String,
     pub value: String,
 }
 
 /// Decodes the attributes set by the ingress, which the cluster validated on enqueue. Attributes in
 /// the format of a later release are omitted.
-pub(super) fn attributes(encoded: &[u8]) -> Vec<Attribute> {
+pub(crate) fn attributes(encoded: &[u8]) -> Vec<Attribute> {
     let items = stored::Attributes::decode(encoded).unwrap_or_default().items;
     let attribute = |stored::Attribute { name, value }| Attribute { name, value };
     items.into_iter().map(attribute).collect()
@@ -76,24 +76,20 @@ fn add_translated_property(properties: &mut PropertyList, name: &str, value: &st
 }
 
 /// Adds a multi-line property whose name is already translated.
-pub(in crate::cli) fn add_multiline_property(
-    properties: &mut PropertyList,
-    name: &str,
-    text: &str,
-) {
+pub(crate) fn add_multiline_property(properties: &mut PropertyList, name: &str, text: &str) {
     for (name, line) in iter::once(name).chain(iter::repeat("")).zip(text.lines()) {
         add_translated_property(properties, name, line);
     }
 }
 
 /// Adds a contact's history, one event per line.
-pub(super) fn add_history_properties(properties: &mut PropertyList, history: &[HistoryRow]) {
+pub(crate) fn add_history_properties(properties: &mut PropertyList, history: &[HistoryRow]) {
     for (after, what) in history.iter().map(HistoryRow::line) {
         add_translated_property(properties, &tr!("duration-after", duration = after), what);
     }
 }
 
-pub(super) fn add_attribute_facts(facts: &mut PropertyList, attributes: &[Attribute]) {
+pub(crate) fn add_attribute_facts(facts: &mut PropertyList, attributes: &[Attribute]) {
     for Attribute { name, value } in attributes {
         add_translated_property(facts, &tr!("label-attribute", name), value);
     }
@@ -101,18 +97,18 @@ pub(super) fn add_attribute_facts(facts: &mut PropertyList, attributes: &[Attrib
 
 /// The summary of a recently closed contact.
 #[derive(Debug, Serialize)]
-pub(super) struct ClosedSummary {
-    pub(super) arrived_ms: u64,
-    pub(super) closed_ms: u64,
+pub(crate) struct ClosedSummary {
+    pub(crate) arrived_ms: u64,
+    pub(crate) closed_ms: u64,
     outcome: &'static str,
     /// The last agent to handle the contact.
-    pub(super) agent: Option<String>,
+    pub(crate) agent: Option<String>,
     #[serde(skip)]
-    pub(super) outcome_text: &'static str,
+    pub(crate) outcome_text: &'static str,
 }
 
 impl ClosedSummary {
-    pub(super) fn of(stored: stored::ClosedContact) -> Self {
+    pub(crate) fn of(stored: stored::ClosedContact) -> Self {
         let (outcome, outcome_text) = labels::outcome(stored.outcome());
         let stored::ClosedContact { arrived_ms, closed_ms, agent, .. } = stored;
         Self { arrived_ms, closed_ms, outcome, agent, outcome_text }
@@ -121,7 +117,7 @@ impl ClosedSummary {
 
 /// The record of a closed contact, with all data for reports.
 #[derive(Debug, Serialize)]
-pub(in crate::cli) struct Record {
+pub(crate) struct Record {
     seq: u64,
     #[serde(flatten)]
     pub contact: ClosedContact,
@@ -136,7 +132,7 @@ pub(in crate::cli) struct Record {
 }
 
 impl Record {
-    pub(in crate::cli) fn of(stored: &stored::ContactRecord) -> Self {
+    pub(crate) fn of(stored: &stored::ContactRecord) -> Self {
         let mut contact = ClosedContact::of(stored);
         contact.channel.0 = labels::or_unknown(contact.channel.0);
         contact.outcome.0 = labels::or_unknown(contact.outcome.0);
@@ -152,7 +148,7 @@ impl Record {
     }
 
     /// Returns the record in human-readable form.
-    pub(super) fn properties(&self, now_ms: u64) -> PropertyList {
+    pub(crate) fn properties(&self, now_ms: u64) -> PropertyList {
         let contact = &self.contact;
         let mut facts = PropertyList::default();
         facts
@@ -208,16 +204,16 @@ impl Record {
 }
 
 /// Formats a contact's closing time and outcome.
-pub(super) fn format_closing(closed_ms: u64, now_ms: u64, outcome: &str) -> String {
+pub(crate) fn format_closing(closed_ms: u64, now_ms: u64, outcome: &str) -> String {
     format!("{}: {outcome}", format_past(closed_ms, now_ms))
 }
 
-pub(super) fn format_channel(channel: &str, priority: u32) -> String {
+pub(crate) fn format_channel(channel: &str, priority: u32) -> String {
     tr!("contact-channel-priority", channel = i18n::text(channel), priority)
 }
 
 /// Formats a contact's arrival time and site.
-pub(super) fn format_arrival(arrived_ms: u64, now_ms: u64, site: &str) -> String {
+pub(crate) fn format_arrival(arrived_ms: u64, now_ms: u64, site: &str) -> String {
     tr!("contact-arrived-at-site", when = format_past(arrived_ms, now_ms), site)
 }
 

@@ -4,18 +4,19 @@ use std::io::Write;
 
 use i18n::tr;
 
-use crate::cli::{Cli, Command};
+use crate::commands::Cli;
+use crate::connection::island::route;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
-use crate::options::Output;
+use crate::options::Options;
+use crate::output::format::Output;
 use crate::output::with_machine_output;
-use crate::reconcile;
 use crate::terminal::Terminal;
 
 /// Runs a command, prompting through `terminal`.
 ///
 /// The terminal and output are trait objects to avoid monomorphising every command for each
 /// terminal type.
-pub(crate) fn dispatch(
+pub fn dispatch(
     cli: &Cli,
     terminal: &mut dyn Terminal,
     out: &mut dyn Write,
@@ -26,13 +27,18 @@ pub(crate) fn dispatch(
     }
 }
 
+/// Returns options that address a site in island mode, if the command should run there.
+pub(crate) fn island_options(cli: &Cli) -> Option<Options> {
+    cli.command.noun().concerns_live_work().then(|| route(&cli.options))?
+}
+
 fn run_command(
     cli: &Cli,
     terminal: &mut dyn Terminal,
     out: &mut dyn Write,
 ) -> Result<CommandOutput, Failure> {
-    let options = &cli.options;
-    if options.visit.is_some() && cli.command.touches_files() {
+    let (noun, options) = (cli.command.noun(), &cli.options);
+    if options.visit.is_some() && noun.touches_files() {
         return Err(Failure::new(
             ErrorCode::NotByVisitors,
             tr!("error-nothing-done"),
@@ -40,28 +46,6 @@ fn run_command(
             tr!("ssh-file-access-remedy"),
         ));
     }
-    let on_island = crate::island_route::route(&cli.command, options);
-    let options = on_island.as_ref().unwrap_or(options);
-    match &cli.command {
-        Command::Cluster(verb) => return verb.run(options, terminal, out),
-        Command::Site(verb) => return verb.run(options, terminal, out),
-        Command::Node(verb) => return verb.run(options, terminal, out),
-        Command::Queue(verb) => return verb.run(options, terminal, out),
-        Command::Alarm(verb) => return verb.run(options, terminal),
-        Command::Audit(verb) => return verb.run(options, terminal),
-        Command::Recording(verb) => verb.run(options),
-        Command::Find(args) => args.run(options),
-        Command::Report(verb) => verb.run(options, terminal),
-        Command::Customer(verb) => return verb.run(options, terminal, out),
-        Command::Snapshot(verb) => return verb.run(options, terminal),
-        Command::Identity(verb) => return verb.run(options, terminal),
-        Command::Webhook(verb) => return verb.run(options, terminal),
-        Command::Drill(verb) => return verb.run(options, terminal, out),
-        Command::Context(verb) => verb.run(options),
-        Command::Agent(verb) => return verb.run(options, terminal),
-        Command::Contact(verb) => return verb.run(options, terminal, out),
-        Command::Apply(args) => return reconcile::apply(options, args, terminal),
-        Command::Diff(args) => return reconcile::diff(options, args, terminal),
-    }
-    .map(CommandOutput::from)
+    let on_island = island_options(cli);
+    noun.run(on_island.as_ref().unwrap_or(options), terminal, out)
 }

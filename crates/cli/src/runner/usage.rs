@@ -36,7 +36,7 @@ pub(crate) fn text(error: &clap::Error) -> String {
 
 /// Returns the localised message and tips, or `None` in English or if only clap can render the
 /// error.
-pub(crate) fn localised_error(error: &clap::Error) -> Option<String> {
+pub fn localised_error(error: &clap::Error) -> Option<String> {
     if Language::current() == Language::English {
         return None;
     }
@@ -138,7 +138,7 @@ mod tests {
     use clap::{CommandFactory, Parser};
 
     use super::*;
-    use crate::cli::Cli;
+    use crate::commands::Cli;
 
     /// Returns the usage error for `line` in `language`.
     fn rendered_error(language: Language, line: &str) -> String {

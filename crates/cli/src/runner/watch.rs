@@ -16,12 +16,12 @@ use rustix::termios::tcgetwinsize;
 use tokio::runtime::Builder;
 use tokio::time::sleep;
 
-use crate::cli::Cli;
-use crate::dispatch::dispatch;
+use super::dispatch::dispatch;
+use crate::commands::Cli;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
-use crate::options::Output;
+use crate::output::format::Output;
 use crate::output::time;
-use crate::stop::StopSignals;
+use crate::process::StopSignals;
 use crate::terminal::StandardTerminal;
 
 /// Assumed height of a terminal that does not report its size.
@@ -82,14 +82,7 @@ pub(crate) fn watch(
             }
             match view.show(rows(), out, err) {
                 Err(error) if error.kind() == ErrorKind::BrokenPipe => break,
-                shown => shown.map_err(|error| {
-                    Failure::new(
-                        ErrorCode::Output,
-                        tr!("output-write-failed"),
-                        error.to_string(),
-                        tr!("output-write-failed-remedy"),
-                    )
-                })?,
+                shown => shown.map_err(|error| Failure::output_failed(&error))?,
             }
             tokio::select! {
                 biased;

@@ -11,11 +11,11 @@ use serde::Serialize;
 use stored::presence::Presence as State;
 
 use crate::failure::Failure;
-use crate::labels::{self, NotReady};
 use crate::output::{AgentMetrics, OutgoingMetrics, duration, missing_field_failure};
+use crate::text::labels::{self, NotReady};
 
 #[derive(Debug, Serialize)]
-pub(crate) struct AgentRow {
+pub struct AgentRow {
     pub id: String,
     /// The agent's presence: `offline`, `ready`, `not-ready` or `unreachable`.
     pub presence: &'static str,
@@ -57,14 +57,14 @@ pub(crate) struct AgentRow {
 }
 
 #[derive(Debug, Serialize)]
-pub(crate) struct PhoneRow {
+pub struct PhoneRow {
     pub name: String,
     pub site: String,
 }
 
 /// An offer or contact of an agent.
 #[derive(Debug, Serialize)]
-pub(crate) struct WorkRow {
+pub struct WorkRow {
     pub contact: String,
     pub stage: String,
     pub queue: String,
@@ -72,15 +72,15 @@ pub(crate) struct WorkRow {
 
 /// A temporary move to other queues.
 #[derive(Debug, Serialize)]
-pub(crate) struct MoveStatus {
+pub struct MoveStatus {
     pub home_site: String,
     pub until_ms: u64,
 }
 
-crate::cli::live::flattened!(AgentRow, Agent);
+super::flatten::flattened!(AgentRow, Agent);
 
 impl AgentRow {
-    pub(crate) fn of(stored: api::AgentStatus) -> Result<Self, Failure> {
+    pub fn of(stored: api::AgentStatus) -> Result<Self, Failure> {
         let closed_media = stored.closed_media().map(labels::medium).collect();
         let now = (&stored).into();
         let api::AgentStatus {
@@ -173,7 +173,7 @@ impl AgentRow {
 
     /// Formats the agent's state for supervisors, such as `break: lunch`. An agent with a contact
     /// is never shown as ready.
-    pub(crate) fn state_text(&self) -> String {
+    pub fn state_text(&self) -> String {
         match self.reason.as_ref().filter(|_| self.doing == "not-ready") {
             Some(NotReady { kind: "said", said: Some(reason) }) => tr!("agent-state-break", reason),
             Some(why) => why.describe(),
@@ -183,7 +183,7 @@ impl AgentRow {
 
     /// Formats the agent's contact activity and its duration, such as `talking 2m 14s`. Empty if
     /// there is none.
-    pub(super) fn contact_activity_text(&self, now_ms: u64) -> String {
+    pub(crate) fn contact_activity_text(&self, now_ms: u64) -> String {
         match self.doing == self.presence {
             true => String::new(),
             false => {
@@ -206,14 +206,14 @@ impl AgentRow {
         format!("{word}{}", parts.concat())
     }
 
-    pub(crate) fn queues_text(&self) -> String {
+    pub fn queues_text(&self) -> String {
         queues_text(&self.queues)
     }
 }
 
 /// Returns the machine-readable keyword of each activity and not-ready reason, with the prefix that
 /// [`AgentRow::state_text`] shows for it.
-pub(crate) fn state_keywords() -> Vec<(&'static str, String)> {
+pub fn state_keywords() -> Vec<(&'static str, String)> {
     let activity = AgentActivity::ALL
         .map(AgentActivity::word)
         .map(|word| (word, state_label(word).into_owned()));
@@ -225,7 +225,7 @@ pub(crate) fn state_keywords() -> Vec<(&'static str, String)> {
 }
 
 /// Returns the human-readable, translated name of a state.
-pub(super) fn state_label(state: &str) -> Cow<'_, str> {
+pub(crate) fn state_label(state: &str) -> Cow<'_, str> {
     i18n::text(match state {
         "not-ready" => "not ready",
         "on-hold" => "on hold",
@@ -234,15 +234,16 @@ pub(super) fn state_label(state: &str) -> Cow<'_, str> {
 }
 
 /// Formats queues with their grades, such as `billing 1, general 2`.
-pub(super) fn queues_text(queues: &BTreeMap<String, u32>) -> String {
+pub(crate) fn queues_text(queues: &BTreeMap<String, u32>) -> String {
     let queues: Vec<_> = queues.iter().map(|(queue, grade)| format!("{queue} {grade}")).collect();
     queues.join(", ")
 }
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use stored::not_ready_reason::Reason;
+
+    use super::*;
 
     fn not_ready(reason: Reason) -> stored::NotReadyReason {
         stored::NotReadyReason { reason: Some(reason) }

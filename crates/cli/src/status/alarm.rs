@@ -1,7 +1,8 @@
 //! Alarms in the cluster status.
 
-pub(in crate::cli) use client::live::Alarm as AlarmRow;
 use i18n::tr;
+
+pub(crate) use client::live::Alarm as AlarmRow;
 
 /// Summarises the alarm counts in one line. Returns `None` if there are no alarms.
 pub(super) fn summary(alarms: &[AlarmRow]) -> Option<String> {

@@ -14,4 +14,4 @@ macro_rules! flattened {
     };
 }
 
-pub(super) use flattened;
+pub(crate) use flattened;

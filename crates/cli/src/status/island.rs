@@ -2,7 +2,6 @@
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
-use std::time::Duration;
 
 use api::island_status::State;
 use client::Client;
@@ -12,16 +11,15 @@ use proto::stored::v1 as stored;
 use serde::Serialize;
 
 use super::AlarmRow;
+use crate::connection::island::QUERY_TIMEOUT;
 use crate::output::time;
 
-/// The timeout for island queries. Nodes on the other side of a partition never respond.
-pub(crate) const QUERY_TIMEOUT: Duration = Duration::from_secs(1);
 /// The id prefix of island alarms.
 const ALARM_PREFIX: &str = "island:";
 
 /// An island that is serving callers or being merged.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub(crate) struct IslandRow {
+pub struct IslandRow {
     /// The island's random epoch, in hex.
     pub epoch: String,
     pub site: String,
@@ -47,7 +45,7 @@ pub(crate) struct IslandRow {
 
 /// The result of merging an island.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub(crate) struct MergeRow {
+pub struct MergeRow {
     /// The island's random epoch, in hex.
     pub epoch: String,
     /// When the island started.
@@ -66,7 +64,7 @@ pub(crate) struct MergeRow {
 
 /// The islands known to the responding nodes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Islands {
+pub struct Islands {
     /// Islands that are serving or being merged, sorted by site.
     pub now: Vec<IslandRow>,
     /// Recent completed merges, newest first.
@@ -75,12 +73,12 @@ pub(crate) struct Islands {
 
 impl Islands {
     /// Queries all nodes concurrently for their islands.
-    pub(crate) async fn read(client: &Client) -> Self {
+    pub async fn read(client: &Client) -> Self {
         let answers = client.islands(QUERY_TIMEOUT).await;
         Self::of(answers.into_iter().map(|(_, answer)| answer))
     }
 
-    pub(crate) fn of(answers: impl Iterator<Item = api::GetIslandResponse>) -> Self {
+    pub fn of(answers: impl Iterator<Item = api::GetIslandResponse>) -> Self {
         let (mut now, mut past_merges) = (Vec::new(), BTreeMap::new());
         for answer in answers {
             let api::GetIslandResponse { node, island, given_back, .. } = answer;
@@ -100,7 +98,7 @@ impl Islands {
 impl IslandRow {
     /// Converts the island status reported by `node`. Returns `None` if the status does not
     /// identify the island.
-    pub(crate) fn of(node: u64, status: api::IslandStatus) -> Option<Self> {
+    pub fn of(node: u64, status: api::IslandStatus) -> Option<Self> {
         let state = match status.state() {
             State::Serves => "serves",
             State::GivenBack => "given-back",
@@ -124,7 +122,7 @@ impl IslandRow {
     }
 
     /// Summarises the island's activity: its calls and agents, and the contacts left to merge.
-    pub(crate) fn progress(&self) -> String {
+    pub fn progress(&self) -> String {
         let left = tr!("island-left-to-merge", count = self.to_give_back);
         if self.state != "serves" {
             return left;
@@ -134,7 +132,7 @@ impl IslandRow {
         format!("{calls}, {agents}; {left}")
     }
 
-    pub(crate) fn describe(&self) -> String {
+    pub fn describe(&self) -> String {
         let (site, progress) = (&self.site, self.progress());
         match self.state {
             "serves" => tr!("island-status-active", site, time = time(self.began_ms), progress),
@@ -144,7 +142,7 @@ impl IslandRow {
 }
 
 impl MergeRow {
-    pub(crate) fn of(stored: stored::GivenBack) -> Self {
+    pub fn of(stored: stored::GivenBack) -> Self {
         let stored::GivenBack { island, whole, at_ms, closed, live, .. } = stored;
         let stored::Island { epoch, site, began_ms, .. } = island.unwrap_or_default();
         Self { epoch: hex(epoch), began_ms, at_ms, whole, closed, live, site }
@@ -165,7 +163,7 @@ pub(super) fn suspected_islands(alarms: &[AlarmRow], known_islands: &[IslandRow]
 }
 
 /// Returns whether an alarm concerns a site that may be in island mode.
-pub(crate) fn is_island_alarm(alarm: &str) -> bool {
+pub fn is_island_alarm(alarm: &str) -> bool {
     alarm.starts_with(ALARM_PREFIX)
 }
 

@@ -9,8 +9,8 @@ use serde::Serialize;
 
 use super::NodeRow;
 use super::node::format_round_trip;
-use crate::labels::UNKNOWN;
 use crate::output::{Freshness, duration};
+use crate::text::labels::UNKNOWN;
 
 const LINK_UP: &str = "works";
 const BROKEN: &str = "broken";
@@ -21,7 +21,7 @@ const PAIRS_MAX: usize = 10;
 
 /// The link from one site to another, as seen by the first site's nodes.
 #[derive(Clone, Debug, Serialize)]
-pub(crate) struct LinkRow {
+pub struct LinkRow {
     pub from: String,
     pub to: String,
     /// The link's state: `works`, `broken` or `unknown`.
@@ -37,7 +37,7 @@ impl LinkRow {
     ///
     /// If `is_truncated`, the node omitted some links between other sites, and those are omitted
     /// here too.
-    pub(crate) fn build_all(
+    pub fn build_all(
         reported: Vec<api::LineStatus>,
         is_truncated: bool,
         nodes: &[NodeRow],
@@ -75,12 +75,12 @@ impl LinkRow {
     }
 
     /// Returns whether no node at `from` can reach `to`.
-    pub(crate) fn is_broken(&self) -> bool {
+    pub fn is_broken(&self) -> bool {
         self.state == BROKEN
     }
 
     /// Combines both directions of each link for display, worst first.
-    pub(crate) fn pairs(links: &[Self]) -> Vec<LinkPair> {
+    pub fn pairs(links: &[Self]) -> Vec<LinkPair> {
         let by_ends: BTreeMap<_, _> =
             links.iter().map(|line| ((&line.from, &line.to), line)).collect();
         let mut pairs = Vec::new();
@@ -128,11 +128,11 @@ enum LinkPairState {
 
 /// The link between two sites, for display.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct LinkPair {
+pub struct LinkPair {
     state: LinkPairState,
     /// The link as displayed, such as `kyiv – 9ms – lviv` or `kyiv × lviv`. An arrow means that
     /// only the first site reports the link as up.
-    pub(crate) text: String,
+    pub text: String,
 }
 
 impl LinkPair {
@@ -162,7 +162,7 @@ impl LinkPair {
     }
 
     /// Returns whether the link is down in at least one direction.
-    pub(crate) fn is_broken(&self) -> bool {
+    pub fn is_broken(&self) -> bool {
         self.state <= LinkPairState::OneWay
     }
 }

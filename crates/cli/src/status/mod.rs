@@ -1,7 +1,9 @@
 //! The status of the cluster, its nodes, sites and alarms, as reported by a node. `cluster status`
 //! shows all of it; other commands show parts.
 
+pub(crate) mod agent;
 mod alarm;
+pub(crate) mod flatten;
 mod island;
 mod link;
 mod node;
@@ -14,22 +16,24 @@ use i18n::{localise_static, tr};
 use proto::api::v1 as api;
 use serde::Serialize;
 
+use self::survival::FaultTolerance;
 use crate::connection::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
 use crate::output::{
     Freshness, Printable, PropertyList, format_future, missing_field_failure, note_zone,
 };
-use survival::FaultTolerance;
 
-pub(super) use alarm::AlarmRow;
-pub(crate) use island::{IslandRow, Islands, MergeRow, QUERY_TIMEOUT, is_island_alarm};
-pub(crate) use link::LinkRow;
-pub(crate) use node::NodeRow;
-pub(crate) use site::{Drain, SiteRow, Unreachable};
-pub(super) use survival::format_tolerance;
-pub(crate) use survival::quorum_shortfall;
-pub(super) use upgrade::{BlockingNode, UpgradeProgress, format_blockers};
+pub use self::agent::{AgentRow, state_keywords};
+pub(super) use self::alarm::AlarmRow;
+pub use self::island::{IslandRow, Islands, MergeRow, is_island_alarm};
+pub use self::link::LinkRow;
+pub use self::node::NodeRow;
+pub use self::site::SiteRow;
+pub(crate) use self::site::{Drain, Unreachable};
+pub(super) use self::survival::format_tolerance;
+pub use self::survival::quorum_shortfall;
+pub(super) use self::upgrade::{BlockingNode, UpgradeProgress, format_blockers};
 
 /// Site states in which a site should not host the leader. Leadership moves as soon as another node
 /// can take it.
@@ -87,24 +91,24 @@ impl RunningDrill {
 
 /// The cluster, its nodes and its sites.
 #[derive(Debug, Serialize)]
-pub(in crate::cli) struct StatusReport {
+pub(crate) struct StatusReport {
     freshness: Freshness,
     name: String,
     id: String,
     /// The active feature level. Duplicates the `rules` field for compatibility.
     version: u32,
     /// The active feature level.
-    pub(in crate::cli) rules: u32,
+    pub(crate) rules: u32,
     /// The progress of the upgrade to the next feature level.
-    pub(in crate::cli) upgrade: UpgradeProgress,
+    pub(crate) upgrade: UpgradeProgress,
     replay: bool,
     /// Whether there is a leader with a quorum. Without one, nothing is committed and no contact is
     /// routed.
     decides: bool,
     /// The leader's node id. `None` if no leader has a quorum, even if an isolated node still
     /// remembers one.
-    pub(in crate::cli) leader: Option<u64>,
-    pub(in crate::cli) term: u64,
+    pub(crate) leader: Option<u64>,
+    pub(crate) term: u64,
     state_hash: String,
     contacts: u64,
     agents: u64,
@@ -113,20 +117,20 @@ pub(in crate::cli) struct StatusReport {
     survival: FaultTolerance,
     /// The running drill, if any.
     drill: Option<RunningDrill>,
-    pub(in crate::cli) alarms: Vec<AlarmRow>,
-    pub(in crate::cli) nodes: Vec<NodeRow>,
-    pub(in crate::cli) sites: Vec<SiteRow>,
+    pub(crate) alarms: Vec<AlarmRow>,
+    pub(crate) nodes: Vec<NodeRow>,
+    pub(crate) sites: Vec<SiteRow>,
     lines: Vec<LinkRow>,
     /// The islands reported by reachable nodes.
-    pub(in crate::cli) islands: Vec<IslandRow>,
+    pub(crate) islands: Vec<IslandRow>,
 }
 
 impl StatusReport {
-    pub(in crate::cli) fn read(options: &Options, read: ReadArgs) -> Result<Self, Failure> {
+    pub(crate) fn read(options: &Options, read: ReadArgs) -> Result<Self, Failure> {
         Self::query(&ClusterConnection::open(options)?, read.linearizable)
     }
 
-    pub(in crate::cli) fn query(
+    pub(crate) fn query(
         conversation: &ClusterConnection,
         linearizable: bool,
     ) -> Result<Self, Failure> {
@@ -135,15 +139,12 @@ impl StatusReport {
 
     /// Reads the cluster status and also queries all nodes for islands, since a merge may still be
     /// running when all sites are in service.
-    pub(in crate::cli) fn read_with_islands(
-        options: &Options,
-        read: ReadArgs,
-    ) -> Result<Self, Failure> {
+    pub(crate) fn read_with_islands(options: &Options, read: ReadArgs) -> Result<Self, Failure> {
         let status = Self::read(options, read)?;
         Ok(Self { islands: read_islands(options)?.now, ..status })
     }
 
-    pub(in crate::cli) fn of(answer: api::GetClusterResponse) -> Result<Self, Failure> {
+    pub(crate) fn of(answer: api::GetClusterResponse) -> Result<Self, Failure> {
         let freshness = Freshness::of(answer.freshness)?;
         let cluster =
             answer.cluster.ok_or_else(|| missing_field_failure(tr!("response-missing-cluster")))?;
@@ -199,7 +200,7 @@ impl StatusReport {
     }
 
     /// Returns a failure if the cluster has no quorum.
-    pub(in crate::cli) fn no_quorum_failure(&self) -> Option<Failure> {
+    pub(crate) fn no_quorum_failure(&self) -> Option<Failure> {
         (!self.decides).then(|| {
             Failure::new(
                 ErrorCode::NothingDecided,
@@ -217,7 +218,7 @@ impl StatusReport {
     }
 
     /// Returns the freshness of the data.
-    pub(in crate::cli) fn freshness(&self) -> &Freshness {
+    pub(crate) fn freshness(&self) -> &Freshness {
         &self.freshness
     }
 }

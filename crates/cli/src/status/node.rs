@@ -9,8 +9,8 @@ use proto::stored::v1 as stored;
 use serde::Serialize;
 
 use super::format_node;
-use crate::labels;
-use crate::output::{Freshness, Table, duration, left, percent, right, sanitise, time};
+use crate::output::{Freshness, Table, duration, left, percent, right, time};
+use crate::text::{labels, sanitise};
 
 /// The time without a message after which a node is shown as unreachable. On a fast network, a site
 /// is declared lost after the same time.
@@ -18,7 +18,7 @@ const UNREACHABLE_MS_MIN: u64 = 3_000;
 
 /// A cluster member, as seen by the responding node.
 #[derive(Clone, Debug, Serialize)]
-pub(crate) struct NodeRow {
+pub struct NodeRow {
     pub id: u64,
     pub site: String,
     /// The address at which other nodes reach this node.
@@ -67,7 +67,7 @@ pub(crate) struct NodeRow {
 
 impl NodeRow {
     /// Builds the rows of all members.
-    pub(crate) fn build_all(stored: Vec<api::NodeStatus>, freshness: &Freshness) -> Vec<Self> {
+    pub fn build_all(stored: Vec<api::NodeStatus>, freshness: &Freshness) -> Vec<Self> {
         let mut rows: Vec<_> = stored.into_iter().map(|node| Self::of(node, freshness)).collect();
         let offset = |row: &Self| match row.id == freshness.node {
             true => Some(0),
@@ -105,7 +105,7 @@ impl NodeRow {
         matches!(self.wished, "voter" | "witness") && !self.leaving
     }
 
-    pub(crate) fn of(stored: api::NodeStatus, freshness: &Freshness) -> Self {
+    pub fn of(stored: api::NodeStatus, freshness: &Freshness) -> Self {
         let api::NodeStatus {
             node: id,
             site,
@@ -172,7 +172,7 @@ impl NodeRow {
         }
     }
 
-    pub(in crate::cli) fn table(nodes: &[Self], now_ms: u64) -> String {
+    pub(crate) fn table(nodes: &[Self], now_ms: u64) -> String {
         let mut table = Table::new([
             right("NODE"),
             left("SITE"),
@@ -213,7 +213,7 @@ impl NodeRow {
 
     /// Returns a progress line for each node that is still fetching records from peers, which it
     /// does newest first.
-    pub(in crate::cli) fn fetch_progress(nodes: &[Self]) -> String {
+    pub(crate) fn fetch_progress(nodes: &[Self]) -> String {
         let line = |row: &Self| {
             let (from, to) = row.records_missing_from_ms.zip(row.records_missing_to_ms)?;
             let (node, to) = (format_node(row.id, Some(&sanitise(&row.site))), time(to));
@@ -230,7 +230,7 @@ impl NodeRow {
 
     /// Formats the current role, and the intended role if it differs. A node that is eligible to
     /// vote but is not a voter is shown as a spare.
-    pub(crate) fn role_text(&self) -> String {
+    pub fn role_text(&self) -> String {
         let votes_as_meant = self.role == self.wished || self.wished == labels::UNKNOWN;
         let role = localise_static(self.role);
         match (self.leaving, votes_as_meant) {
@@ -255,18 +255,18 @@ impl NodeRow {
         matches!(self.state, "silent" | "unknown")
     }
 
-    pub(in crate::cli) fn version_text(&self) -> String {
+    pub(crate) fn version_text(&self) -> String {
         self.program.as_deref().map(|program| sanitise(program).into_owned()).unwrap_or_default()
     }
 
     /// Formats the percentage of free disk space.
-    pub(crate) fn disk_text(&self) -> String {
+    pub fn disk_text(&self) -> String {
         let room = self.disk_free_bytes.zip(self.disk_size_bytes);
         room.map(|(free, size)| percent(Ratio::new(free, size))).unwrap_or_default()
     }
 
     /// Formats the remaining validity of the certificate.
-    pub(in crate::cli) fn certificate_text(&self, now_ms: u64) -> String {
+    pub(crate) fn certificate_text(&self, now_ms: u64) -> String {
         let left = |until: u64| match until.saturating_sub(now_ms) {
             0 => tr!("token-state-expired").into(),
             left => duration(left),
@@ -274,16 +274,16 @@ impl NodeRow {
         self.certificate_until_ms.map(left).unwrap_or_default()
     }
 
-    pub(in crate::cli) fn last_seen_text(&self) -> String {
+    pub(crate) fn last_seen_text(&self) -> String {
         let text = |ms| tr!("time-ago", duration = duration(ms));
         self.heard_ms.map(text).unwrap_or_default()
     }
 
-    pub(in crate::cli) fn round_trip_text(&self) -> String {
+    pub(crate) fn round_trip_text(&self) -> String {
         self.round_trip_us.map(format_round_trip).unwrap_or_default()
     }
 
-    pub(crate) fn clock_text(&self) -> String {
+    pub fn clock_text(&self) -> String {
         self.clock_error_ms
             .map(|ms| format!("{ms:+}{}", tr!("unit-milliseconds")))
             .unwrap_or_default()

@@ -13,7 +13,7 @@ use crate::output::{
 };
 
 #[derive(Clone, Debug, Serialize)]
-pub(crate) struct SiteRow {
+pub struct SiteRow {
     pub id: String,
     /// Whether the site has stopped responding to the leader or, without a leader, to the
     /// responding node.
@@ -49,14 +49,14 @@ pub(crate) struct SiteRow {
     pub unreachable: Vec<Unreachable>,
     pub metrics: QueueMetrics,
     #[serde(skip)]
-    pub(crate) load: Ratio,
+    pub load: Ratio,
     #[serde(flatten)]
     pub now: client::live::Site,
 }
 
 /// A site whose phones are unreachable from another site.
 #[derive(Clone, Debug, Serialize)]
-pub(crate) struct Unreachable {
+pub struct Unreachable {
     pub site: String,
     /// When the site's phones will next be tried.
     pub until_ms: u64,
@@ -64,13 +64,13 @@ pub(crate) struct Unreachable {
 
 /// A site whose agents handle contacts of a given site, possibly itself.
 #[derive(Clone, Debug, Serialize)]
-pub(crate) struct Carrier {
+pub struct Carrier {
     pub site: String,
     pub contacts: u32,
 }
 
 #[derive(Clone, Debug, Serialize)]
-pub(crate) struct Drain {
+pub struct Drain {
     /// When offers still ringing at the site are withdrawn.
     pub deadline_ms: u64,
     /// When the cordon is lifted automatically.
@@ -86,13 +86,13 @@ pub(crate) struct Drain {
 }
 
 impl Drain {
-    pub(in crate::cli) fn of(stored: stored::Drain) -> Self {
+    pub fn of(stored: stored::Drain) -> Self {
         let stored::Drain { deadline_ms, expiry_ms, callback, force, deadline_passed, expired } =
             stored;
         Self { deadline_ms, expiry_ms, callback, force, deadline_passed, expired }
     }
 
-    pub(in crate::cli) fn describe(&self, now_ms: u64) -> String {
+    pub fn describe(&self, now_ms: u64) -> String {
         let mut all = vec![match self.deadline_passed {
             true => tr!("drain-deadline-passed").into(),
             false => tr!("drain-deadline", time = format_future(self.deadline_ms, now_ms)),
@@ -111,11 +111,11 @@ impl Drain {
     }
 }
 
-crate::cli::live::flattened!(SiteRow, Site);
+super::flatten::flattened!(SiteRow, Site);
 
 impl SiteRow {
     /// Builds the row. `nodes` are all members, as seen by the responding node.
-    pub(crate) fn of(stored: api::SiteStatus, nodes: &[NodeRow], freshness: &Freshness) -> Self {
+    pub fn of(stored: api::SiteStatus, nodes: &[NodeRow], freshness: &Freshness) -> Self {
         let mut row = Self::with_status(stored);
         let own: Vec<_> = nodes.iter().filter(|node| node.site == row.id).collect();
         row.silent_nodes = own.iter().filter(|node| node.is_unreachable()).count();
@@ -178,13 +178,13 @@ impl SiteRow {
     }
 
     /// Returns whether the site receives contacts.
-    pub(crate) fn is_serving(&self) -> bool {
+    pub fn is_serving(&self) -> bool {
         self.state == "active" && !self.silent
     }
 
     /// Returns whether the site was shut down as planned: it is lost, but was drained and holds no
     /// contacts. This is not an emergency.
-    pub(crate) fn is_shut_down_as_planned(&self) -> bool {
+    pub fn is_shut_down_as_planned(&self) -> bool {
         self.state == "lost" && self.drain.is_some() && self.engaged == 0
     }
 
@@ -203,7 +203,7 @@ impl SiteRow {
         }
     }
 
-    pub(crate) fn state_text(&self) -> String {
+    pub fn state_text(&self) -> String {
         let state = self.display_state();
         match self.is_unreachability_hidden() {
             true => format!("{state}, {}", tr!("state-silent")),
@@ -213,11 +213,11 @@ impl SiteRow {
 
     /// Returns the state as a single word, for narrow lists. `silent` takes precedence, since the
     /// recorded state may be out of date.
-    pub(crate) fn short_state(&self) -> &'static str {
+    pub fn short_state(&self) -> &'static str {
         if self.is_unreachability_hidden() { tr!("state-silent") } else { self.display_state() }
     }
 
-    pub(in crate::cli) fn table(sites: &[Self]) -> String {
+    pub(crate) fn table(sites: &[Self]) -> String {
         let mut table = Table::new([
             left("SITE"),
             left("NAME"),
@@ -247,7 +247,7 @@ impl SiteRow {
         table.text("no sites")
     }
 
-    pub(in crate::cli) fn nodes_text(&self) -> String {
+    pub(crate) fn nodes_text(&self) -> String {
         let nodes: Vec<_> = self.nodes.iter().map(u64::to_string).collect();
         nodes.join(", ")
     }
@@ -255,8 +255,9 @@ impl SiteRow {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use stored::site_state::{Active, Returning, State};
+
+    use super::*;
 
     fn site_status(state: State) -> api::SiteStatus {
         let agents = api::AgentCounts {

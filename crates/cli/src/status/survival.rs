@@ -1,10 +1,11 @@
 //! The cluster's fault tolerance: which site losses it can survive.
 
+use std::collections::BTreeSet;
+
 use acd::ids::SiteId;
 use acd::members::survival;
 use i18n::{localise_received, tr};
 use serde::Serialize;
-use std::collections::BTreeSet;
 
 use super::{NodeRow, format_node};
 
@@ -96,13 +97,13 @@ impl FaultTolerance {
 }
 
 /// Describes the shortfall if the available voters do not form a quorum.
-pub(crate) fn quorum_shortfall(nodes: &[NodeRow]) -> Option<String> {
+pub fn quorum_shortfall(nodes: &[NodeRow]) -> Option<String> {
     FaultTolerance::of(nodes).quorum_shortfall()
 }
 
 /// Formats the fault tolerance for display. `risk` describes the site losses that the cluster would
 /// not survive, and is empty if there are none.
-pub(in crate::cli) fn format_tolerance(risk: &str) -> String {
+pub(crate) fn format_tolerance(risk: &str) -> String {
     match risk {
         "" => tr!("quorum-tolerates-site-loss").into(),
         risk => localise_received(risk).into_owned(),

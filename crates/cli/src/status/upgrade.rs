@@ -6,11 +6,11 @@ use i18n::tr;
 use serde::Serialize;
 
 use super::{NodeRow, format_node};
-use crate::output::sanitise;
+use crate::text::sanitise;
 
 /// A node that blocks an upgrade.
 #[derive(Clone, Debug, Serialize)]
-pub(in crate::cli) struct BlockingNode {
+pub(crate) struct BlockingNode {
     node: u64,
     site: String,
     /// The highest feature level that the node supports. `None` if the node is unreachable.
@@ -18,24 +18,20 @@ pub(in crate::cli) struct BlockingNode {
 }
 
 #[derive(Clone, Debug, Serialize)]
-pub(in crate::cli) struct UpgradeProgress {
+pub(crate) struct UpgradeProgress {
     /// The upgrade's state: `none` (no node supports a higher feature level), `waits` (blocked by
     /// some nodes), `ready`, or `unknown` (the responding node does not report feature levels).
-    pub(in crate::cli) state: &'static str,
+    pub(crate) state: &'static str,
     /// The next feature level, if any node supports it.
-    pub(in crate::cli) next: Option<u32>,
+    pub(crate) next: Option<u32>,
     /// The nodes that block the upgrade, sorted by id.
-    pub(in crate::cli) waits_for: Vec<BlockingNode>,
+    pub(crate) waits_for: Vec<BlockingNode>,
 }
 
 impl UpgradeProgress {
     /// Computes the progress of the upgrade from the active `feature_level`. `responding_node` is
     /// the node that reported `nodes`.
-    pub(in crate::cli) fn compute(
-        feature_level: u32,
-        nodes: &[NodeRow],
-        responding_node: u64,
-    ) -> Self {
+    pub(crate) fn compute(feature_level: u32, nodes: &[NodeRow], responding_node: u64) -> Self {
         let nothing = |state| Self { state, next: None, waits_for: Vec::new() };
         // A node that reports feature levels at all reports its own.
         if !nodes.iter().any(|row| row.id == responding_node && row.rules_known.is_some()) {
@@ -62,7 +58,7 @@ impl UpgradeProgress {
     }
 
     /// Formats the active feature level and the upgrade's progress.
-    pub(in crate::cli) fn describe(&self, feature_level: u32) -> String {
+    pub(crate) fn describe(&self, feature_level: u32) -> String {
         let now = feature_level.to_string();
         let then = match (self.next, self.state) {
             (Some(next), "ready") => tr!("upgrade-level-ready", next),
@@ -77,7 +73,7 @@ impl UpgradeProgress {
 }
 
 /// Formats the nodes that block an upgrade.
-pub(in crate::cli) fn format_blockers(nodes: &[BlockingNode]) -> String {
+pub(crate) fn format_blockers(nodes: &[BlockingNode]) -> String {
     let descriptions = nodes.iter().map(|held| {
         let node = format_node(held.node, Some(&sanitise(&held.site)));
         match held.rules_known {

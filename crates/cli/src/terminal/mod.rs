@@ -21,7 +21,7 @@ pub fn is_dumb() -> bool {
 }
 
 /// The user's terminal.
-pub(crate) trait Terminal {
+pub trait Terminal {
     /// Returns whether a user is available to answer prompts.
     fn is_attended(&self) -> bool;
 

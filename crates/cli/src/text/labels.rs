@@ -1,10 +1,11 @@
 //! Labels for states, kinds and reasons.
 
-pub(crate) use client::labels::site_state;
 use i18n::{localise_static, text, tr};
 use proto::stored::v1 as stored;
 use serde::Serialize;
 use stored::{Channel, Medium, NodeRole, OfferEnd, Outcome, Role, SiteChoice, Strategy};
+
+pub use client::labels::site_state;
 
 /// The label for a value introduced by a later release.
 pub(crate) const UNKNOWN: &str = "unknown";
@@ -14,7 +15,7 @@ pub(crate) fn or_unknown(label: String) -> String {
     if label == "unspecified" { UNKNOWN.to_owned() } else { label }
 }
 
-pub(crate) fn channel(channel: Channel) -> &'static str {
+pub fn channel(channel: Channel) -> &'static str {
     match channel {
         Channel::Voice => "voice",
         Channel::Chat => "chat",
@@ -26,7 +27,7 @@ pub(crate) fn channel(channel: Channel) -> &'static str {
     }
 }
 
-pub(crate) fn role(role: Role) -> &'static str {
+pub fn role(role: Role) -> &'static str {
     match role {
         Role::Viewer => "viewer",
         Role::Supervisor => "supervisor",
@@ -54,7 +55,7 @@ pub(crate) fn medium(medium: Medium) -> &'static str {
 
 /// The reason why an agent is not ready.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub(crate) struct NotReady {
+pub struct NotReady {
     /// One of `logged-in`, `rona`, `phone-off`, `other-call`, `said` or `supervisor`.
     pub kind: &'static str,
     /// The reason given by the agent or supervisor.
@@ -62,13 +63,13 @@ pub(crate) struct NotReady {
 }
 
 impl NotReady {
-    pub(crate) fn of(stored: &stored::NotReadyReason) -> Self {
+    pub fn of(stored: &stored::NotReadyReason) -> Self {
         let (kind, detail) = client::labels::not_ready(stored).unwrap_or((UNKNOWN, None));
         Self { kind, said: detail.map(str::to_owned) }
     }
 
     /// Returns the human-readable reason why the agent is not ready.
-    pub(crate) fn describe(&self) -> String {
+    pub fn describe(&self) -> String {
         match (self.kind, &self.said) {
             ("logged-in", _) => tr!("not-ready-logged-in-detail").into(),
             ("rona", _) => tr!("not-ready-missed-call").into(),
@@ -82,7 +83,7 @@ impl NotReady {
 }
 
 /// Returns the machine-readable and human-readable labels for an outcome.
-pub(crate) fn outcome(outcome: Outcome) -> (&'static str, &'static str) {
+pub fn outcome(outcome: Outcome) -> (&'static str, &'static str) {
     match outcome {
         Outcome::Handled => ("handled", tr!("outcome-handled")),
         Outcome::Abandoned => ("abandoned", tr!("outcome-abandoned-detail")),
@@ -106,7 +107,7 @@ pub(crate) fn outcome(outcome: Outcome) -> (&'static str, &'static str) {
 }
 
 /// Returns the machine-readable and human-readable labels for how an offer ended.
-pub(crate) fn offer_end(end: OfferEnd) -> (&'static str, &'static str) {
+pub fn offer_end(end: OfferEnd) -> (&'static str, &'static str) {
     match end {
         OfferEnd::Declined => ("declined", tr!("offer-end-declined")),
         OfferEnd::Rona => ("rona", tr!("offer-end-missed")),
@@ -156,7 +157,7 @@ pub(crate) fn node_role(role: NodeRole) -> &'static str {
 /// Returns a short description of the agents that a routing rule excludes, as in
 /// `4 without english`. `subject` is what the rule concerns, such as a skill or the site whose
 /// agents are excluded.
-pub(crate) fn short_rule(rule: &str, subject: &str) -> String {
+pub fn short_rule(rule: &str, subject: &str) -> String {
     match rule {
         "offline" => tr!("state-offline").into(),
         "unreachable" if !subject.is_empty() => {

@@ -1,12 +1,17 @@
-//! Sanitises untrusted text for terminal output.
+//! Text for display: labels, ids derived from names, and the sanitising of untrusted input.
+
+pub mod labels;
+pub mod names;
 
 use std::borrow::Cow;
+
+pub use self::labels::NotReady;
 
 /// Substitute for characters that a terminal would interpret.
 const REPLACEMENT: char = '\u{fffd}';
 
 /// Replaces characters that move the cursor, change colours, break lines or alter text direction.
-pub(crate) fn sanitise(text: &str) -> Cow<'_, str> {
+pub fn sanitise(text: &str) -> Cow<'_, str> {
     if text.chars().any(is_terminal_control) {
         text.chars().map(|c| if is_terminal_control(c) { REPLACEMENT } else { c }).collect()
     } else {

@@ -12,8 +12,15 @@ use crate::lexer::{Token, tokenise};
 use crate::workspace_root;
 
 /// The source directories with user-facing text.
-const USER_FACING_DIRS: [&str; 5] =
-    ["admin-tui/src", "crates/lab/src", "crates/i18n/src", "node/src/program", "quorumcall/src"];
+const USER_FACING_DIRS: [&str; 7] = [
+    "admin-tui/src",
+    "crates/centre-file/src",
+    "crates/cli/src",
+    "crates/lab/src",
+    "crates/i18n/src",
+    "node/src/program",
+    "quorumcall/src",
+];
 /// The names of functions that take a static English label and translate it when it is displayed.
 const LABEL_FUNCTIONS: [&str; 4] = ["fact", "left", "right", "whole"];
 /// The names of functions that take a static English label and translate it on display, but only in
@@ -36,17 +43,17 @@ const USER_FACING_IDENTIFIERS: [&str; 11] = [
 ];
 /// Source files that are exempt from translation, because they write to centre.toml or the sshd
 /// log, both of which are in English.
-const ENGLISH_ONLY_FILES: [&str; 2] = ["admin-tui/src/import/centre.rs", "quorumcall/src/ssh.rs"];
+const ENGLISH_ONLY_FILES: [&str; 2] = ["crates/cli/src/import/centre.rs", "quorumcall/src/ssh.rs"];
 /// The source directories whose messages are produced in English and translated by the client that
 /// displays them.
-const TRANSLATED_ON_RECEIPT_DIRS: [&str; 5] =
-    ["acd/src", "client/src", "crates/hours/src", "node/src", "proto/src"];
+const TRANSLATED_ON_RECEIPT_DIRS: [&str; 6] =
+    ["acd/src", "client/src", "crates/hours/src", "crates/storage/src", "node/src", "proto/src"];
 /// Source files that define user-facing errors.
 const ERROR_FILES: [&str; 7] = [
     "acd/src/rejection.rs",
-    "client/src/error.rs",
-    "client/src/identity.rs",
-    "client/src/new_key.rs",
+    "client/src/connection/error.rs",
+    "client/src/connection/identity.rs",
+    "client/src/certificates/new_key.rs",
     "node/src/identity/names.rs",
     "node/src/read_index.rs",
     "node/src/replica/state.rs",
@@ -76,8 +83,8 @@ const LOG_ONLY_MODULES: [&str; 5] = [
     "node/src/identity/handshake.rs",
     "node/src/metrics/",
     "node/src/peer_api/",
-    "node/src/storage/events/",
-    "node/src/storage/dashboard_snapshots/",
+    "crates/storage/src/events/",
+    "crates/storage/src/dashboard_snapshots/",
 ];
 /// Error headings in the daemon that are never printed, and so need no translation.
 const UNPRINTED_HEADINGS: [&str; 3] =
@@ -196,7 +203,7 @@ fn every_label_has_a_message() {
         for three in tokens.windows(3) {
             let [Token::Word(word), Token::Sign('('), Token::Text(text)] = three else { continue };
             let in_console =
-                path.contains("/console/") && CONSOLE_LABEL_FUNCTIONS.contains(&&**word);
+                path.contains("/admin-tui/src/") && CONSOLE_LABEL_FUNCTIONS.contains(&&**word);
             if (in_console || LABEL_FUNCTIONS.contains(&&**word))
                 && text.contains(char::is_alphabetic)
             {
@@ -318,7 +325,8 @@ fn rejections_and_errors_are_translated_on_receipt() {
 #[test]
 fn daemon_errors_are_translated_when_printed() {
     let is_seen = |path: &str| {
-        path.contains("node/src/") && !LOG_ONLY_MODULES.iter().any(|unseen| path.contains(unseen))
+        (path.contains("node/src/") || path.contains("crates/storage/src/"))
+            && !LOG_ONLY_MODULES.iter().any(|unseen| path.contains(unseen))
     };
     for (path, tokens) in translated_on_receipt_sources(&workspace_root()) {
         if !is_seen(&path) {

@@ -8,7 +8,7 @@ use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 use acd::ids::{PrincipalId, SiteId};
-use admin_tui::daemon::Daemon;
+use cli::process::Daemon;
 use client::Client;
 use lab::local::{LocalCluster, LocalPlan};
 use rcgen::{CertifiedKey, generate_simple_self_signed};

@@ -5,9 +5,9 @@ use std::path::PathBuf;
 use std::str::FromStr;
 
 use acd::time::Millis;
-use admin_tui::Output;
-use admin_tui::centre_file::Duration;
+use centre_file::Duration;
 use clap::{Args, ValueEnum};
+use cli::Output;
 use i18n::tr;
 
 use crate::testbed::{TestbedArgs, parse_profile};
@@ -146,8 +146,9 @@ fn parse_warm_up(text: &str) -> Result<Duration, String> {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use clap::Parser;
+
+    use super::*;
 
     #[derive(Debug, Parser)]
     struct TestCli {

@@ -16,7 +16,7 @@ use acd::reply::Reply;
 use acd::roles::{Role, Roles};
 use acd::text::Label;
 use acd::time::Millis;
-use admin_tui::Failure;
+use cli::Failure;
 use client::commands::CommandStream;
 use client::{Client, ClientError};
 use i18n::{localise_received, tr};

@@ -4,7 +4,7 @@
 use std::collections::{HashMap, VecDeque};
 use std::time::Instant;
 
-use admin_tui::Failure;
+use cli::Failure;
 use proto::api::v1::answer::Answer;
 use proto::stored::v1 as stored;
 use proto::stored::v1::contact_command::{Command as Contact, HangUp};

@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use admin_tui::{ErrorCode, Failure};
+use cli::{ErrorCode, Failure};
 use i18n::tr;
 use tokio::time::timeout;
 

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use admin_tui::Failure;
+use cli::Failure;
 use futures::future::BoxFuture;
 use futures::stream::{FuturesUnordered, StreamExt};
 use tonic::client::Grpc;
@@ -126,8 +126,9 @@ pub(super) fn etcd_description() -> BTreeMap<&'static str, &'static str> {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use prost::Message;
+
+    use super::*;
 
     #[test]
     fn put_matches_etcd_wire_format() {

@@ -1,7 +1,7 @@
 //! Benchmark failures.
 
 use acd::rejection::Rejection;
-use admin_tui::{ErrorCode, Failure};
+use cli::{ErrorCode, Failure};
 use client::ClientError;
 use client::watch::WatchError;
 use i18n::{localise_received, tr};

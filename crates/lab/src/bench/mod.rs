@@ -25,27 +25,27 @@ use std::io::{self, Write};
 use std::time::Duration;
 
 use acd::ids::{PrincipalId, SiteId};
+use cli::{CommandOutput, ErrorCode, Failure, print};
+use client::ClientError;
+use i18n::tr;
 
-pub use args::{BenchArgs, ComparisonTarget, Mode, SendPath};
-
-use crate::local::LocalPlan;
-use crate::testbed::{Progress, Testbed, TestbedPlan, Verifiable, cluster_failure, run_on_testbed};
-use admin_tui::{CommandOutput, ErrorCode, Failure, print};
-use centre::{
+use self::centre::{
     BulkSender, CentreSize, ContactGenerator, DESKTOP_PRINCIPAL, INGRESS_PRINCIPAL, configuration,
     log_in,
 };
-use client::ClientError;
-use commands::CommandLoad;
-use drive::{Load, LoadLimit, LoadRun, Pace, drive};
-use etcd::Etcd;
-use failures::{no_result, refused};
-use i18n::tr;
-use nats::Nats;
-use report::{BenchReport, ComparisonReport, HalfLoad, Machine, SessionsReport, rate, round};
-use routed::RoutedLoad;
-use sessions::SessionLoad;
-use transport::Transport;
+use self::commands::CommandLoad;
+use self::drive::{Load, LoadLimit, LoadRun, Pace, drive};
+use self::etcd::Etcd;
+use self::failures::{no_result, refused};
+use self::nats::Nats;
+use self::report::{BenchReport, ComparisonReport, HalfLoad, Machine, SessionsReport, rate, round};
+use self::routed::RoutedLoad;
+use self::sessions::SessionLoad;
+use self::transport::Transport;
+use crate::local::LocalPlan;
+use crate::testbed::{Progress, Testbed, TestbedPlan, Verifiable, cluster_failure, run_on_testbed};
+
+pub use self::args::{BenchArgs, ComparisonTarget, Mode, SendPath};
 
 /// The site ids of the local cluster that the benchmark starts.
 const SITES: [&str; 5] = ["kyiv", "lviv", "dnipro", "odesa", "kharkiv"];
@@ -270,7 +270,7 @@ fn show_progress(progress: &mut Progress<'_>, what: &str, elapsed: Duration, uni
     });
 }
 
-fn std_duration(duration: admin_tui::centre_file::Duration) -> Duration {
+fn std_duration(duration: centre_file::Duration) -> Duration {
     Duration::from_millis(duration.0.0)
 }
 

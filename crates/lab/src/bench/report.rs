@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::time::Duration;
 
-use admin_tui::Printable;
+use cli::Printable;
 use i18n::tr;
 use serde::Serialize;
 
@@ -241,8 +241,8 @@ pub(super) fn round(value: f64, decimals: i32) -> f64 {
 
 #[cfg(test)]
 mod tests {
-    use admin_tui::{Output, print};
     use clap::Parser;
+    use cli::{Output, print};
     use i18n::Language;
 
     use super::*;

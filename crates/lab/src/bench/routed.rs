@@ -4,7 +4,7 @@
 use std::collections::HashMap;
 use std::time::Instant;
 
-use admin_tui::Failure;
+use cli::Failure;
 use client::watch::{Watch, WatchEntry as Entry};
 use proto::api::v1::watch_request::Kind;
 use proto::stored::v1 as stored;

@@ -13,7 +13,7 @@ use std::collections::{HashMap, HashSet, VecDeque};
 use std::time::{Duration, Instant};
 
 use acd::ids::{NodeId, SiteId};
-use admin_tui::Failure;
+use cli::Failure;
 use client::{Client, ClientError, Desktop, DesktopUpdate, Endpoint, Ingress, IngressUpdate};
 use i18n::{localise_received, tr};
 use proto::api::v1::desktop_event::Stage;

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use admin_tui::Failure;
 use bytes::Bytes;
+use cli::Failure;
 use client::commands::{CommandSink, CommandStream, IN_FLIGHT_MAX};
 use client::{Client, ClientError, Identity};
 use futures::future::BoxFuture;

@@ -5,7 +5,7 @@ use std::io;
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
-use admin_tui::{ErrorCode, Failure};
+use cli::{ErrorCode, Failure};
 use i18n::tr;
 
 use super::telephony;

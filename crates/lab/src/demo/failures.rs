@@ -1,6 +1,6 @@
 //! Demo failures.
 
-use admin_tui::{ErrorCode, Failure};
+use cli::{ErrorCode, Failure};
 use client::ClientError;
 use i18n::tr;
 

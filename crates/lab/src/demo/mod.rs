@@ -1,73 +1,53 @@
 //! `quorumcall demo`: three sites on this machine, with simulated customers and site failures.
 //!
-//! ```text
-//!  traffic (seed) → edges (an ingress per site) ──┐            ┌─ node ─ node      kyiv
-//!                   agents (60 desktops) ─────────┼─ streams ──┼─ node ─ node      lviv
-//!                                                 │            └─ node             dnipro
-//!  the user's phone → telephone (--asterisk) ─────┤              ▲
-//!  the user's browser → pages (agent `you`) ──────┤              │
-//!  board, cluster_events (node status) ───────────┘              │
-//!  kills (kill -9, restart) ────────────── processes ────────────┤
-//!    └ story (what happens to the callers) → console             │
-//!  cuts (temporary island mode) ────────── drills ───────────────┘
-//!    └ reach (nodes reachable by clients) → edges, agents
-//!
-//!  edges, agents → shared_state (ledger of offers; failovers) → table, report
-//! ```
-//!
 //! The nodes are real processes and are really killed; no part of the cluster runs in this process.
 //! The clients count lost and double-offered contacts.
+//!
+//! The files in this directory set up a run and report on it. Each subdirectory imports only from
+//! the rows below it.
+//!
+//! | module | purpose |
+//! |---|---|
+//! | `faults` | kills and partitions sites, and narrates the effect on callers |
+//! | `floor` | simulated ingresses and agents |
+//! | `telephony`, `web_app` | Asterisk for the user's phone; a gateway for the user's browser |
+//! | `tracking` | cluster status, the ledger of offers, failover times and final checks |
+//! | `scenario` | arguments, the contact centre and seeded traffic |
 
-mod agent;
-mod args;
-mod calls;
-mod cluster_events;
-mod cluster_view;
 mod dir;
-mod failover;
 mod failures;
+mod faults;
 mod floor;
-mod guard;
-mod ingress;
-mod kills;
-mod ledger;
-mod manual_kills;
-mod narration;
-mod partitions;
-mod plan;
 mod progress;
-mod reachability;
 mod report;
-mod rng;
 mod run;
+mod scenario;
 mod setup;
-mod shared_state;
 mod status_line;
 mod telephony;
 mod timing;
-mod traffic;
-mod verify;
+mod tracking;
 mod web_app;
 
 use std::io::Write;
 use std::process::ExitCode;
 use std::time::Duration;
 
+use cli::process::StopSignals;
+use cli::{ErrorCode, Failure, Output};
 use i18n::tr;
 use tokio::runtime;
 use tokio::task::spawn_blocking;
 
-pub use args::{DemoArgs, SiteAtTime, SiteTarget};
-pub use report::DemoReport;
+use self::dir::DemoDir;
+use self::failures::{interrupted, local_failure, with_logs};
+use self::progress::Progress;
+use self::run::DemoRun;
+use self::telephony::Telephony;
+use self::tracking::failover;
 
-use admin_tui::Output;
-use admin_tui::stop::StopSignals;
-use admin_tui::{ErrorCode, Failure};
-use dir::DemoDir;
-use failures::{interrupted, local_failure, with_logs};
-use progress::Progress;
-use run::DemoRun;
-use telephony::Telephony;
+pub use self::report::DemoReport;
+pub use self::scenario::args::{DemoArgs, SiteAtTime, SiteTarget};
 
 /// The default length of a headless demo run.
 const DEFAULT_DURATION: Duration = Duration::from_secs(30);
@@ -162,8 +142,8 @@ async fn run_demo(
     let report = done
         .and_then(|report| stopped.map(|()| report))
         .map_err(|failure| with_logs(failure, &dir))?;
-    let text = admin_tui::print(&report, args.output)?;
-    admin_tui::write(&text, out)?;
+    let text = cli::print(&report, args.output)?;
+    cli::write(&text, out)?;
     dir.finish(report.passed(), &machines.cluster(), |line| progress.say(line));
     Ok(report.passed())
 }

@@ -2,7 +2,7 @@
 
 use std::io::{self, Write};
 
-use admin_tui::{ErrorCode, Failure};
+use cli::{ErrorCode, Failure};
 use i18n::tr;
 use tokio::sync::mpsc;
 

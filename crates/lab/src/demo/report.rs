@@ -4,17 +4,17 @@ use std::fmt::Write;
 use std::time::Duration;
 
 use acd::metrics::Ratio;
-use admin_tui::Printable;
+use cli::Printable;
 use i18n::tr;
 use proto::stored::v1::QueueCounters;
 use serde::Serialize;
 
-use super::cluster_view::{ClusterView, state_label};
-use super::failover::FailoverReport;
-use super::ledger::ContactCounts;
-use super::partitions::PartitionReport;
 use super::status_line::today;
-use super::verify::VerificationResult;
+use super::tracking::cluster_view::{ClusterView, state_label};
+use super::tracking::failover::FailoverReport;
+use super::tracking::ledger::ContactCounts;
+use super::tracking::partition_report::PartitionReport;
+use super::tracking::verify::VerificationResult;
 use crate::decimal::{localise_decimal, percent, seconds};
 
 /// The summary of a demo run. Its JSON fields are stable, though more may be added.
@@ -166,7 +166,7 @@ pub(super) struct ReportInputs<'a> {
 const LISTED_MAX: usize = 20;
 
 impl DemoReport {
-    pub(super) fn new(material: ReportInputs<'_>) -> Self {
+    pub(crate) fn new(material: ReportInputs<'_>) -> Self {
         let ReportInputs { cluster_view, counts, verified, .. } = &material;
         let sum = total_counters(cluster_view);
         let per_mille = |ratio: Ratio| ratio.per_mille().map(|per_mille| per_mille as f64 / 1e3);
@@ -334,7 +334,7 @@ fn sites(view: &ClusterView, running: &[usize]) -> Vec<Site> {
     let Some(best) = view.freshest() else { return Vec::new() };
     let site = |site_name: &&str| {
         let status = best.cluster.sites.iter().find(|site| site.id == **site_name)?;
-        let at = super::plan::SITES.iter().position(|other| other == site_name)?;
+        let at = super::scenario::plan::SITES.iter().position(|other| other == site_name)?;
         let agents = status.agents.unwrap_or_default();
         Some(Site {
             id: status.id.clone(),
@@ -344,7 +344,7 @@ fn sites(view: &ClusterView, running: &[usize]) -> Vec<Site> {
             nodes: running.get(at).copied().unwrap_or(0),
         })
     };
-    super::plan::SITES.iter().filter_map(site).collect()
+    super::scenario::plan::SITES.iter().filter_map(site).collect()
 }
 
 fn failover(measured: &FailoverReport) -> Failover {
@@ -374,11 +374,12 @@ fn to_seconds(duration: Duration) -> f64 {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use crate::demo::cluster_view::NodeResponse;
     use proto::api::v1 as api;
     use proto::stored::v1 as stored;
     use serde_json::{Value, json};
+
+    use super::*;
+    use crate::demo::tracking::cluster_view::NodeResponse;
 
     fn metrics(today: QueueCounters) -> Option<stored::QueueMetrics> {
         Some(stored::QueueMetrics { today: Some(today), ..Default::default() })

@@ -5,27 +5,25 @@ use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use acd::time::LogTime;
-use admin_tui::Failure;
-use admin_tui::Options;
-use admin_tui::Output;
-use admin_tui::console::{self, ConsoleArgs, DemoChannels};
-use admin_tui::stop::StopSignals;
+use admin_tui::{ConsoleArgs, DemoChannels};
+use cli::process::StopSignals;
+use cli::{Failure, Options, Output};
 use i18n::tr;
 use tokio::sync::{mpsc, watch};
 use tokio::task::{JoinHandle, JoinSet, spawn_blocking};
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, sleep_until};
 
-use super::args::{DemoArgs, SiteTarget};
 use super::dir::DemoDir;
-use super::failover::ScheduledAction;
 use super::failures::{floor_failure as not_open, interrupted, local_failure, no_response};
+use super::faults::kills::{FaultInjector, NodeProcesses};
 use super::floor::{ClientIdentities, Floor, NodeAddress};
-use super::kills::{FaultInjector, NodeProcesses};
 use super::progress::{Progress, output_failure};
 use super::report::{DemoReport, ReportInputs};
+use super::scenario::args::{DemoArgs, SiteTarget};
 use super::status_line::status_text;
 use super::telephony::Telephony;
-use super::verify::{self, VerificationResult};
+use super::tracking::failover::ScheduledAction;
+use super::tracking::verify::{self, VerificationResult};
 use super::web_app::WebApp;
 use crate::decimal::localise_decimal;
 use crate::local::LocalError;
@@ -52,7 +50,7 @@ impl AttachedConsole {
     fn console(machines: &NodeProcesses, args: ConsoleArgs) -> Self {
         let (notes, note_receiver) = mpsc::unbounded_channel();
         let options = Options::with_identity(machines.cluster().operator_path());
-        let done = spawn_blocking(move || console::run(&options, &args, note_receiver));
+        let done = spawn_blocking(move || admin_tui::run(&options, &args, note_receiver));
         Self { notes, done }
     }
 
@@ -228,7 +226,7 @@ impl DemoRun<'_> {
         }
         lines.extend(self.telephony.instructions());
         lines.push(tr!("demo-logs-line", folder = self.dir.path().display()));
-        admin_tui::write(&format!("\n{}\n\n", lines.join("\n")), out)
+        cli::write(&format!("\n{}\n\n", lines.join("\n")), out)
     }
 
     /// Returns whether events go to standard output ahead of the summary. JSON output must not be
@@ -332,7 +330,7 @@ impl DemoRun<'_> {
 
 /// Returns whether the terminal supports the console.
 fn is_interactive() -> bool {
-    io::stdin().is_terminal() && io::stdout().is_terminal() && !admin_tui::is_dumb()
+    io::stdin().is_terminal() && io::stdout().is_terminal() && !cli::is_dumb()
 }
 
 /// Waits for all tasks that kill sites or report the impact of a loss.

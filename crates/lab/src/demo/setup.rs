@@ -4,18 +4,18 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use acd::ids::SiteId;
-use admin_tui::daemon::Daemon;
-use admin_tui::{ErrorCode, Failure};
+use cli::process::Daemon;
+use cli::{ErrorCode, Failure};
 use i18n::tr;
 use tokio::task::spawn_blocking;
 use tokio::time::{Instant, sleep};
 
 use super::dir::DemoDir;
 use super::failures::{floor_failure as not_open, local_failure};
+use super::faults::kills::NodeProcesses;
 use super::floor::{ClientIdentities, FloorError, NodeAddress};
-use super::kills::NodeProcesses;
-use super::plan::{NODES, SITES};
 use super::progress::Progress;
+use super::scenario::plan::{NODES, SITES};
 use super::telephony::Pbx;
 use super::timing;
 use crate::local::{LocalCluster, LocalError, LocalPlan};

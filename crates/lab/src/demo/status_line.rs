@@ -4,9 +4,9 @@ use i18n::{localise_static, tr};
 use proto::api::v1::SiteStatus;
 use tokio::time::Instant;
 
-use super::cluster_view::{ClusterView, state_label};
-use super::ledger::ContactCounts;
-use super::shared_state::SharedState;
+use super::tracking::cluster_view::{ClusterView, state_label};
+use super::tracking::ledger::ContactCounts;
+use super::tracking::shared_state::SharedState;
 
 /// Returns the current status line.
 pub(super) fn status_text(

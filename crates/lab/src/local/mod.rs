@@ -4,6 +4,7 @@
 //! by this process, so the nodes stop if this process dies for any reason. They run in a separate
 //! process group, so Ctrl-C reaches only this process, which then stops them gracefully.
 
+pub(crate) mod guard;
 mod ports;
 
 use std::collections::BTreeMap;
@@ -16,10 +17,11 @@ use std::process::{Child, Command, ExitStatus, Output, Stdio};
 use std::time::{Duration, Instant};
 
 use acd::ids::{PrincipalId, SiteId};
-use admin_tui::daemon::Daemon;
+use cli::process::Daemon;
 use client::{Identity, IdentityError};
 use i18n::{localise_received, tr};
-pub(crate) use ports::{Port, bind_any};
+
+pub(crate) use self::ports::{Port, bind_any};
 
 /// The initial operator principal of a local cluster.
 pub const OPERATOR: &str = "operator";

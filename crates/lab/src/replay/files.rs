@@ -6,7 +6,7 @@
 use std::io::{self, BufRead, BufReader, Cursor, Read};
 use std::path::{Path, PathBuf};
 
-use admin_tui::{ErrorCode, Failure};
+use cli::{ErrorCode, Failure};
 use encoding_rs::Encoding;
 use flate2::bufread::MultiGzDecoder;
 use i18n::tr;

@@ -7,7 +7,7 @@ use acd::ids::{AgentId, QueueId};
 use acd::time::LogTime;
 
 use super::calls::{Call, CallEnding};
-use super::shifts::Shift;
+use super::playback::shifts::Shift;
 
 /// A half-open time interval.
 type Interval = (LogTime, LogTime);

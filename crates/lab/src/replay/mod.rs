@@ -7,84 +7,33 @@
 //!
 //! play: callers and agents of the log ⇄ an in-process centre or a cluster
 //! ```
+//!
+//! Layers, from the bottom: `calls` reads logs, `playback` plays them against a target, and
+//! `cluster` is the target for real nodes. The files in this directory produce the report.
 
-mod args;
 pub mod calls;
-pub mod centre;
 mod cluster;
 mod files;
 pub mod idle;
-pub mod ledger;
-mod local;
 pub mod observed;
-pub mod outcome;
-mod play;
+mod playback;
 mod report;
-pub mod shifts;
-pub mod timeline;
-pub mod world;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::io::Write;
 
-use acd::ids::{AgentId, SiteId};
-use acd::rejection::Rejection;
-use acd::time::{LogTime, Millis};
-use admin_tui::centre_file::{CentreFile, CentreFileError};
-use admin_tui::{CommandOutput, ErrorCode, Failure, print};
-use calls::{Call, CallLog};
-use centre::{CentreError, derive_centre};
-use i18n::{format_rejection, tr};
-use play::Playback;
-use report::ReplayReport;
-use shifts::{Shift, infer_shifts};
+use acd::ids::SiteId;
+use acd::time::LogTime;
+use cli::{CommandOutput, ErrorCode, Failure, print};
+use i18n::tr;
 
-pub use args::{ReplayArgs, Speed};
+use self::calls::Call;
+use self::playback::centre::{CentreError, derive_centre};
+use self::playback::local;
+use self::playback::script::{Script, refused, rejection_failure};
+use self::report::ReplayReport;
 
-use crate::testbed::Verifiable;
-
-/// The log time reserved for configuring the centre before the first replayed call.
-const SETUP_LEAD_TIME: Millis = Millis::seconds(1);
-
-/// The input to a replay: the calls, and the centre and shifts derived from them.
-struct Script<'a> {
-    calls: &'a [Call],
-    sites: &'a [SiteId],
-    centre: &'a CentreFile,
-    shifts: Vec<Shift>,
-    /// Each agent's home site.
-    homes: BTreeMap<AgentId, SiteId>,
-    /// Log time at which the centre is configured.
-    start: LogTime,
-}
-
-/// The results of a replay.
-struct ReplayResults {
-    playback: Playback,
-    /// The final state hash, in hexadecimal.
-    state_hash: String,
-    /// Whether all nodes ended with the same state hash. `None` if the replay ran without a
-    /// cluster.
-    state_hash_equal: Option<bool>,
-}
-
-impl Verifiable for ReplayResults {
-    fn violations(&self) -> Option<String> {
-        let ledger = &self.playback.ledger;
-        let (lost, twice) = (ledger.lost(), ledger.double_offered());
-        let mut broken = Vec::new();
-        if lost > 0 {
-            broken.push(tr!("replay-contacts-lost", lost));
-        }
-        if twice > 0 {
-            broken.push(tr!("replay-contacts-double-offered", twice));
-        }
-        if self.state_hash_equal == Some(false) {
-            broken.push(tr!("bench-states-diverged").to_owned());
-        }
-        (!broken.is_empty()).then(|| broken.join("; "))
-    }
-}
+pub use self::playback::args::{ReplayArgs, Speed};
 
 /// Runs `quorumcall replay` and returns its output. Progress goes to `err`.
 pub fn run(args: &ReplayArgs, err: &mut dyn Write) -> Result<CommandOutput, Failure> {
@@ -125,28 +74,6 @@ pub fn run(args: &ReplayArgs, err: &mut dyn Write) -> Result<CommandOutput, Fail
     Ok(CommandOutput { text, failure })
 }
 
-/// Converts an unexpected rejection by the centre into a replay error.
-fn rejection_failure(why: &Rejection) -> Failure {
-    Failure::new(
-        ErrorCode::CentreRefused,
-        tr!("replay-failed"),
-        format!("{}: {}", why.code(), format_rejection(why)),
-        tr!("replay-failed-remedy"),
-    )
-}
-
-impl<'a> Script<'a> {
-    fn new(log: &'a CallLog, sites: &'a [SiteId], centre: &'a CentreFile) -> Self {
-        let calls = &log.calls;
-        let shifts = infer_shifts(calls, log.day_start);
-        let first = calls.iter().map(Call::arrival).chain(shifts.iter().map(|s| s.from)).min();
-        let start = LogTime(first.unwrap_or_default().0.saturating_sub(SETUP_LEAD_TIME.0));
-        let agents = centre.agents.iter();
-        let homes = agents.map(|agent| (agent.id.0.clone(), agent.home_site.0.clone())).collect();
-        Self { calls, sites, centre, shifts, homes, start }
-    }
-}
-
 /// Returns the arrival time of the first call in `calls`, which is the reference time for compiling
 /// the centre's configuration.
 fn log_start(calls: &[Call]) -> LogTime {
@@ -175,15 +102,6 @@ fn centre_comment(source_path: &str) -> String {
     format!(
         "# Contact centre derived from {source_path}.\n\
          # The log has no sites: agents are sorted by name and assigned to sites round-robin.\n"
-    )
-}
-
-fn refused(error: &CentreFileError) -> Failure {
-    Failure::new(
-        ErrorCode::CentreRefused,
-        tr!("replay-centre-rejected"),
-        error.to_string(),
-        error.remedy(),
     )
 }
 

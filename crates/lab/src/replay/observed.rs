@@ -1,7 +1,7 @@
 //! The outcome recorded in the log.
 
 use super::calls::{Call, CallEnding};
-use super::outcome::{CentreStats, StatsAccumulator};
+use super::playback::outcome::{CentreStats, StatsAccumulator};
 
 /// Computes statistics from a log's calls. A call's wait is its time in the queue, or zero if it
 /// was never queued.

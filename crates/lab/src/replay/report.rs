@@ -5,21 +5,22 @@ use std::fmt::Write;
 
 use acd::ids::ContactId;
 use acd::time::Millis;
-use admin_tui::Printable;
+use cli::Printable;
 use i18n::tr;
 use serde::Serialize;
 
+use super::ReplayArgs;
 use super::calls::queue_log::Summary;
 use super::calls::{CallLog, SkipReason};
 use super::files::list_names;
 use super::idle::idle_while_waiting;
 use super::observed::observed_outcome;
-use super::outcome::{CentreStats, round};
-use super::shifts::infer_shifts;
-use super::timeline::Timeline;
-use super::{Playback, ReplayResults};
+use super::playback::outcome::{CentreStats, round};
+use super::playback::play::Playback;
+use super::playback::script::ReplayResults;
+use super::playback::shifts::infer_shifts;
+use super::playback::timeline::Timeline;
 use crate::decimal::{localise_decimal, percent, seconds};
-use crate::replay::ReplayArgs;
 
 /// The result of a replay; its JSON fields are stable.
 #[derive(Debug, Serialize)]

@@ -1,8 +1,7 @@
 //! The directory of a cluster started for a single command.
 
-use std::fs;
-use std::io;
 use std::path::{Path, PathBuf};
+use std::{fs, io};
 
 pub struct TestbedDir {
     path: PathBuf,

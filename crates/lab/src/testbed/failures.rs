@@ -5,7 +5,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use acd::ids::PrincipalId;
-use admin_tui::{ErrorCode, Failure};
+use cli::{ErrorCode, Failure};
 use client::{ClientError, IdentityError};
 use i18n::{localise_received, tr};
 

@@ -19,7 +19,9 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use acd::ids::{NodeId, PrincipalId, SiteId};
-use admin_tui::daemon::Daemon;
+use cli::process::{Daemon, StopSignals};
+use cli::{ErrorCode, Failure};
+use client::{Client, ClientError, Identity};
 use i18n::{localise_received, tr};
 use proto::api::v1::GetClusterRequest;
 use proto::grpc::health::v1::HealthCheckRequest;
@@ -27,15 +29,12 @@ use proto::grpc::health::v1::health_check_response::ServingStatus;
 use proto::grpc::health::v1::health_client::HealthClient;
 use tokio::time::{Instant, sleep, timeout};
 
-pub use args::{TestbedArgs, parse_profile};
-pub use failures::{cluster_failure, identity_failure};
-pub use progress::Progress;
-
+use self::dir::TestbedDir;
 use crate::local::{LocalCluster, LocalError, LocalPlan};
-use admin_tui::stop::StopSignals;
-use admin_tui::{ErrorCode, Failure};
-use client::{Client, ClientError, Identity};
-use dir::TestbedDir;
+
+pub use self::args::{TestbedArgs, parse_profile};
+pub use self::failures::{cluster_failure, identity_failure};
+pub use self::progress::Progress;
 
 /// Deadline for one RPC, long enough to allow for a leader change.
 pub const CALL_DEADLINE: Duration = Duration::from_secs(30);

@@ -3,7 +3,7 @@
 use std::io::{self, IsTerminal, Write};
 use std::time::{Duration, Instant};
 
-use admin_tui::is_dumb;
+use cli::is_dumb;
 
 /// Minimum interval between progress updates on a terminal. Other outputs receive only milestones.
 const UPDATE_INTERVAL: Duration = Duration::from_millis(500);

@@ -2,7 +2,7 @@ use acd::config::{SkillOptions, WholeSkill};
 use acd::text::Label;
 
 use super::*;
-use crate::centre_file::CentreFile;
+use crate::CentreFile;
 
 const DAY: u64 = 86_400_000;
 /// The tests' current time: 2027-02-01T10:00:00Z.

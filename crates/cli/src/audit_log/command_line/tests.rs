@@ -5,11 +5,11 @@ use acd::config::Grade;
 use acd::ids::{AgentId, ContactId, DrillId, NodeId, QueueId, Seq, SiteId, WebhookId};
 use acd::text::Address;
 use clap::Parser;
+use test_node::principal;
 use test_support::label;
 
 use super::*;
-use crate::cli::Cli;
-use crate::testing::principal;
+use crate::commands::Cli;
 
 fn site() -> SiteId {
     SiteId::new("lviv").expect("a slug")

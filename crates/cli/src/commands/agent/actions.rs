@@ -12,19 +12,19 @@ use proto::api::v1::answer::Refused;
 use proto::api::v1::preview_response::AgentFate;
 use serde::Serialize;
 
-use super::batch::{failure_of, send_each};
-use super::row::{AgentRow, queues_text, state_label};
 use super::selection::AgentSelectionArgs;
-use crate::cli::consent::{Confirmation, Consent};
-use crate::cli::flow::{ChangeFlow, Proposal};
-use crate::cli::outcome::Outcome;
-use crate::cli::preview::{Preview, describe_rejection};
+use crate::change::batch::{failure_of, send_each};
+use crate::change::consent::{Confirmation, Consent};
+use crate::change::flow::{ChangeFlow, Proposal};
+use crate::change::outcome::Outcome;
+use crate::change::preview::{Preview, describe_rejection};
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
+use crate::options::values::parse_reason;
 use crate::output::{Freshness, Printable, Table, left, missing_field_failure, print, right};
+use crate::status::agent::{AgentRow, queues_text, state_label};
 use crate::terminal::Terminal;
-use crate::values::parse_reason;
 
 /// Arguments of `quorumcall agent ready`, `log-out` and `end-move`.
 #[derive(Debug, Args)]
@@ -61,7 +61,7 @@ pub(super) fn run(
     run_action(options, (&args.who, &args.consent), action, terminal)
 }
 
-pub(super) fn not_ready(
+pub(crate) fn not_ready(
     options: &Options,
     args: &AgentNotReadyArgs,
     terminal: &mut dyn Terminal,

@@ -8,18 +8,19 @@ use proto::stored::v1 as stored;
 use serde::Serialize;
 use stored::agent_state::State;
 
-use super::row::state_label;
-use crate::cli::report::{CentreClock, FileArgs, TimeArgs};
 use crate::connection::ClusterConnection;
 use crate::failure::Failure;
-use crate::labels::{NotReady, UNKNOWN};
+use crate::options::values::parse_agent;
 use crate::options::{Options, ReadArgs};
 use crate::output::{
     Cell, ColumnType, Freshness, Heading, Printable, Sheet, Table, duration, incomplete_warning,
     left, right,
 };
+use crate::records::clock::{CentreClock, TimeArgs};
+use crate::records::report_args::FileArgs;
+use crate::status::agent::state_label;
 use crate::terminal::Terminal;
-use crate::values::parse_agent;
+use crate::text::labels::{NotReady, UNKNOWN};
 
 /// The number of agent state records requested per page.
 const PAGE_SIZE: u32 = 1_000;

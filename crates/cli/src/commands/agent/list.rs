@@ -6,13 +6,13 @@ use i18n::tr;
 use proto::api::v1 as api;
 use serde::Serialize;
 
-use super::filter::AgentFilter;
-use super::row::AgentRow;
+use super::selection::filter::AgentFilter;
 use crate::connection::ClusterConnection;
 use crate::failure::Failure;
+use crate::options::values::parse_agent;
 use crate::options::{Options, ReadArgs};
 use crate::output::{AgentMetrics, Freshness, Printable, Table, duration, left, percent, right};
-use crate::values::parse_agent;
+use crate::status::agent::AgentRow;
 
 /// Arguments of `quorumcall agent list`.
 #[derive(Debug, Args)]

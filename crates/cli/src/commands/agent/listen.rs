@@ -9,13 +9,13 @@ use i18n::tr;
 use proto::api::v1 as api;
 use serde::Serialize;
 
-use super::row::{AgentRow, WorkRow};
-use crate::cli::flow::SentCommand;
+use crate::change::flow::SentCommand;
 use crate::connection::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::options::Options;
+use crate::options::values::{parse_agent, parse_contact, parse_phone, parse_reason, parse_site};
 use crate::output::{Printable, missing_field_failure, print};
-use crate::values::{parse_agent, parse_contact, parse_phone, parse_reason, parse_site};
+use crate::status::agent::{AgentRow, WorkRow};
 
 /// Arguments of `quorumcall agent listen`.
 #[derive(Debug, Args)]
@@ -139,9 +139,10 @@ fn conversation_of(agent: &AgentRow, requested: Option<&ContactId>) -> Result<Co
 mod tests {
     use acd::command::{Command, ContactCommand, MonitorMode, WorkCommand};
     use acd::ids::ContactId;
+    use test_node::TestNode;
 
-    use crate::cli::tests::assert_documented;
-    use crate::testing::TestNode;
+    use crate::commands::tests::assert_documented;
+    use crate::testing::RunCli;
 
     /// Returns a node and the agent who is connected to `c-1`.
     fn connected_node() -> (TestNode, String) {

@@ -1,35 +1,32 @@
 //! `quorumcall agent`.
 
 mod actions;
-mod batch;
-mod filter;
 mod history;
 mod list;
 mod listen;
 mod moves;
-mod row;
 mod selection;
 mod show;
 
+use std::io::Write;
+
 use clap::Subcommand;
 
-use super::effect::Effect;
+use self::actions::AgentAction;
+use self::list::AgentList;
+use self::show::AgentDetails;
 use crate::failure::{CommandOutput, Failure};
+use crate::noun::{Effect, Noun};
 use crate::options::Options;
 use crate::output::print;
 use crate::terminal::Terminal;
-use actions::AgentAction;
-use list::AgentList;
-use show::AgentDetails;
 
-pub use actions::{AgentActionArgs, AgentNotReadyArgs};
-pub(super) use batch::send_each;
-pub use history::AgentHistoryArgs;
-pub use list::AgentListArgs;
-pub use listen::AgentListenArgs;
-pub use moves::AgentMoveArgs;
-pub(crate) use row::{AgentRow, state_keywords};
-pub use show::AgentShowArgs;
+pub use self::actions::{AgentActionArgs, AgentNotReadyArgs};
+pub use self::history::AgentHistoryArgs;
+pub use self::list::AgentListArgs;
+pub use self::listen::AgentListenArgs;
+pub use self::moves::AgentMoveArgs;
+pub use self::show::AgentShowArgs;
 
 /// Agent subcommands.
 #[derive(Debug, Subcommand)]
@@ -59,8 +56,8 @@ pub enum AgentVerb {
     Listen(AgentListenArgs),
 }
 
-impl AgentVerb {
-    pub(super) fn effect(&self) -> Effect {
+impl Noun for AgentVerb {
+    fn effect(&self) -> Effect {
         match self {
             Self::List(_) | Self::Show(_) | Self::History(_) => Effect::Read,
             Self::Listen(_) => Effect::Change,
@@ -72,15 +69,19 @@ impl AgentVerb {
         }
     }
 
-    /// Returns whether the command writes a file other than standard output.
-    pub(super) fn touches_files(&self) -> bool {
+    fn touches_files(&self) -> bool {
         matches!(self, Self::History(args) if args.file.is_on_disk())
     }
 
-    pub(crate) fn run(
+    fn concerns_live_work(&self) -> bool {
+        !matches!(self, Self::History(_))
+    }
+
+    fn run(
         &self,
         options: &Options,
         terminal: &mut dyn Terminal,
+        _out: &mut dyn Write,
     ) -> Result<CommandOutput, Failure> {
         match self {
             Self::List(args) => print(&AgentList::read(options, args)?, options.output),

@@ -1,22 +1,22 @@
 //! `quorumcall agent show`.
 
 use acd::ids::AgentId;
+use centre_file::{ObjectEntry, agent_file_form};
 use clap::Args;
 use i18n::{localise_static, tr};
 use proto::api::v1 as api;
 use serde::Serialize;
 
-use super::row::{AgentRow, PhoneRow, WorkRow};
-use crate::centre_file::{ObjectEntry, agent_file_form};
-use crate::cli::queue::format_configuration;
+use crate::commands::queue::format_configuration;
 use crate::connection::ClusterConnection;
 use crate::failure::Failure;
+use crate::options::values::parse_agent;
 use crate::options::{Options, ReadArgs};
 use crate::output::{
     AgentMetrics, Freshness, Printable, PropertyList, Table, format_future, format_past,
     is_machine_readable, left, missing_field_failure, percent,
 };
-use crate::values::parse_agent;
+use crate::status::agent::{AgentRow, PhoneRow, WorkRow};
 
 /// Arguments of `quorumcall agent show`.
 #[derive(Debug, Args)]

@@ -7,8 +7,7 @@ use proto::api::v1 as api;
 use serde::Serialize;
 
 use super::acknowledged_text;
-use crate::cli::queue::QueueRow;
-use crate::cli::status::{AlarmRow, StatusReport};
+use crate::commands::queue::QueueRow;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
@@ -16,9 +15,10 @@ use crate::output::{
     Freshness, Printable, PropertyList, Table, duration, is_machine_readable, left, print, right,
     time,
 };
+use crate::status::{AlarmRow, StatusReport};
 
 /// The id prefix of the alarm for a queue with no agents.
-pub(crate) const UNSERVED_PREFIX: &str = "queue-unserved:";
+pub const UNSERVED_PREFIX: &str = "queue-unserved:";
 
 pub(super) fn list(options: &Options, read: ReadArgs) -> Result<CommandOutput, Failure> {
     let status = StatusReport::read(options, read)?;
@@ -104,7 +104,7 @@ impl ListedAlarm {
 }
 
 /// Formats the number of contacts waiting in an unserved queue, with advice.
-pub(crate) fn unserved_message(queue: &str, count: u32) -> String {
+pub fn unserved_message(queue: &str, count: u32) -> String {
     tr!("alarm-queue-no-agents", queue, count)
 }
 

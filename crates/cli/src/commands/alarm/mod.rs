@@ -2,6 +2,8 @@
 
 mod list;
 
+use std::io::Write;
+
 use acd::command::OperationsCommand;
 use acd::ids::AlarmId;
 use acd::limits::{SHELVED_MAX, SHELVED_MIN};
@@ -11,18 +13,19 @@ use clap::{Args, Subcommand};
 use i18n::{format_rejection, localise_static, tr};
 use serde::Serialize;
 
-use super::consent::{obtain_reason, prompt_failed};
-use super::flow::SentCommand;
-use super::length::{PeriodArg, length};
-use super::status::StatusReport;
+use crate::change::consent::{obtain_reason, prompt_failed};
+use crate::change::flow::SentCommand;
+use crate::change::period::{PeriodArg, length};
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
+use crate::noun::{Effect, Noun};
+use crate::options::values::parse_reason;
 use crate::options::{Options, ReadArgs};
 use crate::output::{Printable, duration, print};
+use crate::status::StatusReport;
 use crate::terminal::Terminal;
-use crate::values::parse_reason;
 
-pub(crate) use list::{UNSERVED_PREFIX, unserved_message};
+pub use self::list::{UNSERVED_PREFIX, unserved_message};
 
 /// Alarm subcommands.
 #[derive(Debug, Subcommand)]
@@ -81,11 +84,20 @@ fn parse_alarm(text: &str) -> Result<AlarmId, String> {
     AlarmId::new(text).map_err(|why| format!("{why}: {form}"))
 }
 
-impl AlarmVerb {
-    pub(crate) fn run(
+impl Noun for AlarmVerb {
+    fn effect(&self) -> Effect {
+        if matches!(self, Self::List(_)) { Effect::Read } else { Effect::Change }
+    }
+
+    fn concerns_live_work(&self) -> bool {
+        true
+    }
+
+    fn run(
         &self,
         options: &Options,
         terminal: &mut dyn Terminal,
+        _out: &mut dyn Write,
     ) -> Result<CommandOutput, Failure> {
         let steered = match self {
             Self::List(read) => return list::list(options, *read),
@@ -157,7 +169,7 @@ fn send_alarm_command(
 }
 
 /// Formats who acknowledged an alarm and, if known, how long ago.
-pub(crate) fn acknowledged_text(who: &str, since_ms: Option<u64>, now_ms: u64) -> String {
+pub fn acknowledged_text(who: &str, since_ms: Option<u64>, now_ms: u64) -> String {
     match since_ms {
         Some(since) => {
             tr!("alarm-acknowledged-by", who, time = duration(now_ms.saturating_sub(since)))
@@ -184,9 +196,9 @@ mod tests {
     use clap::Parser;
     use i18n::Advice;
 
-    use crate::cli::Cli;
+    use crate::commands::Cli;
 
-    const REFERENCE: &str = include_str!("../../../docs/cli/alarm-list.md");
+    const REFERENCE: &str = include_str!("../../../../../docs/cli/alarm-list.md");
 
     /// Returns a sample id for each kind of alarm in the reference.
     fn sample_alarm_ids() -> Vec<String> {

@@ -1,11 +1,11 @@
-//! `quorumcall apply` and `quorumcall diff`.
+//! Arguments of `quorumcall apply` and `quorumcall diff`.
 
 use std::path::PathBuf;
 
 use acd::text::Label;
 use clap::Args;
 
-use crate::values::parse_reason;
+use crate::options::values::parse_reason;
 
 /// The file name that stands for standard input.
 pub(crate) const STANDARD_INPUT: &str = "-";

@@ -1,10 +1,4 @@
-//! `quorumcall diff` and `quorumcall apply`: reconcile a running centre with a file.
-//!
-//! ```text
-//! centre.toml → objects ┐
-//!                       ├→ differences (displayed) → waves of steps → sent wave by wave
-//! running centre ───────┘
-//! ```
+//! `quorumcall diff` and `quorumcall apply`: display a [`Plan`], confirm it and send it.
 //!
 //! A plan records each object's revision. If an object's configuration changes concurrently, its
 //! command is rejected as stale and the plan stops at the first rejection. The next run starts from
@@ -13,54 +7,88 @@
 //! Revisions also advance on state changes; a site's does when another site is lost. A command
 //! rejected only for that reason is retried with the current revision.
 
-mod audit;
-mod difference;
-mod islands;
-mod legacy;
-mod object;
-mod order;
-mod removal;
+pub(super) mod args;
 mod report;
-mod running;
 mod send;
 
-#[cfg(test)]
-mod tests;
-
-use std::io;
+use std::io::{self, Write};
 use std::path::Path;
 
 use acd::command::Command;
 use acd::config::Object as Whole;
 use acd::level;
 use acd::roles::{Role, Roles};
-pub(crate) use audit::fields_changed;
-use client::ClientError;
-pub(crate) use difference::FieldChange;
-use difference::{ObjectChange, differences};
-use i18n::tr;
-use object::Object;
-use order::{OverflowCycle, Wave, commands, plan_waves};
-use removal::Removal;
-use report::ApplyReport;
-use running::RunningConfig;
-use send::{Outcome, send};
-
-use crate::centre_file::{CentreFile, CentreFileError, limit_to_level};
-use crate::cli::{
-    ApplyArgs, ChangeFlow, Confirmation, Consent, DiffArgs, Preview, Proposal, STANDARD_INPUT,
-    preview_caveat,
+use centre_file::reconcile::{
+    ObjectChange, OverflowCycle, Plan, PlanError, ReadError, Removal, RunningConfig, Wave, commands,
 };
+use centre_file::{CentreFile, CentreFileError};
+use client::ClientError;
+use i18n::tr;
+
+use self::args::{ApplyArgs, DiffArgs, STANDARD_INPUT};
+use self::report::ApplyReport;
+use self::send::{Outcome, send};
+use crate::change::consent::{Confirmation, Consent};
+use crate::change::flow::{ChangeFlow, Proposal};
+use crate::change::preview::{Preview, preview_caveat};
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
+use crate::noun::{Effect, Noun};
 use crate::options::Options;
-use crate::output::{Printable, print, sanitise};
+use crate::output::{Freshness, Printable, missing_field_failure, print};
 use crate::terminal::Terminal;
+use crate::text::sanitise;
 
 /// The maximum size of a configuration file in bytes, ample for the maximum number of agents.
 const FILE_BYTES_MAX: u64 = 64 << 20;
 
-pub(crate) fn diff(
+impl Noun for DiffArgs {
+    fn effect(&self) -> Effect {
+        Effect::Read
+    }
+
+    fn touches_files(&self) -> bool {
+        self.file != Path::new(STANDARD_INPUT)
+    }
+
+    fn reads_standard_input(&self) -> bool {
+        proto::files::is_stdin(&self.file)
+    }
+
+    fn run(
+        &self,
+        options: &Options,
+        terminal: &mut dyn Terminal,
+        _out: &mut dyn Write,
+    ) -> Result<CommandOutput, Failure> {
+        diff(options, self, terminal)
+    }
+}
+
+impl Noun for ApplyArgs {
+    fn effect(&self) -> Effect {
+        Effect::for_dry_run(self.dry_run)
+    }
+
+    fn touches_files(&self) -> bool {
+        self.file != Path::new(STANDARD_INPUT)
+    }
+
+    fn reads_standard_input(&self) -> bool {
+        proto::files::is_stdin(&self.file)
+    }
+
+    fn run(
+        &self,
+        options: &Options,
+        terminal: &mut dyn Terminal,
+        _out: &mut dyn Write,
+    ) -> Result<CommandOutput, Failure> {
+        apply(options, self, terminal)
+    }
+}
+
+fn diff(
     options: &Options,
     args: &DiffArgs,
     terminal: &mut dyn Terminal,
@@ -81,7 +109,7 @@ pub(crate) fn diff(
     Ok(CommandOutput { text, failure })
 }
 
-pub(crate) fn apply(
+fn apply(
     options: &Options,
     args: &ApplyArgs,
     terminal: &mut dyn Terminal,
@@ -95,7 +123,7 @@ pub(crate) fn apply(
     }
     let consent = Consent { reason: args.reason.clone(), yes: args.yes, dry_run: args.dry_run };
     if !consent.dry_run {
-        removal.check(args.removes, consent.yes)?;
+        check_removal(&removal, args.removes, consent.yes)?;
         send::check_size(feature_level, changes.len())?;
         // Fail early: the flow would print the whole plan, which may list every agent.
         if !consent.yes && !terminal.is_attended() {
@@ -152,24 +180,25 @@ impl ApplyPlan {
         path: &Path,
         file: &CentreFile,
         prune: bool,
-        foretells: bool,
+        preview: bool,
     ) -> Result<Self, Failure> {
-        let running = conversation.request(RunningConfig::read)?;
-        let (applies, feature_level) = (conversation.principal(), running.feature_level);
-        let wanted = file.to_objects(running.now).map_err(|error| refused(path, &error))?;
-        let mut wanted: Vec<_> =
-            wanted.into_iter().map(|object| limit_to_level(feature_level, object)).collect();
-        islands::apply_island_default(&mut wanted, file, &running);
-        let own = Object { kind: object::ObjectKind::Principal, id: applies.as_str().into() };
-        let named = file.principals.iter().any(|entry| entry.id.0 == *applies);
-        let keeps_own = prune && !named && running.objects.contains_key(&own);
-        let changes = differences(wanted, &running, prune, applies);
-        let waves = plan_waves(&changes, &running, applies)
-            .map_err(|circle| cycle_failure(path, &circle))?;
-        let kept = keeps_own.then_some(own).into_iter().collect();
-        let removal = Removal::of(&changes, &running, applies);
+        let running = conversation.request(|client| async {
+            RunningConfig::read(client).await.map_err(|error| match error {
+                ReadError::Request(error) => Failure::from(error),
+                ReadError::Malformed(what) => missing_field_failure(what),
+            })
+        })?;
+        let freshness = Freshness::of(Some(running.freshness.clone()))?;
+        let feature_level = running.feature_level;
+        let Plan { changes, waves, removal, kept } =
+            Plan::new(file, &running, conversation.principal(), prune).map_err(
+                |error| match error {
+                    PlanError::File(error) => refused(path, &error),
+                    PlanError::Cycle(cycle) => cycle_failure(path, &cycle),
+                },
+            )?;
         let file = path.display().to_string();
-        let mut consequences = match foretells && !changes.is_empty() {
+        let mut consequences = match preview && !changes.is_empty() {
             true => preview_consequences(
                 conversation,
                 &changes,
@@ -180,8 +209,7 @@ impl ApplyPlan {
         if feature_level >= level::STRICT_CREDENTIALS {
             consequences.extend(changes.iter().filter_map(revocation_warning));
         }
-        let report =
-            ApplyReport::planned(running.freshness, file, &changes, &removal, consequences, kept);
+        let report = ApplyReport::planned(freshness, file, &changes, &removal, consequences, kept);
         Ok(Self { report, removal, feature_level, changes, waves })
     }
 }
@@ -230,6 +258,27 @@ fn confirmation(report: &ApplyReport, mass_removal: Option<&Removal>) -> Confirm
             Confirmation::YesOrNo(tr!("apply-confirm", cluster, summary))
         }
     }
+}
+
+/// Checks the count passed as `--removes`, with or without `--yes`.
+///
+/// # Errors
+///
+/// Fails if the count is wrong, or is missing where `--yes` is insufficient.
+fn check_removal(removal: &Removal, declared: Option<usize>, yes: bool) -> Result<(), Failure> {
+    let why = match declared {
+        Some(declared) if declared != removal.count() => {
+            tr!("apply-removal-count-mismatch", count = removal.count(), said = declared)
+        }
+        None if yes && removal.is_mass_removal() => tr!("apply-mass-removal-cause", what = removal),
+        _ => return Ok(()),
+    };
+    Err(Failure::new(
+        ErrorCode::Removals,
+        tr!("error-nothing-changed"),
+        why,
+        tr!("apply-mass-removal-remedy", count = removal.count()),
+    ))
 }
 
 /// Returns the failure for a partially applied plan, or `None` if it completed.
@@ -319,3 +368,6 @@ fn cycle_failure(path: &Path, OverflowCycle(queues): &OverflowCycle) -> Failure 
         tr!("apply-overflow-loop-remedy"),
     )
 }
+
+#[cfg(test)]
+mod tests;

@@ -1,14 +1,13 @@
 //! The output of `diff` and `apply`.
 
+use centre_file::reconcile::{ChangeKind, FieldChange, Object, ObjectChange, ObjectKind, Removal};
 use i18n::{localise_static, tr};
 use serde::Serialize;
 
-use super::difference::{ChangeKind, FieldChange, ObjectChange};
-use super::object::{Object, ObjectKind};
-use super::removal::Removal;
 use super::send;
-use crate::cli::{Outcome, OutcomeError};
-use crate::output::{Freshness, Printable, sanitise};
+use crate::change::outcome::{Outcome, OutcomeError};
+use crate::output::{Freshness, Printable};
+use crate::text::sanitise;
 
 /// Width of the outcome column.
 const OUTCOME_WIDTH: usize = 12;

@@ -7,14 +7,12 @@ use acd::level;
 use acd::limits::REQUESTS_MAX;
 use acd::reply::Reply;
 use acd::text::Label;
+use centre_file::reconcile::{ObjectChange, RunningConfig, Step, Wave};
 use client::{Client, ClientError, Committed};
 use futures::future::join_all;
 use i18n::tr;
 
-use super::difference::ObjectChange;
-use super::order::{Step, Wave};
-use super::running::RunningConfig;
-use crate::cli::SentCommand;
+use crate::change::flow::SentCommand;
 use crate::failure::{ErrorCode, Failure};
 
 /// Maximum number of independent commands in flight. Sent serially over a WAN, 10,000 agents would

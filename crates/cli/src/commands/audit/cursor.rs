@@ -10,7 +10,7 @@ use i18n::tr;
 use proto::files::{self, Output};
 use serde::{Deserialize, Serialize};
 
-use super::AuditRow;
+use crate::audit_log::AuditRow;
 use crate::failure::{ErrorCode, Failure};
 
 /// The maximum size of an audit export's cursor file. A cursor takes about 130 bytes.

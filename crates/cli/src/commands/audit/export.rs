@@ -1,7 +1,5 @@
 //! `quorumcall audit export`: copies the whole audit log out of the cluster.
 
-mod target;
-
 use std::collections::BTreeSet;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -14,16 +12,18 @@ use i18n::tr;
 use proto::api::v1 as api;
 use proto::files;
 
-use self::target::{Target, hashes_in};
 use super::cursor::{self, Cursor};
-use super::line::{ExportLine, link_of};
-use super::{PAGE_SIZE, syslog};
-use crate::cli::output_file::keep_stdout_for_data;
+use super::export_target::{Target, hashes_in};
+use super::line::ExportLine;
+use super::syslog;
+use crate::audit_log::PAGE_SIZE;
+use crate::audit_log::link_of;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::sanitise;
+use crate::output::file::keep_stdout_for_data;
 use crate::terminal::Terminal;
+use crate::text::sanitise;
 
 /// Arguments of `quorumcall audit export`.
 #[derive(Debug, Args)]

@@ -9,11 +9,11 @@ use std::path::{Path, PathBuf};
 use i18n::tr;
 use proto::files;
 
-use super::AuditExportArgs;
-use crate::cli::audit::cursor::Cursor;
-use crate::cli::audit::line::json_of;
-use crate::cli::output_file::OutputFile;
+use super::export::AuditExportArgs;
+use crate::commands::audit::cursor::Cursor;
+use crate::commands::audit::line::json_of;
 use crate::failure::{ErrorCode, Failure};
+use crate::output::file::OutputFile;
 
 /// How many bytes to read from the end of an audit export to find its last entry. This covers at
 /// least two lines, each with an object's old and new value (128 KiB each) and the undo command.

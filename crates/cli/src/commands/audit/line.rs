@@ -2,7 +2,7 @@
 //! recomputes it.
 
 use acd::audit_log::AuditLink;
-use acd::codec::{audit_link_from_stored, audit_record_from_stored};
+use acd::codec::audit_record_from_stored;
 use data_encoding::BASE64;
 use i18n::Language;
 use prost::Message;
@@ -10,7 +10,7 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
-use super::AuditRow;
+use crate::audit_log::{AuditRow, hex};
 use crate::failure::Failure;
 use crate::output::with_machine_output;
 
@@ -103,15 +103,6 @@ fn encode_context(entry: &api::AuditEntry, record: stored::AuditRecord) -> Vec<u
     let stored::AuditRecord { refused, inverse, before, .. } = record;
     let record = Some(stored::AuditRecord { refused, inverse, before, ..Default::default() });
     api::AuditEntry { index: entry.index, ordinal: entry.ordinal, record }.encode_to_vec()
-}
-
-pub(super) fn link_of(entry: &api::AuditEntry) -> Option<AuditLink> {
-    let link = entry.record.as_ref()?.link.clone()?;
-    audit_link_from_stored(link).ok()
-}
-
-pub(super) fn hex(hash: u128) -> String {
-    format!("{hash:032x}")
 }
 
 /// Returns the JSON in an export line, without any syslog header or byte-order mark.

@@ -9,7 +9,7 @@ use jiff::Timestamp;
 use rustix::io::Errno;
 use serde_json::Value;
 
-use super::AuditRow;
+use crate::audit_log::AuditRow;
 
 /// The RFC 5424 priority of a successful command: facility "log audit", severity "notice".
 /// Rejections have severity "warning".

@@ -9,17 +9,19 @@ use clap::Args;
 use i18n::tr;
 use serde::Serialize;
 
-use super::{AuditListing, AuditRow, cluster_time_ago, parse_request, parse_since};
-use crate::cli::agent::send_each;
-use crate::cli::consent::{Confirmation, Consent};
-use crate::cli::flow::{ChangeFlow, Proposal, SentCommand};
-use crate::cli::outcome::Outcome;
-use crate::cli::preview::{Preview, preview_caveat};
+use super::{parse_request, parse_since};
+use crate::audit_log::{AuditListing, AuditRow, cluster_time_ago};
+use crate::change::batch::send_each;
+use crate::change::consent::{Confirmation, Consent};
+use crate::change::flow::{ChangeFlow, Proposal, SentCommand};
+use crate::change::outcome::Outcome;
+use crate::change::preview::{Preview, preview_caveat};
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
-use crate::output::{Freshness, Printable, Table, left, print, sanitise};
+use crate::output::{Freshness, Printable, Table, left, print};
 use crate::terminal::Terminal;
+use crate::text::sanitise;
 
 /// Arguments of `quorumcall audit undo`.
 #[derive(Debug, Args)]
@@ -175,9 +177,10 @@ impl Printable for UndoPlan {
 #[cfg(test)]
 mod tests {
     use acd::ids::AgentId;
+    use test_node::TestNode;
 
-    use crate::cli::tests::assert_documented;
-    use crate::testing::{CliRun, TestNode};
+    use crate::commands::tests::assert_documented;
+    use crate::testing::{CliRun, RunCli};
 
     fn run(node: &TestNode, line: &str) -> CliRun {
         let output = node.run(&line.split(' ').collect::<Vec<_>>());

@@ -15,10 +15,12 @@ use serde::de::{self, Deserializer, MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::line::{ExportLine, hex, json_of};
+use super::line::{ExportLine, json_of};
+use crate::audit_log::hex;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::{Printable, PropertyList, print, sanitise};
+use crate::output::{Printable, PropertyList, print};
+use crate::text::sanitise;
 
 /// The maximum length of a line in an audit export. An entry has at most three objects of 128 KiB,
 /// each as text and as base64.
@@ -316,11 +318,12 @@ mod tests {
     use std::io::Write;
 
     use flate2::write::GzEncoder;
+    use test_node::TestNode;
 
-    use super::super::export::tests::{audit_records, serve_records};
     use super::*;
-    use crate::cli::tests::assert_documented;
-    use crate::testing::{CliRun, TestNode};
+    use crate::commands::audit::export::tests::{audit_records, serve_records};
+    use crate::commands::tests::assert_documented;
+    use crate::testing::{CliRun, RunCli};
 
     /// Starts a node with six audit entries, and returns it with the lines of its export.
     fn export_sample(options: &[&str]) -> (TestNode, Vec<String>) {

@@ -1,17 +1,21 @@
 //! `quorumcall cluster`.
 
+mod token;
+mod transfer;
+mod upgrade;
+
 use std::io::Write;
 
 use clap::Subcommand;
 
-use super::effect::Effect;
-use super::status::StatusReport;
-use super::token::{self, JoinTokenArgs, RevokeTokenArgs};
-use super::transfer::{self, TransferLeaderArgs};
-use super::upgrade::{self, FinalizeUpgradeArgs};
+use self::token::{JoinTokenArgs, RevokeTokenArgs};
+use self::transfer::TransferLeaderArgs;
+use self::upgrade::FinalizeUpgradeArgs;
 use crate::failure::{CommandOutput, Failure};
+use crate::noun::{Effect, Noun};
 use crate::options::{Options, ReadArgs};
 use crate::output::print;
+use crate::status::StatusReport;
 use crate::terminal::Terminal;
 
 /// Cluster subcommands.
@@ -42,8 +46,8 @@ pub enum ClusterVerb {
     FinalizeUpgrade(FinalizeUpgradeArgs),
 }
 
-impl ClusterVerb {
-    pub(super) fn effect(&self) -> Effect {
+impl Noun for ClusterVerb {
+    fn effect(&self) -> Effect {
         match self {
             Self::Status(_) | Self::Tokens(_) => Effect::Read,
             Self::JoinToken(args) => Effect::for_dry_run(args.dry_run),
@@ -53,7 +57,7 @@ impl ClusterVerb {
         }
     }
 
-    pub(crate) fn run(
+    fn run(
         &self,
         options: &Options,
         terminal: &mut dyn Terminal,

@@ -16,19 +16,19 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
-use super::consent::{Confirmation, Consent};
-use super::flow::{ChangeFlow, Proposal, SentCommand};
-use super::node::unknown_node;
-use super::status::{format_tolerance, read_cluster_linearizable};
+use crate::change::consent::{Confirmation, Consent};
+use crate::change::flow::{ChangeFlow, Proposal, SentCommand};
+use crate::commands::node::unknown_node;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
+use crate::options::values::{parse_reason, parse_role, parse_site, parse_ttl};
 use crate::options::{Options, ReadArgs};
 use crate::output::{
     Freshness, Printable, PropertyList, Table, duration, format_future, left,
     missing_field_failure, print, right,
 };
+use crate::status::{format_tolerance, read_cluster_linearizable};
 use crate::terminal::Terminal;
-use crate::values::{parse_reason, parse_role, parse_site, parse_ttl};
 
 /// Arguments of `quorumcall cluster join-token`.
 #[derive(Debug, Args)]
@@ -183,7 +183,7 @@ fn placement(
 }
 
 /// Issues a join token. Advice is printed on the terminal rather than included in the output.
-pub(super) fn issue(
+pub(crate) fn issue(
     options: &Options,
     args: &JoinTokenArgs,
     terminal: &mut dyn Terminal,
@@ -291,7 +291,7 @@ fn fault_tolerance_advice(
     Some(survival(&sites).why).filter(|why| !why.is_empty())
 }
 
-pub(super) fn revoke(
+pub(crate) fn revoke(
     options: &Options,
     args: &RevokeTokenArgs,
     terminal: &mut dyn Terminal,
@@ -341,7 +341,7 @@ impl Printable for Revocation {
     }
 }
 
-pub(super) fn list(options: &Options, read: ReadArgs) -> Result<String, Failure> {
+pub(crate) fn list(options: &Options, read: ReadArgs) -> Result<String, Failure> {
     print(&TokenList::read(&ClusterConnection::open(options)?, read)?, options.output)
 }
 
@@ -372,7 +372,7 @@ impl TokenRow {
         Self {
             id: stored.id,
             site: stored.site.clone(),
-            role: crate::labels::node_role(stored.role()),
+            role: crate::text::labels::node_role(stored.role()),
             state,
             node,
             replaces: stored.replaces,

@@ -9,15 +9,16 @@ use clap::Args;
 use i18n::tr;
 use serde::Serialize;
 
-use super::consent::{Confirmation, Consent};
-use super::flow::{ChangeFlow, Proposal, SentCommand};
-use super::status::{StatusReport, format_node};
+use crate::change::consent::{Confirmation, Consent};
+use crate::change::flow::{ChangeFlow, Proposal, SentCommand};
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::{Freshness, Printable, print, sanitise};
+use crate::options::values::parse_site;
+use crate::output::{Freshness, Printable, print};
+use crate::status::{StatusReport, format_node};
 use crate::terminal::Terminal;
-use crate::values::parse_site;
+use crate::text::sanitise;
 
 /// Arguments of `quorumcall cluster transfer-leader`.
 #[derive(Debug, Args)]
@@ -35,7 +36,7 @@ pub struct TransferLeaderArgs {
 }
 
 /// Transfers leadership after showing the consequences.
-pub(super) fn run(
+pub(crate) fn run(
     options: &Options,
     args: &TransferLeaderArgs,
     terminal: &mut dyn Terminal,

@@ -7,16 +7,17 @@ use clap::Args;
 use i18n::{localise_static, tr};
 use serde::Serialize;
 
-use super::consent::{Confirmation, Consent};
-use super::flow::{ChangeFlow, Proposal, SentCommand};
-use super::outcome::Outcome;
-use super::plan::{Plan, PlanReport};
-use super::status::{BlockingNode, StatusReport, UpgradeProgress, format_blockers};
+use crate::change::consent::{Confirmation, Consent};
+use crate::change::flow::{ChangeFlow, Proposal, SentCommand};
+use crate::change::outcome::Outcome;
+use crate::change::plan::{Plan, PlanReport};
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::{Table, left, print, right, sanitise};
+use crate::output::{Table, left, print, right};
+use crate::status::{BlockingNode, StatusReport, UpgradeProgress, format_blockers};
 use crate::terminal::Terminal;
+use crate::text::sanitise;
 
 /// Arguments of `quorumcall cluster finalize-upgrade`.
 #[derive(Debug, Args)]
@@ -136,7 +137,7 @@ impl Plan for UpgradePlan {
 }
 
 /// Plans, confirms and finalises an upgrade to the next feature level.
-pub(super) fn run(
+pub(crate) fn run(
     options: &Options,
     args: &FinalizeUpgradeArgs,
     terminal: &mut dyn Terminal,

@@ -13,18 +13,18 @@ use proto::api::v1::preview_response::fate::State;
 use serde::Serialize;
 
 use super::ContactRow;
-use crate::cli::consent::{Confirmation, Consent};
-use crate::cli::flow::{ChangeFlow, PlannedCommand};
-use crate::cli::plan::{Plan, Precondition, format_outline};
-use crate::cli::preview::{Preview, preview_caveat};
-use crate::cli::queue::read_queue;
+use crate::change::consent::{Confirmation, Consent};
+use crate::change::flow::{ChangeFlow, PlannedCommand};
+use crate::change::plan::{Plan, Precondition, format_outline};
+use crate::change::preview::{Preview, preview_caveat};
+use crate::commands::queue::read_queue;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
-use crate::labels;
 use crate::options::Options;
+use crate::options::values::{parse_contact, parse_queue};
 use crate::output::{AgentCounts, Freshness, PropertyList, duration, missing_field_failure};
 use crate::terminal::Terminal;
-use crate::values::{parse_contact, parse_queue};
+use crate::text::labels;
 
 /// Arguments of `quorumcall contact move`.
 #[derive(Debug, Args)]
@@ -75,7 +75,7 @@ pub(super) fn move_to_queue(
 }
 
 /// Removes an unanswered contact from its queue.
-pub(super) fn remove(
+pub(crate) fn remove(
     options: &Options,
     args: &ContactRemoveArgs,
     terminal: &mut dyn Terminal,
@@ -229,7 +229,7 @@ impl ContactPlan {
 }
 
 /// Describes where a moved contact will wait. The supervisor web app uses the same wording
-/// (`gateway/pages/waiting.js`).
+/// (`web/waiting.js`).
 fn describe_move(effect: &Fate, to: &Destination) -> Vec<String> {
     let Destination { id, waiting, agents, .. } = to;
     let mut all = vec![
@@ -315,9 +315,10 @@ mod tests {
     use proto::api::v1::preview_response::Fate;
     use proto::api::v1::preview_response::fate::State;
     use proto::stored::v1::Channel;
+    use test_node::{ADMIN, Fault, TestNode, preview_with, wall_time};
 
-    use crate::cli::tests::assert_documented;
-    use crate::testing::{ADMIN, Fault, TestNode, preview_with, wall_time};
+    use crate::commands::tests::assert_documented;
+    use crate::testing::RunCli;
 
     fn queue(id: &str) -> QueueId {
         QueueId::new(id).expect("a slug")
@@ -402,7 +403,7 @@ mod tests {
             let inside = node.state();
             let contact = inside.canned.contacts.iter().find(|contact| contact.id == "c-3");
             let contact = contact.expect("live");
-            assert_eq!((&*contact.queue, crate::labels::channel(contact.channel())), place);
+            assert_eq!((&*contact.queue, crate::text::labels::channel(contact.channel())), place);
         }
     }
 

@@ -10,16 +10,16 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
-use super::super::offer::{CurrentOffer, PastOffer};
-use super::record::{ClosedSummary, Record};
+use super::offer::{CurrentOffer, PastOffer};
 use super::{ContactExplainArgs, ContactRow};
 use crate::connection::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
-use crate::labels;
 use crate::options::{Options, ReadArgs};
 use crate::output::{
-    Freshness, Printable, Table, duration, format_future, format_past, left, print, sanitise, time,
+    Freshness, Printable, Table, duration, format_future, format_past, left, print, time,
 };
+use crate::records::record::{ClosedSummary, Record};
+use crate::text::{labels, sanitise};
 
 pub(super) fn run(options: &Options, args: &ContactExplainArgs) -> Result<String, Failure> {
     let contact = &args.contact;

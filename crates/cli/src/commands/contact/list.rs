@@ -9,9 +9,9 @@ use serde::Serialize;
 use super::ContactRow;
 use crate::connection::ClusterConnection;
 use crate::failure::Failure;
+use crate::options::values::{parse_queue, parse_site};
 use crate::options::{Options, ReadArgs};
 use crate::output::{Freshness, Printable, Table, duration, left, print, right};
-use crate::values::{parse_queue, parse_site};
 
 /// Arguments of `quorumcall contact list`.
 #[derive(Debug, Args)]

@@ -2,9 +2,8 @@
 
 mod actions;
 mod explain;
-mod history;
 mod list;
-mod record;
+mod offer;
 mod show;
 
 use std::io::Write;
@@ -15,18 +14,17 @@ use i18n::tr;
 use proto::api::v1 as api;
 use serde::Serialize;
 
-use super::effect::Effect;
-use super::offer::CurrentOffer;
+use self::offer::CurrentOffer;
 use crate::failure::{CommandOutput, Failure};
-use crate::labels;
+use crate::noun::{Effect, Noun};
+use crate::options::values::parse_contact;
 use crate::options::{Options, ReadArgs};
 use crate::terminal::Terminal;
-use crate::values::parse_contact;
+use crate::text::labels;
 
-pub use actions::{ContactMoveArgs, ContactRemoveArgs};
-pub use list::ContactListArgs;
-pub(in crate::cli) use record::{Attribute, Record, add_multiline_property};
-pub(in crate::cli) use show::LiveDetails;
+pub use self::actions::{ContactMoveArgs, ContactRemoveArgs};
+pub use self::list::ContactListArgs;
+pub(crate) use self::show::LiveDetails;
 
 /// Contact subcommands.
 #[derive(Debug, Subcommand)]
@@ -68,8 +66,8 @@ pub struct ContactExplainArgs {
     pub read: ReadArgs,
 }
 
-impl ContactVerb {
-    pub(super) fn effect(&self) -> Effect {
+impl Noun for ContactVerb {
+    fn effect(&self) -> Effect {
         match self {
             Self::List(_) | Self::Show(_) | Self::Explain(_) => Effect::Read,
             Self::Move(args) => Effect::for_dry_run(args.consent.dry_run),
@@ -77,7 +75,11 @@ impl ContactVerb {
         }
     }
 
-    pub(crate) fn run(
+    fn concerns_live_work(&self) -> bool {
+        true
+    }
+
+    fn run(
         &self,
         options: &Options,
         terminal: &mut dyn Terminal,
@@ -135,7 +137,7 @@ struct ContactRow {
     now: client::live::Contact,
 }
 
-crate::cli::live::flattened!(ContactRow, Contact);
+crate::status::flatten::flattened!(ContactRow, Contact);
 
 impl ContactRow {
     fn of(stored: api::ContactStatus, now_ms: u64) -> Self {

@@ -5,8 +5,8 @@ use proto::stored::v1 as stored;
 use serde::Serialize;
 use stored::Strategy;
 
-use crate::labels;
 use crate::output::decimal_mark;
+use crate::text::labels;
 
 /// Why an agent was selected: the routing keys, in order of comparison.
 #[derive(Clone, Debug, Serialize)]
@@ -33,7 +33,7 @@ const NAMED_AGENT_GRADE: u32 = 11;
 
 impl SelectionReason {
     /// Converts the stored reason for an offer. Returns `None` if the node sent none.
-    pub(super) fn of(stored: Option<&stored::OfferReason>) -> Option<Self> {
+    pub(crate) fn of(stored: Option<&stored::OfferReason>) -> Option<Self> {
         let stored = stored?;
         let stored::OfferReason { preferred, step, grade, key, .. } = *stored;
         let (site, site_text) = labels::site_choice(stored.site());
@@ -89,7 +89,7 @@ pub(super) struct CurrentOffer {
 }
 
 impl CurrentOffer {
-    pub(super) fn of(stored: stored::Engagement) -> Self {
+    pub(crate) fn of(stored: stored::Engagement) -> Self {
         let reason = SelectionReason::of(stored.reason.as_ref());
         let stored::Engagement { token, agent, site, offered_ms, reason: _ } = stored;
         Self { token, agent, site, offered_ms, reason }
@@ -97,7 +97,7 @@ impl CurrentOffer {
 }
 
 #[derive(Clone, Debug, Serialize)]
-pub(super) struct PastOffer {
+pub(crate) struct PastOffer {
     /// The fencing token.
     pub token: u64,
     pub agent: String,
@@ -117,7 +117,7 @@ pub(super) struct PastOffer {
 }
 
 impl PastOffer {
-    pub(super) fn of(stored: stored::PastOffer) -> Self {
+    pub(crate) fn of(stored: stored::PastOffer) -> Self {
         let reason = SelectionReason::of(stored.reason.as_ref());
         let (end, end_text) = labels::offer_end(stored.end());
         let stored::PastOffer { token, agent, offered_ms, ended_ms, excluded_until_ms, .. } =
@@ -128,8 +128,9 @@ impl PastOffer {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use stored::SiteChoice;
+
+    use super::*;
 
     fn text(reason: stored::OfferReason) -> String {
         SelectionReason::of(Some(&reason)).expect("there").text

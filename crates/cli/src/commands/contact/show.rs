@@ -5,19 +5,19 @@ use i18n::tr;
 use proto::api::v1 as api;
 use serde::Serialize;
 
-use super::history::HistoryRow;
-use super::record::{
-    Attribute, ClosedSummary, Record, add_attribute_facts, add_history_properties,
-    add_multiline_property, attributes, format_amendment, format_arrival, format_channel,
-    format_closing, is_already_applied,
-};
 use super::{ContactRow, ContactShowArgs};
-use crate::cli::find::SearchHit;
 use crate::connection::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
 use crate::output::{
     Freshness, Printable, PropertyList, duration, format_past, incomplete_warning, print,
+};
+use crate::records::history::HistoryRow;
+use crate::records::hit::SearchHit;
+use crate::records::record::{
+    Attribute, ClosedSummary, Record, add_attribute_facts, add_history_properties,
+    add_multiline_property, attributes, format_amendment, format_arrival, format_channel,
+    format_closing, is_already_applied,
 };
 
 pub(super) fn run(options: &Options, args: &ContactShowArgs) -> Result<String, Failure> {
@@ -66,7 +66,7 @@ pub(super) fn run(options: &Options, args: &ContactShowArgs) -> Result<String, F
 
 /// A live contact with all its details.
 #[derive(Debug, Serialize)]
-pub(in crate::cli) struct LiveDetails {
+pub(crate) struct LiveDetails {
     #[serde(flatten)]
     row: ContactRow,
     attributes: Vec<Attribute>,
@@ -76,7 +76,7 @@ pub(in crate::cli) struct LiveDetails {
 }
 
 impl LiveDetails {
-    pub(in crate::cli) fn of(stored: api::ContactStatus, now_ms: u64) -> Self {
+    pub(crate) fn of(stored: api::ContactStatus, now_ms: u64) -> Self {
         Self {
             attributes: attributes(&stored.attributes),
             notes: Some(stored.notes.clone()).filter(|notes| !notes.is_empty()),
@@ -86,7 +86,7 @@ impl LiveDetails {
     }
 
     /// Converts the contact to a search result.
-    pub(in crate::cli) fn search_hit(self) -> SearchHit {
+    pub(crate) fn search_hit(self) -> SearchHit {
         let Self { row, attributes, .. } = self;
         SearchHit {
             arrived_ms: Some(row.arrived_ms),
@@ -183,8 +183,9 @@ impl Printable for ContactDetails {
 mod tests {
     use proto::api::v1 as api;
     use proto::stored::v1 as stored;
+    use test_node::TestNode;
 
-    use crate::testing::TestNode;
+    use crate::testing::RunCli;
 
     #[test]
     fn live_contact_shows_history_and_notes() {

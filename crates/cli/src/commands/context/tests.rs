@@ -3,7 +3,7 @@ use std::os::unix::fs::PermissionsExt;
 use clap::Parser;
 
 use super::*;
-use crate::cli::Cli;
+use crate::commands::Cli;
 
 fn options(args: &[&str]) -> Options {
     let all = ["quorumcall", "queue", "list"].iter().chain(args);

@@ -11,17 +11,18 @@ use proto::stored::v1::Channel;
 use serde::Serialize;
 
 use super::erased::read_erasures;
-use crate::cli::consent::{Confirmation, Consent};
-use crate::cli::flow::{ChangeFlow, Proposal, SentCommand};
-use crate::cli::outcome::Outcome;
-use crate::cli::output_file::{OutputFile, keep_stdout_for_data};
-use crate::cli::plan::{Plan, PlanReport, format_outline};
+use crate::change::consent::{Confirmation, Consent};
+use crate::change::flow::{ChangeFlow, Proposal, SentCommand};
+use crate::change::outcome::Outcome;
+use crate::change::plan::{Plan, PlanReport, format_outline};
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
+use crate::options::values::parse_customer;
 use crate::options::{Options, ReadArgs};
-use crate::output::{Freshness, sanitise};
+use crate::output::Freshness;
+use crate::output::file::{OutputFile, keep_stdout_for_data};
 use crate::terminal::Terminal;
-use crate::values::parse_customer;
+use crate::text::sanitise;
 
 /// Arguments of `quorumcall customer erase`.
 #[derive(Debug, Args)]
@@ -217,10 +218,11 @@ fn write_erasure_list(connection: &ClusterConnection, mut file: OutputFile) -> R
 mod tests {
     use proto::api::v1 as api;
     use proto::stored::v1::Channel;
+    use test_node::TestNode;
 
-    use super::super::tests::caller;
-    use crate::cli::tests::assert_documented;
-    use crate::testing::TestNode;
+    use crate::commands::customer::tests::caller;
+    use crate::commands::tests::assert_documented;
+    use crate::testing::RunCli;
 
     #[test]
     fn erased_customer_is_listed_by_hash() {

@@ -10,14 +10,14 @@ use proto::api::v1 as api;
 use proto::erased::{ErasedList, hashed};
 use serde::Serialize;
 
-use crate::cli::audit::{AuditRow, audit_entries_at};
+use crate::audit_log::{AuditRow, audit_entries_at};
 use crate::connection::ClusterConnection;
 use crate::failure::Failure;
+use crate::options::values::parse_customer;
 use crate::options::{Options, ReadArgs};
 use crate::output::{
     Printable, PropertyList, incomplete_warning, missing_field_failure, print, time,
 };
-use crate::values::parse_customer;
 
 /// Arguments of `quorumcall customer erased`.
 #[derive(Debug, Args)]
@@ -174,9 +174,10 @@ mod tests {
     use acd::text::Label;
     use acd::time::LogTime;
     use proto::api::v1 as api;
+    use test_node::{ADMIN, TestNode, principal};
 
-    use crate::cli::tests::assert_documented;
-    use crate::testing::{ADMIN, TestNode, principal};
+    use crate::commands::tests::assert_documented;
+    use crate::testing::RunCli;
 
     #[test]
     fn erasure_proof_is_found_by_customer_name() {

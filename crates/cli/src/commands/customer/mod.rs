@@ -15,17 +15,21 @@ use i18n::tr;
 use proto::api::v1 as api;
 use serde::Serialize;
 
-pub use self::erase::CustomerEraseArgs;
-pub use self::erased::CustomerErasedArgs;
-use super::contact::{LiveDetails, add_multiline_property};
-use super::effect::Effect;
-use super::report::{CentreClock, ContactRecords};
+use super::contact::LiveDetails;
+use super::report::ContactRecords;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
-use crate::options::{Options, Output, ReadArgs};
+use crate::noun::{Effect, Noun};
+use crate::options::values::parse_customer;
+use crate::options::{Options, ReadArgs};
+use crate::output::format::Output;
 use crate::output::{Printable, PropertyList, print, to_json};
+use crate::records::clock::CentreClock;
+use crate::records::record::add_multiline_property;
 use crate::terminal::Terminal;
-use crate::values::parse_customer;
+
+pub use self::erase::CustomerEraseArgs;
+pub use self::erased::CustomerErasedArgs;
 
 /// The valid number of digits in a phone number without its country code, when searching for
 /// similar numbers. A shorter suffix would match too many numbers.
@@ -73,20 +77,19 @@ pub struct CustomerExportArgs {
     pub read: ReadArgs,
 }
 
-impl CustomerVerb {
-    pub(super) fn effect(&self) -> Effect {
+impl Noun for CustomerVerb {
+    fn effect(&self) -> Effect {
         match self {
             Self::Show(_) | Self::Export(_) | Self::Erased(_) => Effect::Read,
             Self::Erase(args) => Effect::for_dry_run(args.consent.dry_run),
         }
     }
 
-    /// Returns whether the command writes a file.
-    pub(super) fn touches_files(&self) -> bool {
+    fn touches_files(&self) -> bool {
         matches!(self, Self::Erase(CustomerEraseArgs { erased: Some(_), .. }))
     }
 
-    pub(crate) fn run(
+    fn run(
         &self,
         options: &Options,
         terminal: &mut dyn Terminal,
@@ -243,9 +246,10 @@ mod tests {
     use prost::Message;
     use proto::api::v1 as api;
     use proto::stored::v1 as stored;
+    use test_node::TestNode;
 
-    use crate::cli::tests::assert_documented;
-    use crate::testing::TestNode;
+    use crate::commands::tests::assert_documented;
+    use crate::testing::RunCli;
 
     /// Returns a recorded contact from `number`.
     pub(super) fn caller(number: &str) -> api::RecordedContact {

@@ -12,9 +12,10 @@ use tokio::time::{Instant, sleep};
 use super::report::{Aborted, DrillSummary};
 use crate::connection::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
-use crate::output::{duration, missing_field_failure, sanitise};
-use crate::stop::StopSignals;
+use crate::output::{duration, missing_field_failure};
+use crate::process::StopSignals;
 use crate::terminal::Terminal;
+use crate::text::sanitise;
 
 /// The interval at which a drill's progress is polled.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);

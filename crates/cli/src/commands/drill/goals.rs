@@ -8,8 +8,7 @@ use crate::output::duration;
 
 /// Targets for the first offer at another site after the leader's site is lost, by node profile.
 /// Nodes do not report their profile.
-pub(crate) const OFFER_GOALS_MS: [(&str, u64); 3] =
-    [("city", 800), ("metro", 1_300), ("wan", 4_000)];
+pub const OFFER_GOALS_MS: [(&str, u64); 3] = [("city", 800), ("metro", 1_300), ("wan", 4_000)];
 /// The target time for declaring a site lost. This happens after 3 s without a response, on one of
 /// the leader's next heartbeats.
 const DETECTION_GOAL_MS: u64 = 4_000;
@@ -18,7 +17,7 @@ const DETECTION_GOAL_MS: u64 = 4_000;
 const ELECTION_DETECTION_GOAL_MS: u64 = 6_000;
 
 /// Returns the time within which a site must be declared lost.
-pub(crate) fn detection_goal_ms(has_new_leader: bool) -> u64 {
+pub fn detection_goal_ms(has_new_leader: bool) -> u64 {
     if has_new_leader { ELECTION_DETECTION_GOAL_MS } else { DETECTION_GOAL_MS }
 }
 
@@ -91,7 +90,7 @@ pub(super) fn verdict(goals: &[Goal], milestone: &str) -> [String; 2] {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cli::drill::report::Leader;
+    use crate::commands::drill::report::Leader;
 
     fn times(
         has_new_leader: bool,

@@ -2,11 +2,12 @@
 
 use i18n::{localise_received, text, tr};
 
-use super::DrillObservation;
 use super::goals::verdict;
 use super::report::{Aborted, DrillSummary, Island, Leader, Log, Milestones, MovedOffer};
-use crate::cli::status::MergeRow;
-use crate::output::{QueueCounters, duration, percent, sanitise, time};
+use crate::options::DrillObservation;
+use crate::output::{QueueCounters, duration, percent, time};
+use crate::status::MergeRow;
+use crate::text::sanitise;
 
 pub(super) fn markdown(drill: &DrillSummary) -> String {
     let mut report = String::new();

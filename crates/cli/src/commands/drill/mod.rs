@@ -26,22 +26,23 @@ use acd::time::Millis;
 use clap::{Args, Subcommand};
 use i18n::tr;
 use proto::api::v1 as api;
-use report::{DrillSummary, Report};
 use serde::Serialize;
 
-pub(crate) use self::goals::{OFFER_GOALS_MS, detection_goal_ms};
-use super::consent::{Confirmation, Consent, no_reason};
-use super::effect::Effect;
-use super::flow::{ChangeFlow, Proposal, SentCommand};
-use super::outcome::Outcome;
+use self::report::{DrillSummary, Report};
+use crate::change::consent::{Confirmation, Consent, no_reason};
+use crate::change::flow::{ChangeFlow, Proposal, SentCommand};
+use crate::change::outcome::Outcome;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
+use crate::noun::{Effect, Noun};
+use crate::options::values::{parse_duration, parse_reason, parse_site};
 use crate::options::{Options, ReadArgs};
 use crate::output::{
     Freshness, Printable, Table, duration, left, missing_field_failure, print, right, time,
 };
 use crate::terminal::Terminal;
-use crate::values::{parse_duration, parse_reason, parse_site};
+
+pub use self::goals::{OFFER_GOALS_MS, detection_goal_ms};
 
 /// Drill subcommands.
 #[derive(Debug, Subcommand)]
@@ -165,8 +166,8 @@ fn stop_rule(conditions: &[AbortCondition]) -> StopRule {
     stop
 }
 
-impl DrillVerb {
-    pub(super) fn effect(&self) -> Effect {
+impl Noun for DrillVerb {
+    fn effect(&self) -> Effect {
         match self {
             Self::List(_) | Self::Show(_) => Effect::Read,
             Self::Run(DrillRun::SiteLoss(args)) => Effect::for_dry_run(args.consent.dry_run),
@@ -174,7 +175,11 @@ impl DrillVerb {
         }
     }
 
-    pub(crate) fn run(
+    fn supports_markdown(&self) -> bool {
+        matches!(self, Self::Show(_) | Self::Run(_))
+    }
+
+    fn run(
         &self,
         options: &Options,
         terminal: &mut dyn Terminal,
@@ -189,25 +194,12 @@ impl DrillVerb {
     }
 }
 
-pub(crate) fn drill_report(
+pub fn drill_report(
     conversation: &ClusterConnection,
     drill: u64,
 ) -> Result<api::DrillReport, Failure> {
     let answer = conversation.read(api::GetDrillRequest { linearizable: false, drill })?;
     answer.drill.ok_or_else(|| missing_field_failure(tr!("response-missing-drill")))
-}
-
-/// What a console observed during a drill, based on the dashboard snapshots it received.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct DrillObservation {
-    /// The drill's id.
-    pub drill: u64,
-    /// The log time of the first dashboard snapshot received during the drill.
-    pub from_ms: u64,
-    /// The log time of the last dashboard snapshot received during the drill.
-    pub to_ms: u64,
-    /// The longest gap between dashboard snapshots, accurate to a second.
-    pub longest_gap_ms: u64,
 }
 
 fn show(options: &Options, args: &DrillShowArgs) -> Result<String, Failure> {
@@ -219,9 +211,7 @@ fn show(options: &Options, args: &DrillShowArgs) -> Result<String, Failure> {
 }
 
 /// Returns the most recent drills, oldest first.
-pub(crate) fn last_drills(
-    connection: &ClusterConnection,
-) -> Result<Vec<api::DrillReport>, Failure> {
+pub fn last_drills(connection: &ClusterConnection) -> Result<Vec<api::DrillReport>, Failure> {
     Ok(connection.read(api::ListDrillsRequest { linearizable: false })?.drills)
 }
 

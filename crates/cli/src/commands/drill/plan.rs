@@ -7,12 +7,12 @@ use serde::Serialize;
 
 use super::run::DrillObjective;
 use super::{AbortCondition, SiteLossArgs};
-use crate::cli::plan::{Plan, Precondition, format_outline};
-use crate::cli::preview::{Preview, preview_caveat};
-use crate::cli::site::{ImpactReport, ImpactScenario, format_load};
+use crate::change::plan::{Plan, Precondition, format_outline};
+use crate::change::preview::{Preview, preview_caveat};
+use crate::commands::site::{ImpactReport, ImpactScenario, format_load};
 use crate::failure::{ErrorCode, Failure};
-use crate::labels;
-use crate::output::{Freshness, PropertyList, duration, sanitise};
+use crate::output::{Freshness, PropertyList, duration};
+use crate::text::{labels, sanitise};
 
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct SiteLossPlan {

@@ -6,10 +6,11 @@ use proto::stored::v1 as stored;
 use serde::Serialize;
 
 use super::goals::Goal;
-use super::{DrillObservation, markdown};
-use crate::cli::status::MergeRow;
+use super::markdown;
 use crate::failure::Failure;
+use crate::options::DrillObservation;
 use crate::output::{Freshness, Printable, QueueCounters, missing_field_failure};
+use crate::status::MergeRow;
 
 /// A drill report and its freshness.
 #[derive(Clone, Debug, Serialize)]

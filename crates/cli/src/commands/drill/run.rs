@@ -16,20 +16,22 @@ use serde::Serialize;
 use super::plan::{SiteLossPlan, island_precondition};
 use super::report::{DrillSummary, Report};
 use super::{SiteLossArgs, follow, markdown, parse_drill_span, stop_rule};
-use crate::access::addresses;
-use crate::cli::consent::{Confirmation, prompt_failed};
-use crate::cli::flow::{ChangeFlow, Proposal, SentCommand};
-use crate::cli::outcome::Outcome;
-use crate::cli::plan::{Plan, stale_plan};
-use crate::cli::preview::Preview;
-use crate::cli::site::read_impact;
-use crate::cli::status::{QUERY_TIMEOUT, read_cluster_linearizable};
+use crate::change::consent::{Confirmation, prompt_failed};
+use crate::change::flow::{ChangeFlow, Proposal, SentCommand};
+use crate::change::outcome::Outcome;
+use crate::change::plan::{Plan, stale_plan};
+use crate::change::preview::Preview;
+use crate::commands::site::read_impact;
 use crate::connection::ClusterConnection;
+use crate::connection::access::addresses;
+use crate::connection::island::QUERY_TIMEOUT;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::{Printable, sanitise};
+use crate::options::values::parse_reason;
+use crate::output::Printable;
+use crate::status::read_cluster_linearizable;
 use crate::terminal::Terminal;
-use crate::values::parse_reason;
+use crate::text::sanitise;
 
 /// The default duration of a drill.
 const DEFAULT_DURATION: Millis = Millis::minutes(2);
@@ -255,8 +257,9 @@ fn missing_island_failure(drill: &DrillSummary, drill_id: u64) -> Option<Failure
 
 #[cfg(test)]
 mod tests {
+    use test_node::{ADMIN, Fault, TestNode};
+
     use super::*;
-    use crate::testing::{ADMIN, Fault, TestNode};
 
     #[test]
     fn island_drill_fails_if_site_started_no_island() {

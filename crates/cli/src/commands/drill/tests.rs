@@ -9,12 +9,14 @@ use i18n::Language;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde_json::Value;
+use test_node::{ADMIN, Fault, TestNode, principal, wall_time};
 use test_support::label;
 
 use super::*;
-use crate::cli::tests::assert_documented;
-use crate::cli::{self, Cli};
-use crate::testing::{ADMIN, CliRun, Fault, TestNode, principal, wall_time};
+use crate::commands::tests::assert_documented;
+use crate::commands::{self, Cli};
+use crate::options::DrillObservation;
+use crate::testing::{CliRun, RunCli};
 
 fn city(id: &str) -> SiteId {
     SiteId::new(id).expect("a slug")
@@ -164,7 +166,7 @@ fn drill_prompts_for_duration_and_objective() {
     let start = ["quorumcall", "--identity", identity.to_str().expect("UTF-8")];
     let line = ["drill", "run", "site-loss", "--site", "lviv", "--no-wait"];
     let cli = Cli::try_parse_from(start.into_iter().chain(line)).expect("proper");
-    let cli::Command::Drill(verb) = &cli.command else { panic!() };
+    let commands::Command::Drill(verb) = &cli.command else { panic!() };
     let answers = vec!["soon", "30s", "nobody is lost", "lviv", "twice a year"].into_iter();
     let mut person = ScriptedTerminal { answers, prompts: Vec::new() };
     let started =

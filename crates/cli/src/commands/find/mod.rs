@@ -1,7 +1,8 @@
 //! `quorumcall find`: free-text search for contacts, agents, queues, sites and error codes.
 
-mod hit;
 mod search_query;
+
+use std::io::Write;
 
 use acd::customer_id::without_fillers;
 use acd::time::Millis;
@@ -9,18 +10,21 @@ use clap::Args;
 use futures::future::try_join3;
 use i18n::{SearchTerm, tr};
 use proto::api::v1 as api;
-use serde::Serialize;
 
-pub(crate) use self::hit::{SearchHit, SearchHitKind};
 use self::search_query::SearchQuery;
-use super::report::{CentreClock, ContactRecords, read_contacts};
-use super::{AgentRow, Cli, Command, ReportVerb};
-use crate::codes::explainable_codes;
+use super::report::ContactRecords;
 use crate::connection::ClusterConnection;
-use crate::failure::Failure;
-use crate::options::{Options, Output, ReadArgs};
-use crate::output::{Freshness, Printable, Table, incomplete_warning, left, print, whole};
-use crate::values::parse_duration;
+use crate::failure::codes::explainable_codes;
+use crate::failure::{CommandOutput, Failure};
+use crate::noun::{Effect, Noun};
+use crate::options::values::parse_duration;
+use crate::options::{Options, ReadArgs};
+use crate::output::{incomplete_warning, print};
+use crate::records::clock::CentreClock;
+use crate::records::hit::{SearchHit, SearchHitKind};
+use crate::records::search_results::FindOutput;
+use crate::status::agent::AgentRow;
+use crate::terminal::Terminal;
 
 /// The maximum number of results, for contacts and for agents separately.
 const RESULTS_MAX: u32 = 1_000;
@@ -45,63 +49,30 @@ pub struct FindArgs {
     pub read: ReadArgs,
 }
 
-/// Search results, best match first.
-#[derive(Debug, Serialize)]
-pub(crate) struct FindOutput {
-    pub freshness: Freshness,
-    /// Whether the responding nodes may be missing contacts.
-    pub incomplete: bool,
-    /// Whether there may be more matching contacts.
-    pub more: bool,
-    pub found: Vec<SearchHit>,
-    /// A warning about results that may be missing.
-    #[serde(skip)]
-    pub warning: Option<String>,
-    #[serde(skip)]
-    pub(in crate::cli) clock: CentreClock,
-}
-
-impl FindOutput {
-    /// Formats a timestamp in the time zone of these results.
-    pub(crate) fn format_time(&self, ms: u64) -> String {
-        self.clock.text(ms)
+impl Noun for FindArgs {
+    fn effect(&self) -> Effect {
+        Effect::Read
     }
-}
 
-impl FindArgs {
-    pub(crate) fn run(&self, options: &Options) -> Result<String, Failure> {
+    fn concerns_live_work(&self) -> bool {
+        true
+    }
+
+    fn run(
+        &self,
+        options: &Options,
+        _terminal: &mut dyn Terminal,
+        _out: &mut dyn Write,
+    ) -> Result<CommandOutput, Failure> {
         print(&search(&ClusterConnection::open(options)?, self)?, options.output)
+            .map(CommandOutput::from)
     }
 }
 
-impl Cli {
-    /// Returns whether the output is a list of contacts or search results, which the console shows
-    /// in its own view.
-    pub(crate) fn is_search(&self) -> bool {
-        let is_list = match &self.command {
-            Command::Find(_) => true,
-            Command::Report(ReportVerb::Contacts(args)) => {
-                args.file.file.is_none() && args.by.is_none()
-            }
-            _ => false,
-        };
-        is_list && self.options.output == Output::Table
-    }
-
-    /// Runs the search. Returns `None` if the command is not a search.
-    pub(crate) fn run_search(&self) -> Result<Option<FindOutput>, Failure> {
-        let conversation = || ClusterConnection::open(&self.options);
-        Ok(Some(match &self.command {
-            Command::Find(args) => search(&conversation()?, args)?,
-            Command::Report(ReportVerb::Contacts(args)) => {
-                read_contacts(&conversation()?, args, true)?.search_results()
-            }
-            _ => return Ok(None),
-        }))
-    }
-}
-
-fn search(conversation: &ClusterConnection, args: &FindArgs) -> Result<FindOutput, Failure> {
+pub(crate) fn search(
+    conversation: &ClusterConnection,
+    args: &FindArgs,
+) -> Result<FindOutput, Failure> {
     let clock = CentreClock::of(conversation, args.read)?.in_user_zone();
     let remembered = SearchQuery::parse(&args.words, clock.now_ms, clock.zone.time_zone());
     let mut found = search_contacts(conversation, args, &remembered, clock)?;
@@ -190,41 +161,6 @@ fn search_objects(
         );
     }
     Ok(hits)
-}
-
-/// The text shown when there are no results.
-pub(crate) const NO_RESULTS: &str =
-    "no results; add a day to search further back: `find 0138 2026-12-20`";
-
-impl Printable for FindOutput {
-    fn table(&self) -> String {
-        let mut table = Table::new([
-            left("KIND"),
-            left("ARRIVED"),
-            left("NUMBER"),
-            left("NAME"),
-            left("QUEUE"),
-            left("AGENT"),
-            left("STATE"),
-            whole("ID"),
-        ]);
-        for hit in &self.found {
-            table.row([
-                hit.kind_text().into_owned(),
-                hit.arrived_ms.map(|ms| self.format_time(ms)).unwrap_or_default(),
-                hit.number.clone().unwrap_or_default(),
-                hit.name.clone().unwrap_or_default(),
-                hit.queue.clone().unwrap_or_default(),
-                hit.agent.clone().unwrap_or_default(),
-                hit.state_text.clone(),
-                hit.id.clone(),
-            ]);
-        }
-        let warning = self.warning.as_ref().map(|warning| format!("{warning}\n"));
-        let warning = warning.unwrap_or_default();
-        let (table, times) = (table.text(NO_RESULTS), self.clock.zone_footer());
-        format!("{table}\n{warning}{times}{}", self.freshness.footer())
-    }
 }
 
 #[cfg(test)]

@@ -1,8 +1,10 @@
 //! Tests of `find` against an in-process node.
 
-use crate::cli::tests::assert_documented;
-use crate::codes;
-use crate::testing::TestNode;
+use test_node::TestNode;
+
+use crate::commands::tests::assert_documented;
+use crate::failure::codes;
+use crate::testing::RunCli;
 
 /// Returns the kind and id of each result.
 fn search(node: &TestNode, words: &[&str]) -> Vec<(String, String)> {

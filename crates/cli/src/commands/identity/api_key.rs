@@ -12,17 +12,15 @@ use serde::Serialize;
 
 use super::keys::{self, GrantArgs, KeyLabel, KeyRow};
 use super::parse_principal;
-use crate::cli::consent::Consent;
-use crate::cli::effect::Effect;
+use crate::audit_log::command_line::key_id;
+use crate::change::consent::Consent;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
+use crate::noun::Effect;
+use crate::options::values::parse_reason;
 use crate::options::{Options, ReadArgs};
 use crate::output::{Freshness, Printable, print};
 use crate::terminal::Terminal;
-use crate::values::parse_reason;
-
-/// The number of hash digits in a key's short id.
-const ID_DIGITS: usize = 12;
 
 /// API key subcommands.
 #[derive(Debug, Subcommand)]
@@ -58,12 +56,6 @@ pub struct KeyRevokeArgs {
     /// Confirmation and audit reason.
     #[command(flatten)]
     pub consent: Consent,
-}
-
-/// Returns the short id of an API key.
-pub(in crate::cli) fn key_id(key: &PublicKey) -> &str {
-    let digits = key.as_str().split(' ').next_back().unwrap_or_default();
-    digits.get(..ID_DIGITS).unwrap_or(digits)
 }
 
 #[derive(Debug, Serialize)]
@@ -102,7 +94,7 @@ impl Printable for ApiKeyList {
 }
 
 impl KeyVerb {
-    pub(super) fn effect(&self) -> Effect {
+    pub(crate) fn effect(&self) -> Effect {
         match self {
             Self::List(_) => Effect::Read,
             Self::Add(args) => Effect::for_dry_run(args.grant.dry_run),
@@ -110,7 +102,7 @@ impl KeyVerb {
         }
     }
 
-    pub(super) fn run(
+    pub(crate) fn run(
         &self,
         options: &Options,
         terminal: &mut dyn Terminal,
@@ -198,9 +190,10 @@ mod tests {
     use acd::command::ConfigCommand;
     use acd::roles::{Role, Roles};
     use client::ApiKey;
+    use test_node::{TestNode, principal};
 
-    use crate::cli::tests::assert_documented;
-    use crate::testing::{TestNode, principal};
+    use crate::commands::tests::assert_documented;
+    use crate::testing::RunCli;
 
     #[test]
     fn api_key_is_shown_once_listed_and_revoked() {

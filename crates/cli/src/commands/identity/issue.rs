@@ -17,15 +17,16 @@ use super::{
     IdentityIssueArgs, IdentityRotateArgs, ListedCertificate, NewIdentityArgs, format_roles,
     look_up, roles, serial_text,
 };
-use crate::cli::consent::{Confirmation, Consent};
-use crate::cli::flow::{ChangeFlow, Proposal, SentCommand, request_id};
-use crate::cli::outcome::{Outcome, format_request_id};
-use crate::cli::output_file::keep_stdout_for_data;
+use crate::change::consent::{Confirmation, Consent};
+use crate::change::flow::{ChangeFlow, Proposal, SentCommand, request_id};
+use crate::change::outcome::{Outcome, format_request_id};
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::{Printable, PropertyList, missing_field_failure, sanitise, time};
+use crate::output::file::keep_stdout_for_data;
+use crate::output::{Printable, PropertyList, missing_field_failure, time};
 use crate::terminal::Terminal;
+use crate::text::sanitise;
 
 /// The delay before retrying a node that has not applied the new certificate yet.
 const APPLY_RETRY_DELAY: Duration = Duration::from_millis(100);

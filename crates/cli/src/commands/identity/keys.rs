@@ -11,16 +11,17 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
-use crate::cli::consent::{Confirmation, Consent};
-use crate::cli::flow::{ChangeFlow, Proposal, SentCommand};
-use crate::cli::outcome::Outcome;
-use crate::cli::plan::{Plan, format_outline};
+use crate::change::consent::{Confirmation, Consent};
+use crate::change::flow::{ChangeFlow, Proposal, SentCommand};
+use crate::change::outcome::Outcome;
+use crate::change::plan::{Plan, format_outline};
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
+use crate::options::values::parse_reason;
 use crate::options::{Options, ReadArgs};
-use crate::output::{Freshness, Printable, Table, format_future, left, right, sanitise};
+use crate::output::{Freshness, Printable, Table, format_future, left, right};
 use crate::terminal::Terminal;
-use crate::values::parse_reason;
+use crate::text::sanitise;
 
 /// The number of rows requested per page when listing keys.
 const PAGE_SIZE: u32 = 1_000;

@@ -8,6 +8,7 @@ mod password;
 mod revoke;
 mod ssh_key;
 
+use std::io::Write;
 use std::path::PathBuf;
 
 use acd::ids::PrincipalId;
@@ -18,18 +19,18 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
-pub use self::api_key::KeyVerb;
-pub(in crate::cli) use self::api_key::key_id;
-pub use self::password::{DeletePasswordArgs, InviteArgs};
-pub use self::ssh_key::SshKeyVerb;
-use super::consent::Consent;
-use super::effect::Effect;
+use crate::change::consent::Consent;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
+use crate::noun::{Effect, Noun};
+use crate::options::values::{parse_reason, slug_format};
 use crate::options::{Options, ReadArgs};
 use crate::output::{missing_field_failure, time};
 use crate::terminal::Terminal;
-use crate::values::{parse_reason, slug_format};
+
+pub use self::api_key::KeyVerb;
+pub use self::password::{DeletePasswordArgs, InviteArgs};
+pub use self::ssh_key::SshKeyVerb;
 
 /// The default validity of a certificate, in days.
 const VALIDITY_DAYS_DEFAULT: &str = "365";
@@ -137,8 +138,8 @@ fn parse_serial(text: &str) -> Result<String, String> {
     }
 }
 
-impl IdentityVerb {
-    pub(super) fn effect(&self) -> Effect {
+impl Noun for IdentityVerb {
+    fn effect(&self) -> Effect {
         match self {
             Self::List(_) => Effect::Read,
             Self::Issue(args) => Effect::for_dry_run(args.dry_run),
@@ -151,15 +152,15 @@ impl IdentityVerb {
         }
     }
 
-    /// Returns whether the command writes an identity file.
-    pub(super) fn writes_file(&self) -> bool {
+    fn touches_files(&self) -> bool {
         matches!(self, Self::Issue(_) | Self::Rotate(_))
     }
 
-    pub(crate) fn run(
+    fn run(
         &self,
         options: &Options,
         terminal: &mut dyn Terminal,
+        _out: &mut dyn Write,
     ) -> Result<CommandOutput, Failure> {
         match self {
             Self::Issue(args) => issue::issue(options, args, terminal),
@@ -228,7 +229,8 @@ fn look_up_with_freshness(
 }
 
 fn roles(stored: &[i32]) -> Vec<&'static str> {
-    let role = |role: &i32| crate::labels::role(stored::Role::try_from(*role).unwrap_or_default());
+    let role =
+        |role: &i32| crate::text::labels::role(stored::Role::try_from(*role).unwrap_or_default());
     stored.iter().map(role).collect()
 }
 

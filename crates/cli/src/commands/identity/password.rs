@@ -13,16 +13,16 @@ use i18n::tr;
 use serde::Serialize;
 
 use super::{format_roles, look_up_with_freshness, parse_principal, roles};
-use crate::cli::consent::{Confirmation, Consent};
-use crate::cli::flow::{ChangeFlow, PlannedCommand, Proposal, SentCommand};
-use crate::cli::length::{PeriodArg, length};
-use crate::cli::plan::Plan;
+use crate::change::consent::{Confirmation, Consent};
+use crate::change::flow::{ChangeFlow, PlannedCommand, Proposal, SentCommand};
+use crate::change::period::{PeriodArg, length};
+use crate::change::plan::Plan;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
 use crate::options::Options;
+use crate::options::values::parse_reason;
 use crate::output::{Freshness, Printable, PropertyList, duration, time};
 use crate::terminal::Terminal;
-use crate::values::parse_reason;
 
 const LIST_COMMAND: &str = "quorumcall identity list";
 /// The minimum validity of an invitation: long enough to open the link.
@@ -224,10 +224,11 @@ mod tests {
     use acd::command::{ConfigCommand, OperationsCommand, Submission};
     use acd::password::PasswordHash;
     use acd::roles::{Role, Roles};
+    use test_node::{TestNode, principal};
 
     use super::*;
-    use crate::cli::tests::assert_documented;
-    use crate::testing::{TestNode, principal};
+    use crate::commands::tests::assert_documented;
+    use crate::testing::RunCli;
 
     #[test]
     fn address_must_be_an_origin() {

@@ -9,9 +9,9 @@ use proto::api::v1::IdentityRow;
 use serde::Serialize;
 
 use super::{IdentityRevokeArgs, ListedCertificate, SERIAL_DIGITS, format_roles, look_up, roles};
-use crate::cli::consent::Confirmation;
-use crate::cli::flow::{ChangeFlow, PlannedCommand};
-use crate::cli::plan::Plan;
+use crate::change::consent::Confirmation;
+use crate::change::flow::{ChangeFlow, PlannedCommand};
+use crate::change::plan::Plan;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;

@@ -13,14 +13,14 @@ use serde::Serialize;
 
 use super::keys::{self, GrantArgs, KeyLabel, KeyRow};
 use super::parse_principal;
-use crate::cli::consent::Consent;
-use crate::cli::effect::Effect;
+use crate::change::consent::Consent;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
+use crate::noun::Effect;
+use crate::options::values::parse_reason;
 use crate::options::{Options, ReadArgs};
 use crate::output::{Freshness, Printable, print};
 use crate::terminal::Terminal;
-use crate::values::parse_reason;
 
 /// SSH key subcommands.
 #[derive(Debug, Subcommand)]
@@ -233,11 +233,13 @@ mod tests {
     use acd::command::ConfigCommand;
     use acd::roles::{Role, Roles};
     use clap::Parser;
+    use test_node::{ADMIN, TestNode, principal};
 
     use super::*;
-    use crate::cli::tests::assert_documented;
-    use crate::cli::{self, Cli, IdentityVerb};
-    use crate::testing::{ADMIN, TestNode, principal};
+    use crate::commands::identity::IdentityVerb;
+    use crate::commands::tests::assert_documented;
+    use crate::commands::{self, Cli};
+    use crate::testing::RunCli;
 
     const KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHl5eXl5eXl5eXl5eXl5eXl5eXl5eXl5eXl5eXl5eXl5 vera@laptop";
     const ADD: [&str; 6] = ["identity", "ssh-key", "add", "vera", "--key", KEY];
@@ -315,7 +317,9 @@ mod tests {
         let line = ["quorumcall", "--identity", identity.to_str().expect("UTF-8")];
         let line = line.into_iter().chain(["identity", "ssh-key", "revoke", KEY]);
         let cli = Cli::try_parse_from(line).expect("proper");
-        let cli::Command::Identity(IdentityVerb::SshKey(verb)) = &cli.command else { panic!() };
+        let commands::Command::Identity(IdentityVerb::SshKey(verb)) = &cli.command else {
+            panic!()
+        };
         let mut person = FixedTerminal("no", String::new());
         let refused =
             verb.run(&cli.options, &mut person).expect_err("the confirmation was declined");

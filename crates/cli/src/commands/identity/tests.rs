@@ -12,9 +12,10 @@ use acd::time::Millis;
 use client::Identity;
 use node::identity::KeyKind;
 use proto::api::v1 as api;
+use test_node::{ADMIN, Fault, TestNode, principal};
 
-use crate::cli::tests::assert_documented;
-use crate::testing::{ADMIN, CliRun, Fault, TestNode, principal, run_as};
+use crate::commands::tests::assert_documented;
+use crate::testing::{CliRun, RunCli, run_as};
 
 fn grant(node: &TestNode, who: &str, roles: &[Role]) {
     let put = ConfigCommand::PutPrincipal {

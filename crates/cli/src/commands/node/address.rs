@@ -13,18 +13,17 @@ use i18n::tr;
 use proto::api::v1 as api;
 use serde::Serialize;
 
+use super::plan::NodeChange;
 use super::unknown_node;
-use crate::cli::consent::{Confirmation, Consent};
-use crate::cli::flow::{ChangeFlow, PlannedCommand};
-use crate::cli::outcome::Outcome;
-use crate::cli::plan::Plan;
-use crate::cli::status::read_cluster_linearizable;
+use crate::change::consent::{Confirmation, Consent};
+use crate::change::flow::{ChangeFlow, PlannedCommand};
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
+use crate::options::values::parse_node_address;
 use crate::output::PropertyList;
+use crate::status::read_cluster_linearizable;
 use crate::terminal::Terminal;
-use crate::values::parse_node_address;
 
 /// Arguments of `quorumcall node address`.
 #[derive(Debug, Args)]
@@ -78,12 +77,12 @@ impl AddressChangePlan {
     }
 }
 
-impl Plan for AddressChangePlan {
-    fn name(&self) -> String {
-        tr!("node-numbered", node = self.node)
+impl NodeChange for AddressChangePlan {
+    fn node(&self) -> u64 {
+        self.node
     }
 
-    fn text(&self) -> String {
+    fn facts(&self) -> String {
         let mut facts = PropertyList::default();
         facts
             .fact("node", tr!("node-at-site", node = self.node, site = self.site))
@@ -92,25 +91,8 @@ impl Plan for AddressChangePlan {
         facts.text()
     }
 
-    fn inspect_command(&self) -> String {
-        "quorumcall node list".into()
-    }
-
-    fn conflict_message(&self) -> Option<String> {
-        Some(tr!("node-change-stale").into())
-    }
-
-    fn uncertainty(&self) -> String {
-        tr!("node-change-outcome-unknown", node = self.node)
-    }
-
-    fn format_outcome(&self, outcome: &Outcome) -> String {
-        let text = format!("{}: {}", self.name(), outcome.describe());
-        if !outcome.is_done() {
-            return format!("{text}\n");
-        }
-        let rest = tr!("node-address-next-steps", address = self.then);
-        format!("{text}; {rest}\n")
+    fn next_steps(&self) -> String {
+        tr!("node-address-next-steps", address = self.then)
     }
 }
 

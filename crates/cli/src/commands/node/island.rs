@@ -11,17 +11,19 @@ use serde::Serialize;
 use tonic::Code;
 
 use super::unknown_node;
-use crate::cli::consent::{Confirmation, Consent, no_reason};
-use crate::cli::effect::Effect;
-use crate::cli::flow::{ChangeFlow, Proposal};
-use crate::cli::outcome::Outcome;
-use crate::cli::plan::{Precondition, format_outline};
-use crate::cli::status::{IslandRow, QUERY_TIMEOUT, format_node};
+use crate::change::consent::{Confirmation, Consent, no_reason};
+use crate::change::flow::{ChangeFlow, Proposal};
+use crate::change::outcome::Outcome;
+use crate::change::plan::{Precondition, format_outline};
 use crate::connection::ClusterConnection;
+use crate::connection::island::QUERY_TIMEOUT;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
+use crate::noun::Effect;
 use crate::options::Options;
-use crate::output::{Printable, duration, print, sanitise};
+use crate::output::{Printable, duration, print};
+use crate::status::{IslandRow, format_node};
 use crate::terminal::Terminal;
+use crate::text::sanitise;
 
 /// Island mode subcommands.
 #[derive(Debug, Subcommand)]

@@ -12,17 +12,19 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
-use super::consent::{Confirmation, Consent};
-use super::flow::{ChangeFlow, PlannedCommand};
-use super::outcome::Outcome;
-use super::plan::{Plan, PlanReport};
-use super::status::{NodeRow, format_tolerance};
+use super::plan::NodeChange;
+use super::unknown_node;
+use crate::change::consent::{Confirmation, Consent};
+use crate::change::flow::{ChangeFlow, PlannedCommand};
+use crate::change::outcome::Outcome;
+use crate::change::plan::{Plan, PlanReport};
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
-use crate::labels;
 use crate::options::Options;
 use crate::output::{Freshness, PropertyList, missing_field_failure, print};
+use crate::status::{NodeRow, format_tolerance};
 use crate::terminal::Terminal;
+use crate::text::labels;
 
 /// Arguments of `quorumcall node promote`, `witness` and `keep`.
 #[derive(Debug, Args)]
@@ -168,14 +170,8 @@ impl NodePlan {
         node: u64,
         change: MembershipChange,
     ) -> Result<Self, Failure> {
-        let row = cluster.nodes.iter().find(|row| row.node == node).ok_or_else(|| {
-            Failure::new(
-                ErrorCode::NotFound,
-                tr!("node-not-found", node),
-                tr!("node-not-found-cause"),
-                tr!("node-not-found-remedy"),
-            )
-        })?;
+        let row =
+            cluster.nodes.iter().find(|row| row.node == node).ok_or_else(|| unknown_node(node))?;
         let mut nodes = node_facts(&cluster.nodes);
         let (voters, losses) = projected_voters(cluster, &nodes);
         match change {
@@ -243,12 +239,12 @@ impl NodePlan {
     }
 }
 
-impl Plan for NodePlan {
-    fn name(&self) -> String {
-        tr!("node-numbered", node = self.node)
+impl NodeChange for NodePlan {
+    fn node(&self) -> u64 {
+        self.node
     }
 
-    fn text(&self) -> String {
+    fn facts(&self) -> String {
         let list = |nodes: &[u64]| nodes.iter().map(u64::to_string).collect::<Vec<_>>().join(", ");
         let (role, then) = (localise_static(self.role), localise_static(self.then));
         let mut facts = PropertyList::default();
@@ -270,30 +266,13 @@ impl Plan for NodePlan {
         facts.text()
     }
 
-    fn inspect_command(&self) -> String {
-        "quorumcall node list".into()
-    }
-
-    fn conflict_message(&self) -> Option<String> {
-        Some(tr!("node-change-stale").into())
-    }
-
-    fn uncertainty(&self) -> String {
-        tr!("node-change-outcome-unknown", node = self.node)
-    }
-
-    fn format_outcome(&self, outcome: &Outcome) -> String {
-        let text = format!("{}: {}", self.name(), outcome.describe());
-        if !outcome.is_done() {
-            return format!("{text}\n");
-        }
-        let rest = tr!("node-change-in-progress");
-        format!("{text}; {rest}\n")
+    fn next_steps(&self) -> String {
+        tr!("node-change-in-progress").into()
     }
 }
 
 /// Plans, confirms and carries out a change of a node's membership.
-pub(super) fn change(
+pub(crate) fn change(
     options: &Options,
     node: u64,
     change: MembershipChange,

@@ -2,6 +2,8 @@
 
 mod address;
 mod island;
+mod membership;
+mod plan;
 mod wait;
 
 use std::io::Write;
@@ -14,13 +16,13 @@ use serde::Serialize;
 
 use self::address::NodeAddressArgs;
 use self::island::IslandVerb;
+use self::membership::{DemoteArgs, MembershipChange, RoleArgs};
 use self::wait::ExplicitTimeout;
-use super::effect::Effect;
-use super::membership::{self, DemoteArgs, MembershipChange, RoleArgs};
-use super::status::{NodeRow, StatusReport};
 use crate::failure::{CommandOutput, ErrorCode, Failure};
+use crate::noun::{Effect, Noun};
 use crate::options::{Options, ReadArgs};
 use crate::output::{Freshness, Printable, PropertyList, print};
+use crate::status::{NodeRow, StatusReport};
 use crate::terminal::Terminal;
 
 /// Node subcommands.
@@ -77,8 +79,8 @@ pub struct NodeWaitArgs {
     timeout: ExplicitTimeout,
 }
 
-impl NodeVerb {
-    pub(super) fn effect(&self) -> Effect {
+impl Noun for NodeVerb {
+    fn effect(&self) -> Effect {
         match self {
             Self::List(_) | Self::Show(_) | Self::Wait(_) => Effect::Read,
             Self::Promote(args) | Self::Witness(args) | Self::Keep(args) => {
@@ -90,7 +92,7 @@ impl NodeVerb {
         }
     }
 
-    pub(crate) fn run(
+    fn run(
         &self,
         options: &Options,
         terminal: &mut dyn Terminal,

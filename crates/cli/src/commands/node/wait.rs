@@ -15,9 +15,9 @@ use clap::{ArgMatches, Args, Command, FromArgMatches};
 use i18n::{localise_static, tr};
 
 use super::unknown_node;
-use crate::cli::status::{NodeRow, SiteRow, StatusReport, format_node};
 use crate::failure::{ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
+use crate::status::{NodeRow, SiteRow, StatusReport, format_node};
 use crate::terminal::Terminal;
 
 /// The interval at which `node wait` polls the cluster's status. Nodes report once a second.
@@ -240,9 +240,10 @@ fn is_responding(row: &NodeRow) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use proto::api::v1 as api;
+
     use super::*;
     use crate::output::Freshness;
-    use proto::api::v1 as api;
 
     fn nodes(all: &[(u64, u64)]) -> Vec<NodeRow> {
         let freshness = api::Freshness {

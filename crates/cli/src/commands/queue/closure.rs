@@ -13,19 +13,19 @@ use serde::Serialize;
 
 use super::QueueRow;
 use super::read::read_queue;
-use crate::cli::consent::{Confirmation, Consent};
-use crate::cli::flow::{ChangeFlow, PlannedCommand};
-use crate::cli::length::PeriodArg;
-use crate::cli::plan::{Plan, Precondition, format_outline, stale_plan};
-use crate::cli::preview::{Preview, describe_arrivals, describe_offered, preview_caveat};
+use crate::change::consent::{Confirmation, Consent};
+use crate::change::flow::{ChangeFlow, PlannedCommand};
+use crate::change::period::PeriodArg;
+use crate::change::plan::{Plan, Precondition, format_outline, stale_plan};
+use crate::change::preview::{Preview, describe_arrivals, describe_offered, preview_caveat};
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
 use crate::options::Options;
+use crate::options::values::parse_queue;
 use crate::output::{
     AgentCounts, Freshness, PropertyList, duration, format_future, missing_field_failure, time,
 };
 use crate::terminal::Terminal;
-use crate::values::parse_queue;
 
 /// Arguments of `quorumcall queue reopen`.
 #[derive(Debug, Args)]
@@ -227,18 +227,18 @@ impl QueuePlan {
 
 impl QueueRow {
     /// Returns when the queue reopens. `None` if it is open or the time is not reported.
-    pub(crate) fn reopens_at(&self) -> Option<u64> {
+    pub fn reopens_at(&self) -> Option<u64> {
         // Nodes of earlier releases report only the end of a manual closure.
         self.opens_ms.or(self.closed_until_ms).filter(|_| !self.open)
     }
 
     /// Returns when the queue reopens, or `None` unless it was closed manually.
-    pub(crate) fn manually_closed_until(&self) -> Option<u64> {
+    pub fn manually_closed_until(&self) -> Option<u64> {
         self.reopens_at().filter(|_| self.closed_until_ms.is_some())
     }
 
     /// Describes the treatment of contacts that arrive while the queue is closed.
-    pub(crate) fn closed_treatment(&self) -> String {
+    pub fn closed_treatment(&self) -> String {
         describe_arrivals(self.closed.as_ref())
     }
 }

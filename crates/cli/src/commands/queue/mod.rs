@@ -6,6 +6,7 @@ mod read;
 use std::io::Write;
 
 use acd::ids::QueueId;
+use centre_file::{ObjectEntry, queue_file_form};
 use clap::{Args, Subcommand};
 use client::counters::Target;
 use i18n::{Language, localise_static, tr};
@@ -13,20 +14,19 @@ use proto::api::v1 as api;
 use proto::stored::v1::overflow::Outcome as Overflow;
 use serde::Serialize;
 
-use super::effect::Effect;
-use crate::centre_file::{ObjectEntry, queue_file_form};
+use self::closure::{QueueCloseArgs, QueuePlanArgs};
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
+use crate::noun::{Effect, Noun};
+use crate::options::values::parse_queue;
 use crate::options::{Options, ReadArgs};
 use crate::output::{
     AgentCounts, Freshness, OutgoingMetrics, Printable, PropertyList, QueueMetrics, Table,
     duration, format_future, left, missing_field_failure, percent, print, right, time,
 };
 use crate::terminal::Terminal;
-use crate::values::parse_queue;
-use closure::{QueueCloseArgs, QueuePlanArgs};
 
-pub(super) use read::read_queue;
+pub(super) use self::read::read_queue;
 
 /// Queue subcommands.
 #[derive(Debug, Subcommand)]
@@ -55,8 +55,8 @@ pub struct QueueShowArgs {
     pub read: ReadArgs,
 }
 
-impl QueueVerb {
-    pub(super) fn effect(&self) -> Effect {
+impl Noun for QueueVerb {
+    fn effect(&self) -> Effect {
         match self {
             Self::List(_) | Self::Show(_) => Effect::Read,
             Self::Close(args) => Effect::for_dry_run(args.plan.consent.dry_run),
@@ -64,7 +64,11 @@ impl QueueVerb {
         }
     }
 
-    pub(crate) fn run(
+    fn concerns_live_work(&self) -> bool {
+        true
+    }
+
+    fn run(
         &self,
         options: &Options,
         terminal: &mut dyn Terminal,
@@ -100,7 +104,7 @@ fn show(options: &Options, args: &QueueShowArgs) -> Result<String, Failure> {
 }
 
 #[derive(Debug, Serialize)]
-pub(crate) struct QueueRow {
+pub struct QueueRow {
     pub id: String,
     /// The end of a manual closure.
     pub closed_until_ms: Option<u64>,
@@ -126,7 +130,7 @@ pub(crate) struct QueueRow {
 }
 
 #[derive(Debug, Serialize)]
-pub(crate) struct ExpectedWait {
+pub struct ExpectedWait {
     /// The estimate from the head-of-line delay. `None` if no contact is waiting.
     pub head_of_line_ms: Option<u64>,
     /// The estimate from the queue length. `None` if no agent is ready or nothing was handled
@@ -134,10 +138,10 @@ pub(crate) struct ExpectedWait {
     pub queue_length_ms: Option<u64>,
 }
 
-crate::cli::live::flattened!(QueueRow, Queue);
+crate::status::flatten::flattened!(QueueRow, Queue);
 
 impl QueueRow {
-    pub(crate) fn of(stored: api::QueueStatus) -> Result<Self, Failure> {
+    pub fn of(stored: api::QueueStatus) -> Result<Self, Failure> {
         let now = (&stored).into();
         let api::QueueStatus {
             config,
@@ -181,11 +185,11 @@ impl QueueRow {
 
     /// Returns the number of waiting contacts including stranded ones, which keep their position.
     /// Site totals count them too.
-    pub(crate) fn total_waiting(&self) -> u32 {
+    pub fn total_waiting(&self) -> u32 {
         self.waiting.saturating_add(self.stranded)
     }
 
-    pub(crate) fn open_text(&self) -> &'static str {
+    pub fn open_text(&self) -> &'static str {
         match (self.open, self.closed_until_ms) {
             (true, _) => "open",
             (false, Some(_)) => "closed at once",

@@ -9,7 +9,7 @@ use crate::failure::{ErrorCode, Failure};
 use crate::output::Freshness;
 
 /// Reads a queue's status and its freshness.
-pub(in crate::cli) fn read_queue(
+pub(crate) fn read_queue(
     connection: &ClusterConnection,
     linearizable: bool,
     queue: &QueueId,

@@ -3,8 +3,7 @@
 //! The message is built by hand because `lettre`, even with only its builder, adds 25 crates,
 //! mostly for internationalised domain names.
 
-use std::io::Read;
-use std::io::{self, Write};
+use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 

@@ -5,10 +5,11 @@ use std::collections::BTreeMap;
 
 use acd::metrics::{QueueCounters as QueueSums, Ratio, ServiceLevel};
 use acd::report::RepeatCounters as RepeatSums;
-pub(super) use client::counters::ReportRow as Row;
 use i18n::{Language, text};
 
 use crate::output::{Cell, ColumnType, Heading, OutgoingCounters, duration, share};
+
+pub(super) use client::counters::ReportRow as Row;
 
 /// The maximum number of not-ready reasons with their own column. A centre has about ten, but
 /// agents can enter free text.

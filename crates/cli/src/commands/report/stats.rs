@@ -10,17 +10,18 @@ use proto::stored::v1 as stored;
 use serde::Serialize;
 
 use super::row::{self, Row};
-use super::{CentreClock, FileArgs, TimeArgs, parse_interval};
 use crate::connection::ClusterConnection;
 use crate::failure::Failure;
-use crate::labels;
+use crate::options::values::parse_channel;
 use crate::options::{Options, ReadArgs};
 use crate::output::{
     Cell, Column, ColumnType, Freshness, Heading, OutgoingCounters, Printable, Sheet, Table,
     duration, left, percent, right,
 };
+use crate::records::clock::{CentreClock, TimeArgs};
+use crate::records::report_args::{FileArgs, parse_interval};
 use crate::terminal::Terminal;
-use crate::values::parse_channel;
+use crate::text::labels;
 
 /// Arguments of `quorumcall report queues`.
 #[derive(Debug, Args)]

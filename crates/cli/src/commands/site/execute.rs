@@ -7,22 +7,22 @@ use acd::time::Millis;
 use i18n::{localise_static, tr};
 use serde::Serialize;
 
-use super::SitePlanArgs;
 use super::impact::{self, ImpactReport};
 use super::plan::{SiteAction, SitePlan};
-use super::wait;
-use crate::cli::audit::attribute_stale_plan;
-use crate::cli::consent::Confirmation;
-use crate::cli::flow::{ChangeFlow, Proposal, SentCommand};
-use crate::cli::outcome::Outcome;
-use crate::cli::plan::{Plan, stale_plan};
-use crate::cli::preview::Preview;
-use crate::cli::status::read_cluster_linearizable;
+use super::{SitePlanArgs, wait};
+use crate::audit_log::attribute_stale_plan;
+use crate::change::consent::Confirmation;
+use crate::change::flow::{ChangeFlow, Proposal, SentCommand};
+use crate::change::outcome::Outcome;
+use crate::change::plan::{Plan, stale_plan};
+use crate::change::preview::Preview;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::{Printable, sanitise};
+use crate::output::Printable;
+use crate::status::read_cluster_linearizable;
 use crate::terminal::Terminal;
+use crate::text::sanitise;
 
 /// The feature level from which other sites take over the callbacks of a site that is declared
 /// lost. From this level, a site that is already lost can therefore still be declared lost.

@@ -8,17 +8,17 @@ use proto::api::v1::site_impact as wire;
 use proto::stored::v1::site_state::State;
 use serde::Serialize;
 
-use crate::cli::status::{Drain, format_node};
 use crate::connection::ClusterConnection;
 use crate::failure::Failure;
-use crate::labels;
 use crate::output::{
     AgentCounts, Freshness, PropertyList, Table, left, missing_field_failure, percent, right,
 };
+use crate::status::{Drain, format_node};
+use crate::text::labels;
 
 /// The scenario that a plan compares with the current state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::cli) enum ImpactScenario {
+pub(crate) enum ImpactScenario {
     /// The site's agents stop working.
     WithoutSite,
     /// The site's agents receive offers again.
@@ -27,7 +27,7 @@ pub(in crate::cli) enum ImpactScenario {
 
 /// The current state of a site, and the impact of losing it.
 #[derive(Clone, Debug, Serialize)]
-pub(in crate::cli) struct ImpactReport {
+pub(crate) struct ImpactReport {
     /// The site's state: `active`, `suspect`, `lost`, `returning`, `draining` or `drained`.
     pub state: &'static str,
     /// Whether the site has stopped responding to the leader.
@@ -68,7 +68,7 @@ pub(in crate::cli) struct ImpactReport {
 }
 
 #[derive(Clone, Debug, Serialize)]
-pub(in crate::cli) struct QueueImpact {
+pub(crate) struct QueueImpact {
     pub queue: String,
     pub waiting: u32,
     /// Contacts being handled at any site.
@@ -89,7 +89,7 @@ pub(in crate::cli) struct QueueImpact {
 
 /// The state of the quorum without the site's nodes.
 #[derive(Clone, Debug, Serialize)]
-pub(in crate::cli) struct Quorum {
+pub(crate) struct Quorum {
     pub voters: u32,
     /// Voters needed for a quorum.
     pub needed: u32,
@@ -107,7 +107,7 @@ pub(in crate::cli) struct Quorum {
 
 /// The remaining work at a drained site.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub(in crate::cli) struct DrainProgress {
+pub(crate) struct DrainProgress {
     offered: u32,
     talking: u32,
     wrapping_up: u32,
@@ -117,7 +117,7 @@ pub(in crate::cli) struct DrainProgress {
 }
 
 /// Reads the impact of losing `site`, and the freshness of the response.
-pub(in crate::cli) fn read(
+pub(crate) fn read(
     connection: &ClusterConnection,
     site: &SiteId,
     linearizable: bool,
@@ -127,9 +127,7 @@ pub(in crate::cli) fn read(
 }
 
 impl ImpactReport {
-    pub(in crate::cli) fn of(
-        answer: api::GetSiteImpactResponse,
-    ) -> Result<(Freshness, Self), Failure> {
+    pub(crate) fn of(answer: api::GetSiteImpactResponse) -> Result<(Freshness, Self), Failure> {
         let freshness = Freshness::of(answer.freshness)?;
         let impact = answer
             .impact
@@ -201,7 +199,7 @@ impl ImpactReport {
     }
 
     /// Returns the progress of a drain.
-    pub(in crate::cli) fn progress(&self) -> DrainProgress {
+    pub(crate) fn progress(&self) -> DrainProgress {
         DrainProgress {
             offered: self.offered,
             talking: self.talking,
@@ -213,11 +211,7 @@ impl ImpactReport {
     }
 
     /// Adds the site's current state, and the load under `scenario`, to `properties`.
-    pub(in crate::cli) fn add_properties(
-        &self,
-        properties: &mut PropertyList,
-        scenario: ImpactScenario,
-    ) {
+    pub(crate) fn add_properties(&self, properties: &mut PropertyList, scenario: ImpactScenario) {
         let then = match scenario {
             ImpactScenario::WithoutSite => self.load_then,
             ImpactScenario::WithSite => self.load_back,
@@ -236,20 +230,20 @@ impl ImpactReport {
     }
 
     /// Describes the effect of the loss on the site's agents.
-    pub(in crate::cli) fn describe_unreachable(&self) -> String {
+    pub(crate) fn describe_unreachable(&self) -> String {
         let agents = self.agents.logged_in();
         tr!("site-agents-unreachable", agents)
     }
 
     /// Describes the available agents that the site's return adds. Returns `None` if there are
     /// none.
-    pub(in crate::cli) fn describe_restored_agents(&self) -> Option<String> {
+    pub(crate) fn describe_restored_agents(&self) -> Option<String> {
         let free = self.agents.out_of_service;
         (free > 0).then(|| tr!("site-agents-restored", free))
     }
 
     /// Formats the table of affected queues.
-    pub(in crate::cli) fn table(&self, scenario: ImpactScenario) -> String {
+    pub(crate) fn table(&self, scenario: ImpactScenario) -> String {
         let agents_left = match scenario {
             ImpactScenario::WithoutSite => right("LEFT"),
             ImpactScenario::WithSite => right("LEFT").machine_only(),
@@ -323,7 +317,7 @@ impl QueueImpact {
 
 impl QueueImpact {
     /// Returns whether the queue would be overloaded or left without agents.
-    pub(in crate::cli) fn is_understaffed(&self) -> bool {
+    pub(crate) fn is_understaffed(&self) -> bool {
         super::overload::exceeds_capacity(self.load_then)
             || (self.agents_there.logged_in() > 0 && self.agents_elsewhere.logged_in() == 0)
     }
@@ -331,7 +325,7 @@ impl QueueImpact {
 
 impl Quorum {
     /// Describes the remaining quorum.
-    pub(in crate::cli) fn describe(&self) -> String {
+    pub(crate) fn describe(&self) -> String {
         let Self { voters, needed, answer_elsewhere: answer, kept, .. } = self;
         match kept {
             true => tr!("site-quorum-kept", answer, voters, needed),
@@ -340,14 +334,14 @@ impl Quorum {
     }
 
     /// Returns a warning if the nodes of drained sites must stay running.
-    pub(in crate::cli) fn drained_sites_warning(&self) -> Option<String> {
+    pub(crate) fn drained_sites_warning(&self) -> Option<String> {
         let drained = self.drained_needed.join(", ");
         (!drained.is_empty()).then(|| tr!("site-drained-quorum-warning", drained))
     }
 
     /// Explains why automatic failover is impossible with voters at exactly two sites. Returns
     /// `None` otherwise.
-    pub(in crate::cli) fn two_sites_warning(&self) -> Option<String> {
+    pub(crate) fn two_sites_warning(&self) -> Option<String> {
         let [one, other] = &self.voter_sites[..] else {
             return None;
         };
@@ -357,12 +351,12 @@ impl Quorum {
 
 impl DrainProgress {
     /// Describes the remaining work.
-    pub(in crate::cli) fn remaining_text(&self) -> String {
+    pub(crate) fn remaining_text(&self) -> String {
         let Self { offered, talking, wrapping_up, waiting, .. } = self;
         tr!("site-work-summary", waiting = *waiting, offered, talking, wrapping_up)
     }
 
-    pub(in crate::cli) fn describe_leader(&self) -> String {
+    pub(crate) fn describe_leader(&self) -> String {
         match self.leader {
             Some(node) => format_node(node, self.leader_site.as_deref()),
             None => tr!("site-leader-unknown").into(),
@@ -376,7 +370,7 @@ fn fraction(per_mille: u64) -> f64 {
 }
 
 /// Formats a load as a percentage.
-pub(in crate::cli) fn format_load(load: Option<f64>) -> String {
+pub(crate) fn format_load(load: Option<f64>) -> String {
     let share = |load: f64| Ratio::new((load * 1_000.0).round() as u64, 1_000);
     load.map_or_else(|| tr!("site-load-no-agents").into(), |load| percent(share(load)))
 }

@@ -19,19 +19,19 @@ use clap::{Args, Subcommand};
 use i18n::tr;
 use serde::Serialize;
 
-use super::effect::Effect;
-use super::status::{IslandRow, SiteRow, StatusReport, Unreachable};
-use crate::cli::consent::Consent;
+use self::impact::DrainProgress;
+use self::plan::SiteAction;
+use crate::change::consent::Consent;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
+use crate::noun::{Effect, Noun};
+use crate::options::values::{parse_duration, parse_site};
 use crate::options::{Options, ReadArgs};
 use crate::output::{Freshness, Printable, PropertyList, duration, format_future, percent, print};
+use crate::status::{IslandRow, SiteRow, StatusReport, Unreachable};
 use crate::terminal::Terminal;
-use crate::values::{parse_duration, parse_site};
-use impact::DrainProgress;
-use plan::SiteAction;
 
-pub(super) use impact::{ImpactReport, ImpactScenario, format_load, read as read_impact};
+pub(super) use self::impact::{ImpactReport, ImpactScenario, format_load, read as read_impact};
 
 /// How long offers may keep ringing during a planned failover: enough for agents to answer.
 const FAILOVER_DEADLINE: Millis = Millis::seconds(30);
@@ -122,8 +122,8 @@ pub struct SiteFailoverArgs {
     pub wait: bool,
 }
 
-impl SiteVerb {
-    pub(super) fn effect(&self) -> Effect {
+impl Noun for SiteVerb {
+    fn effect(&self) -> Effect {
         match self {
             Self::List(_) | Self::Show(_) => Effect::Read,
             Self::Drain(args) => Effect::for_dry_run(args.plan.consent.dry_run),
@@ -134,7 +134,7 @@ impl SiteVerb {
         }
     }
 
-    pub(crate) fn run(
+    fn run(
         &self,
         options: &Options,
         terminal: &mut dyn Terminal,

@@ -12,7 +12,7 @@ pub(super) fn exceeds_capacity(load: Option<f64>) -> bool {
 }
 
 /// The work that the agents of the other sites could not handle.
-pub(in crate::cli) struct Overload {
+pub(crate) struct Overload {
     /// The overloaded queues and, if overloaded, the centre as a whole, each with its load.
     pub summary: String,
     /// Whether the site's agents matter: they lower the total load, or serve an overloaded queue.
@@ -25,7 +25,7 @@ impl ImpactReport {
     ///
     /// The total can exceed 100 % while no queue does, because an agent counts fully in each of
     /// their queues.
-    pub(in crate::cli) fn overload(&self) -> Option<Overload> {
+    pub(crate) fn overload(&self) -> Option<Overload> {
         let queues = self.queues.iter().filter(|queue| queue.is_understaffed()).map(|queue| {
             // An idle queue has no load, but falls short if it loses its last agent.
             let then = queue.load_then.filter(|then| exceeds_capacity(Some(*then)));

@@ -7,10 +7,11 @@ use i18n::{localise_static, tr};
 use serde::Serialize;
 
 use super::impact::{ImpactReport, ImpactScenario};
-use crate::cli::plan::{Plan, Precondition, format_outline};
-use crate::cli::preview::{Preview, describe_offered, preview_caveat};
+use crate::change::plan::{Plan, Precondition, format_outline};
+use crate::change::preview::{Preview, describe_offered, preview_caveat};
 use crate::failure::{ErrorCode, Failure};
-use crate::output::{Freshness, PropertyList, duration, sanitise};
+use crate::output::{Freshness, PropertyList, duration};
+use crate::text::sanitise;
 
 /// A change of a site's state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

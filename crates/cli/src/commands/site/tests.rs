@@ -19,10 +19,11 @@ use proto::api::v1 as api;
 use proto::api::v1::preview_response::Fate;
 use proto::api::v1::preview_response::fate::State;
 use proto::stored::v1 as stored;
+use test_node::{ADMIN, Fault, TestNode, TestNodeState, preview_with, principal};
 
 use super::*;
-use crate::cli::tests::assert_documented;
-use crate::testing::{ADMIN, CliRun, Fault, TestNode, TestNodeState, preview_with, principal};
+use crate::commands::tests::assert_documented;
+use crate::testing::{CliRun, RunCli};
 
 /// A mock terminal with scripted answers, which may be interactive or unattended.
 struct ScriptedTerminal<F> {
@@ -71,8 +72,8 @@ fn run_on_terminal(
     let identity = identity.to_str().expect("UTF-8");
     let args =
         ["quorumcall", "--identity", identity, "site"].into_iter().chain(args.iter().copied());
-    let cli = crate::cli::Cli::try_parse_from(args).expect("proper");
-    let crate::cli::Command::Site(verb) = cli.command else { panic!("{:?}", cli.command) };
+    let cli = crate::commands::Cli::try_parse_from(args).expect("proper");
+    let crate::commands::Command::Site(verb) = cli.command else { panic!("{:?}", cli.command) };
     let mut out = Vec::new();
     let answer = verb.run(&cli.options, terminal, &mut out);
     (String::from_utf8(out).expect("UTF-8"), answer)

@@ -11,9 +11,10 @@ use tokio::time::sleep;
 use super::impact::ImpactReport;
 use crate::connection::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
-use crate::output::{sanitise, time};
-use crate::stop::StopSignals;
+use crate::output::time;
+use crate::process::StopSignals;
 use crate::terminal::Terminal;
+use crate::text::sanitise;
 
 /// The interval at which a drain's progress is polled.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);

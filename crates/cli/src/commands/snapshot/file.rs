@@ -205,7 +205,7 @@ impl<'a> Verifier<'a> {
         Ok(BackupSummary {
             file: path.display().to_string(),
             bytes,
-            name: crate::output::sanitise(&head.name).into_owned(),
+            name: crate::text::sanitise(&head.name).into_owned(),
             id: data_encoding::HEXLOWER.encode(&head.cluster),
             taken_ms: head.taken_ms,
             node: head.node,

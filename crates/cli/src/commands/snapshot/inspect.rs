@@ -4,8 +4,8 @@ use std::path::PathBuf;
 
 use clap::Args;
 
-use super::passphrase_input::PassphraseUse;
-use super::{file, passphrase_input};
+use super::file;
+use super::passphrase_input::{self, PassphraseUse};
 use crate::failure::Failure;
 use crate::options::Options;
 use crate::output::print;

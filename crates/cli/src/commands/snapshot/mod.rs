@@ -6,20 +6,21 @@ mod passphrase_input;
 mod restore;
 mod save;
 
+use std::io::Write;
 use std::path::PathBuf;
 
 use clap::Subcommand;
 use i18n::tr;
 use proto::files;
 
-pub use inspect::InspectArgs;
-pub use restore::RestoreArgs;
-pub use save::SaveArgs;
-
-use super::effect::Effect;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
+use crate::noun::{Effect, Noun};
 use crate::options::Options;
 use crate::terminal::Terminal;
+
+pub use self::inspect::InspectArgs;
+pub use self::restore::RestoreArgs;
+pub use self::save::SaveArgs;
 
 /// Backup subcommands.
 #[derive(Debug, Subcommand)]
@@ -37,18 +38,8 @@ pub enum SnapshotVerb {
 }
 
 impl SnapshotVerb {
-    pub(super) fn effect(&self) -> Effect {
-        match self {
-            // Taking a backup adds an audit entry.
-            Self::Save(_) => Effect::Change,
-            Self::Inspect(_) => Effect::None,
-            // The cluster restarts from the backup.
-            Self::Restore(_) => Effect::Change,
-        }
-    }
-
-    /// Returns the arguments that name input files.
-    pub(super) fn inputs(&self) -> impl Iterator<Item = &PathBuf> {
+    /// Returns the files that the command reads.
+    fn inputs(&self) -> impl Iterator<Item = &PathBuf> {
         let inputs = match self {
             Self::Save(args) => vec![args.passphrase_file.as_ref()],
             Self::Inspect(args) => vec![Some(&args.file), args.passphrase_file.as_ref()],
@@ -58,11 +49,32 @@ impl SnapshotVerb {
         };
         inputs.into_iter().flatten()
     }
+}
 
-    pub(crate) fn run(
+impl Noun for SnapshotVerb {
+    fn effect(&self) -> Effect {
+        match self {
+            // Taking a backup adds an audit entry.
+            Self::Save(_) => Effect::Change,
+            Self::Inspect(_) => Effect::None,
+            // The cluster restarts from the backup.
+            Self::Restore(_) => Effect::Change,
+        }
+    }
+
+    fn reads_standard_input(&self) -> bool {
+        self.inputs().any(|path| files::is_stdin(path))
+    }
+
+    fn touches_files(&self) -> bool {
+        true
+    }
+
+    fn run(
         &self,
         options: &Options,
         terminal: &mut dyn Terminal,
+        _out: &mut dyn Write,
     ) -> Result<CommandOutput, Failure> {
         if self.inputs().filter(|path| files::is_stdin(path)).count() > 1 {
             return Err(Failure::new(

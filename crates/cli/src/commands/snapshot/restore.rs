@@ -13,12 +13,12 @@ use clap::Args;
 use i18n::{Language, tr};
 use proto::{erased, files};
 
-use super::passphrase_input::PassphraseUse;
-use super::{file, passphrase_input};
-use crate::daemon::Daemon;
+use super::file;
+use super::passphrase_input::{self, PassphraseUse};
 use crate::failure::{ErrorCode, Failure};
+use crate::options::values::{parse_reason, parse_site};
+use crate::process::Daemon;
 use crate::terminal::Terminal;
-use crate::values::{parse_reason, parse_site};
 
 /// Backup to restore and settings of the new node.
 #[derive(Debug, Args)]

@@ -12,16 +12,15 @@ use proto::files;
 use proto::stored::v1::backup_item::Item;
 use rustix::fs::{OFlags, fcntl_getfl, fstat, stat};
 
-use super::super::output_file::{OutputFile, keep_stdout_for_data};
-use super::file::Verifier;
-use super::passphrase_input::PassphraseUse;
-use super::{file, passphrase_input};
+use super::file::{self, Verifier};
+use super::passphrase_input::{self, PassphraseUse};
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
+use crate::options::values::parse_reason;
+use crate::output::file::{OutputFile, keep_stdout_for_data};
 use crate::output::print;
 use crate::terminal::Terminal;
-use crate::values::parse_reason;
 
 /// The interval between progress messages while a backup is saved.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);

@@ -1,249 +1,181 @@
-//! Classifies each command by its effects on the cluster and on the local machine.
+//! Tests the effects of each command on the cluster and on the local machine.
 
-use std::path::Path;
+use clap::{CommandFactory, Parser};
 
-use super::centre::STANDARD_INPUT;
-use super::effect::Effect;
-use super::{AlarmVerb, Command};
+use crate::commands::Cli;
+use crate::noun::Effect;
 
-impl Command {
-    /// Returns whether the command modifies the cluster. Reads and dry runs do not.
-    pub(crate) fn is_mutating(&self) -> bool {
-        self.effect() == Effect::Change
+/// A command line for each command, with its effect.
+const LINES: &[(&str, Effect)] = &[
+    ("cluster status", Effect::Read),
+    ("cluster join-token --site lviv", Effect::Change),
+    ("cluster tokens", Effect::Read),
+    ("cluster revoke-token 7", Effect::Change),
+    ("cluster transfer-leader", Effect::Change),
+    ("cluster finalize-upgrade", Effect::Change),
+    ("site list", Effect::Read),
+    ("site show lviv", Effect::Read),
+    ("site drain lviv", Effect::Change),
+    ("site cancel-drain lviv", Effect::Change),
+    ("site failover lviv", Effect::Change),
+    ("site return lviv", Effect::Change),
+    ("node list", Effect::Read),
+    ("node show 2", Effect::Read),
+    ("node wait 2", Effect::Read),
+    ("node promote 2", Effect::Change),
+    ("node demote 2", Effect::Change),
+    ("node witness 2", Effect::Change),
+    ("node remove 2", Effect::Change),
+    ("node keep 2", Effect::Change),
+    ("node address 2 lviv-2.example:7400", Effect::Change),
+    ("node island begin", Effect::Change),
+    ("node island end", Effect::Change),
+    ("node island forbid", Effect::Change),
+    ("queue list", Effect::Read),
+    ("queue show billing", Effect::Read),
+    ("queue close billing --for 2h", Effect::Change),
+    ("queue reopen billing", Effect::Change),
+    ("agent list", Effect::Read),
+    ("agent show anna", Effect::Read),
+    ("agent history anna --from yesterday", Effect::Read),
+    ("agent move anna --to billing", Effect::Change),
+    ("agent end-move anna", Effect::Change),
+    ("agent ready anna", Effect::Change),
+    ("agent not-ready anna", Effect::Change),
+    ("agent log-out anna", Effect::Change),
+    ("agent listen anna --phone 7001 --reason training", Effect::Change),
+    ("contact list", Effect::Read),
+    ("contact show c-1", Effect::Read),
+    ("contact explain c-1", Effect::Read),
+    ("contact move c-1 --to general", Effect::Change),
+    ("contact remove c-1", Effect::Change),
+    ("identity key add crm --name import", Effect::Change),
+    ("identity key list", Effect::Read),
+    ("identity key revoke 5f2b01c47a9e", Effect::Change),
+    ("identity ssh-key add vera --key 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5'", Effect::Change),
+    ("identity ssh-key list", Effect::Read),
+    ("identity ssh-key revoke k", Effect::Change),
+    ("customer erase +380441234567", Effect::Change),
+    ("customer erased", Effect::Read),
+    ("recording play c-1 --phone 7001 --reason complaint", Effect::Change),
+    ("audit list", Effect::Read),
+    ("audit export trail.jsonl", Effect::Read),
+    ("audit undo 5f2b01c47a9e", Effect::Change),
+    ("audit verify audit.log", Effect::None),
+    ("alarm list", Effect::Read),
+    ("alarm acknowledge site-lost:lviv", Effect::Change),
+    ("alarm shelve site-lost:lviv --for 1h", Effect::Change),
+    ("alarm unshelve site-lost:lviv", Effect::Change),
+    ("snapshot save f", Effect::Change),
+    ("snapshot inspect f", Effect::None),
+    ("snapshot restore f --site lviv --listen a:1 --data d --profile wan", Effect::Change),
+    ("identity issue vera --out f", Effect::Change),
+    ("identity list", Effect::Read),
+    ("identity revoke vera", Effect::Change),
+    ("identity rotate vera --out f", Effect::Change),
+    ("identity invite vera", Effect::Change),
+    ("identity delete-password vera", Effect::Change),
+    ("webhook add crm --url https://crm.example/hook", Effect::Change),
+    ("webhook list", Effect::Read),
+    ("webhook remove crm", Effect::Change),
+    ("webhook test crm", Effect::Change),
+    ("drill run site-loss --site lviv", Effect::Change),
+    ("drill list", Effect::Read),
+    ("drill show", Effect::Read),
+    ("drill abort 3", Effect::Change),
+    ("context add there", Effect::None),
+    ("context use there", Effect::None),
+    ("find 0138 10:42", Effect::Read),
+    ("report queues --by 30m", Effect::Read),
+    ("report agents --from 2026-12-20", Effect::Read),
+    ("report sites --from 7d --to 1d", Effect::Read),
+    ("report contacts --outcome abandoned", Effect::Read),
+    ("report mail --to noc@example.com queues.xlsx", Effect::None),
+    ("customer show +380441234567", Effect::Read),
+    ("customer export +380441234567", Effect::Read),
+    ("context list", Effect::None),
+    ("context remove there", Effect::None),
+    ("apply -f f", Effect::Change),
+    ("diff -f f", Effect::Read),
+];
+
+/// Mutating commands without `--dry-run`. Monitoring, backups and test events change only the
+/// audit log, and `snapshot inspect` previews a backup.
+const WITHOUT_PLAN: [&str; 8] = [
+    "agent listen",
+    "recording play",
+    "snapshot save",
+    "snapshot restore",
+    "alarm acknowledge",
+    "alarm shelve",
+    "alarm unshelve",
+    "webhook test",
+];
+
+fn effect(line: &str) -> Effect {
+    let words = shlex::split(line).expect("the quotes are balanced");
+    let args = ["quorumcall".to_owned()].into_iter().chain(words);
+    Cli::try_parse_from(args)
+        .unwrap_or_else(|error| panic!("{line}: {error}"))
+        .command
+        .noun()
+        .effect()
+}
+
+/// Visits each leaf command with its path.
+fn visit(command: &clap::Command, path: &str, visitor: &mut impl FnMut(&str, &clap::Command)) {
+    let mut further = command.get_subcommands().filter(|c| c.get_name() != "help").peekable();
+    if further.peek().is_none() {
+        visitor(path, command);
     }
-
-    /// Returns whether the command queries a cluster without modifying it.
-    pub(crate) fn is_query(&self) -> bool {
-        self.effect() == Effect::Read
-    }
-
-    /// Returns whether the command reads or writes local files.
-    pub(crate) fn touches_files(&self) -> bool {
-        match self {
-            Self::Context(_) | Self::Snapshot(_) => true,
-            Self::Identity(verb) => verb.writes_file(),
-            Self::Report(verb) => verb.touches_files(),
-            Self::Agent(verb) => verb.touches_files(),
-            Self::Customer(verb) => verb.touches_files(),
-            Self::Audit(verb) => verb.touches_files(),
-            Self::Apply(args) => args.file != Path::new(STANDARD_INPUT),
-            Self::Diff(args) => args.file != Path::new(STANDARD_INPUT),
-            _ => false,
-        }
-    }
-
-    pub(crate) fn reads_standard_input(&self) -> bool {
-        let is_stdin = |file: &std::path::PathBuf| proto::files::is_stdin(file);
-        match self {
-            Self::Apply(args) => is_stdin(&args.file),
-            Self::Diff(args) => is_stdin(&args.file),
-            Self::Audit(super::audit::AuditVerb::Verify(args)) => args.files.iter().any(is_stdin),
-            Self::Report(super::report::ReportVerb::Mail(args)) => args.files.iter().any(is_stdin),
-            Self::Snapshot(verb) => verb.inputs().any(is_stdin),
-            _ => false,
-        }
-    }
-
-    fn effect(&self) -> Effect {
-        match self {
-            Self::Cluster(verb) => verb.effect(),
-            Self::Site(verb) => verb.effect(),
-            Self::Node(verb) => verb.effect(),
-            Self::Queue(verb) => verb.effect(),
-            Self::Agent(verb) => verb.effect(),
-            Self::Contact(verb) => verb.effect(),
-            Self::Audit(verb) => verb.effect(),
-            Self::Alarm(AlarmVerb::List(_)) => Effect::Read,
-            Self::Report(verb) => verb.effect(),
-            Self::Customer(verb) => verb.effect(),
-            Self::Alarm(_) | Self::Recording(_) => Effect::Change,
-            Self::Snapshot(verb) => verb.effect(),
-            Self::Identity(verb) => verb.effect(),
-            Self::Webhook(verb) => verb.effect(),
-            Self::Drill(verb) => verb.effect(),
-            // Contexts are stored locally.
-            Self::Context(_) => Effect::None,
-            Self::Apply(args) => Effect::for_dry_run(args.dry_run),
-            Self::Diff(_) | Self::Find(_) => Effect::Read,
-        }
+    for command in further {
+        visit(command, format!("{path} {}", command.get_name()).trim(), visitor);
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use clap::{CommandFactory, Parser};
-
-    use super::*;
-    use crate::cli::Cli;
-
-    /// A command line for each command, with its effect.
-    const LINES: &[(&str, Effect)] = &[
-        ("cluster status", Effect::Read),
-        ("cluster join-token --site lviv", Effect::Change),
-        ("cluster tokens", Effect::Read),
-        ("cluster revoke-token 7", Effect::Change),
-        ("cluster transfer-leader", Effect::Change),
-        ("cluster finalize-upgrade", Effect::Change),
-        ("site list", Effect::Read),
-        ("site show lviv", Effect::Read),
-        ("site drain lviv", Effect::Change),
-        ("site cancel-drain lviv", Effect::Change),
-        ("site failover lviv", Effect::Change),
-        ("site return lviv", Effect::Change),
-        ("node list", Effect::Read),
-        ("node show 2", Effect::Read),
-        ("node wait 2", Effect::Read),
-        ("node promote 2", Effect::Change),
-        ("node demote 2", Effect::Change),
-        ("node witness 2", Effect::Change),
-        ("node remove 2", Effect::Change),
-        ("node keep 2", Effect::Change),
-        ("node address 2 lviv-2.example:7400", Effect::Change),
-        ("node island begin", Effect::Change),
-        ("node island end", Effect::Change),
-        ("node island forbid", Effect::Change),
-        ("queue list", Effect::Read),
-        ("queue show billing", Effect::Read),
-        ("queue close billing --for 2h", Effect::Change),
-        ("queue reopen billing", Effect::Change),
-        ("agent list", Effect::Read),
-        ("agent show anna", Effect::Read),
-        ("agent history anna --from yesterday", Effect::Read),
-        ("agent move anna --to billing", Effect::Change),
-        ("agent end-move anna", Effect::Change),
-        ("agent ready anna", Effect::Change),
-        ("agent not-ready anna", Effect::Change),
-        ("agent log-out anna", Effect::Change),
-        ("agent listen anna --phone 7001 --reason training", Effect::Change),
-        ("contact list", Effect::Read),
-        ("contact show c-1", Effect::Read),
-        ("contact explain c-1", Effect::Read),
-        ("contact move c-1 --to general", Effect::Change),
-        ("contact remove c-1", Effect::Change),
-        ("identity key add crm --name import", Effect::Change),
-        ("identity key list", Effect::Read),
-        ("identity key revoke 5f2b01c47a9e", Effect::Change),
-        ("identity ssh-key add vera --key 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5'", Effect::Change),
-        ("identity ssh-key list", Effect::Read),
-        ("identity ssh-key revoke k", Effect::Change),
-        ("customer erase +380441234567", Effect::Change),
-        ("customer erased", Effect::Read),
-        ("recording play c-1 --phone 7001 --reason complaint", Effect::Change),
-        ("audit list", Effect::Read),
-        ("audit export trail.jsonl", Effect::Read),
-        ("audit undo 5f2b01c47a9e", Effect::Change),
-        ("audit verify audit.log", Effect::None),
-        ("alarm list", Effect::Read),
-        ("alarm acknowledge site-lost:lviv", Effect::Change),
-        ("alarm shelve site-lost:lviv --for 1h", Effect::Change),
-        ("alarm unshelve site-lost:lviv", Effect::Change),
-        ("snapshot save f", Effect::Change),
-        ("snapshot inspect f", Effect::None),
-        ("snapshot restore f --site lviv --listen a:1 --data d --profile wan", Effect::Change),
-        ("identity issue vera --out f", Effect::Change),
-        ("identity list", Effect::Read),
-        ("identity revoke vera", Effect::Change),
-        ("identity rotate vera --out f", Effect::Change),
-        ("identity invite vera", Effect::Change),
-        ("identity delete-password vera", Effect::Change),
-        ("webhook add crm --url https://crm.example/hook", Effect::Change),
-        ("webhook list", Effect::Read),
-        ("webhook remove crm", Effect::Change),
-        ("webhook test crm", Effect::Change),
-        ("drill run site-loss --site lviv", Effect::Change),
-        ("drill list", Effect::Read),
-        ("drill show", Effect::Read),
-        ("drill abort 3", Effect::Change),
-        ("context add there", Effect::None),
-        ("context use there", Effect::None),
-        ("find 0138 10:42", Effect::Read),
-        ("report queues --by 30m", Effect::Read),
-        ("report agents --from 2026-12-20", Effect::Read),
-        ("report sites --from 7d --to 1d", Effect::Read),
-        ("report contacts --outcome abandoned", Effect::Read),
-        ("report mail --to noc@example.com queues.xlsx", Effect::None),
-        ("customer show +380441234567", Effect::Read),
-        ("customer export +380441234567", Effect::Read),
-        ("context list", Effect::None),
-        ("context remove there", Effect::None),
-        ("apply -f f", Effect::Change),
-        ("diff -f f", Effect::Read),
-    ];
-
-    /// Mutating commands without `--dry-run`. Monitoring, backups and test events change only the
-    /// audit log, and `snapshot inspect` previews a backup.
-    const WITHOUT_PLAN: [&str; 8] = [
-        "agent listen",
-        "recording play",
-        "snapshot save",
-        "snapshot restore",
-        "alarm acknowledge",
-        "alarm shelve",
-        "alarm unshelve",
-        "webhook test",
-    ];
-
-    fn effect(line: &str) -> Effect {
-        let words = shlex::split(line).expect("the quotes are balanced");
-        let args = ["quorumcall".to_owned()].into_iter().chain(words);
-        Cli::try_parse_from(args).unwrap_or_else(|error| panic!("{line}: {error}")).command.effect()
+#[test]
+fn standard_output_does_not_count_as_file_access() {
+    let touches = |line: &str, file: &str| {
+        let words = format!("quorumcall {line}{file}");
+        Cli::try_parse_from(words.split(' ')).expect("a command").command.noun().touches_files()
+    };
+    for line in ["report queues", "report contacts", "agent history anna"] {
+        assert!(touches(line, " --file a.csv"), "{line}");
+        assert!(!touches(line, " --file -") && !touches(line, ""), "{line}");
     }
+    let erase = "customer erase +380441234567";
+    assert!(touches(erase, " --erased a.txt") && !touches(erase, ""));
+}
 
-    /// Visits each leaf command with its path.
-    fn visit(command: &clap::Command, path: &str, visitor: &mut impl FnMut(&str, &clap::Command)) {
-        let mut further = command.get_subcommands().filter(|c| c.get_name() != "help").peekable();
-        if further.peek().is_none() {
-            visitor(path, command);
-        }
-        for command in further {
-            visit(command, format!("{path} {}", command.get_name()).trim(), visitor);
-        }
-    }
-
-    #[test]
-    fn standard_output_does_not_count_as_file_access() {
-        let touches = |line: &str, file: &str| {
-            let words = format!("quorumcall {line}{file}");
-            Cli::try_parse_from(words.split(' ')).expect("a command").command.touches_files()
-        };
-        for line in ["report queues", "report contacts", "agent history anna"] {
-            assert!(touches(line, " --file a.csv"), "{line}");
-            assert!(!touches(line, " --file -") && !touches(line, ""), "{line}");
-        }
-        let erase = "customer erase +380441234567";
-        assert!(touches(erase, " --erased a.txt") && !touches(erase, ""));
-    }
-
-    #[test]
-    fn every_report_supports_file_output() {
-        let mut seen = 0;
-        visit(&Cli::command(), "", &mut |path, command| {
-            // `report mail` sends report files rather than creating them.
-            if path.starts_with("report ") && path != "report mail" {
-                let mut options = command.get_arguments().filter_map(|arg| arg.get_long());
-                assert!(options.any(|name| name == "file"), "{path}");
-                seen += 1;
-            }
-        });
-        assert!(seen > 0, "there are reports");
-    }
-
-    #[test]
-    fn every_command_has_known_effect() {
-        let mut seen = 0;
-        visit(&Cli::command(), "", &mut |path, command| {
-            let is_of = |line: &str| line == path || line.starts_with(&format!("{path} "));
-            let found = LINES.iter().find(|(line, _)| is_of(line));
-            let (line, expected) = found.unwrap_or_else(|| panic!("no line for `{path}`"));
-            assert_eq!(effect(line), *expected, "{line}");
+#[test]
+fn every_report_supports_file_output() {
+    let mut seen = 0;
+    visit(&Cli::command(), "", &mut |path, command| {
+        // `report mail` sends report files rather than creating them.
+        if path.starts_with("report ") && path != "report mail" {
+            let mut options = command.get_arguments().filter_map(|arg| arg.get_long());
+            assert!(options.any(|name| name == "file"), "{path}");
             seen += 1;
-            let has_plan = command.get_arguments().any(|arg| arg.get_long() == Some("dry-run"));
-            if has_plan {
-                assert_eq!(effect(&format!("{line} --dry-run")), Effect::Read, "{line}");
-            }
-            let needs_plan = *expected == Effect::Change && !WITHOUT_PLAN.contains(&path);
-            assert_eq!(has_plan, needs_plan, "--dry-run of `{path}`");
-        });
-        assert_eq!(seen, LINES.len(), "a line refers to a nonexistent command");
-    }
+        }
+    });
+    assert!(seen > 0, "there are reports");
+}
+
+#[test]
+fn every_command_has_known_effect() {
+    let mut seen = 0;
+    visit(&Cli::command(), "", &mut |path, command| {
+        let is_of = |line: &str| line == path || line.starts_with(&format!("{path} "));
+        let found = LINES.iter().find(|(line, _)| is_of(line));
+        let (line, expected) = found.unwrap_or_else(|| panic!("no line for `{path}`"));
+        assert_eq!(effect(line), *expected, "{line}");
+        seen += 1;
+        let has_plan = command.get_arguments().any(|arg| arg.get_long() == Some("dry-run"));
+        if has_plan {
+            assert_eq!(effect(&format!("{line} --dry-run")), Effect::Read, "{line}");
+        }
+        let needs_plan = *expected == Effect::Change && !WITHOUT_PLAN.contains(&path);
+        assert_eq!(has_plan, needs_plan, "--dry-run of `{path}`");
+    });
+    assert_eq!(seen, LINES.len(), "a line refers to a nonexistent command");
 }

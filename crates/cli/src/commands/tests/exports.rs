@@ -8,8 +8,9 @@ use prost::Message;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde_json::{Map, Value, json};
+use test_node::TestNode;
 
-use crate::testing::TestNode;
+use crate::testing::RunCli;
 
 /// The file name and command-line options for each report export format.
 const FILES: [(&str, &[&str]); 4] = [

@@ -3,8 +3,7 @@
 use acd::config::Object;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
-
-use crate::testing::TestNode;
+use test_node::TestNode;
 
 fn counts() -> Option<api::AgentCounts> {
     Some(api::AgentCounts { free: 2, busy: 3, not_ready: 1, offline: 6, ..Default::default() })
@@ -183,13 +182,13 @@ pub(super) fn node() -> TestNode {
     };
     {
         let mut inside = node.state();
-        let file = crate::centre_file::CentreFile::parse(
+        let file = centre_file::CentreFile::parse(
             "[[queue]]\nid = \"billing\"\nname = \"Billing\"\nhead_starts = { 2 = \"90s\" }\n\
              site_policy = { local-first = { spill_after = \"30s\" } }\n\
              [[queue.step]]\nafter = \"0s\"\n\
              [[queue.step]]\nafter = \"20s\"\nhead_start = \"9s\"\n",
         );
-        let objects = file.expect("proper").to_objects(crate::testing::wall_time());
+        let objects = file.expect("proper").to_objects(test_node::wall_time());
         let object = objects.expect("proper").pop().expect("a queue");
         let Object::Queue(queue) = object else { panic!("{object:?}") };
         let boards = &mut inside.canned;

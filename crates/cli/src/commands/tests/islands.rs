@@ -5,11 +5,12 @@ use clap::Parser;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use stored::site_state::{Lost, State};
+use test_node::{ADMIN, TestNode};
 
 use super::assert_documented;
 use super::fixtures::node;
-use crate::cli::Cli;
-use crate::testing::{ADMIN, TestNode};
+use crate::commands::Cli;
+use crate::testing::RunCli;
 
 /// Returns the status of node 1 in Kyiv after a minute without quorum.
 fn partitioned_status() -> api::GetIslandResponse {
@@ -85,7 +86,7 @@ fn live_commands_go_to_island_only_without_quorum() {
         let identity = node.identity(ADMIN, &[node.address]);
         let program = ["quorumcall", "--identity", identity.to_str().expect("UTF-8")];
         let cli = Cli::try_parse_from(program.iter().chain(line)).expect("a command");
-        Some(crate::island_route::route(&cli.command, &cli.options)?.island?.epoch)
+        Some(crate::runner::dispatch::island_options(&cli)?.island?.epoch)
     };
     for line in [&["alarm", "list"][..], &["contact", "list"], &["agent", "ready", "anna"]] {
         assert_eq!(epoch(line, Some(60_000)), Some(0xfeed), "{line:?}");

@@ -1,5 +1,6 @@
 //! Tests of the command line against in-process nodes: requests, output and exit codes.
 
+mod effects;
 mod exports;
 mod fixtures;
 mod islands;
@@ -11,17 +12,18 @@ mod reports;
 use std::io;
 
 use clap::Parser;
-use fixtures::node;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde_json::Value;
+use test_node::{ADMIN, TestNode};
 
-use crate::cli::Cli;
-use crate::dispatch::dispatch;
+use self::fixtures::node;
+use super::Cli;
+use crate::runner::dispatch::dispatch;
 use crate::terminal::Terminal;
-use crate::testing::{ADMIN, TestNode};
+use crate::testing::RunCli;
 
-const REFERENCE: &str = include_str!("../../../docs/cli.md");
+const REFERENCE: &str = include_str!("../../../../../docs/cli.md");
 
 /// Asserts that the reference documents every field of `json`, except for user-defined keys.
 pub(super) fn assert_documented(json: &Value) {
@@ -184,7 +186,7 @@ fn status_shows_alarms_and_they_can_be_acknowledged() {
             site: acd::ids::SiteId::new("kyiv").expect("a slug"),
         })
         .expect("a node");
-    let leader = crate::testing::principal("node-1");
+    let leader = test_node::principal("node-1");
     inside.apply(acd::command::Submission::new(leader, raise.into())).expect("a valid alarm ID");
     drop(inside);
     let steer = |args: &[&str]| node.run(&[&["alarm"], args].concat()).assert_ok().out;

@@ -8,10 +8,11 @@ use acd::ids::{NodeId, SiteId};
 use acd::text::Address;
 use proto::api::v1 as api;
 use serde_json::Value;
+use test_node::{ADMIN, Fault, TestNode};
 
 use super::fixtures::{cluster, node};
 use super::{assert_documented, run_unattended};
-use crate::testing::{ADMIN, Fault, TestNode, run_as};
+use crate::testing::{RunCli, run_as};
 
 #[test]
 fn client_fails_over_from_dead_or_hung_node() {
@@ -399,7 +400,7 @@ fn response_without_freshness_is_an_error() {
     assert!(run_result.out.contains("as of"), "{}", run_result.out);
     assert!(
         crate::output::Freshness::of(None)
-            .is_err_and(|failure| { failure.code == crate::ErrorCode::NodeFailed })
+            .is_err_and(|failure| { failure.code == crate::failure::ErrorCode::NodeFailed })
     );
 }
 

@@ -6,8 +6,8 @@ use std::time::Duration;
 use clap::{CommandFactory, Parser};
 
 use super::REFERENCE;
-use crate::cli::Cli;
-use crate::options::Output;
+use crate::commands::Cli;
+use crate::output::format::Output;
 
 fn parse(args: &[&str]) -> Result<Cli, String> {
     let all = ["quorumcall"].iter().chain(args);

@@ -1,5 +1,5 @@
 //! Checks that plans state the same facts here and in the supervisor web app, whose test reads the
-//! same cases (`gateway/tests/pages/plans.test.js`).
+//! same cases (`web/tests/plans.test.js`).
 
 use proto::api::v1 as api;
 use proto::api::v1::preview_response::fate::State;
@@ -8,11 +8,12 @@ use proto::stored::v1 as stored;
 use serde_json::{Value, json};
 use stored::overflow::{Callback, Outcome as Overflow, Reject};
 use stored::presence::{Offline, Presence, Ready, Unreachable};
+use test_node::{TestNode, preview_with};
 
 use crate::output::time;
-use crate::testing::{TestNode, preview_with};
+use crate::testing::RunCli;
 
-const PLANS: &str = include_str!("../../../../crates/test-support/plans.json");
+const PLANS: &str = include_str!("../../../../test-support/plans.json");
 
 fn cases(kind: &str) -> Vec<Value> {
     let plans: Value = serde_json::from_str(PLANS).expect("JSON");

@@ -3,9 +3,10 @@
 use prost::Message;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
+use test_node::TestNode;
 
 use super::run_unattended;
-use crate::testing::TestNode;
+use crate::testing::RunCli;
 
 fn counters(offered: u32, answered: u32) -> Option<stored::QueueCounters> {
     Some(stored::QueueCounters { offered, answered, ..stored::QueueCounters::default() })

@@ -13,16 +13,17 @@ use proto::stored::v1 as stored;
 use serde::Serialize;
 
 use super::{LIST_COMMAND, WebhookSettings, find, parse_webhook, put_command, require};
-use crate::cli::consent::{Confirmation, Consent};
-use crate::cli::flow::{ChangeFlow, PlannedCommand, Proposal, SentCommand};
-use crate::cli::outcome::Outcome;
-use crate::cli::plan::{Plan, PlanReport};
+use crate::change::consent::{Confirmation, Consent};
+use crate::change::flow::{ChangeFlow, PlannedCommand, Proposal, SentCommand};
+use crate::change::outcome::Outcome;
+use crate::change::plan::{Plan, PlanReport};
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
 use crate::options::Options;
-use crate::output::{PropertyList, sanitise};
+use crate::options::values::parse_queue;
+use crate::output::PropertyList;
 use crate::terminal::Terminal;
-use crate::values::parse_queue;
+use crate::text::sanitise;
 
 /// Arguments of `quorumcall webhook add`.
 #[derive(Debug, Args)]

@@ -3,6 +3,8 @@
 mod change;
 mod test_delivery;
 
+use std::io::Write;
+
 use acd::codec::command_from_stored;
 use acd::command::Command;
 use acd::ids::WebhookId;
@@ -13,17 +15,17 @@ use proto::stored::v1::any_command;
 use proto::stored::v1::config_command::{self, PutWebhook};
 use serde::Serialize;
 
-use super::effect::Effect;
+use self::change::{WebhookAddArgs, WebhookRemoveArgs};
+use self::test_delivery::WebhookTestArgs;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
+use crate::noun::{Effect, Noun};
+use crate::options::values::slug_format;
 use crate::options::{Options, ReadArgs};
 use crate::output::{
     Freshness, Printable, Table, duration, left, missing_field_failure, print, right, whole,
 };
 use crate::terminal::Terminal;
-use crate::values::slug_format;
-use change::{WebhookAddArgs, WebhookRemoveArgs};
-use test_delivery::WebhookTestArgs;
 
 /// The command line that lists the webhooks.
 const LIST_COMMAND: &str = "quorumcall webhook list";
@@ -45,8 +47,8 @@ fn parse_webhook(text: &str) -> Result<WebhookId, String> {
     WebhookId::new(text).map_err(|why| format!("{why}: {}", slug_format()))
 }
 
-impl WebhookVerb {
-    pub(super) fn effect(&self) -> Effect {
+impl Noun for WebhookVerb {
+    fn effect(&self) -> Effect {
         match self {
             Self::List(_) => Effect::Read,
             Self::Add(args) => Effect::for_dry_run(args.consent.dry_run),
@@ -55,10 +57,11 @@ impl WebhookVerb {
         }
     }
 
-    pub(crate) fn run(
+    fn run(
         &self,
         options: &Options,
         terminal: &mut dyn Terminal,
+        _out: &mut dyn Write,
     ) -> Result<CommandOutput, Failure> {
         let conversation = ClusterConnection::open(options)?;
         match self {
@@ -112,7 +115,7 @@ struct MissedEventsRow {
     to_ms: u64,
 }
 
-crate::cli::live::flattened!(WebhookRow, Webhook);
+crate::status::flatten::flattened!(WebhookRow, Webhook);
 
 impl WebhookRow {
     fn of(webhook: stored::Webhook, now_ms: u64) -> Self {

@@ -12,12 +12,12 @@ use serde::Serialize;
 use tokio::time::sleep;
 
 use super::{LIST_COMMAND, has_id, parse_webhook, put_command, require};
-use crate::cli::flow::SentCommand;
+use crate::change::flow::SentCommand;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
+use crate::options::values::parse_reason;
 use crate::output::{Printable, print};
-use crate::values::parse_reason;
 
 /// How long `webhook test` waits for a gateway to send the test event and report the result. The
 /// gateway gives the receiver 15 s.

@@ -5,9 +5,10 @@ use acd::ids::{Revision, WebhookId};
 use acd::roles::{Role, Roles};
 use acd::text::Label;
 use acd::webhook::WebhookProgress;
+use test_node::{TestNode, principal};
 
-use crate::cli::tests::assert_documented;
-use crate::testing::{TestNode, principal};
+use crate::commands::tests::assert_documented;
+use crate::testing::RunCli;
 
 const ADD: [&str; 9] = [
     "webhook",

@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use acd::ids::SiteId;
-use admin_tui::console::{DemoFault, Narration};
+use admin_tui::{DemoFault, Narration};
 use client::Client;
 use i18n::tr;
 use proto::api::v1 as api;
@@ -14,14 +14,14 @@ use tokio::sync::{mpsc, watch};
 use tokio::task::{JoinSet, spawn_blocking};
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, sleep_until, timeout};
 
-use super::args::SiteTarget;
-use super::cluster_view::ClusterView;
-use super::failover::ScheduledAction;
-use super::floor::{ClientIdentities, NodeAddress};
 use super::narration::{Callers, LossSummary};
-use super::plan::SITES;
-use super::reachability::Partition;
-use super::shared_state::{Phase, SharedState, wait_for_phase};
+use crate::demo::floor::reachability::Partition;
+use crate::demo::floor::{ClientIdentities, NodeAddress};
+use crate::demo::scenario::args::SiteTarget;
+use crate::demo::scenario::plan::SITES;
+use crate::demo::tracking::cluster_view::ClusterView;
+use crate::demo::tracking::failover::ScheduledAction;
+use crate::demo::tracking::shared_state::{Phase, SharedState, wait_for_phase};
 use crate::local::{LocalCluster, LocalError};
 
 /// The timeout for finding the leader before a scheduled site kill. A kill triggered by a key press
@@ -35,11 +35,11 @@ pub(super) const RESTART_DELAY: Duration = Duration::from_secs(20);
 /// The maximum extra delay before a killed site is restarted, if no call has been routed without
 /// the site yet.
 const EXTRA_RESTART_DELAY_MAX: Duration = Duration::from_secs(60);
-pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(50);
+pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// The cluster's processes, and which of them were killed deliberately.
 #[derive(Clone)]
-pub(super) struct NodeProcesses {
+pub(crate) struct NodeProcesses {
     cluster: Arc<Mutex<LocalCluster>>,
     down: Arc<Mutex<BTreeSet<u64>>>,
 }
@@ -131,7 +131,7 @@ impl NodeProcesses {
 
 /// Kills and restarts sites, and reports each loss's impact on callers.
 #[derive(Clone)]
-pub(super) struct FaultInjector {
+pub(crate) struct FaultInjector {
     pub processes: NodeProcesses,
     pub client: Client,
     pub cluster_view: watch::Receiver<Arc<ClusterView>>,

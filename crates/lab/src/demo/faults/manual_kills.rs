@@ -8,7 +8,7 @@ use tokio::task::{JoinSet, spawn_blocking};
 use tokio::time::sleep;
 
 use super::kills::{FaultInjector, POLL_INTERVAL, RESTART_DELAY};
-use super::shared_state::{Phase, wait_for_phase};
+use crate::demo::tracking::shared_state::{Phase, wait_for_phase};
 use crate::local::LocalError;
 
 /// How long to wait for the first offer after a kill before the node's restart is scheduled

@@ -18,8 +18,8 @@ use i18n::tr;
 use proto::api::v1 as api;
 use proto::stored::v1::Outcome;
 
-use super::ledger::Ledger;
-use super::verify;
+use crate::demo::tracking::ledger::Ledger;
+use crate::demo::tracking::verify;
 
 /// The page size for listing contacts, larger than the demo's number of live contacts.
 const CONTACTS_MAX: u32 = 1_000;

@@ -13,7 +13,7 @@ use acd::ids::{DrillId, SiteId};
 use acd::reply::Reply;
 use acd::text::Label;
 use acd::time::Millis;
-use admin_tui::console::Narration;
+use admin_tui::Narration;
 use client::islands::{Decision, PollHistory, Side, decide};
 use client::{Client, ClientError, Identity};
 use i18n::{localise_received, tr};
@@ -22,13 +22,14 @@ use proto::api::v1::island_status::State;
 use proto::stored::v1 as stored;
 use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
 
-use super::args::SiteTarget;
-use super::floor::{FloorError, RPC_TIMEOUT};
 use super::kills::{FaultInjector, LEADER_TIMEOUT, publish_narration};
-use super::plan;
-use super::reachability::Partition;
-use super::shared_state::Phase;
 use crate::decimal::localise_decimal;
+use crate::demo::floor::reachability::Partition;
+use crate::demo::floor::{FloorError, RPC_TIMEOUT};
+use crate::demo::scenario::args::SiteTarget;
+use crate::demo::scenario::plan;
+use crate::demo::tracking::partition_report::PartitionReport;
+use crate::demo::tracking::shared_state::Phase;
 
 /// How long the demo keeps a site partitioned.
 const PARTITION_DURATION: Millis = Millis::seconds(40);
@@ -39,20 +40,6 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 const LEADER_CONTACT_MS_MAX: u64 = 3_000;
 /// The reason recorded in the audit log for the demo's partition commands.
 const REASON: Option<&str> = Some("demonstration");
-
-/// The report of a site partition.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct PartitionReport {
-    pub site: String,
-    /// Start of the partition, relative to the start of the run.
-    pub partitioned_at: Duration,
-    /// Time until island mode began. `None` if it never did.
-    pub island_after: Option<Duration>,
-    /// The number of the island's contacts that had closed by the time of the merge.
-    pub closed: u32,
-    /// The number of the island's contacts that were still live at the merge.
-    pub live: u32,
-}
 
 /// The state of an ongoing partition.
 struct PartitionState<'a> {

@@ -18,11 +18,11 @@ use proto::stored::v1::work_command::{Accept, Command, Complete, Decline, End, H
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use super::cluster_view::ClusterView;
 use super::ingress::{CUSTOMER_ENDS, HOLD, TALK_MS, WRAP_UP_MS};
 use super::reachability::Reachability;
-use super::rng::Rng;
-use super::shared_state::{Phase, SharedState};
+use crate::demo::scenario::rng::Rng;
+use crate::demo::tracking::cluster_view::ClusterView;
+use crate::demo::tracking::shared_state::{Phase, SharedState};
 
 /// The timeout of a simulated agent's requests, long enough to span elections and node failures.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);

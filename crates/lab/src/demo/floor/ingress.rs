@@ -19,11 +19,11 @@ use proto::stored::v1::contact_event::{Accepted, Event};
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use super::plan::USER_AGENT_ID;
 use super::reachability::Reachability;
-use super::rng::Rng;
-use super::shared_state::{Phase, SharedState};
-use super::traffic::Customer;
+use crate::demo::scenario::plan::USER_AGENT_ID;
+use crate::demo::scenario::rng::Rng;
+use crate::demo::scenario::traffic::Customer;
+use crate::demo::tracking::shared_state::{Phase, SharedState};
 
 /// The timeout of a simulated ingress's commands, long enough to span elections and node failures.
 const COMMAND_TIMEOUT: Duration = Duration::from_secs(30);
@@ -567,8 +567,8 @@ fn attribute(name: &str, value: String) -> stored::Attribute {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::demo::reachability::Partition;
-    use crate::demo::traffic::Arrivals;
+    use crate::demo::floor::reachability::Partition;
+    use crate::demo::scenario::traffic::Arrivals;
 
     fn test_ingress(partition: watch::Receiver<Option<Partition>>) -> SimulatedIngress<Arrivals> {
         let plan = IngressPlan {

@@ -1,5 +1,9 @@
 //! The floor: all of the demo's ingresses, desktops and watches.
 
+mod agent;
+mod ingress;
+pub(super) mod reachability;
+
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
@@ -8,7 +12,7 @@ use acd::command::{Command, ConfigCommand, LeaderChoice, Put};
 use acd::config::Object;
 use acd::ids::{PrincipalId, SiteId};
 use acd::time::LogTime;
-use admin_tui::centre_file::CentreFileError;
+use centre_file::CentreFileError;
 use client::{Client, ClientError, Endpoint, Identity};
 use futures::{TryStreamExt, stream};
 use i18n::{localise_received, tr};
@@ -17,16 +21,16 @@ use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
 
-use super::agent::{AgentPlan, SimulatedAgent};
-use super::cluster_events;
-use super::cluster_view::{self, ClusterView, Readers};
-use super::ingress::{IngressPlan, SimulatedIngress};
-use super::plan::{self, DESKTOPS, SITES, ingress_principal};
-use super::reachability::{Partition, Reachability};
-use super::rng::Rng;
-use super::shared_state::{Phase, SharedState};
+use self::agent::{AgentPlan, SimulatedAgent};
+use self::ingress::{IngressPlan, SimulatedIngress};
+use self::reachability::{Partition, Reachability};
+use super::scenario::plan::{self, DESKTOPS, SITES, ingress_principal};
+use super::scenario::rng::Rng;
+use super::scenario::traffic::Arrivals;
 use super::telephony;
-use super::traffic::Arrivals;
+use super::tracking::cluster_events;
+use super::tracking::cluster_view::{self, ClusterView, Readers};
+use super::tracking::shared_state::{Phase, SharedState};
 use crate::local::{LocalCluster, LocalError};
 
 /// The timeout of the demo clients' RPCs.

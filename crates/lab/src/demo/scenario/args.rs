@@ -5,9 +5,9 @@ use std::net::IpAddr;
 use std::path::PathBuf;
 use std::str::FromStr;
 
-use admin_tui::Output;
-use admin_tui::centre_file::Duration;
+use centre_file::Duration;
 use clap::Args;
+use cli::Output;
 use i18n::tr;
 
 use super::plan::AGENTS_MAX;

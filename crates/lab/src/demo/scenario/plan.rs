@@ -9,7 +9,7 @@ use acd::rejection::Rejection;
 use acd::roles::Role;
 use acd::text::Label;
 use acd::time::{LogTime, Millis};
-use admin_tui::centre_file::{
+use centre_file::{
     AgentEntry, CentreFile, CentreFileError, Instant, IslandAfter, Named, SettingsEntry, Text,
 };
 
@@ -109,13 +109,13 @@ const TECH_LEVELS: [u32; 4] = [0, 8, 3, 6];
 const ENGLISH_LEVEL: u32 = 7;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Agent {
+pub(crate) struct Agent {
     pub id: String,
     pub site: usize,
 }
 
 /// Returns up to `count` simulated agents.
-pub(super) fn agents(count: u8) -> Vec<Agent> {
+pub(crate) fn agents(count: u8) -> Vec<Agent> {
     let agent = |(at, name): (usize, &&str)| Agent {
         id: name.to_ascii_lowercase(),
         site: HOME_SITES[at % HOME_SITES.len()],
@@ -125,7 +125,7 @@ pub(super) fn agents(count: u8) -> Vec<Agent> {
 
 /// Returns the centre with `count` agents. The reporting day starts at `now`, so daily statistics
 /// cover the whole demo even across midnight.
-pub(super) fn centre(count: u8, now: LogTime) -> Result<CentreFile, CentreFileError> {
+pub(crate) fn centre(count: u8, now: LogTime) -> Result<CentreFile, CentreFileError> {
     let mut file = CentreFile::parse(CENTRE)?;
     let settings = file.settings.unwrap_or_default();
     let day_starts = vec![Instant(interval_start(now))];
@@ -137,7 +137,7 @@ pub(super) fn centre(count: u8, now: LogTime) -> Result<CentreFile, CentreFileEr
 }
 
 /// Returns the principal of a site's ingress.
-pub(super) fn ingress_principal(site: &str) -> String {
+pub(crate) fn ingress_principal(site: &str) -> String {
     format!("edge-{site}")
 }
 
@@ -145,7 +145,7 @@ pub(super) fn ingress_principal(site: &str) -> String {
 ///
 /// An island serves only the callers of connectors, but a connector must also report agents' phone
 /// state. The demo's ingress has no phones, so it acts as a connector only during the partition.
-pub(super) fn island_mode_commands(
+pub(crate) fn island_mode_commands(
     site_name: &str,
     enabled: bool,
 ) -> Result<Vec<Command>, CentreFileError> {
@@ -186,8 +186,9 @@ fn entry(at: usize, agent: &Agent) -> Result<AgentEntry, Rejection> {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use std::collections::{BTreeMap, BTreeSet};
+
+    use super::*;
 
     #[test]
     fn centre_is_valid_and_every_site_has_all_agent_kinds() {

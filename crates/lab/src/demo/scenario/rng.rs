@@ -5,7 +5,7 @@ use std::time::Duration;
 
 /// A stream of random numbers.
 #[derive(Clone, Debug)]
-pub(super) struct Rng(u64);
+pub(crate) struct Rng(u64);
 
 impl Rng {
     /// Creates a generator for the independent random stream `stream` of `seed`.

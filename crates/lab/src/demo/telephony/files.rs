@@ -7,8 +7,8 @@ use std::os::unix::fs::DirBuilderExt;
 use std::path::Path;
 
 use super::tune;
-use crate::demo::calls::PREFIX;
-use crate::demo::plan::SITES;
+use crate::demo::scenario::plan::SITES;
+use crate::demo::tracking::calls::PREFIX;
 
 /// Templates for the files in `etc/`. Placeholders in braces are [filled in](fill).
 const ETC_TEMPLATES: [(&str, &str); 9] = [

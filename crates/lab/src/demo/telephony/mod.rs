@@ -19,14 +19,14 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr, TcpListener};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use admin_tui::{ErrorCode, Failure};
+use cli::{ErrorCode, Failure};
 use i18n::tr;
 use tokio::net::UdpSocket;
 use tokio::time::{Instant, sleep, timeout};
 
-use super::guard::GuardedChild;
+use self::files::AsteriskAccess;
+use crate::local::guard::GuardedChild;
 use crate::local::{Port, bind_any};
-use files::AsteriskAccess;
 
 /// The connector's principal, as in centre.toml.
 pub(super) const PRINCIPAL: &str = "pbx";

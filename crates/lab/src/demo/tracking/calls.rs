@@ -12,7 +12,7 @@ use tokio::time::Instant;
 use crate::decimal::localise_decimal;
 
 /// The contact id prefix of real phone calls, which is prepended to Asterisk's channel ids.
-pub(super) const PREFIX: &str = "phone";
+pub(crate) const PREFIX: &str = "phone";
 
 /// The real phone calls made to the demo, and the progress messages about them that are waiting to
 /// be shown.

@@ -21,7 +21,7 @@ const RETRY_DELAY: Duration = Duration::from_millis(100);
 
 /// Records cluster, alarm and contact events until the demo ends. If a node fails, the watch
 /// resumes on another without missing events.
-pub(super) async fn record_events(
+pub(crate) async fn record_events(
     channels: Vec<Channel>,
     shared: Arc<SharedState>,
     mut phase: watch::Receiver<Phase>,

@@ -80,7 +80,7 @@ impl ClusterView {
 }
 
 /// Returns the label of a site's state.
-pub(super) fn state_label(site: &api::SiteStatus) -> &'static str {
+pub(crate) fn state_label(site: &api::SiteStatus) -> &'static str {
     site_state(site.state.as_ref())
 }
 
@@ -122,7 +122,7 @@ impl Readers {
 }
 
 /// Polls the nodes and publishes the results to `cluster_view` until the demo ends.
-pub(super) async fn watch_nodes(
+pub(crate) async fn watch_nodes(
     readers: Readers,
     cluster_view: watch::Sender<Arc<ClusterView>>,
     mut phase: watch::Receiver<Phase>,

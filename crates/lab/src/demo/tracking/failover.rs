@@ -9,12 +9,12 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
-use admin_tui::{ErrorCode, Failure};
+use cli::{ErrorCode, Failure};
 use i18n::tr;
 use tokio::time::Instant;
 
-use super::args::{DemoArgs, SiteAtTime, SiteTarget};
-use super::plan::SITES;
+use crate::demo::scenario::args::{DemoArgs, SiteAtTime, SiteTarget};
+use crate::demo::scenario::plan::SITES;
 
 /// The maximum number of offers buffered per failover while the first log index of the new leader's
 /// term is unknown. The limit suffices because the offer that marks the end of the failover is
@@ -23,14 +23,14 @@ const OFFERS_KEPT: usize = 1_024;
 
 /// A site fault or recovery that the demo performs on a schedule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum ScheduledAction {
+pub(crate) enum ScheduledAction {
     Kill,
     Restore,
     CutOff,
 }
 
 /// Validates the scheduled actions and returns them in order.
-pub(super) fn build_schedule(
+pub(crate) fn build_schedule(
     args: &DemoArgs,
     duration: Option<Duration>,
 ) -> Result<Vec<(Duration, ScheduledAction, SiteTarget)>, Failure> {
@@ -212,8 +212,9 @@ impl FailoverTracker {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use clap::Parser;
+
+    use super::*;
 
     #[derive(Parser)]
     struct TestCli {

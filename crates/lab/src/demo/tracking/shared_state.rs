@@ -11,7 +11,7 @@ use tokio::time::Instant;
 use super::calls::RealCalls;
 use super::failover::FailoverTracker;
 use super::ledger::Ledger;
-use super::partitions::PartitionReport;
+use super::partition_report::PartitionReport;
 
 /// The maximum number of progress messages queued for the user, more than a second's worth.
 const LINES_KEPT: usize = 64;
@@ -107,7 +107,7 @@ pub enum Phase {
 }
 
 /// Waits until the demo reaches phase `target` or the sender is dropped.
-pub(super) async fn wait_for_phase(phase: &mut watch::Receiver<Phase>, target: Phase) {
+pub(crate) async fn wait_for_phase(phase: &mut watch::Receiver<Phase>, target: Phase) {
     drop(phase.wait_for(|phase| *phase >= target).await);
 }
 

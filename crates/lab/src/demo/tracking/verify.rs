@@ -19,7 +19,7 @@ const COMPARE_INTERVAL: Duration = Duration::from_millis(50);
 const INDEXES_KEPT: usize = 1_024;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct VerificationResult {
+pub(crate) struct VerificationResult {
     /// Contacts that were acknowledged but are unknown to the cluster.
     pub lost: Vec<String>,
     /// Contacts that two agents held at once.
@@ -31,7 +31,7 @@ pub(super) struct VerificationResult {
 }
 
 /// Returns the `contacts` that the cluster knows neither as live nor as closed.
-pub(super) async fn lost_contacts(
+pub(crate) async fn lost_contacts(
     client: &Client,
     contacts: Vec<String>,
 ) -> Result<Vec<String>, ClientError> {
@@ -40,7 +40,7 @@ pub(super) async fn lost_contacts(
 }
 
 /// Looks up each contact, yielding `None` for unknown ones.
-pub(super) async fn look_up_contacts(
+pub(crate) async fn look_up_contacts(
     client: &Client,
     contacts: Vec<String>,
 ) -> Result<Vec<(String, Option<api::GetContactResponse>)>, ClientError> {
@@ -73,7 +73,7 @@ async fn look_up_contact(
 /// and that index.
 ///
 /// The hash is `None` if the nodes differ or no common index is seen within the timeout.
-pub(super) async fn common_hash(
+pub(crate) async fn common_hash(
     readers: &Readers,
     nodes: &[u64],
     timeout: Duration,

@@ -23,10 +23,10 @@ use tokio::net::TcpListener;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
-use super::guard::GuardedChild;
-use super::plan::{SITES, USER_AGENT_ID};
+use self::sign_in_proxy::SignInProxy;
+use super::scenario::plan::{SITES, USER_AGENT_ID};
 use crate::local::Port;
-use sign_in_proxy::SignInProxy;
+use crate::local::guard::GuardedChild;
 
 /// Gateway startup timeout, generous for busy machines.
 const STARTUP_TIMEOUT: Duration = Duration::from_secs(60);

@@ -6,7 +6,7 @@ use std::collections::HashMap;
 
 use acd::rejection::Rejection;
 use acd::text::Label;
-use admin_tui::names;
+use cli::text::names;
 
 /// An index into a [`NameTable`], which stands for an agent or call type until the whole call log
 /// has been read and ids can be assigned.

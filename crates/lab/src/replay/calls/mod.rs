@@ -23,6 +23,7 @@ mod dates;
 mod encoding;
 mod fields;
 pub mod queue_log;
+mod queue_summary;
 mod reading;
 mod row;
 mod rows;
@@ -40,7 +41,7 @@ use i18n::tr;
 use jiff::civil::Date;
 use serde::Serialize;
 
-pub use clock::format_clock_time;
+pub use self::clock::format_clock_time;
 
 /// The maximum number of lines in a call log, enough for ten years at 450,000 calls a year. This
 /// bounds memory use for a file that is not a call log (5,000,000 × 300 B = 1.5 GB).
@@ -420,7 +421,7 @@ pub struct CallLog {
     /// Whether the calls have priorities, as in the Technion "Anonymous Bank" data set.
     pub has_priorities: bool,
     /// The queue and agent statistics of an Asterisk queue log. `None` for other logs.
-    pub queue_log: Option<queue_log::Summary>,
+    pub queue_log: Option<queue_summary::Summary>,
 }
 
 impl CallLog {

@@ -13,7 +13,7 @@ use acd::event::Event;
 use acd::ids::{ContactId, PrincipalId};
 use acd::reply::Reply;
 use acd::time::LogTime;
-use admin_tui::{ErrorCode, Failure};
+use cli::{ErrorCode, Failure};
 use client::commands::CommandStream;
 use client::watch::{Watch, WatchError};
 use client::{Client, ClientError};
@@ -23,7 +23,7 @@ use proto::api::v1::answer::{Answer, Refused};
 use tokio::time::{Instant, sleep, timeout};
 use tonic::transport::Channel;
 
-use crate::replay::rejection_failure;
+use crate::replay::playback::script::rejection_failure;
 use crate::testbed::{Testbed, cluster_failure};
 
 /// Timeout for the cluster's response to a replayed command and for its events. Longer than the
@@ -400,8 +400,9 @@ fn missed_events_failure() -> Failure {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use proto::stored::v1 as stored;
+
+    use super::*;
 
     fn outcome_of(answer: Answer) -> Result<CommandOutcome, ClientError> {
         definite_outcome(api::Answer { answer: Some(answer) })

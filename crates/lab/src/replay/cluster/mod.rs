@@ -23,18 +23,18 @@ use std::time::Instant;
 
 use acd::ids::{PrincipalId, SiteId};
 use acd::time::LogTime;
-use admin_tui::{ErrorCode, Failure};
-use connections::Connections;
+use cli::{ErrorCode, Failure};
 use i18n::tr;
 
+use self::connections::Connections;
 use super::calls::format_clock_time;
-use super::centre::{DESKTOPS, ingress};
-use super::play::{Pacer, play};
-use super::world::World;
-use super::{ReplayResults, Script, rejection_failure};
+use super::playback::args::ReplayArgs;
+use super::playback::centre::{DESKTOPS, ingress};
+use super::playback::play::{Pacer, play};
+use super::playback::script::{ReplayResults, Script, rejection_failure};
+use super::playback::world::World;
 use crate::decimal::localise_decimal;
 use crate::local::LocalPlan;
-use crate::replay::ReplayArgs;
 use crate::testbed::{Progress, Testbed, TestbedPlan, cluster_failure, run_on_testbed};
 
 /// The maximum number of nodes that a local cluster can be bootstrapped with.

@@ -5,14 +5,14 @@ use std::collections::BTreeMap;
 use acd::command::Submission;
 use acd::ids::{NodeId, SiteId};
 use acd::text::Label;
-use admin_tui::{ErrorCode, Failure};
+use cli::{ErrorCode, Failure};
 use client::Client;
 use i18n::{refusal, tr};
 use proto::api::v1 as api;
 use proto::api::v1::answer::Refused;
 
 use super::connections::{CommandOutcome, Connections};
-use crate::replay::{Script, refused, rejection_failure};
+use crate::replay::playback::script::{Script, refused, rejection_failure};
 use crate::testbed::{Testbed, cluster_failure};
 
 /// The maximum number of commands in flight while the replay configures the centre.

@@ -7,7 +7,7 @@ use acd::event::Event;
 use acd::ids::ContactId;
 use acd::reply::Reply;
 use acd::time::LogTime;
-use admin_tui::{ErrorCode, Failure};
+use cli::{ErrorCode, Failure};
 use client::{ClientError, answer_bytes_max};
 use i18n::{refusal, tr};
 use proto::api::v1 as api;
@@ -15,7 +15,7 @@ use proto::api::v1::answer::Refused;
 use proto::api::v1::reads_client::ReadsClient;
 
 use super::connections::{BatchOutcomes, CommandOutcome, Connections};
-use crate::replay::play::{CommandResponse, ReplayTarget};
+use crate::replay::playback::play::{CommandResponse, ReplayTarget};
 use crate::testbed::cluster_failure;
 
 impl ReplayTarget for Connections {

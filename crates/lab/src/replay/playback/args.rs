@@ -6,8 +6,8 @@ use std::path::PathBuf;
 use std::str::FromStr;
 
 use acd::ids::{ContactId, SiteId};
-use admin_tui::Output;
 use clap::Args;
+use cli::Output;
 use encoding_rs::Encoding;
 use i18n::tr;
 
@@ -109,8 +109,9 @@ fn parse_site(text: &str) -> Result<SiteId, String> {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use clap::Parser;
+
+    use super::*;
 
     #[derive(Parser)]
     struct TestCli {

@@ -18,14 +18,14 @@ use acd::rejection::Rejection;
 use acd::roles::Role;
 use acd::text::Label;
 use acd::time::Millis;
-use admin_tui::centre_file::{
+use centre_file::{
     AgentEntry, CentreFile, Duration, HeadStartEntry, Named, PrincipalEntry, PriorityKey,
     QueueEntry, SiteEntry, TargetEntry, Text,
 };
 use i18n::{format_rejection, tr};
 
-use super::calls::{Call, CallEnding, CallLog};
 use super::outcome::SERVICE_LEVEL_THRESHOLD;
+use crate::replay::calls::{Call, CallEnding, CallLog};
 
 /// The name of the gateway principal that acts for all replayed desktops.
 pub const DESKTOPS: &str = "desktops";

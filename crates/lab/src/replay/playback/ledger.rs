@@ -125,11 +125,12 @@ fn release(busy: &mut HashMap<AgentId, u32>, entry: &mut LedgerEntry) {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use acd::config::{Grade, Strategy};
     use acd::event::{OfferEnd, OfferReason, SiteChoice};
     use acd::ids::{OfferToken, QueueId, SiteId};
     use acd::time::AttendedTime;
+
+    use super::*;
 
     fn id(name: &str) -> ContactId {
         ContactId::new(name).expect("a valid ID")

@@ -12,14 +12,14 @@ use acd::reply::Reply;
 use acd::text::Label;
 use acd::time::LogTime;
 
+use super::args::Speed;
 use super::play::{CommandResponse, Pacer, ReplayTarget, play};
+use super::script::{ReplayResults, Script};
 use super::timeline::count_exclusions_by_rule;
 use super::world::World;
-use super::{ReplayResults, Script};
-use crate::replay::Speed;
 
 /// Replays calls through an in-process centre configured by `commands`.
-pub(super) fn replay(
+pub(crate) fn replay(
     script: &Script<'_>,
     commands: Vec<Command>,
     speed: Speed,

@@ -78,7 +78,7 @@ fn ratio(part: u64, whole: u64) -> Option<f64> {
 }
 
 /// Rounds to `decimals` decimal places.
-pub(super) fn round(value: f64, decimals: i32) -> f64 {
+pub(crate) fn round(value: f64, decimals: i32) -> f64 {
     let scale = 10_f64.powi(decimals);
     (value * scale).round() / scale
 }

@@ -18,25 +18,25 @@ use acd::event::Event;
 use acd::ids::ContactId;
 use acd::time::LogTime;
 
+use super::args::Speed;
 use super::ledger::Ledger;
 use super::timeline::Timeline;
 use super::world::World;
-use crate::replay::Speed;
 
 /// The codes of harmless rejections: the replayed action arrived after the caller had gone or the
 /// offer had ended.
 const STALE_REJECTIONS: [&str; 3] = ["stale-token", "wrong-state", "stale-session"];
 
 /// The centre's response to a command.
-pub(super) struct CommandResponse {
+pub(crate) struct CommandResponse {
     /// The rejection code, or `None` if the command was applied.
-    pub(super) rejection: Option<String>,
+    pub(crate) rejection: Option<String>,
     /// The events, in order.
-    pub(super) events: Vec<Event>,
+    pub(crate) events: Vec<Event>,
 }
 
 /// A contact centre whose log time is controlled by the replay.
-pub(super) trait ReplayTarget {
+pub(crate) trait ReplayTarget {
     /// The error that aborts a replay.
     type Error;
 
@@ -64,18 +64,18 @@ pub(super) trait ReplayTarget {
 }
 
 /// The result of a replay.
-pub(super) struct Playback {
+pub(crate) struct Playback {
     /// The ledger of acknowledgements and events.
-    pub(super) ledger: Ledger,
+    pub(crate) ledger: Ledger,
     /// The number of rejected commands by code, excluding those sent after the caller had gone or
     /// the offer had ended.
-    pub(super) rejected: BTreeMap<String, u64>,
+    pub(crate) rejected: BTreeMap<String, u64>,
     /// The timeline requested with `--explain`.
-    pub(super) timeline: Option<Timeline>,
+    pub(crate) timeline: Option<Timeline>,
 }
 
 /// Paces log time against the wall clock.
-pub(super) struct Pacer {
+pub(crate) struct Pacer {
     speed: Speed,
     from: LogTime,
     since: Instant,
@@ -83,7 +83,7 @@ pub(super) struct Pacer {
 
 impl Pacer {
     /// Creates a pacer that maps the present moment to log time `start`.
-    pub(super) fn new(speed: Speed, start: LogTime) -> Self {
+    pub(crate) fn new(speed: Speed, start: LogTime) -> Self {
         Self { speed, from: start, since: Instant::now() }
     }
 
@@ -99,7 +99,7 @@ impl Pacer {
 
 /// Runs the simulated callers' and agents' actions and the centre's timers in time order.
 /// `progress` receives the log time and the number of calls so far.
-pub(super) async fn play<V: ReplayTarget>(
+pub(crate) async fn play<V: ReplayTarget>(
     target: &mut V,
     world: &mut World<'_>,
     pacer: Pacer,
@@ -166,8 +166,9 @@ async fn process_events<V: ReplayTarget>(
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use acd::rejection::{ContactNow, Rejection};
+
+    use super::*;
 
     #[test]
     fn too_late_codes_match_rejection_codes() {

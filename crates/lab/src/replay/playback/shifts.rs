@@ -7,7 +7,7 @@ use acd::ids::AgentId;
 use acd::time::{LogTime, Millis};
 use jiff::civil::Date;
 
-use super::calls::{Call, CallEnding};
+use crate::replay::calls::{Call, CallEnding};
 
 /// A period during which an agent is logged in.
 #[derive(Clone, Debug, PartialEq, Eq)]

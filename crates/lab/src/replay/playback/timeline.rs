@@ -13,8 +13,8 @@ use acd::time::{LogTime, Millis};
 use i18n::tr;
 use serde::Serialize;
 
-use super::calls::format_clock_time;
 use crate::decimal::localise_decimal;
+use crate::replay::calls::format_clock_time;
 
 #[derive(Clone, Debug, Serialize)]
 pub struct Timeline {
@@ -289,9 +289,10 @@ fn describe_outcome(outcome: Outcome) -> &'static str {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use acd::config::Grade;
     use acd::ids::{AgentId, OfferToken};
+
+    use super::*;
 
     #[test]
     fn deciding_keys_are_described() {

@@ -19,9 +19,9 @@ use acd::rejection::Rejection;
 use acd::text::Label;
 use acd::time::{LogTime, Millis};
 
-use super::calls::Call;
 use super::centre::{DESKTOPS, ingress};
 use super::shifts::Shift;
+use crate::replay::calls::Call;
 
 /// An action that a simulated caller or agent takes at a scheduled time.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]

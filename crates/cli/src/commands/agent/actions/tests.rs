@@ -6,15 +6,15 @@ use acd::config::{Assignment, Grade};
 use acd::event::NotReadyReason;
 use acd::ids::{ContactId, OfferToken, QueueId};
 use acd::time::Millis;
-
 use clap::Parser;
 use i18n::Language;
+use test_node::{ADMIN, Fault, TestNode};
 use unicode_width::UnicodeWidthStr;
 
 use super::*;
-use crate::cli::AgentVerb;
-use crate::cli::tests::assert_documented;
-use crate::testing::{ADMIN, CliRun, Fault, TestNode};
+use crate::commands::agent::AgentVerb;
+use crate::commands::tests::assert_documented;
+use crate::testing::{CliRun, RunCli};
 
 fn presence(node: &TestNode, name: &str) -> Presence {
     let agent = AgentId::new(name).expect("a slug");
@@ -177,8 +177,8 @@ fn log_out_fails_if_conversation_began_after_plan() {
     let identity = node.identity(ADMIN, &[node.address]);
     let identity = identity.to_str().expect("UTF-8");
     let line = ["quorumcall", "--identity", identity, "agent", "log-out", &agent, "--reason", "x"];
-    let cli = crate::cli::Cli::try_parse_from(line).expect("proper");
-    let crate::cli::Command::Agent(AgentVerb::LogOut(args)) = &cli.command else { panic!() };
+    let cli = crate::commands::Cli::try_parse_from(line).expect("proper");
+    let crate::commands::Command::Agent(AgentVerb::LogOut(args)) = &cli.command else { panic!() };
     let refused = run(&cli.options, args, AgentAction::LogOut, &mut SlowTerminal(&node))
         .expect_err("a stale plan");
     assert_eq!(refused.code, ErrorCode::StalePlan);

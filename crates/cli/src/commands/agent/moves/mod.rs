@@ -17,21 +17,21 @@ use acd::time::LogTime;
 use clap::{ArgGroup, Args};
 use i18n::tr;
 
-use super::batch::{failure_of, send_each};
+use self::inputs::MoveInputs;
+use self::plan::MovePlan;
 use super::selection::AgentSelectionArgs;
-use crate::cli::consent::{Confirmation, Consent};
-use crate::cli::flow::{ChangeFlow, Proposal};
-use crate::cli::length::{PeriodArg, StartedPeriod};
-use crate::cli::outcome::Outcome;
-use crate::cli::preview::Preview;
+use crate::change::batch::{failure_of, send_each};
+use crate::change::consent::{Confirmation, Consent};
+use crate::change::flow::{ChangeFlow, Proposal};
+use crate::change::outcome::Outcome;
+use crate::change::period::{PeriodArg, StartedPeriod};
+use crate::change::preview::Preview;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
 use crate::options::Options;
+use crate::options::values::{parse_queue, parse_site};
 use crate::output::{Freshness, Printable, print};
 use crate::terminal::Terminal;
-use crate::values::{parse_queue, parse_site};
-use inputs::MoveInputs;
-use plan::MovePlan;
 
 /// Arguments of `quorumcall agent move`.
 #[derive(Debug, Args)]

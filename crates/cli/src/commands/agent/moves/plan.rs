@@ -12,15 +12,15 @@ use proto::api::v1::preview_response::Staffing;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
-use super::super::row::{AgentRow, queues_text, state_label};
 use super::AgentMoveArgs;
-use crate::cli::outcome::Outcome;
-use crate::cli::preview::{Preview, describe_offered, preview_caveat};
+use crate::change::outcome::Outcome;
+use crate::change::preview::{Preview, describe_offered, preview_caveat};
 use crate::failure::{ErrorCode, Failure};
 use crate::output::{
     AgentCounts, Freshness, Printable, Table, format_future, left, missing_field_failure, right,
-    sanitise,
 };
+use crate::status::agent::{AgentRow, queues_text, state_label};
+use crate::text::sanitise;
 
 /// The agents to move, with the outcome of each.
 #[derive(Debug, Serialize)]

@@ -9,9 +9,10 @@ use acd::text::Label;
 use acd::time::Millis;
 use proto::api::v1 as api;
 use serde_json::json;
+use test_node::{Fault, TestNode};
 
-use crate::cli::tests::assert_documented;
-use crate::testing::{CliRun, Fault, TestNode};
+use crate::commands::tests::assert_documented;
+use crate::testing::{CliRun, RunCli};
 
 fn agent(id: &str) -> AgentId {
     AgentId::new(id).expect("a slug")

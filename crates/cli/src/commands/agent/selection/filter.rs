@@ -4,7 +4,7 @@ use acd::ids::{QueueId, SiteId, SkillId};
 use clap::{Args, ValueEnum};
 use proto::api::v1 as api;
 
-use crate::values::{parse_queue, parse_site, parse_skill};
+use crate::options::values::{parse_queue, parse_site, parse_skill};
 
 /// Agent filter.
 #[derive(Debug, Args)]
@@ -25,7 +25,7 @@ pub struct AgentFilter {
 
 impl AgentFilter {
     /// Returns a list request with these filters set.
-    pub(super) fn request(&self) -> api::ListAgentsRequest {
+    pub(crate) fn request(&self) -> api::ListAgentsRequest {
         api::ListAgentsRequest {
             queue: self.queue.as_ref().map(|id| id.as_str().to_owned()),
             site: self.site.as_ref().map(|id| id.as_str().to_owned()),
@@ -50,7 +50,7 @@ pub enum PresenceArg {
 }
 
 impl PresenceArg {
-    pub(super) fn keyword(self) -> &'static str {
+    pub(crate) fn keyword(self) -> &'static str {
         match self {
             Self::Offline => "offline",
             Self::Ready => "ready",

@@ -1,15 +1,18 @@
 //! Selects agents by name or by filters.
 
+pub(super) mod filter;
+
+use std::collections::BTreeSet;
+
 use acd::ids::AgentId;
 use clap::{ArgGroup, Args};
 use client::Client;
 use i18n::tr;
 use proto::api::v1 as api;
-use std::collections::BTreeSet;
 
-use super::filter::AgentFilter;
+use self::filter::AgentFilter;
 use crate::failure::{ErrorCode, Failure};
-use crate::values::parse_agent;
+use crate::options::values::parse_agent;
 
 /// The maximum number of agents that one command can change. The cluster remembers 10,000 request
 /// ids.
@@ -36,7 +39,7 @@ pub struct AgentSelectionArgs {
 
 impl AgentSelectionArgs {
     /// Reads the selected agents linearizably, sorted by id.
-    pub(super) async fn find(
+    pub(crate) async fn find(
         &self,
         client: &Client,
     ) -> Result<(Option<api::Freshness>, Vec<api::AgentStatus>), Failure> {

@@ -2,10 +2,10 @@
 
 use acd::command::{Command, ConfigCommand};
 use acd::config::Object;
+use centre_file::CentreFile;
+use test_node::TestNode;
 
 use super::{TWO_QUEUES, apply_file, diff_file, reset_centre};
-use crate::centre_file::CentreFile;
-use crate::testing::TestNode;
 
 /// Returns a configuration file with fields that clusters below feature level 4 set through
 /// separate commands.

@@ -10,11 +10,13 @@ use acd::config::Overflow;
 use acd::ids::{QueueId, SiteId};
 use acd::text::Label;
 use acd::time::Millis;
+use centre_file::reconcile::Object;
+use test_node::{ADMIN, Fault, TestNode, principal};
 
 use super::*;
-use crate::testing::{ADMIN, CliRun, Fault, TestNode, principal, run_as};
+use crate::testing::{CliRun, RunCli, run_as};
 
-const REFERENCE: &str = include_str!("../../../docs/centre-file.md");
+const REFERENCE: &str = include_str!("../../../../../../docs/centre-file.md");
 
 /// Returns the example from the reference documentation.
 fn example() -> String {
@@ -373,8 +375,9 @@ fn parse_apply_args(node: &TestNode, content: &str) -> (Options, ApplyArgs) {
     let identity = node.identity(ADMIN, &[node.address]);
     let args = ["quorumcall".as_ref(), "apply".as_ref(), "-f".as_ref(), path.as_os_str()];
     let identity = ["--identity".as_ref(), identity.as_os_str()];
-    let cli = crate::cli::Cli::try_parse_from(args.into_iter().chain(identity)).expect("proper");
-    let crate::cli::Command::Apply(args) = cli.command else { panic!("{:?}", cli.command) };
+    let cli =
+        crate::commands::Cli::try_parse_from(args.into_iter().chain(identity)).expect("proper");
+    let crate::commands::Command::Apply(args) = cli.command else { panic!("{:?}", cli.command) };
     (cli.options, args)
 }
 
@@ -462,7 +465,8 @@ fn unknown_outcome_is_reported() {
     let node = TestNode::start();
     node.state().fault = Fault::UnknownOutcome;
     let (options, args) = parse_apply_args(&node, TWO_QUEUES);
-    let (timeout, output) = (std::time::Duration::from_secs(2), crate::Output::Json);
+    let (timeout, output) =
+        (std::time::Duration::from_secs(2), crate::output::format::Output::Json);
     let options = Options { timeout, output, ..options };
     let args = ApplyArgs { yes: true, ..args };
     let unsure = apply(&options, &args, &mut crate::terminal::StandardTerminal).expect("told");

@@ -54,11 +54,11 @@ fn breaks_and_dispositions_match_file() {
 #[test]
 fn duplicate_key_and_unknown_queue_are_rejected() {
     let twice = LISTS.replace("[[disposition]]", "[[break]]").replace("queues = [\"a\"]", "");
-    let refused = crate::centre_file::CentreFile::parse(&file_with(&twice)).unwrap_err();
+    let refused = centre_file::CentreFile::parse(&file_with(&twice)).unwrap_err();
     let why = "break sold: invalid configuration: this key is already in use";
     assert_eq!(refused.to_string(), why);
     let unknown = LISTS.replace("[\"a\"]", "[\"c\"]");
-    let refused = crate::centre_file::CentreFile::parse(&file_with(&unknown)).unwrap_err();
+    let refused = centre_file::CentreFile::parse(&file_with(&unknown)).unwrap_err();
     assert_eq!(
         refused.to_string(),
         "disposition sold refers to queue c, which is not defined in the file"

@@ -3,9 +3,10 @@
 use acd::command::ConfigCommand;
 use acd::config::Calendar;
 use acd::roles::{Role, Roles};
+use test_node::TestNode;
 
 use super::{TWO_QUEUES, apply_file, diff_file, example, reset_centre};
-use crate::testing::{TestNode, run_as};
+use crate::testing::run_as;
 
 #[test]
 fn cluster_stores_calendar_and_callback_rules() {

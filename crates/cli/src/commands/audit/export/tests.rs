@@ -1,8 +1,8 @@
-use std::fs::File;
+use std::fs::{self, File};
 use std::io::Read;
 use std::net::{Ipv4Addr, TcpListener};
 use std::os::unix::net::UnixDatagram;
-use std::{fs, thread};
+use std::thread;
 
 use acd::codec::{audit_record_to_stored, audit_trail_to_stored};
 use acd::command::ConfigCommand;
@@ -11,12 +11,13 @@ use acd::record::AuditRecord;
 use acd::text::Label;
 use acd::time::LogTime;
 use acd::trail::AuditTrail;
+use centre_file::reconcile::FieldChange;
+use test_node::TestNode;
 
-use super::target::read_cursor;
 use super::*;
-use crate::cli::tests::assert_documented;
-use crate::reconcile::FieldChange;
-use crate::testing::TestNode;
+use crate::commands::audit::export_target::read_cursor;
+use crate::commands::tests::assert_documented;
+use crate::testing::RunCli;
 
 /// Returns a hash chain of `count` audit records.
 pub fn audit_records(count: u64) -> Vec<AuditRecord> {

@@ -5,10 +5,12 @@ use acd::config::SiteConfig;
 use clap::Parser;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
+use test_node::{ADMIN, Fault, TestNode};
 
 use super::*;
-use crate::cli::{self, Cli, ClusterVerb};
-use crate::testing::{ADMIN, Fault, TestNode};
+use crate::commands::cluster::ClusterVerb;
+use crate::commands::{self, Cli};
+use crate::testing::RunCli;
 
 const TRANSFER: [&str; 4] = ["cluster", "transfer-leader", "--reason", "new fans"];
 
@@ -78,7 +80,9 @@ fn run_with_answer(
     let identity = node.identity(ADMIN, &[node.address]);
     let start = ["quorumcall", "--identity", identity.to_str().expect("UTF-8")];
     let cli = Cli::try_parse_from(start.iter().chain(&TRANSFER).chain(args)).expect("proper");
-    let cli::Command::Cluster(ClusterVerb::TransferLeader(args)) = &cli.command else { panic!() };
+    let commands::Command::Cluster(ClusterVerb::TransferLeader(args)) = &cli.command else {
+        panic!()
+    };
     let mut person = ScriptedTerminal { answer, shown: String::new() };
     let run_result = run(&cli.options, args, &mut person);
     (run_result, person.shown)
@@ -146,7 +150,7 @@ fn scripts_get_json_and_need_no_terminal() {
     assert_eq!((&json["site"], &json["moved"]), (&"dnipro".into(), &true.into()));
     assert_eq!(json["returns_to"], "kyiv");
     assert!(json["index"].as_u64().is_some_and(|index| index > 0), "{json}");
-    let reference = include_str!("../../../../docs/cli.md");
+    let reference = include_str!("../../../../../../docs/cli.md");
     for field in json.as_object().expect("an object").keys() {
         assert!(reference.contains(&format!("`{field}`")), "`{field}` is not documented");
     }

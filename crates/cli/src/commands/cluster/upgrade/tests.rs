@@ -3,8 +3,9 @@ use acd::config::SiteConfig;
 use acd::ids::SiteId;
 use acd::text::Label;
 use proto::api::v1 as api;
+use test_node::{Fault, TestNode};
 
-use crate::testing::{Fault, TestNode};
+use crate::testing::RunCli;
 
 const FINALIZE: [&str; 2] = ["cluster", "finalize-upgrade"];
 const YES: [&str; 3] = ["--yes", "--reason", "all is new"];
@@ -113,7 +114,7 @@ fn upgrade_does_nothing_at_highest_level() {
         (&json["plan"]["next"], &json["outcome"]["outcome"]),
         (&serde_json::Value::Null, &"unchanged".into())
     );
-    let reference = include_str!("../../../../docs/cli.md");
+    let reference = include_str!("../../../../../../docs/cli.md");
     for part in ["plan", "outcome"] {
         for field in json[part].as_object().expect("an object").keys() {
             assert!(reference.contains(&format!("`{field}`")), "`{field}` is not documented");

@@ -1,5 +1,6 @@
-use super::*;
 use api::explain_contact_response::Exclusion as Excluded;
+
+use super::*;
 
 const NOW: u64 = 1_801_476_000_000;
 

@@ -8,9 +8,10 @@ use acd::text::Label;
 use acd::time::{LogTime, Millis};
 use i18n::Language;
 use proto::api::v1 as api;
+use test_node::{ADMIN, Fault, TestNode, principal, wall_time};
 
-use crate::cli::tests::assert_documented;
-use crate::testing::{ADMIN, Fault, TestNode, principal, wall_time};
+use crate::commands::tests::assert_documented;
+use crate::testing::RunCli;
 
 const CLOSE: [&str; 5] = ["queue", "close", "billing", "--for", "2h"];
 const CONSENT_ARGS: [&str; 3] = ["--reason", "fire drill", "--yes"];

@@ -13,21 +13,25 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
-use super::{CentreClock, FileArgs, TimeArgs, parse_interval};
-use crate::cli::contact::{Attribute, LiveDetails, Record};
-use crate::cli::find::{FindOutput, SearchHit};
+use crate::commands::contact::LiveDetails;
 use crate::connection::ClusterConnection;
 use crate::failure::Failure;
-use crate::options::{Options, Output, ReadArgs};
+use crate::options::values::{
+    parse_agent, parse_channel, parse_counted_as, parse_customer, parse_outcome, parse_queue,
+    parse_site,
+};
+use crate::options::{Options, ReadArgs};
+use crate::output::format::Output;
 use crate::output::{
     Cell, ColumnType, Freshness, Heading, Printable, Sheet, Table, duration, incomplete_warning,
     left, missing_field_failure, right, whole,
 };
+use crate::records::clock::{CentreClock, TimeArgs};
+use crate::records::hit::SearchHit;
+use crate::records::record::{Attribute, Record};
+use crate::records::report_args::{FileArgs, parse_interval};
+use crate::records::search_results::FindOutput;
 use crate::terminal::Terminal;
-use crate::values::{
-    parse_agent, parse_channel, parse_counted_as, parse_customer, parse_outcome, parse_queue,
-    parse_site,
-};
 
 /// The minimum and maximum number of contacts requested per page. A node scans few contacts for a
 /// small page, so rare matches would need many requests.
@@ -98,7 +102,7 @@ pub(super) fn run(
 
 /// Reads the contacts that match `args`. If `is_human_readable`, a customer also matches by the
 /// last digits of the phone number.
-pub(in crate::cli) fn read(
+pub(crate) fn read(
     connection: &ClusterConnection,
     args: &ContactsArgs,
     is_human_readable: bool,
@@ -142,7 +146,7 @@ pub(in crate::cli) fn read(
 
 /// Closed contacts, oldest first.
 #[derive(Serialize)]
-pub(in crate::cli) struct ContactRecords {
+pub(crate) struct ContactRecords {
     pub freshness: Freshness,
     /// Whether the responding nodes may be missing contacts.
     pub incomplete: bool,
@@ -170,7 +174,7 @@ pub(in crate::cli) struct ContactRecords {
 
 /// A closed contact.
 #[derive(Debug, Serialize)]
-pub(in crate::cli) struct RecordRow {
+pub(crate) struct RecordRow {
     /// The start of the interval in which the contact closed.
     #[serde(skip_serializing_if = "Option::is_none")]
     from_ms: Option<u64>,
@@ -202,7 +206,7 @@ impl RecordRow {
         Ok(Self { from_ms: None, contact, customer, number, record, amendments })
     }
 
-    pub(in crate::cli) fn is_recorded(&self) -> bool {
+    pub(crate) fn is_recorded(&self) -> bool {
         self.record.contact.recording.is_some()
     }
 
@@ -234,7 +238,7 @@ impl RecordRow {
 
 impl ContactRecords {
     /// Reads the `limit` most recent matching contacts.
-    pub(in crate::cli) fn read(
+    pub(crate) fn read(
         connection: &ClusterConnection,
         request: api::ListRecordsRequest,
         limit: usize,
@@ -244,7 +248,7 @@ impl ContactRecords {
     }
 
     /// Reads the `limit` most recent matching contacts, and has the read audited as an export.
-    pub(in crate::cli) fn export(
+    pub(crate) fn export(
         connection: &ClusterConnection,
         request: api::ListRecordsRequest,
         limit: usize,
@@ -293,7 +297,7 @@ impl ContactRecords {
     }
 
     /// Converts the contacts to search results, live contacts first.
-    pub(in crate::cli) fn search_results(mut self) -> FindOutput {
+    pub(crate) fn search_results(mut self) -> FindOutput {
         let (warning, now_ms) = (self.warning(), self.freshness.now_ms);
         let live = mem::take(&mut self.live)
             .into_iter()
@@ -314,7 +318,7 @@ impl ContactRecords {
     }
 
     /// Returns warnings about what the list may be missing, one per line.
-    pub(in crate::cli) fn warning(&self) -> Option<String> {
+    pub(crate) fn warning(&self) -> Option<String> {
         let deleted = |before| tr!("report-contacts-deleted", time = self.clock.text(before));
         let more = || tr!("report-contacts-truncated").to_owned();
         let ending = |name| tr!("report-contacts-suffix-match", name);

@@ -7,9 +7,10 @@ use acd::customer_id::{plain, without_fillers};
 use acd::time::Millis;
 use proto::api::v1 as api;
 
-use super::{CentreClock, ContactRecords, RecordRow};
+use super::{ContactRecords, RecordRow};
 use crate::connection::ClusterConnection;
 use crate::failure::Failure;
+use crate::records::clock::CentreClock;
 
 /// The valid number of digits in a search by phone number suffix. A shorter suffix would match too
 /// many numbers.
@@ -48,7 +49,7 @@ impl ContactRecords {
     /// Reads the `limit` most recent matching contacts, falling back to a search by phone number
     /// suffix if the named customer has no records. Users remember the last few digits, and
     /// gateways add country codes.
-    pub(in crate::cli) fn read_by_suffix(
+    pub(crate) fn read_by_suffix(
         connection: &ClusterConnection,
         request: api::ListRecordsRequest,
         limit: usize,
@@ -77,7 +78,7 @@ impl ContactRecords {
     }
 
     /// Returns all customer numbers in these records that end with `digits`.
-    pub(in crate::cli) fn numbers_ending(&self, digits: &str) -> BTreeSet<String> {
+    pub(crate) fn numbers_ending(&self, digits: &str) -> BTreeSet<String> {
         self.contacts.iter().flat_map(|recorded| recorded.numbers_ending(digits)).collect()
     }
 }

@@ -8,11 +8,11 @@ use jiff::Timestamp;
 use jiff::civil::DateTime;
 use jiff::tz::TimeZone;
 
-use super::super::CallLogError;
-use super::super::bounded_lines::RawLine;
-use super::super::encoding::decode;
-use super::super::fields::Splitter;
 use super::events::DATA;
+use crate::replay::calls::CallLogError;
+use crate::replay::calls::bounded_lines::RawLine;
+use crate::replay::calls::encoding::decode;
+use crate::replay::calls::fields::Splitter;
 
 /// The field separators recognised in a database export of a queue log.
 const SEPARATORS: [u8; 4] = [b',', b';', b'\t', b'|'];

@@ -24,9 +24,9 @@ mod requests;
 mod summary;
 mod visits;
 
-pub use log_format::LogFormat;
-pub use reading::QueueLog;
-pub use summary::{AgentSummary, QueueSummary, Summary};
+pub use self::log_format::LogFormat;
+pub use self::reading::QueueLog;
+pub use super::queue_summary::{AgentSummary, QueueSummary, Summary};
 
 /// The maximum number of lines across all files of a queue log.
 ///

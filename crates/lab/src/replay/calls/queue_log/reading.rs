@@ -7,15 +7,15 @@ use acd::ids::ContactId;
 use acd::limits::{CONTACT_ID_BYTES_MAX, LABEL_BYTES_MAX};
 use encoding_rs::Encoding;
 
-use super::super::bounded_lines::{BoundedLines, RawLine};
-use super::super::encoding::{candidate_decodings, decode};
-use super::super::{BYTES_MAX, CallLog, CallLogError, SkipReason};
 use super::events::{self, Event};
 use super::log_format::{LogFormat, Row, Time, parse_time};
 use super::names::NameInterner;
-use super::summary::Summary;
 use super::visits::build_visits;
 use super::{LINES_MAX, local_time, requests};
+use crate::replay::calls::bounded_lines::{BoundedLines, RawLine};
+use crate::replay::calls::encoding::{candidate_decodings, decode};
+use crate::replay::calls::queue_summary::Summary;
+use crate::replay::calls::{BYTES_MAX, CallLog, CallLogError, SkipReason};
 
 /// The number of bytes reserved in a contact id for the numeric suffix that distinguishes repeated
 /// queue entries by the same call.

@@ -17,11 +17,11 @@ use acd::config::Priority;
 use acd::ids::{AgentId, ContactId, QueueId};
 use acd::text::Label;
 use acd::time::{LogTime, Millis};
-use admin_tui::names;
+use cli::text::names;
 
-use super::super::{Call, CallEnding, CallLog, Span};
 use super::events::ExitReason;
 use super::visits::{Outcome, QueueVisit};
+use crate::replay::calls::{Call, CallEnding, CallLog, Span};
 
 /// Builds a call log from the queue visits whose entry was logged, sorted by call and time. A visit
 /// is one stay of a call in a queue. `starts` holds the sorted times at which Asterisk started.

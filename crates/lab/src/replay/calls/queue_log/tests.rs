@@ -2,7 +2,7 @@ use std::io::Write as _;
 use std::path::Path;
 use std::{env, fs};
 
-use admin_tui::names;
+use cli::text::names;
 use encoding_rs::WINDOWS_1251;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
@@ -10,8 +10,8 @@ use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use serde_json::Value;
 
-use super::super::{Call, CallEnding, CallLog, CallLogError, SkipReason};
 use super::*;
+use crate::replay::calls::{Call, CallEnding, CallLog, CallLogError, SkipReason};
 use crate::replay::files::read_log;
 
 /// A synthetic log in Asterisk 22 format. Daylight saving time in Kyiv ends between its last two

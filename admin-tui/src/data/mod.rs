@@ -1,0 +1,18 @@
+//! What the console knows about the cluster: dashboard snapshots, the history and figures derived
+//! from them, and the requests that read the rest.
+
+pub(crate) mod backlog;
+pub(crate) mod dashboard;
+pub(crate) mod drill_observations;
+pub(crate) mod failover;
+pub(crate) mod kpi;
+pub(crate) mod operations;
+mod overlong;
+pub(crate) mod past_event;
+pub(crate) mod queue_problems;
+pub(crate) mod recent_events;
+pub(crate) mod search;
+pub(crate) mod service_levels;
+pub(crate) mod timeline;
+pub(crate) mod views;
+pub(crate) mod wait_reasons;

@@ -1,0 +1,11 @@
+//! A session's model, and the messages and effects of the pure core.
+
+pub(crate) mod advice;
+pub(crate) mod columns;
+pub(crate) mod completion;
+pub(crate) mod demo;
+pub(crate) mod islands;
+pub(crate) mod message;
+pub(crate) mod model;
+pub(crate) mod refresh;
+mod tasks;

@@ -1,0 +1,6 @@
+//! What the demo simulates: its arguments, its contact centre and its seeded traffic.
+
+pub(super) mod args;
+pub(super) mod plan;
+pub(super) mod rng;
+pub(super) mod traffic;
