@@ -1,4 +1,4 @@
-//! The console's views, which [`view`](super::view) renders.
+//! The console's views, which [`view`](crate::view) renders.
 
 use cli::audit_log::shell_join;
 use i18n::{localise_static, tr};

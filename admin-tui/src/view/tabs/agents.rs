@@ -13,7 +13,7 @@ use crate::state::columns::AGENT_COLUMNS;
 use crate::state::model::Model;
 
 /// The columns of the agent list. Sorting is done by the node; see
-/// [`crate::update::subscription`].
+/// `update::subscription`.
 const COLUMNS: Columns = [&columns(0), &columns(EXTRA_WIDTH)];
 
 const fn columns(more: u16) -> [Column; 10] {

@@ -52,7 +52,7 @@ impl Options {
     ///
     /// # Errors
     ///
-    /// Fails if [`resolve_access`](Self::resolve_access) fails or the identity is unusable.
+    /// Fails if no identity can be resolved, or if the identity is unusable.
     pub fn load_identity(&self) -> Result<(Identity, Access), Failure> {
         if let Some(visit) = &self.visit {
             let access = Access { identity: PathBuf::new(), endpoints: Vec::new() };

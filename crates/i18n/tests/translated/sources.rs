@@ -98,7 +98,7 @@ fn collect_sources(dir: &Path, found: &mut BTreeMap<String, String>) {
         let name = path.file_name().expect("a name").to_string_lossy().into_owned();
         if path.is_dir() && !["tests", "testing"].contains(&name.as_str()) {
             collect_sources(&path, found);
-        } else if name.ends_with(".rs") && name != "tests.rs" {
+        } else if name.ends_with(".rs") && !["tests.rs", "testing.rs"].contains(&name.as_str()) {
             let source = fs::read_to_string(&path).expect("a source");
             // Tests are at the end of a file or in separate files.
             let source =

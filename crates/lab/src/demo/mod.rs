@@ -46,8 +46,7 @@ use self::run::DemoRun;
 use self::telephony::Telephony;
 use self::tracking::failover;
 
-pub use self::report::DemoReport;
-pub use self::scenario::args::{DemoArgs, SiteAtTime, SiteTarget};
+pub use self::scenario::args::DemoArgs;
 
 /// The default length of a headless demo run.
 const DEFAULT_DURATION: Duration = Duration::from_secs(30);

@@ -166,7 +166,7 @@ pub(super) struct ReportInputs<'a> {
 const LISTED_MAX: usize = 20;
 
 impl DemoReport {
-    pub(crate) fn new(material: ReportInputs<'_>) -> Self {
+    pub(super) fn new(material: ReportInputs<'_>) -> Self {
         let ReportInputs { cluster_view, counts, verified, .. } = &material;
         let sum = total_counters(cluster_view);
         let per_mille = |ratio: Ratio| ratio.per_mille().map(|per_mille| per_mille as f64 / 1e3);

@@ -11,11 +11,11 @@
 //! Layers, from the bottom: `calls` reads logs, `playback` plays them against a target, and
 //! `cluster` is the target for real nodes. The files in this directory produce the report.
 
-pub mod calls;
+mod calls;
 mod cluster;
 mod files;
-pub mod idle;
-pub mod observed;
+mod idle;
+mod observed;
 mod playback;
 mod report;
 
@@ -32,8 +32,9 @@ use self::playback::centre::{CentreError, derive_centre};
 use self::playback::local;
 use self::playback::script::{Script, refused, rejection_failure};
 use self::report::ReplayReport;
+use crate::testbed::Verifiable;
 
-pub use self::playback::args::{ReplayArgs, Speed};
+pub use self::playback::args::ReplayArgs;
 
 /// Runs `quorumcall replay` and returns its output. Progress goes to `err`.
 pub fn run(args: &ReplayArgs, err: &mut dyn Write) -> Result<CommandOutput, Failure> {

@@ -13,20 +13,19 @@ use std::io::Write;
 use clap::Subcommand;
 
 use self::actions::AgentAction;
+use self::actions::{AgentActionArgs, AgentNotReadyArgs};
+use self::history::AgentHistoryArgs;
 use self::list::AgentList;
+use self::list::AgentListArgs;
+use self::listen::AgentListenArgs;
+use self::moves::AgentMoveArgs;
 use self::show::AgentDetails;
+use self::show::AgentShowArgs;
 use crate::failure::{CommandOutput, Failure};
 use crate::noun::{Effect, Noun};
 use crate::options::Options;
 use crate::output::print;
 use crate::terminal::Terminal;
-
-pub use self::actions::{AgentActionArgs, AgentNotReadyArgs};
-pub use self::history::AgentHistoryArgs;
-pub use self::list::AgentListArgs;
-pub use self::listen::AgentListenArgs;
-pub use self::moves::AgentMoveArgs;
-pub use self::show::AgentShowArgs;
 
 /// Agent subcommands.
 #[derive(Debug, Subcommand)]

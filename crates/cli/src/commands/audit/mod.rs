@@ -14,6 +14,9 @@ use acd::ids::PrincipalId;
 use clap::{Args, Subcommand};
 use i18n::tr;
 
+use self::export::AuditExportArgs;
+use self::undo::AuditUndoArgs;
+use self::verify::AuditVerifyArgs;
 use crate::audit_log::{AuditListing, AuditRow, cluster_time_ago};
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
@@ -21,10 +24,6 @@ use crate::noun::{Effect, Noun};
 use crate::options::{Options, ReadArgs};
 use crate::output::print;
 use crate::terminal::Terminal;
-
-pub use self::export::AuditExportArgs;
-pub use self::undo::AuditUndoArgs;
-pub use self::verify::AuditVerifyArgs;
 
 /// Audit log subcommands.
 #[derive(Debug, Subcommand)]

@@ -14,6 +14,8 @@ use i18n::tr;
 use proto::api::v1 as api;
 use serde::Serialize;
 
+use self::actions::{ContactMoveArgs, ContactRemoveArgs};
+use self::list::ContactListArgs;
 use self::offer::CurrentOffer;
 use crate::failure::{CommandOutput, Failure};
 use crate::noun::{Effect, Noun};
@@ -22,8 +24,6 @@ use crate::options::{Options, ReadArgs};
 use crate::terminal::Terminal;
 use crate::text::labels;
 
-pub use self::actions::{ContactMoveArgs, ContactRemoveArgs};
-pub use self::list::ContactListArgs;
 pub(crate) use self::show::LiveDetails;
 
 /// Contact subcommands.

@@ -15,6 +15,8 @@ use i18n::tr;
 use proto::api::v1 as api;
 use serde::Serialize;
 
+use self::erase::CustomerEraseArgs;
+use self::erased::CustomerErasedArgs;
 use super::contact::LiveDetails;
 use super::report::ContactRecords;
 use crate::connection::ClusterConnection;
@@ -27,9 +29,6 @@ use crate::output::{Printable, PropertyList, print, to_json};
 use crate::records::clock::CentreClock;
 use crate::records::record::add_multiline_property;
 use crate::terminal::Terminal;
-
-pub use self::erase::CustomerEraseArgs;
-pub use self::erased::CustomerErasedArgs;
 
 /// The valid number of digits in a phone number without its country code, when searching for
 /// similar numbers. A shorter suffix would match too many numbers.

@@ -19,6 +19,9 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
+use self::api_key::KeyVerb;
+use self::password::{DeletePasswordArgs, InviteArgs};
+use self::ssh_key::SshKeyVerb;
 use crate::change::consent::Consent;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
@@ -27,10 +30,6 @@ use crate::options::values::{parse_reason, slug_format};
 use crate::options::{Options, ReadArgs};
 use crate::output::{missing_field_failure, time};
 use crate::terminal::Terminal;
-
-pub use self::api_key::KeyVerb;
-pub use self::password::{DeletePasswordArgs, InviteArgs};
-pub use self::ssh_key::SshKeyVerb;
 
 /// The default validity of a certificate, in days.
 const VALIDITY_DAYS_DEFAULT: &str = "365";

@@ -17,7 +17,7 @@ use super::unknown_node;
 use crate::change::consent::{Confirmation, Consent};
 use crate::change::flow::{ChangeFlow, PlannedCommand};
 use crate::change::outcome::Outcome;
-use crate::change::plan::{Plan, PlanReport};
+use crate::change::plan::PlanReport;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;

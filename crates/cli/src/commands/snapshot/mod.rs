@@ -13,14 +13,13 @@ use clap::Subcommand;
 use i18n::tr;
 use proto::files;
 
+use self::inspect::InspectArgs;
+use self::restore::RestoreArgs;
+use self::save::SaveArgs;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::noun::{Effect, Noun};
 use crate::options::Options;
 use crate::terminal::Terminal;
-
-pub use self::inspect::InspectArgs;
-pub use self::restore::RestoreArgs;
-pub use self::save::SaveArgs;
 
 /// Backup subcommands.
 #[derive(Debug, Subcommand)]

@@ -5,7 +5,7 @@
 //! centres (Brown et al. 2005). Time is compressed so that a call takes seconds.
 //!
 //! Demand exceeds agent capacity, so there is a queue from the first seconds. The ingresses
-//! throttle arrivals; see [`WAITING_WATERMARKS`](super::ingress::WAITING_WATERMARKS).
+//! throttle arrivals; see `WAITING_WATERMARKS`.
 
 use std::time::Duration;
 

@@ -6,7 +6,7 @@
 //! ```
 //!
 //! The installed Asterisk is started as the current user with its own files. Any instance already
-//! running, and its ports, are left alone. Both processes are [guarded](super::guard), so they exit
+//! running, and its ports, are left alone. Both processes are [guarded](crate::local::guard), so they exit
 //! with the demo.
 
 mod files;

@@ -425,14 +425,15 @@ pub struct CallLog {
 }
 
 impl CallLog {
-    /// Reads a whole call log, skipping and counting malformed lines. Fails if the file is not a
-    /// call log, is ambiguous, or cannot be read completely.
+    /// Reads a call log with UTF-8 as the fallback encoding.
+    #[cfg(test)]
     pub fn read(input: impl Read) -> Result<Self, CallLogError> {
         Self::read_encoded(input, None)
     }
 
-    /// Like [`read`](Self::read), but falls back to `encoding` if none is detected. `None` means
-    /// UTF-8.
+    /// Reads a whole call log, skipping and counting malformed lines. Falls back to `encoding` if
+    /// none is detected; `None` means UTF-8. Fails if the file is not a call log, is ambiguous, or
+    /// cannot be read completely.
     pub fn read_encoded(
         input: impl Read,
         encoding: Option<&'static Encoding>,

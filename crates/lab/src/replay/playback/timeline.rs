@@ -44,11 +44,6 @@ impl Timeline {
         Self { contact: contact.as_str().into(), chapters: Vec::new() }
     }
 
-    /// Returns whether the contact has no events.
-    pub fn is_empty(&self) -> bool {
-        self.chapters.is_empty()
-    }
-
     /// Returns the timeline's contact if `event` starts a wait for it, in which case the caller of
     /// this method must query why the contact is waiting.
     pub fn starts_wait<'a>(&self, event: &'a Event) -> Option<&'a ContactId> {

@@ -26,7 +26,7 @@ mod visits;
 
 pub use self::log_format::LogFormat;
 pub use self::reading::QueueLog;
-pub use super::queue_summary::{AgentSummary, QueueSummary, Summary};
+pub use super::queue_summary::Summary;
 
 /// The maximum number of lines across all files of a queue log.
 ///
