@@ -5,8 +5,7 @@
 //! `docs/replay.md`.
 
 use std::collections::BTreeMap;
-use std::io::Write as _;
-use std::{env, fs, io};
+use std::{env, fs};
 
 use acd::command::Enqueue;
 use acd::config::{AgentConfig, QueueConfig, ServiceTarget, SkillLevel};
@@ -191,15 +190,11 @@ fn report(
 type Figures = [u64; 7];
 
 #[test]
+#[ignore = "needs the Anonymous Bank data set in QUORUMCALL_CALLS"]
 fn reports_match_real_call_data() {
-    let file = env::var_os("QUORUMCALL_CALLS").map(fs::read_to_string);
-    let file = file.map(|file| file.expect("the file named by QUORUMCALL_CALLS is readable"));
-    let Some(file) = file.filter(|file| file.starts_with("vru+line\t")) else {
-        // Write directly, because the harness captures `eprintln!` in passing tests.
-        let why = "QUORUMCALL_CALLS names no table of the Anonymous Bank's calls";
-        let _ = writeln!(io::stderr(), "skipped: {why}");
-        return;
-    };
+    let path = env::var_os("QUORUMCALL_CALLS").expect("QUORUMCALL_CALLS is set");
+    let file = fs::read_to_string(path).expect("the file named by QUORUMCALL_CALLS is readable");
+    assert!(file.starts_with("vru+line\t"), "the file is not in the Anonymous Bank format");
     let days = parse_calls(&file);
     for (date, calls) in &days {
         assert!(calls.len() > 100, "{date}");

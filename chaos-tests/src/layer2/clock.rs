@@ -12,7 +12,7 @@ const SOURCE: &str = include_str!("clock.c");
 /// compiler.
 pub struct Clocks {
     dir: PathBuf,
-    library: Option<PathBuf>,
+    library: PathBuf,
 }
 
 impl Clocks {
@@ -21,25 +21,21 @@ impl Clocks {
     ///
     /// # Errors
     ///
-    /// Returns an error if the files cannot be written. A missing compiler is not an error; the
-    /// clocks are then not adjustable.
+    /// Returns an error if the files cannot be written or the library cannot be compiled.
     pub fn new(dir: &Path, nodes: impl Iterator<Item = u64>) -> io::Result<Self> {
         let source = dir.join("clock.c");
         let library = dir.join("clock.so");
         fs::write(&source, SOURCE)?;
         let mut compiler = Command::new("cc");
         compiler.args(["-shared", "-fPIC", "-O1", "-o"]).arg(&library).arg(&source);
-        let built =
-            cfg!(target_os = "linux") && compiler.output().is_ok_and(|o| o.status.success());
-        let clocks = Self { dir: dir.to_owned(), library: built.then_some(library) };
+        if !compiler.status().is_ok_and(|status| status.success()) {
+            return Err(io::Error::other("failed to compile clock.c: install a C compiler (cc)"));
+        }
+        let clocks = Self { dir: dir.to_owned(), library };
         for node in nodes {
             clocks.set_offset(node, 0)?;
         }
         Ok(clocks)
-    }
-
-    pub fn is_adjustable(&self) -> bool {
-        self.library.is_some()
     }
 
     fn file(&self, node: u64) -> PathBuf {
@@ -48,9 +44,7 @@ impl Clocks {
 
     /// Configures `command` to use the node's adjustable clock.
     pub fn apply_to(&self, node: u64, command: &mut Command) {
-        if let Some(library) = &self.library {
-            command.env("LD_PRELOAD", library).env("WRONG_CLOCK", self.file(node));
-        }
+        command.env("LD_PRELOAD", &self.library).env("WRONG_CLOCK", self.file(node));
     }
 
     /// Sets the offset of a node's wall clock.

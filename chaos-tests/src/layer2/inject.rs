@@ -111,9 +111,6 @@ impl Injector {
         let mut injected = InjectedFaults::default();
         let until = Instant::now() + within;
         for PlannedFault { delay, fault, duration } in plan {
-            if matches!(fault, Fault::ClockJump { .. }) && !self.cluster.clocks().is_adjustable() {
-                continue;
-            }
             sleep(delay).await;
             let leader = self.wait_for_leader().await?;
             // Stop before a fault that would outlast the run.

@@ -4,10 +4,8 @@ use std::process::Command;
 
 #[test]
 fn openapi_document_passes_validator() {
+    test_support::require_cached("clients/python/openapi_spec_validator");
     let library = test_support::cache_dir().join("clients/python");
-    if !library.join("openapi_spec_validator").is_dir() {
-        return test_support::skip("there is no openapi_spec_validator: .ci/install gets it");
-    }
     let dir = tempfile::tempdir().expect("a folder");
     let document = dir.path().join("openapi.json");
     std::fs::write(&document, http_api::openapi()).expect("writable");

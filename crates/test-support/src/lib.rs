@@ -11,7 +11,6 @@ mod stalled_output;
 mod texts;
 
 use std::env;
-use std::fmt::Display;
 use std::fs;
 use std::thread;
 use std::time::{Duration, Instant};
@@ -54,15 +53,6 @@ pub fn label(text: &str) -> Label {
 pub fn back_off(started: Instant) {
     let pause = started.elapsed() / 4;
     thread::sleep(pause.clamp(Duration::from_millis(100), Duration::from_secs(1)));
-}
-
-/// Fails the current test, because a prerequisite is missing.
-///
-/// # Panics
-///
-/// Always panics.
-pub fn skip(reason: impl Display) {
-    panic!("{reason}");
 }
 
 /// A synthetic call log: three days at a small bank with eight agents.

@@ -241,13 +241,11 @@ fn configuration_is_parsed_like_asterisk() {
 }
 
 #[test]
+#[ignore = "needs real Asterisk files in QUORUMCALL_ASTERISK_LOGS"]
 fn real_configurations_match_asterisk_listings() {
-    let Some(root) = env::var_os("QUORUMCALL_ASTERISK_LOGS").map(PathBuf::from) else {
-        // The harness captures `eprintln` output of passing tests.
-        let why = "QUORUMCALL_ASTERISK_LOGS names no folder with configurations";
-        let _ = writeln!(std::io::stderr(), "skipped: {why}");
-        return;
-    };
+    let root = PathBuf::from(
+        env::var_os("QUORUMCALL_ASTERISK_LOGS").expect("QUORUMCALL_ASTERISK_LOGS is set"),
+    );
     let mut tried = 0;
     for entry in fs::read_dir(&root).expect("a folder") {
         let dir = entry.expect("an entry").path();

@@ -16,13 +16,10 @@ fn node_major_version() -> Option<u32> {
     major.parse().ok()
 }
 
-/// Returns whether a suitable Node.js is installed, and reports the test as skipped if not.
-fn has_node() -> bool {
+/// Asserts that a suitable Node.js is installed.
+fn require_node() {
     let is_installed = node_major_version().is_some_and(|version| version >= NODE_VERSION_MIN);
-    if !is_installed {
-        test_support::skip(format_args!("there is no Node.js {NODE_VERSION_MIN} (`node`)"));
-    }
-    is_installed
+    assert!(is_installed, "install Node.js {NODE_VERSION_MIN} or newer");
 }
 
 /// Returns the directory that holds the web app's JavaScript tests.
@@ -32,9 +29,7 @@ fn scripts_dir() -> PathBuf {
 
 #[test]
 fn web_app_scripts_pass_their_tests() {
-    if !has_node() {
-        return;
-    }
+    require_node();
     let files =
         fs::read_dir(scripts_dir()).expect("a folder").map(|file| file.expect("a file").path());
     let tests: Vec<PathBuf> =

@@ -186,9 +186,7 @@ fn evaluate_script(cases: &Value) -> Vec<Value> {
 
 #[test]
 fn web_app_and_nodes_agree_on_supervisor_scope() {
-    if !super::has_node() {
-        return;
-    }
+    super::require_node();
     let mut centre = centre();
     centre.begin(2, LogTime(MORNING_MS));
     let (mut parts, mut expected) = (Vec::new(), Vec::new());

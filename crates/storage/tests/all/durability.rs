@@ -1,6 +1,4 @@
 //! Checks the order of the storage layer's system calls with `strace`.
-//!
-//! If `strace` is missing or tracing is not permitted, these tests print a notice and pass.
 
 use std::fs::{self, OpenOptions};
 use std::io::Write;
@@ -63,8 +61,9 @@ async fn traced() {
 }
 
 /// Runs the storage test's child process under `strace`. Returns the `strace` output and the
-/// acknowledgements that the child recorded, or `None` if tracing is unavailable.
-fn trace(dir: &Path, extra_args: &[&str]) -> Option<(String, Vec<String>)> {
+/// acknowledgements that the child recorded.
+fn trace(dir: &Path, extra_args: &[&str]) -> (String, Vec<String>) {
+    test_support::require_program("strace", "strace");
     let output = dir.join("strace.out");
     let status = Command::new("strace")
         .args(["-f", "-y", "-o"])
@@ -76,17 +75,12 @@ fn trace(dir: &Path, extra_args: &[&str]) -> Option<(String, Vec<String>)> {
         .env(DIR, dir)
         .output();
     let acks = fs::read_to_string(dir.join(ACK_FILE)).unwrap_or_default();
-    let Ok(output_of) = status else {
-        test_support::skip("there is no strace");
-        return None;
-    };
+    let output_of = status.expect("strace starts");
     let lines = fs::read_to_string(&output).unwrap_or_default();
-    if acks.is_empty() || !lines.contains("fdatasync") {
-        let stderr = String::from_utf8_lossy(&output_of.stderr);
-        test_support::skip(format_args!("strace cannot trace here: {stderr}"));
-        return None;
-    }
-    Some((lines, acks.lines().map(String::from).collect()))
+    let stderr = String::from_utf8_lossy(&output_of.stderr);
+    let has_traced = !acks.is_empty() && lines.contains("fdatasync");
+    assert!(has_traced, "no sync was traced; this test needs permission to use ptrace: {stderr}");
+    (lines, acks.lines().map(String::from).collect())
 }
 
 /// A system call that matters for durability.
@@ -137,7 +131,7 @@ fn dir() -> (tempfile::TempDir, PathBuf) {
 #[test]
 fn writes_are_acknowledged_only_after_sync() {
     let (_dir, path) = dir();
-    let Some((lines, acks)) = trace(&path, &[]) else { return };
+    let (lines, acks) = trace(&path, &[]);
     let calls = calls(&lines);
     let rounds = ROUNDS as usize;
     assert_eq!(acks, vec!["done"; 3 * rounds]);
@@ -167,7 +161,7 @@ fn writes_are_acknowledged_only_after_sync() {
 fn failed_sync_fails_all_later_operations() {
     let (_dir, path) = dir();
     let inject = ["-e", "inject=fdatasync:error=EIO:when=20+"];
-    let Some((_, acks)) = trace(&path, &inject) else { return };
+    let (_, acks) = trace(&path, &inject);
     let done = acks.iter().take_while(|word| *word == "done").count();
     assert!(done > 5, "{acks:?}");
     assert!(done < acks.len(), "no sync failed: {acks:?}");

@@ -8,14 +8,9 @@ use prost::Message;
 use proto::api::v1::GetClusterResponse;
 
 /// Queries a node's cluster status with a script from `tests/clients`. `path_variable` is the
-/// environment variable for the language's library search path. Skips the test if `library` is not
-/// installed.
+/// environment variable for the language's library search path.
 async fn run_client(program: &str, script: &str, path_variable: &str, library: &str) {
-    let library = test_support::cache_dir().join("clients").join(library);
-    if !library.exists() {
-        let library = library.display();
-        return test_support::skip(format_args!("there is no {library}: .ci/install gets it"));
-    }
+    let library = test_support::require_cached(&format!("clients/{library}"));
     let cluster = Cluster::bootstrap_with_options(ClusterOptions {
         sites: &["kyiv"],
         ..ClusterOptions::default()

@@ -18,16 +18,16 @@ use acd::site::NodeRole;
 use acd::text::Address;
 use acd::time::Millis;
 use node::TokioRuntime;
+use node::bootstrap::{CA_FILE, NewCluster};
 use node::daemon::Daemon;
 use node::environment::{RealDisk, SystemClock, WallClock};
-use node::bootstrap::{CA_FILE, NewCluster};
 use node::identity::{CertificateAuthority, ClusterId, join_name, pinned_config, sha256};
 use node::joining::{JoinError, PendingJoin, TokenKey};
 use node::rpc::{Channel, DialConfig, Timer};
 use node::setup::NodeSetup;
-use storage::records::{RECORD_DIR, RecordCheck, RecordStore};
 use proto::api::v1 as api;
 use proto::api::v1::reads_client::ReadsClient;
+use storage::records::{RECORD_DIR, RecordCheck, RecordStore};
 use tokio::runtime::Runtime;
 use tracing_subscriber::filter::filter_fn;
 use tracing_subscriber::layer::SubscriberExt;
@@ -309,21 +309,11 @@ async fn unanswered_join_continues_with_new_token_after_expiry() {
         token(&cluster, number)
     };
     // Neither joiner gets a response, but the cluster received one of the requests. That token is
-    // valid just long enough for the request.
+    // valid long enough for the request, even on a busy machine.
     let (unheard, reachable) =
         (Joiner::new(&cluster, "unheard").await, Joiner::new(&cluster, "heard").await);
-    let mut tries = (1..).map(|number| (number, Millis::seconds(1 << number)));
-    let (second, joined) = loop {
-        let (number, ttl) = tries.next().unwrap();
-        let second = issue(number, ttl).await;
-        let pending = reachable.begin(&second);
-        match reachable.request_join(&second, &pending).await {
-            Ok(joined) => break (second, joined),
-            Err(JoinError::Rejected { code, .. }) if code == "token-expired" => {}
-            Err(other) => panic!("{other}"),
-        }
-        pending.undo().unwrap();
-    };
+    let second = issue(1, Millis::seconds(15)).await;
+    let joined = reachable.request_join(&second, &reachable.begin(&second)).await.unwrap();
     let first = issue(101, Millis::seconds(1)).await;
     drop(unheard.begin(&first));
     let is_open = |token: &JoinToken| token.is_open(cluster.node(1).now());

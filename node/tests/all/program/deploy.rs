@@ -272,12 +272,11 @@ fn sizing_guide_matches_profile_timings() {
     }
 }
 
-/// Checks the files in `deploy/` with external validators. Run with `--nocapture` to see which
-/// checks were skipped.
+/// Checks the files in `deploy/` with external validators. `CI` makes a missing validator a failure.
 #[cfg(target_os = "linux")]
 #[test]
 fn deploy_files_pass_external_validators() {
-    let output = Command::new(root().join("deploy/check")).output().unwrap();
+    let output = Command::new(root().join("deploy/check")).env("CI", "true").output().unwrap();
     let stdout = String::from_utf8_lossy(&output.stdout);
     println!("{stdout}");
     assert!(output.status.success(), "{stdout}{}", String::from_utf8_lossy(&output.stderr));

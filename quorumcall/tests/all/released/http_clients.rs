@@ -143,21 +143,13 @@ impl HttpClient {
     }
 }
 
-/// Reads the whole body of `response`, decoding chunked transfer coding (RFC 9112, section 7.1).
+/// Reads the whole body of `response`.
 fn read_body(response: &mut HttpResponse) -> Vec<u8> {
     let mut body = Vec::new();
-    if !response.headers.contains_key("transfer-encoding") {
-        response.body.read_to_end(&mut body).expect("a body");
-        return body;
-    }
-    loop {
-        let mut size = String::new();
-        response.body.read_line(&mut size).expect("a chunk");
-        let size = u64::from_str_radix(size.trim_end(), 16).expect("a valid size");
-        if size == 0 {
-            return body;
-        }
-        response.body.by_ref().take(size).read_to_end(&mut body).expect("a chunk");
-        response.body.skip_until(b'\n').expect("the block is terminated");
-    }
+    let read = match response.headers.contains_key("transfer-encoding") {
+        true => chunked_transfer::Decoder::new(&mut response.body).read_to_end(&mut body),
+        false => response.body.read_to_end(&mut body),
+    };
+    read.expect("a body");
+    body
 }

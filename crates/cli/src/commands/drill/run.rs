@@ -295,8 +295,7 @@ mod tests {
         let conversation = ClusterConnection::open(&options).expect("an identity");
         let local_site = SiteId::new("kyiv").expect("a slug");
         let obstacle = || check_operator_lockout(&conversation, &cluster, &local_site);
-        // Retry, since a response may be late on a busy machine.
-        assert!((0..10).any(|_| obstacle().is_none()));
+        assert!(obstacle().is_none());
         lviv.state().fault = Fault::Unavailable;
         let refused = obstacle().expect("only the Kyiv node responds");
         assert_eq!(refused.code, ErrorCode::Precondition);

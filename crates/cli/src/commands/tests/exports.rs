@@ -32,16 +32,9 @@ fn node_in_kyiv() -> TestNode {
     node
 }
 
-/// Exports a report in each format, and returns the rows as read by openpyxl and DuckDB. Returns
-/// `None` if they are not installed.
-fn export_and_read(node: &TestNode, report: &str) -> Option<Vec<Vec<Row>>> {
-    let libraries = test_support::cache_dir().join("clients/python");
-    let is_missing = |name: &&str| !libraries.join(name).exists();
-    if let Some(name) = ["duckdb", "openpyxl"].into_iter().find(is_missing) {
-        let dir = libraries.display();
-        test_support::skip(format_args!("there is no {name} in {dir}: .ci/install gets it"));
-        return None;
-    }
+/// Exports a report in each format, and returns the rows as read by openpyxl and DuckDB.
+fn export_and_read(node: &TestNode, report: &str) -> Vec<Vec<Row>> {
+    let libraries = test_support::require_cached("clients/python");
     let report: Vec<_> = report.split(' ').collect();
     let files = FILES.map(|(name, style)| {
         let file = node.write_file(name, "").display().to_string();
@@ -54,7 +47,7 @@ fn export_and_read(node: &TestNode, report: &str) -> Option<Vec<Vec<Row>>> {
     let read = read.expect("python3 is installed");
     assert!(read.status.success(), "{}", String::from_utf8_lossy(&read.stderr));
     let lines = str::from_utf8(&read.stdout).expect("UTF-8").lines();
-    Some(lines.map(|line| serde_json::from_str(line).expect("JSON")).collect())
+    lines.map(|line| serde_json::from_str(line).expect("JSON")).collect()
 }
 
 /// Normalises a field for comparison: strips the apostrophe that escapes formulas in CSV, and maps
@@ -101,7 +94,7 @@ fn all_export_formats_hold_same_numbers() {
     let from_ms = NOON_MS + 1_800_000;
     let borys = api::ReportRow { from_ms, id: "borys".into(), ..api::ReportRow::default() };
     node.state().canned.report = vec![anna, borys];
-    let Some(files) = export_and_read(&node, "report agents --by 30m") else { return };
+    let files = export_and_read(&node, "report agents --by 30m");
     for (name, value) in [
         ("from", json!("2027-02-01 12:00:00")),
         ("id", json!("anna")),
@@ -144,7 +137,7 @@ fn customer_data_is_exported_as_text() {
     };
     let record = Some(record);
     node.state().canned.records = vec![api::RecordedContact { record, amendments: Vec::new() }];
-    let Some(files) = export_and_read(&node, "report contacts") else { return };
+    let files = export_and_read(&node, "report contacts");
     for (name, value) in [
         ("customer", json!("=1+1")),
         ("number", json!("+380441234567")),

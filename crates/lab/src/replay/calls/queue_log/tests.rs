@@ -1,4 +1,3 @@
-use std::io::Write as _;
 use std::path::Path;
 use std::{env, fs};
 
@@ -137,13 +136,9 @@ fn summary_matches_ground_truth() {
 }
 
 #[test]
+#[ignore = "needs real Asterisk files in QUORUMCALL_ASTERISK_LOGS"]
 fn real_logs_match_ground_truth() {
-    let Some(dir) = env::var_os("QUORUMCALL_ASTERISK_LOGS") else {
-        // The harness captures `eprintln` output of passing tests.
-        let why = "QUORUMCALL_ASTERISK_LOGS names no folder with queue logs and truth-FILE.json";
-        let _ = writeln!(std::io::stderr(), "skipped: {why}");
-        return;
-    };
+    let dir = env::var_os("QUORUMCALL_ASTERISK_LOGS").expect("QUORUMCALL_ASTERISK_LOGS is set");
     let mut logs = 0;
     for entry in
         fs::read_dir(&dir).expect("the directory named by QUORUMCALL_ASTERISK_LOGS is readable")
