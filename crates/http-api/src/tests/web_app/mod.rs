@@ -5,14 +5,15 @@ mod roles;
 mod routing;
 mod sign_in;
 
-use std::future::ready;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 use std::time::Duration;
 
-use hyper::Response;
+use http_body_util::BodyExt;
+use hyper::body::Incoming;
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
+use hyper::{Request, Response};
 use hyper_util::rt::TokioIo;
 use prost::Message;
 use proto::api::v1::desktop_event::{Ended, Event, Standing, Why};
@@ -49,7 +50,10 @@ async fn start_crm(answer: String) -> String {
     let url = format!("http://{}/look-up", listener.local_addr().expect("bound"));
     tokio::spawn(async move {
         while let Ok((stream, _)) = listener.accept().await {
-            let respond = service_fn(|_| ready(Response::builder().body(answer.clone())));
+            let respond = service_fn(|request: Request<Incoming>| async {
+                // Closing a connection with unread data would reset it, and lose the response.
+                request.into_body().collect().await.map(|_| Response::new(answer.clone()))
+            });
             // The gateway may close the connection at any time.
             let _ = http1::Builder::new()
                 .keep_alive(false)
